@@ -79,7 +79,7 @@ public sealed class HeapLimitTests
         }
     }
 
-    /// <summary>At ONE, with one value.</summary>
+    /// <summary>A QUERY at ONE with one bound value.</summary>
     private static (byte, byte[]) Query(string text, byte[] value) => (7, [.. Sized(Encoding.UTF8.GetBytes(text)), 0, 1, 1, 0, 1, .. Sized(value)]);
 
     private static byte[] Sized(byte[] bytes) => [.. Int(bytes.Length), .. bytes];

@@ -39,7 +39,7 @@ internal sealed class NodeConfiguration
         return [.. Enumerable.Range(0, nodes).Select(i => Create(Addresses.Following(first, i), Path.Combine(directory, $"node{i + 1}"), peers))];
     }
 
-    /// <summary>Nodes of which the first so many form a cluster; the others can join it.</summary>
+    /// <summary>Nodes of which the first <paramref name="first"/> form a cluster; the others can join it.</summary>
     public static ImmutableArray<NodeConfiguration> Growing(string directory, int first, int joining)
     {
         var nodes = Cluster(directory, first + joining);
@@ -56,7 +56,7 @@ internal sealed class NodeConfiguration
         return nodes;
     }
 
-    /// <summary>This node with its data, at another address. The others are where they were.</summary>
+    /// <summary>The same node and data at another address. Its peers keep their addresses.</summary>
     public NodeConfiguration MovedTo(IPAddress address)
     {
         var peers = Settings["InitialNodes"]!.AsArray().Select(static peer => IPEndPoint.Parse(peer!.GetValue<string>()));

@@ -3,22 +3,22 @@ using System.Text.Json;
 
 namespace Coterie.Processes.Fixtures;
 
-/// <summary>What a node says of itself in numbers.</summary>
+/// <summary>Reads a node's metrics.</summary>
 internal static class NodeMetrics
 {
-    /// <summary>For how many tables and groups of replicas it answers no read, because it is not back yet.</summary>
+    /// <summary>The number of (table, replica group) pairs for which the node refuses reads because it is still recovering their data.</summary>
     public const string IncompleteGroups = "coterie_replica_incomplete_groups";
 
-    /// <summary>Leaves of its trees that were written to since they were last read.</summary>
+    /// <summary>The number of Merkle tree leaves written to since they were last read.</summary>
     public const string DirtyLeaves = "coterie_tree_leaves_dirty";
 
-    /// <returns>Null: the node does not serve yet.</returns>
+    /// <returns>Null if the node is not serving yet.</returns>
     public static async Task<long?> OfAsync(NodeConfiguration node, string name)
     {
         using var http = new HttpClient { Timeout = TimeSpan.FromSeconds(10) };
         try
         {
-            // Not /readyz: a node that serves, and has not everything back, is not ready.
+            // Not /readyz: a node that is serving but still recovering data is not ready.
             using var status = JsonDocument.Parse(await http.GetStringAsync($"http://{node.Admin}/api/status"));
             if (!status.RootElement.GetProperty("ready").GetBoolean())
             {
@@ -35,7 +35,7 @@ internal static class NodeMetrics
         }
     }
 
-    /// <summary>Waits until no range moves any more, nor is about to.</summary>
+    /// <summary>Waits until no range movement is running or pending.</summary>
     public static Task AtRestAsync(NodeConfiguration node) => Until.TrueAsync("ranges are at rest", async () =>
     {
         using var http = new HttpClient { Timeout = TimeSpan.FromSeconds(10) };

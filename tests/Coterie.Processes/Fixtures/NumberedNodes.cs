@@ -4,7 +4,7 @@ using Coterie.Testing;
 
 namespace Coterie.Processes.Fixtures;
 
-/// <summary>The nodes of a cluster in this process by their numbers from 1, as those of <see cref="DevCluster"/>.</summary>
+/// <summary>Addresses the nodes of an in-process cluster by 1-based number, like those of <see cref="DevCluster"/>.</summary>
 internal static class NumberedNodes
 {
     public static IPEndPoint Cql(this CoterieCluster cluster, int node) => cluster.Nodes[node - 1].ContactPoint;

@@ -3,14 +3,14 @@ using System.Net.Sockets;
 
 namespace Coterie.Processes.Fixtures;
 
-/// <summary>Where a test's nodes listen: addresses of their own somewhere in 127.0.0.0/8, so that no two tests, runs or clusters meet.</summary>
+/// <summary>Gives each test its own listen addresses in 127.0.0.0/8, so that tests, runs and clusters do not collide.</summary>
 internal static class Addresses
 {
     public const int CqlPort = 9042;
     public const int PeerPort = 7000;
     public const int AdminPort = 9180;
 
-    /// <summary>The first of some that follow one another and that nothing listens on.</summary>
+    /// <summary>The first of a block of consecutive unused addresses.</summary>
     public static IPAddress First()
     {
         while (true)

@@ -2,24 +2,24 @@ using System.Globalization;
 
 namespace Coterie.Processes.Fixtures;
 
-/// <summary>What the kernel says about a process.</summary>
+/// <summary>Process statistics from /proc.</summary>
 internal static class ProcessFigures
 {
-    /// <summary>Memory that is its own, in bytes: without files that are mapped.</summary>
+    /// <summary>Resident anonymous memory in bytes, which excludes mapped files.</summary>
     public static long Memory(int process)
     {
         var line = File.ReadLines($"/proc/{process}/status").First(line => line.StartsWith("RssAnon:", StringComparison.Ordinal));
         return long.Parse(line.Split(' ', StringSplitOptions.RemoveEmptyEntries)[1], CultureInfo.InvariantCulture) * 1024;
     }
 
-    /// <summary>Bytes that were read from disks for it.</summary>
+    /// <summary>Bytes the process has read from disk.</summary>
     public static long BytesRead(int process)
     {
         var line = File.ReadLines($"/proc/{process}/io").First(line => line.StartsWith("read_bytes:", StringComparison.Ordinal));
         return long.Parse(line.Split(' ')[1], CultureInfo.InvariantCulture);
     }
 
-    /// <summary>How often each thread has been switched away from, because it waited or because others had their turn.</summary>
+    /// <summary>Context switches per thread, voluntary and involuntary.</summary>
     public static Dictionary<string, long> Switches(int process)
     {
         var switches = new Dictionary<string, long>();
@@ -33,7 +33,7 @@ internal static class ProcessFigures
             }
             catch (IOException)
             {
-                // It has ended meanwhile.
+                // The thread has exited.
             }
         }
 

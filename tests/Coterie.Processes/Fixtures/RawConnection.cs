@@ -5,7 +5,7 @@ using System.Text;
 
 namespace Coterie.Processes.Fixtures;
 
-/// <summary>A socket that may say anything, with just enough of native protocol v4 to say it in the right place.</summary>
+/// <summary>A socket that sends arbitrary bytes, with just enough of native protocol v4 to frame them.</summary>
 internal sealed class RawConnection : IDisposable
 {
     public const byte Error = 0x00;
@@ -38,7 +38,7 @@ internal sealed class RawConnection : IDisposable
         }
     }
 
-    /// <summary>Opens one that has gone through STARTUP.</summary>
+    /// <summary>Opens a connection and completes STARTUP.</summary>
     public static async Task<RawConnection> StartedAsync(IPEndPoint node)
     {
         var connection = await OpenAsync(node);
@@ -86,7 +86,7 @@ internal sealed class RawConnection : IDisposable
         return await FillAsync(body) ? (header[4], body) : null;
     }
 
-    /// <summary>Asks and takes the error that comes back: its code and text.</summary>
+    /// <summary>Sends a frame and returns the code and message of the expected error.</summary>
     public async Task<(int Code, string Message)> RefusedAsync(byte[] frame)
     {
         await SendAsync(frame);
@@ -95,7 +95,7 @@ internal sealed class RawConnection : IDisposable
         return (BinaryPrimitives.ReadInt32BigEndian(answer.Body), Encoding.UTF8.GetString(answer.Body.AsSpan(6, BinaryPrimitives.ReadUInt16BigEndian(answer.Body.AsSpan(4)))));
     }
 
-    /// <summary>True once the other side has closed; what it sends before is thrown away.</summary>
+    /// <summary>True once the server has closed the connection; anything it sends first is discarded.</summary>
     public async Task<bool> IsClosedAsync()
     {
         var ignored = new byte[4096];
@@ -118,7 +118,7 @@ internal sealed class RawConnection : IDisposable
         }
     }
 
-    /// <summary>Says that nothing more will come, if the other side still listens.</summary>
+    /// <summary>Half-closes the connection, if it is still open.</summary>
     public void EndSending()
     {
         try
@@ -127,7 +127,7 @@ internal sealed class RawConnection : IDisposable
         }
         catch (SocketException)
         {
-            // It has closed already.
+            // The server has already closed it.
         }
     }
 

@@ -5,7 +5,7 @@ using Coterie.Testing;
 
 namespace Coterie.Processes.Fixtures;
 
-/// <summary>A cluster of three in this process, for all tests of a command that only looks at one. No test stops a node of it.</summary>
+/// <summary>A three-node in-process cluster shared by the tests of commands that only query a cluster. No test may stop its nodes.</summary>
 public sealed class SharedCluster : IAsyncLifetime
 {
     private CoterieCluster? _cluster;
@@ -19,7 +19,7 @@ public sealed class SharedCluster : IAsyncLifetime
         await client.AskAsync("CREATE KEYSPACE shared WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 3}");
         await client.AskAsync("CREATE TABLE shared.ready (id int PRIMARY KEY, at timestamp)");
 
-        // On all replicas: the shell reads at ONE if it is not told otherwise.
+        // Written at ALL, because the shell reads at ONE by default.
         await client.AskAsync("INSERT INTO shared.ready (id, at) VALUES (1, toTimestamp(now()))", ConsistencyLevel.All);
     }
 

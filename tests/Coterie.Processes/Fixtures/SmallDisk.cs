@@ -11,12 +11,12 @@ internal sealed class SmallDisk : IAsyncDisposable
     private const string Node = " && shift 2 && { \"$@\"; \"$@\"; }";
     private const string Small = "mount -t tmpfs -o size=\"$1\" coterie \"$2\"" + Node;
 
-    // What is free on this one does not show how little of it is allowed.
+    // This file system's free space does not reflect the quota.
     private const string Quota = """
         truncate -s 1G "$2.image" && mkfs.btrfs -q "$2.image" && mount -o loop "$2.image" "$2" && btrfs quota enable "$2" && btrfs qgroup limit "$1" "$2"
         """ + Node;
 
-    // Root in a user namespace of one's own, which most systems allow; else as the root that one is.
+    // Prefer a user namespace, which most systems allow; otherwise this process must be root.
     private static readonly string[][] Ways = [["--user", "--map-root-user", "--mount"], ["--mount"]];
 
     private static readonly Lazy<string[]?> SmallWay = new(() => FindWay(Small, "1m"));
@@ -30,14 +30,14 @@ internal sealed class SmallDisk : IAsyncDisposable
         _path = path;
     }
 
-    /// <summary>The shell around the node; what the node says comes out here.</summary>
+    /// <summary>The shell that runs the node and carries its output.</summary>
     public CoterieProcess Process { get; }
 
     public int NodeProcessId => int.Parse(File.ReadAllText(Outside("coterie.pid")), CultureInfo.InvariantCulture);
 
     private string Ballast => Outside("ballast");
 
-    /// <param name="byQuota">Whether a quota makes it small.</param>
+    /// <param name="byQuota">Whether the size is limited by a quota.</param>
     public static bool IsAvailable(bool byQuota = false) => WayTo(byQuota) is not null;
 
     public static SmallDisk Start(NodeConfiguration node, int megabytes, bool byQuota = false)
@@ -51,7 +51,7 @@ internal sealed class SmallDisk : IAsyncDisposable
         return new SmallDisk(new CoterieProcess(start), node.DataDirectory);
     }
 
-    /// <summary>Takes all space that is left.</summary>
+    /// <summary>Fills the remaining space.</summary>
     public void Fill()
     {
         var block = new byte[4096];
@@ -84,6 +84,6 @@ internal sealed class SmallDisk : IAsyncDisposable
         return attempt.ExitCode == 0;
     });
 
-    /// <summary>The file as this process, outside the namespace, reaches it.</summary>
+    /// <summary>The file's path from outside the mount namespace.</summary>
     private string Outside(string name) => $"/proc/{Process.Id}/root{_path}/{name}";
 }

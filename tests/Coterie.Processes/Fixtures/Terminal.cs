@@ -3,7 +3,7 @@ using System.Text;
 
 namespace Coterie.Processes.Fixtures;
 
-/// <summary>The command on a terminal of its own, made by <c>script</c> (util-linux): keys go in, what the screen would get comes out.</summary>
+/// <summary>Runs the command on a pseudo-terminal created by <c>script</c> (util-linux), sends it keys and captures its output.</summary>
 internal sealed class Terminal : IAsyncDisposable
 {
     private const string Script = "/usr/bin/script";
@@ -37,7 +37,7 @@ internal sealed class Terminal : IAsyncDisposable
         }
     }
 
-    /// <summary>Types, then waits for text that comes after.</summary>
+    /// <summary>Types the keys, then waits for the expected text in the output that follows.</summary>
     public async Task<string> TypeAsync(string keys, string expected)
     {
         var before = Screen.Length;

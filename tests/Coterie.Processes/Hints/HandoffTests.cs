@@ -4,13 +4,14 @@ using Coterie.Processes.Fixtures;
 
 namespace Coterie.Processes.Hints;
 
-/// <summary>Real processes, killed with kill -9: what a node missed comes back to it by itself, also when the node that kept it was killed too.</summary>
+/// <summary>Hinted handoff between real processes killed with kill -9: a node receives the writes it missed, even if the node holding the hints was killed
+/// too.</summary>
 public sealed class HandoffTests
 {
     private const int Writes = 200;
 
     [Fact]
-    public async Task A_killed_node_gets_what_it_missed_although_the_keeper_of_it_was_killed_too()
+    public async Task A_killed_node_receives_its_hints_even_if_their_holder_was_killed_too()
     {
         using var directory = new TemporaryDirectory();
         var nodes = NodeConfiguration.Cluster(directory.Path, 3);
@@ -35,7 +36,7 @@ public sealed class HandoffTests
             await RestartAsync(processes, nodes, 2);
             await Until.TrueAsync("nothing waits any more", async () => await WaitingAsync(nodes[0]) == 0);
 
-            // The others are gone, so that nobody but this node can answer.
+            // Kill the others, so that only this node can answer.
             await KillAsync(processes, 0);
             await KillAsync(processes, 1);
             await using var alone = await Client.ConnectAsync(nodes[2].Cql);
@@ -51,7 +52,7 @@ public sealed class HandoffTests
     }
 
     [Fact]
-    public async Task At_ANY_a_write_succeeds_with_its_replica_down_and_is_there_when_all_is_back()
+    public async Task A_write_at_ANY_succeeds_with_its_replica_down_and_is_readable_after_restart()
     {
         using var directory = new TemporaryDirectory();
         var nodes = NodeConfiguration.Cluster(directory.Path, 2);
@@ -63,7 +64,7 @@ public sealed class HandoffTests
                 await client.CreateTableAsync(replicas: 1);
                 await KillAsync(processes, 1);
 
-                // With one replica each, about half of the partitions have none that is alive.
+                // With a replication factor of 1, about half of the partitions have no live replica.
                 await Until.TrueAsync("the killed node is seen dead", async () => await UnavailableAsync(client) > 0);
                 for (var id = 1_000; id < 1_000 + Writes; id++)
                 {
@@ -115,7 +116,7 @@ public sealed class HandoffTests
         }
     }
 
-    /// <summary>Hints that wait at the node, as it says itself.</summary>
+    /// <summary>The number of pending hints that the node reports.</summary>
     private static async Task<long> WaitingAsync(NodeConfiguration node)
     {
         using var client = new HttpClient();

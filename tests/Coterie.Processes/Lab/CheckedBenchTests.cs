@@ -4,8 +4,9 @@ using Coterie.Processes.Fixtures;
 
 namespace Coterie.Processes.Lab;
 
-/// <summary><c>coterie bench</c> with the workloads that know what they have written.</summary>
-/// <remarks>It runs for a time, not for a number of writes. On a machine that is too busy to do enough in that time, a test runs it again for twice as long.</remarks>
+/// <summary><c>coterie bench</c> with the workloads that verify their writes.</summary>
+/// <remarks>The command runs for a fixed time, not a fixed number of writes. If a busy machine does too little in that time, the test retries with twice the
+/// duration.</remarks>
 public sealed class CheckedBenchTests(SharedCluster shared)
 {
     private const int SecondsMax = 64;
@@ -13,7 +14,7 @@ public sealed class CheckedBenchTests(SharedCluster shared)
     [Theory]
     [InlineData("carts", true)]
     [InlineData("events", false)]
-    public async Task Bench_looks_for_all_that_it_has_written(string workload, bool leaderBased)
+    public async Task Bench_verifies_all_its_writes(string workload, bool leaderBased)
     {
         string[] keyspace = leaderBased ? ["--leader-based"] : [];
         var operations = 0L;
@@ -32,7 +33,7 @@ public sealed class CheckedBenchTests(SharedCluster shared)
     }
 
     [Fact]
-    public async Task What_somebody_takes_away_meanwhile_is_lost_and_bench_fails()
+    public async Task Bench_reports_lost_writes_and_fails_if_the_table_is_truncated()
     {
         await using var client = await shared.Cluster.ConnectAsync();
         for (var seconds = 4; ; seconds *= 2)
@@ -45,13 +46,13 @@ public sealed class CheckedBenchTests(SharedCluster shared)
             {
                 var table = (await TablesAsync()).Except(before).SingleOrDefault();
 
-                // More than can be on their way: what meets the TRUNCATE is written again after it.
+                // Wait for more rows than can be in flight: a write that races with the TRUNCATE is retried after it.
                 await Until.TrueAsync("much is there", async () => !IsWriting(bench) || (await client.AskAsync($"SELECT * FROM coterie_bench.{table}")).Rows.Count > 20);
                 await client.AskAsync($"TRUNCATE coterie_bench.{table}");
             }
             catch (CqlErrorException) when (!IsWriting(bench))
             {
-                // It has ended, and dropped its table.
+                // The benchmark has ended and dropped its table.
             }
 
             if (IsWriting(bench))
@@ -73,7 +74,7 @@ public sealed class CheckedBenchTests(SharedCluster shared)
     [Theory]
     [InlineData("--workload", "carts")]
     [InlineData("--leader-based")]
-    public async Task The_limit_has_nothing_to_look_for(params string[] options)
+    public async Task The_limit_option_is_refused_with_verifying_workloads(params string[] options)
     {
         var refused = await CoterieCommand.RunAsync(["bench", "--limit", .. options]);
         Assert.Equal(64, refused.ExitCode);

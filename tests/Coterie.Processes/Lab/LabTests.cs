@@ -10,7 +10,7 @@ namespace Coterie.Processes.Lab;
 public sealed class LabTests
 {
     [Fact]
-    public async Task When_the_node_that_leads_is_killed_the_leaderless_keyspace_goes_on_and_neither_loses_a_write()
+    public async Task Killing_the_leader_loses_no_write_and_leaves_the_leaderless_keyspace_available()
     {
         var lab = await CoterieCommand.RunAsync("lab", "failover", "--rounds", "2", "--calm", "1", "--down", "2", "--rate", "100", "--json");
 
@@ -21,14 +21,14 @@ public sealed class LabTests
         Assert.True((long)report["leaderless"]!["unknown"]! == 0, lab.Output);
         Assert.All(["leaderless", "leader_based", "conditional"], name => Assert.InRange((double)report[name]!["longest_gap_ms"]!, 0.1, double.MaxValue));
 
-        // Often the same one twice: leadership goes back to the member that should have it.
+        // Both faults often hit the same node, because leadership returns to the preferred leader.
         Assert.Equal(2, report["faults"]!.AsArray().Count);
     }
 
     [Theory]
     [InlineData("carts")]
     [InlineData("events")]
-    public async Task Carts_and_events_live_through_a_kill_without_losing_anything_and_nothing_comes_back(string workload)
+    public async Task Carts_and_events_survive_a_kill_without_lost_or_resurrected_data(string workload)
     {
         var lab = await CoterieCommand.RunAsync("lab", "failover", "--workload", workload, "--rounds", "1", "--calm", "1", "--down", "2", "--rate", "100", "--json");
 
@@ -40,7 +40,7 @@ public sealed class LabTests
     }
 
     [Fact]
-    public async Task A_cluster_that_runs_already_can_be_paused_and_shows_a_timeline()
+    public async Task Lab_pauses_the_leader_of_an_existing_cluster_and_shows_a_timeline()
     {
         await using var cluster = await DevCluster.StartAsync();
         using var directory = new TemporaryDirectory();
@@ -58,7 +58,7 @@ public sealed class LabTests
         Assert.Matches(@"\| acknowledged and lost +\| +0 \| +0 \| +0 \|", lab.Output);
         Assert.DoesNotContain('\e', lab.Output);
 
-        // What it made there is gone again.
+        // The lab has dropped its tables.
         await using var client = await cluster.ConnectAsync();
         foreach (var keyspace in new[] { "coterie_lab_leader_based", "coterie_lab_leaderless" })
         {
@@ -67,7 +67,7 @@ public sealed class LabTests
     }
 
     [Fact]
-    public async Task A_node_of_a_cluster_that_runs_already_is_brought_back_as_it_was_started()
+    public async Task A_node_of_an_existing_cluster_is_restarted_with_its_original_command()
     {
         using var directory = new TemporaryDirectory();
         var configurations = NodeConfiguration.Cluster(directory.Path, 3);
@@ -85,7 +85,7 @@ public sealed class LabTests
         }
         finally
         {
-            // The one that was brought back is nobody's child.
+            // The restarted node is not a child of this process, so find it by its pid file.
             var now = configurations.Select(one => Path.Combine(one.DataDirectory, "coterie.pid")).Where(File.Exists).Select(path => int.Parse(File.ReadAllText(path), CultureInfo.InvariantCulture));
             foreach (var process in now.Where(Signals.IsAlive))
             {
@@ -105,14 +105,14 @@ public sealed class LabTests
     [InlineData("--calm", "0", "--calm must be from 0.1 to 600")]
     [InlineData("--down", "601", "--down must be from 0.1 to 600")]
     [InlineData("--register-reads", "SOME", "--register-reads must be one of: ALL, ANY, EACH_QUORUM, LOCAL_ONE, LOCAL_QUORUM, LOCAL_SERIAL, ONE, QUORUM, SERIAL, THREE, TWO")]
-    public async Task What_makes_no_sense_is_refused(string option, string value, string problem)
+    public async Task Invalid_options_are_refused(string option, string value, string problem)
     {
         var refused = await CoterieCommand.RunAsync("lab", "failover", option, value);
         Assert.Equal((64, $"coterie: {problem}"), (refused.ExitCode, refused.ErrorLines[0]));
     }
 
     [Fact]
-    public async Task A_leader_that_is_cut_off_from_the_others_loses_nothing_and_nobody_elses_network_is_touched()
+    public async Task Partitioning_the_leader_loses_nothing_and_leaves_the_host_network_untouched()
     {
         var rules = File.ReadAllText("/proc/net/route") + File.ReadAllText("/proc/net/fib_trie");
         var lab = await CoterieCommand.RunAsync("lab", "partition", "--rounds", "1", "--calm", "1", "--down", "4", "--rate", "100", "--json");
@@ -139,13 +139,13 @@ public sealed class LabTests
         Assert.InRange(violation.Count, 2, 6);
         Assert.All(violation, call => Assert.Matches(@"^register \d: (read|write) \d+( if \d+)? at 127\.\d+\.\d+\.\d+:\d+, from \d+\.\d+ s to (\d+\.\d+ s|unknown)$", call));
 
-        // What the nodes hold stays after a failure.
+        // The lab keeps the nodes' data after a failure.
         var kept = lab.ErrorLines.Single(line => line.Contains("are kept in ", StringComparison.Ordinal)).Split("are kept in ")[1];
         Directory.Delete(kept, recursive: true);
     }
 
     [Fact]
-    public async Task A_partition_of_a_cluster_that_runs_already_is_refused()
+    public async Task Partitioning_an_existing_cluster_is_refused()
     {
         var refused = await CoterieCommand.RunAsync("lab", "partition", "--contact", "127.0.0.1");
         Assert.Equal(64, refused.ExitCode);
@@ -153,14 +153,14 @@ public sealed class LabTests
     }
 
     [Fact]
-    public async Task A_picture_that_cannot_be_written_is_refused_before_anything_is_done()
+    public async Task An_unwritable_SVG_path_is_refused_before_the_run()
     {
         var refused = await CoterieCommand.RunAsync("lab", "failover", "--svg", "/nowhere/timeline.svg");
         Assert.Equal((64, "coterie: --svg: there is no directory /nowhere"), (refused.ExitCode, refused.ErrorLines[0]));
     }
 
     [Fact]
-    public async Task Where_no_node_answers_it_says_so()
+    public async Task Lab_reports_an_unreachable_contact_node()
     {
         var nobody = Addresses.First();
         var refused = await CoterieCommand.RunAsync("lab", "failover", "--contact", nobody.ToString());

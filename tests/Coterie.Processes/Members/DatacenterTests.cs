@@ -4,7 +4,7 @@ using Coterie.Processes.Fixtures;
 
 namespace Coterie.Processes.Members;
 
-/// <summary>A cluster comes to another data centre, and leaves the first, as clients of either see it.</summary>
+/// <summary>A cluster expands to a second data centre and leaves the first, as seen by clients of both.</summary>
 [Long]
 public sealed class DatacenterTests : IDisposable
 {
@@ -34,7 +34,7 @@ public sealed class DatacenterTests : IDisposable
         await using var six = nodes[5].Start(join);
         await Task.WhenAll(four.LineAsync(" Up: "), five.LineAsync(" Up: "), six.LineAsync(" Up: "));
 
-        // A client of the new data centre is served there when everything is there, and is told so until then.
+        // Clients of the new data centre get Unavailable until it has all the data.
         await using var there = await Client.ConnectAsync(nodes[3].Cql);
         Assert.Equal("Unavailable", (await Assert.ThrowsAsync<Clients.Cql.CqlErrorException>(() => there.AskAsync("SELECT id FROM shop.cart", ConsistencyLevel.LocalQuorum))).CodeName);
         await client.AskAsync("ALTER KEYSPACE shop WITH replication = {'class': 'NetworkTopologyStrategy', 'dc1': 3, 'dc2': 3}");
@@ -46,7 +46,7 @@ public sealed class DatacenterTests : IDisposable
         await writes.WriteAsync(100, 100, ConsistencyLevel.EachQuorum);
         await NodeMetrics.AtRestAsync(nodes[3]);
 
-        // dc1 is needed as long as the keyspace says so.
+        // The nodes of dc1 cannot leave while the keyspace has replicas there.
         var needed = await AskAsync("leave", nodes[0]);
         Assert.Contains("Keyspace 'shop' keeps 3 replicas in the data centre 'dc1', which would have 2 nodes left", needed.Error, StringComparison.Ordinal);
         await there.AskAsync("ALTER KEYSPACE shop WITH replication = {'class': 'NetworkTopologyStrategy', 'dc2': 3}");
@@ -57,7 +57,7 @@ public sealed class DatacenterTests : IDisposable
         Assert.Equal(3, (await AskAsync("ring", nodes[3])).Output.Split('\n').Count(static line => line.Contains("| member", StringComparison.Ordinal)));
     }
 
-    /// <summary>How many rows there are; null: it is not answered yet.</summary>
+    /// <summary>The row count, or null if the read is still unavailable.</summary>
     private static async Task<int?> CountAsync(Clients.Cql.CqlClientConnection client, ConsistencyLevel level)
     {
         try

@@ -30,7 +30,7 @@ public sealed class MembershipTests : IDisposable
         var writes = new AcknowledgedWrites(nodes[0].Cql);
         await writes.WriteAsync(100, 100, ConsistencyLevel.Quorum);
 
-        // Both at once, and the commands of those that are there refuse what would harm.
+        // Two nodes join at once. Then the members refuse unsafe commands.
         string[] join = ["--join", nodes[0].Peer.ToString(), "--join", nodes[1].Peer.ToString()];
         await using var four = nodes[3].Start(join);
         await using var five = nodes[4].Start(join);
@@ -67,7 +67,7 @@ public sealed class MembershipTests : IDisposable
     }
 
     [Fact]
-    public async Task A_node_that_was_told_to_leave_stays_if_somebody_takes_it_back_in_time()
+    public async Task A_leaving_node_stays_if_the_leave_is_cancelled_in_time()
     {
         var nodes = NodeConfiguration.Growing(_directory.Path, first: 3, joining: 0);
         await using var one = nodes[0].Start();
@@ -99,7 +99,7 @@ public sealed class MembershipTests : IDisposable
         await writes.VerifyAsync(client, ConsistencyLevel.All);
     }
 
-    /// <summary>Three nodes with three copies, of which one burns: without another it could not be removed.</summary>
+    /// <summary>One of three nodes is lost at replication factor 3, so it cannot be removed without a replacement.</summary>
     [Fact]
     public async Task A_new_node_takes_the_place_of_a_dead_one()
     {
@@ -129,7 +129,7 @@ public sealed class MembershipTests : IDisposable
         await writes.VerifyAsync(client, ConsistencyLevel.All);
         await RefusesToStartAsync(nodes[2], []);
 
-        // The new one has the dead one's place among those that agree by Raft, too: with it two of three are left when another dies.
+        // The replacement also takes the dead node's place in the Raft group, so a majority survives another failure.
         one.Signal(PosixSignalNumber.Kill);
         await one.ExitAsync();
         await using var other = await Client.ConnectAsync(nodes[3].Cql);
@@ -137,7 +137,7 @@ public sealed class MembershipTests : IDisposable
         Assert.Equal(100, Client.Int(Assert.Single((await other.AskAsync("SELECT v FROM bank.accounts WHERE k = 1")).Rows)[0]));
     }
 
-    /// <summary>Three nodes of which two burn: the last one is no majority, and nobody could join.</summary>
+    /// <summary>Two of three nodes are lost. The survivor is not a majority, so no node can join until it takes over.</summary>
     [Fact]
     public async Task The_last_of_three_nodes_takes_over_and_others_join()
     {
@@ -176,7 +176,7 @@ public sealed class MembershipTests : IDisposable
     private static Task<CommandResult> AskAsync(string command, NodeConfiguration contact, params string[] arguments) =>
         CoterieCommand.RunAsync([command, .. arguments, "--contact", contact.Admin.ToString()]);
 
-    /// <summary>Its data is of a member that is none any more, and may hold what was deleted since.</summary>
+    /// <summary>The node is no longer a member, and its data may contain rows that have since been deleted.</summary>
     private static async Task RefusesToStartAsync(NodeConfiguration node, string[] join)
     {
         await using var again = node.Start(join);

@@ -4,7 +4,7 @@ using Coterie.Processes.Fixtures;
 
 namespace Coterie.Processes.Members;
 
-/// <summary>A node is started in another rack, as after its server was carried there.</summary>
+/// <summary>A node restarts in another rack, as if its server had been moved.</summary>
 public sealed class RackTests : IDisposable
 {
     private const int Rows = 300;
@@ -13,7 +13,7 @@ public sealed class RackTests : IDisposable
 
     public void Dispose() => _directory.Dispose();
 
-    /// <summary>Of the two nodes that shared a rack each had a part of its copies; then one has all of them, and the other shares those of the next rack.</summary>
+    /// <summary>Two nodes split a rack's replicas. After the move one holds them all, and the other shares the replicas of its new rack.</summary>
     [Fact]
     public async Task Rows_move_when_a_node_is_started_in_another_rack_and_no_read_misses_any()
     {
@@ -45,7 +45,7 @@ public sealed class RackTests : IDisposable
         });
         await NodeMetrics.AtRestAsync(nodes[0]);
 
-        // Who is alone in its rack now has a copy of everything.
+        // The node that is now alone in its rack has a replica of every row.
         await writes.VerifyAsync(client, ConsistencyLevel.All);
         moved.Signal(PosixSignalNumber.Kill);
         three.Signal(PosixSignalNumber.Kill);

@@ -24,7 +24,7 @@ public sealed class AcceptLossTests : IDisposable
         var writes = new AcknowledgedWrites(nodes[0].Cql);
         await writes.WriteAsync(100, 100, ConsistencyLevel.All);
 
-        // Alive: refused, by address and by id, and nobody has given anything up.
+        // Accepting the loss of a live or unknown node is refused, and no data is given up.
         var alive = await AcceptAsync(nodes[0], nodes[2].Cql.ToString());
         Assert.Equal(1, alive.ExitCode);
         Assert.Contains("is not lost: it answers; nothing was given up", alive.Error, StringComparison.Ordinal);

@@ -3,12 +3,13 @@ using Coterie.Processes.Fixtures;
 
 namespace Coterie.Processes.Shell;
 
-/// <summary><c>COPY</c> in <c>coterie cql</c>: files as people have them into real nodes, and out again.</summary>
+/// <summary><c>COPY</c> in <c>coterie cql</c>: imports realistic files into real nodes and exports them again.</summary>
 public sealed class CopyTests(SharedCluster shared) : IDisposable
 {
     private const string Columns = "(shop text, article int, name text, price decimal, weight double, added date, seen timestamp, sold boolean, tags set<text>, PRIMARY KEY (shop, article))";
 
-    /// <summary>What a spreadsheet in German saves: a title, the header, decimal commas, a column without anything in it. Four rows cannot be written. A bar stands for the delimiter.</summary>
+    /// <summary>A file saved by a German spreadsheet: a title, the header, decimal commas and an empty column. Four rows are invalid. A bar stands for the
+    /// delimiter.</summary>
     private const string Saved = """
         Goods of all shops|||||||||
         Shop|Article|Name|Price|Weight|Added|Seen|Sold|Tags|
@@ -37,7 +38,7 @@ public sealed class CopyTests(SharedCluster shared) : IDisposable
     [Theory]
     [InlineData("utf-8", ';')]
     [InlineData("utf-16", '\t')]
-    public async Task What_a_spreadsheet_saved_is_written_and_comes_out_again_as_the_same_rows(string encoding, char delimiter)
+    public async Task A_spreadsheet_file_round_trips_through_import_and_export(string encoding, char delimiter)
     {
         var (goods, again) = ($"shared.goods_{encoding[4..]}", $"shared.goods_{encoding[4..]}_again");
         await SucceedAsync($"CREATE TABLE {goods} {Columns}; CREATE TABLE {again} {Columns}");
@@ -57,7 +58,7 @@ public sealed class CopyTests(SharedCluster shared) : IDisposable
     }
 
     [Fact]
-    public async Task Refused_rows_are_in_a_file_of_their_own_and_are_written_from_it_once_they_are_corrected()
+    public async Task Refused_rows_go_to_a_separate_file_that_can_be_corrected_and_imported()
     {
         await SucceedAsync($"CREATE TABLE shared.goods {Columns}");
         await SaveAsync("goods.csv", "utf-8", ';');
@@ -84,7 +85,7 @@ public sealed class CopyTests(SharedCluster shared) : IDisposable
     [Theory]
     [InlineData("eventual")]
     [InlineData("global")]
-    public async Task Of_rows_with_one_key_the_last_in_the_file_stands(string consistency)
+    public async Task The_last_row_in_the_file_wins_for_a_duplicate_key(string consistency)
     {
         await SucceedAsync($$"""
             CREATE KEYSPACE copied_{{consistency}} WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 3} AND consistency = '{{consistency}}';
@@ -102,7 +103,7 @@ public sealed class CopyTests(SharedCluster shared) : IDisposable
         Assert.Equal(expected.Order(), written.Order());
     }
 
-    /// <summary>With the byte-order mark that spreadsheets put in front, and their line ends.</summary>
+    /// <summary>Saves the file with a byte-order mark and CRLF line ends, as spreadsheets do.</summary>
     private Task SaveAsync(string name, string encoding, char delimiter) =>
         File.WriteAllTextAsync(_directory[name], Saved.ReplaceLineEndings("\r\n").Replace('|', delimiter), Encoding.GetEncoding(encoding));
 

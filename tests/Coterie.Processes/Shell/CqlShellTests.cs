@@ -3,7 +3,7 @@ using Coterie.Processes.Fixtures;
 
 namespace Coterie.Processes.Shell;
 
-/// <summary><c>coterie cql</c> with statements from the command line or a pipe: for scripts, so text is plain and errors end it.</summary>
+/// <summary><c>coterie cql</c> in script mode, with statements from the command line or a pipe: output is plain and the first error ends the run.</summary>
 public sealed class CqlShellTests(SharedCluster shared)
 {
     [Fact]
@@ -48,7 +48,7 @@ public sealed class CqlShellTests(SharedCluster shared)
     }
 
     [Fact]
-    public async Task The_level_is_the_one_that_was_asked_for()
+    public async Task The_shell_uses_the_requested_consistency_level()
     {
         var ran = await shared.Cluster.ShellAsync("--consistency", "SERIAL", "-e", "CONSISTENCY; SELECT * FROM shared.ready WHERE id = 1; INSERT INTO shared.ready (id) VALUES (1)");
         Assert.Equal(1, ran.ExitCode);
@@ -62,7 +62,7 @@ public sealed class CqlShellTests(SharedCluster shared)
     }
 
     [Fact]
-    public async Task A_condition_is_agreed_on_at_the_serial_level_that_was_set()
+    public async Task A_conditional_update_uses_the_configured_serial_level()
     {
         var ran = await shared.Cluster.ShellAsync("-e", "SERIAL CONSISTENCY LOCAL_SERIAL; UPDATE shared.ready SET at = 0 WHERE id = 99 IF EXISTS; SERIAL CONSISTENCY QUORUM");
         Assert.Equal(1, ran.ExitCode);
@@ -99,7 +99,7 @@ public sealed class CqlShellTests(SharedCluster shared)
     }
 
     [Fact]
-    public async Task Text_that_would_steer_a_terminal_is_shown_escaped()
+    public async Task Terminal_control_characters_are_shown_escaped()
     {
         await using var client = await shared.Cluster.ConnectAsync();
         await client.AskAsync("CREATE TABLE shared.steer (id int PRIMARY KEY, v text)");
@@ -110,7 +110,7 @@ public sealed class CqlShellTests(SharedCluster shared)
     }
 
     [Fact]
-    public async Task Where_nobody_or_something_else_answers_the_error_says_so()
+    public async Task An_unreachable_or_non_CQL_server_is_reported()
     {
         var nobody = Addresses.First();
         var refused = await CoterieCommand.RunAsync("cql", "--contact", nobody.ToString(), "-e", "SELECT 1");
@@ -124,7 +124,7 @@ public sealed class CqlShellTests(SharedCluster shared)
     }
 
     [Fact]
-    public async Task Where_a_server_speaks_no_TLS_the_error_says_so()
+    public async Task A_server_without_TLS_is_reported()
     {
         var directory = Directory.CreateTempSubdirectory("coterie-authority-");
         try

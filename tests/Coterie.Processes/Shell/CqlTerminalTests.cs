@@ -11,7 +11,7 @@ public sealed class CqlTerminalTests(SharedCluster shared)
     private const string ControlD = "\u0004";
 
     [Fact]
-    public async Task Statements_take_several_lines_and_come_back_and_errors_do_not_end_the_shell()
+    public async Task The_shell_supports_multiline_statements_and_history_and_survives_errors()
     {
         await using var terminal = await StartAsync(columns: 100);
         await terminal.TypeAsync("USE shared;\r", "cql:shared> ");

@@ -27,7 +27,7 @@ public sealed class ReportTests(SharedCluster shared)
     }
 
     [Fact]
-    public async Task Ring_shows_who_owns_what()
+    public async Task Ring_shows_each_nodes_tokens_and_ownership()
     {
         var cluster = shared.Cluster;
 
@@ -42,7 +42,7 @@ public sealed class ReportTests(SharedCluster shared)
     }
 
     [Fact]
-    public async Task A_node_that_is_down_is_shown_as_down_by_both()
+    public async Task Status_and_ring_show_a_dead_node_as_down()
     {
         await using var cluster = await PatientCluster.StartAsync();
         await cluster.Nodes[1].KillAsync();
@@ -60,7 +60,7 @@ public sealed class ReportTests(SharedCluster shared)
     }
 
     [Fact]
-    public async Task Who_leads_a_leader_based_keyspace_is_shown()
+    public async Task Status_shows_the_leader_of_a_leader_based_keyspace()
     {
         var cluster = shared.Cluster;
         await using var client = await cluster.ConnectAsync();
@@ -70,7 +70,7 @@ public sealed class ReportTests(SharedCluster shared)
         string[] metrics = [];
         var text = "";
 
-        // The first that is elected may hand over to the one whose place it is: what is compared must be of one moment.
+        // The first leader may hand over to the preferred one, so retry until all the reports agree.
         await Until.TrueAsync("the status names a leader, as a table and as JSON, and it leads by its own metrics", async () =>
         {
             var status = JsonNode.Parse((await CoterieCommand.RunAsync("status", "--json", "--contact", cluster.Admin(2).ToString())).Output)!;
@@ -94,7 +94,7 @@ public sealed class ReportTests(SharedCluster shared)
     }
 
     [Fact]
-    public async Task Whether_a_node_is_ready_is_the_exit_status()
+    public async Task The_exit_status_reports_readiness()
     {
         await using var cluster = await PatientCluster.StartAsync(2);
         string[] ask = ["status", "--ready", "--contact", cluster.Admin(1).ToString()];
@@ -110,7 +110,7 @@ public sealed class ReportTests(SharedCluster shared)
     [Theory]
     [InlineData("status")]
     [InlineData("ring")]
-    public async Task Where_no_node_answers_the_error_says_what_to_do(string command)
+    public async Task The_error_for_an_unreachable_node_suggests_a_fix(string command)
     {
         var nobody = Addresses.First();
         var refused = await CoterieCommand.RunAsync(command, "--contact", nobody.ToString());
@@ -120,7 +120,7 @@ public sealed class ReportTests(SharedCluster shared)
     }
 
     [Fact]
-    public async Task Where_something_else_answers_the_error_says_so()
+    public async Task A_contact_that_is_not_an_admin_port_is_reported()
     {
         var refused = await CoterieCommand.RunAsync("status", "--contact", shared.Cluster.Cql(1).ToString());
         Assert.Equal(69, refused.ExitCode);
@@ -130,7 +130,7 @@ public sealed class ReportTests(SharedCluster shared)
     private static Task AllSeeAllAsync(CoterieCluster cluster) => Until.TrueAsync("all nodes see all nodes", async () =>
         (await CoterieCommand.RunAsync("status", "--contact", cluster.Admin(1).ToString())).Output.Split('\n').Count(line => line.Contains(" UUU ", StringComparison.Ordinal)) == 3);
 
-    /// <summary>The cells of the row that begins so.</summary>
+    /// <summary>The cells of the row whose first cell is <paramref name="first"/>.</summary>
     private static string[] Row(string table, string first) =>
         table.Split('\n').Select(line => line.Split('|', StringSplitOptions.TrimEntries)).First(cells => cells.Length > 1 && cells[1] == first)[1..];
 }

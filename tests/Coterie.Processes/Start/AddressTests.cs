@@ -6,7 +6,7 @@ using Coterie.Processes.Fixtures;
 
 namespace Coterie.Processes.Start;
 
-/// <summary>Where a node is: its configuration says it, by addresses or by names, and may say something else at the next start.</summary>
+/// <summary>A node's addresses are configured as IP addresses or host names, and may change between starts.</summary>
 public sealed class AddressTests : IDisposable
 {
     private readonly TemporaryDirectory _directory = new();
@@ -14,7 +14,7 @@ public sealed class AddressTests : IDisposable
     public void Dispose() => _directory.Dispose();
 
     [Fact]
-    public async Task A_node_that_is_started_at_other_addresses_is_the_same_member_there()
+    public async Task A_node_restarted_at_new_addresses_keeps_its_identity()
     {
         var nodes = NodeConfiguration.Cluster(_directory.Path, 3);
         await using var first = nodes[0].Start();
@@ -44,7 +44,7 @@ public sealed class AddressTests : IDisposable
     }
 
     [Fact]
-    public async Task Addresses_may_be_names_of_hosts()
+    public async Task Addresses_may_be_host_names()
     {
         var node = NodeConfiguration.Cluster(_directory.Path, 1)[0];
         var ports = FreePorts(3);

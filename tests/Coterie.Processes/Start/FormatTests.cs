@@ -8,7 +8,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Coterie.Processes.Start;
 
-/// <summary>A program that is too old for the data in its directory: nothing starts, and nothing is harmed.</summary>
+/// <summary>A binary that is too old for its data directory refuses to start and leaves the data untouched.</summary>
 public sealed class FormatTests : IDisposable
 {
     private const int Refused = 78;
@@ -35,7 +35,7 @@ public sealed class FormatTests : IDisposable
 
     [Fact]
     [Long]
-    public async Task Version_0_1_0_which_knows_of_no_levels_refuses_newer_data_too_and_says_which_version_reads_it()
+    public async Task Version_0_1_0_without_format_levels_refuses_newer_data_and_names_the_required_version()
     {
         var node = await StoreAsync(FormatLevel.Newest);
         var before = Content(node);
@@ -54,7 +54,7 @@ public sealed class FormatTests : IDisposable
         Assert.Equal("kept", Client.Text(Assert.Single((await client.AskAsync("SELECT v FROM kept.t WHERE k = 1")).Rows)[0]));
     }
 
-    /// <summary>A node that has stored a row, and has stopped, and whose store has this level.</summary>
+    /// <summary>A stopped node whose store has one row and the given format level.</summary>
     private async Task<NodeConfiguration> StoreAsync(FormatLevel level)
     {
         var node = NodeConfiguration.Cluster(_directory.Path, 1)[0];
@@ -71,7 +71,7 @@ public sealed class FormatTests : IDisposable
         return node;
     }
 
-    /// <summary>A damaged store is set aside only where there are others to fill a new one.</summary>
+    /// <summary>Adds two peers, because a node sets a damaged store aside only if peers could refill a new one.</summary>
     private static string WriteAsOneOfThree(NodeConfiguration node)
     {
         foreach (var other in new[] { 1, 2 })
@@ -82,7 +82,7 @@ public sealed class FormatTests : IDisposable
         return node.Write();
     }
 
-    /// <summary>All that is stored, but for what RocksDB notes of each attempt to open it.</summary>
+    /// <summary>Hashes of all stored files except the pid file and RocksDB's info logs, which change on every attempt to open the store.</summary>
     private static List<string> Content(NodeConfiguration node) =>
     [
         .. Directory.EnumerateFiles(node.DataDirectory, "*", SearchOption.AllDirectories).Order(StringComparer.Ordinal)

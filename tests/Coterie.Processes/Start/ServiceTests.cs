@@ -13,7 +13,7 @@ public sealed class ServiceTests : IDisposable
     public void Dispose() => _directory.Dispose();
 
     [Fact]
-    public async Task SIGTERM_answers_what_is_in_flight_and_ends_with_success()
+    public async Task SIGTERM_drains_in_flight_requests_and_exits_with_success()
     {
         var node = NodeConfiguration.Cluster(_directory.Path, 1)[0];
         await using var process = await node.StartUpAsync();

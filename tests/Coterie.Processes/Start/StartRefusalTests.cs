@@ -5,7 +5,7 @@ using Coterie.Processes.Fixtures;
 
 namespace Coterie.Processes.Start;
 
-/// <summary><c>coterie start</c> refuses what it cannot run, with one line for each problem and all at once.</summary>
+/// <summary><c>coterie start</c> refuses an invalid configuration and reports all problems at once, one per line.</summary>
 public sealed class StartRefusalTests : IDisposable
 {
     private const int Refused = 78;
@@ -15,7 +15,7 @@ public sealed class StartRefusalTests : IDisposable
     public void Dispose() => _directory.Dispose();
 
     [Fact]
-    public async Task Every_problem_has_its_line_and_all_come_at_once()
+    public async Task All_problems_are_reported_at_once_one_per_line()
     {
         var node = NodeConfiguration.Cluster(_directory.Path, 1)[0];
         using var stranger = Listener(node.Cql);
@@ -77,7 +77,7 @@ public sealed class StartRefusalTests : IDisposable
     [InlineData("Peer:Address", "192.0.2.1:7000", "is not a loopback address, so others can reach it: this requires Peer:Tls=Required, or --insecure-no-auth-no-tls")]
     [InlineData("Cql:Address", "0.0.0.0:9042", "stands for every interface; name the address that others use to reach this node")]
     [InlineData("Admin:Address", "192.0.2.1:9180", "is not a loopback address, so others can reach it: this requires Authentication:Enabled=true and Cql:Tls")]
-    public async Task Addresses_that_others_reach_are_refused(string key, string value, string why)
+    public async Task Non_loopback_addresses_are_refused(string key, string value, string why)
     {
         var node = NodeConfiguration.Cluster(_directory.Path, 1)[0];
         var refused = await CoterieCommand.RunAsync("start", "--config", node.Write(), $"--{key}={value}");
@@ -86,13 +86,13 @@ public sealed class StartRefusalTests : IDisposable
     }
 
     [Fact]
-    public async Task The_flag_with_the_honest_name_lets_an_address_pass_but_never_the_admin_address()
+    public async Task The_insecure_flag_allows_non_loopback_addresses_except_the_admin_address()
     {
         var node = NodeConfiguration.Cluster(_directory.Path, 1)[0];
         var refused = await CoterieCommand.RunAsync(
             "start", "--config", node.Write(), "--insecure-no-auth-no-tls", "--Cql:Address=192.0.2.1:9042", "--Admin:Address=192.0.2.1:9180");
 
-        // What is left of the first is that this machine does not have such an address.
+        // The only remaining error for the CQL address is that this machine does not have it.
         Assert.DoesNotContain("Cql:Address '192.0.2.1:9042' is not a loopback", refused.Error, StringComparison.Ordinal);
         Assert.Contains("Cql:Address 192.0.2.1:9042: this machine does not have that address", refused.Error, StringComparison.Ordinal);
         Assert.Contains("Admin:Address '192.0.2.1:9180' is not a loopback address", refused.Error, StringComparison.Ordinal);
@@ -109,7 +109,7 @@ public sealed class StartRefusalTests : IDisposable
         Assert.Contains("Tls:Certificate is missing", wrong.Error, StringComparison.Ordinal);
     }
 
-    /// <summary>A node would start with it, and warn.</summary>
+    /// <summary>A node would start with this certificate and only warn.</summary>
     [Fact]
     public async Task A_certificate_for_another_address_is_found_by_the_check()
     {
@@ -125,7 +125,7 @@ public sealed class StartRefusalTests : IDisposable
     [Theory]
     [InlineData("{ nonsense", "coterie.json: ")]
     [InlineData("{}", "ClusterName is missing")]
-    public async Task A_file_that_says_nothing_is_refused(string content, string why)
+    public async Task A_malformed_configuration_file_is_refused(string content, string why)
     {
         var path = _directory["coterie.json"];
         await File.WriteAllTextAsync(path, content, TestContext.Current.CancellationToken);
@@ -135,7 +135,7 @@ public sealed class StartRefusalTests : IDisposable
     }
 
     [Fact]
-    public async Task A_file_that_is_not_there_is_refused()
+    public async Task A_missing_configuration_file_is_refused()
     {
         var refused = await CoterieCommand.RunAsync("start", "--config", _directory["none.json"]);
         Assert.Equal(Refused, refused.ExitCode);

@@ -2,7 +2,7 @@ using Coterie.Processes.Fixtures;
 
 namespace Coterie.Processes.Start;
 
-/// <summary>A node sends metrics and traces where it is told to, and pays for nothing of it where it is not.</summary>
+/// <summary>A node exports metrics and traces if an endpoint is configured, and has no telemetry overhead otherwise.</summary>
 public sealed class TelemetryTests : IDisposable
 {
     private readonly TemporaryDirectory _directory = new();
@@ -33,6 +33,6 @@ public sealed class TelemetryTests : IDisposable
         Assert.Contains("OpenTelemetry", Mapped(process), StringComparison.Ordinal);
     }
 
-    /// <summary>The files that are in its memory.</summary>
+    /// <summary>The process's memory-mapped files.</summary>
     private static string Mapped(CoterieProcess process) => File.ReadAllText($"/proc/{process.Id}/maps");
 }

@@ -30,7 +30,7 @@ public sealed class LoginBrakeTests
     }
 
     [Fact]
-    public void Those_that_come_at_once_stand_in_line_until_it_is_too_long()
+    public void Concurrent_logins_queue_until_the_wait_is_too_long()
     {
         for (var i = 0; i < 6; i++)
         {
@@ -41,7 +41,7 @@ public sealed class LoginBrakeTests
     }
 
     [Fact]
-    public void After_a_while_it_is_forgotten()
+    public void Failed_logins_are_forgotten_after_a_while()
     {
         _brake.Fail(One);
         _time.Advance(TimeSpan.FromMinutes(11));
