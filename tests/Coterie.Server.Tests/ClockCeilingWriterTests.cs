@@ -14,7 +14,7 @@ public sealed class ClockCeilingWriterTests
     private readonly FakeTimeProvider _time = new(new DateTimeOffset(2026, 1, 1, 0, 0, 0, TimeSpan.Zero));
 
     [Fact]
-    public async Task After_a_crash_the_clock_stamps_nothing_until_others_can_follow_it()
+    public async Task After_a_crash_the_clock_issues_no_timestamp_until_peers_would_accept_it()
     {
         await using var store = new Store();
         var ceiling = new HybridClock(_time, 0).NextCeiling;
@@ -35,7 +35,7 @@ public sealed class ClockCeilingWriterTests
     }
 
     [Fact]
-    public async Task After_a_clean_stop_the_clock_stamps_at_once()
+    public async Task After_a_clean_stop_the_clock_issues_timestamps_at_once()
     {
         await using var store = new Store();
         var before = new HybridClock(_time, 0);
@@ -50,9 +50,9 @@ public sealed class ClockCeilingWriterTests
         Assert.True(clock.Next().CompareTo(before.Latest) > 0);
     }
 
-    /// <summary>Also where nobody writes, and no stamp is given for hours: the next start must not take this for a time when the node was down.</summary>
+    /// <summary>This holds even if the node issued no timestamp for hours: the next start must not mistake idle time for downtime.</summary>
     [Fact]
-    public async Task After_a_clean_stop_it_is_known_until_when_the_node_ran()
+    public async Task A_clean_stop_records_the_stop_time()
     {
         await using var store = new Store();
         var keeper = new ClockCeilingWriter(new HybridClock(_time, 0), store.State, _time, NullLogger.Instance);
@@ -61,7 +61,7 @@ public sealed class ClockCeilingWriterTests
         await keeper.DisposeAsync();
         Assert.Equal(_time.Microseconds(), store.State.ClockCeiling());
 
-        // One that has not come so far leaves it as it is.
+        // A writer that never started leaves the ceiling unchanged.
         _time.Advance(TimeSpan.FromHours(5));
         await new ClockCeilingWriter(new HybridClock(_time, store.State.ClockCeiling()), store.State, _time, NullLogger.Instance).DisposeAsync();
         Assert.Equal(_time.Microseconds() - (long)TimeSpan.FromHours(5).TotalMicroseconds, store.State.ClockCeiling());
@@ -81,7 +81,7 @@ public sealed class ClockCeilingWriterTests
     }
 
     [Fact]
-    public void A_clock_that_rests_is_written_every_other_second_and_has_room_for_the_stamps_of_a_second_at_every_look()
+    public void An_idle_clocks_ceiling_is_raised_every_other_second_and_keeps_enough_headroom()
     {
         var clock = new HybridClock(_time, 0);
         clock.RaiseCeiling(clock.NextCeiling);
@@ -101,7 +101,7 @@ public sealed class ClockCeilingWriterTests
     }
 
     [Fact]
-    public void A_clock_that_stamps_is_written_every_second()
+    public void An_active_clocks_ceiling_is_raised_every_second()
     {
         var clock = new HybridClock(_time, 0);
         clock.RaiseCeiling(clock.NextCeiling);

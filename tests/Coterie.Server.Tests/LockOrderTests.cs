@@ -5,7 +5,8 @@ using Coterie.Server.Tests.Fixtures;
 
 namespace Coterie.Server.Tests;
 
-/// <summary>The deadlock of 0.9.0, planted: the batcher of Raft messages sent under its lock, and a failed connection took a group's lock on the same thread. Nothing blocks here.</summary>
+/// <summary>Reproduces the lock order of the 0.9.0 deadlock without blocking: the Raft message batcher sent under its lock, and a failed connection took a
+/// group's lock on the same thread.</summary>
 public sealed class LockOrderTests
 {
     [Fact]

@@ -3,7 +3,7 @@ namespace Coterie.Server.Tests;
 public sealed class RequestLatenciesTests
 {
     [Fact]
-    public void A_bucket_has_its_own_end_and_what_is_a_tick_longer_is_in_the_next()
+    public void A_buckets_upper_bound_is_inclusive()
     {
         for (var i = 0; i < RequestLatencies.Bounds.Count; i++)
         {

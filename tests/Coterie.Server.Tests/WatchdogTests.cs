@@ -6,7 +6,7 @@ namespace Coterie.Server.Tests;
 public sealed class WatchdogTests
 {
     [Fact]
-    public void A_loop_that_stops_is_reported_after_a_minute_and_given_up_after_three()
+    public void A_stuck_loop_is_reported_after_a_minute_and_requires_a_restart_after_three()
     {
         ProgressMark stuck = new("the stuck loop"), busy = new("the busy loop"), resting = new("the resting loop");
         var watchdog = new Watchdog(() => [stuck, busy, resting]);

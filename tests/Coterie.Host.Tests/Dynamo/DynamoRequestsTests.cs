@@ -48,7 +48,7 @@ public sealed class DynamoRequestsTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Every_error_answer_is_counted_once_and_a_failed_condition_is_none()
+    public async Task Every_error_response_is_counted_once_and_a_failed_condition_is_not_an_error()
     {
         const string Put = """{"TableName": "orders", "Item": {"id": {"N": "1"}}, "ConditionExpression": "attribute_exists(id)"}""";
         (string Operation, string Json)[] requests =

@@ -74,7 +74,7 @@ public sealed class CheckedBenchTests(SharedCluster shared)
     [Theory]
     [InlineData("--workload", "carts")]
     [InlineData("--leader-based")]
-    public async Task The_limit_option_is_refused_with_verifying_workloads(params string[] options)
+    public async Task The_limit_option_is_refused_with_a_verifying_workload_or_a_leader_based_keyspace(params string[] options)
     {
         var refused = await CoterieCommand.RunAsync(["bench", "--limit", .. options]);
         Assert.Equal(64, refused.ExitCode);

@@ -125,7 +125,7 @@ public sealed class StartRefusalTests : IDisposable
     [Theory]
     [InlineData("{ nonsense", "coterie.json: ")]
     [InlineData("{}", "ClusterName is missing")]
-    public async Task A_malformed_configuration_file_is_refused(string content, string why)
+    public async Task A_malformed_or_empty_configuration_is_refused(string content, string why)
     {
         var path = _directory["coterie.json"];
         await File.WriteAllTextAsync(path, content, TestContext.Current.CancellationToken);

@@ -13,7 +13,7 @@ public sealed class LoginTests
     [Theory]
     [InlineData(ProtocolVersions.V4)]
     [InlineData(ProtocolVersions.V5)]
-    public async Task Nothing_is_answered_before_the_client_has_shown_who_it_is(byte version)
+    public async Task Queries_are_refused_before_authentication(byte version)
     {
         await using var cluster = await GuardedCluster.StartAsync();
         await using var client = await cluster.ConnectRawAsync(version);
@@ -24,7 +24,7 @@ public sealed class LoginTests
     }
 
     [Fact]
-    public async Task A_wrong_name_and_a_wrong_password_are_told_alike()
+    public async Task A_wrong_name_and_a_wrong_password_get_the_same_error()
     {
         await using var cluster = await GuardedCluster.StartAsync();
         await using var client = await cluster.ConnectRawAsync();
@@ -34,7 +34,7 @@ public sealed class LoginTests
     }
 
     [Fact]
-    public async Task What_is_no_name_and_password_is_refused()
+    public async Task Malformed_credentials_are_refused()
     {
         await using var cluster = await GuardedCluster.StartAsync();
         await using var client = await cluster.ConnectRawAsync();
@@ -49,7 +49,7 @@ public sealed class LoginTests
 
     /// <summary>Each hash costs as much as a thousand requests.</summary>
     [Fact]
-    public async Task Many_that_come_at_once_with_one_password_cost_one_hash()
+    public async Task Concurrent_logins_with_one_password_cost_one_hash()
     {
         await using var cluster = await GuardedCluster.StartAsync();
         var clients = await Task.WhenAll(Enumerable.Range(0, 50).Select(_ => cluster.ConnectAsync()));
@@ -64,7 +64,7 @@ public sealed class LoginTests
     }
 
     [Fact]
-    public async Task A_connection_is_the_roles_that_logged_in_and_not_the_next_ones_of_its_name()
+    public async Task A_connection_of_a_dropped_role_does_not_inherit_a_new_role_of_the_same_name()
     {
         await using var cluster = await GuardedCluster.StartAsync();
         await using var root = await cluster.ConnectAsync();
@@ -85,9 +85,9 @@ public sealed class LoginTests
         Assert.Empty((await next.QueryAsync("SELECT * FROM k.t")).Rows().Rows);
     }
 
-    /// <summary>Whoever does not wait for the answers must not have more passwords looked at.</summary>
+    /// <summary>A client that does not wait for responses must not get more passwords verified.</summary>
     [Fact]
-    public async Task Passwords_that_are_tried_side_by_side_are_looked_at_one_after_the_other()
+    public async Task Concurrent_password_guesses_are_verified_one_at_a_time()
     {
         await using var cluster = await GuardedCluster.StartAsync();
         await using var first = await cluster.ConnectRawAsync();
@@ -98,7 +98,7 @@ public sealed class LoginTests
         var answers = clients.Select((client, i) => client.LogInAsync("root", $"wrong{i}")).ToList();
         Assert.True((await await Task.WhenAny(answers)).IsError);
 
-        // At most one every 250 ms. Two of these have passed by now, or more on a busy machine.
+        // At most one verification every 250 ms. Two intervals have passed by now, or more on a busy machine.
         Assert.InRange(cluster.Cluster.Passwords.Verified - before, 1, 1 + (int)(Stopwatch.GetElapsedTime(began).TotalMilliseconds / 250));
         foreach (var client in clients)
         {
@@ -106,11 +106,11 @@ public sealed class LoginTests
         }
     }
 
-    /// <summary>It may only be cut off, and let them do as before.</summary>
+    /// <summary>The node may only be partitioned, and may still honour the old permissions.</summary>
     [Theory]
     [InlineData("REVOKE SELECT ON ALL KEYSPACES FROM ann")]
     [InlineData("DROP ROLE ann")]
-    public async Task A_node_that_has_not_heard_what_is_taken_away_is_named(string statement)
+    public async Task A_warning_names_the_node_that_missed_a_revocation(string statement)
     {
         await using var cluster = await GuardedCluster.StartAsync(nodes: 3);
         await using var root = await cluster.ConnectAsync();
@@ -127,9 +127,9 @@ public sealed class LoginTests
         Assert.Contains(TestCluster.PeerAddress(2).ToString(), Assert.Single(warnings), StringComparison.Ordinal);
     }
 
-    /// <summary>It does not ask first: the node that it is sent to may not have heard yet that the one before is gone.</summary>
+    /// <summary>CREATE ROLE does not check for the role first, because its coordinator may not know yet that the previous role was dropped.</summary>
     [Fact]
-    public async Task A_role_that_is_made_right_after_the_last_one_of_its_name_was_dropped_has_its_password()
+    public async Task A_role_recreated_right_after_a_drop_has_the_new_password()
     {
         await using var cluster = await GuardedCluster.StartAsync();
         await using var root = await cluster.ConnectAsync();
@@ -143,13 +143,13 @@ public sealed class LoginTests
         }
         else
         {
-            // The other order.
+            // The CREATE ran before the DROP.
             Assert.Equal("ann already exists", answers.Single(static answer => answer.IsError).Error().Message);
         }
     }
 
     [Fact]
-    public async Task One_password_at_a_time_is_looked_at_for_a_connection()
+    public async Task A_connection_has_only_one_login_attempt_in_flight()
     {
         var time = new FakeTimeProvider(DateTimeOffset.UtcNow);
         await using var cluster = await GuardedCluster.StartAsync(time: time);
@@ -166,7 +166,7 @@ public sealed class LoginTests
     }
 
     [Fact]
-    public async Task An_auditor_hears_of_logins_refusals_and_changes()
+    public async Task The_audit_log_records_logins_refusals_and_changes()
     {
         await using var cluster = await GuardedCluster.StartAsync();
         await using var root = await cluster.ConnectAsync();
@@ -191,7 +191,7 @@ public sealed class LoginTests
     [InlineData("CREATE ROLE ann WITH PASSWORD = 'secret'", "CREATE ROLE ann WITH PASSWORD *******")]
     [InlineData("/* of the application */ CREATE ROLE ann WITH PASSWORD = 'secret'", "CREATE ROLE ann WITH PASSWORD *******")]
     [InlineData("-- one\nCREATE USER ann WITH PASSWORD 'secret'", "CREATE USER ann WITH PASSWORD *******")]
-    public async Task No_trace_and_no_log_tells_a_password(string statement, string left)
+    public async Task Traces_and_the_audit_log_contain_no_passwords(string statement, string left)
     {
         await using var cluster = await GuardedCluster.StartAsync();
         await using var root = await cluster.ConnectAsync();

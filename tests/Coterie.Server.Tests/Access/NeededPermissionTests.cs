@@ -12,10 +12,11 @@ using Coterie.Server.Tests.Fixtures;
 
 namespace Coterie.Server.Tests.Access;
 
-/// <summary>What each statement needs. A kind of statement without a line here fails, as does a permission too many or too few.</summary>
+/// <summary>The permissions that each statement requires. The tests fail if a kind of statement is not listed, or has a permission too many or too
+/// few.</summary>
 public sealed class NeededPermissionTests
 {
-    /// <summary>For each statement the permissions that it takes, all of them; "" if everybody may. Each runs on <see cref="Setup"/>.</summary>
+    /// <summary>All permissions that each statement requires; empty if any role may run it. Each statement runs after <see cref="Setup"/>.</summary>
     private static readonly (string Statement, string[] Needs)[] Table =
     [
         ("SELECT * FROM k.t", ["SELECT ON k.t"]),
@@ -107,7 +108,7 @@ public sealed class NeededPermissionTests
     }
 
     [Fact]
-    public void Every_kind_of_statement_has_a_line()
+    public void The_permission_table_covers_every_kind_of_statement()
     {
         var plans = Table.Select(static line => CqlCompiler.Compile(line.Statement, Metadata(), new System(), "k", new Ids())).SelectMany(static plan => plan switch
         {

@@ -13,7 +13,7 @@ public sealed class RequestRateTests
     [InlineData(3)]
     [InlineData(1_000)]
     [InlineData(100_000)]
-    public void After_a_pause_those_of_a_second_begin_at_once(int perSecond)
+    public void A_burst_of_one_seconds_requests_is_allowed_after_a_pause(int perSecond)
     {
         foreach (var now in new[] { TimeSpan.Zero, TimeSpan.FromHours(1), TimeSpan.FromDays(1_000) })
         {
@@ -22,7 +22,7 @@ public sealed class RequestRateTests
     }
 
     [Fact]
-    public void Then_each_has_its_moment()
+    public void Requests_after_the_burst_are_evenly_spaced()
     {
         Assert.Equal(10, AtOnce(TimeSpan.Zero, 10));
         Assert.Equal([100, 200, 300, 400, 500], Enumerable.Range(0, 5).Select(_ => Take(TimeSpan.Zero, 10)));
@@ -31,7 +31,7 @@ public sealed class RequestRateTests
     }
 
     [Fact]
-    public void Another_rate_counts_from_the_next_request_on()
+    public void A_new_rate_applies_from_the_next_request()
     {
         while (Take(TimeSpan.Zero, 1_000) is not null)
         {

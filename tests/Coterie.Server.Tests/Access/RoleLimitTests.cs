@@ -4,11 +4,11 @@ using Coterie.Server.Tests.Fixtures;
 
 namespace Coterie.Server.Tests.Access;
 
-/// <summary>Limits of a role as its clients meet them.</summary>
+/// <summary>A role's request limits as seen by its clients.</summary>
 public sealed class RoleLimitTests
 {
     [Fact]
-    public async Task All_connections_of_a_role_share_its_limits_and_new_ones_count_at_once()
+    public async Task A_roles_connections_share_its_limits_and_new_limits_apply_at_once()
     {
         await using var cluster = await GuardedCluster.StartAsync();
         await using var root = await cluster.ConnectAsync();
@@ -19,7 +19,7 @@ public sealed class RoleLimitTests
         await using var other = await cluster.ConnectAsync("app");
         Assert.False((await one.QueryAsync("SELECT * FROM k.t")).IsError);
 
-        // Its second is another one's, in which no second request has a place; what drivers ask is never refused.
+        // The role's connections share one request per second, so one of these is refused. Drivers' system queries are never refused.
         var answers = await Task.WhenAll(one.QueryAsync("SELECT * FROM k.t"), other.QueryAsync("SELECT * FROM k.t"));
         Assert.Contains(answers, static answer => answer.IsError && answer.Error() == (ErrorCode.Overloaded, "The role app has asked for more than its 1 requests a second at this node"));
         Assert.False((await other.QueryAsync("SELECT key FROM system.local")).IsError);

@@ -13,7 +13,7 @@ public sealed class RoleLimiterTests
     private readonly FakeTimeProvider _time = new();
 
     [Fact]
-    public async Task What_is_over_the_rate_waits_and_what_would_wait_for_long_is_refused()
+    public async Task Requests_over_the_rate_wait_and_are_refused_if_the_wait_is_too_long()
     {
         var turns = Turns(new RoleLimits(10, 0));
         for (var i = 0; i < 10; i++)
@@ -35,7 +35,7 @@ public sealed class RoleLimiterTests
     }
 
     [Fact]
-    public async Task No_more_are_in_flight_than_may_be_and_the_next_begins_when_one_ends()
+    public async Task A_request_over_the_in_flight_limit_waits_until_another_ends()
     {
         var turns = Turns(new RoleLimits(0, 2));
         var first = await turns.BeginAsync();
@@ -56,7 +56,7 @@ public sealed class RoleLimiterTests
     }
 
     [Fact]
-    public async Task New_limits_count_for_those_that_wait()
+    public async Task New_limits_apply_to_waiting_requests()
     {
         var turns = Turns(new RoleLimits(0, 1));
         await turns.BeginAsync();

@@ -10,14 +10,14 @@ using static Coterie.Server.Tests.Fixtures.TestClient;
 
 namespace Coterie.Server.Tests.Connections;
 
-/// <summary>What a client may do wrong on the wire. After each the node lives and another client is unhurt.</summary>
+/// <summary>Protocol violations by a client. After each one the node keeps running and other clients are unaffected.</summary>
 public sealed class BadInputTests
 {
     [Theory]
     [InlineData(0x42, "Invalid or unsupported protocol version (66); supported versions are (4/v4, 5/v5)")]
     [InlineData(0x03, "Invalid or unsupported protocol version (3); supported versions are (4/v4, 5/v5)")]
     [InlineData(0x84, "Invalid or unsupported protocol version (4); supported versions are (4/v4, 5/v5)")]
-    public async Task Another_version_is_refused_in_a_frame_of_ours_on_any_opcode_and_the_connection_ends(byte version, string message)
+    public async Task An_unsupported_version_gets_a_v5_error_on_any_opcode_and_ends_the_connection(byte version, string message)
     {
         await using var cluster = await TestCluster.StartAsync();
         foreach (var opcode in new[] { Opcode.Options, Opcode.Startup, Opcode.Query, (Opcode)0x77 })
@@ -46,7 +46,7 @@ public sealed class BadInputTests
     }
 
     [Fact]
-    public async Task Who_speaks_TLS_where_it_is_off_is_named_in_the_log_once()
+    public async Task A_TLS_client_on_a_plaintext_port_is_logged_once()
     {
         await using var cluster = await TestCluster.StartAsync();
         for (var i = 0; i < 3; i++)
@@ -86,7 +86,7 @@ public sealed class BadInputTests
     }
 
     [Fact]
-    public async Task Bodies_of_noise_are_answered_one_by_one_and_the_connection_lives()
+    public async Task Random_bodies_each_get_a_response_and_the_connection_stays_open()
     {
         await using var cluster = await TestCluster.StartAsync();
         await using var client = await cluster.ConnectAsync();
@@ -108,7 +108,7 @@ public sealed class BadInputTests
     [InlineData(-1)]
     [InlineData(int.MinValue)]
     [InlineData(int.MaxValue)]
-    public async Task A_length_that_cannot_be_ends_the_connection(int length)
+    public async Task An_invalid_frame_length_ends_the_connection(int length)
     {
         await using var cluster = await TestCluster.StartAsync();
         await using var client = await cluster.ConnectAsync();
@@ -121,7 +121,7 @@ public sealed class BadInputTests
     }
 
     [Fact]
-    public async Task A_frame_that_comes_byte_by_byte_is_a_frame()
+    public async Task A_frame_sent_byte_by_byte_is_reassembled()
     {
         await using var cluster = await TestCluster.StartAsync();
         await using var client = await cluster.ConnectAsync();
@@ -135,7 +135,7 @@ public sealed class BadInputTests
     }
 
     [Fact]
-    public async Task A_client_that_goes_away_in_the_middle_of_a_frame_hurts_nobody()
+    public async Task A_disconnect_in_the_middle_of_a_frame_does_not_affect_other_clients()
     {
         await using var cluster = await TestCluster.StartAsync();
         await using (var client = await cluster.ConnectAsync())
@@ -164,7 +164,7 @@ public sealed class BadInputTests
     }
 
     [Fact]
-    public async Task A_second_STARTUP_and_what_only_servers_send_are_refused_and_the_connection_lives()
+    public async Task A_second_STARTUP_and_server_only_opcodes_are_refused_and_the_connection_stays_open()
     {
         await using var cluster = await TestCluster.StartAsync();
         await using var client = await cluster.ConnectAsync();
@@ -195,7 +195,7 @@ public sealed class BadInputTests
     [InlineData("3")]
     [InlineData("x")]
     [InlineData("")]
-    public async Task A_CQL_version_that_is_none_or_too_old_is_refused(string version)
+    public async Task A_malformed_or_too_old_CQL_version_is_refused(string version)
     {
         await using var cluster = await TestCluster.StartAsync();
         await using var client = await cluster.ConnectRawAsync();
@@ -226,7 +226,7 @@ public sealed class BadInputTests
     }
 
     [Fact]
-    public async Task A_compressed_frame_without_an_agreement_is_refused_and_the_connection_lives()
+    public async Task A_compressed_frame_is_refused_unless_negotiated_and_the_connection_stays_open()
     {
         await using var cluster = await TestCluster.StartAsync();
         await using var client = await cluster.ConnectAsync();
@@ -235,7 +235,7 @@ public sealed class BadInputTests
     }
 
     [Fact]
-    public async Task LZ4_lies_are_refused_and_the_connection_lives()
+    public async Task Wrong_LZ4_lengths_are_refused_and_the_connection_stays_open()
     {
         await using var cluster = await TestCluster.StartAsync();
         await using var client = await cluster.ConnectAsync(compresses: true);
@@ -252,7 +252,7 @@ public sealed class BadInputTests
     }
 
     [Fact]
-    public async Task Large_answers_are_compressed_where_that_was_agreed_on()
+    public async Task Large_responses_are_compressed_if_compression_was_negotiated()
     {
         await using var cluster = await TestCluster.StartAsync();
         await using var client = await cluster.ConnectAsync(compresses: true);
@@ -262,7 +262,7 @@ public sealed class BadInputTests
     }
 
     [Fact]
-    public async Task A_client_that_never_reads_is_disconnected_and_holds_nobody_up()
+    public async Task A_client_that_never_reads_is_disconnected_and_does_not_block_others()
     {
         await using var cluster = await TestCluster.StartAsync(configure: o => o with
         {
@@ -288,7 +288,7 @@ public sealed class BadInputTests
     }
 
     [Fact]
-    public async Task A_client_that_does_not_begin_is_disconnected()
+    public async Task A_client_that_never_sends_STARTUP_is_disconnected()
     {
         var time = new FakeTimeProvider(DateTimeOffset.UtcNow);
         var listener = new ListenerOptions { HandshakeDeadline = TimeSpan.FromSeconds(2), SweepPeriod = TimeSpan.FromMilliseconds(50) };
@@ -320,7 +320,7 @@ public sealed class BadInputTests
     }
 
     [Fact]
-    public async Task A_consistency_that_does_not_exist_is_refused_and_the_connection_lives()
+    public async Task An_unknown_consistency_level_is_refused_and_the_connection_stays_open()
     {
         await using var cluster = await TestCluster.StartAsync();
         await using var client = await cluster.ConnectAsync();

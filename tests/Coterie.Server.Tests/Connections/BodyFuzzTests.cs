@@ -5,10 +5,8 @@ using static Coterie.Server.Tests.Fixtures.TestClient;
 
 namespace Coterie.Server.Tests.Connections;
 
-/// <summary>
-/// Well-formed messages, damaged. Each must be answered: with a result if it still is one, else with an error that says what is the client's
-/// mistake; never with "the server failed", and the connection lives on.
-/// </summary>
+/// <summary>Fuzzes well-formed messages. Each gets a result if it is still valid, and otherwise a client error, never a server error. The connection stays
+/// open.</summary>
 public sealed class BodyFuzzTests
 {
     private const int DamagesEach = 1_500;
@@ -16,7 +14,7 @@ public sealed class BodyFuzzTests
     [Theory]
     [InlineData(ProtocolVersions.V4)]
     [InlineData(ProtocolVersions.V5)]
-    public async Task A_damaged_message_is_the_clients_mistake_and_nothing_worse(byte version)
+    public async Task A_damaged_message_never_causes_a_server_error(byte version)
     {
         await using var cluster = await TestCluster.StartAsync();
         await using var client = await cluster.ConnectAsync(version: version);

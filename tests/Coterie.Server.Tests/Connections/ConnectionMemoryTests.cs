@@ -38,7 +38,7 @@ public sealed class ConnectionMemoryTests
     }
 
     [Fact]
-    public async Task Ten_thousand_idle_connections_cost_little_and_slow_nobody()
+    public async Task Ten_thousand_idle_connections_cost_little_and_do_not_block_other_clients()
     {
         await using var cluster = await TestCluster.StartAsync();
         var before = GC.GetTotalMemory(forceFullCollection: true);

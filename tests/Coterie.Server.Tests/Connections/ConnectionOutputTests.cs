@@ -6,11 +6,11 @@ namespace Coterie.Server.Tests.Connections;
 public sealed class ConnectionOutputTests
 {
     [Fact]
-    public async Task What_comes_while_a_flush_is_on_its_way_leaves_together_in_the_next()
+    public async Task Responses_appended_during_a_flush_are_batched_into_the_next()
     {
         const int Answers = 1_000;
 
-        // A flush is on its way until the other side has read all of it.
+        // A flush is pending until the reader has consumed all of it.
         var pipe = new Pipe(new PipeOptions(pauseWriterThreshold: 1, resumeWriterThreshold: 1));
         var counters = new ServerCounters();
         var output = new ConnectionOutput(pipe.Writer, new Session(), TimeProvider.System, counters);

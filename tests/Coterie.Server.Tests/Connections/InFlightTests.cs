@@ -8,13 +8,13 @@ using static Coterie.Server.Tests.Fixtures.TestClient;
 
 namespace Coterie.Server.Tests.Connections;
 
-/// <summary>Connections over a dispatcher that answers when the test says so.</summary>
+/// <summary>Connections over a dispatcher whose responses the test releases.</summary>
 public sealed class InFlightTests
 {
     private static readonly IPEndPoint Address = new(IPAddress.Loopback, 9042);
 
     [Fact]
-    public async Task Requests_are_answered_in_the_order_in_which_they_are_ready_not_in_which_they_came()
+    public async Task Requests_are_answered_in_completion_order_not_arrival_order()
     {
         await using var server = await Server.StartAsync();
         await using var client = await server.ConnectAsync();
@@ -62,7 +62,7 @@ public sealed class InFlightTests
         await using var client = await server.ConnectAsync();
         const short Last = Limits.CqlRequestsPerConnectionMax;
 
-        // Answers so short that none of the others has to wait for them.
+        // Establish that responses are short, so that later requests are not held back.
         for (short i = 0; i < 50; i++)
         {
             await client.SendAsync(Opcode.Query, i, []);
@@ -94,7 +94,7 @@ public sealed class InFlightTests
     }
 
     [Fact]
-    public async Task Before_it_is_known_how_long_answers_are_some_begin_and_the_others_wait_for_these()
+    public async Task Concurrency_is_capped_until_the_response_size_is_known()
     {
         await using var server = await Server.StartAsync();
         await using var client = await server.ConnectAsync();
@@ -115,7 +115,7 @@ public sealed class InFlightTests
     }
 
     [Fact]
-    public async Task Bytes_of_requests_are_bounded_over_all_connections_and_given_back()
+    public async Task Request_bytes_are_bounded_across_connections_and_released()
     {
         await using var server = await Server.StartAsync(bytesMax: 100_000);
         await using var first = await server.ConnectAsync();
@@ -154,7 +154,7 @@ public sealed class InFlightTests
     }
 
     [Fact]
-    public async Task A_large_frame_that_does_not_go_on_arriving_ends_its_connection_and_gives_back_its_bytes()
+    public async Task A_stalled_large_frame_ends_its_connection_and_releases_its_bytes()
     {
         await using var server = await Server.StartAsync(options: new ListenerOptions
         {
@@ -168,7 +168,7 @@ public sealed class InFlightTests
     }
 
     [Fact]
-    public async Task A_stop_answers_what_is_in_flight_and_takes_nothing_more()
+    public async Task Stopping_drains_in_flight_requests_and_accepts_no_new_ones()
     {
         await using var server = await Server.StartAsync();
         await using var client = await server.ConnectAsync();
@@ -212,7 +212,7 @@ public sealed class InFlightTests
 
         public async Task<TestClient> ConnectAsync() => new(await _network.ConnectAsync(Address, Address, CancellationToken.None));
 
-        /// <summary>The bytes of a request are given back just after its answer is on its way.</summary>
+        /// <summary>Waits for the budget to drain: a request's bytes are released just after its response is sent.</summary>
         public async Task GivenBackAsync()
         {
             using var maxWait = new CancellationTokenSource(TimeSpan.FromSeconds(30));

@@ -6,7 +6,7 @@ using static Coterie.Server.Tests.Fixtures.TestClient;
 
 namespace Coterie.Server.Tests.Connections;
 
-/// <summary>What a client sees of native protocol v5 that v4 has not.</summary>
+/// <summary>Client-visible features of native protocol v5 that v4 does not have.</summary>
 public sealed class ProtocolV5Tests
 {
     private const byte V5 = ProtocolVersions.V5;
@@ -14,7 +14,7 @@ public sealed class ProtocolV5Tests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task Statements_go_in_segments_small_and_large(bool compresses)
+    public async Task Small_and_large_statements_are_sent_in_segments(bool compresses)
     {
         await using var cluster = await TestCluster.StartAsync();
         await using var client = await cluster.ConnectAsync(compresses: compresses, version: V5);
@@ -61,7 +61,7 @@ public sealed class ProtocolV5Tests
     }
 
     [Fact]
-    public async Task Noise_between_and_in_segments_ends_the_connection_and_hurts_nobody()
+    public async Task Random_bytes_between_or_in_segments_end_only_their_connection()
     {
         await using var cluster = await TestCluster.StartAsync();
         var random = new Random(13);
@@ -80,7 +80,7 @@ public sealed class ProtocolV5Tests
         Assert.False(cluster.Nodes[0].Failed.IsCompleted);
     }
 
-    /// <summary>With checksums that are right.</summary>
+    /// <summary>A segment with valid checksums.</summary>
     private static byte[] Segment(byte[] payload, bool compresses, Random random)
     {
         var header = new byte[SegmentHeader.SizeOf(compresses)];
@@ -96,7 +96,7 @@ public sealed class ProtocolV5Tests
         await using var cluster = await TestCluster.StartAsync();
         await using var client = await cluster.ConnectRawAsync(version: first);
 
-        // Before, it may change.
+        // The version may change before STARTUP.
         await client.SendRawAsync(FrameOf(new FrameHeader(then, FrameFlags.None, 1, Opcode.Options, 0), []));
         Assert.Equal(then | 0x80, (await client.ReceiveAsync()).Header.Version);
         await client.StartAsync();
@@ -108,7 +108,7 @@ public sealed class ProtocolV5Tests
     }
 
     [Fact]
-    public async Task Who_prepared_before_ALTER_TABLE_learns_the_new_columns_once()
+    public async Task A_statement_prepared_before_ALTER_TABLE_returns_the_new_metadata_once()
     {
         await using var cluster = await TestCluster.StartAsync();
         await using var client = await cluster.ConnectAsync(version: V5);
@@ -131,7 +131,7 @@ public sealed class ProtocolV5Tests
     }
 
     [Fact]
-    public async Task The_keyspace_of_a_request_goes_before_that_of_the_connection()
+    public async Task A_requests_keyspace_overrides_the_connections()
     {
         await using var cluster = await TestCluster.StartAsync();
         await using var client = await cluster.ConnectAsync(version: V5);
@@ -159,7 +159,7 @@ public sealed class ProtocolV5Tests
     }
 
     [Fact]
-    public async Task The_time_of_a_request_says_what_has_expired()
+    public async Task A_requests_now_in_seconds_determines_expiry()
     {
         await using var cluster = await TestCluster.StartAsync();
         await using var client = await cluster.ConnectAsync(version: V5);

@@ -12,7 +12,7 @@ public sealed class RequestsInFlightTests
     [InlineData(100_000, 167)]
     [InlineData(1_048_576, 16)]
     [InlineData(Limits.CqlResponseBytesMax, 1)]
-    public void As_many_begin_as_have_room_for_answers_like_the_last(int answerBytes, int begun)
+    public void Concurrency_is_limited_by_the_size_of_recent_responses(int answerBytes, int begun)
     {
         for (var i = 0; i < 200; i++)
         {
@@ -25,7 +25,7 @@ public sealed class RequestsInFlightTests
     }
 
     [Fact]
-    public async Task Who_waits_for_room_is_told_when_enough_have_ended()
+    public async Task Waiters_resume_when_enough_requests_have_ended()
     {
         var begun = BeginAll();
         var room = _requests.WaitForRoomAsync();

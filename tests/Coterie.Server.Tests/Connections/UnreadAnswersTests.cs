@@ -9,7 +9,7 @@ using static Coterie.Server.Tests.Fixtures.TestClient;
 
 namespace Coterie.Server.Tests.Connections;
 
-/// <summary>A client that has asked for more, all at once, than may wait for it, and reads late.</summary>
+/// <summary>A client pipelines requests for more than the limit on unread bytes, and reads the responses late.</summary>
 public sealed class UnreadAnswersTests
 {
     private const int Requests = 64;
@@ -29,7 +29,7 @@ public sealed class UnreadAnswersTests
 
         await client.ToServer.Writer.FlushAsync(TestContext.Current.CancellationToken);
 
-        // All stands there before it begins, so it is looked at on this very thread, up to where it has to wait.
+        // All requests are already buffered, so the connection processes them on this thread until it has to wait.
         var running = new CqlConnection(client, services).RunAsync();
         Assert.False(running.IsCompleted);
         Assert.InRange(asked.Count, 1, 2);

@@ -5,10 +5,10 @@ using Coterie.Server.Tests.Fixtures;
 
 namespace Coterie.Server.Tests.Dynamo;
 
-/// <summary>Requests of DynamoDB's API to a cluster's first node, without HTTP.</summary>
+/// <summary>Sends DynamoDB API requests to a cluster's first node, bypassing HTTP.</summary>
 internal static class ItemRequests
 {
-    /// <summary>Its keys are the text <c>p</c> and the number <c>c</c>.</summary>
+    /// <summary>Creates a table with the string hash key <c>p</c> and the numeric range key <c>c</c>.</summary>
     public static Task<JsonNode> CreateTableAsync(this TestCluster cluster, string name, string kind) => cluster.AskAsync("CreateTable", $$"""
         {"TableName": "{{name}}", "BillingMode": "PAY_PER_REQUEST", "Tags": [{"Key": "coterie:consistency", "Value": "{{kind}}"}],
          "KeySchema": [{"AttributeName": "p", "KeyType": "HASH"}, {"AttributeName": "c", "KeyType": "RANGE"}],

@@ -2,13 +2,13 @@ using Coterie.Server.Tests.Fixtures;
 
 namespace Coterie.Server.Tests.Dynamo;
 
-/// <summary>Transactions whose items in one partition are more than a replica reads at once.</summary>
+/// <summary>Transactions whose items in one partition exceed the size of a single replica read.</summary>
 public sealed class LargeTransactionTests
 {
     [Theory]
     [InlineData("global")]
     [InlineData("agreed")]
-    public async Task A_transaction_ends_although_its_holds_have_doubled_its_items(string kind)
+    public async Task A_transaction_completes_although_its_write_intents_double_the_size_of_its_items(string kind)
     {
         await using var cluster = await StartAsync(kind, items: 13);
         var request = $$"""{"ClientRequestToken": "once", "TransactItems": [{{Adds(13)}}]}""";

@@ -4,7 +4,7 @@ using Coterie.Server.Tests.Fixtures;
 
 namespace Coterie.Server.Tests.Dynamo;
 
-/// <summary>Tables of items are in two keyspaces, and share one set of names.</summary>
+/// <summary>DynamoDB tables live in two keyspaces but share one namespace.</summary>
 public sealed class TableNameTests
 {
     [Theory]

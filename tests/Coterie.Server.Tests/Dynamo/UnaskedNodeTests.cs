@@ -5,11 +5,11 @@ using Coterie.Server.Tests.Fixtures;
 
 namespace Coterie.Server.Tests.Dynamo;
 
-/// <summary>A node pays for DynamoDB's API only once it is used.</summary>
+/// <summary>The DynamoDB API has no overhead until it is used.</summary>
 public sealed class UnaskedNodeTests
 {
     [Fact]
-    public async Task Nothing_of_items_wakes_a_node_until_a_table_needs_it()
+    public async Task DynamoDB_background_loops_set_no_timer_until_a_table_needs_them()
     {
         var time = new WatchedTime();
         await using var cluster = await TestCluster.StartAsync(time: time);
@@ -30,14 +30,14 @@ public sealed class UnaskedNodeTests
         await time.SetByLoop.Task.WaitAsync(TimeSpan.FromSeconds(60), TestContext.Current.CancellationToken);
     }
 
-    /// <summary>The real clock, which tells when a loop over tables of items sets a timer.</summary>
+    /// <summary>A real clock that signals when a DynamoDB background loop sets a timer.</summary>
     private sealed class WatchedTime : TimeProvider
     {
         public TaskCompletionSource SetByLoop { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
         public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
         {
-            // The body of an async method is in a type of its own, inside the method's.
+            // The compiler moves an async method's body into a nested type.
             if (new StackTrace().GetFrames().Any(static frame => frame.GetMethod()?.DeclaringType?.DeclaringType is { } type && (type == typeof(TableLoop) || type == typeof(EntrySweeper))))
             {
                 SetByLoop.TrySetResult();

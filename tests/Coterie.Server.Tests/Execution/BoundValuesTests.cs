@@ -6,7 +6,7 @@ using static Coterie.Server.Tests.Fixtures.TestClient;
 
 namespace Coterie.Server.Tests.Execution;
 
-/// <summary>What clients bind: by name, not set, too little of it.</summary>
+/// <summary>Bound values: named, unset, and too few or too many.</summary>
 public sealed class BoundValuesTests
 {
     private const int Unset = -2;
@@ -33,7 +33,7 @@ public sealed class BoundValuesTests
     [InlineData("UPDATE k.t USING TIMESTAMP ? SET v = 'x' WHERE id = 1")]
     [InlineData("BEGIN BATCH USING TIMESTAMP ? INSERT INTO k.t (id) VALUES (1); APPLY BATCH")]
     [InlineData("BEGIN BATCH INSERT INTO k.t (id) VALUES (1); INSERT INTO k.t (id) VALUES (?); APPLY BATCH")]
-    public async Task Too_few_values_and_too_many_are_the_clients_mistake(string text)
+    public async Task Too_few_or_too_many_values_are_invalid(string text)
     {
         await using var cluster = await TestCluster.StartAsync();
         await using var client = await cluster.ConnectAsync();
@@ -48,7 +48,7 @@ public sealed class BoundValuesTests
     [InlineData("UPDATE k.t USING TIMESTAMP ? SET v = 'new' WHERE id = 1")]
     [InlineData("BEGIN BATCH USING TIMESTAMP ? INSERT INTO k.t (id, v) VALUES (1, 'new'); APPLY BATCH")]
     [InlineData("BEGIN BATCH INSERT INTO k.t (id, v) VALUES (1, 'new') USING TIMESTAMP ?; APPLY BATCH")]
-    public async Task A_timestamp_that_is_not_set_is_the_nodes_own(string text)
+    public async Task An_unset_timestamp_defaults_to_the_nodes_clock(string text)
     {
         await using var cluster = await TestCluster.StartAsync();
         await using var client = await cluster.ConnectAsync();
@@ -69,7 +69,7 @@ public sealed class BoundValuesTests
     }
 
     [Fact]
-    public async Task The_timestamp_that_stands_for_none_is_refused_wherever_it_comes_from()
+    public async Task The_reserved_minimum_timestamp_is_refused_from_any_source()
     {
         await using var cluster = await TestCluster.StartAsync();
         await using var client = await cluster.ConnectAsync();

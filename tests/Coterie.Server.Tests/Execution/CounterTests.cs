@@ -8,7 +8,7 @@ using static Coterie.Server.Tests.Fixtures.TestClient;
 
 namespace Coterie.Server.Tests.Execution;
 
-/// <summary>Counters in whole nodes. Under faults: <c>Coterie.Simulator.Tests/Counters</c>.</summary>
+/// <summary>Counters on complete nodes. Fault tests are in <c>Coterie.Simulator.Tests/Counters</c>.</summary>
 public sealed class CounterTests
 {
     private const string Add = "UPDATE k.c SET n = n + ? WHERE id = ?";
@@ -41,7 +41,7 @@ public sealed class CounterTests
     [InlineData(BatchKind.Logged, false, "logged batch")]
     [InlineData(BatchKind.Counter, true, "non-counter")]
     [InlineData(BatchKind.Unlogged, true, "same batch")]
-    public async Task A_batch_has_counters_alone(BatchKind kind, bool hasOthers, string? refused)
+    public async Task A_batch_cannot_mix_counters_with_other_writes(BatchKind kind, bool hasOthers, string? refused)
     {
         await using var cluster = await TestCluster.StartAsync();
         await CreateAsync(cluster);
@@ -75,7 +75,7 @@ public sealed class CounterTests
     }
 
     [Fact]
-    public async Task What_may_have_been_counted_is_a_time_out_of_type_COUNTER()
+    public async Task An_increment_with_an_unknown_outcome_is_a_timeout_of_type_COUNTER()
     {
         await using var cluster = await TestCluster.StartAsync(nodes: 3, options => options with
         {

@@ -2,7 +2,7 @@ using Coterie.Server.Tests.Fixtures;
 
 namespace Coterie.Server.Tests.Execution;
 
-/// <summary><c>uuid()</c> and <c>now()</c> have one value in an execution, however often the statement is evaluated in it.</summary>
+/// <summary><c>uuid()</c> and <c>now()</c> keep their values within one execution, however often it evaluates the statement.</summary>
 public sealed class EvaluatedOnceTests
 {
     [Theory]

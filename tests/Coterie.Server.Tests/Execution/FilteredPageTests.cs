@@ -10,13 +10,13 @@ using Coterie.Server.Cql.Execution;
 
 namespace Coterie.Server.Tests.Execution;
 
-/// <summary>Where a page ends of which most rows are left out.</summary>
+/// <summary>Page boundaries when a filter rejects most rows.</summary>
 public sealed class FilteredPageTests
 {
     private readonly ResultPage _page = new();
 
     [Fact]
-    public void What_was_read_and_had_no_room_is_on_the_next_page()
+    public void Rows_that_were_read_but_do_not_fit_go_on_the_next_page()
     {
         Begin(new OneOf(3), pageSize: 2);
         _page.Take(Read(exhausted: true, Partition(1, rows: 2), Partition(2, rows: 20), Partition(3, rows: 5)));
@@ -27,7 +27,7 @@ public sealed class FilteredPageTests
     }
 
     [Fact]
-    public void A_page_with_a_row_ends_after_much_in_vain_and_the_next_one_goes_on()
+    public void A_nonempty_page_ends_early_after_too_many_filtered_rows()
     {
         Begin(new OneOf(1_000_000), pageSize: 10);
         var looked = 0;
@@ -42,9 +42,9 @@ public sealed class FilteredPageTests
         Assert.NotNull(_page.Rest);
     }
 
-    /// <summary>Stock drivers take an empty page for the end.</summary>
+    /// <summary>Stock drivers treat an empty page as the end of the result.</summary>
     [Fact]
-    public void An_empty_page_goes_on_until_there_is_a_row_or_too_much_was_looked_at()
+    public void An_empty_page_scans_until_a_row_matches_or_the_scan_limit_is_reached()
     {
         Begin(new OneOf(int.MaxValue), pageSize: 10);
         var looked = 0;
@@ -72,7 +72,7 @@ public sealed class FilteredPageTests
         Rows = [.. Enumerable.Range(0, rows).Select(static i => new RowEntry(new[] { (byte)i }, default))],
     };
 
-    /// <summary>Wants the first of so many.</summary>
+    /// <summary>Accepts the first of every <c>many</c> rows.</summary>
     private sealed class OneOf(int many) : IRowProjector
     {
         private int _seen;

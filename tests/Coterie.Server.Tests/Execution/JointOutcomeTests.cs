@@ -12,13 +12,13 @@ public sealed class JointOutcomeTests
     private static readonly RequestOutcome Overloaded = new(RequestResult.Overloaded, 2, 0, 2, false);
 
     [Fact]
-    public void All_well_is_well() => Assert.Equal(Success, Joint(Success, Success));
+    public void The_joint_outcome_of_successes_is_success() => Assert.Equal(Success, Joint(Success, Success));
 
     [Fact]
     public void A_statement_that_writes_nothing_has_succeeded() => Assert.Equal(RequestResult.Success, Joint().Result);
 
     [Fact]
-    public void Unavailable_is_only_said_when_nothing_was_applied()
+    public void Unavailable_is_reported_only_if_nothing_was_applied()
     {
         Assert.Equal(Unavailable, Joint(Unavailable, Unavailable));
         var mixed = Timeout with { Answered = 0 };
@@ -27,7 +27,7 @@ public sealed class JointOutcomeTests
     }
 
     [Fact]
-    public void A_failure_that_promises_nothing_is_told_as_it_is()
+    public void An_indeterminate_failure_is_reported_unchanged()
     {
         Assert.Equal(Timeout, Joint(Unavailable, Timeout));
         Assert.Equal(Overloaded, Joint(Success, Overloaded, Timeout));

@@ -10,7 +10,7 @@ public sealed class LargeRequestsTests
     private readonly LargeRequests _large = new(bytesAtOnceMax: 10 * Megabyte);
 
     [Fact]
-    public async Task They_take_turns_in_the_order_in_which_they_came()
+    public async Task Large_requests_are_admitted_in_arrival_order()
     {
         var first = await _large.TakeAsync(6 * Megabyte);
         var second = await _large.TakeAsync(4 * Megabyte);
@@ -25,7 +25,7 @@ public sealed class LargeRequestsTests
     }
 
     [Fact]
-    public async Task One_that_is_larger_than_all_that_may_be_under_way_is_alone()
+    public async Task A_request_larger_than_the_whole_budget_runs_alone()
     {
         var small = await _large.TakeAsync(Megabyte);
         var huge = _large.TakeAsync(100 * Megabyte).AsTask();
@@ -39,7 +39,7 @@ public sealed class LargeRequestsTests
     }
 
     [Fact]
-    public async Task What_is_small_never_waits()
+    public async Task Small_requests_never_wait()
     {
         await _large.TakeAsync(100 * Megabyte);
         Assert.True((await _large.TakeAsync(Megabyte - 1)).IsNone);
@@ -47,7 +47,7 @@ public sealed class LargeRequestsTests
     }
 
     [Fact]
-    public async Task One_that_is_large_itself_and_brings_much_does_not_wait_for_itself()
+    public async Task A_large_request_with_a_large_result_does_not_deadlock()
     {
         await using var cluster = await TestCluster.StartAsync();
         await using var client = await cluster.ConnectAsync();

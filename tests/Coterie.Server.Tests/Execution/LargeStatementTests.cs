@@ -9,7 +9,7 @@ public sealed class LargeStatementTests
     private static readonly string Many = string.Join(", ", Enumerable.Range(0, 12_000));
 
     [Fact]
-    public async Task IN_takes_more_than_ten_thousand_values_wherever_it_stands()
+    public async Task IN_accepts_more_than_ten_thousand_values_in_any_position()
     {
         await using var cluster = await TestCluster.StartAsync();
         await using var client = await cluster.ConnectAsync();
@@ -24,7 +24,7 @@ public sealed class LargeStatementTests
     }
 
     [Fact]
-    public async Task IN_is_refused_if_it_multiplies_into_too_much()
+    public async Task IN_is_refused_if_its_expansion_is_too_large()
     {
         await using var cluster = await TestCluster.StartAsync();
         await using var client = await cluster.ConnectAsync();

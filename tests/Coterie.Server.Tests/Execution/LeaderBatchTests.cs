@@ -54,7 +54,7 @@ public sealed class LeaderBatchTests
     [Theory]
     [InlineData("t")]
     [InlineData("u")]
-    public async Task No_client_sees_a_hold_and_the_next_batch_clears_one_without_a_record(string table)
+    public async Task Write_intents_are_invisible_and_the_next_batch_clears_orphaned_ones(string table)
     {
         await using var cluster = await StartAsync(nodes: 1);
         await using var client = await cluster.ConnectAsync();
@@ -77,7 +77,7 @@ public sealed class LeaderBatchTests
     }
 
     [Fact]
-    public async Task A_hold_is_no_static_row_to_a_condition_or_a_count()
+    public async Task Conditions_and_counts_do_not_treat_a_write_intent_as_a_static_row()
     {
         await using var cluster = await StartAsync(nodes: 1);
         await using var client = await cluster.ConnectAsync();
@@ -92,7 +92,7 @@ public sealed class LeaderBatchTests
     }
 
     [Fact]
-    public async Task The_table_of_records_is_not_shown_and_goes_with_the_last_other_table()
+    public async Task The_batch_record_table_is_hidden_and_dropped_with_the_last_user_table()
     {
         await using var cluster = await StartAsync(nodes: 1);
         await using var client = await cluster.ConnectAsync();
@@ -117,7 +117,7 @@ public sealed class LeaderBatchTests
         return cluster;
     }
 
-    /// <summary>As a batch leaves it whose node died after its record was removed.</summary>
+    /// <summary>Writes an orphaned write intent, as left by a batch whose node died after its record was removed.</summary>
     private static async Task HoldAsync(CoterieNode node, string table, int partition)
     {
         var (schema, key, now) = (node.Metadata.Table("g", table)!, Int(partition), new CreationTime(TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds()));

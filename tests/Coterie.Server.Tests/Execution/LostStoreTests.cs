@@ -3,11 +3,11 @@ using Coterie.Server.Tests.Fixtures;
 
 namespace Coterie.Server.Tests.Execution;
 
-/// <summary>A node whose data directory was lost, among two that have theirs.</summary>
+/// <summary>One of three nodes has lost its data directory.</summary>
 public sealed class LostStoreTests
 {
     [Fact]
-    public async Task A_node_that_lost_its_store_is_the_same_node_takes_writes_and_answers_no_read()
+    public async Task A_node_that_lost_its_store_keeps_its_id_and_accepts_writes_but_refuses_replica_reads()
     {
         await using var cluster = await TestCluster.StartAsync(nodes: 3);
         var identity = cluster.Nodes[2].Id;
@@ -27,7 +27,7 @@ public sealed class LostStoreTests
     }
 
     [Fact]
-    public async Task A_voter_that_lost_its_store_abstains_from_what_it_may_have_promised()
+    public async Task A_voter_that_lost_its_store_abstains_because_it_may_have_forgotten_promises()
     {
         await using var cluster = await TestCluster.StartAsync(nodes: 3);
         await using var first = await cluster.ConnectAsync(0);
@@ -35,12 +35,12 @@ public sealed class LostStoreTests
         await cluster.Nodes[1].StopAsync();
         await cluster.LoseStoreAsync(2);
 
-        // Of three voters one has forgotten and one is away: nobody can say what is decided.
+        // One of three voters has lost its state and another is down, so there is no quorum.
         Assert.True((await first.QueryAsync("CREATE TABLE k.u (id int PRIMARY KEY)")).IsError);
     }
 
     [Fact]
-    public async Task A_voter_that_lost_its_store_votes_again_when_the_others_have_decided_that_it_did()
+    public async Task A_voter_that_lost_its_store_votes_again_once_the_others_have_committed_the_loss()
     {
         await using var cluster = await TestCluster.StartAsync(nodes: 3);
         await using var first = await cluster.ConnectAsync(0);
@@ -59,7 +59,7 @@ public sealed class LostStoreTests
     }
 
     [Fact]
-    public async Task A_node_that_lost_its_store_is_not_whole_before_the_rows_of_its_groups_are_back()
+    public async Task A_node_that_lost_its_store_is_incomplete_until_its_Raft_groups_have_recovered()
     {
         await using var cluster = await TestCluster.StartAsync(nodes: 3);
         await using var first = await cluster.ConnectAsync(0);
@@ -67,7 +67,7 @@ public sealed class LostStoreTests
         (await first.QueryAsync("INSERT INTO k.t (id, v) VALUES (1, 'x')", ConsistencyLevel.Quorum)).ExpectVoid();
         Assert.Equal(0, cluster.Nodes[2].Incomplete);
 
-        // Every other member must say what it knows of the lost one's promises, and one is away.
+        // Recovery needs every other member to report what it knows of the node's promises, and one is down.
         await cluster.Nodes[1].StopAsync();
         await cluster.LoseStoreAsync(2);
 

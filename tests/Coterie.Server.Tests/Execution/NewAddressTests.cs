@@ -7,9 +7,9 @@ namespace Coterie.Server.Tests.Execution;
 
 public sealed class NewAddressTests
 {
-    /// <summary>As after a change that an earlier start of the node had proposed, and that somebody has finished meanwhile.</summary>
+    /// <summary>Simulates an address change that the node proposed before a restart and that another node has since committed.</summary>
     [Fact]
-    public async Task A_node_corrects_what_the_metadata_says_of_it_and_clients_hear_of_each_change()
+    public async Task A_node_corrects_its_addresses_in_the_metadata_and_clients_are_notified_of_each_change()
     {
         await using var cluster = await TestCluster.StartAsync(nodes: 3);
         await using var client = await cluster.ConnectAsync(0);
@@ -30,7 +30,7 @@ public sealed class NewAddressTests
         Assert.Equal([.. Enumerable.Range(0, 3).Select(TestCluster.PeerAddress)], cluster.Nodes[0].Metadata.Voters);
     }
 
-    /// <summary>What happened, and where.</summary>
+    /// <summary>The event's kind and address.</summary>
     private static string Event(Frame frame)
     {
         Assert.Equal(Opcode.Event, frame.Header.Opcode);

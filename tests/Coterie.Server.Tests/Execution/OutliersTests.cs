@@ -7,7 +7,7 @@ namespace Coterie.Server.Tests.Execution;
 public sealed class OutliersTests
 {
     [Fact]
-    public async Task A_read_that_passes_over_many_deleted_rows_is_told_of_with_the_key_of_its_partition()
+    public async Task A_read_that_scans_many_deleted_rows_is_reported_with_its_partition_key()
     {
         await using var cluster = await TestCluster.StartAsync(configure: static options => options with { Outliers = new OutlierOptions { DeletedRows = 20 } });
         await using var client = await cluster.ConnectAsync(0);

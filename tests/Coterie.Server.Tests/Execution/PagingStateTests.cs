@@ -9,7 +9,7 @@ using static Coterie.Server.Tests.Fixtures.TestClient;
 
 namespace Coterie.Server.Tests.Execution;
 
-/// <summary>A paging state is valid for the table that it was given for, in any statement that can continue from its position.</summary>
+/// <summary>A paging state is valid for the table that it was issued for, in any statement that can continue from its position.</summary>
 public sealed class PagingStateTests
 {
     private static readonly PreparedId Statement = PreparedId.Of("k", "SELECT * FROM t");
@@ -17,7 +17,7 @@ public sealed class PagingStateTests
     private readonly PagingState _paging = new(new ClusterId(Guid.Empty));
 
     [Fact]
-    public void Of_another_table_it_is_refused()
+    public void A_paging_state_of_another_table_is_refused()
     {
         var position = new PagePosition(3, 5, null);
         var state = _paging.Write(position, Statement, new(), Table, FormatLevel.Newest);
@@ -28,7 +28,7 @@ public sealed class PagingStateTests
     [Theory]
     [InlineData(0, 2)]
     [InlineData(7, 3)]
-    public void Below_level_9_it_is_written_as_before_and_valid_for_one_statement(int taken, int version)
+    public void Below_format_level_9_the_state_has_the_old_format_and_is_valid_for_one_statement(int taken, int version)
     {
         var position = new PagePosition(3, 5, null) { Taken = taken };
         var state = _paging.Write(position, Statement, new(), Table, new FormatLevel(8));
@@ -37,7 +37,7 @@ public sealed class PagingStateTests
         Assert.Throws<ClientErrorException>(() => _paging.Read(state, PreparedId.Of("k", "another"), new(), Table));
     }
 
-    /// <summary>The first page ends after c = 1. Null: the state is refused.</summary>
+    /// <summary>The first page ends after c = 1. A null expectation means that the state is refused.</summary>
     [Theory]
     [InlineData("WHERE p = 1 AND c >= 0", new[] { 2, 3 })]
     [InlineData("WHERE p = 1 AND c > 2", new[] { 3 })]
@@ -77,7 +77,7 @@ public sealed class PagingStateTests
         Assert.Equal((2, 3), (next.Int(0, "c"), next.Int(1, "c")));
     }
 
-    /// <summary>As Cassandra 5.0.9 answers.</summary>
+    /// <summary>Matches Cassandra 5.0.9.</summary>
     [Theory]
     [InlineData("GROUP BY p, c", new[] { 2, 2, 0 })]
     [InlineData("GROUP BY p, c LIMIT 4", new[] { 2, 2 })]
@@ -103,7 +103,7 @@ public sealed class PagingStateTests
     }
 
     [Fact]
-    public async Task A_table_that_is_made_again_does_not_go_on_where_the_old_one_ended()
+    public async Task A_recreated_table_does_not_resume_from_the_old_tables_paging_state()
     {
         await using var cluster = await TestCluster.StartAsync();
         await using var client = await cluster.ConnectAsync();

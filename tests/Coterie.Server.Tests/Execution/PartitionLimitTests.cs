@@ -10,13 +10,13 @@ public sealed class PartitionLimitTests
     private const int Partitions = 5;
     private const int Rows = 9;
 
-    /// <summary>Wherever pages end: within a partition, at its end, or at the last row that is wanted of it.</summary>
+    /// <summary>Pages may end within a partition, at its end, or exactly at its limit.</summary>
     [Theory]
     [InlineData("", 4, 1)]
     [InlineData("", 4, 3)]
     [InlineData(" WHERE v = 1 ALLOW FILTERING", 3, 1)]
     [InlineData(" WHERE p IN (0, 1, 2, 3, 4)", 4, 1)]
-    public async Task So_many_rows_of_each_partition_come_whatever_the_size_of_a_page(string where, int limit, int nodes)
+    public async Task PER_PARTITION_LIMIT_holds_for_any_page_size(string where, int limit, int nodes)
     {
         await using var cluster = await TestCluster.StartAsync(nodes);
         await using var client = await cluster.ConnectAsync();

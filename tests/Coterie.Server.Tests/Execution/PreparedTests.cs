@@ -69,7 +69,7 @@ public sealed class PreparedTests
     }
 
     [Fact]
-    public async Task Metadata_is_left_out_where_asked_until_the_columns_have_changed_and_never_after()
+    public async Task Skip_metadata_is_honoured_only_until_the_columns_change()
     {
         await using var cluster = await TestCluster.StartAsync();
         await using var client = await cluster.ConnectAsync();
@@ -94,7 +94,7 @@ public sealed class PreparedTests
     }
 
     [Fact]
-    public async Task Values_of_types_that_are_no_more_are_not_taken_until_the_client_has_prepared_again()
+    public async Task A_statement_whose_bind_types_changed_must_be_prepared_again()
     {
         await using var cluster = await TestCluster.StartAsync();
         await using var client = await cluster.ConnectAsync();
@@ -138,7 +138,7 @@ public sealed class PreparedTests
     }
 
     [Fact]
-    public void The_cache_is_bounded_by_number_and_by_bytes_and_forgets_what_is_not_used()
+    public void The_cache_is_bounded_by_count_and_bytes_and_evicts_unused_statements()
     {
         var cache = new PreparedStatements(countMax: 3, bytesMax: 1000);
         var statements = Enumerable.Range(0, 5).Select(i => Statement($"s{i}")).ToList();

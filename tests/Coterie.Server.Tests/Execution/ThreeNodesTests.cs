@@ -30,7 +30,7 @@ public sealed class ThreeNodesTests
     }
 
     [Fact]
-    public async Task Who_asks_for_copies_that_need_a_node_which_leaves_is_warned()
+    public async Task A_replication_factor_that_needs_a_leaving_node_gets_a_warning()
     {
         await using var cluster = await TestCluster.StartAsync(nodes: 3, options => options with { Ring = options.Ring with { GatherFor = TimeSpan.FromHours(1) } });
         await using var client = await cluster.ConnectAsync();
@@ -60,7 +60,7 @@ public sealed class ThreeNodesTests
     }
 
     [Fact]
-    public async Task Every_error_answer_is_counted_once_and_a_failed_condition_is_none()
+    public async Task Every_error_response_is_counted_once_and_a_failed_condition_is_not_an_error()
     {
         await using var cluster = await TestCluster.StartAsync();
         await using var client = await cluster.ConnectAsync();
@@ -78,7 +78,7 @@ public sealed class ThreeNodesTests
     }
 
     [Fact]
-    public async Task A_node_that_has_not_heard_of_a_change_asks_before_it_refuses_and_is_not_said_to_agree()
+    public async Task A_node_that_missed_a_schema_change_shows_as_disagreeing_and_catches_up_instead_of_refusing()
     {
         await using var cluster = await StartQuietAsync();
         await using var first = await cluster.ConnectAsync(0);
@@ -108,7 +108,7 @@ public sealed class ThreeNodesTests
     [Theory]
     [InlineData("")]
     [InlineData(" AND consistency = 'global'")]
-    public async Task What_meets_a_TRUNCATE_is_done_again_on_the_emptied_table(string leaders)
+    public async Task A_write_that_races_with_TRUNCATE_is_retried_on_the_emptied_table(string leaders)
     {
         await using var cluster = await StartQuietAsync();
         await using var first = await cluster.ConnectAsync(0);
@@ -129,7 +129,7 @@ public sealed class ThreeNodesTests
             await Task.Yield();
         }
 
-        // The third node has not heard of it, and the others refuse what it sends for the old rows.
+        // The third node has missed the TRUNCATE, so the others refuse its writes to the old table.
         Assert.Equal(before, cluster.Nodes[2].Metadata.Epoch);
         cluster.Network.LetRepliesGo(TestCluster.PeerAddress(2));
         (await third.QueryAsync("INSERT INTO k.t (id, v) VALUES (1, 'new')", ConsistencyLevel.Quorum)).ExpectVoid();
@@ -140,9 +140,9 @@ public sealed class ThreeNodesTests
         Assert.Equal(["new"], left.Rows.Select(static row => Encoding.UTF8.GetString(row[0]!)));
     }
 
-    /// <summary>Its coordinator asks its own replica first, which may lack what a majority has acknowledged.</summary>
+    /// <summary>The coordinator reads its own replica first, which may be missing a write that a majority has acknowledged.</summary>
     [Fact]
-    public async Task A_conditional_write_is_not_refused_for_what_one_replica_lacks()
+    public async Task A_conditional_write_is_not_refused_because_one_replica_is_stale()
     {
         await using var cluster = await StartQuietAsync();
         await using var first = await cluster.ConnectAsync(0);
@@ -156,7 +156,7 @@ public sealed class ThreeNodesTests
         cluster.Network.LetGo(TestCluster.PeerAddress(2));
     }
 
-    /// <summary>Three nodes that see one another, and from which no heartbeat and no comparison of replicas brings news.</summary>
+    /// <summary>Three connected nodes without heartbeats or repair, either of which would spread updates.</summary>
     private static async Task<TestCluster> StartQuietAsync()
     {
         var cluster = await TestCluster.StartAsync(nodes: 3, options => options with
@@ -172,7 +172,7 @@ public sealed class ThreeNodesTests
         return cluster;
     }
 
-    /// <summary>How many versions of the schema the nodes have, as one of them says.</summary>
+    /// <summary>The number of distinct schema versions that one node reports.</summary>
     private static async Task<int> VersionsAsync(TestClient client)
     {
         var own = (await client.QueryAsync("SELECT schema_version FROM system.local")).Rows();

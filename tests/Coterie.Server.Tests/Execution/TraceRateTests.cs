@@ -8,7 +8,7 @@ public sealed class TraceRateTests
     [InlineData(1, 1)]
     [InlineData(10, 1)]
     [InlineData(10, 100)]
-    public void Requests_are_chosen_at_the_rate_or_all_if_they_are_fewer(int perSecond, int requestsPerSecond)
+    public void Requests_are_sampled_up_to_the_configured_rate(int perSecond, int requestsPerSecond)
     {
         const int TicksPerSecond = 1_000;
         const int Seconds = 20;

@@ -5,7 +5,7 @@ using static Coterie.Server.Tests.Fixtures.TestClient;
 
 namespace Coterie.Server.Tests.Execution;
 
-/// <summary>Who asks for a trace is told its id, whatever the answer is: drivers read it off the front of the body, and then the tables of traces.</summary>
+/// <summary>Every response to a traced request, even an error, begins with the trace id. Drivers use it to query the trace tables.</summary>
 public sealed class TracedRequestTests
 {
     [Theory]
@@ -30,7 +30,7 @@ public sealed class TracedRequestTests
     }
 
     [Fact]
-    public async Task Any_node_knows_what_happened_in_a_read()
+    public async Task The_trace_of_a_read_is_available_from_any_node()
     {
         await using var cluster = await TestCluster.StartAsync(nodes: 3);
         await using var client = await cluster.ConnectAsync();
@@ -57,7 +57,7 @@ public sealed class TracedRequestTests
     }
 
     [Fact]
-    public async Task A_write_tells_who_has_acknowledged_it()
+    public async Task The_trace_of_a_write_shows_each_replicas_acknowledgement()
     {
         await using var cluster = await TestCluster.StartAsync(nodes: 3);
         await using var client = await cluster.ConnectAsync();

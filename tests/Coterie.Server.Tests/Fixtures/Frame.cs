@@ -82,7 +82,7 @@ internal sealed record Frame(FrameHeader Header, byte[] Body)
 /// <summary>A Rows result, decoded.</summary>
 internal sealed record TestRows(IReadOnlyList<(string Name, ushort Type)> Columns, bool HasMetadata, byte[]? PagingState, IReadOnlyList<byte[]?[]> Rows)
 {
-    /// <summary>The id of the columns, if the client knew others.</summary>
+    /// <summary>The new result metadata id, if the client's was outdated.</summary>
     public byte[]? NewColumns { get; init; }
 
     public byte[]? this[int row, string column] => Rows[row][Columns.ToList().FindIndex(c => c.Name == column)];

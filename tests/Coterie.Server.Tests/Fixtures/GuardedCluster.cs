@@ -3,7 +3,7 @@ using Coterie.Protocol;
 
 namespace Coterie.Server.Tests.Fixtures;
 
-/// <summary>One node that asks clients who they are, with a role that may do everything.</summary>
+/// <summary>A cluster with authentication enabled and a superuser role.</summary>
 internal sealed class GuardedCluster : IAsyncDisposable
 {
     public const string Superuser = "root";
@@ -28,7 +28,7 @@ internal sealed class GuardedCluster : IAsyncDisposable
         return client;
     }
 
-    /// <summary>One that has been asked who it is.</summary>
+    /// <summary>A client that has received AUTHENTICATE but not logged in.</summary>
     public async Task<TestClient> ConnectRawAsync(byte version = ProtocolVersions.V4)
     {
         var client = await Cluster.ConnectRawAsync(version: version);

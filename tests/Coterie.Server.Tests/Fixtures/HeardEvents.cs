@@ -3,7 +3,7 @@ using Coterie.Server.Access;
 
 namespace Coterie.Server.Tests.Fixtures;
 
-/// <summary>What an auditor would have been told.</summary>
+/// <summary>Collects audit events.</summary>
 internal sealed class HeardEvents : IAuditLog
 {
     private readonly ConcurrentQueue<AuditEvent> _events = new();

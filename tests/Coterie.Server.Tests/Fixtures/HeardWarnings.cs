@@ -3,7 +3,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Coterie.Server.Tests.Fixtures;
 
-/// <summary>What nodes have written in their logs at the level of warnings, and above it.</summary>
+/// <summary>Collects the nodes' log messages of level Warning and above.</summary>
 internal sealed class HeardWarnings : ILoggerFactory, ILogger
 {
     private readonly ConcurrentQueue<string> _lines = new();

@@ -5,14 +5,14 @@ using Coterie.Cluster.Transport;
 
 namespace Coterie.Server.Tests.Fixtures;
 
-/// <summary>A network inside the process: each direction of a connection is a pipe, which holds the writer back when the reader does not read.</summary>
+/// <summary>An in-process network. Each direction of a connection is a pipe with backpressure.</summary>
 internal sealed class MemoryNetwork : INetwork
 {
     private readonly ConcurrentDictionary<IPEndPoint, Listener> _listeners = new();
     private readonly ConcurrentDictionary<IPEndPoint, TaskCompletionSource> _held = new();
     private int _nextPort = 50_000;
 
-    /// <summary>Whoever listens there hears nothing more of those that have connected to it, until <see cref="LetGo(IPEndPoint)"/>.</summary>
+    /// <summary>Delays all inbound traffic on connections to this listener until <see cref="LetGo(IPEndPoint)"/>.</summary>
     public void Hold(IPEndPoint listener) => _held[listener] = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
 
     public void LetGo(IPEndPoint listener)
@@ -23,7 +23,7 @@ internal sealed class MemoryNetwork : INetwork
         }
     }
 
-    /// <summary>Holds the replies to the requests that the node at this address sends, too, until <see cref="LetRepliesGo"/>. They would tell it the epoch.</summary>
+    /// <summary>Also delays the replies to this node's own requests, which would carry the current epoch, until <see cref="LetRepliesGo"/>.</summary>
     public void Isolate(IPEndPoint listener)
     {
         Hold(listener);
@@ -32,7 +32,7 @@ internal sealed class MemoryNetwork : INetwork
 
     public void LetRepliesGo(IPEndPoint listener) => LetGo(RepliesTo(listener));
 
-    /// <summary>All of them: nodes that are stopped wait for who listens.</summary>
+    /// <summary>Releases all delayed traffic, because a stopping node waits for its listeners.</summary>
     public void LetGo()
     {
         foreach (var listener in _held.Keys)

@@ -2,7 +2,7 @@ using Coterie.Server.Access;
 
 namespace Coterie.Server.Tests.Fixtures;
 
-/// <summary>Hashes at once, by writing the password down, and counts how often it is asked.</summary>
+/// <summary>A fake hasher that stores the password in plain text and counts verifications.</summary>
 internal sealed class PlainPasswords : IPasswordHasher
 {
     private int _verified;

@@ -10,7 +10,7 @@ using K4os.Compression.LZ4;
 
 namespace Coterie.Server.Tests.Fixtures;
 
-/// <summary>A client that sends exactly what a test tells it, right or wrong.</summary>
+/// <summary>A client that sends exactly the bytes a test specifies, valid or not.</summary>
 internal sealed class TestClient(INetworkConnection connection, byte version = ProtocolVersions.V4) : IAsyncDisposable
 {
     private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(30);
@@ -71,7 +71,7 @@ internal sealed class TestClient(INetworkConnection connection, byte version = P
     public Task SendAsync(Opcode opcode, short stream, byte[] body, FrameFlags flags = FrameFlags.None) =>
         SendFramesAsync(FrameOf(new FrameHeader(version, flags, stream, opcode, body.Length), body));
 
-    /// <summary>In segments, if the version has them.</summary>
+    /// <summary>Sends the frames, wrapped in segments if the protocol version uses them.</summary>
     public Task SendFramesAsync(ReadOnlyMemory<byte> frames)
     {
         if (_segments is null)
@@ -96,7 +96,7 @@ internal sealed class TestClient(INetworkConnection connection, byte version = P
         return frame;
     }
 
-    /// <remarks>A node that gets no CPU for a second runs out of timestamps. It has then done nothing, and is asked again.</remarks>
+    /// <remarks>A node that gets no CPU for a second runs out of timestamps. It has then applied nothing, so the request is retried.</remarks>
     public async Task<Frame> AskAsync(Opcode opcode, byte[] body, FrameFlags flags = FrameFlags.None)
     {
         using var maxWait = new CancellationTokenSource(MaxWait);
@@ -227,7 +227,7 @@ internal sealed class TestClient(INetworkConnection connection, byte version = P
     /// <summary>Prepares and returns the id.</summary>
     public async Task<byte[]> PrepareAsync(string text) => (await PrepareAsync(text, null)).Id;
 
-    /// <param name="keyspace">Of protocol v5.</param>
+    /// <param name="keyspace">Sent only in protocol v5.</param>
     public async Task<(byte[] Id, byte[] Columns)> PrepareAsync(string text, string? keyspace)
     {
         var answer = await AskAsync(Opcode.Prepare, Body(w =>
@@ -253,7 +253,7 @@ internal sealed class TestClient(INetworkConnection connection, byte version = P
 
     public Task<Frame> ExecuteAsync(byte[] id, params byte[]?[] values) => ExecuteAsync(id, [], values);
 
-    /// <param name="columns">Which the client knows, in protocol v5.</param>
+    /// <param name="columns">The client's result metadata id, sent only in protocol v5.</param>
     public Task<Frame> ExecuteAsync(byte[] id, byte[] columns, byte[]?[] values, bool skipsMetadata = false) => AskAsync(Opcode.Execute, Body(w =>
     {
         w.WriteShortBytes(id);
@@ -269,7 +269,7 @@ internal sealed class TestClient(INetworkConnection connection, byte version = P
     public async Task<Frame> ReceiveAsync() =>
         await TryReceiveAsync() ?? throw new IOException("The server has closed the connection.");
 
-    /// <summary>Null: the server has closed the connection.</summary>
+    /// <summary>The next frame, or null if the server has closed the connection.</summary>
     public async Task<Frame?> TryReceiveAsync()
     {
         while (true)
@@ -298,7 +298,7 @@ internal sealed class TestClient(INetworkConnection connection, byte version = P
         }
     }
 
-    /// <summary>Waits until the server closes, whatever it says before.</summary>
+    /// <summary>Discards frames until the server closes the connection.</summary>
     public async Task ExpectCloseAsync()
     {
         while (await TryReceiveAsync() is not null)

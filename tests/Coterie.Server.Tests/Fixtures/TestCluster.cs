@@ -22,7 +22,7 @@ internal sealed class TestCluster : IAsyncDisposable
 
     public MemoryNetwork Network { get; } = new();
 
-    /// <summary>Of all nodes.</summary>
+    /// <summary>The password hasher that all nodes share.</summary>
     public PlainPasswords Passwords { get; } = new();
 
     public HeardEvents Audit { get; } = new();
@@ -60,7 +60,7 @@ internal sealed class TestCluster : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        // A test that failed may have left something held: it is its own failure that is to be seen.
+        // A failed test may have left traffic delayed. Release it, so that a shutdown timeout does not hide the real failure.
         Network.LetGo();
         await Task.WhenAll(_nodes.Select(n => n.StopAsync())).WaitAsync(TimeSpan.FromSeconds(60));
         foreach (var engine in _engines)
@@ -102,7 +102,7 @@ internal sealed class TestCluster : IAsyncDisposable
                 AdminAddress = new IPEndPoint(IPAddress.Parse($"127.0.0.{index + 1}"), 9180),
                 InitialNodes = [.. Enumerable.Range(0, count).Select(PeerAddress)],
 
-                // A busy machine must not end a request or convict a node. Tests that are about time set their own.
+                // A busy machine must not time out a request or convict a node. Tests of timing set their own values.
                 Timeouts = new() { Write = MaxWait, Read = MaxWait, Range = MaxWait },
                 FirstRoundTimeout = MaxWait,
                 FailureDetection = new() { DeviationMin = TimeSpan.FromSeconds(2) },

@@ -12,7 +12,7 @@ public sealed class BodyReaderTests
     private delegate void Read(ref BodyReader reader);
 
     [Fact]
-    public void What_ends_too_early_is_malformed()
+    public void Truncated_input_is_malformed()
     {
         Refuses("00", (ref r) => r.ReadShort());
         Refuses("000000", (ref r) => r.ReadInt());
@@ -26,7 +26,7 @@ public sealed class BodyReaderTests
     }
 
     [Fact]
-    public void Bytes_of_a_negative_length_are_null_and_of_none_are_empty()
+    public void Bytes_of_negative_length_are_null_and_of_zero_length_are_empty()
     {
         var reader = new BodyReader(Convert.FromHexString("FFFFFFFF00000000"));
         Assert.Null(reader.ReadBytes());
@@ -34,7 +34,7 @@ public sealed class BodyReaderTests
     }
 
     [Fact]
-    public void Counts_that_cannot_be_are_malformed_before_anything_is_reserved()
+    public void Impossible_counts_are_rejected_before_anything_is_allocated()
     {
         var before = GC.GetAllocatedBytesForCurrentThread();
         Refuses("FFFF 0000", (ref r) => r.ReadCount(bytesEach: 4));
@@ -52,7 +52,7 @@ public sealed class BodyReaderTests
     }
 
     [Fact]
-    public void A_value_may_be_null_or_not_set_and_nothing_below()
+    public void The_only_negative_value_lengths_are_null_and_unset()
     {
         var reader = new BodyReader(Convert.FromHexString("FFFFFFFFFFFFFFFE00000000"));
         Assert.Equal(-1, reader.ReadValue(out _));
@@ -117,7 +117,7 @@ public sealed class BodyReaderTests
     [InlineData("00000065")]
     [InlineData("")]
     [InlineData("3939393939393939393939")]
-    public void A_required_count_that_cannot_be_is_an_invalid_request_and_no_breach_of_the_protocol(string hex)
+    public void A_bad_required_count_is_an_invalid_request_not_a_protocol_error(string hex)
     {
         var refused = Assert.Throws<ClientErrorException>(() =>
         {

@@ -110,7 +110,7 @@ public sealed class GoldenFramesTests
     }
 
     [Fact]
-    public void Replicas_that_were_counted_by_the_payload_are_not_said_to_be_those_of_a_level()
+    public void The_error_for_a_required_count_names_the_payload_key_not_the_consistency_level()
     {
         var outcome = new RequestOutcome(RequestResult.Unavailable, 3, 2, 0, false);
         Assert.Contains("Cannot reach as many replicas as coterie.required asks for: 3 are required, 2 are alive", TextOf(isCounted: true), StringComparison.Ordinal);
@@ -119,11 +119,11 @@ public sealed class GoldenFramesTests
         string TextOf(bool isCounted) => System.Text.Encoding.UTF8.GetString(Written(f => CqlErrors.WriteFailedWrite(f, outcome, ConsistencyLevel.Quorum, isCounted, WriteType.Simple)));
     }
 
-    /// <summary>Protocol v5 names them, and says how often a conditional write has met others.</summary>
+    /// <summary>Protocol v5 lists the failed replicas, and adds a contention count to a CAS timeout.</summary>
     [Theory]
     [InlineData(RequestResult.Failure, WriteType.Simple, "0004 00000001 00000002 00000001 04 7F000002 0000", "SIMPLE", "")]
     [InlineData(RequestResult.Timeout, WriteType.CompareAndSet, "0004 00000001 00000002", "CAS", "0000")]
-    public void A_failed_write_tells_in_v5_which_replicas_failed(RequestResult result, WriteType type, string fields, string name, string rest)
+    public void A_write_failure_lists_the_failed_replicas_in_v5(RequestResult result, WriteType type, string fields, string name, string rest)
     {
         var failed = new NodeId(Guid.Parse("00000000-0000-0000-0000-000000000002"));
         var address = new IPEndPoint(IPAddress.Parse("127.0.0.2"), 9042);
@@ -150,7 +150,7 @@ public sealed class GoldenFramesTests
     }
 
     [Fact]
-    public void A_defect_is_told_without_what_it_says_of_the_inside()
+    public void An_internal_error_is_reported_without_its_exception_message()
     {
         var body = Written(f => CqlErrors.Write(f, new InvalidOperationException("/home/somebody/secret")));
         Assert.Equal(Hex("00000000"), body[..4]);

@@ -9,7 +9,7 @@ namespace Coterie.Server.Tests.Protocol;
 public sealed class Lz4BodyTests
 {
     [Fact]
-    public void What_is_compressed_comes_back()
+    public void Compression_round_trips()
     {
         var plain = Enumerable.Range(0, 5000).Select(i => (byte)(i / 50)).ToArray();
         var writer = new FrameWriter();
@@ -27,7 +27,7 @@ public sealed class Lz4BodyTests
     }
 
     [Fact]
-    public void What_does_not_shrink_stays_as_it_is()
+    public void An_incompressible_body_is_sent_uncompressed()
     {
         var noise = new byte[600];
         new Random(1).NextBytes(noise);
@@ -46,21 +46,21 @@ public sealed class Lz4BodyTests
     [InlineData(-1)]
     [InlineData(Limits.CqlFrameBytesMax + 1)]
     [InlineData(int.MaxValue)]
-    public void A_claim_over_the_limit_is_refused(int claim) => Assert.Throws<MalformedDataException>(() => Lz4Body.PlainLength(Body(claim, new byte[100])));
+    public void A_declared_length_over_the_limit_is_refused(int claim) => Assert.Throws<MalformedDataException>(() => Lz4Body.PlainLength(Body(claim, new byte[100])));
 
     [Fact]
-    public void A_claim_that_may_be_true_and_is_over_the_limit_is_too_large_and_no_lie() =>
+    public void A_plausible_length_over_the_limit_is_too_large_rather_than_malformed() =>
         Assert.Throws<OverLimitException>(() => Lz4Body.PlainLength(Body(Limits.CqlFrameBytesMax + 1, new byte[100_000])));
 
     [Fact]
-    public void A_claim_that_no_block_of_that_size_can_keep_is_refused_before_it_is_given_room() =>
+    public void A_length_impossible_for_the_block_size_is_refused_before_allocation() =>
         Assert.Throws<MalformedDataException>(() => Lz4Body.PlainLength(Body(10 * 1024 * 1024, new byte[100])));
 
     [Theory]
     [InlineData(-1)]
     [InlineData(1)]
     [InlineData(500)]
-    public void A_claim_that_is_too_small_or_too_large_is_refused_and_nothing_of_the_buffer_is_shown(int difference)
+    public void A_declared_length_that_differs_from_the_actual_one_is_refused(int difference)
     {
         var plain = Enumerable.Range(0, 1000).Select(i => (byte)(i / 10)).ToArray();
         var block = new byte[LZ4Codec.MaximumOutputSize(plain.Length)];
@@ -85,7 +85,7 @@ public sealed class Lz4BodyTests
             }
             catch (MalformedDataException)
             {
-                // The one way out that is allowed.
+                // The only exception allowed.
             }
         }
     }

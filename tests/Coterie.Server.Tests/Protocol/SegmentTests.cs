@@ -8,7 +8,7 @@ using Coterie.Server.Tests.Fixtures;
 
 namespace Coterie.Server.Tests.Protocol;
 
-/// <summary>Protocol v5 around its messages. The bytes are those that the Python driver writes and reads.</summary>
+/// <summary>Protocol v5 segment framing. The bytes are those that the Python driver writes and reads.</summary>
 public sealed class SegmentTests
 {
     private const string Options = "05 00 0001 05 00000000";
@@ -36,7 +36,7 @@ public sealed class SegmentTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task Small_frames_go_together_and_large_ones_in_parts_and_all_come_out_as_they_were(bool compresses)
+    public async Task Small_frames_are_packed_and_large_ones_split_and_all_round_trip(bool compresses)
     {
         var random = new Random(5);
         var frames = new List<byte>();
@@ -53,7 +53,7 @@ public sealed class SegmentTests
     }
 
     [Fact]
-    public void What_answers_STARTUP_and_what_comes_before_it_is_in_no_segment()
+    public void Responses_up_to_and_including_that_to_STARTUP_are_not_in_segments()
     {
         var writer = new SegmentWriter(compresses: false);
         var written = new ArrayBufferWriter<byte>();
@@ -87,7 +87,7 @@ public sealed class SegmentTests
     [InlineData("05 00 0001 05 00000001", true)]
     [InlineData(Options + "05", true)]
     [InlineData("05 00", false)]
-    public async Task Half_a_frame_where_a_whole_one_or_its_header_must_be_is_malformed(string frames, bool isSelfContained) =>
+    public async Task A_partial_frame_is_malformed_where_a_whole_frame_or_header_is_required(string frames, bool isSelfContained) =>
         await Assert.ThrowsAsync<MalformedDataException>(() => ReadAsync(compresses: false, Segment(Hex(frames), isSelfContained)));
 
     [Fact]
@@ -98,7 +98,7 @@ public sealed class SegmentTests
     }
 
     [Fact]
-    public async Task Many_segments_that_grow_large_are_taken_a_few_at_a_time()
+    public async Task Highly_compressed_segments_are_decompressed_a_few_at_a_time()
     {
         var frame = TestClient.FrameOf(new FrameHeader(5, FrameFlags.None, 1, Opcode.Query, 130_000), new byte[130_000]);
         var pipe = new Pipe();
@@ -143,7 +143,7 @@ public sealed class SegmentTests
         return written.WrittenSpan.ToArray();
     }
 
-    /// <summary>All that the segments hold, which come in small pieces.</summary>
+    /// <summary>Feeds the segments to a reader in small pieces and returns their whole payload.</summary>
     private static async Task<byte[]> ReadAsync(bool compresses, byte[] segments)
     {
         var pipe = new Pipe(new PipeOptions(pauseWriterThreshold: 0, minimumSegmentSize: 100));

@@ -1,11 +1,11 @@
 namespace Coterie.Server.Tests.Semantics;
 
-/// <summary>Makes restrictions that no key answers, and says which values they hold for.</summary>
+/// <summary>Generates restrictions on non-key columns, with predicates for the values they match.</summary>
 internal sealed class FilterMaker(ModelTable table, Random random, Func<Shape, byte[]> value)
 {
-    /// <param name="withIndexed">Whether the column with the index may be restricted: some statements may not use one.</param>
-    /// <param name="column">That is restricted.</param>
-    /// <returns>Whether the column's value passes; null: nothing was added.</returns>
+    /// <param name="withIndexed">Whether the indexed column may be restricted; some statements cannot use an index.</param>
+    /// <param name="column">The restricted column.</param>
+    /// <returns>A predicate on the column's value, or null if no restriction was added.</returns>
     public Func<byte[], bool>? Add(StatementText statement, string before, bool withIndexed, out ModelColumn? column)
     {
         column = null;
@@ -35,7 +35,7 @@ internal sealed class FilterMaker(ModelTable table, Random random, Func<Shape, b
         return found => ModelValues.Compare(shape, found, wanted) == 0;
     }
 
-    /// <summary>From one value on, up to one, or both.</summary>
+    /// <summary>Adds a lower bound, an upper bound, or both.</summary>
     private Func<byte[], bool> Between(StatementText statement, ModelColumn column)
     {
         var (lower, upper) = (value(column.Shape), value(column.Shape));
@@ -55,8 +55,8 @@ internal sealed class FilterMaker(ModelTable table, Random random, Func<Shape, b
             && (!hasUpper || ModelValues.Compare(column.Shape, found, upper) is var below && (below < 0 || (withUpper && below == 0)));
     }
 
-    /// <param name="each">Parts of an element.</param>
-    /// <param name="at">Which of them is looked at.</param>
+    /// <param name="each">The number of parts per element: 2 for a map, otherwise 1.</param>
+    /// <param name="at">The index of the part to compare.</param>
     private Func<byte[], bool> Contains(StatementText statement, Shape shape, int each, int at)
     {
         var wanted = value(shape);

@@ -14,7 +14,7 @@ internal enum Shape
     TextMap,
 }
 
-/// <summary>What orders the writes of a generated table.</summary>
+/// <summary>How the writes to a generated table are ordered.</summary>
 public enum WriteOrder
 {
     /// <summary>The statements' own timestamps, in any order.</summary>
@@ -23,7 +23,7 @@ public enum WriteOrder
     /// <summary>The nodes' clocks. The later write wins, and some have conditions.</summary>
     Server,
 
-    /// <summary>The same by a leader.</summary>
+    /// <summary>Like <c>Server</c>, but a Raft leader assigns the timestamps.</summary>
     Leader,
 }
 
@@ -68,7 +68,7 @@ internal sealed record ModelSchema(string Name, IReadOnlyList<ModelColumn> Colum
 
     public IReadOnlyList<ModelColumn> Values { get; } = [.. Columns.Where(c => !c.IsKey)];
 
-    /// <summary>The column that has an index; null: none.</summary>
+    /// <summary>The indexed column, if any.</summary>
     public ModelColumn? Indexed { get; init; }
 
     public WriteOrder Order { get; init; }
@@ -131,7 +131,7 @@ internal sealed record ModelSchema(string Name, IReadOnlyList<ModelColumn> Colum
     private static Shape KeyShape(Random random) => random.Next(10) switch { < 6 => Shape.Int, < 9 => Shape.Text, _ => Shape.FrozenSet };
 }
 
-/// <summary>Values as the wire has them, written and compared here without the code under test.</summary>
+/// <summary>Encodes and compares values in wire format, independently of the code under test.</summary>
 internal static class ModelValues
 {
     public static byte[] Int(int value)

@@ -24,25 +24,25 @@ internal sealed record ModelCell(long Timestamp, ModelKind Kind, byte[] Value, l
     }
 }
 
-/// <summary>One thing that was written to a partition. Nothing is ever applied: a read looks at all of them.</summary>
+/// <summary>One write to a partition. Writes are never merged: a read examines all of them.</summary>
 internal abstract record ModelWrite(string RowId);
 
-/// <param name="Row">Null: the static row.</param>
-/// <param name="Element">Of a column of many cells: what orders and names the element, else null.</param>
+/// <param name="Row">Null for the static row.</param>
+/// <param name="Element">The element's cell path in a multi-cell column, otherwise null.</param>
 internal sealed record CellWrite(byte[][]? Row, string Column, byte[]? Element, ModelCell Cell) : ModelWrite(ModelPartition.Id(Row));
 
 internal sealed record MarkerWrite(byte[][] Row, ModelCell Cell) : ModelWrite(ModelPartition.Id(Row));
 
 internal sealed record CollectionDeletion(byte[][]? Row, string Column, long Timestamp) : ModelWrite(ModelPartition.Id(Row));
 
-/// <param name="IsRange">False if it names whole keys.</param>
+/// <param name="IsRange">False if the deletion specifies full clustering keys.</param>
 internal sealed record RowsDeletion(Func<byte[][], bool> Covers, bool IsRange, long Timestamp) : ModelWrite("rows");
 
 internal sealed record PartitionDeletion(long Timestamp) : ModelWrite("partition");
 
-/// <summary>What a read sees of one column.</summary>
-/// <param name="Cell">Of a column of one cell; null of others.</param>
-/// <param name="Elements">Of a column of many: those alive, in the column's order.</param>
+/// <summary>One column as a read sees it.</summary>
+/// <param name="Cell">The cell of a single-cell column, otherwise null.</param>
+/// <param name="Elements">The live elements of a multi-cell column, in the column's order.</param>
 internal sealed record SeenColumn(byte[] Value, ModelCell? Cell, List<(byte[] Key, ModelCell Cell)>? Elements);
 
 /// <param name="Key">The clustering values; null for the static row.</param>
@@ -152,7 +152,7 @@ internal sealed class ModelPartition(ModelTable table, byte[][] key)
     }
 }
 
-/// <summary>A table that forgets nothing and understands little: the naive oracle.</summary>
+/// <summary>The naive oracle: a table that keeps every write.</summary>
 internal sealed class ModelTable(ModelSchema schema)
 {
     private readonly Dictionary<string, ModelPartition> _partitions = [];
@@ -167,7 +167,7 @@ internal sealed class ModelTable(ModelSchema schema)
         return _partitions.TryGetValue(id, out var found) ? found : _partitions[id] = new ModelPartition(this, key);
     }
 
-    /// <summary>What was in the column is gone, also when one of its name comes back.</summary>
+    /// <summary>Drops a column. Its data stays gone even if a column of the same name is added later.</summary>
     public void Drop(ModelColumn column)
     {
         Schema = Schema.With([.. Schema.Columns.Where(one => one != column)]);

@@ -5,7 +5,7 @@ namespace Coterie.Server.Tests.Semantics;
 /// <param name="Expected">The rows, each value as hexadecimal bytes or "null".</param>
 internal sealed record MadeSelect(StatementText Statement, List<string> Expected, int PageSize);
 
-/// <summary>Makes SELECTs of every form, and works out from the model what they must return.</summary>
+/// <summary>Generates SELECTs of every form and computes their expected results from the model.</summary>
 internal sealed class SelectMaker(ModelTable table, WriteMaker writes, Random random)
 {
     private readonly FilterMaker _filters = new(table, random, writes.Value);
@@ -84,7 +84,7 @@ internal sealed class SelectMaker(ModelTable table, WriteMaker writes, Random ra
         return made;
     }
 
-    /// <returns>What rows of one group have in common.</returns>
+    /// <returns>A function that returns a row's group key.</returns>
     private Func<ResultRow, string> GroupBy(StatementText statement)
     {
         var columns = Schema.Partition.Concat(Schema.Clustering.Take(random.Next(Schema.Clustering.Count + 1))).ToList();
@@ -93,7 +93,7 @@ internal sealed class SelectMaker(ModelTable table, WriteMaker writes, Random ra
         return row => string.Join('|', values.Select(value => Show(value(row))));
     }
 
-    /// <summary>Without GROUP BY there is one, also of no rows.</summary>
+    /// <summary>Without GROUP BY there is exactly one group, even if there are no rows.</summary>
     private static IEnumerable<List<ResultRow>> Groups(List<ResultRow> rows, Func<ResultRow, string>? grouped) =>
         grouped is null ? [rows] : rows.GroupBy(grouped).Select(static group => group.ToList());
 
@@ -211,7 +211,7 @@ internal sealed class SelectMaker(ModelTable table, WriteMaker writes, Random ra
 
         Filter(statement, withLower || withUpper ? " AND " : " WHERE ", isDistinct);
 
-        // The least token, as an upper bound, is the end of the ring: so drivers write the last of its ranges.
+        // As an upper bound, the minimum token means the end of the ring. Drivers write the last token range that way.
         return [.. ByToken().Where(p => (!withLower || (lowerInclusive ? p.Token >= lower : p.Token > lower))
             && (!withUpper || upper == long.MinValue || (upperInclusive ? p.Token <= upper : p.Token < upper)))];
     }

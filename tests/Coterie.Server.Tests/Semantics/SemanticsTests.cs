@@ -5,23 +5,21 @@ using Coterie.Server.Tests.Fixtures;
 
 namespace Coterie.Server.Tests.Semantics;
 
-/// <summary>
-/// Generated statements against whole nodes and against <see cref="ModelTable"/>, which knows of no rows, only of everything that was ever
-/// written: whatever is read, however it is paged, must be what the model says.
-/// </summary>
+/// <summary>Runs generated statements against complete nodes and against <see cref="ModelTable"/>, which stores only the history of writes. Every read must
+/// match the model, however it is paged.</summary>
 public sealed class SemanticsTests
 {
     private const int StatementsPerTable = 150;
 
     private static readonly TimeSpan Moment = TimeSpan.FromMilliseconds(50);
 
-    /// <summary>The cluster has more nodes than copies. Meanwhile ranges move, and in a leaderless keyspace a replica is slow now and then.</summary>
+    /// <summary>The cluster has more nodes than replicas. Ranges move during the test, and in a leaderless keyspace a replica is sometimes slow.</summary>
     [Theory]
     [InlineData(1, WriteOrder.Client, 24)]
     [InlineData(4, WriteOrder.Client, 6)]
     [InlineData(4, WriteOrder.Server, 4)]
     [InlineData(4, WriteOrder.Leader, 4)]
-    public async Task Whatever_is_written_is_read_as_the_model_reads_it(int nodes, WriteOrder order, int tables)
+    public async Task Reads_match_the_model_after_generated_writes(int nodes, WriteOrder order, int tables)
     {
         var first = int.Parse(Environment.GetEnvironmentVariable("COTERIE_SEMANTICS_SEED") ?? "1", System.Globalization.CultureInfo.InvariantCulture);
         var count = int.Parse(Environment.GetEnvironmentVariable("COTERIE_SEMANTICS_TABLES") ?? "0", System.Globalization.CultureInfo.InvariantCulture);
@@ -46,14 +44,14 @@ public sealed class SemanticsTests
         }
     }
 
-    /// <summary>One generated table and what is done to it.</summary>
+    /// <summary>One generated table and the statements run against it.</summary>
     private sealed class Run(TestCluster cluster, List<TestClient> clients, WriteOrder order, SteppedTime time, int seed)
     {
         private readonly Random _random = new(seed);
         private readonly List<string> _history = [];
         private readonly List<ModelColumn> _dropped = [];
 
-        /// <summary>The node that gets no requests from the others for now; -1: none.</summary>
+        /// <summary>The node whose inbound requests are currently delayed, or -1.</summary>
         private int _slow = -1;
 
         public async Task ExecuteAsync()
@@ -107,7 +105,7 @@ public sealed class SemanticsTests
             }
         }
 
-        /// <summary>Drops a column, or has one back that was dropped.</summary>
+        /// <summary>Drops a column or re-adds a dropped one.</summary>
         private async Task AlterAsync(ModelTable table)
         {
             var columns = table.Schema.Values.Where(column => column != table.Schema.Indexed).ToList();
@@ -218,7 +216,7 @@ public sealed class SemanticsTests
         private string Explain(string what) => $"seed {seed}: {what}\nafter:\n{string.Join("\n", _history)}\nwarnings:\n{string.Join("\n", cluster.Warnings.All.TakeLast(20))}";
     }
 
-    /// <summary>The clock by which values expire. It stands until it is told to go on, ahead of the real one.</summary>
+    /// <summary>The clock for TTL expiry. It is ahead of the real clock and advances only when stepped.</summary>
     private sealed class SteppedTime : TimeProvider
     {
         private DateTimeOffset _now = DateTimeOffset.UtcNow.AddDays(1);

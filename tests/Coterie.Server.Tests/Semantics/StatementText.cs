@@ -1,6 +1,6 @@
 namespace Coterie.Server.Tests.Semantics;
 
-/// <summary>A statement being put together: each value is written out, computed by a function or bound, by chance.</summary>
+/// <summary>Builds a statement. Each value is randomly written as a literal, a function call or a bind marker.</summary>
 internal sealed class StatementText(Random random)
 {
     private readonly System.Text.StringBuilder _text = new();
@@ -33,7 +33,7 @@ internal sealed class StatementText(Random random)
         return Add(value is null ? "null" : ModelValues.Literal(shape, value));
     }
 
-    /// <summary>Never by a function: LIMIT and TTL take none.</summary>
+    /// <summary>Never uses a function call, which LIMIT and TTL do not accept.</summary>
     public StatementText AddInt(int value) => AddPlain(Shape.Int, ModelValues.Int(value));
 
     public StatementText AddLong(long value)

@@ -1,9 +1,9 @@
 namespace Coterie.Server.Tests.Semantics;
 
-/// <summary>Makes restrictions on clustering columns, and says which rows they cover.</summary>
+/// <summary>Generates restrictions on clustering columns, with predicates for the rows they cover.</summary>
 internal sealed class WhereMaker(ModelSchema schema, Random random, Func<Shape, byte[]> value)
 {
-    /// <summary>Whether the last restriction that was made is one value for this many columns and nothing after them.</summary>
+    /// <summary>The number of leading clustering columns that the last restriction fixes to a single value.</summary>
     public int Fixed { get; private set; }
 
     /// <summary>Whether the last restriction leaves a column open.</summary>
@@ -12,7 +12,7 @@ internal sealed class WhereMaker(ModelSchema schema, Random random, Func<Shape, 
     public void AddPartition(StatementText statement, byte[][] key) =>
         statement.AddList(" AND ", schema.Partition.Zip(key).Select(k => (Action)(() => statement.Add($"{k.First.Name} = ").Add(k.First.Shape, k.Second))));
 
-    /// <summary>Null: nothing is restricted.</summary>
+    /// <summary>Returns null if nothing is restricted.</summary>
     public Func<byte[][], bool>? AddClustering(StatementText statement)
     {
         var covers = new List<Func<byte[][], bool>>();
@@ -63,7 +63,7 @@ internal sealed class WhereMaker(ModelSchema schema, Random random, Func<Shape, 
         return row => wanted.Exists(w => ModelValues.Compare(column.Shape, row[index], w) == 0);
     }
 
-    /// <summary>Of two columns together.</summary>
+    /// <summary>Adds a multi-column IN over two columns.</summary>
     private Func<byte[][], bool> AddTuples(StatementText statement, int first)
     {
         var columns = schema.Clustering.Skip(first).Take(2).ToList();

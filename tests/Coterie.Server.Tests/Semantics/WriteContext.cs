@@ -1,8 +1,8 @@
 namespace Coterie.Server.Tests.Semantics;
 
-/// <summary>What the cells of one statement share.</summary>
-/// <param name="TimeToLive">As it counts: null if nothing expires.</param>
-/// <param name="Said">As the statement says it: null if it does not.</param>
+/// <summary>The timestamp and TTL shared by the cells of one statement.</summary>
+/// <param name="TimeToLive">The effective TTL; null if nothing expires.</param>
+/// <param name="Said">The TTL given in the statement, if any.</param>
 internal sealed record WriteStamp(long Timestamp, long Now, int? TimeToLive, int? Said)
 {
     public ModelCell Live(byte[] value) => TimeToLive is { } seconds
@@ -39,7 +39,7 @@ internal sealed record WriteContext(MadeWrite Made, long Timestamp, long? InText
         return new WriteStamp(Timestamp, Now, counts == 0 ? null : counts, said);
     }
 
-    /// <summary>Of a deletion, which has no TTL.</summary>
+    /// <summary>The stamp of a deletion, which has no TTL.</summary>
     public WriteStamp DeletionStamp() => new(Timestamp, Now, null, null);
 
     public void Using(WriteStamp stamp, Random random)

@@ -1,17 +1,15 @@
 namespace Coterie.Server.Tests.Semantics;
 
-/// <param name="Writes">What it does, by partition.</param>
-/// <param name="DefaultTimestamp">Sent with the request, if the text does not say it.</param>
+/// <param name="Writes">The statement's effects, by partition.</param>
+/// <param name="DefaultTimestamp">Sent with the request if the text has no timestamp.</param>
 internal sealed record MadeWrite(StatementText Statement, List<(ModelPartition Partition, ModelWrite Write)> Writes, long? DefaultTimestamp)
 {
     /// <summary>Whether its condition holds; null if it has none.</summary>
     public bool? Holds { get; set; }
 }
 
-/// <summary>
-/// Makes statements that write, and says what they do. Timestamps are few, so that ties and late writes are the rule; only what touches lists has
-/// timestamps of its own, since the order of a list's elements of one timestamp is nobody's to know.
-/// </summary>
+/// <summary>Generates write statements and their effects on the model. It uses few timestamps, so ties and late writes are common. Only writes to lists get
+/// unique timestamps, because the order of list elements with equal timestamps is unspecified.</summary>
 internal sealed class WriteMaker(ModelTable table, Random random)
 {
     private static readonly string[] Texts = ["", "a", "b'b", "ü", "zz"];
@@ -43,7 +41,7 @@ internal sealed class WriteMaker(ModelTable table, Random random)
         _ => Numbers(true),
     };
 
-    /// <summary>A value of a key: from fewer than there are, so that keys meet again.</summary>
+    /// <summary>A key value from a small set, so that keys collide.</summary>
     public byte[] KeyValue(Shape shape) => shape switch
     {
         Shape.Int => ModelValues.Int(random.Next(10) == 0 ? int.MinValue : random.Next(-1, 2)),
@@ -107,7 +105,7 @@ internal sealed class WriteMaker(ModelTable table, Random random)
         _ => write,
     };
 
-    /// <summary>Chooses what to do; whether that touches a list must be known before the timestamp is.</summary>
+    /// <summary>Chooses the operation first, because the timestamp depends on whether it touches a list.</summary>
     private Action<WriteContext> Plan(long now)
     {
         var values = Schema.Values.Where(_ => random.Next(2) == 0).ToList();
@@ -176,7 +174,7 @@ internal sealed class WriteMaker(ModelTable table, Random random)
             context.Add(partition, new MarkerWrite(row!, stamp.Live([])));
         }
 
-        // Columns are written in the order of their definition, whatever the order of the text: places of list elements follow it.
+        // Columns are written in definition order, whatever their order in the text. The positions of list elements follow that order.
         foreach (var (column, value) in given.OrderBy(g => OrderOfWriting(g.Column)))
         {
             SetWhole(partition, column.Role == Role.Static ? null : row, column, value, stamp, context);
@@ -233,7 +231,7 @@ internal sealed class WriteMaker(ModelTable table, Random random)
         context.Using(stamp, random);
         statement.Add(" SET ");
 
-        // As in an INSERT: each column's place in the writing is that of its definition.
+        // As in an INSERT, columns are written in definition order.
         var effects = new List<(ModelColumn Column, Action Apply)>();
         statement.AddList(", ", values.Select(c => (Action)(() => effects.Add((c, Assign(partition, c.Role == Role.Static ? null : row, c, stamp, context))))));
         effects.OrderBy(e => OrderOfWriting(e.Column)).ToList().ForEach(e => e.Apply());
@@ -368,7 +366,7 @@ internal sealed class WriteMaker(ModelTable table, Random random)
             .Select(k => (Action)(() => statement.Add($"{k.First.Name} = ").Add(k.First.Shape, k.Second))));
     }
 
-    /// <summary>Often the one before again: what two statements do to one row is what is of interest. A conditional batch has one partition.</summary>
+    /// <summary>Often reuses the previous partition, so that statements interact on one row. A conditional batch has one partition.</summary>
     private ModelPartition Partition() =>
         table.Partition(_lastPartition = _lastPartition is { } last && (_isConditional || random.Next(3) > 0) ? last : PartitionKey());
 

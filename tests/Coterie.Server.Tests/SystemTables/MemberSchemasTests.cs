@@ -13,7 +13,7 @@ public sealed class MemberSchemasTests
     private static readonly NodeId Member = new(new Guid("00000000-0000-0000-0000-000000000001"));
 
     [Fact]
-    public void A_member_has_the_version_of_the_epoch_that_it_was_last_heard_at()
+    public void A_member_has_the_schema_version_of_its_last_reported_epoch()
     {
         var view = new View();
         Epoch? heard = null;
@@ -25,7 +25,7 @@ public sealed class MemberSchemasTests
         view.Next("a");
         view.Next("b");
 
-        // Silent, or of the epoch at which this node started.
+        // A member that has not reported an epoch is assumed to be at this node's starting epoch.
         Assert.Equal(first.SchemaVersion, schemas.VersionOf(Member, view.Current));
         heard = new Epoch(first.Epoch.Value + 3);
         Assert.Equal(view.Current.SchemaVersion, schemas.VersionOf(Member, view.Current));
@@ -39,7 +39,7 @@ public sealed class MemberSchemasTests
     [Theory]
     [InlineData(-1)]
     [InlineData(1)]
-    public void Who_is_ahead_or_from_before_this_node_started_does_not_agree(int away)
+    public void A_member_at_a_future_epoch_or_one_before_this_node_started_disagrees(int away)
     {
         var view = new View();
         using var schemas = new MemberSchemas(view, view, _ => new Epoch(view.Current.Epoch.Value + away));
@@ -47,9 +47,9 @@ public sealed class MemberSchemasTests
         Assert.NotEqual(view.Current.SchemaVersion, schemas.VersionOf(Member, view.Current));
     }
 
-    /// <summary>Or each change would be waited for in vain, as long as a node is down.</summary>
+    /// <summary>Otherwise drivers would wait in vain for schema agreement after every change while a node is down.</summary>
     [Fact]
-    public void Who_is_down_agrees()
+    public void A_member_that_is_down_counts_as_agreeing()
     {
         var view = new View { IsDown = true };
         var before = view.Current.Epoch;
@@ -76,7 +76,7 @@ public sealed class MemberSchemasTests
 
         public bool IsAlive(NodeId node) => !IsDown;
 
-        /// <summary>The only keyspace has this name.</summary>
+        /// <summary>Advances to an epoch whose only keyspace has this name.</summary>
         public void Next(string keyspace)
         {
             var before = Current;

@@ -14,7 +14,7 @@ public sealed class SizeRowsTests
 
     private static readonly TableSchema Estimates = SystemTableDefinitions.Keyspaces[SystemKeyspaces.System].Tables["size_estimates"];
 
-    /// <summary>Who cuts a table by them adds them up over all nodes.</summary>
+    /// <summary>Clients that split a table by these estimates sum them over all nodes.</summary>
     [Theory]
     [InlineData(1)]
     [InlineData(2)]
@@ -30,9 +30,9 @@ public sealed class SizeRowsTests
         Assert.InRange(sum, Rows * 0.9, Rows * 1.1);
     }
 
-    /// <summary>Each data centre has all rows, once for its own first replicas.</summary>
+    /// <summary>Each data centre has all rows, counted once across its local primary ranges.</summary>
     [Fact]
-    public void Where_there_is_one_data_centre_its_ranges_are_those_of_all()
+    public void With_one_data_centre_local_primary_ranges_equal_primary_ranges()
     {
         var metadata = Metadata(2);
         var source = new SystemSource(metadata, metadata.Nodes.Keys.First(), 0, null!, new NodeTables(static _ => Rows, static () => 1_000_000, static _ => false), static () => []);
@@ -40,7 +40,7 @@ public sealed class SizeRowsTests
     }
 
     [Fact]
-    public void The_space_of_all_tables_is_shared_out_by_what_is_in_them()
+    public void Disk_usage_is_apportioned_to_tables_by_their_contents()
     {
         var metadata = Metadata(1);
         var source = new SystemSource(metadata, metadata.Nodes.Keys.First(), 0, null!, new NodeTables(static _ => Rows, static () => 900L << 20, static _ => false), static () => []);
@@ -51,7 +51,7 @@ public sealed class SizeRowsTests
     }
 
     [Fact]
-    public void A_table_with_nothing_in_it_has_none()
+    public void An_empty_table_has_no_size_estimates()
     {
         var metadata = Metadata(3);
         Assert.Empty(SizeRows.Estimates(new SystemSource(metadata, metadata.Nodes.Keys.First(), 0, null!, new NodeTables(static _ => 0, static () => 0, static _ => false), static () => [])));
@@ -71,7 +71,7 @@ public sealed class SizeRowsTests
         return 0;
     }
 
-    /// <summary>Three nodes whose ranges are as large as each other's.</summary>
+    /// <summary>Three nodes with equally large ranges.</summary>
     private static ClusterMetadata Metadata(int copies)
     {
         var table = new TableSchema("k", "t", Guid.Empty, new StorageId(1), [new ColumnSchema("id", ColumnKind.PartitionKey, Model.Types.NativeType.Int, 0, false, default)], TableOptions.Default);

@@ -146,7 +146,7 @@ public sealed class SystemTablesTests
     [InlineData("system_views.sstable_tasks")]
     [InlineData("system_traces.sessions")]
     [InlineData("system_traces.events")]
-    public async Task Tables_of_what_Coterie_does_not_have_are_there_and_empty(string table)
+    public async Task System_tables_of_unsupported_features_exist_and_are_empty(string table)
     {
         await using var cluster = await TestCluster.StartAsync();
         await using var client = await cluster.ConnectAsync();
@@ -188,14 +188,14 @@ public sealed class SystemTablesTests
     [InlineData("DELETE FROM system.peers WHERE peer = '127.0.0.1'")]
     [InlineData("TRUNCATE system.peers")]
     [InlineData("SELECT * FROM system.no_such_table")]
-    public async Task Rows_of_system_tables_cannot_be_changed_and_tables_that_are_not_there_are_Invalid(string statement) =>
+    public async Task Writing_a_system_table_or_reading_an_unknown_one_is_Invalid(string statement) =>
         Assert.Equal(ErrorCode.Invalid, await ErrorOfAsync(statement));
 
     [Theory]
     [InlineData("DROP TABLE system.local")]
     [InlineData("DROP KEYSPACE system")]
     [InlineData("CREATE TABLE system.mine (id int PRIMARY KEY)")]
-    public async Task Nobody_is_authorized_to_change_the_schema_of_system_keyspaces(string statement) =>
+    public async Task Schema_changes_to_system_keyspaces_are_Unauthorized(string statement) =>
         Assert.Equal(ErrorCode.Unauthorized, await ErrorOfAsync(statement));
 
     [Fact]
@@ -209,7 +209,7 @@ public sealed class SystemTablesTests
         var usage = (await client.QueryAsync("SELECT * FROM system_views.disk_usage WHERE keyspace_name = 'k' AND table_name = 't'")).Rows();
         Assert.Equal([0, 0, 0, 0, 0, 0, 0, 0], Assert.Single(usage.Rows)[2]);
 
-        // It is built behind the statement that makes it.
+        // The index is built in the background.
         while ((await client.QueryAsync("SELECT * FROM system.\"IndexInfo\" WHERE table_name = 'k' AND index_name = 'by_v'")).Rows().Rows.Count == 0)
         {
             TestContext.Current.CancellationToken.ThrowIfCancellationRequested();
@@ -217,7 +217,7 @@ public sealed class SystemTablesTests
     }
 
     [Fact]
-    public async Task Clients_are_listed_with_what_they_said_of_themselves()
+    public async Task Clients_are_listed_with_their_startup_options()
     {
         await using var cluster = await TestCluster.StartAsync();
         await using var client = await cluster.ConnectAsync();
@@ -232,7 +232,7 @@ public sealed class SystemTablesTests
         Assert.Contains("CQL_VERSION", rows.Text(0, "client_options")!, StringComparison.Ordinal);
         Assert.Equal(["ready", "ready"], [rows.Text(0, "connection_stage"), rows.Text(1, "connection_stage")]);
 
-        // STARTUP and USE; the one who asks sends another each time.
+        // STARTUP and USE. The querying client is not checked, because each query raises its count.
         Assert.Equal(2, System.Buffers.Binary.BinaryPrimitives.ReadInt64BigEndian(rows[inSystem, "request_count"]));
     }
 
@@ -243,7 +243,7 @@ public sealed class SystemTablesTests
         return (await client.QueryAsync(statement)).Error().Code;
     }
 
-    /// <summary>As drivers do: they ask until all nodes are known to agree.</summary>
+    /// <summary>Polls until all nodes agree on the schema version, as drivers do.</summary>
     private static async Task<string> VersionAsync(TestClient client, string table)
     {
         while (true)
