@@ -38,7 +38,7 @@ public sealed partial class AdminHttpTests(AdminHttpTests.SharedCluster shared) 
     }
 
     [Fact]
-    public async Task Metrics_are_what_Prometheus_reads_and_named_as_it_wants()
+    public async Task Metrics_follow_the_Prometheus_format_and_naming_conventions()
     {
         await shared.Cluster.ExecuteAsync("INSERT INTO shop.cart (id, v) VALUES (1, 'tea')", TestContext.Current.CancellationToken);
 
@@ -77,7 +77,7 @@ public sealed partial class AdminHttpTests(AdminHttpTests.SharedCluster shared) 
     }
 
     [Fact]
-    public async Task Partitions_that_stand_out_are_listed_and_counted()
+    public async Task Outlier_partition_lists_and_metrics_start_empty()
     {
         var answer = await SendAsync(HttpMethod.Get, "/api/partitions");
         Assert.Equal("""{"hot":[],"huge":[],"deleted":[]}""", await answer.Content.ReadAsStringAsync(TestContext.Current.CancellationToken));
@@ -88,7 +88,7 @@ public sealed partial class AdminHttpTests(AdminHttpTests.SharedCluster shared) 
     }
 
     [Fact]
-    public async Task What_is_not_there_or_not_meant_is_refused_by_its_status()
+    public async Task Unknown_paths_wrong_methods_and_large_bodies_get_the_right_status()
     {
         Assert.Equal(HttpStatusCode.NotFound, (await SendAsync(HttpMethod.Get, "/nothing")).StatusCode);
         var post = await SendAsync(HttpMethod.Post, "/metrics");
@@ -104,7 +104,7 @@ public sealed partial class AdminHttpTests(AdminHttpTests.SharedCluster shared) 
     [InlineData("127.0.0.1.evil.example", HttpStatusCode.Forbidden)]
     [InlineData("localhost", HttpStatusCode.OK)]
     [InlineData("127.0.0.1:9180", HttpStatusCode.OK)]
-    public async Task A_name_that_is_not_of_this_machine_is_refused(string host, HttpStatusCode expected)
+    public async Task A_foreign_Host_header_is_refused(string host, HttpStatusCode expected)
     {
         foreach (var path in new[] { "/healthz", "/metrics", "/api/status", "/api/ring" })
         {

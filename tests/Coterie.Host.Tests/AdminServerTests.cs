@@ -64,7 +64,7 @@ public sealed class AdminServerTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_job_is_begun_with_a_body_and_followed_by_its_id()
+    public async Task A_job_is_started_with_a_POST_and_polled_by_its_id()
     {
         var begun = await PostAsync("/job", "{}", "application/json");
         var followed = await SendAsync(HttpMethod.Get, "/job/7", null);
@@ -78,7 +78,7 @@ public sealed class AdminServerTests : IAsyncLifetime
     [InlineData("DELETE", "/job", "POST")]
     [InlineData("POST", "/job/7", "GET, HEAD")]
     [InlineData("DELETE", "/job/7", "GET, HEAD")]
-    public async Task Other_verbs_at_a_job_are_refused_and_the_right_ones_named(string verb, string path, string allowed)
+    public async Task A_wrong_method_on_a_job_is_refused_with_an_Allow_header(string verb, string path, string allowed)
     {
         var answer = await SendAsync(new HttpMethod(verb), path, null);
 
@@ -90,7 +90,7 @@ public sealed class AdminServerTests : IAsyncLifetime
     [InlineData("/job/")]
     [InlineData("/job/7/8")]
     [InlineData("/jobs")]
-    public async Task A_job_that_is_not_there_is_not_found(string path)
+    public async Task An_unknown_job_is_not_found(string path)
     {
         Assert.Equal(HttpStatusCode.NotFound, (await SendAsync(HttpMethod.Get, path, null)).StatusCode);
     }
@@ -99,7 +99,7 @@ public sealed class AdminServerTests : IAsyncLifetime
     [InlineData("text/plain")]
     [InlineData("application/x-www-form-urlencoded")]
     [InlineData("multipart/form-data")]
-    public async Task A_body_such_as_a_form_of_a_web_page_can_post_begins_nothing(string contentType)
+    public async Task Content_types_that_an_HTML_form_can_post_are_refused(string contentType)
     {
         Assert.Equal(HttpStatusCode.UnsupportedMediaType, (await PostAsync("/job", "{}", contentType)).StatusCode);
     }
@@ -109,13 +109,13 @@ public sealed class AdminServerTests : IAsyncLifetime
     [InlineData("Origin", "null")]
     [InlineData("Sec-Fetch-Site", "cross-site")]
     [InlineData("Host", "evil.example")]
-    public async Task What_a_web_page_sends_begins_nothing(string header, string value)
+    public async Task A_POST_with_browser_headers_is_forbidden(string header, string value)
     {
         Assert.Equal(HttpStatusCode.Forbidden, (await PostAsync("/job", "{}", "application/json", (header, value))).StatusCode);
     }
 
     [Fact]
-    public async Task No_web_page_is_told_that_it_may_post()
+    public async Task A_CORS_preflight_is_refused()
     {
         var request = new HttpRequestMessage(HttpMethod.Options, $"http://{_address}/job");
         request.Headers.Add("Origin", "http://evil.example");
@@ -132,7 +132,7 @@ public sealed class AdminServerTests : IAsyncLifetime
     [InlineData(65_537, false, HttpStatusCode.RequestEntityTooLarge)]
     [InlineData(65_537, true, HttpStatusCode.RequestEntityTooLarge)]
     [InlineData(1_000_000, true, HttpStatusCode.RequestEntityTooLarge)]
-    public async Task A_body_is_small_however_its_length_is_told(int length, bool chunked, HttpStatusCode expected)
+    public async Task The_body_size_limit_applies_with_and_without_chunking(int length, bool chunked, HttpStatusCode expected)
     {
         Assert.Equal(expected, (await PostAsync("/job", new string(' ', length), "application/json", chunked ? ("Transfer-Encoding", "chunked") : null)).StatusCode);
     }
@@ -141,7 +141,7 @@ public sealed class AdminServerTests : IAsyncLifetime
     [InlineData("/healthz", "GET", "text/plain")]
     [InlineData("/job", "POST", "text/plain")]
     [InlineData("/job", "POST", "application/json")]
-    public async Task Who_sends_slowly_still_hears_why_the_body_is_refused(string path, string verb, string contentType)
+    public async Task A_slow_sender_still_receives_the_error_for_a_refused_body(string path, string verb, string contentType)
     {
         using var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
         await socket.ConnectAsync(_address);

@@ -14,7 +14,7 @@ namespace Coterie.Host.Tests;
 public sealed class ClusterReportsTests
 {
     [Fact]
-    public void Ownership_goes_by_the_distance_to_the_token_before_around_the_ring()
+    public void Ownership_is_the_ring_distance_from_the_previous_token()
     {
         // Node 1 owns the quarters (−2^62, 0] and (0, 2^62]. Node 2 owns the half that wraps around.
         var metadata = Cluster((1, [0, 1L << 62]), (2, [-(1L << 62)]));

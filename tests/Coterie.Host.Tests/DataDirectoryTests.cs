@@ -50,7 +50,7 @@ public sealed class DataDirectoryTests : IDisposable
     }
 
     [Fact]
-    public void A_second_process_is_refused_and_told_who_has_it()
+    public void A_second_process_is_refused_with_the_owners_pid()
     {
         using var first = Open(Options());
         first.WritePid();
@@ -78,7 +78,7 @@ public sealed class DataDirectoryTests : IDisposable
     }
 
     [Fact]
-    public void A_node_may_come_back_at_another_address_and_notes_it()
+    public void A_node_may_restart_at_another_address_and_records_it()
     {
         Open(Options()).Dispose();
 

@@ -38,7 +38,7 @@ public sealed class HostOptionsReaderTests : IDisposable
     }
 
     [Fact]
-    public void Repair_is_as_it_is_set()
+    public void Repair_settings_are_read()
     {
         var options = Read(
             Valid,
@@ -51,7 +51,7 @@ public sealed class HostOptionsReaderTests : IDisposable
     }
 
     [Fact]
-    public void Partitions_stand_out_from_where_it_is_set()
+    public void Outlier_partition_thresholds_are_read()
     {
         Assert.Equal(new OutlierOptions(), Read(Valid, [], out _)!.Outliers);
         var options = Read(Valid, ["--Partitions:HotPerSecond=0", "--Partitions:HugeBytes=1GiB", "--Partitions:DeletedRows=10"], out var problems);
@@ -85,7 +85,7 @@ public sealed class HostOptionsReaderTests : IDisposable
     [Theory]
     [InlineData("--Storage:Sync=sometimes", "is not one of Group, Periodic, None")]
     [InlineData("--Storage:SyncInterval=2s", "has no effect unless Storage:Sync is periodic")]
-    public void What_no_mode_of_syncs_is_and_an_interval_of_none_are_refused(string argument, string problem)
+    public void An_unknown_sync_mode_or_an_unused_interval_is_refused(string argument, string problem)
     {
         Assert.Null(Read(Valid, [argument], out var problems));
         Assert.Contains(problem, Assert.Single(problems), StringComparison.Ordinal);
@@ -104,7 +104,7 @@ public sealed class HostOptionsReaderTests : IDisposable
     }
 
     [Fact]
-    public void Initial_nodes_can_be_one_text_with_commas()
+    public void Initial_nodes_can_be_a_comma_separated_string()
     {
         var options = Read(Valid, ["--InitialNodes=127.0.0.9:7000, 127.0.0.1:7000"], out var problems);
 
@@ -116,7 +116,7 @@ public sealed class HostOptionsReaderTests : IDisposable
     /// If a name has several addresses, every node picks the same one. Another node's name may resolve later, so it is kept.
     /// </summary>
     [Fact]
-    public void Names_of_hosts_are_looked_up()
+    public void Host_names_are_resolved()
     {
         var options = Read(Valid, ["--Cql:Address=one:9042", "--Peer:Address=one:7000", "--InitialNodes=one:7000,two:7000,127.0.0.3:7000"], out var problems);
 
@@ -127,7 +127,7 @@ public sealed class HostOptionsReaderTests : IDisposable
     }
 
     [Fact]
-    public void The_system_knows_this_host() => Assert.Contains(IPAddress.Loopback, AddressName.LookUp("localhost"));
+    public void The_system_resolver_resolves_localhost() => Assert.Contains(IPAddress.Loopback, AddressName.LookUp("localhost"));
 
     [Theory]
     [InlineData("--Cql:Adress=127.0.0.1:1", "command line: Cql:Adress is not a known key; did you mean Cql:Address?")]
@@ -175,7 +175,7 @@ public sealed class HostOptionsReaderTests : IDisposable
     [InlineData("--Metrics:Address=127.0.0.1:9180", "command line: Metrics:Address '127.0.0.1:9180' is already used by another address setting")]
     [InlineData("--Console:Address=here", "command line: Console:Address 'here' is not an IP address or a host name with a port, as in 127.0.0.1:9042")]
     [InlineData("rack", "command line: 'rack' is not of the form --Key=Value")]
-    public void What_is_wrong_is_one_line(string argument, string problem)
+    public void An_invalid_setting_is_reported_in_one_line(string argument, string problem)
     {
         Assert.Null(Read(Valid, [argument], out var problems));
 
@@ -183,14 +183,14 @@ public sealed class HostOptionsReaderTests : IDisposable
     }
 
     [Fact]
-    public void There_is_a_console_where_it_is_asked_for_and_nowhere_else()
+    public void The_console_is_off_unless_it_has_an_address()
     {
         Assert.Null(Read(Valid, [], out _)!.ConsoleAddress);
         Assert.Equal("127.0.0.1:9080", Read(Valid, ["--Console:Address=127.0.0.1:9080"], out _)!.ConsoleAddress!.ToString());
     }
 
     [Fact]
-    public void All_problems_are_told_at_once()
+    public void All_problems_are_reported_at_once()
     {
         Assert.Null(Read("""{ "ClusterName": "", "Cql": { "Address": "x", "Port": 1 }, "Timeouts": { "Read": "5" } }""", [], out var problems));
 
@@ -201,7 +201,7 @@ public sealed class HostOptionsReaderTests : IDisposable
     }
 
     [Fact]
-    public void An_address_that_others_reach_takes_the_flag_with_the_honest_name()
+    public void The_insecure_flag_allows_a_non_loopback_address()
     {
         var options = Read(Valid, ["--Cql:Address=10.0.0.1:9042", HostOptionsReader.InsecureFlag], out var problems);
 
@@ -221,7 +221,7 @@ public sealed class HostOptionsReaderTests : IDisposable
     }
 
     [Fact]
-    public void An_audit_log_that_cannot_be_written_is_a_problem_and_looking_leaves_nothing_behind()
+    public void An_unwritable_audit_log_is_reported_and_the_check_leaves_no_file_behind()
     {
         var folder = Directory.CreateTempSubdirectory("coterie-audit-");
         try

@@ -33,7 +33,7 @@ public sealed class HostileClientTests(HostileClientTests.OneNode one) : IClassF
     }
 
     [Fact]
-    public async Task Statements_that_are_too_deep_or_too_long_and_forged_states_are_refused_and_the_connection_lives()
+    public async Task Too_deep_or_long_statements_and_forged_paging_states_are_refused_and_the_connection_stays_open()
     {
         using var connection = await RawConnection.StartedAsync(Node.ContactPoint);
         foreach (var deep in new[]
@@ -66,7 +66,7 @@ public sealed class HostileClientTests(HostileClientTests.OneNode one) : IClassF
 
     [Fact]
     [Integration]
-    public async Task Connections_that_say_nothing_are_closed_when_their_time_is_over_and_hold_no_peer_up()
+    public async Task Silent_connections_time_out_and_do_not_block_peers()
     {
         await using var cluster = await PatientCluster.StartAsync(3);
         await using var client = await Client.ConnectAsync(cluster.ContactPoints[1]);

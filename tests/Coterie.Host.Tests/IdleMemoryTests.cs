@@ -9,7 +9,7 @@ public sealed class IdleMemoryTests
     private const long Burst = 400L << 20;
 
     [Fact]
-    public void What_a_burst_has_left_goes_back_when_nothing_has_been_collected_for_a_while()
+    public void Memory_left_by_a_burst_is_released_after_a_period_without_collections()
     {
         var time = new FakeTimeProvider();
         using var memory = new IdleMemory(time);

@@ -11,7 +11,7 @@ public sealed class InitialNamesTests
     private readonly Dictionary<string, int> _asked = [];
 
     [Fact]
-    public async Task A_new_cluster_waits_for_the_names_of_all()
+    public async Task A_new_cluster_waits_until_all_initial_names_resolve()
     {
         var options = await ResolvedAsync(isMember: false);
 
@@ -19,7 +19,7 @@ public sealed class InitialNamesTests
     }
 
     [Fact]
-    public async Task A_member_waits_for_one_other()
+    public async Task A_member_waits_until_one_peer_name_resolves()
     {
         var options = await ResolvedAsync(isMember: true);
 
@@ -27,7 +27,7 @@ public sealed class InitialNamesTests
     }
 
     [Fact]
-    public async Task Waiting_ends_when_the_node_is_told_to_stop()
+    public async Task Stopping_the_node_cancels_the_wait()
     {
         var stopped = new CancellationToken(canceled: true);
 

@@ -14,7 +14,7 @@ public sealed class MembershipJobsTests
     [InlineData(2, 2, "shop.a", "")]
     [InlineData(3, 0, "", "")]
     [InlineData(3, 2, "", "shop.a 2 of 3")]
-    public void Copies_that_were_removed_before_count_no_more(int replicas, int before, string lost, string fewer)
+    public void Replicas_on_previously_removed_nodes_are_not_counted(int replicas, int before, string lost, string fewer)
     {
         var metadata = Members.Of(Members.Node(1), Members.Node(2), Members.Node(3)).WithShop(replicas, KeyspaceConsistency.Eventual, "a");
         metadata = before == 0 ? metadata : metadata with { Ring = metadata.Ring with { Gone = [Members.Id(before)] } };

@@ -8,7 +8,7 @@ namespace Coterie.Host.Tests;
 public sealed class OutsideOfLabTests
 {
     [Fact]
-    public Task Replicas_are_not_made_to_differ_outside_of_a_lab() =>
+    public Task Injecting_replica_divergence_is_refused_outside_a_lab() =>
         RefusedAsync("/lab/diverge", new DivergeRequest("shop", "cart", "a", "b", "c"), RepairJson.Default.DivergeRequest, RepairJson.Default.DivergeAnswer);
 
     [Fact]

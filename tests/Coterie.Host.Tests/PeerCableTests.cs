@@ -29,7 +29,7 @@ public sealed class PeerCableTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task What_is_sent_while_the_cable_is_out_arrives_in_order_when_it_is_back_in()
+    public async Task Bytes_sent_during_a_partition_arrive_in_order_after_it_heals()
     {
         var (node, peer) = await ConnectAsync();
         await peer.Output.WriteAsync("a"u8.ToArray(), TestContext.Current.CancellationToken);
@@ -51,7 +51,7 @@ public sealed class PeerCableTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_connection_that_is_broken_while_the_cable_is_out_does_not_wait_for_it()
+    public async Task Aborting_a_connection_during_a_partition_does_not_wait_for_it_to_heal()
     {
         var (node, _) = await ConnectAsync();
         _cable.Set(isOut: true);
@@ -68,7 +68,7 @@ public sealed class PeerCableTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Who_connects_while_the_cable_is_out_waits_and_may_give_up()
+    public async Task Connecting_during_a_partition_waits_and_can_be_cancelled()
     {
         await ListenAsync();
         _cable.Set(isOut: true);

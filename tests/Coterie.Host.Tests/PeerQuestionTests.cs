@@ -29,7 +29,7 @@ public sealed class PeerQuestionTests(AdminHttpTests.SharedCluster shared) : ICl
     }
 
     [Fact]
-    public async Task What_is_refused_there_is_refused_here_and_what_only_that_machine_may_ask_is_not_passed_on()
+    public async Task A_peers_refusal_is_relayed_and_local_only_requests_are_not_forwarded()
     {
         var peer = (await PeersAsync(_client, Contact))[1];
         var seen = await Assert.ThrowsAsync<AdminRefusedException>(() => _client.PostAsync(
@@ -42,7 +42,7 @@ public sealed class PeerQuestionTests(AdminHttpTests.SharedCluster shared) : ICl
     }
 
     [Fact]
-    public async Task A_node_that_does_not_answer_is_said_not_to()
+    public async Task An_unresponsive_peer_is_named_in_the_error()
     {
         await using var cluster = await PatientCluster.StartAsync(2);
         var contact = cluster.Nodes[0].AdminAddress;

@@ -31,7 +31,7 @@ public sealed class RemoteServerTests : IDisposable
     [InlineData("GET", "/api/status", "right", HttpStatusCode.NotFound)]
     [InlineData("POST", "/repair", "right", HttpStatusCode.NotFound)]
     [InlineData("POST", "/metrics", "right", HttpStatusCode.MethodNotAllowed)]
-    public async Task Metrics_take_the_token_and_nothing_else_is_there(string method, string path, string? token, HttpStatusCode status)
+    public async Task Metrics_require_the_token_and_no_other_path_is_served(string method, string path, string? token, HttpStatusCode status)
     {
         await using var server = await StartAsync("right", certificates: null);
         using var client = new HttpClient(new SocketsHttpHandler { UseProxy = false });
@@ -41,7 +41,7 @@ public sealed class RemoteServerTests : IDisposable
     }
 
     [Fact]
-    public async Task They_come_over_HTTPS_where_the_node_has_a_certificate()
+    public async Task Metrics_are_served_over_HTTPS_if_the_node_has_a_certificate()
     {
         using var authority = _maker.MakeAuthority("one", TimeSpan.FromDays(2));
         var files = Write(authority);

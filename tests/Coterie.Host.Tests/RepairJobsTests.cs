@@ -28,7 +28,7 @@ public sealed class RepairJobsTests
     [InlineData("{\"dry_run\": \"yes\"}")]
     [InlineData("{} {}")]
     [InlineData("\u0000\u00ff")]
-    public void What_is_not_a_request_for_a_repair_is_refused(string body)
+    public void A_malformed_repair_request_is_refused(string body)
     {
         Assert.Equal(400, Begin(body).Status);
     }
@@ -36,7 +36,7 @@ public sealed class RepairJobsTests
     [Theory]
     [InlineData("{}")]
     [InlineData("{\"keyspace\": \"shop\", \"dry_run\": true}")]
-    public void A_node_that_is_no_member_yet_begins_nothing(string body)
+    public void A_node_that_is_not_yet_a_member_refuses_to_repair(string body)
     {
         Assert.Equal(503, Begin(body).Status);
     }
@@ -47,7 +47,7 @@ public sealed class RepairJobsTests
     [InlineData("shop", "cart", "there is no table shop.cart")]
     [InlineData("shop", null, null)]
     [InlineData(null, null, null)]
-    public void What_is_unknown_is_named(string? keyspace, string? table, string? expected)
+    public void An_unknown_keyspace_or_table_is_named(string? keyspace, string? table, string? expected)
     {
         Assert.Equal(expected, RepairJobs.Unknown(new RepairRequest(keyspace, table), Metadata));
     }

@@ -15,7 +15,7 @@ public sealed class SocketNetworkTests : IDisposable
     public void Dispose() => _network.Dispose();
 
     [Fact]
-    public async Task Bytes_go_there_and_back()
+    public async Task Bytes_round_trip_over_a_socket()
     {
         var address = FreeAddress.Take();
         await using var listener = await _network.ListenAsync(address, EchoAsync, default);
@@ -88,7 +88,7 @@ public sealed class SocketNetworkTests : IDisposable
     }
 
     [Fact]
-    public async Task Disposing_the_listener_aborts_what_is_open_and_waits_for_the_handlers()
+    public async Task Disposing_the_listener_aborts_open_connections_and_waits_for_the_handlers()
     {
         var address = FreeAddress.Take();
         var entered = new TaskCompletionSource();

@@ -13,7 +13,7 @@ public sealed class SyncMarkFileTests : IDisposable
     [Theory]
     [InlineData(SyncMode.Periodic)]
     [InlineData(SyncMode.None)]
-    public void A_machine_that_went_down_has_lost_something_and_a_killed_process_has_not(SyncMode mode)
+    public void A_machine_crash_counts_as_data_loss_and_a_killed_process_does_not(SyncMode mode)
     {
         Assert.False(RunOn("first", mode));
         Assert.False(RunOn("first", mode));
@@ -22,7 +22,7 @@ public sealed class SyncMarkFileTests : IDisposable
     }
 
     [Fact]
-    public void Where_every_write_is_synced_nothing_is_lost_and_nothing_noted()
+    public void Syncing_every_write_reports_no_loss_and_writes_no_marker()
     {
         Assert.False(RunOn("first", SyncMode.Group));
         Assert.Empty(Directory.EnumerateFiles(_directory, "coterie.*"));
@@ -30,7 +30,7 @@ public sealed class SyncMarkFileTests : IDisposable
     }
 
     [Fact]
-    public void The_mode_in_which_it_ran_counts_and_not_that_in_which_it_starts()
+    public void Loss_depends_on_the_previous_runs_sync_mode_not_the_new_one()
     {
         RunOn("first", SyncMode.Periodic);
         Assert.True(RunOn("second", SyncMode.Group));
@@ -38,7 +38,7 @@ public sealed class SyncMarkFileTests : IDisposable
     }
 
     [Fact]
-    public void A_boot_that_has_no_name_is_refused()
+    public void An_empty_boot_id_is_refused()
     {
         Assert.Throws<IOException>(() => RunOn(" \n", SyncMode.Periodic));
         Assert.False(RunOn("", SyncMode.Group));
@@ -72,7 +72,7 @@ public sealed class SyncMarkFileTests : IDisposable
     }
 
     [Fact]
-    public void A_note_that_cannot_be_read_counts_as_a_loss()
+    public void An_unreadable_marker_counts_as_a_loss()
     {
         File.WriteAllText(Path.Combine(_directory, "coterie.unsynced"), "{");
         Assert.True(RunOn("first", SyncMode.Group));

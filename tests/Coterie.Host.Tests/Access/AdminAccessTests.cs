@@ -61,7 +61,7 @@ public sealed class AdminAccessTests(GuardedNode guarded) : IClassFixture<Guarde
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Each_path_answers_whom_it_should()
+    public async Task Each_path_enforces_its_required_permission()
     {
         using var root = new AdminClient(TimeSpan.FromSeconds(10), GuardedNode.Credentials("root"));
         var there = await Assert.ThrowsAsync<AdminRefusedException>(() => root.GetTextAsync(guarded.Admin, "/nothing", Cancel));
@@ -85,7 +85,7 @@ public sealed class AdminAccessTests(GuardedNode guarded) : IClassFixture<Guarde
     }
 
     [Fact]
-    public async Task Another_password_is_refused_and_no_browser_is_made_to_ask_for_one()
+    public async Task A_wrong_password_is_refused_without_triggering_a_browser_prompt()
     {
         using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false });
         using var request = new HttpRequestMessage(HttpMethod.Get, $"http://{guarded.Admin}{AdminNeeds.Self}");
@@ -95,7 +95,7 @@ public sealed class AdminAccessTests(GuardedNode guarded) : IClassFixture<Guarde
     }
 
     [Fact]
-    public async Task What_an_operator_begins_is_noted()
+    public async Task Operator_actions_are_audited()
     {
         using var root = new AdminClient(TimeSpan.FromSeconds(10), GuardedNode.Credentials("root"));
         await root.PostAsync(guarded.Admin, "/repair", new RepairRequest("shop", "cart"), RepairJson.Default.RepairRequest, RepairJson.Default.RepairBegun, Cancel);
@@ -106,7 +106,7 @@ public sealed class AdminAccessTests(GuardedNode guarded) : IClassFixture<Guarde
     [Theory]
     [InlineData(true, "10.0.0.7:0")]
     [InlineData(false, "127.0.0.1:")]
-    public async Task Who_can_read_the_data_directory_may_ask_for_somebody_else(bool knowsSecret, string from)
+    public async Task A_forwarded_client_address_is_trusted_only_with_the_operator_secret(bool knowsSecret, string from)
     {
         var role = $"role{knowsSecret}";
         var secret = knowsSecret ? OperatorFile.Read(guarded.DataDirectory).Secret : new string('0', 64);
@@ -118,7 +118,7 @@ public sealed class AdminAccessTests(GuardedNode guarded) : IClassFixture<Guarde
 
     /// <summary>Prometheus sends a password with each request, and <c>coterie repair</c> does so five times a second.</summary>
     [Fact]
-    public async Task Who_shows_a_password_with_each_request_is_noted_once()
+    public async Task A_password_sent_with_each_request_is_audited_as_one_login()
     {
         var from = new AskedFor(IPAddress.Parse("10.0.0.8"), OperatorFile.Read(guarded.DataDirectory).Secret);
         using var ann = new AdminClient(TimeSpan.FromSeconds(10), GuardedNode.Credentials("ann"), askedFor: from);
@@ -135,7 +135,7 @@ public sealed class AdminAccessTests(GuardedNode guarded) : IClassFixture<Guarde
     }
 
     [Fact]
-    public async Task A_role_that_is_made_without_CQL_is_noted() => Assert.Single(await guarded.AuditAsync("coterie role create root"));
+    public async Task A_role_created_without_CQL_is_audited() => Assert.Single(await guarded.AuditAsync("coterie role create root"));
 
     /// <summary>Returns the status of a request. POST bodies are not even JSON, so an authorized request is rejected as invalid.</summary>
     private async Task<HttpStatusCode> AskAsync(string who, string method, string path)

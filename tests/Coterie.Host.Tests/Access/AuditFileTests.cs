@@ -15,7 +15,7 @@ public sealed class AuditFileTests : IDisposable
     public void Dispose() => _directory.Delete(recursive: true);
 
     [Fact]
-    public async Task What_happens_is_a_line_of_JSON()
+    public async Task Each_audit_event_is_a_line_of_JSON()
     {
         var path = Path.Combine(_directory.FullName, "audit");
         await WriteAsync(path, new AuditEvent(AuditKind.LoginRefused, "ann\n\"", From, "wrong"), new AuditEvent(AuditKind.Changed, null, From, new string('x', 1 << 20)));
@@ -28,7 +28,7 @@ public sealed class AuditFileTests : IDisposable
     }
 
     [Fact]
-    public async Task What_could_not_be_written_is_counted()
+    public async Task An_unwritable_audit_file_does_not_throw()
     {
         var path = Path.Combine(_directory.FullName, "missing", "audit");
         var audit = new AuditFile(path, TimeProvider.System, NullLogger<AuditFile>.Instance);
@@ -39,7 +39,7 @@ public sealed class AuditFileTests : IDisposable
 
     /// <summary>Read access to the secret decides who can create the first role.</summary>
     [Fact]
-    public void The_operators_secret_is_for_the_nodes_user_alone()
+    public void The_operator_secret_is_readable_only_by_the_nodes_user()
     {
         var file = OperatorFile.Create(_directory.FullName, IPEndPoint.Parse("127.0.0.1:9180"));
         Assert.Equal(file, OperatorFile.Read(_directory.FullName));

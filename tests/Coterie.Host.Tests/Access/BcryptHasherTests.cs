@@ -8,7 +8,7 @@ public sealed class BcryptHasherTests
     private const string OfCassandra = "$2a$10$6gwFAGcDdH0CP0mFT89c7OA0gTuSr7WOnpS.lw/EAtu7pM8i8riji";
 
     [Fact]
-    public async Task Hashes_of_Cassandra_are_taken_over()
+    public async Task Cassandra_password_hashes_are_accepted()
     {
         using var hasher = new BcryptHasher();
         Assert.Null(hasher.Problem(OfCassandra));
@@ -21,7 +21,7 @@ public sealed class BcryptHasherTests
     [InlineData("plain")]
     [InlineData("$2a$31$6gwFAGcDdH0CP0mFT89c7OA0gTuSr7WOnpS.lw/EAtu7pM8i8riji")]
     [InlineData("$1a$10$6gwFAGcDdH0CP0mFT89c7OA0gTuSr7WOnpS.lw/EAtu7pM8i8riji")]
-    public void What_is_no_hash_or_would_take_hours_is_refused(string hash)
+    public void A_malformed_or_too_costly_hash_is_refused(string hash)
     {
         using var hasher = new BcryptHasher();
         Assert.NotNull(hasher.Problem(hash));

@@ -13,7 +13,7 @@ public sealed class BackupCoverageTests
     [InlineData(KeyspaceConsistency.Eventual, "2 3", 1)]
     [InlineData(KeyspaceConsistency.Global, "2 3", 0)]
     [InlineData(KeyspaceConsistency.Global, "1 2 3", 1)]
-    public void A_majority_of_the_replicas_has_all_or_one_that_follows_a_log(KeyspaceConsistency consistency, string missing, int gaps)
+    public void Coverage_needs_a_majority_of_replicas_or_one_Raft_replica(KeyspaceConsistency consistency, string missing, int gaps)
     {
         var found = Gaps(replicas: 3, consistency, (node, _) => !missing.Contains(Number(node), StringComparison.Ordinal));
         Assert.Equal(gaps, found.Count);
@@ -21,7 +21,7 @@ public sealed class BackupCoverageTests
     }
 
     [Fact]
-    public void Each_range_is_named_with_the_nodes_that_it_lacks_and_the_table_if_others_are_whole()
+    public void A_gap_names_its_missing_nodes_and_its_table_if_other_tables_are_complete()
     {
         var gaps = Gaps(replicas: 1, KeyspaceConsistency.Eventual, static (node, table) => Number(node) != "2" || table != "a");
         var gap = Assert.Single(gaps);
@@ -36,7 +36,7 @@ public sealed class BackupCoverageTests
     [Theory]
     [InlineData(2, "2000..3000 without 127.0.0.1:1, 3000..4000 without 127.0.0.1:2")]
     [InlineData(3, "")]
-    public void A_range_that_has_moved_is_whole_if_enough_have_kept_it_all_the_while(int replicas, string gaps)
+    public void A_moved_range_is_covered_if_enough_replicas_held_it_throughout(int replicas, string gaps)
     {
         var before = Members.Of(Members.Node(1), Members.Node(2), Members.Node(3)).WithShop(replicas, KeyspaceConsistency.Eventual, "a");
         var after = Members.Of(Members.Node(1), Members.Node(2), Members.Node(3), Members.Node(4)).WithShop(replicas, KeyspaceConsistency.Eventual, "a");

@@ -56,7 +56,7 @@ public sealed class ItemTablesTests : IAsyncLifetime
         Assert.Equal("""{"buyer":{"S":"mia"}}""", Client.Text(Assert.Single((await _client.AskAsync("SELECT item_json(item) FROM dynamodb.orders WHERE id = 1.5")).Rows)[0]));
 
     [Fact]
-    public async Task CQL_changes_nothing_in_a_table_of_items()
+    public async Task CQL_cannot_modify_a_DynamoDB_table()
     {
         var records = ItemSchema.CqlName(ItemSchema.Transactions);
         string[] statements =
@@ -74,7 +74,7 @@ public sealed class ItemTablesTests : IAsyncLifetime
 
     /// <summary>If the dump had statements for them, running it on another cluster would create CQL tables with their names.</summary>
     [Fact]
-    public async Task A_dump_of_the_schema_has_only_remarks_for_tables_of_items()
+    public async Task A_schema_dump_has_only_comments_for_DynamoDB_tables()
     {
         await AskAsync("UpdateTimeToLive", """{"TableName": "orders", "TimeToLiveSpecification": {"Enabled": true, "AttributeName": "until"}}""");
         await AskAsync("CreateTable", """

@@ -23,21 +23,21 @@ public sealed class LivingRowsTests
     private static readonly CreationTime Now = new(NowSeconds * 1_000);
 
     [Fact]
-    public void Of_what_replicas_have_of_a_row_the_newest_is_restored_with_its_time()
+    public void The_newest_version_of_a_row_is_restored_with_its_timestamp()
     {
         var restored = Restore([Row("p", "a", Cell(5, "old")), Row("p", "b", Cell(1, "b"))], [Row("p", "a", Cell(7, "new"))], [Row("q", "a", Cell(2, "c"))]);
         Assert.Equal(["p a new@7", "p b b@1", "q a c@2"], restored);
     }
 
     [Fact]
-    public void What_one_replica_has_deleted_is_gone_and_so_is_the_deletion()
+    public void Neither_a_deleted_cell_nor_its_tombstone_is_restored()
     {
         var deleted = new Cell { Kind = CellKind.Tombstone, Timestamp = new WriteTimestamp(9), Created = new CreationTime(1) };
         Assert.Equal(["p b b@1"], Restore([Row("p", "a", Cell(5, "a")), Row("p", "b", Cell(1, "b"))], [Row("p", "a", deleted)]));
     }
 
     [Fact]
-    public void Deletions_of_a_partition_and_of_a_range_take_what_is_older_than_they()
+    public void Partition_and_range_tombstones_remove_older_data()
     {
         var deletion = new Deletion(new WriteTimestamp(5), new CreationTime(1));
         var header = Entry("p", EntryKey.Header, (ref writer) => writer.RowDeletion(deletion));
@@ -50,7 +50,7 @@ public sealed class LivingRowsTests
     }
 
     [Fact]
-    public void What_has_expired_is_gone_and_what_will_expire_does_so_at_the_same_time()
+    public void Expired_cells_are_dropped_and_expiring_cells_keep_their_expiry_time()
     {
         Cell Expiring(long at) => new() { Kind = CellKind.Expiring, Timestamp = new WriteTimestamp(1), ExpiresAtSeconds = at, TtlSeconds = 60, Value = "v"u8 };
         Assert.Equal([$"p b v@1 until {NowSeconds + 1}"], Restore([Row("p", "a", Expiring(NowSeconds - 1)), Row("p", "b", Expiring(NowSeconds + 1))]));
@@ -97,7 +97,7 @@ public sealed class LivingRowsTests
 
     /// <summary>The leader assigns new positions to list elements each time they are written.</summary>
     [Fact]
-    public void Where_a_leader_sets_the_time_a_list_that_is_written_twice_replaces_itself()
+    public void Restoring_a_list_twice_with_leader_timestamps_replaces_it()
     {
         var table = new TableSchema(
             "ledger", "items", Guid.Empty, new StorageId(1), [new ColumnSchema("l", ColumnKind.Regular, new ListType(NativeType.Int, frozen: false), 0, false, Column)], TableOptions.Default);

@@ -12,7 +12,7 @@ public sealed class RestorePlanTests
     private static readonly ClusterMetadata Three = Members.Of(Members.Node(1), Members.Node(2), Members.Node(3));
 
     [Fact]
-    public void Rows_are_those_of_all_replicas_of_each_range_that_lack_nothing()
+    public void Each_range_is_restored_from_all_its_complete_replicas()
     {
         var metadata = Three.WithShop(replicas: 2, KeyspaceConsistency.Eventual, "a");
         var sources = Sources(metadata, Part(1, metadata), Part(2, metadata, new LackingRange("shop", null, 1_000, 2_000)), Part(3, metadata));
@@ -20,7 +20,7 @@ public sealed class RestorePlanTests
     }
 
     [Fact]
-    public void Of_a_group_with_a_log_one_member_is_enough()
+    public void One_member_of_a_Raft_group_is_a_sufficient_source()
     {
         var metadata = Three.WithShop(replicas: 3, KeyspaceConsistency.Global, "a");
         Assert.Equal(["1: ..1000", "1: 3000..", "2: 1000..2000", "3: 2000..3000"], Sources(metadata, Part(1, metadata), Part(2, metadata), Part(3, metadata)));
@@ -28,7 +28,7 @@ public sealed class RestorePlanTests
 
     /// <summary>A node's leftover rows of a range that other nodes own may have been deleted since.</summary>
     [Fact]
-    public void Who_did_not_keep_a_range_when_its_part_was_made_is_not_asked()
+    public void A_node_that_was_not_a_replica_when_backed_up_is_not_a_source()
     {
         var metadata = Three.WithShop(replicas: 3, KeyspaceConsistency.Eventual, "a");
         var before = Members.Of(Members.Node(1), Members.Node(2)).WithShop(replicas: 2, KeyspaceConsistency.Eventual, "a");
@@ -37,7 +37,7 @@ public sealed class RestorePlanTests
 
     /// <summary>The replication factor drops before the last part is made, and the remaining replica may have missed a write.</summary>
     [Fact]
-    public void Who_kept_a_range_when_its_part_was_made_is_asked_also_if_others_keep_it_in_the_end()
+    public void A_node_that_was_a_replica_when_backed_up_is_a_source_even_if_the_range_moved_later()
     {
         var before = Three.WithShop(replicas: 3, KeyspaceConsistency.Eventual, "a");
         var after = Three.WithShop(replicas: 1, KeyspaceConsistency.Eventual, "a") with { Epoch = new Epoch(2) };
@@ -47,7 +47,7 @@ public sealed class RestorePlanTests
     [Theory]
     [InlineData(3, 1, 1)]
     [InlineData(3, 5, 3)]
-    public void There_are_no_more_copies_than_nodes(int wanted, int nodes, int copies)
+    public void The_replication_factor_is_capped_at_the_node_count(int wanted, int nodes, int copies)
     {
         var cluster = Members.Of([.. Enumerable.Range(1, nodes).Select(static number => Members.Node(number, "here"))]);
         Assert.Equal(new SimpleStrategy(copies), ReplicationFit.Of(new SimpleStrategy(wanted), cluster));

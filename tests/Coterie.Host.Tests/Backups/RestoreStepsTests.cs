@@ -20,7 +20,7 @@ public sealed class RestoreStepsTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task Wherever_it_is_broken_off_the_same_command_does_the_rest_and_no_more(bool replace)
+    public async Task Rerunning_a_restore_interrupted_at_any_step_does_only_the_remaining_work(bool replace)
     {
         var request = All with { Replace = replace };
         for (var steps = 1; ; steps++)
@@ -65,7 +65,7 @@ public sealed class RestoreStepsTests
     [Theory]
     [InlineData(false, "shop.a")]
     [InlineData(true, "shop.a_restored")]
-    public async Task Another_backup_does_not_stand_in_for_one_that_is_gone(bool replace, string half)
+    public async Task A_restore_does_not_resume_from_another_backup_if_its_own_is_gone(bool replace, string half)
     {
         var cluster = new MadeUpCluster(Empty, Part("one", Shop));
         await cluster.BreakOffAsync(All with { Replace = replace }, steps: 2);
@@ -94,7 +94,7 @@ public sealed class RestoreStepsTests
     }
 
     [Fact]
-    public async Task A_table_is_whole_only_if_it_was_finished_before_every_part()
+    public async Task A_table_is_complete_only_if_its_restore_finished_before_every_backup_part()
     {
         var request = All with { Tables = ["shop.a"] };
         var source = new MadeUpCluster(Empty, Part("one", Shop));
@@ -113,7 +113,7 @@ public sealed class RestoreStepsTests
     }
 
     [Fact]
-    public async Task Half_a_table_is_restored_only_when_asked_for_and_says_so()
+    public async Task An_incomplete_table_is_restored_only_on_request_and_with_a_note()
     {
         var source = new MadeUpCluster(Shop, Part("one", Shop));
         await source.BreakOffAsync(All with { Tables = ["shop.a"], As = "x" }, steps: 1);
@@ -128,7 +128,7 @@ public sealed class RestoreStepsTests
     }
 
     [Fact]
-    public async Task What_was_to_replace_a_table_is_left_out()
+    public async Task The_staging_table_of_an_unfinished_replacement_is_skipped()
     {
         var source = new MadeUpCluster(Shop, Part("one", Shop));
         await source.BreakOffAsync(All with { Replace = true }, steps: 1);
@@ -140,7 +140,7 @@ public sealed class RestoreStepsTests
     }
 
     [Fact]
-    public async Task The_table_beside_has_a_name_that_is_free_and_short_enough()
+    public async Task The_staging_table_gets_an_unused_name_within_the_length_limit()
     {
         string[] names = ["a", "a_restored", new('z', Limits.TableNameLengthMax - 1), new('z', Limits.TableNameLengthMax)];
         var cluster = new MadeUpCluster(With("a"), Part("one", With(names)));
@@ -152,7 +152,7 @@ public sealed class RestoreStepsTests
     }
 
     [Fact]
-    public async Task A_table_that_somebody_makes_meanwhile_gets_no_rows()
+    public async Task A_concurrently_created_table_gets_no_restored_rows()
     {
         var cluster = new MadeUpCluster(Empty, Part("one", Shop)) { Meanwhile = new CreateTable(Table("b"), IfNotExists: true) };
 
@@ -169,7 +169,7 @@ public sealed class RestoreStepsTests
     }
 
     [Fact]
-    public void The_operator_is_told_of_data_centres_that_are_left_out()
+    public void A_restore_reports_omitted_data_centres()
     {
         var topology = new NetworkTopologyStrategy(ImmutableSortedDictionary.Create<string, int>(StringComparer.Ordinal).Add("dc1", 3).Add("dc2", 2));
         var wide = Shop with { Keyspaces = Shop.Keyspaces.SetItem("shop", new KeyspaceSchema("shop", topology) { Tables = Shop.Keyspaces["shop"].Tables }) };

@@ -76,7 +76,7 @@ public sealed class RestoreTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task The_same_command_goes_on_and_leaves_finished_tables_alone()
+    public async Task A_rerun_resumes_the_restore_and_skips_finished_tables()
     {
         var request = await BreakOffAsync("s.a", "s.b");
         await RunAsync("TRUNCATE s.a");
@@ -87,7 +87,7 @@ public sealed class RestoreTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task The_same_command_goes_on_with_the_backup_that_it_began_with()
+    public async Task A_rerun_resumes_from_the_original_backup()
     {
         var request = await BreakOffAsync("s.b");
         await BackUpAsync("two");
@@ -99,7 +99,7 @@ public sealed class RestoreTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_table_that_was_half_restored_in_a_backup_is_not_taken_for_whole()
+    public async Task A_table_backed_up_while_half_restored_is_not_treated_as_complete()
     {
         var request = await BreakOffAsync("s.b");
         await BackUpAsync("two");
@@ -122,7 +122,7 @@ public sealed class RestoreTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task The_operator_is_told_of_fewer_copies()
+    public async Task A_restore_reports_a_reduced_replication_factor()
     {
         await RunAsync("CREATE KEYSPACE wide WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 3}", "CREATE TABLE wide.t (k int PRIMARY KEY)");
         await BackUpAsync("one");

@@ -8,7 +8,7 @@ public sealed class DropRoutesTests
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task A_name_that_is_nearly_right_is_answered_with_what_to_type()
+    public async Task A_nearly_right_name_gets_a_suggested_command()
     {
         await using var cluster = await PatientCluster.StartAsync(1);
         using var admin = new AdminClient(TimeSpan.FromSeconds(30));

@@ -42,7 +42,7 @@ public sealed class DynamoSettingsTests : IDisposable
     [InlineData("this requires Authentication:Enabled=true and Cql:Tls=Required", Remote)]
     [InlineData("needs DynamoDb:KeyFile where Authentication:Enabled is true: make one with 'coterie access-key key-file FILE'", Local, Login)]
     [InlineData("DynamoDb:KeyFile '/nowhere/key' cannot be read", Local, Login, "--DynamoDb:KeyFile=/nowhere/key")]
-    public void What_is_wrong_is_named(string problem, params string[] settings) => Assert.Contains(problem, Problem(settings), StringComparison.Ordinal);
+    public void An_invalid_setting_is_reported(string problem, params string[] settings) => Assert.Contains(problem, Problem(settings), StringComparison.Ordinal);
 
     [Theory]
     [InlineData('a', 0)]
@@ -58,7 +58,7 @@ public sealed class DynamoSettingsTests : IDisposable
     }
 
     [Fact]
-    public void Beyond_loopback_it_takes_both_a_login_and_required_TLS()
+    public void A_non_loopback_address_needs_authentication_and_required_TLS()
     {
         KeyFile.Create(KeyPath);
         var maker = new CertificateMaker(TimeProvider.System);

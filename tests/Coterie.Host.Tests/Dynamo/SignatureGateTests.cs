@@ -65,7 +65,7 @@ public sealed class SignatureGateTests : IAuditLog
     }
 
     [Fact]
-    public void A_secret_opens_only_with_its_file_and_under_its_id()
+    public void A_secret_decrypts_only_with_its_key_file_and_its_id()
     {
         var key = _file.Seal("K1", Secret, default);
         Assert.Equal(Secret, _file.Open(key));
@@ -76,7 +76,7 @@ public sealed class SignatureGateTests : IAuditLog
     }
 
     [Fact]
-    public void Another_key_file_is_the_fault_of_the_node_and_is_named()
+    public void A_mismatched_key_file_is_a_server_error_that_names_the_setting()
     {
         Give(NewFile().Seal("K1", Secret, default));
         var refusal = Refusal(Request());
@@ -85,7 +85,7 @@ public sealed class SignatureGateTests : IAuditLog
     }
 
     [Fact]
-    public void All_refusals_are_counted_and_few_are_told()
+    public void All_refusals_are_counted_but_only_a_few_are_audited()
     {
         for (var i = 0; i < 1_000; i++)
         {

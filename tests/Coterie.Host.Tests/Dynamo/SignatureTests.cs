@@ -65,7 +65,7 @@ public sealed class SignatureTests
     [InlineData("authorization", "390e0f", "390e0z", "InvalidSignatureException")]
     [InlineData("authorization", "20261225", "20261224", "InvalidSignatureException")]
     [InlineData("authorization", "dynamodb", "s3", "InvalidSignatureException")]
-    public void What_is_no_signature_for_this_service_is_refused_by_its_headers(string name, string from, string to, string error)
+    public void A_malformed_or_wrongly_scoped_signature_is_refused_from_its_headers(string name, string from, string to, string error)
     {
         Change(name, from, to);
         Assert.Equal(error, Assert.Throws<DynamoException>(() => Claim().CheckScope(SignedAt)).Type);
@@ -83,7 +83,7 @@ public sealed class SignatureTests
     [InlineData("20261225T235500Z")]
     [InlineData("Fri, 25 Dec 2026 23:55:00 GMT")]
     [InlineData("Fri, 25 Dec 2026 23:55:00 -0000")]
-    public void The_time_may_stand_in_the_date_header(string date)
+    public void The_signing_time_may_come_from_the_date_header(string date)
     {
         _headers.Remove("x-amz-date");
         _headers["date"] = date;

@@ -14,7 +14,7 @@ public sealed class TelemetrySettingsTests : IDisposable
     public void Dispose() => File.Delete(_file);
 
     [Fact]
-    public void Nothing_is_sent_unless_it_is_said_where()
+    public void Telemetry_is_off_without_an_endpoint()
     {
         Assert.Null(Read([], out var problems));
         Assert.Null(Read([("OTEL_EXPORTER_OTLP_ENDPOINT", ""), ("OTEL_EXPORTER_OTLP_PROTOCOL", "grpc"), ("OTEL_SERVICE_NAME", "db")], out _));
@@ -27,7 +27,7 @@ public sealed class TelemetrySettingsTests : IDisposable
     [InlineData("https://example.org/otlp", "", false)]
     [InlineData("https://example.org", "grpc", true)]
     [InlineData("http://collector:4317", "http/protobuf", false)]
-    public void The_port_says_the_protocol_unless_a_key_does(string endpoint, string protocol, bool isGrpc)
+    public void The_port_determines_the_protocol_unless_one_is_configured(string endpoint, string protocol, bool isGrpc)
     {
         var options = Read([], out var problems, [$"--Telemetry:Endpoint={endpoint}", .. protocol.Length > 0 ? new[] { $"--Telemetry:Protocol={protocol}" } : []]);
         Assert.Empty(problems);
@@ -35,7 +35,7 @@ public sealed class TelemetrySettingsTests : IDisposable
     }
 
     [Fact]
-    public void The_standard_variables_count_where_no_key_of_the_node_says_anything()
+    public void The_OTEL_variables_apply_unless_a_node_setting_overrides_them()
     {
         (string, string)[] environment =
             [("OTEL_EXPORTER_OTLP_ENDPOINT", "http://all:4318"), ("OTEL_EXPORTER_OTLP_PROTOCOL", "grpc"), ("OTEL_EXPORTER_OTLP_HEADERS", "authorization=Basic%20YTpi, x-team=one")];
@@ -62,7 +62,7 @@ public sealed class TelemetrySettingsTests : IDisposable
     [InlineData("--Telemetry:Protocol=http/json", "'http/json' is neither grpc nor http/protobuf")]
     [InlineData("--Telemetry:Interval=2h", "is not between 0s and 1h")]
     [InlineData("--Telemetry:HeadersFile=/nowhere/at/all", "cannot be read")]
-    public void What_is_wrong_is_said(string argument, string problem)
+    public void An_invalid_telemetry_setting_is_reported(string argument, string problem)
     {
         Read([("OTEL_EXPORTER_OTLP_ENDPOINT", "http://all:4318")], out var problems, [argument]);
         Assert.Contains(problem, Assert.Single(problems), StringComparison.Ordinal);
@@ -72,7 +72,7 @@ public sealed class TelemetrySettingsTests : IDisposable
     [InlineData("secret")]
     [InlineData("x-team=one,=secret")]
     [InlineData("x y=secret")]
-    public void A_wrong_header_is_not_shown_for_it_may_be_a_secret(string headers)
+    public void An_invalid_header_is_not_shown_because_it_may_be_a_secret(string headers)
     {
         Read([("OTEL_EXPORTER_OTLP_ENDPOINT", "http://all:4318"), ("OTEL_EXPORTER_OTLP_HEADERS", headers)], out var problems);
         Assert.DoesNotContain("secret", Assert.Single(problems), StringComparison.Ordinal);

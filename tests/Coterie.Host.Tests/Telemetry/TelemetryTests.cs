@@ -28,7 +28,7 @@ public sealed class TelemetryTests : IDisposable
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task Metrics_arrive_under_their_names_with_who_has_sent_them(bool isGrpc)
+    public async Task Metrics_arrive_with_their_names_and_the_senders_identity(bool isGrpc)
     {
         await File.WriteAllTextAsync(_headers, "x-team=one%20of%20two\n");
         await using var collector = await Collector.StartAsync(isGrpc);
@@ -76,7 +76,7 @@ public sealed class TelemetryTests : IDisposable
     }
 
     [Fact]
-    public async Task A_write_that_its_client_wants_traced_arrives_with_what_its_replicas_did()
+    public async Task A_write_traced_by_its_client_is_exported_with_its_replicas_activity()
     {
         await using var collector = await Collector.StartAsync();
         await using var cluster = await StartAsync(collector.Endpoint, new() { ["Telemetry:TracesPerSecond"] = "0" }, nodes: 3);
@@ -112,7 +112,7 @@ public sealed class TelemetryTests : IDisposable
     }
 
     [Fact]
-    public async Task What_fails_is_an_error_and_some_requests_are_traced_though_nobody_asks()
+    public async Task Requests_are_sampled_without_client_tracing_and_failures_have_error_status()
     {
         await using var collector = await Collector.StartAsync(isGrpc: true);
         await using var cluster = await StartAsync(collector.Endpoint, new() { ["Telemetry:Protocol"] = "grpc", ["Telemetry:TracesPerSecond"] = "1000" });
@@ -154,7 +154,7 @@ public sealed class TelemetryTests : IDisposable
     }
 
     [Fact]
-    public async Task A_collector_that_refuses_is_told_of_once_and_once_more_when_it_takes_them_again()
+    public async Task A_collectors_failure_and_its_recovery_are_each_logged_once()
     {
         var log = new HeardLines();
         await using var collector = await Collector.StartAsync();

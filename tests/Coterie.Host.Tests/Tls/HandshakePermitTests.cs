@@ -6,7 +6,7 @@ namespace Coterie.Host.Tests.Tls;
 public sealed class HandshakePermitTests
 {
     [Fact]
-    public async Task What_has_come_waits_for_its_turn_and_who_waits_for_more_has_none()
+    public async Task A_handshake_needs_a_permit_to_process_input_and_releases_it_while_awaiting_more()
     {
         using var places = new SemaphoreSlim(1);
         await using var first = new Side(places);
@@ -30,7 +30,7 @@ public sealed class HandshakePermitTests
     }
 
     [Fact]
-    public async Task Who_waits_for_too_long_leaves_the_turn_to_others()
+    public async Task A_cancelled_wait_leaves_the_permit_to_other_handshakes()
     {
         using var places = new SemaphoreSlim(1);
         await using var first = new Side(places);

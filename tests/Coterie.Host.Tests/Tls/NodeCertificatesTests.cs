@@ -32,7 +32,7 @@ public sealed class NodeCertificatesTests : IDisposable
     }
 
     [Fact]
-    public void An_authority_that_ends_before_the_certificate_is_what_counts()
+    public void An_authority_that_expires_before_the_certificate_determines_the_expiry()
     {
         using var secret = _authority.GetECDsaPrivateKey()!;
         using var ending = new CertificateRequest(_authority.SubjectName, secret, HashAlgorithmName.SHA256)

@@ -46,7 +46,7 @@ public sealed class TlsNetworkTests : IDisposable
     }
 
     [Fact]
-    public async Task The_certificates_of_a_user_and_of_a_stranger_are_no_nodes()
+    public async Task User_and_foreign_certificates_are_refused_as_peers()
     {
         using var authority = Authority("one");
         using var foreign = Authority("two");
@@ -58,7 +58,7 @@ public sealed class TlsNetworkTests : IDisposable
     }
 
     [Fact]
-    public async Task A_certificate_that_has_ended_is_none()
+    public async Task An_expired_peer_certificate_is_refused()
     {
         var longAgo = new CertificateMaker(new FakeTimeProvider(_time.GetUtcNow() - Year));
         using var authority = longAgo.MakeAuthority("one", 10 * Year);
@@ -69,7 +69,7 @@ public sealed class TlsNetworkTests : IDisposable
     }
 
     [Fact]
-    public async Task Who_is_reached_under_another_address_is_not_believed()
+    public async Task A_peer_with_a_certificate_for_another_address_is_not_trusted()
     {
         using var authority = Authority("one");
         using var other = new CertificateMaker(_time).MakeNode(authority, ["127.0.0.99"], Year);
@@ -79,7 +79,7 @@ public sealed class TlsNetworkTests : IDisposable
 
     /// <summary>This lets a cluster switch to TLS one node at a time.</summary>
     [Fact]
-    public async Task One_port_takes_both_while_it_may()
+    public async Task In_Accepted_mode_one_port_serves_TLS_and_plaintext()
     {
         using var authority = Authority("one");
         await using var listener = await ListenAsync(Node("a", authority, authority), PeerTls.Accepted);
@@ -88,7 +88,7 @@ public sealed class TlsNetworkTests : IDisposable
     }
 
     [Fact]
-    public async Task New_files_count_for_the_next_connection_and_two_authorities_at_once()
+    public async Task New_certificate_files_apply_to_the_next_connection_and_may_hold_two_authorities()
     {
         using var before = Authority("one");
         using var after = Authority("two");
@@ -113,7 +113,7 @@ public sealed class TlsNetworkTests : IDisposable
     }
 
     [Fact]
-    public async Task A_certificate_that_is_revoked_is_none_from_the_next_connection_on()
+    public async Task A_revoked_certificate_is_refused_from_the_next_connection_on()
     {
         using var authority = Authority("one");
         var list = PathOf("revoked.txt");
@@ -188,7 +188,7 @@ public sealed class TlsNetworkTests : IDisposable
     }
 
     [Fact]
-    public async Task Nobody_goes_to_a_node_whose_certificate_is_revoked()
+    public async Task An_outgoing_connection_refuses_a_revoked_certificate()
     {
         using var authority = Authority("one");
         using var removed = new CertificateMaker(_time).MakeNode(authority, ["127.0.0.1", _address.Address.ToString()], Year);
@@ -202,7 +202,7 @@ public sealed class TlsNetworkTests : IDisposable
     /// A certificate can name a URL for its issuer's certificate. Fetching it would let any peer choose what this node requests.
     /// </summary>
     [Fact]
-    public async Task Nobody_is_asked_for_the_certificates_of_strangers()
+    public async Task Issuer_URLs_in_untrusted_certificates_are_not_fetched()
     {
         using var authority = Authority("one");
         using var foreign = Authority("two");
@@ -220,7 +220,7 @@ public sealed class TlsNetworkTests : IDisposable
     }
 
     [Fact]
-    public async Task Who_begins_and_says_nothing_loses_the_connection()
+    public async Task A_silent_connection_is_closed_after_the_handshake_timeout()
     {
         using var authority = Authority("one");
         await using var listener = await ListenAsync(Node("a", authority, authority), PeerTls.Required);
@@ -245,7 +245,7 @@ public sealed class TlsNetworkTests : IDisposable
     }
 
     [Fact]
-    public async Task Handshakes_that_are_begun_and_left_keep_nobody_out_and_do_not_fill_the_log()
+    public async Task Abandoned_handshakes_neither_block_peers_nor_flood_the_log()
     {
         const int Count = 200;
         using var authority = Authority("one");
@@ -281,7 +281,7 @@ public sealed class TlsNetworkTests : IDisposable
     }
 
     [Fact]
-    public async Task Who_is_refused_alone_is_named_at_once()
+    public async Task An_isolated_refusal_is_logged_at_once()
     {
         using var authority = Authority("one");
         using var foreign = Authority("two");

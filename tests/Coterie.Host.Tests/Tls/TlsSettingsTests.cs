@@ -24,7 +24,7 @@ public sealed class TlsSettingsTests : IDisposable
     }
 
     [Fact]
-    public void The_certificate_of_a_node_is_right_while_one_authority_follows_the_other()
+    public void A_node_certificate_is_valid_during_authority_rotation()
     {
         using var own = _maker.MakeNode(_authority, ["127.0.0.1"], Year);
         using var next = _maker.MakeAuthority("two", 10 * Year);
@@ -35,7 +35,7 @@ public sealed class TlsSettingsTests : IDisposable
     [InlineData("Accepted", false)]
     [InlineData("Offered", false)]
     [InlineData("Required", true)]
-    public void A_users_is_refused_where_no_other_node_could_come(string peers, bool isRefused)
+    public void A_user_certificate_is_refused_if_it_would_lock_out_peers(string peers, bool isRefused)
     {
         using var user = _maker.MakeUser(_authority, "ann", Year);
         var (problems, doubts) = Read(user, [_authority], peers);
@@ -44,7 +44,7 @@ public sealed class TlsSettingsTests : IDisposable
     }
 
     [Fact]
-    public void One_that_has_ended_is_a_doubt()
+    public void An_expired_certificate_gets_a_warning()
     {
         var longAgo = new CertificateMaker(new FakeTimeProvider(TimeProvider.System.GetUtcNow() - Year));
         using var authority = longAgo.MakeAuthority("one", 10 * Year);
@@ -53,7 +53,7 @@ public sealed class TlsSettingsTests : IDisposable
     }
 
     [Fact]
-    public void One_of_another_authority_is_a_doubt()
+    public void A_certificate_from_another_authority_gets_a_warning()
     {
         using var other = _maker.MakeAuthority("two", 10 * Year);
         using var own = _maker.MakeNode(other, ["127.0.0.1"], Year);
@@ -64,7 +64,7 @@ public sealed class TlsSettingsTests : IDisposable
     }
 
     [Fact]
-    public void One_for_another_address_is_a_doubt()
+    public void A_certificate_for_another_address_gets_a_warning()
     {
         using var own = _maker.MakeNode(_authority, ["127.0.0.99", "localhost"], Year);
         AssertDoubt("is not valid for 127.0.0.1 (Cql:Address) and 127.0.0.1 (Peer:Address): clients that check host names will refuse it there", Read(own, [_authority], "Required"));
@@ -73,7 +73,7 @@ public sealed class TlsSettingsTests : IDisposable
     }
 
     [Fact]
-    public void A_list_of_revoked_ones_must_be_one()
+    public void A_malformed_revocation_list_is_refused()
     {
         using var own = _maker.MakeNode(_authority, ["127.0.0.1"], Year);
         File.WriteAllText(PathOf("revoked.txt"), "# none\n10.0.0.3\n");

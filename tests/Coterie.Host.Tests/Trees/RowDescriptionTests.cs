@@ -27,7 +27,7 @@ public sealed class RowDescriptionTests
     private static readonly byte[] Partition = [0, 4, 0, 0, 0, 1, 0, 0, 1, (byte)'x', 0];
 
     [Fact]
-    public void A_key_is_told_by_its_columns()
+    public void A_key_is_described_by_its_columns()
     {
         Assert.Equal("(1, x), 2", RowDescription.KeyOf(Table, Key(static entry =>
         {
@@ -42,7 +42,7 @@ public sealed class RowDescriptionTests
     [InlineData(new byte[0])]
     [InlineData(new byte[] { 0, 9 })]
     [InlineData(new byte[] { 0, 4, 0, 0, 0, 1, 0 })]
-    public void What_is_no_key_of_the_table_is_said_to_be_none(byte[] partition)
+    public void A_key_that_does_not_fit_the_table_is_malformed(byte[] partition)
     {
         var key = new ArrayBufferWriter<byte>();
         DataKey.WritePartition(Table.StorageId, default, partition, key);
@@ -76,7 +76,7 @@ public sealed class RowDescriptionTests
     }
 
     [Fact]
-    public void Much_is_cut_off_and_said_to_be()
+    public void A_large_row_is_truncated_and_marked_as_such()
     {
         var row = Row(static writer =>
         {

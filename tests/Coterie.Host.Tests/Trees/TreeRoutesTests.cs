@@ -93,7 +93,7 @@ public sealed class TreeRoutesTests(LabCluster lab) : IClassFixture<LabCluster>,
     [InlineData("/api/trees/compare?keyspace=led&table=t", 409, "have no trees")]
     [InlineData("/api/trees/compare?keyspace=shop&table=cart", 400, "left and right must be the ids of two nodes")]
     [InlineData("/api/trees/compare?keyspace=shop&table=cart&left=x&right=y", 400, "left and right must be the ids of two nodes")]
-    public async Task What_makes_no_sense_is_told_why(string path, int status, string reason)
+    public async Task An_invalid_tree_request_is_refused_with_a_reason(string path, int status, string reason)
     {
         var refusal = await Assert.ThrowsAsync<AdminRefusedException>(() => _client.GetAsync(_cluster.Nodes[1].AdminAddress, path, TreeJson.Default.TreeReport, Cancel));
         Assert.Equal(status, refusal.Status);
@@ -109,7 +109,7 @@ public sealed class TreeRoutesTests(LabCluster lab) : IClassFixture<LabCluster>,
     [InlineData("row", "", "key must be a row's key")]
     [InlineData("row", "&key=00000000000000000000000000000000", "key must be a row's key")]
     [InlineData("row", "&key=x", "key must be a row's key")]
-    public async Task Ranges_and_keys_that_are_none_are_refused(string route, string rest, string reason)
+    public async Task Malformed_ranges_and_keys_are_refused(string route, string rest, string reason)
     {
         var pair = (await _client.GetAsync(_cluster.Nodes[0].AdminAddress, $"/api/trees?{Query}", TreeJson.Default.TreesReport, Cancel)).Pairs[0];
         var path = $"/api/trees/{route}?{Query}&left={pair.Left}&right={pair.Right}{rest}";
@@ -124,7 +124,7 @@ public sealed class TreeRoutesTests(LabCluster lab) : IClassFixture<LabCluster>,
     [InlineData("shop", "many", "id", "v", 409)]
     [InlineData("shop", "cart", "id", "none", 409)]
     [InlineData("shop", "cart", "", "item", 400)]
-    public async Task Only_one_text_by_one_text_is_written_alone(string keyspace, string table, string key, string column, int status)
+    public async Task Diverge_accepts_only_a_text_column_under_a_text_key(string keyspace, string table, string key, string column, int status)
     {
         var request = new DivergeRequest(keyspace, table, key, column, "value");
         var refusal = await Assert.ThrowsAsync<AdminRefusedException>(() =>

@@ -15,7 +15,7 @@ public sealed class AccessKeyTests : IDisposable
     public void Dispose() => _directory.Dispose();
 
     [Fact]
-    public async Task Keys_are_managed_by_whoever_may_alter_their_role()
+    public async Task Managing_keys_requires_permission_to_alter_their_role()
     {
         await using var cluster = await SignedCluster.StartAsync(1, _directory.Path);
         var (ann, ben) = (await cluster.NewRoleAsync("ann"), await cluster.NewRoleAsync("ben"));
@@ -38,7 +38,7 @@ public sealed class AccessKeyTests : IDisposable
     }
 
     [Fact]
-    public async Task Every_node_knows_a_key_and_no_file_has_its_secret_and_revoking_names_who_has_not_heard()
+    public async Task A_key_works_on_every_node_no_file_has_its_secret_and_revoking_names_unreached_nodes()
     {
         await using var cluster = await SignedCluster.StartAsync(3, _directory.Path);
         var app = await cluster.NewRoleAsync("app");

@@ -41,7 +41,7 @@ public sealed class SignatureTests : IDisposable
     public void Dispose() => _directory.Dispose();
 
     [Fact]
-    public async Task Old_signatures_foreign_ones_and_none_get_the_errors_that_SDKs_know()
+    public async Task Expired_foreign_and_missing_signatures_get_the_errors_that_SDKs_expect()
     {
         await using var cluster = await SignedCluster.StartAsync(1, _directory.Path);
         var root = cluster.Root;

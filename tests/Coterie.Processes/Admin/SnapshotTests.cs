@@ -12,7 +12,7 @@ public sealed class SnapshotTests(QuietCluster quiet) : IClassFixture<QuietClust
     private static readonly HttpClient Http = new();
 
     [Fact]
-    public async Task All_nodes_take_one_list_it_and_clear_it()
+    public async Task A_snapshot_is_taken_listed_and_cleared_on_all_nodes()
     {
         var taken = await RunAsync("--name", "all");
         Assert.True(taken.ExitCode == 0, taken.ToString());
@@ -36,7 +36,7 @@ public sealed class SnapshotTests(QuietCluster quiet) : IClassFixture<QuietClust
     }
 
     [Fact]
-    public async Task One_that_meets_a_change_of_the_schema_is_not_to_be_gone_back_to()
+    public async Task A_snapshot_that_races_with_a_schema_change_is_reported_as_failed()
     {
         using var stop = new CancellationTokenSource();
         var changing = ChangeSchemaAsync(stop.Token);
@@ -51,7 +51,7 @@ public sealed class SnapshotTests(QuietCluster quiet) : IClassFixture<QuietClust
     }
 
     [Fact]
-    public async Task One_node_takes_one_by_itself()
+    public async Task A_snapshot_can_be_taken_on_a_single_node()
     {
         var two = quiet.Cluster.Cql(2).ToString();
         Assert.Equal(0, (await RunAsync("--node", two, "--name", "one")).ExitCode);
@@ -65,7 +65,7 @@ public sealed class SnapshotTests(QuietCluster quiet) : IClassFixture<QuietClust
     [Theory]
     [InlineData("../../store", "a name has 1 to 64 letters")]
     [InlineData("before-format-1", "names that begin with before-format- are reserved for the snapshots that a node takes")]
-    public async Task A_name_that_cannot_be_is_refused_by_each_node(string name, string why)
+    public async Task An_invalid_snapshot_name_is_refused_by_each_node(string name, string why)
     {
         var refused = await RunAsync("--name", name);
         Assert.Equal(1, refused.ExitCode);
@@ -73,7 +73,7 @@ public sealed class SnapshotTests(QuietCluster quiet) : IClassFixture<QuietClust
     }
 
     [Fact]
-    public async Task Options_that_exclude_each_other_are_a_mistake() => Assert.NotEqual(0, (await RunAsync("--list", "--clear", "a")).ExitCode);
+    public async Task Mutually_exclusive_options_are_refused() => Assert.NotEqual(0, (await RunAsync("--list", "--clear", "a")).ExitCode);
 
     [Theory]
     [InlineData("")]
@@ -88,7 +88,7 @@ public sealed class SnapshotTests(QuietCluster quiet) : IClassFixture<QuietClust
     [InlineData("""{"name":".."}""")]
     [InlineData("""{"name":"a/b"}""")]
     [InlineData("""{"name":"a\u0000"}""")]
-    public async Task A_body_that_asks_for_no_snapshot_is_refused(string body)
+    public async Task A_malformed_snapshot_request_is_refused(string body)
     {
         foreach (var path in new[] { "/snapshot", "/snapshot/clear" })
         {
@@ -98,7 +98,7 @@ public sealed class SnapshotTests(QuietCluster quiet) : IClassFixture<QuietClust
     }
 
     [Fact]
-    public async Task A_web_page_takes_none()
+    public async Task A_web_page_cannot_take_a_snapshot()
     {
         using var request = new HttpRequestMessage(HttpMethod.Post, Address("/snapshot")) { Content = JsonContent.Create(new { name = "page" }) };
         request.Headers.Add("Origin", "http://localhost");

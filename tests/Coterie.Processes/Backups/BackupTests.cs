@@ -55,7 +55,7 @@ public sealed class BackupTests : IDisposable
     public void Dispose() => _directory.Dispose();
 
     [Fact]
-    public async Task What_was_acknowledged_before_a_backup_is_restored_into_clusters_of_other_sizes()
+    public async Task Writes_acknowledged_before_a_backup_are_restored_into_clusters_of_other_sizes()
     {
         Directory.CreateDirectory(Backups);
         var nodes = NodeConfiguration.Cluster(_directory["three"], 3);

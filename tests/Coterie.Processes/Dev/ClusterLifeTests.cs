@@ -14,7 +14,7 @@ public sealed class ClusterLifeTests
     private const double ReadySecondsMax = 30;
 
     [Fact]
-    public async Task Progress_comes_before_the_line_that_says_ready_and_a_stop_by_ctrl_C_ends_all_with_success()
+    public async Task Progress_precedes_the_ready_line_and_ctrl_C_stops_all_nodes_cleanly()
     {
         await using var cluster = await DevCluster.StartAsync();
         var lines = cluster.Supervisor.Lines;
@@ -35,7 +35,7 @@ public sealed class ClusterLifeTests
     }
 
     [Fact]
-    public async Task With_passwords_it_says_how_to_log_in_and_lets_nobody_else_in()
+    public async Task With_auth_it_prints_the_credentials_and_refuses_clients_without_them()
     {
         await using var cluster = await DevCluster.StartAsync("--auth", "--nodes", "1");
         var told = await cluster.Supervisor.LineAsync("clients log in as root with the password ");
@@ -50,7 +50,7 @@ public sealed class ClusterLifeTests
     }
 
     [Fact]
-    public async Task SIGTERM_stops_all_and_another_start_finds_the_data_and_other_wishes_are_refused()
+    public async Task SIGTERM_stops_all_nodes_and_a_restart_keeps_the_data_and_refuses_conflicting_options()
     {
         using var directory = new TemporaryDirectory();
         var first = Addresses.First();

@@ -17,7 +17,7 @@ public sealed class ConsoleLabTests : IAsyncLifetime
     public ValueTask DisposeAsync() => _console.DisposeAsync();
 
     [Fact]
-    public async Task When_the_leader_is_killed_the_leader_based_writes_stop_and_go_on_and_nothing_acknowledged_is_lost()
+    public async Task Killing_the_leader_pauses_leader_based_writes_and_loses_no_acknowledged_write()
     {
         await ChangeAsync(HttpMethod.Post, "stream?workload=plain");
         await UntilAsync("both keyspaces are written to, and somebody leads", lab => Acknowledged(lab, "leaderless") > 100 && Acknowledged(lab, "leaderBased") > 100 && Leader(lab) is not null);
@@ -86,7 +86,7 @@ public sealed class ConsoleLabTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_node_that_was_killed_and_started_by_hand_is_the_labs_again_and_stops_with_the_others()
+    public async Task The_lab_adopts_a_manually_restarted_node_and_stops_it_with_the_others()
     {
         await using var plain = await ConsoleOfCluster.StartAsync("/lab");
         var directory = Path.Combine(plain.Directory, "node2");

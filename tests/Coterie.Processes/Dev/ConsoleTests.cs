@@ -22,7 +22,7 @@ public sealed class ConsoleTests : IDisposable
     }
 
     [Fact]
-    public async Task A_development_cluster_has_one_that_outlives_a_node()
+    public async Task A_development_clusters_console_outlives_a_node()
     {
         var first = Addresses.First();
         await using var supervisor = Start(first);
@@ -35,7 +35,7 @@ public sealed class ConsoleTests : IDisposable
     }
 
     [Fact]
-    public async Task A_port_that_is_taken_costs_the_console_and_not_the_cluster()
+    public async Task The_cluster_starts_without_a_console_if_its_port_is_taken()
     {
         var first = Addresses.First();
         using var taken = new TcpListener(first, Port);
@@ -47,7 +47,7 @@ public sealed class ConsoleTests : IDisposable
     }
 
     [Fact]
-    public async Task A_node_has_one_where_its_configuration_says_so()
+    public async Task A_node_serves_a_console_at_the_configured_address()
     {
         var node = NodeConfiguration.Cluster(_directory.Path, 1)[0];
         node.Settings["Console"] = new JsonObject { ["Address"] = $"{node.Cql.Address}:{Port}" };

@@ -45,7 +45,7 @@ public sealed class TakenPortsTests
     [InlineData(Addresses.CqlPort, "(CQL)")]
     [InlineData(Addresses.PeerPort, "(node to node)")]
     [InlineData(Addresses.AdminPort, "(admin)")]
-    public async Task One_port_that_a_stranger_has_is_named(int port, string use)
+    public async Task A_port_used_by_another_process_is_named(int port, string use)
     {
         using var directory = new TemporaryDirectory();
         var first = Addresses.First();

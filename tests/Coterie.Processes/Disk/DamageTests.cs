@@ -18,7 +18,7 @@ public sealed class DamageTests : IDisposable
     public void Dispose() => _directory.Dispose();
 
     [Fact]
-    public async Task In_the_middle_of_the_log_the_node_refuses_to_start_and_names_file_and_place()
+    public async Task Corruption_in_the_middle_of_the_log_prevents_startup_and_names_file_and_position()
     {
         var node = NodeConfiguration.Cluster(_directory.Path, 1)[0];
         var writes = new AcknowledgedWrites(node.Cql);
@@ -53,7 +53,7 @@ public sealed class DamageTests : IDisposable
     }
 
     [Fact]
-    public async Task In_the_log_of_one_of_three_its_store_is_set_aside_and_it_has_everything_back_from_the_others()
+    public async Task A_node_with_a_corrupt_log_sets_its_store_aside_and_recovers_from_its_peers()
     {
         var nodes = NodeConfiguration.Cluster(_directory.Path, 3);
         await using var first = nodes[0].Start(OftenCompared);
@@ -85,7 +85,7 @@ public sealed class DamageTests : IDisposable
     }
 
     [Fact]
-    public async Task In_a_table_file_what_is_there_is_refused_by_this_replica_until_all_others_are_there_and_then_had_back_from_them()
+    public async Task A_replica_refuses_reads_of_a_corrupt_table_file_and_recovers_once_all_peers_are_up()
     {
         var nodes = NodeConfiguration.Cluster(_directory.Path, 3);
         var first = nodes[0].Start(OftenCompared);
@@ -130,7 +130,7 @@ public sealed class DamageTests : IDisposable
     }
 
     [Fact]
-    public async Task In_a_table_file_that_nobody_reads_the_scrub_finds_it()
+    public async Task The_scrub_finds_corruption_in_an_unread_table_file()
     {
         var nodes = NodeConfiguration.Cluster(_directory.Path, 3);
         await using var first = nodes[0].Start(OftenCompared);
@@ -164,7 +164,7 @@ public sealed class DamageTests : IDisposable
     }
 
     [Fact]
-    public async Task Of_all_nodes_at_once_no_new_cluster_is_formed_before_somebody_says_so()
+    public async Task After_corruption_on_all_nodes_a_new_cluster_forms_only_on_request()
     {
         var nodes = NodeConfiguration.Cluster(_directory.Path, 3);
         var processes = nodes.Select(static node => node.Start(OftenCompared)).ToList();

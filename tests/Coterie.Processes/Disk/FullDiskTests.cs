@@ -18,7 +18,7 @@ public sealed class FullDiskTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task A_single_node_refuses_writes_reads_on_and_writes_again_when_there_is_space(bool byQuota)
+    public async Task A_single_node_with_a_full_disk_is_read_only_until_space_is_freed(bool byQuota)
     {
         Assert.SkipUnless(SmallDisk.IsAvailable(byQuota), byQuota ? NoQuota : NoWay);
         using var directory = new TemporaryDirectory();

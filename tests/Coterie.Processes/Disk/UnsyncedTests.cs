@@ -21,7 +21,7 @@ public sealed class UnsyncedTests : IDisposable
     [Theory]
     [InlineData("periodic")]
     [InlineData("none")]
-    public async Task A_killed_process_loses_nothing_and_a_machine_that_went_down_has_it_back_from_the_others(string mode)
+    public async Task A_killed_process_loses_nothing_and_a_crashed_machine_recovers_from_its_peers(string mode)
     {
         string[] settings = [$"--Storage:Sync={mode}", $"--Storage:BootIdFile={Boot("first")}"];
         var nodes = NodeConfiguration.Cluster(_directory.Path, 3);
@@ -94,7 +94,7 @@ public sealed class UnsyncedTests : IDisposable
     }
 
     [Fact]
-    public async Task A_node_alone_says_what_it_may_have_lost_and_goes_on_with_what_it_has()
+    public async Task A_single_node_reports_possible_loss_and_serves_its_remaining_data()
     {
         string[] settings = ["--Storage:Sync=none", $"--Storage:BootIdFile={Boot("first")}"];
         var node = NodeConfiguration.Cluster(_directory.Path, 1)[0];

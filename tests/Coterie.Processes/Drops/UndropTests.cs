@@ -64,7 +64,7 @@ public sealed class UndropTests
     }
 
     [Fact]
-    public async Task After_its_time_it_is_gone()
+    public async Task A_dropped_table_is_gone_after_the_retention_period()
     {
         await using var cluster = await DevCluster.StartAsync(new Dictionary<string, string> { ["COTERIE__KeepDropped"] = "0s" });
         await using var client = await cluster.ConnectAsync();

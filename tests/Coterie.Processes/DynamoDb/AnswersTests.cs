@@ -26,7 +26,7 @@ public sealed class AnswersTests(AnswersTests.ThreeNodes nodes) : IClassFixture<
 
     [Theory]
     [MemberData(nameof(Files))]
-    public async Task What_DynamoDB_answers_is_answered_here(string file)
+    public async Task Responses_match_those_of_DynamoDB(string file)
     {
         using var reader = new StreamReader(typeof(AnswersTests).Assembly.GetManifestResourceStream(file)!);
         var exchanges = Exchange.Read(await reader.ReadToEndAsync()).ToList();
