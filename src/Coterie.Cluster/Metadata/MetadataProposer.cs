@@ -1,6 +1,5 @@
 using Coterie.Cluster.Consensus;
 using Coterie.Cluster.Consensus.Paxos;
-using Coterie.Cluster.Transport;
 using Coterie.Model;
 using Coterie.Model.Ids;
 using Coterie.Model.Metadata;
