@@ -3,7 +3,7 @@ using static Coterie.Coordinator.Tests.TestRows;
 
 namespace Coterie.Coordinator.Tests;
 
-/// <summary>A node that has left is not alive for anybody. A request that had chosen it by then chooses again.</summary>
+/// <summary>A node that has left the cluster counts as down. A request that had already chosen it chooses its replicas again.</summary>
 public sealed class LeftReplicaTests
 {
     private static readonly (byte[] Key, byte[] Row) Entry = (RowKey(1), Elements(0, 1));
@@ -13,7 +13,7 @@ public sealed class LeftReplicaTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task A_read_goes_on_if_a_replica_leaves_between_its_rounds(bool isScan)
+    public async Task A_read_succeeds_if_a_replica_leaves_between_its_rounds(bool isScan)
     {
         _cluster.Plant(1, "a", Entry);
         _cluster.Troubles[1] = Trouble.Slow;
@@ -31,7 +31,7 @@ public sealed class LeftReplicaTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task A_read_goes_on_if_a_replica_leaves_after_it_was_chosen_and_before_it_is_asked(bool isScan)
+    public async Task A_read_succeeds_if_a_chosen_replica_leaves_before_it_is_queried(bool isScan)
     {
         _cluster.LeavesWhenAskedFor = 2;
 
@@ -41,7 +41,7 @@ public sealed class LeftReplicaTests
     }
 
     [Fact]
-    public async Task A_write_goes_on_if_a_replica_leaves_as_it_is_chosen()
+    public async Task A_write_succeeds_if_a_replica_leaves_as_it_is_chosen()
     {
         _cluster.LeavesWhenAskedFor = 2;
 
@@ -49,7 +49,7 @@ public sealed class LeftReplicaTests
     }
 
     [Fact]
-    public async Task A_logged_batch_goes_on_if_a_replica_leaves_as_it_is_chosen()
+    public async Task A_logged_batch_succeeds_if_a_replica_leaves_as_it_is_chosen()
     {
         _cluster.LeavesWhenAskedFor = 2;
 
@@ -58,9 +58,9 @@ public sealed class LeftReplicaTests
         Assert.Equal(RequestResult.Success, Assert.Single(batch.Outcomes).Outcome.Result);
     }
 
-    /// <summary>The replica that counts has given the range away since it read its sum.</summary>
+    /// <summary>The counter's leader has given up the range since it read the current value.</summary>
     [Fact]
-    public async Task A_sum_is_written_without_the_own_store_if_that_keeps_the_row_no_more()
+    public async Task A_counter_write_skips_the_local_store_if_it_no_longer_replicates_the_row()
     {
         _cluster.Leave(0);
 

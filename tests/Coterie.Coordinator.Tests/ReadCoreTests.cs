@@ -5,8 +5,9 @@ using Coterie.Model.Consistency;
 namespace Coterie.Coordinator.Tests;
 
 /// <summary>
-/// Each step of a script is an event and, after '>', what must follow: asks (D data, d digest, with the slot) and the verdict (. pending, = agreed,
-/// ! disagreed, x and the result failed). Events: 0k1 slot 0 answers with hash 1; 0f failed; 0t timeout; slow. A slot asked for data answers for data.
+/// Each script step is an event, then '>', then the expected queries (D data, d digest, each with its slot) and verdict ('.' pending, '=' digests match, '!'
+/// mismatch, 'x' failed, with the result). Events: "0k1" slot 0 replies with hash 1, "0f" it fails, "0t" it times out, "slow" speculative retry is due. A slot
+/// that was asked for data replies with data.
 /// </summary>
 public sealed class ReadCoreTests
 {
@@ -22,7 +23,7 @@ public sealed class ReadCoreTests
     [InlineData("aaa", ConsistencyLevel.Quorum, "begin>D0d1.", "0o>D2.", "1o>xOverloaded 0/2 2f")]
     [InlineData("aaa", ConsistencyLevel.Quorum, "begin>D0d1.", "0k1>.", "1t>d2.", "2t>xTimeout 1/2 0f data")]
     [InlineData("aaa", ConsistencyLevel.One, "begin>D0.", "0o>D1.", "1f>D2.", "2k5>=")]
-    public void Replies_decide(string datacenters, ConsistencyLevel level, params string[] script) => Play(datacenters, level, ReadMode.Digests, script);
+    public void Replies_determine_the_verdict(string datacenters, ConsistencyLevel level, params string[] script) => Play(datacenters, level, ReadMode.Digests, script);
 
     [Theory]
     [InlineData("aaa", ConsistencyLevel.Quorum, "begin>D0d1.", "slow>D2.", "slow>.", "2k1>.", "1k1>=", "0k9>=")]
@@ -31,26 +32,26 @@ public sealed class ReadCoreTests
     [InlineData("aaa", ConsistencyLevel.One, "begin>D0.", "slow>D1.", "1k1>=")]
     [InlineData("aaa", ConsistencyLevel.All, "begin>D0d1d2.", "1k1>.", "slow>D1.", "1k1>.", "2k1>.", "0k1>=")]
     [InlineData("aab", ConsistencyLevel.LocalQuorum, "begin>D0d1.", "slow>.", "0k1>.", "1k1>=")]
-    public void A_slow_read_asks_one_more_once(string datacenters, ConsistencyLevel level, params string[] script) =>
+    public void A_slow_read_speculates_only_once(string datacenters, ConsistencyLevel level, params string[] script) =>
         Play(datacenters, level, ReadMode.Digests, script);
 
     [Theory]
     [InlineData("begin>D0d1.", "1k1>.", "slow>D2.", "0t>.", "2k1>=")]
     [InlineData("begin>D0d1.", "1k1>.", "0t>D2.", "2t>xTimeout 1/2 0f")]
-    public void Data_is_asked_for_until_someone_has_sent_it(params string[] script) => Play("aaa", ConsistencyLevel.Quorum, ReadMode.Digests, script);
+    public void Data_is_requested_until_a_replica_returns_it(params string[] script) => Play("aaa", ConsistencyLevel.Quorum, ReadMode.Digests, script);
 
     [Theory]
     [InlineData("aaabbb", ConsistencyLevel.LocalQuorum, "begin>D0d1.", "0k1>.", "1k1>=")]
     [InlineData("aaabbb", ConsistencyLevel.LocalQuorum, "begin>D0d1.", "0f>D2.", "1f>xFailure 0/2 2f")]
     [InlineData("aaabbb", ConsistencyLevel.EachQuorum, "begin>D0d1d3d4.", "0k1>.", "1k1>.", "3k1>.", "4u>d5.", "5k1>=")]
     [InlineData("aaabbb", ConsistencyLevel.LocalOne, "begin>D0.", "0k1>=")]
-    public void Local_levels_ask_only_their_own(string datacenters, ConsistencyLevel level, params string[] script) =>
+    public void Local_levels_query_only_the_local_data_centre(string datacenters, ConsistencyLevel level, params string[] script) =>
         Play(datacenters, level, ReadMode.Digests, script);
 
     [Theory]
     [InlineData("begin>D0d1d2.", "0k1>.", "1k1>=", "2k2>=")]
     [InlineData("begin>D0d1d2.", "0k1>.", "2k2>!")]
-    public void Async_asks_everyone_and_answers_at_r(params string[] script)
+    public void Async_repair_queries_all_replicas_and_answers_after_r_replies(params string[] script)
     {
         var core = Play("aaa", ConsistencyLevel.Quorum, ReadMode.DigestsOfAll, script);
         Assert.True(core.AnyDifference);
@@ -60,11 +61,11 @@ public sealed class ReadCoreTests
     [InlineData(ConsistencyLevel.LocalOne, "begin>d0d1D2d3.", "2k1>=")]
     [InlineData(ConsistencyLevel.LocalQuorum, "begin>d0d1D2d3.", "0k1>.", "2k1>.", "3k1>=")]
     [InlineData(ConsistencyLevel.LocalQuorum, "begin>d0d1D2d3.", "2f>xFailure 0/2 1f")]
-    public void Async_asks_for_data_only_where_the_answer_counts(ConsistencyLevel level, params string[] script) =>
+    public void Async_repair_requests_data_only_from_replicas_that_count_for_the_level(ConsistencyLevel level, params string[] script) =>
         Play("bbaa", level, ReadMode.DigestsOfAll, script);
 
     [Fact]
-    public void A_comparison_asks_only_those_whose_rows_are_not_known()
+    public void A_full_data_round_queries_only_replicas_whose_rows_are_not_known()
     {
         var core = new ReadCore();
         Assert.True(Begin(core, "aaa", ConsistencyLevel.Quorum, ReadMode.Rows));
@@ -78,7 +79,7 @@ public sealed class ReadCoreTests
     }
 
     [Fact]
-    public void Too_few_alive_is_unavailable()
+    public void A_read_with_too_few_live_replicas_is_unavailable()
     {
         var core = new ReadCore();
         Assert.False(core.Begin(
@@ -124,7 +125,7 @@ public sealed class ReadCoreTests
                 }
             }
 
-            // A verdict may stand before or after the asks in the script: only what follows counts.
+            // The script may give the verdict before or after the queries.
             Assert.True(follows == asks + Verdict(core) || follows == Verdict(core) + asks, $"{step}: got {asks}{Verdict(core)}");
         }
 

@@ -5,8 +5,8 @@ using Coterie.Model.Consistency;
 namespace Coterie.Coordinator.Tests;
 
 /// <summary>
-/// Slots by a mark each: '=' took part and lacked nothing, a digit took part and is sent so many mutations, 'x' took no part, '.' is dead.
-/// Events: 0k slot 0 acknowledges a mutation, 0f it fails. After '>': the slot that is asked instead, then '.' pending, '=' success, 't' timeout.
+/// Each slot has one mark: '=' was read and is up to date, a digit was read and is sent that many mutations, 'x' was not read, '.' is down. Events: "0k" slot 0
+/// acknowledges a mutation, "0f" it fails. After '>' come the substitute slot, if any, and the result: '.' pending, '=' success, 't' timeout.
 /// </summary>
 public sealed class RepairCoreTests
 {
@@ -20,7 +20,7 @@ public sealed class RepairCoreTests
     [InlineData("aaa", ConsistencyLevel.Quorum, "11x", "begin>.", "0f>2.", "1f>t")]
     [InlineData("aaa", ConsistencyLevel.Quorum, "2=x", "begin>.", "0f>2.", "0k>.", "2k>=")]
     [InlineData("aaa", ConsistencyLevel.All, "=1=", "begin>.", "1f>t")]
-    public void Enough_hold_the_answer_before_it_goes_out(string datacenters, ConsistencyLevel level, string marks, params string[] script) =>
+    public void A_read_returns_only_after_enough_replicas_hold_its_result(string datacenters, ConsistencyLevel level, string marks, params string[] script) =>
         Play(datacenters, level, marks, script);
 
     [Theory]

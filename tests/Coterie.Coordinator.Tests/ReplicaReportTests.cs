@@ -5,7 +5,7 @@ namespace Coterie.Coordinator.Tests;
 public sealed class ReplicaReportTests
 {
     [Fact]
-    public void A_joint_vote_has_each_replica_once_with_its_latest_answer()
+    public void A_joined_report_lists_each_replica_once_with_its_latest_answer()
     {
         var first = new ReplicaReport
         {
@@ -26,7 +26,7 @@ public sealed class ReplicaReportTests
     }
 
     [Fact]
-    public void Of_one_part_it_is_the_vote_itself_and_of_none_nothing()
+    public void Joining_with_null_returns_the_other_report()
     {
         var only = new ReplicaReport { Required = 1, Replicas = [] };
         Assert.Same(only, ReplicaReport.Join(null, only));

@@ -25,7 +25,7 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Coterie.Coordinator.Tests;
 
-/// <summary>A coordinator and real replicas over memory engines in one process, with a messenger that does as it is told. Nothing happens by itself.</summary>
+/// <summary>A coordinator and real replicas on in-memory engines in one process. The test controls the messenger; nothing runs in the background.</summary>
 internal sealed class TestCluster : IMetadataView, ILiveness, IMessenger
 {
     public static readonly StorageId TableId = new(7);
@@ -86,19 +86,19 @@ internal sealed class TestCluster : IMetadataView, ILiveness, IMessenger
         remove => LivenessChanged -= value;
     }
 
-    /// <summary>What becomes of requests to a node: by its number.</summary>
+    /// <summary>The fault injected into requests to each node, by node number.</summary>
     public Dictionary<int, Trouble> Troubles { get; } = [];
 
     /// <summary>Requests that were sent, as verb and node number.</summary>
     public List<(Verb Verb, int Node, bool Digest)> Sent { get; } = [];
 
-    /// <summary>Who sends, for handlers that ask.</summary>
+    /// <summary>The node number that handlers see as the sender.</summary>
     public int From { get; set; }
 
-    /// <summary>Troubles that hit only this verb; null: all.</summary>
+    /// <summary>Limits the injected faults to this verb; null for all verbs.</summary>
     public Verb? TroubledVerb { get; set; }
 
-    /// <summary>This node leaves when somebody asks whether it is alive, as another thread may have it.</summary>
+    /// <summary>This node leaves the cluster when its liveness is checked, which simulates a race with another thread.</summary>
     public int? LeavesWhenAskedFor { get; set; }
 
     public ClusterMetadata Current { get; private set; }
@@ -127,7 +127,7 @@ internal sealed class TestCluster : IMetadataView, ILiveness, IMessenger
 
     public static byte[] Mutation(string key, params (byte[] Key, byte[] Row)[] entries) => Mutation(TimeSpan.Zero, key, entries);
 
-    /// <param name="ago">How long before the start it was formed.</param>
+    /// <param name="ago">How long before the start of the test the mutation was created.</param>
     public static byte[] Mutation(TimeSpan ago, string key, params (byte[] Key, byte[] Row)[] entries)
     {
         var destination = new ArrayBufferWriter<byte>();
@@ -144,20 +144,20 @@ internal sealed class TestCluster : IMetadataView, ILiveness, IMessenger
 
     public TestReplica Replica(int node) => _replicas[node];
 
-    /// <summary>The node answers again, and whoever listens is told.</summary>
+    /// <summary>Clears the node's fault and notifies liveness listeners.</summary>
     public void Revive(int node)
     {
         Troubles.Remove(node);
         LivenessChanged?.Invoke(TestReplicas.Node(node), true);
     }
 
-    /// <summary>The table goes, and its storage id with it.</summary>
+    /// <summary>Drops the table and its storage id.</summary>
     public void DropTable() => Current = Current with
     {
         Keyspaces = Current.Keyspaces.SetItem("ks", Current.Keyspaces["ks"] with { Tables = Current.Keyspaces["ks"].Tables.Clear() }),
     };
 
-    /// <summary>The others keep everything, with one copy less.</summary>
+    /// <summary>Removes the node and lowers the replication factor by one, so that the other nodes still replicate everything.</summary>
     public void Leave(int node)
     {
         Troubles[node] = Trouble.Unreachable;
@@ -172,7 +172,7 @@ internal sealed class TestCluster : IMetadataView, ILiveness, IMessenger
 
     public HintReplayer CreateReplayer() => new(Context, Hints, NullLogger<HintReplayer>.Instance);
 
-    /// <summary>Another keeper over the same store: the node after a restart.</summary>
+    /// <summary>Creates a new hint store on the same storage, as after a restart.</summary>
     public HintStore KeeperAfterRestart(HintOptions options, HintCounters counters) => new(this, this, Time, TestReplicas.Node(0), options, counters);
 
     public BatchCoordinator CreateBatches(IdSource ids) => new(Context with { Ids = ids }, Writes, Hints);
@@ -183,14 +183,14 @@ internal sealed class TestCluster : IMetadataView, ILiveness, IMessenger
     public WriteRequest Request(ConsistencyLevel level, string key, params (byte[] Key, byte[] Row)[] entries) =>
         new(Keyspace, Table, Partitioner.TokenOf(Key(key)), Mutation(key, entries), Requirement(level), Timeout, WantReport: false);
 
-    /// <summary>Writes to one replica behind the coordinator's back.</summary>
+    /// <summary>Writes directly to one replica, bypassing the coordinator.</summary>
     public void Plant(int node, string key, params (byte[] Key, byte[] Row)[] entries)
     {
         var (status, _) = _replicas[node].Handle(Verb.Mutate, Mutation(key, entries));
         Assert.Equal(ReplyStatus.Ok, status);
     }
 
-    /// <summary>What one replica has of a partition.</summary>
+    /// <summary>Reads a partition directly from one replica.</summary>
     public PartitionRows? Look(int node, string key)
     {
         var destination = new ArrayBufferWriter<byte>();
@@ -204,7 +204,7 @@ internal sealed class TestCluster : IMetadataView, ILiveness, IMessenger
     public ValueTask<WriteOutcome> WriteAsync(ConsistencyLevel level, string key, params (byte[] Key, byte[] Row)[] entries) =>
         Writes.WriteAsync(new WriteRequest(Keyspace, Table, Partitioner.TokenOf(Key(key)), Mutation(key, entries), Requirement(level), Timeout, WantReport: false));
 
-    /// <summary>A row at QUORUM, stamped by a node's clock.</summary>
+    /// <summary>Writes a row at QUORUM, marked as having a server-assigned timestamp.</summary>
     public ValueTask<WriteOutcome> WriteStampedAsync(string key, byte[] row) => Writes.WriteAsync(
         new WriteRequest(Keyspace, Table, Partitioner.TokenOf(Key(key)), Mutation(key, (TestRows.RowKey(1), row)), Requirement(ConsistencyLevel.Quorum), Timeout, WantReport: false)
         {
@@ -249,7 +249,7 @@ internal sealed class TestCluster : IMetadataView, ILiveness, IMessenger
         Share = level == ConsistencyLevel.All ? ReplicaShare.All : ReplicaShare.Count,
     };
 
-    /// <summary>Lets what was held happen: replies that were delayed, timeouts of what was swallowed.</summary>
+    /// <summary>Delivers the delayed replies, and times out the requests that were dropped.</summary>
     public void Release()
     {
         while (_held.TryDequeue(out var action))

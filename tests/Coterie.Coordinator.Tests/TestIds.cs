@@ -2,7 +2,7 @@ using Coterie.Model.Ids;
 
 namespace Coterie.Coordinator.Tests;
 
-/// <summary>One after the other.</summary>
+/// <summary>Generates sequential ids.</summary>
 internal sealed class TestIds : IdSource
 {
     private int _next;

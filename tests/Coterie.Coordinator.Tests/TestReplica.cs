@@ -62,7 +62,7 @@ internal sealed class TestReplica : IReplyChannel, IStorageWriter
 
     public ReadGuards Guards { get; }
 
-    /// <summary>What the writer says of what comes next.</summary>
+    /// <summary>The result that the storage writer reports for further writes.</summary>
     public WriteResult WritesEnd { get; set; }
 
     public (ReplyStatus Status, byte[] Body) Handle(Verb verb, byte[] body, int from = 0)
@@ -100,7 +100,7 @@ internal sealed class TestReplica : IReplyChannel, IStorageWriter
         return true;
     }
 
-    /// <summary>The cluster's metadata is made after its replicas.</summary>
+    /// <summary>Tolerates missing metadata, because the cluster creates its replicas before its metadata.</summary>
     private sealed class Late(IMetadataView metadata) : IMetadataView
     {
         public event Action<Model.Metadata.ClusterMetadata, Model.Metadata.ClusterMetadata>? Changed

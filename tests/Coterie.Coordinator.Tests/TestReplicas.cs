@@ -5,7 +5,7 @@ using Coterie.Model.Schema;
 
 namespace Coterie.Coordinator.Tests;
 
-/// <summary>Replica sets by a word: one letter for each replica, which is its data centre. The coordinator is in data centre a.</summary>
+/// <summary>Builds replica sets from a string with one letter per replica, naming its data centre. The coordinator is in data centre "a".</summary>
 internal static class TestReplicas
 {
     public static ReplicaSet Of(string datacenters) => new(
@@ -20,6 +20,6 @@ internal static class TestReplicas
     public static ReplicaRequirement Requirement(string datacenters, ConsistencyLevel level) =>
         ReplicaCounts.For(level, Strategy(datacenters).ReplicationFactors, "a");
 
-    /// <summary>By slot: a dot is dead, anything else is alive.</summary>
+    /// <summary>Parses liveness by slot: a dot is down, anything else is up.</summary>
     public static bool[] Alive(string marks) => [.. marks.Select(mark => mark != '.')];
 }

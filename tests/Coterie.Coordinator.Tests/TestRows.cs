@@ -7,7 +7,7 @@ using Coterie.Model.Time;
 
 namespace Coterie.Coordinator.Tests;
 
-/// <summary>Keys and rows of a table of one clustering byte and one column, as small as they can be.</summary>
+/// <summary>Builds minimal keys and rows for a table with a one-byte clustering key and one column.</summary>
 internal static class TestRows
 {
     public static byte[] RowKey(byte clustering) => [(byte)EntryKind.Row, clustering];
@@ -44,7 +44,7 @@ internal static class TestRows
         return destination.WrittenSpan.ToArray();
     }
 
-    /// <summary>A write that adds so many elements to the set that is column 2.</summary>
+    /// <summary>Builds a write that adds <paramref name="count"/> elements to the set in column 2.</summary>
     public static byte[] Elements(int from, int count, long timestamp = 10) => Row((ref RowWriter writer) =>
     {
         writer.BeginCollection(new ColumnId(2), Model.Rows.Deletion.None);
@@ -56,7 +56,7 @@ internal static class TestRows
         }
     });
 
-    /// <summary>A write of one column with so many bytes.</summary>
+    /// <summary>Builds a write of one column with a value of the given size.</summary>
     public static byte[] Large(ushort column, int bytes) => Row((ref RowWriter writer) => writer.SimpleColumn(
         new ColumnId(column), new Cell { Kind = CellKind.Plain, Timestamp = new WriteTimestamp(10 + column), Value = new byte[bytes] }));
 

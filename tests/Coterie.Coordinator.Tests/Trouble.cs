@@ -7,15 +7,15 @@ public enum Trouble
     /// <summary>Known to be down.</summary>
     Dead,
 
-    /// <summary>Thought alive; does what it is asked, and answers, when the test releases it.</summary>
+    /// <summary>Considered up; handles the request and replies only when the test releases it.</summary>
     Slow,
 
-    /// <summary>Thought alive; never answers.</summary>
+    /// <summary>Considered up; never replies.</summary>
     Silent,
     Failing,
     Overloaded,
     Unreachable,
 
-    /// <summary>Refuses what is too old for it: a repair with rows from before its last sweep.</summary>
+    /// <summary>Rejects requests as stale, as a replica rejects a repair with rows from before its last sweep.</summary>
     Stale,
 }

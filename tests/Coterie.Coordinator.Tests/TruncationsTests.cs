@@ -6,7 +6,7 @@ using Coterie.Model.Schema;
 
 namespace Coterie.Coordinator.Tests;
 
-/// <summary>After which outcomes a request is tried once more, and on which table.</summary>
+/// <summary>Tests which outcomes cause a retry after a truncation, and which table the retry uses.</summary>
 public sealed class TruncationsTests
 {
     private static readonly Guid Known = new("00000000-0000-0000-0000-000000000001");
@@ -18,18 +18,18 @@ public sealed class TruncationsTests
     [InlineData(RequestResult.Failure, 1, false)]
     [InlineData(RequestResult.Success, 2, false)]
     [InlineData(RequestResult.Unavailable, 2, false)]
-    public async Task What_failed_on_a_truncated_table_is_tried_again(RequestResult result, uint storedNow, bool again) =>
+    public async Task A_request_that_failed_on_a_truncated_table_is_retried(RequestResult result, uint storedNow, bool again) =>
         Assert.Equal(again ? storedNow : null, await MetAsync(result, Table(Known, storedNow)));
 
     [Fact]
-    public async Task What_was_meant_for_a_dropped_table_is_not_done_to_the_next_of_its_name()
+    public async Task A_request_for_a_dropped_table_is_not_retried_on_a_new_table_of_the_same_name()
     {
         Assert.Null(await MetAsync(RequestResult.Failure, Table(Another, 2)));
         Assert.Null(await MetAsync(RequestResult.Failure, null));
     }
 
-    /// <summary>Where the table is that the request is tried on; null: it is not.</summary>
-    /// <param name="now">The table of that name in the metadata that a peer has shown to have.</param>
+    /// <summary>Returns the storage id of the table that the request is retried on; null if it is not retried.</summary>
+    /// <param name="now">The table of that name after the node has caught up with a peer's metadata.</param>
     private static async Task<uint?> MetAsync(RequestResult result, TableSchema? now)
     {
         var view = new View();

@@ -9,8 +9,8 @@ namespace Coterie.Coordinator.Tests;
 public sealed class WriteCoreTests
 {
     /// <summary>
-    /// Replies: a letter for each slot in the order given: k ok, f failed, o overloaded, s stale, t timeout, u unreachable. Expected: result, required,
-    /// answered, failed, and after how many replies.
+    /// Each reply is a slot and a letter, in order of arrival: k ok, f failed, o overloaded, s stale, t timeout, u unreachable. The expected string gives the
+    /// result, acknowledged/required, the failures, and the number of replies it took to decide.
     /// </summary>
     [Theory]
     [InlineData("aaa", ConsistencyLevel.One, "0k", "Success 1/1 0f 1")]
@@ -36,7 +36,7 @@ public sealed class WriteCoreTests
     [InlineData("aaabbb", ConsistencyLevel.EachQuorum, "0k 1k 2k 3k 4k", "Success 4/4 0f 5")]
     [InlineData("aaabbb", ConsistencyLevel.EachQuorum, "0k 1k 2k 3k 4f 5f", "Failure 3/4 2f 6")]
     [InlineData("aaabbb", ConsistencyLevel.EachQuorum, "0k 1k 2k 3t 4t 5t", "Timeout 2/4 0f 5")]
-    public void Replies_decide_with_exact_counts(string datacenters, ConsistencyLevel level, string replies, string expected)
+    public void Replies_determine_the_outcome_with_exact_counts(string datacenters, ConsistencyLevel level, string replies, string expected)
     {
         var core = Begin(datacenters, TestReplicas.Requirement(datacenters, level), new string('x', datacenters.Length));
         Assert.False(core.IsDecided);
@@ -50,7 +50,7 @@ public sealed class WriteCoreTests
     [InlineData("aaabbb", ConsistencyLevel.LocalQuorum, "x..xxx", "Unavailable 1/2")]
     [InlineData("aaabbb", ConsistencyLevel.EachQuorum, "xxxx..", "Unavailable 1/2")]
     [InlineData("aaabbb", ConsistencyLevel.Quorum, "xxx...", "Unavailable 3/4")]
-    public void Too_few_alive_is_unavailable_at_once(string datacenters, ConsistencyLevel level, string alive, string expected)
+    public void A_write_with_too_few_live_replicas_is_unavailable_at_once(string datacenters, ConsistencyLevel level, string alive, string expected)
     {
         var core = new WriteCore();
         Assert.False(core.Begin(
@@ -82,14 +82,14 @@ public sealed class WriteCoreTests
     public void The_coordinators_own_replica_is_waited_for_unless_it_refuses(ConsistencyLevel level, string alive, string replies, string expected) =>
         Assert.Equal(expected, Play(Begin("aaa", TestReplicas.Requirement("aaa", level), alive, own: 1), replies));
 
-    /// <summary>Slot 1 is the coordinator's own replica, without which the others count for nothing.</summary>
+    /// <summary>Slot 1 is the coordinator's own replica. The write cannot succeed without it.</summary>
     [Theory]
     [InlineData(ConsistencyLevel.One, "0k 2k 1k", "Success 1/1 0f 3")]
     [InlineData(ConsistencyLevel.Quorum, "1k 2f 0k", "Success 2/2 1f 3")]
     [InlineData(ConsistencyLevel.Quorum, "0k 2k 1f", "Failure 2/2 1f 3")]
     [InlineData(ConsistencyLevel.One, "0k 1o", "Failure 1/1 1f 2")]
     [InlineData(ConsistencyLevel.Quorum, "0k 2k 1t", "Timeout 2/2 0f 3")]
-    public void An_own_replica_that_is_needed_decides(ConsistencyLevel level, string replies, string expected)
+    public void A_write_that_requires_the_local_replica_succeeds_only_with_its_acknowledgement(ConsistencyLevel level, string replies, string expected)
     {
         var core = Begin("aaa", TestReplicas.Requirement("aaa", level), "xxx", own: 1, needsOwn: true);
         Assert.Equal(expected, Play(core, replies));
@@ -97,7 +97,7 @@ public sealed class WriteCoreTests
     }
 
     [Fact]
-    public void Without_an_own_replica_that_is_needed_nothing_is_begun()
+    public void A_write_that_requires_a_local_replica_is_unavailable_without_one()
     {
         var core = new WriteCore();
         Assert.False(core.Begin(
@@ -106,7 +106,7 @@ public sealed class WriteCoreTests
     }
 
     [Fact]
-    public void An_own_replica_that_is_late_is_waited_for_no_longer()
+    public void A_write_stops_waiting_for_a_late_local_replica()
     {
         var core = Begin("aaa", TestReplicas.Requirement("aaa", ConsistencyLevel.Quorum), "xxx", own: 1);
         Assert.False(core.OnReply(0, ReplyStatus.Ok));
@@ -137,7 +137,7 @@ public sealed class WriteCoreTests
     }
 
     [Fact]
-    public void It_decides_once()
+    public void The_outcome_is_decided_only_once()
     {
         var core = Begin("aaa", TestReplicas.Requirement("aaa", ConsistencyLevel.One), "xxx");
         Assert.True(core.OnReply(0, ReplyStatus.Ok));

@@ -2,7 +2,7 @@ using Coterie.Cql.Tests.Support;
 
 namespace Coterie.Cql.Tests;
 
-/// <summary>Collections whose elements are cells of their own, and frozen ones.</summary>
+/// <summary>Tests multi-cell and frozen collections.</summary>
 public sealed class CollectionTests
 {
     private readonly Database _db = new();
@@ -15,7 +15,7 @@ public sealed class CollectionTests
     private void Update(string set, params object?[] values) => _db.Write($"UPDATE t SET {set} WHERE k = 1 AND c = 1", values);
 
     [Fact]
-    public void Literals_and_bound_values_give_the_same()
+    public void Literals_and_bound_values_give_the_same_collections()
     {
         _db.Write("INSERT INTO t (k, c, l, s, m, f) VALUES (1, 1, [3, 1, 3], {2, -1, 2}, {'b': 2, 'a': 1}, {2, -1, 2})");
         Assert.Equal("[3,1,3]|{-1,2}|{a:1,b:2}|{-1,2}", Row("l, s, m, f"));
@@ -25,7 +25,7 @@ public sealed class CollectionTests
     }
 
     [Fact]
-    public void An_overwrite_replaces_what_was_before_and_an_empty_one_is_null()
+    public void An_overwrite_replaces_all_elements_and_an_empty_multi_cell_collection_is_null()
     {
         Update("s = {1, 2}, l = [1], m = {'a': 1}");
         Update("s = {3}, l = [2], m = {'b': 2}");
@@ -36,7 +36,7 @@ public sealed class CollectionTests
     }
 
     [Fact]
-    public void Sets_and_maps_take_and_lose_elements()
+    public void Elements_are_added_to_and_removed_from_sets_and_maps()
     {
         Update("s = s + {3, 1}, m = m + {'a': 1, 'b': 2}");
         Update("s = s - {3, 9}, m['b'] = 5, m['c'] = 6");
@@ -82,7 +82,7 @@ public sealed class CollectionTests
     }
 
     [Fact]
-    public void Operations_on_a_list_see_what_those_before_them_did()
+    public void A_list_operation_sees_earlier_operations_of_the_same_statement()
     {
         Update("l = [0, 1, 2, 3]");
         _db.Write("DELETE l[2], l[2] FROM t WHERE k = 1 AND c = 1");
@@ -96,7 +96,7 @@ public sealed class CollectionTests
     }
 
     [Fact]
-    public void Of_several_writes_to_one_element_that_one_stands_which_would_if_they_came_alone()
+    public void Writes_to_one_element_in_one_statement_reconcile_like_separate_writes()
     {
         Update("m['a'] = 9, m['a'] = 6, m['b'] = 6, m['b'] = 9, m['c'] = null, m['c'] = 1");
         Assert.Equal("{a:9,b:9}", Row("m"));
@@ -118,7 +118,7 @@ public sealed class CollectionTests
     }
 
     [Fact]
-    public void Different_appends_with_the_same_timestamp_are_both_there()
+    public void Different_appends_with_the_same_timestamp_are_both_kept()
     {
         _db.Write("UPDATE t USING TIMESTAMP 100 SET l = l + [1] WHERE k = 1 AND c = 1");
         _db.Write("UPDATE t USING TIMESTAMP 100 SET l = l + [2] WHERE k = 1 AND c = 1");
@@ -126,14 +126,14 @@ public sealed class CollectionTests
     }
 
     [Fact]
-    public void Appends_of_one_batch_stand_in_its_order()
+    public void Appends_in_a_batch_keep_their_order()
     {
         _db.Write("BEGIN BATCH UPDATE t SET l = l + [5] WHERE k = 1 AND c = 1; UPDATE t SET l = l + [5] WHERE k = 1 AND c = 1; UPDATE t SET l = l + [1] WHERE k = 1 AND c = 1; APPLY BATCH");
         Assert.Equal("[5,5,1]", Row("l"));
     }
 
     [Fact]
-    public void What_a_batch_prepends_last_stands_first()
+    public void The_last_prepend_of_a_batch_comes_first()
     {
         _db.Write("BEGIN BATCH UPDATE t SET l = [1, 2] + l WHERE k = 1 AND c = 1; UPDATE t SET l = [3, 4] + l WHERE k = 1 AND c = 1; APPLY BATCH");
         _db.Write("UPDATE t SET l = [5] + l WHERE k = 1 AND c = 1");
@@ -161,7 +161,7 @@ public sealed class CollectionTests
     }
 
     [Fact]
-    public void Frozen_sets_inside_are_put_in_their_one_form()
+    public void Frozen_sets_in_keys_and_elements_are_canonicalized()
     {
         _db.Create("CREATE TABLE n (k frozen<set<int>> PRIMARY KEY, s set<frozen<set<int>>>, v int)");
         _db.Write("INSERT INTO n (k, s, v) VALUES (?, {{3, 1}, {1, 3}}, 1)", (int[])[2, 1]);

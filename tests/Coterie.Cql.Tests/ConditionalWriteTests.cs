@@ -3,7 +3,7 @@ using Coterie.Cql.Tests.Support;
 
 namespace Coterie.Cql.Tests;
 
-/// <summary>What a condition makes of rows as they are; who reads them and keeps them still is tested where leaders are.</summary>
+/// <summary>Tests how conditions are evaluated against given rows. Reading and locking those rows is tested with the leaders.</summary>
 public sealed class ConditionalWriteTests
 {
     private readonly Database _db = new();
@@ -12,7 +12,7 @@ public sealed class ConditionalWriteTests
         _db.Create("CREATE TABLE t (k int, c int, s int static, v int, l list<int>, m map<text, int>, z set<int>, PRIMARY KEY (k, c))");
 
     [Fact]
-    public void A_row_that_is_not_there_is_inserted_once()
+    public void Insert_if_not_exists_applies_only_once()
     {
         Assert.Null(_db.WriteIf("INSERT INTO t (k, c, v) VALUES (1, 1, 5) IF NOT EXISTS"));
         Assert.Equal(["false|1|1|null|null|null|5|null"], _db.WriteIf("INSERT INTO t (k, c, v) VALUES (1, 1, 6) IF NOT EXISTS"));
@@ -20,7 +20,7 @@ public sealed class ConditionalWriteTests
     }
 
     [Fact]
-    public void A_row_that_has_expired_or_was_deleted_is_not_there()
+    public void An_expired_or_deleted_row_does_not_exist()
     {
         _db.Write("INSERT INTO t (k, c, v) VALUES (1, 1, 5) USING TTL 10");
         Assert.NotNull(_db.WriteIf("INSERT INTO t (k, c, v) VALUES (1, 1, 6) IF NOT EXISTS"));
@@ -32,7 +32,7 @@ public sealed class ConditionalWriteTests
     }
 
     [Fact]
-    public void A_static_row_is_not_a_row_and_may_be_all_there_is()
+    public void A_static_row_can_exist_alone_and_does_not_count_as_a_regular_row()
     {
         Assert.Null(_db.WriteIf("INSERT INTO t (k, s) VALUES (1, 3) IF NOT EXISTS"));
         Assert.NotNull(_db.WriteIf("INSERT INTO t (k, s) VALUES (1, 3) IF NOT EXISTS"));
@@ -43,7 +43,7 @@ public sealed class ConditionalWriteTests
     }
 
     [Fact]
-    public void What_is_not_there_equals_null_and_differs_from_everything()
+    public void A_missing_value_equals_null_and_differs_from_any_value()
     {
         Assert.Equal([], _db.WriteIf("UPDATE t SET v = 1 WHERE k = 1 AND c = 1 IF v = 5"));
         Assert.Equal([], _db.WriteIf("UPDATE t SET v = 1 WHERE k = 1 AND c = 1 IF v < 5"));
@@ -53,7 +53,7 @@ public sealed class ConditionalWriteTests
     }
 
     [Fact]
-    public void A_refusal_by_static_columns_shows_them_if_the_partition_exists()
+    public void A_failed_static_condition_returns_its_columns_if_the_partition_exists()
     {
         Assert.Equal([], _db.WriteIf("UPDATE t SET s = 2 WHERE k = 1 IF s = 3"));
         _db.Write("INSERT INTO t (k, c, v) VALUES (1, 5, 1)");
@@ -64,7 +64,7 @@ public sealed class ConditionalWriteTests
     }
 
     [Fact]
-    public void A_refusal_shows_only_columns_that_the_write_or_its_conditions_need()
+    public void A_failed_condition_returns_only_columns_that_the_write_or_its_conditions_need()
     {
         _db.Write("INSERT INTO t (k, c, s, v) VALUES (1, 1, 5, 6)");
         Assert.Equal(["false|1|1|null|null|null|6|null"], _db.WriteIf("INSERT INTO t (k, c, v) VALUES (1, 1, 7) IF NOT EXISTS"));
@@ -75,7 +75,7 @@ public sealed class ConditionalWriteTests
     }
 
     [Fact]
-    public void In_a_leader_based_keyspace_a_refusal_shows_all_that_is_there_in_the_order_of_the_conditions()
+    public void In_a_leader_based_keyspace_a_failed_condition_returns_all_current_values_in_condition_order()
     {
         _db.IsLeaderBased = true;
         _db.Write("INSERT INTO t (k, c, s, v) VALUES (1, 1, 5, 6)");
@@ -92,7 +92,7 @@ public sealed class ConditionalWriteTests
         Assert.Contains("Cannot mix", Assert.Throws<CqlInvalidException>(() => _db.WriteIf($"BEGIN BATCH {statements}; APPLY BATCH")).Message, StringComparison.Ordinal);
 
     [Fact]
-    public void What_deletes_more_than_one_row_spares_what_the_same_write_puts_there()
+    public void Range_and_partition_deletes_spare_rows_written_by_the_same_batch()
     {
         _db.Create("CREATE TABLE p (k int PRIMARY KEY, v int, w int)");
         _db.Write("INSERT INTO t (k, c, v) VALUES (1, 1, 1)");
@@ -108,7 +108,7 @@ public sealed class ConditionalWriteTests
     }
 
     [Fact]
-    public void Statements_of_a_conditional_batch_do_not_choose_their_timestamps()
+    public void A_conditional_batch_ignores_the_timestamps_of_its_statements()
     {
         Assert.Null(_db.WriteIf("BEGIN BATCH INSERT INTO t (k, c, v) VALUES (1, 1, 1) IF NOT EXISTS; UPDATE t USING TIMESTAMP 9000000000000000 SET v = 2 WHERE k = 1 AND c = 2; APPLY BATCH"));
         _db.Write("UPDATE t SET v = 3 WHERE k = 1 AND c = 2");
@@ -116,7 +116,7 @@ public sealed class ConditionalWriteTests
     }
 
     [Fact]
-    public void Elements_are_looked_for_in_collections()
+    public void Contains_conditions_search_collections()
     {
         _db.Write("INSERT INTO t (k, c, v, l, m, z) VALUES (1, 1, 0, [10, 20], {'a': 1}, {3, 4})");
         Assert.Null(_db.WriteIf("UPDATE t SET v = 1 WHERE k = 1 AND c = 1 IF l CONTAINS 20 AND m CONTAINS 1 AND m CONTAINS KEY 'a' AND z CONTAINS ?", 4));
@@ -128,7 +128,7 @@ public sealed class ConditionalWriteTests
     }
 
     [Fact]
-    public void A_batch_refused_by_static_columns_shows_the_first_row()
+    public void A_batch_with_a_failed_static_condition_returns_the_first_row()
     {
         const string Batch = "BEGIN BATCH UPDATE t SET v = 2 WHERE k = 1 AND c = 9; UPDATE t SET s = 13 WHERE k = 1 IF s = 11; APPLY BATCH";
         _db.Write("INSERT INTO t (k, s) VALUES (1, 10)");
@@ -139,7 +139,7 @@ public sealed class ConditionalWriteTests
     }
 
     [Fact]
-    public void A_static_column_is_written_if_a_row_is_as_it_should_be()
+    public void A_static_column_can_be_written_under_a_condition_on_a_row()
     {
         _db.Write("INSERT INTO t (k, c, v) VALUES (1, 1, 1)");
         Assert.Equal(["false|1"], _db.WriteIf("UPDATE t SET s = 5 WHERE k = 1 AND c = 1 IF v = 2"));
@@ -149,7 +149,7 @@ public sealed class ConditionalWriteTests
     }
 
     [Fact]
-    public void In_compares_with_null_and_passes_over_what_is_not_set()
+    public void An_IN_condition_matches_null_and_skips_unset_values()
     {
         const string Update = "UPDATE t SET z = {1} WHERE k = 1 AND c = 1 IF v IN ";
         byte[] justNull = [0, 0, 0, 1, 0xFF, 0xFF, 0xFF, 0xFF];
@@ -164,7 +164,7 @@ public sealed class ConditionalWriteTests
     }
 
     [Fact]
-    public void A_list_that_is_not_there_is_neither_less_nor_greater()
+    public void A_null_list_is_neither_less_nor_greater()
     {
         _db.Write("INSERT INTO t (k, c) VALUES (1, 1)");
         Assert.Equal(["false|null"], _db.WriteIf("UPDATE t SET v = 1 WHERE k = 1 AND c = 1 IF l < [1]"));
@@ -173,7 +173,7 @@ public sealed class ConditionalWriteTests
     }
 
     [Fact]
-    public void Values_and_elements_are_bound()
+    public void Conditions_accept_bound_values_keys_and_indexes()
     {
         const string Update = "UPDATE t SET v = ? WHERE k = ? AND c = ? IF m[?] = ? AND l[?] > ? AND z = ? AND v IN ?";
         _db.Write("INSERT INTO t (k, c, v, m, l, z) VALUES (1, 1, 1, {'a': 1, 'b': 2}, [10, 20], {3, 4})");
@@ -183,7 +183,7 @@ public sealed class ConditionalWriteTests
     }
 
     [Fact]
-    public void What_a_statement_must_read_first_is_read_with_its_condition()
+    public void The_read_for_the_condition_also_serves_list_operations()
     {
         _db.Write("INSERT INTO t (k, c, v, l) VALUES (1, 1, 1, [1, 2, 3])");
         Assert.Null(_db.WriteIf("UPDATE t SET l = l - [2] WHERE k = 1 AND c = 1 IF v = 1"));
@@ -192,7 +192,7 @@ public sealed class ConditionalWriteTests
     }
 
     [Fact]
-    public void A_batch_is_written_if_all_conditions_hold_and_else_shows_all_rows_that_it_asked_for()
+    public void A_batch_applies_if_all_conditions_hold_and_otherwise_returns_all_tested_rows()
     {
         const string Batch = "BEGIN BATCH UPDATE t SET v = 2 WHERE k = 1 AND c = 1 IF v = 1; DELETE FROM t WHERE k = 1 AND c = 2 IF v = ?; "
             + "INSERT INTO t (k, c, v) VALUES (1, 3, ?); APPLY BATCH";
@@ -204,7 +204,7 @@ public sealed class ConditionalWriteTests
     }
 
     [Fact]
-    public void A_refusal_leaves_out_rows_that_no_condition_is_about()
+    public void A_failed_batch_omits_rows_without_a_condition()
     {
         _db.Write("INSERT INTO t (k, c, v) VALUES (1, 1, 1)");
         _db.Write("INSERT INTO t (k, c, v, l) VALUES (1, 2, 2, [1, 2])");
@@ -214,7 +214,7 @@ public sealed class ConditionalWriteTests
     }
 
     [Fact]
-    public void A_batch_of_which_one_asks_whether_a_row_exists_shows_all_columns()
+    public void A_failed_batch_with_an_existence_condition_returns_all_columns()
     {
         _db.Write("INSERT INTO t (k, c, v) VALUES (1, 1, 1)");
         Assert.Equal(
@@ -228,7 +228,7 @@ public sealed class ConditionalWriteTests
     [InlineData("BEGIN BATCH INSERT INTO t (k, c) VALUES (1, 1) IF NOT EXISTS; INSERT INTO u (k, v) VALUES (1, 1); APPLY BATCH", "multiple tables")]
     [InlineData("UPDATE t SET v = 1 WHERE k = 1 AND c = 1 IF v > null", "Invalid comparison with null")]
     [InlineData("UPDATE t SET v = 1 WHERE k = 1 AND c = 1 IF m[null] = 1", "Invalid null value for the element access of m")]
-    public void What_only_its_execution_shows_to_be_wrong_is_refused(string text, string message)
+    public void Invalid_conditional_writes_are_refused_at_execution(string text, string message)
     {
         _db.Create("CREATE TABLE u (k int PRIMARY KEY, v int)");
         Assert.Contains(message, Assert.Throws<CqlInvalidException>(() => _db.WriteIf(text)).Message, StringComparison.Ordinal);
@@ -247,7 +247,7 @@ public sealed class ConditionalWriteTests
     [InlineData("UPDATE t SET v = 1 WHERE k = 1 AND c = 1 IF v", "operator expected")]
     [InlineData("UPDATE t SET v = 1 WHERE k = 1 AND c = 1 IF v IN 5", "list in parentheses or bind marker expected")]
     [InlineData("DELETE FROM t WHERE k = 1 AND c = 1 IF v = 1 OR v = 2", "OR")]
-    public void What_is_not_a_condition_is_a_syntax_error(string text, string message) =>
+    public void A_malformed_condition_is_a_syntax_error(string text, string message) =>
         Assert.Contains(message, Assert.Throws<CqlSyntaxException>(() => _db.Compile(text)).Message, StringComparison.OrdinalIgnoreCase);
 
     [Fact]

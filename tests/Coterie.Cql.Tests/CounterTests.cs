@@ -3,7 +3,7 @@ using Coterie.Cql.Tests.Support;
 
 namespace Coterie.Cql.Tests;
 
-/// <summary>Counters, as statements add to them and read them. What Apache Cassandra answers is in <c>tests/Coterie.Answers</c>.</summary>
+/// <summary>Tests counter updates and reads. Apache Cassandra's recorded answers are in <c>tests/Coterie.Answers</c>.</summary>
 public sealed class CounterTests
 {
     private readonly Database _db = new();
@@ -15,7 +15,7 @@ public sealed class CounterTests
     }
 
     [Fact]
-    public void What_is_added_is_summed_up()
+    public void Increments_add_up()
     {
         _db.Write("UPDATE c SET n = n + 5, m -= ? WHERE k = 1 AND r = 1", 3L);
         _db.Write("UPDATE c SET n += 1, n -= 10 WHERE k = 1 AND r IN (1, 2)");
@@ -32,7 +32,7 @@ public sealed class CounterTests
     }
 
     [Fact]
-    public void What_is_deleted_begins_anew()
+    public void A_deleted_counter_restarts_from_zero()
     {
         _db.Write("UPDATE c SET n += 5, m += 5 WHERE k = 1 AND r = 1");
         _db.Write("DELETE n FROM c WHERE k = 1 AND r = 1");
@@ -46,14 +46,14 @@ public sealed class CounterTests
     }
 
     [Fact]
-    public void Nothing_that_is_not_set_is_added()
+    public void An_unset_increment_writes_nothing_and_a_null_one_is_refused()
     {
         Assert.Equal(0, _db.Write("UPDATE c SET n += ? WHERE k = 1 AND r = 1", Unset.Value));
         Assert.Throws<CqlInvalidException>(() => _db.Write("UPDATE c SET n += ? WHERE k = 1 AND r = 1", [null]));
     }
 
     [Fact]
-    public void Replicas_are_not_asked_for_sums()
+    public void Counter_filters_are_not_pushed_down_to_replicas()
     {
         _db.Write("UPDATE c SET n += 5 WHERE k = 1 AND r = 1");
         var plan = _db.Compile<SelectPlan>("SELECT n FROM c WHERE n = 5 ALLOW FILTERING");
@@ -70,6 +70,6 @@ public sealed class CounterTests
     [InlineData("DELETE FROM c USING TIMESTAMP 5 WHERE k = 1", "timestamp")]
     [InlineData("UPDATE c SET n = 1 WHERE k = 1 AND r = 1", "incremented")]
     [InlineData("UPDATE c SET n -= -9223372036854775808 WHERE k = 1 AND r = 1", "overflows")]
-    public void What_cannot_be_done_with_counters_is_refused(string text, string named) =>
+    public void Invalid_counter_statements_are_refused(string text, string named) =>
         Assert.Contains(named, Assert.Throws<CqlInvalidException>(() => _db.Write(text)).Message, StringComparison.Ordinal);
 }

@@ -3,7 +3,7 @@ using Coterie.Cql.Tests.Support;
 
 namespace Coterie.Cql.Tests;
 
-/// <summary>Decimals are compared by number, although 1.0 and 1.00 stay two keys, each given back as it was written.</summary>
+/// <summary>Decimals compare by numeric value, although 1.0 and 1.00 remain two keys, each returned as it was written.</summary>
 public sealed class DecimalTests
 {
     private static readonly string[] Spellings = ["-1", "-1.0", "0", "0.00", "0.9", "1", "1.0", "1.00", "1.1", "1E+1", "10", "10.0"];
@@ -14,7 +14,7 @@ public sealed class DecimalTests
     [InlineData("ASC", "DESC")]
     [InlineData("DESC", "ASC")]
     [InlineData("DESC", "DESC")]
-    public void Restrictions_find_rows_by_number_wherever_the_column_stands(string first, string second)
+    public void Restrictions_match_by_numeric_value_at_any_clustering_position(string first, string second)
     {
         _db.Create($"CREATE TABLE t (k int, d decimal, e int, f decimal, PRIMARY KEY (k, d, e, f)) WITH CLUSTERING ORDER BY (d {first}, e {second}, f {first})");
         var rows = (from d in Spellings from e in (int[])[1, 2] from f in (string[])["1", "1.0", "2.0"] select (D: d, E: e, F: f)).ToList();
@@ -50,7 +50,7 @@ public sealed class DecimalTests
     }
 
     [Fact]
-    public void Columns_are_deleted_in_all_rows_of_the_number_and_written_in_the_one_that_is_named()
+    public void A_column_delete_affects_all_numerically_equal_keys_and_an_update_only_the_exact_key()
     {
         _db.Create("CREATE TABLE t (k int, d decimal, e int, v int, PRIMARY KEY (k, d, e))");
         _db.Write("INSERT INTO t (k, d, e, v) VALUES (1, 1.0, 1, 1)");
@@ -63,7 +63,7 @@ public sealed class DecimalTests
     }
 
     [Fact]
-    public void A_partition_is_found_as_it_was_written()
+    public void A_partition_key_matches_only_with_the_same_scale()
     {
         _db.Create("CREATE TABLE t (d decimal PRIMARY KEY, v int)");
         _db.Write("INSERT INTO t (d, v) VALUES (1.0, 1)");
@@ -73,7 +73,7 @@ public sealed class DecimalTests
     }
 
     [Fact]
-    public void Elements_are_found_by_number_and_keep_the_key_that_they_have()
+    public void Elements_match_by_numeric_value_and_keep_their_stored_key()
     {
         _db.Create("CREATE TABLE t (k int PRIMARY KEY, m map<decimal, int>, z set<decimal>, l list<decimal>, n set<frozen<list<decimal>>>)");
         _db.Write("INSERT INTO t (k, m, z, l, n) VALUES (1, {1.0: 1, 2.0: 2}, {1.0, 2.0, 2.00}, [1.0, 2, 1], {[1.0, 2]})");
@@ -105,7 +105,7 @@ public sealed class DecimalTests
     }
 
     [Fact]
-    public void A_condition_is_about_the_row_as_it_is_written()
+    public void A_condition_applies_only_to_the_row_with_the_exact_key()
     {
         _db.Create("CREATE TABLE t (k int, d decimal, v int, PRIMARY KEY (k, d))");
         _db.Write("INSERT INTO t (k, d, v) VALUES (1, 1.0, 1)");

@@ -5,10 +5,10 @@ using CsCheck;
 
 namespace Coterie.Cql.Tests;
 
-/// <summary>Each production of the grammar, repeated and nested up to the size of a statement: it is answered or refused, on a small stack.</summary>
+/// <summary>Repeats and nests each grammar production up to the statement size limit. Each statement must run or be rejected, on a small stack.</summary>
 public sealed class DepthFuzzTests
 {
-    /// <summary>What stands before and after the inner part. One with nothing before it is a chain or a list.</summary>
+    /// <summary>The prefix and suffix around the inner expression. A production without a prefix forms a chain or a list.</summary>
     private static readonly (string Before, string After)[] Productions =
     [
         ("", ".a"), ("", "[1]"), ("", "[1..]"), ("", " + 1"), ("", " * n"), ("", " - ?"), ("1 + ", ""), ("-", ""), ("- ", ""), ("(", ")"), ("(int)", ""), ("(1, ", ")"), ("[", "]"), ("{", "}"), ("{1: ", "}"),
@@ -25,7 +25,7 @@ public sealed class DepthFuzzTests
 
     private static readonly string[] Cores = ["1", "n", "m", "int"];
 
-    /// <summary>Around the limits, and as many as fit.</summary>
+    /// <summary>Repeat counts near the limits, and as many as fit in a statement.</summary>
     private static readonly int[] Counts = [1, 15, Limits.NestingMax - 2, Limits.OperatorsMax / 2, Limits.OperatorsMax, 20_000];
 
     private readonly Database _db = new();
@@ -88,7 +88,7 @@ public sealed class DepthFuzzTests
         }
         catch (Exception e) when (e is CqlSyntaxException or CqlInvalidException or CqlConfigurationException or CqlFunctionException)
         {
-            // A refusal is an answer.
+            // Rejecting the statement is a valid outcome.
         }
     }
 }

@@ -25,7 +25,7 @@ public sealed class DescribeTests
     private readonly Database _db = new();
 
     [Fact]
-    public void What_it_shows_makes_the_same_once_more()
+    public void Its_output_recreates_the_same_schema()
     {
         var start = _db.Metadata with { FormatLevel = FormatLevel.Newest };
         var first = Schema.Aggregate(start, Apply);
@@ -54,11 +54,11 @@ public sealed class DescribeTests
     [InlineData("DESCRIBE TYPE \"Outer\"", 1)]
     [InlineData("DESCRIBE ONLY KEYSPACE", 1)]
     [InlineData("DESCRIBE KEYSPACE", 7)]
-    public void One_thing_comes_with_what_belongs_to_it(string statement, int count) =>
+    public void Describing_an_object_includes_its_dependent_objects(string statement, int count) =>
         Assert.Equal(count, Describe(statement, Schema.Aggregate(_db.Metadata with { FormatLevel = FormatLevel.Newest }, Apply)).Count);
 
     [Fact]
-    public void Names_are_in_the_order_of_their_letters_and_types_after_those_that_they_hold()
+    public void Objects_are_listed_alphabetically_with_types_after_their_dependencies()
     {
         string[] statements =
         [
@@ -78,7 +78,7 @@ public sealed class DescribeTests
         return outcome.Metadata;
     }
 
-    /// <summary>The statements, which stand in the last of four columns.</summary>
+    /// <summary>Returns the generated statements, from the last of the four result columns.</summary>
     private static List<string> Describe(string statement, ClusterMetadata metadata)
     {
         var plan = Assert.IsType<DescribePlan>(CqlCompiler.Compile(statement, metadata, new NoSystem(), "Odd", new TestIds()));

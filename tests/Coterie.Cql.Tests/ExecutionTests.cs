@@ -2,13 +2,13 @@ using Coterie.Cql.Tests.Support;
 
 namespace Coterie.Cql.Tests;
 
-/// <summary>Statements from text to mutation and from row to result, against a store that merges as replicas do.</summary>
+/// <summary>Runs statements end to end against a store that merges rows as replicas do.</summary>
 public sealed class ExecutionTests
 {
     private readonly Database _db = new();
 
     [Fact]
-    public void What_is_inserted_is_selected()
+    public void Inserted_rows_are_read_back()
     {
         _db.Create("CREATE TABLE t (k int PRIMARY KEY, v text, w int)");
         _db.Write("INSERT INTO t (k, v) VALUES (?, ?)", 1, "one");
@@ -22,7 +22,7 @@ public sealed class ExecutionTests
     }
 
     [Fact]
-    public void Numbers_are_added_up_and_compared_over_all_rows()
+    public void Aggregates_cover_all_rows()
     {
         _db.Create("CREATE TABLE t (k int PRIMARY KEY, i int, n bigint, t text, d decimal)");
         Assert.Equal(["0|0|0|null|null"], _db.Read("SELECT count(*), sum(i), avg(n), max(t), k FROM t"));
@@ -36,7 +36,7 @@ public sealed class ExecutionTests
     }
 
     [Fact]
-    public void A_mean_of_decimals_is_rounded_with_each_of_them()
+    public void The_average_of_decimals_is_rounded_after_each_row()
     {
         _db.Create("CREATE TABLE t (p int, c int, d decimal, PRIMARY KEY (p, c))");
         _db.Write("INSERT INTO t (p, c, d) VALUES (1, 1, 55.3)");
@@ -47,7 +47,7 @@ public sealed class ExecutionTests
     }
 
     [Fact]
-    public void Of_several_values_a_filter_leaves_out_those_that_are_null()
+    public void An_IN_filter_with_several_values_ignores_nulls()
     {
         _db.Create("CREATE TABLE t (k int PRIMARY KEY, v int)");
         _db.Write("INSERT INTO t (k, v) VALUES (1, 1)");
@@ -59,7 +59,7 @@ public sealed class ExecutionTests
     }
 
     [Fact]
-    public void Durations_are_compared_but_have_no_order()
+    public void Durations_support_equality_but_not_ordering()
     {
         _db.Create("CREATE TABLE t (k int PRIMARY KEY, l list<duration>, f frozen<list<duration>>, p tuple<int, duration>)");
         _db.Write("INSERT INTO t (k, l, f, p) VALUES (1, [1d], [1d], (1, 1d))");
@@ -71,7 +71,7 @@ public sealed class ExecutionTests
     }
 
     [Fact]
-    public void The_token_of_an_empty_key_is_the_least()
+    public void An_empty_key_has_the_minimum_token()
     {
         _db.Create("CREATE TABLE t (k text PRIMARY KEY)");
         _db.Write("INSERT INTO t (k) VALUES ('a')");
@@ -97,7 +97,7 @@ public sealed class ExecutionTests
     [InlineData("k IN (1, 2, 3) AND token(k) > token(1)", "2 3")]
     [InlineData("k IN (1, 2, 3) AND token(k) > token(1) AND token(k) < token(3)", "2")]
     [InlineData("k > 1 AND token(k) <= token(2) ALLOW FILTERING", "2")]
-    public void Of_the_partitions_that_are_named_those_within_the_tokens_are_read(string where, string expected)
+    public void Partition_key_and_token_restrictions_are_intersected(string where, string expected)
     {
         _db.Create("CREATE TABLE t (k int PRIMARY KEY)");
         _db.Write("INSERT INTO t (k) VALUES (1)");
@@ -111,7 +111,7 @@ public sealed class ExecutionTests
     [InlineData("(d) IN ((1), (2))", "1.1 2.1 1.2")]
     [InlineData("d IN (2)", "1.2")]
     [InlineData("(c) > (1) AND d = 1", "2.1")]
-    public void Tuples_are_filtered_by(string where, string expected)
+    public void Tuple_restrictions_work_as_filters(string where, string expected)
     {
         _db.Create("CREATE TABLE t (k int, c int, d int, PRIMARY KEY (k, c, d))");
         foreach (var (c, d) in ((int, int)[])[(1, 1), (1, 2), (2, 1), (3, 3)])
@@ -206,7 +206,7 @@ public sealed class ExecutionTests
     private static bool IsBeyond(int order, string comparison) => comparison switch { "<" => order < 0, "<=" => order <= 0, ">" => order > 0, _ => order >= 0 };
 
     [Fact]
-    public void In_with_one_value_that_is_written_fixes_a_column()
+    public void IN_with_a_single_literal_counts_as_equality_for_ORDER_BY()
     {
         _db.Create("CREATE TABLE t (k int, b int, c int, PRIMARY KEY (k, b, c))");
         _db.Write("INSERT INTO t (k, b, c) VALUES (1, 1, 1)");
@@ -229,7 +229,7 @@ public sealed class ExecutionTests
     }
 
     [Fact]
-    public void The_least_timestamp_is_refused_and_the_next_is_not()
+    public void The_minimum_timestamp_is_refused_and_the_next_is_accepted()
     {
         _db.Create("CREATE TABLE t (k int PRIMARY KEY, v int, s set<int>)");
         _db.Write("UPDATE t USING TIMESTAMP -9223372036854775807 SET v = 5, s = {1} WHERE k = 1");
@@ -267,7 +267,7 @@ public sealed class ExecutionTests
     }
 
     [Fact]
-    public void In_on_the_partition_key_answers_in_the_order_of_values()
+    public void IN_on_the_partition_key_returns_rows_sorted_by_key_value()
     {
         _db.Create("CREATE TABLE t (a int, b int, v int, PRIMARY KEY ((a, b)))");
         for (var a = 0; a < 3; a++)
@@ -283,7 +283,7 @@ public sealed class ExecutionTests
     }
 
     [Fact]
-    public void Values_of_in_that_are_one_key_give_one_row()
+    public void IN_values_that_encode_the_same_key_return_one_row()
     {
         _db.Create("CREATE TABLE t (k int, c varint, PRIMARY KEY (k, c))");
         _db.Write("INSERT INTO t (k, c) VALUES (1, -128)");
@@ -312,7 +312,7 @@ public sealed class ExecutionTests
     }
 
     [Fact]
-    public void Update_makes_no_row_of_its_own_and_insert_does()
+    public void Insert_writes_a_row_marker_and_update_does_not()
     {
         _db.Create("CREATE TABLE t (k int PRIMARY KEY, v int)");
         _db.Write("INSERT INTO t (k) VALUES (1)");
@@ -327,7 +327,7 @@ public sealed class ExecutionTests
     }
 
     [Fact]
-    public void Unset_leaves_and_null_deletes()
+    public void Unset_keeps_a_value_and_null_deletes_it()
     {
         _db.Create("CREATE TABLE t (k int PRIMARY KEY, v int, w int)");
         _db.Write("INSERT INTO t (k, v, w) VALUES (1, 2, 3)");
@@ -431,7 +431,7 @@ public sealed class ExecutionTests
     }
 
     [Fact]
-    public void Functions_of_nothing_are_selected()
+    public void Functions_without_arguments_can_be_selected()
     {
         _db.Create("CREATE TABLE t (k int PRIMARY KEY)");
         _db.Write("INSERT INTO t (k) VALUES (1)");

@@ -2,7 +2,7 @@ using Coterie.Cql.Tests.Support;
 
 namespace Coterie.Cql.Tests;
 
-/// <summary>What is computed in statements. Where nothing else says it, what a value is for decides which function is meant.</summary>
+/// <summary>Tests expressions. If the arguments are ambiguous, the type of the receiver selects the function overload.</summary>
 public sealed class ExpressionTests
 {
     private readonly Database _db = new();
@@ -25,7 +25,7 @@ public sealed class ExpressionTests
     [InlineData("decimal", "exp(1)", "2.7182818284590452353602874713527")]
     [InlineData("double", "cast(-2.25 AS float) + round(100)", "97.75")]
     [InlineData("list<int>", "[1 + 1, abs(-3)]", "[2, 3]")]
-    public void A_value_is_computed_as_what_it_is_for(string type, string value, string expected)
+    public void An_expression_is_evaluated_in_the_type_of_its_receiver(string type, string value, string expected)
     {
         _db.Create($"CREATE TABLE t (k int PRIMARY KEY, v {type})");
         _db.Write($"INSERT INTO t (k, v) VALUES (1, {value})");
@@ -34,7 +34,7 @@ public sealed class ExpressionTests
     }
 
     [Fact]
-    public void A_varint_has_one_form()
+    public void A_computed_varint_is_encoded_canonically()
     {
         _db.Create("CREATE TABLE t (k varint PRIMARY KEY)");
         _db.Write("INSERT INTO t (k) VALUES (-(3))");
@@ -79,7 +79,7 @@ public sealed class ExpressionTests
     }
 
     [Fact]
-    public void A_mean_is_not_too_large_though_the_sum_is()
+    public void An_average_does_not_overflow_when_the_sum_does()
     {
         _db.Create("CREATE TABLE t (k int PRIMARY KEY, v double)");
         _db.Write("INSERT INTO t (k, v) VALUES (1, 1.5e308)");
@@ -98,7 +98,7 @@ public sealed class ExpressionTests
     }
 
     [Fact]
-    public void What_is_about_columns_takes_no_values()
+    public void Writetime_takes_only_columns_and_a_no_op_cast_keeps_the_column_name()
     {
         _db.Create("CREATE TABLE t (k int PRIMARY KEY, v int)");
         Assert.Throws<CqlSyntaxException>(() => _db.Compile("SELECT writetime(abs(v)) FROM t"));
@@ -116,7 +116,7 @@ public sealed class ExpressionTests
     }
 
     [Fact]
-    public void Sums_are_as_long_as_the_stack_allows()
+    public void A_long_operator_chain_is_evaluated_and_an_excessive_one_is_refused()
     {
         _db.Create("CREATE TABLE t (k int PRIMARY KEY, v bigint)");
         _db.Write($"INSERT INTO t (k, v) VALUES (1, {string.Join(" + ", Enumerable.Repeat("1", 1000))})");

@@ -5,7 +5,7 @@ using Coterie.Model.Reads;
 
 namespace Coterie.Cql.Tests;
 
-/// <summary>What replicas are told of the restrictions that no key answers.</summary>
+/// <summary>Tests the row filters that are sent to replicas for restrictions that no key can serve.</summary>
 public sealed class FilterTests
 {
     private readonly Database _db = new();
@@ -22,7 +22,7 @@ public sealed class FilterTests
     [InlineData("l CONTAINS 1 AND l CONTAINS 2", "[1, 1] [2, 2]")]
     [InlineData("m['a'] = 1 AND m['b'] = 2", "[1, 1] [2, 2]")]
     [InlineData("m['a'] = 1 AND m['a'] = 1", "[1, 1]")]
-    public void Restrictions_of_one_value_are_one_test(string where, string expected)
+    public void Restrictions_on_one_value_merge_into_one_filter(string where, string expected)
     {
         var command = Assert.Single(Reads(where));
         Assert.True(command.FiltersSuffice);

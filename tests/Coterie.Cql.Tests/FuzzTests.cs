@@ -6,7 +6,7 @@ using CsCheck;
 
 namespace Coterie.Cql.Tests;
 
-/// <summary>Whatever the text and whatever is bound, nothing but the three exceptions of CQL comes out.</summary>
+/// <summary>Whatever the statement text and bound values, only CQL exceptions may escape.</summary>
 public sealed class FuzzTests
 {
     private static readonly string[] Statements =
@@ -86,7 +86,7 @@ public sealed class FuzzTests
     }
 
     [Fact]
-    public void The_statements_that_are_damaged_are_themselves_read() =>
+    public void The_seed_statements_parse_before_they_are_mutated() =>
         Assert.All(Statements, s => Assert.NotNull(Syntax.StatementParser.Parse(s)));
 
     private static Database NewDatabase()

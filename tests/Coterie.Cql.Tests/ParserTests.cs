@@ -177,7 +177,7 @@ public sealed class ParserTests
     }
 
     [Fact]
-    public void Assignments_are_told_apart()
+    public void Each_kind_of_assignment_is_recognized()
     {
         var update = Assert.IsType<UpdateStatement>(StatementParser.Parse(
             "UPDATE t SET a = 1, b = b + {1}, c = [1] + c, d = d - {1}, e['x'] = 2, f += [1], g -= [1] WHERE k = 1"));

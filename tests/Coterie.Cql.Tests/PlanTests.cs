@@ -9,7 +9,7 @@ using Coterie.Model.Time;
 
 namespace Coterie.Cql.Tests;
 
-/// <summary>What plans tell the server and the drivers: markers, routing, reads, mutations.</summary>
+/// <summary>Tests what plans expose to the server and to drivers: bind markers, routing, reads and mutations.</summary>
 public sealed class PlanTests
 {
     private readonly Database _db = new();
@@ -82,7 +82,7 @@ public sealed class PlanTests
     }
 
     [Fact]
-    public void Limits_travel_with_the_read()
+    public void Limits_are_passed_to_the_read_command()
     {
         var plan = _db.Compile<SelectPlan>("SELECT v FROM t WHERE a = 1 AND b = '' ORDER BY c DESC LIMIT ?");
         var command = Assert.Single(plan.Reads(Values.Bind(7), 0));
@@ -111,7 +111,7 @@ public sealed class PlanTests
     [InlineData("UPDATE t SET s = s + {'a'} WHERE a = 1 AND b = '' AND c = 1", "Row:collection,element")]
     [InlineData("UPDATE t SET s = s + {} WHERE a = 1 AND b = '' AND c = 1", "")]
     [InlineData("UPDATE t SET l = null + l WHERE a = 1 AND b = '' AND c = 1", "")]
-    public void A_statement_writes_these_entries(string text, string expected)
+    public void A_statement_writes_the_expected_entries(string text, string expected)
     {
         var set = new MutationSet(static _ => { });
         _db.Compile<ModificationPlan>(text).AppendTo(set, Values.Bind(), new StampContext(new WriteTimestamp(5), new CreationTime(6)), []);
@@ -135,7 +135,7 @@ public sealed class PlanTests
     }
 
     [Fact]
-    public void A_prior_read_is_asked_for_only_by_lists()
+    public void Only_list_operations_need_a_read_before_the_write()
     {
         int Reads(string set, string where = "a = 1") => _db.Compile<ModificationPlan>($"UPDATE t SET {set} WHERE {where} AND b = '' AND c = 1").PriorReads(Values.Bind(), 0).Count;
         Assert.Equal(0, Reads("l = l + [1], s = s - {'a'}, m['a'] = 1, v = 'x'"));
@@ -147,7 +147,7 @@ public sealed class PlanTests
     }
 
     [Fact]
-    public void Two_keys_of_one_table_are_two_mutations_however_many_there_are()
+    public void A_mutation_set_holds_one_mutation_per_partition_key()
     {
         var set = new MutationSet(static _ => { });
         var plan = _db.Compile<ModificationPlan>("INSERT INTO o (k, v) VALUES (?, 'x')");
@@ -205,7 +205,7 @@ public sealed class PlanTests
     }
 
     [Fact]
-    public void Projecting_rows_allocates_nothing_a_row()
+    public void Projecting_rows_allocates_nothing_per_row()
     {
         var key = new ArrayBufferWriter<byte>();
         var table = _db.Metadata.Table("ks", "t")!;

@@ -2,7 +2,7 @@ using Coterie.Cql.Tests.Support;
 
 namespace Coterie.Cql.Tests;
 
-/// <summary>What is CQL but not possible is refused, and the message names it.</summary>
+/// <summary>Statements that parse but are invalid or unsupported are refused, with a message that names the cause.</summary>
 public sealed class RefusalTests
 {
     private readonly Database _db = new();
@@ -18,7 +18,7 @@ public sealed class RefusalTests
 
     public static TheoryData<string, string> Statements => new()
     {
-        // Statements that are not there.
+        // Unsupported statements.
         { "CREATE OR REPLACE FUNCTION f () RETURNS NULL ON NULL INPUT", "CREATE FUNCTION" },
         { "CREATE AGGREGATE a (int)", "CREATE AGGREGATE" },
         { "CREATE MATERIALIZED VIEW v AS SELECT * FROM t", "CREATE MATERIALIZED VIEW" },
@@ -36,7 +36,7 @@ public sealed class RefusalTests
         { "DESCRIBE TABLE x", "'x' not found" },
         { "DESCRIBE MATERIALIZED VIEW t", "'t' not found" },
 
-        // Parts of statements that are not there.
+        // Unsupported clauses.
         { "UPDATE t SET v = 1 WHERE k = 1 AND c = 1 AND d = 1 IF v.f = 1", "element access" },
         { "UPDATE t SET v = 1 WHERE k IN (1, 2) AND c = 1 AND d = 1 IF v = 1", "IN on the partition key" },
         { "UPDATE t SET v = 1 WHERE k = 1 AND c IN (1, 2) AND d = 1 IF EXISTS", "IN on the clustering key" },
@@ -60,7 +60,7 @@ public sealed class RefusalTests
         { "SELECT 1 + 'a' FROM t", "not supported between 1 and 'a'" },
         { "SELECT cast(1 AS text) FROM t", "term 1" },
 
-        // What would need filtering.
+        // Queries that need ALLOW FILTERING.
         { "SELECT * FROM t WHERE v = 1", "\"v\"" },
         { "SELECT * FROM t WHERE v = 1", "ALLOW FILTERING" },
         { "SELECT * FROM t WHERE k = 1 AND c = 1 AND d = 1 AND v = 1", "\"v\"" },
@@ -163,7 +163,7 @@ public sealed class RefusalTests
 
     [Theory]
     [MemberData(nameof(Statements))]
-    public void A_refusal_names_what_is_refused(string text, string named)
+    public void The_error_message_names_the_cause(string text, string named)
     {
         var exception = Record.Exception(() =>
         {
@@ -217,7 +217,7 @@ public sealed class RefusalTests
         Assert.Throws<CqlInvalidException>(() => _db.Read(text, [value]));
 
     [Fact]
-    public void Too_many_values_of_in_are_refused()
+    public void Too_many_IN_values_are_refused()
     {
         Assert.Throws<CqlInvalidException>(() => _db.Read("SELECT * FROM t WHERE k IN ?", Enumerable.Range(0, 65_536).ToArray()));
         var numbers = Enumerable.Range(0, 256).ToArray();

@@ -36,7 +36,7 @@ public sealed class SchemaTests
     }
 
     [Fact]
-    public void The_change_says_what_was_asked_for()
+    public void A_schema_statement_compiles_to_the_matching_change()
     {
         var plan = _db.Compile<SchemaPlan>("CREATE KEYSPACE IF NOT EXISTS \"X\" WITH durable_writes = false AND replication = {'class': 'SimpleStrategy', 'replication_factor': 1} AND consistency = 'eventual'");
         var change = Assert.IsType<CreateKeyspace>(plan.Change);
@@ -59,7 +59,7 @@ public sealed class SchemaTests
     }
 
     [Fact]
-    public void A_table_keeps_its_columns_in_their_places()
+    public void Columns_get_the_right_order_positions_and_ids()
     {
         var table = _db.Create(
             "CREATE TABLE IF NOT EXISTS t (b int, v text, a text, s set<frozen<list<int>>> static, d timeuuid, c int, w map<int, blob>, PRIMARY KEY ((a, b), c, d)) WITH CLUSTERING ORDER BY (c DESC, d ASC)");
@@ -176,7 +176,7 @@ public sealed class SchemaTests
     [InlineData("MIN(99p,50ms)", "MIN(99p,50ms)", 99)]
     [InlineData("max(50MS, 99.9PERCENTILE)", "MAX(99.9p,50ms)", 99.9)]
     [InlineData("99PERCENTILE", "99p", 99)]
-    public void Of_two_policies_in_one_the_percentile_counts_and_both_are_shown(string written, string shown, double percentile)
+    public void A_hybrid_retry_policy_uses_its_percentile_and_is_shown_in_full(string written, string shown, double percentile)
     {
         var options = _db.Create($"CREATE TABLE t (k int PRIMARY KEY) WITH speculative_retry = '{written}' AND additional_write_policy = '{written}'").Options;
         Assert.Equal(new SpeculativeRetry(SpeculativeRetryKind.Percentile, percentile), options.SpeculativeRetry);
@@ -187,7 +187,7 @@ public sealed class SchemaTests
     }
 
     [Fact]
-    public void Without_a_factor_there_is_one_replica_and_one_in_each_data_centre()
+    public void The_replication_factor_defaults_to_one_in_both_strategies()
     {
         Assert.Equal(new SimpleStrategy(1), Replication("{'class': 'SimpleStrategy'}"));
         Assert.Equal([KeyValuePair.Create("dc1", 1)], Assert.IsType<NetworkTopologyStrategy>(Replication("{'class': 'NetworkTopologyStrategy'}")).ReplicationFactors);
@@ -199,7 +199,7 @@ public sealed class SchemaTests
         _db.Create("CREATE TABLE t (k int, a int, b int, c int, PRIMARY KEY (k, a, b, c),) WITH CLUSTERING ORDER BY (a DESC)").Clustering.Select(c => c.Descending));
 
     [Fact]
-    public void Definitions_may_be_missing_after_the_first() =>
+    public void Extra_commas_after_the_first_column_definition_are_accepted() =>
         Assert.Equal(["k", "v"], _db.Create("CREATE TABLE t (k int PRIMARY KEY,, v int,)").Columns.Select(c => c.Name));
 
     [Theory]
@@ -208,7 +208,7 @@ public sealed class SchemaTests
     [InlineData("DROP AGGREGATE IF EXISTS x()")]
     [InlineData("DROP MATERIALIZED VIEW IF EXISTS x;")]
     [InlineData("DROP TRIGGER IF EXISTS x ON t")]
-    public void Dropping_what_there_is_none_of_does_nothing(string text) => _db.Compile<NothingPlan>(text);
+    public void Drop_if_exists_of_a_missing_object_does_nothing(string text) => _db.Compile<NothingPlan>(text);
 
     [Theory]
     [InlineData("CREATE TABLE t (k int)", "PRIMARY KEY")]
@@ -250,7 +250,7 @@ public sealed class SchemaTests
     [InlineData("CREATE INDEX ON system.local (rack)")]
     [InlineData("DROP KEYSPACE system")]
     [InlineData("DROP TABLE system.local")]
-    public void Nobody_may_change_the_schema_of_the_system(string text) =>
+    public void The_system_keyspace_cannot_be_changed(string text) =>
         Assert.Contains("system", Assert.Throws<CqlUnauthorizedException>(() => _db.Compile(text)).Message, StringComparison.Ordinal);
 
     [Theory]
@@ -261,11 +261,11 @@ public sealed class SchemaTests
     [InlineData("CREATE TABLE t (k int PRIMARY KEY, n int<int>)", "int")]
     [InlineData("CREATE TYPE date (a int)", "date")]
     [InlineData("CREATE TYPE ks.enum (a int)", "enum")]
-    public void Types_that_cannot_be_written_so_are_a_syntax_error(string text, string named) =>
+    public void Malformed_types_and_reserved_type_names_are_a_syntax_error(string text, string named) =>
         Assert.Contains(named, Assert.Throws<CqlSyntaxException>(() => _db.Compile(text)).Message, StringComparison.Ordinal);
 
     [Fact]
-    public void Without_a_keyspace_a_name_must_say_it()
+    public void A_table_name_must_be_qualified_if_there_is_no_current_keyspace()
     {
         var exception = Assert.Throws<CqlInvalidException>(() => CqlCompiler.Compile("SELECT * FROM t", ClusterMetadata.Empty, new NoSystem(), null, new TestIds()));
         Assert.Contains("No keyspace", exception.Message, StringComparison.Ordinal);

@@ -8,7 +8,7 @@ using Coterie.Model.Types;
 
 namespace Coterie.Cql.Tests;
 
-/// <summary>What indexes make of texts, as Apache Cassandra 5.0 answers for it.</summary>
+/// <summary>Tests text analysis in indexes. The expected results are those of Apache Cassandra 5.0.</summary>
 public sealed class TextAnalysisTests
 {
     private const string Standard = "analyzer_class=a.StandardAnalyzer";
@@ -20,7 +20,7 @@ public sealed class TextAnalysisTests
     [InlineData("日本 テスト e\u0301te\u0301", "日|本|テスト|e\u0301te\u0301")]
     [InlineData("- _ # ", "")]
     [InlineData("end.", "end")]
-    public void Words_are_those_of_Unicode(string text, string expected) => Assert.Equal(expected, string.Join('|', TextWords.Of(text)));
+    public void Text_is_split_at_Unicode_word_boundaries(string text, string expected) => Assert.Equal(expected, string.Join('|', TextWords.Of(text)));
 
     [Theory]
     [InlineData("run running runs", "run")]
@@ -41,7 +41,7 @@ public sealed class TextAnalysisTests
     [InlineData("succeed succeeds", "succeed")]
     [InlineData("electricity electrical electric", "electr")]
     [InlineData("it", "it")]
-    public void English_words_of_one_stem_are_one(string words, string stem) => Assert.All(words.Split(' '), word => Assert.Equal(stem, EnglishStems.Of(word)));
+    public void Related_English_words_have_the_same_stem(string words, string stem) => Assert.All(words.Split(' '), word => Assert.Equal(stem, EnglishStems.Of(word)));
 
     [Theory]
     [InlineData(Standard + " tokenization_enable_stemming=true", "hopping for joy", "hops", true)]
@@ -57,7 +57,7 @@ public sealed class TextAnalysisTests
     [InlineData("analyzer_class=a.NonTokenizingAnalyzer normalize_uppercase=true", "Blue Moon", "%E MOO%", true)]
     [InlineData("case_sensitive=false", "Blue Moon", "blue%", false)]
     [InlineData("analyzer_class=a.NoOpAnalyzer", "Blue Moon", "Blue%", true)]
-    public void A_pattern_is_compared_as_its_index_has_texts(string options, string text, string pattern, bool expected)
+    public void A_LIKE_pattern_is_matched_with_the_analyzer_of_its_index(string options, string text, string pattern, bool expected)
     {
         var values = options.Split(' ').Select(static option => option.Split('=')).ToImmutableSortedDictionary(static option => option[0], static option => option[1], StringComparer.Ordinal);
         var index = new IndexSchema("i", "c", IndexTarget.Values, default, "SASIIndex", values.Add("mode", "CONTAINS"));
@@ -75,7 +75,7 @@ public sealed class TextAnalysisTests
     [InlineData("CREATE CUSTOM INDEX ON texts (n) USING 'SASIIndex' WITH OPTIONS = {'analyzer_class': 'x.StandardAnalyzer'}", "type int")]
     [InlineData("CREATE CUSTOM INDEX ON texts (v) USING 'SASIIndex' WITH OPTIONS = {'analyzed': 'true', 'tokenization_skip_stop_words': 'true'}", "stop_words")]
     [InlineData("CREATE CUSTOM INDEX ON texts (v) USING 'SASIIndex' WITH OPTIONS = {'analyzed': 'true', 'tokenization_enable_stemming': 'true', 'tokenization_locale': 'fr'}", "English")]
-    public void What_SASI_does_not_take_is_a_configuration_error(string text, string named)
+    public void An_invalid_SASI_index_is_a_configuration_error(string text, string named)
     {
         var db = new Database();
         db.Create("CREATE TABLE texts (k int, v text, n int, l list<int>, PRIMARY KEY (k, v))");

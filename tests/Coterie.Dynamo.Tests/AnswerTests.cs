@@ -4,7 +4,7 @@ using Coterie.Dynamo.Plans;
 
 namespace Coterie.Dynamo.Tests;
 
-/// <summary>What a healthy cluster seldom answers, and what the answer files cannot say.</summary>
+/// <summary>Tests responses that a healthy cluster rarely gives, or that the answer files cannot express.</summary>
 public sealed class AnswerTests
 {
     private readonly TestCatalog _catalog = new();

@@ -36,7 +36,7 @@ public sealed class ExpressionTests
     [InlineData("size(ns) = :two AND size(m) = :one AND size(s) > size(l)", true)]
     [InlineData("size(n) >= :one OR size(n) < :one", false)]
     [InlineData("(n) = (:one) AND ((size(ns)) between (n) and :two) AND (l[1]) IN ((n)) AND contains((s), :he)", true)] // source: dynalite's grammar of conditions
-    public void A_condition_holds_or_not(string text, bool holds) => Assert.Equal(holds, ConditionParser.Parse(Reader(text)).Holds(Given));
+    public void A_condition_evaluates_as_expected(string text, bool holds) => Assert.Equal(holds, ConditionParser.Parse(Reader(text)).Holds(Given));
 
     [Theory]
     [InlineData(" ", "can not be empty")]
@@ -77,7 +77,7 @@ public sealed class ExpressionTests
     [InlineData("ADD n :two, z :two, ns :set", "{'n': {'N': '3'}, 'z': {'N': '2'}, 'ns': {'NS': ['1', '2', '3']}}", "")]
     [InlineData("DELETE ns :set, gone :set", "{'ns': {'NS': ['1']}}", "")]
     [InlineData("DELETE ns :both", "{}", "ns")]
-    public void An_update_changes_what_it_names_and_nothing_else(string text, string changed, string removed)
+    public void An_update_changes_only_the_attributes_it_names(string text, string changed, string removed)
     {
         var expected = Given.Where(name => name != removed).Copy();
         foreach (var (name, value) in TestCatalog.ItemOf(changed))
@@ -105,7 +105,7 @@ public sealed class ExpressionTests
     [Theory]
     [InlineData("l[2], l[0], l[8], m.x", "{'l': {'L': [{'N': '0'}, {'N': '2'}]}, 'm': {'M': {'x': {'N': '2'}}}}")]
     [InlineData("m.y, l.x, s[0], gone", "{}")]
-    public void A_projection_keeps_what_lies_on_its_paths(string text, string kept)
+    public void A_projection_keeps_only_the_values_at_its_paths(string text, string kept)
     {
         var reader = Reader(text);
         Assert.Equal(TestCatalog.ItemOf(kept), PathTree.Of(reader.List(reader.Path), "Expression").Project(Given));

@@ -8,7 +8,8 @@ using CsCheck;
 
 namespace Coterie.Dynamo.Tests;
 
-/// <summary>The requests of tests/Coterie.Processes/DynamoDb/Answers, mutated: each is compiled, applied and answered, or refused with an error that clients know.</summary>
+/// <summary>Mutates the requests in tests/Coterie.Processes/DynamoDb/Answers. Each must be compiled, applied and answered, or refused with an error that
+/// clients know.</summary>
 public sealed partial class FuzzTests
 {
     private static readonly string[] OddValues =
@@ -49,7 +50,7 @@ public sealed partial class FuzzTests
         Assert.True(accepted > 20, $"only {accepted} mutants got past the compiler");
     }
 
-    /// <summary>Each production of expressions and values, repeated and nested up to the size limit.</summary>
+    /// <summary>Repeats and nests each production of expressions and values up to the size limit.</summary>
     [Fact]
     public void A_deep_request_is_answered_or_refused_on_a_small_stack()
     {
@@ -157,7 +158,7 @@ public sealed partial class FuzzTests
     [GeneratedRegex(@"^([A-Z]\w+) (\{.*?)\n--$", RegexOptions.Multiline | RegexOptions.Singleline)]
     private static partial Regex Request();
 
-    /// <summary>An object or a list with none inside, a string, or a literal.</summary>
+    /// <summary>Matches an innermost object or list, a string, or a literal.</summary>
     [GeneratedRegex("""\{[^{}\[\]]*\}|\[[^{}\[\]]*\]|"[^"]*"|true|false|\d+""")]
     private static partial Regex Value();
 

@@ -5,10 +5,10 @@ using CsCheck;
 
 namespace Coterie.Dynamo.Tests;
 
-/// <summary>Numbers against whole numbers of any size, and against <see cref="decimal"/>.</summary>
+/// <summary>Checks DynamoDB numbers against <see cref="BigInteger"/> and <see cref="decimal"/>.</summary>
 public sealed class NumberTests
 {
-    /// <summary>Times ten to this power, every number here is whole.</summary>
+    /// <summary>Every number in these tests is an integer when multiplied by ten to this power.</summary>
     private const int Scale = 200;
 
     private static readonly Gen<BigInteger> Digits =
@@ -28,14 +28,14 @@ public sealed class NumberTests
         Gen.Select(Valid, Valid).ForAll(static (left, right) => AssertIs(left.Exact - right.Exact, () => left.Number.Add(right.Number.Negate())), iterations: 5_000);
 
     [Fact]
-    public void The_order_is_that_of_the_values() =>
+    public void Numbers_are_ordered_by_value() =>
         Gen.Select(Valid, Valid).ForAll(static (left, right) => Math.Sign(left.Number.CompareTo(right.Number)) == Math.Sign(left.Exact.CompareTo(right.Exact)), iterations: 5_000);
 
     [Fact]
-    public void A_number_comes_back_from_a_key() => Valid.ForAll(static one => ItemNumber.FromDecimal(one.Number.ToDecimal()) == one.Number, iterations: 2_000);
+    public void A_number_round_trips_through_its_key_encoding() => Valid.ForAll(static one => ItemNumber.FromDecimal(one.Number.ToDecimal()) == one.Number, iterations: 2_000);
 
     [Fact]
-    public void It_is_written_as_a_decimal_without_idle_zeros() => Gen.Select(Gen.Long, Gen.Byte[0, 28]).ForAll(static (digits, scale) =>
+    public void A_number_is_formatted_as_a_decimal_without_redundant_zeros() => Gen.Select(Gen.Long, Gen.Byte[0, 28]).ForAll(static (digits, scale) =>
     {
         var value = digits * new decimal(1, 0, 0, isNegative: false, scale);
         Assert.Equal(value.ToString("0.############################", CultureInfo.InvariantCulture), ItemNumber.Parse(value.ToString(CultureInfo.InvariantCulture)).ToString());
@@ -48,7 +48,8 @@ public sealed class NumberTests
     [InlineData("0", "-0e1000")]
     public void Equal_numbers_are_one_key(string one, string other) => Assert.Equal(ItemNumber.Parse(one).ToDecimal(), ItemNumber.Parse(other).ToDecimal());
 
-    /// <summary>As paritysuite/dynamodb-conformance has measured them on the service (src/item-size.ts). The developer guide's rule is only approximate.</summary>
+    /// <summary>The sizes are those that paritysuite/dynamodb-conformance measured on the service (src/item-size.ts). The developer guide's rule is only
+    /// approximate.</summary>
     [Theory]
     [InlineData("-0", 1)]
     [InlineData("15", 2)]
@@ -59,7 +60,7 @@ public sealed class NumberTests
     [InlineData("100.5", 4)]
     [InlineData("3.14159", 5)]
     [InlineData("-42", 3)]
-    public void A_number_counts_its_pairs_of_digits_and_its_sign(string text, int bytes) => Assert.Equal(bytes, ItemValue.Of(ItemNumber.Parse(text)).Size);
+    public void The_size_of_a_number_counts_its_digit_pairs_and_its_sign(string text, int bytes) => Assert.Equal(bytes, ItemValue.Of(ItemNumber.Parse(text)).Size);
 
     [Theory]
     [InlineData("")]
@@ -72,7 +73,7 @@ public sealed class NumberTests
     [InlineData("1.2.3")]
     [InlineData("NaN")]
     [InlineData("٣")]
-    public void Other_text_is_no_number(string text) => Assert.Throws<FormatException>(() => ItemNumber.Parse(text));
+    public void Malformed_numbers_are_refused(string text) => Assert.Throws<FormatException>(() => ItemNumber.Parse(text));
 
     private static string Text((BigInteger Digits, int Exponent) number) => string.Create(CultureInfo.InvariantCulture, $"{number.Digits}e{number.Exponent}");
 

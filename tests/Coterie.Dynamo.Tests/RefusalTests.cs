@@ -2,7 +2,7 @@ using Coterie.Dynamo.Plans;
 
 namespace Coterie.Dynamo.Tests;
 
-/// <summary>The words of errors, which the answer files do not compare. People search for DynamoDB's, and programs match them.</summary>
+/// <summary>Tests error messages, which the answer files do not compare. People search for DynamoDB's wording, and programs match on it.</summary>
 public sealed class RefusalTests
 {
     private const string Definitions =
@@ -33,7 +33,7 @@ public sealed class RefusalTests
     [InlineData("UpdateTable", "'StreamSpecification': {'StreamEnabled': false}", "no stream to disable")]
     [InlineData("Scan", "'ExclusiveStartKey': {}", "The provided starting key is invalid")]
     [InlineData("Scan", "'FilterExpression': 'begins_with(a, size(a))'", "operator or function: begins_with, operand type: N")]
-    public void An_error_has_the_words_of_DynamoDB(string operation, string members, string words) => Assert.Contains(words, Refusal(operation, members).Message, StringComparison.Ordinal);
+    public void Error_messages_use_the_wording_of_DynamoDB(string operation, string members, string words) => Assert.Contains(words, Refusal(operation, members).Message, StringComparison.Ordinal);
 
     /// <summary>source: docs/api-quirks in aws-controllers-k8s/dynamodb-controller.</summary>
     [Fact]

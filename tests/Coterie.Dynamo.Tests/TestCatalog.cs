@@ -12,7 +12,7 @@ using Coterie.Model.Metadata;
 
 namespace Coterie.Dynamo.Tests;
 
-/// <summary>The metadata of a cluster of one, and requests compiled against it.</summary>
+/// <summary>Holds the metadata of a single-node cluster and compiles requests against it.</summary>
 internal sealed class TestCatalog : IdSource
 {
     private DynamoCatalog _catalog;

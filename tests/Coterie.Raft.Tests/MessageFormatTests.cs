@@ -4,7 +4,7 @@ using Coterie.Model.Wire;
 
 namespace Coterie.Raft.Tests;
 
-/// <summary>The bytes of messages, written out by hand from docs/formats.md: another version of the product must read them.</summary>
+/// <summary>Pins the wire format to bytes transcribed from docs/formats.md, because other versions of Coterie must read these messages.</summary>
 public sealed class MessageFormatTests
 {
     private const string No = "0000000000000000";
@@ -34,17 +34,17 @@ public sealed class MessageFormatTests
     [InlineData(RaftMessageKind.Heartbeat, "07")]
     [InlineData(RaftMessageKind.HeartbeatReply, "08")]
     [InlineData(RaftMessageKind.TimeoutNow, "0A")]
-    public void Kinds_have_their_numbers(RaftMessageKind kind, string number) =>
+    public void Message_kinds_keep_their_wire_numbers(RaftMessageKind kind, string number) =>
         Expect(number + "00 00 01" + "0000000000000001" + No + No + No + No + No + "00", new RaftMessage { Kind = kind, From = 0, To = 1, Term = 1 });
 
     [Fact]
-    public void A_state_says_who_is_in_the_group() =>
+    public void A_snapshot_message_carries_the_membership() =>
         Expect(
             "09 00 00 01" + "0000000000000001" + No + No + No + No + No + "00" + "10" + "0000000000000007" + "0000000000000028",
             new RaftMessage { Kind = RaftMessageKind.Snapshot, From = 0, To = 1, Term = 1, Membership = Membership.Of(3).With(5, MemberRole.Learner).With(3, MemberRole.Learner) });
 
     [Fact]
-    public void A_change_of_the_members_is_an_entry() =>
+    public void A_membership_change_is_encoded_as_an_entry() =>
         Expect(
             "05 00 00 01" + "0000000000000001" + No + No + No + No + No + "01" + "02" + "0000000000000001" + "10" + "0000000000000006" + "0000000000000000",
             new RaftMessage
@@ -61,11 +61,11 @@ public sealed class MessageFormatTests
     [InlineData("0000000000000007 00000000000000")]
     [InlineData("0000000000000000 0000000000000001")]
     [InlineData("0000000000000003 0000000000000002")]
-    public void What_is_no_membership_is_malformed(string bytes) =>
+    public void An_invalid_membership_is_malformed(string bytes) =>
         Assert.Throws<MalformedDataException>(() => Membership.Decode(Convert.FromHexString(bytes.Replace(" ", "", StringComparison.Ordinal))));
 
     [Fact]
-    public void Flags_have_their_bits()
+    public void Flags_keep_their_wire_bits()
     {
         var message = new RaftMessage { Kind = RaftMessageKind.AppendReply, From = 1, To = 2, Term = 258, Position = new LogPosition(5, 4), Refused = 9, Round = 3 };
         const string rest = "01 02" + "0000000000000102" + "0000000000000005" + "0000000000000004" + No + "0000000000000009" + "0000000000000003" + "00";
@@ -77,7 +77,7 @@ public sealed class MessageFormatTests
     }
 
     [Fact]
-    public void Every_truncation_and_every_byte_more_is_malformed_and_nothing_else()
+    public void A_truncated_message_or_a_trailing_byte_is_malformed()
     {
         var entry = new RaftEntry(new LogPosition(42, 7), RaftEntryKind.Command, new byte[] { 1, 2 });
         var bytes = Bytes(new RaftMessage { Kind = RaftMessageKind.Append, From = 1, To = 0, Term = 7, Position = new LogPosition(41, 6), Entries = [entry] });

@@ -1,12 +1,12 @@
 namespace Coterie.Raft.Tests;
 
-/// <summary>A member whose disk was lost.</summary>
+/// <summary>Tests a member that has lost its disk.</summary>
 public sealed class PassiveMemberTests
 {
     [Theory]
     [InlineData(true, true)]
     [InlineData(false, false)]
-    public void It_does_not_vote_where_it_may_have_voted_before(bool spends, bool isRefused)
+    public void A_recovered_member_does_not_vote_in_a_term_it_may_have_voted_in(bool spends, bool isRefused)
     {
         var core = Member(RaftRules.All with { SpendsForgottenVotes = spends });
         core.EndPassive(highestTerm: 3);
@@ -16,7 +16,7 @@ public sealed class PassiveMemberTests
     }
 
     [Fact]
-    public void Until_then_it_votes_for_nobody_and_campaigns_for_itself_neither()
+    public void A_passive_member_neither_votes_nor_campaigns()
     {
         var core = Member(RaftRules.All);
         Assert.True(AnswerTo(core, term: 5) is { IsRejected: true, IsPassive: true });

@@ -1,10 +1,10 @@
 namespace Coterie.Raft.Tests;
 
-/// <summary>The small pieces that the core is made of.</summary>
+/// <summary>Tests the small components of the Raft core.</summary>
 public sealed class PiecesTests
 {
     [Fact]
-    public void Common_is_what_a_majority_has()
+    public void The_quorum_index_is_the_highest_that_a_majority_has_reached()
     {
         Assert.Equal(7, Quorum.CommonTo([7]));
         Assert.Equal(3, Quorum.CommonTo([9, 1, 3]));
@@ -14,7 +14,7 @@ public sealed class PiecesTests
     }
 
     [Fact]
-    public void A_member_votes_once_in_a_tally_and_silence_is_no_answer()
+    public void A_tally_counts_each_member_once_and_a_missing_vote_is_not_a_rejection()
     {
         var tally = new VoteTally(Membership.Of(5), 0);
         tally.Count(1, isGranted: false);
@@ -72,7 +72,7 @@ public sealed class PiecesTests
     }
 
     [Fact]
-    public void A_stream_goes_on_before_answers_come_up_to_a_limit()
+    public void Appends_are_pipelined_up_to_the_in_flight_limit()
     {
         var follower = Streaming();
         follower.Sent(2);
@@ -86,7 +86,7 @@ public sealed class PiecesTests
     }
 
     [Fact]
-    public void Entries_that_are_lost_are_sent_again_even_if_the_answers_before_came_twice()
+    public void Lost_entries_are_resent_even_after_duplicate_acknowledgements()
     {
         var follower = Streaming();
         follower.Sent(2);
@@ -104,7 +104,7 @@ public sealed class PiecesTests
     }
 
     [Fact]
-    public void A_follower_that_fetches_the_state_gets_nothing_until_it_has_it()
+    public void A_follower_gets_no_entries_until_it_has_installed_its_snapshot()
     {
         var follower = Streaming();
         follower.AwaitSnapshot(20);
@@ -116,7 +116,7 @@ public sealed class PiecesTests
     }
 
     [Fact]
-    public void A_lost_disk_is_forgotten()
+    public void A_lost_disk_resets_the_progress_of_the_follower()
     {
         var follower = Streaming();
         follower.Forget();
@@ -130,7 +130,7 @@ public sealed class PiecesTests
         return confirmed;
     }
 
-    /// <summary>One whose log matches up to 7.</summary>
+    /// <summary>Creates a follower whose log matches up to index 7.</summary>
     private static FollowerProgress Streaming()
     {
         var follower = new FollowerProgress(next: 8);

@@ -3,8 +3,7 @@ using Coterie.Raft.Tests.Harness;
 namespace Coterie.Raft.Tests;
 
 /// <summary>
-/// A check that finds nothing proves nothing, unless it finds what is there. Each rule is taken away in turn, and the harness must see what breaks, within
-/// so many seeds.
+/// Tests the harness itself: each rule is disabled in turn, and the harness must find a violation within the given number of seeds.
 /// </summary>
 public sealed class PlantedMistakesTests
 {
@@ -30,7 +29,7 @@ public sealed class PlantedMistakesTests
         { nameof(HarnessRules.KnowsThatItsDiskIsLost), 3, 20 },
     };
 
-    /// <summary>Of groups whose members come and go.</summary>
+    /// <summary>The rules that concern membership changes.</summary>
     public static TheoryData<string, int> MistakesWithMembers => new()
     {
         { nameof(RaftRules.ChangesOneByOne), 50 },
@@ -43,7 +42,7 @@ public sealed class PlantedMistakesTests
 
     [Theory]
     [MemberData(nameof(MistakesWithMembers))]
-    public void A_rule_about_members_that_is_taken_away_is_missed(string rule, int seeds)
+    public void Disabling_a_membership_rule_is_detected(string rule, int seeds)
     {
         for (var seed = 0; seed < seeds; seed++)
         {
@@ -59,7 +58,7 @@ public sealed class PlantedMistakesTests
 
     [Theory]
     [MemberData(nameof(Mistakes))]
-    public void A_rule_that_is_taken_away_is_missed(string rule, int members, int seeds)
+    public void Disabling_a_rule_is_detected(string rule, int members, int seeds)
     {
         for (var seed = 0; seed < seeds; seed++)
         {

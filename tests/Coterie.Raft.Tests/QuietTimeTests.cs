@@ -2,7 +2,7 @@ using Coterie.Raft.Tests.Harness;
 
 namespace Coterie.Raft.Tests;
 
-/// <summary>How soon a group is itself again, in ticks.</summary>
+/// <summary>Tests how many ticks a group takes to recover.</summary>
 public sealed class QuietTimeTests
 {
     private const int Seeds = 200;
@@ -31,7 +31,7 @@ public sealed class QuietTimeTests
     }
 
     [Fact]
-    public void A_leader_that_hands_over_is_succeeded_by_its_target_without_a_tick()
+    public void A_leadership_transfer_completes_without_a_tick()
     {
         for (var seed = 0; seed < Seeds; seed++)
         {
@@ -47,7 +47,7 @@ public sealed class QuietTimeTests
     }
 
     [Fact]
-    public void A_member_that_was_cut_off_does_not_unseat_a_leader_that_the_others_hear()
+    public void A_member_that_was_partitioned_does_not_depose_a_healthy_leader()
     {
         for (var seed = 0; seed < Seeds; seed++)
         {

@@ -5,7 +5,7 @@ namespace Coterie.Raft.Tests;
 public sealed class RaftLogTests
 {
     [Fact]
-    public void A_log_with_a_gap_or_a_falling_term_is_refused_with_the_place()
+    public void A_log_with_a_gap_or_a_decreasing_term_is_refused_with_the_position()
     {
         var gap = Assert.Throws<MalformedDataException>(() => new RaftLog(new LogPosition(2, 1), Membership.Of(3), [Entry(4, 1)]));
         Assert.Contains("4@1", gap.Message, StringComparison.Ordinal);
@@ -14,7 +14,7 @@ public sealed class RaftLogTests
     }
 
     [Fact]
-    public void What_is_here_already_stays_when_an_older_message_comes_late()
+    public void A_delayed_append_does_not_truncate_matching_entries()
     {
         var log = Log(1, 1, 1);
         log.Accept([Entry(1, 1), Entry(2, 1)]);
@@ -23,7 +23,7 @@ public sealed class RaftLogTests
     }
 
     [Fact]
-    public void An_entry_of_another_term_gives_way_with_all_behind_it_and_is_to_be_written()
+    public void A_conflicting_entry_truncates_the_log_and_is_not_yet_durable()
     {
         var log = Log(1, 1, 1, 1);
         log.Accept([Entry(2, 1), Entry(3, 2)]);
@@ -44,7 +44,7 @@ public sealed class RaftLogTests
     }
 
     [Fact]
-    public void A_write_of_what_was_replaced_meanwhile_makes_nothing_durable()
+    public void Completing_the_write_of_a_replaced_entry_makes_nothing_durable()
     {
         var log = new RaftLog(default, Membership.Of(3), []);
         log.Append(Entry(1, 1));
@@ -57,7 +57,7 @@ public sealed class RaftLogTests
     }
 
     [Fact]
-    public void Bytes_follow_what_comes_and_what_goes()
+    public void The_byte_count_tracks_added_and_removed_entries()
     {
         var log = Log(1, 1, 1, 1);
         var one = log[1].Bytes;
@@ -74,7 +74,7 @@ public sealed class RaftLogTests
     }
 
     [Fact]
-    public void Only_what_is_applied_and_durable_is_dropped()
+    public void Only_applied_and_durable_entries_are_dropped()
     {
         var log = Log(1, 1, 1);
         Assert.Throws<BrokenInvariantException>(() => log.DropUpTo(1));
@@ -101,7 +101,7 @@ public sealed class RaftLogTests
     }
 
     [Fact]
-    public void A_state_that_the_log_reaches_leaves_what_is_behind_it()
+    public void A_snapshot_that_matches_the_log_keeps_the_later_entries()
     {
         var log = new RaftLog(default, Membership.Of(3), []);
         log.Accept([Entry(1, 1), Entry(2, 1), Entry(3, 1)]);

@@ -4,21 +4,20 @@ using Coterie.Raft.Tests.Harness;
 namespace Coterie.Raft.Tests;
 
 /// <summary>
-/// Groups under every fault that the harness knows, with the invariants looked at after each step. COTERIE_RAFT_TIMES=100 in the environment runs a hundred
-/// times as many seeds.
+/// Runs groups under every fault of the harness and checks the invariants after each step. Set COTERIE_RAFT_TIMES=100 to run a hundred times as many seeds.
 /// </summary>
 public sealed class RandomRunTests
 {
     private const int Steps = 2000;
 
-    // A member joins, learns, votes and goes: that takes its time.
+    // It takes many steps for a member to join, catch up, become a voter and leave.
     private const int StepsWithMembers = 8000;
 
     [Theory]
     [InlineData(1, 60)]
     [InlineData(3, 500)]
     [InlineData(5, 300)]
-    public void A_group_keeps_its_promises_and_comes_to_itself(int members, int seeds)
+    public void A_group_stays_safe_under_faults_and_recovers(int members, int seeds)
     {
         var times = int.Parse(Environment.GetEnvironmentVariable("COTERIE_RAFT_TIMES") ?? "1", CultureInfo.InvariantCulture);
         for (var seed = 0; seed < Tier.Count(seeds / 5, seeds) * times; seed++)
@@ -31,7 +30,7 @@ public sealed class RandomRunTests
     [InlineData(1, 2, 200)]
     [InlineData(3, 2, 500)]
     [InlineData(4, 1, 300)]
-    public void A_group_whose_members_come_and_go_keeps_its_promises(int members, int spares, int seeds)
+    public void A_group_stays_safe_through_membership_changes(int members, int spares, int seeds)
     {
         var times = int.Parse(Environment.GetEnvironmentVariable("COTERIE_RAFT_TIMES") ?? "1", CultureInfo.InvariantCulture);
         for (var seed = 0; seed < Tier.Count(seeds / 5, seeds) * times; seed++)
@@ -41,7 +40,7 @@ public sealed class RandomRunTests
     }
 
     [Fact]
-    public void What_is_rare_about_members_happens()
+    public void The_runs_cover_rare_membership_events()
     {
         var happened = new Dictionary<string, int>();
         for (var seed = 0; seed < 200; seed++)
@@ -61,7 +60,7 @@ public sealed class RandomRunTests
     }
 
     [Fact]
-    public void What_is_rare_happens()
+    public void The_runs_cover_rare_events()
     {
         var happened = new Dictionary<string, int>();
         for (var seed = 0; seed < 200; seed++)

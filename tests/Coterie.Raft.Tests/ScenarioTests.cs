@@ -5,14 +5,13 @@ using Coterie.Raft.Tests.Harness;
 namespace Coterie.Raft.Tests;
 
 /// <summary>
-/// Scenarios, with everything that happens in them on record. With COTERIE_RECORD=1 in the environment they are recorded anew; what changed is then for the
-/// author to explain.
+/// Compares scripted scenarios with their recorded output. Set COTERIE_RECORD=1 to record them again, and explain any difference in the commit.
 /// </summary>
 public sealed class ScenarioTests
 {
     public static TheoryData<string> Names => [.. Directory.GetFiles(Folder(), "*.txt").Select(static file => Path.GetFileNameWithoutExtension(file)).Order(StringComparer.Ordinal)];
 
-    /// <summary>What a scenario must come to grief over, if its rule does not hold.</summary>
+    /// <summary>Each scenario must fail when the rule paired with it is disabled.</summary>
     public static TheoryData<string, string> Rules => new()
     {
         { "figure-8", nameof(RaftRules.CountsCopiesOfItsOwnTermOnly) },
@@ -31,7 +30,7 @@ public sealed class ScenarioTests
 
     [Theory]
     [MemberData(nameof(Names))]
-    public void A_scenario_goes_as_recorded(string name)
+    public void A_scenario_matches_its_recording(string name)
     {
         var isRecording = Environment.GetEnvironmentVariable("COTERIE_RECORD") == "1";
         var file = Path.Combine(isRecording ? SourceFolder() : Folder(), name + ".txt");
@@ -49,7 +48,7 @@ public sealed class ScenarioTests
 
     [Theory]
     [MemberData(nameof(Rules))]
-    public void A_rule_that_is_taken_away_is_missed(string name, string rule)
+    public void Disabling_a_rule_is_detected(string name, string rule)
     {
         var text = File.ReadAllText(Path.Combine(Folder(), name + ".txt"));
         var found = Record.Exception(() => new Scenario(Without.Raft(rule), Without.Owner(rule)).Run(text));

@@ -5,7 +5,7 @@ using static Coterie.Repair.Tests.TestRows;
 
 namespace Coterie.Repair.Tests;
 
-/// <summary>Whole exchanges between two replicas that do as they should.</summary>
+/// <summary>Tests complete repair exchanges between two well-behaved replicas.</summary>
 public sealed class ExchangeTests : IAsyncDisposable
 {
     private readonly ReplicaPair _pair = new();
@@ -28,7 +28,7 @@ public sealed class ExchangeTests : IAsyncDisposable
     [InlineData(1)]
     [InlineData(2_000)]
     [InlineData(20_000)]
-    public async Task Rows_that_one_side_lacks_travel_there_and_no_others(int rows)
+    public async Task Only_rows_missing_on_one_side_are_sent(int rows)
     {
         await BothAsync(Enumerable.Range(0, rows));
         await _pair.Local.WriteAsync((Key(-1), Value(5, "only here")));
@@ -44,7 +44,7 @@ public sealed class ExchangeTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Of_two_versions_the_newer_travels_alone()
+    public async Task Only_the_newer_version_of_a_row_is_sent()
     {
         await BothAsync(Enumerable.Range(0, 500));
         await _pair.Local.WriteAsync((Key(7), Value(90, "newer here")));
@@ -58,7 +58,7 @@ public sealed class ExchangeTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Where_each_has_something_that_the_other_lacks_both_get_it()
+    public async Task Both_sides_are_repaired_if_each_misses_part_of_a_row()
     {
         await BothAsync(Enumerable.Range(0, 500));
         await _pair.Local.WriteAsync((Key(7), Value(90, "a", column: 2)));
@@ -72,14 +72,14 @@ public sealed class ExchangeTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task What_each_side_had_reaches_the_other_even_if_the_row_is_written_again_and_again_meanwhile()
+    public async Task Both_sides_are_repaired_even_if_the_row_keeps_being_written()
     {
         await _pair.Local.WriteAsync((Key(7), Value(90, "a", column: 2)));
         await _pair.Peer.WriteAsync((Key(7), Value(80, "b", column: 3)));
         _pair.Settle();
         var looks = 0;
 
-        // Before each look but the first the driver's row has become the newer one again.
+        // Before each comparison but the first, make the local row the newer one again.
         _pair.Before = (_, verb) =>
         {
             if (verb == Verb.RowDigests && ++looks > 1)
@@ -112,7 +112,7 @@ public sealed class ExchangeTests : IAsyncDisposable
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task A_side_with_nothing_gets_all_without_comparing(bool localIsEmpty)
+    public async Task An_empty_replica_gets_all_rows_without_comparing(bool localIsEmpty)
     {
         var (full, empty) = localIsEmpty ? (_pair.Peer, _pair.Local) : (_pair.Local, _pair.Peer);
         await full.WriteAsync(Enumerable.Range(0, 3_000).Select(static id => (Key(id), Value(1, new string('v', 400)))));
@@ -125,7 +125,7 @@ public sealed class ExchangeTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Who_is_new_gets_all_page_by_page_from_a_side_that_does_not_know_how_much_it_has()
+    public async Task A_new_replica_streams_all_rows_from_a_peer_with_an_unknown_row_count()
     {
         await _pair.Peer.WriteAsync(Enumerable.Range(0, 20_000).Select(static id => (Key(id), Value(1, $"v{id}"))));
         var asked = new List<Verb>();
@@ -140,7 +140,7 @@ public sealed class ExchangeTests : IAsyncDisposable
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task Who_is_new_and_is_written_to_meanwhile_still_gets_all_page_by_page_and_the_other_what_only_it_has(bool localIsNew)
+    public async Task A_new_replica_with_some_writes_still_streams_all_rows_and_sends_back_its_own(bool localIsNew)
     {
         var (known, fresh) = localIsNew ? (_pair.Peer, _pair.Local) : (_pair.Local, _pair.Peer);
         await known.WriteAsync(Enumerable.Range(0, 20_000).Select(static id => (Key(id), Value(1, $"v{id}"))));
@@ -157,7 +157,7 @@ public sealed class ExchangeTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Who_has_lost_little_is_compared_with_and_gets_that_alone()
+    public async Task A_replica_that_lost_few_rows_gets_only_those()
     {
         await BothAsync(Enumerable.Range(0, 20_000));
         await _pair.Peer.WriteAsync((Key(-1), Value(1, "lost")));
@@ -169,7 +169,7 @@ public sealed class ExchangeTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task The_next_page_is_read_while_one_is_written_and_written_after_it()
+    public async Task The_next_page_is_read_ahead_but_pages_are_written_one_at_a_time()
     {
         await _pair.Peer.WriteAsync(Enumerable.Range(0, 20_000).Select(static id => (Key(id), Value(1, $"v{id}"))));
         var (written, inFlight, ahead, scans, lastPage) = (0, 0, 0, 0, 0);
@@ -191,7 +191,7 @@ public sealed class ExchangeTests : IAsyncDisposable
         {
             if (verb == Verb.TreeRepair)
             {
-                // A disk so slow that no write ends before the next page is asked for, if there is one.
+                // Simulate a slow disk: no write completes until the next page, if any, has been requested.
                 written++;
                 SpinWait.SpinUntil(() => written == lastPage || Volatile.Read(ref scans) > written, TimeSpan.FromSeconds(10));
                 inFlight--;
@@ -205,7 +205,7 @@ public sealed class ExchangeTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Where_one_side_has_one_huge_leaf_the_other_says_where_to_cut()
+    public async Task If_one_side_has_one_huge_leaf_the_other_supplies_the_split_points()
     {
         await BothAsync(Enumerable.Range(0, 20_000));
         await _pair.Peer.ReadLeavesAsync();
@@ -218,7 +218,7 @@ public sealed class ExchangeTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task What_is_on_its_way_and_arrives_is_not_sent()
+    public async Task In_flight_writes_that_arrive_in_time_are_not_repaired()
     {
         await BothAsync([50]);
         _pair.Settle();
@@ -239,7 +239,7 @@ public sealed class ExchangeTests : IAsyncDisposable
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task What_does_not_arrive_in_a_moment_is_sent(bool dryRun)
+    public async Task Recent_writes_that_do_not_arrive_in_time_are_repaired(bool dryRun)
     {
         await BothAsync([50]);
         _pair.Settle();
@@ -263,7 +263,7 @@ public sealed class ExchangeTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_row_that_is_written_all_the_time_gets_what_it_lacks_all_the_same()
+    public async Task A_continuously_written_row_still_gets_its_missing_cells()
     {
         await BothAsync(Enumerable.Range(0, 500));
         await _pair.Local.WriteAsync((Key(7), Value(90, "a", column: 2)));
@@ -271,7 +271,7 @@ public sealed class ExchangeTests : IAsyncDisposable
         var timestamp = 100;
         await WriteBothAsync();
 
-        // Never equal when somebody looks: a write is always on its way to the peer.
+        // The rows are never equal when compared, because a write is always in flight to the peer.
         _pair.Before = (_, verb) =>
         {
             if (verb is Verb.RowDifference or Verb.RowFetch)
@@ -283,7 +283,7 @@ public sealed class ExchangeTests : IAsyncDisposable
 
         Assert.Contains(Convert.ToHexString("a"u8), Convert.ToHexString(_pair.Peer.Row(Key(7))!), StringComparison.Ordinal);
 
-        // Now it lacks nothing, and what is on its way is let come by itself.
+        // Now the peer misses only the write in flight, which repair leaves to arrive by itself.
         var before = _pair.Figures.RowsSent;
         await _pair.CompareAsync();
         Assert.Equal(before, _pair.Figures.RowsSent);
@@ -297,7 +297,7 @@ public sealed class ExchangeTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task More_rows_on_their_way_than_are_kept_at_a_time_settle_in_parts()
+    public async Task More_recent_rows_than_the_buffer_holds_are_repaired_in_batches()
     {
         const int Rows = 20_000;
         await BothAsync(Enumerable.Range(0, Rows));
@@ -317,7 +317,7 @@ public sealed class ExchangeTests : IAsyncDisposable
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task A_side_where_all_rows_are_recent_still_is_not_taken_for_empty(bool localIsRecent)
+    public async Task A_replica_with_only_recent_rows_is_not_treated_as_empty(bool localIsRecent)
     {
         await BothAsync(Enumerable.Range(0, 500));
         (localIsRecent ? _pair.Peer : _pair.Local).Settle();

@@ -4,14 +4,14 @@ using static Coterie.Repair.Tests.TestRows;
 
 namespace Coterie.Repair.Tests;
 
-/// <summary>Keys and rows as large as they may be: no message outgrows a frame, and no more is kept in memory than an exchange may keep.</summary>
+/// <summary>With keys and rows of the maximum size, no message may exceed a frame and no exchange may exceed its memory limit.</summary>
 [Integration]
 public sealed class LargeExchangeTests : IAsyncDisposable
 {
     private const int Rows = 160;
     private const int RowBytes = 1024 * 1024;
 
-    /// <summary>What an answer with rows may hold, and the row that it may go over by.</summary>
+    /// <summary>The size limit of a reply with rows, plus the one row by which it may be exceeded.</summary>
     private const int PageBytes = (512 * 1024) + RowBytes + 1024;
 
     private readonly ReplicaPair _pair = new();
@@ -21,7 +21,7 @@ public sealed class LargeExchangeTests : IAsyncDisposable
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task The_longest_keys_travel_in_messages_of_some_megabytes(bool areRecent)
+    public async Task Messages_stay_within_a_few_megabytes_with_the_longest_keys(bool areRecent)
     {
         for (var id = 0; id < Rows; id++)
         {
@@ -42,7 +42,7 @@ public sealed class LargeExchangeTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Large_rows_on_their_way_settle_before_more_are_kept_than_may_be()
+    public async Task Large_recent_rows_are_resolved_before_they_exceed_the_memory_limit()
     {
         await LargeRowsAsync(40);
         var fetched = 0;

@@ -10,7 +10,7 @@ using static Coterie.Repair.Tests.TestRows;
 
 namespace Coterie.Repair.Tests;
 
-/// <summary>A peer whose answers cannot be: the exchange ends with an error that says so, never without an end and never with the node.</summary>
+/// <summary>If a peer sends impossible replies, the exchange must fail with an error. It must never loop forever or stop the node.</summary>
 public sealed class LyingPeerTests : IAsyncDisposable
 {
     private readonly ReplicaPair _pair = new();
@@ -22,7 +22,7 @@ public sealed class LyingPeerTests : IAsyncDisposable
     [InlineData(Verb.RowDifference)]
     [InlineData(Verb.RowFetch)]
     [InlineData(Verb.RowScan)]
-    public async Task Answers_that_are_cut_short_or_too_long_or_noise(Verb verb)
+    public async Task Truncated_overlong_or_garbled_replies_fail_the_exchange(Verb verb)
     {
         await DifferentAsync(peerHasAll: verb == Verb.RowScan);
         foreach (var lie in new Func<byte[], byte[]>[] { static _ => [], static body => body[..^1], static body => [.. body, 1, 2, 3], static body => [.. body.Select(static one => (byte)~one)] })
@@ -33,7 +33,7 @@ public sealed class LyingPeerTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Counts_below_nothing()
+    public async Task A_negative_count_in_a_range_hash_is_malformed()
     {
         await DifferentAsync();
         _pair.Lie = (verb, body) => verb == Verb.TreeHash ? new RangeHashes([new RangeHash(true, 1, -5, false)], 1).ToBytes() : body;
@@ -44,7 +44,7 @@ public sealed class LyingPeerTests : IAsyncDisposable
     [InlineData(Verb.TreeHash)]
     [InlineData(Verb.RowDifference)]
     [InlineData(Verb.RowScan)]
-    public async Task More_rows_read_than_anybody_can_read(Verb verb)
+    public async Task An_impossible_count_of_rows_read_is_malformed(Verb verb)
     {
         await DifferentAsync(peerHasAll: verb == Verb.RowScan);
         _pair.Lie = (asked, body) => asked != verb ? body
@@ -59,7 +59,7 @@ public sealed class LyingPeerTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task The_same_row_twice()
+    public async Task A_duplicate_row_is_malformed()
     {
         await DifferentAsync();
         var row = new RowSummary(Key(1), 99, 1, false, false);
@@ -68,7 +68,7 @@ public sealed class LyingPeerTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Rows_that_are_fewer_than_none()
+    public async Task A_negative_count_of_fetched_rows_is_malformed()
     {
         await DifferentAsync();
         _pair.Lie = (verb, body) => verb == Verb.RowFetch ? [0xFF, 0xFF, 0xFF, 0xFF, 0x0F] : body;
@@ -76,7 +76,7 @@ public sealed class LyingPeerTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Rows_that_were_not_asked_for()
+    public async Task An_unrequested_row_is_malformed_and_not_stored()
     {
         await DifferentAsync();
         _pair.Lie = (verb, body) => verb == Verb.RowFetch ? Body(static writer =>
@@ -89,7 +89,7 @@ public sealed class LyingPeerTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Hashes_that_never_agree()
+    public async Task The_exchange_ends_even_if_hashes_never_match()
     {
         await BothAsync(3_000);
         await _pair.Local.ReadLeavesAsync();
@@ -110,7 +110,7 @@ public sealed class LyingPeerTests : IAsyncDisposable
 
     [Fact]
     [Integration]
-    public async Task Ranges_that_are_cut_for_ever()
+    public async Task Endless_row_summary_pages_fail_the_exchange()
     {
         await DifferentAsync(rows: 3);
         _pair.Lie = (verb, body) => verb == Verb.RowDifference ? new RowDifference([], new RowSummaries(AlwaysFurther(), [], 0)).ToBytes() : body;
@@ -119,7 +119,7 @@ public sealed class LyingPeerTests : IAsyncDisposable
 
     [Fact]
     [Integration]
-    public async Task Bounds_without_end()
+    public async Task Endless_range_splits_fail_the_exchange()
     {
         await DifferentAsync(rows: 3);
         _pair.Lie = (verb, body) => verb switch
@@ -132,14 +132,14 @@ public sealed class LyingPeerTests : IAsyncDisposable
 
         static byte[] Hashes(byte[] body)
         {
-            // Different in the last of the ranges alone, so that always the same one is cut.
+            // Only the last range differs, so that the same range is split every time.
             var count = (int)new ByteReader(body.AsSpan(sizeof(long))).ReadVariable();
             return new RangeHashes([.. Enumerable.Range(0, count).Select(i => new RangeHash(true, 1, i == count - 1 ? long.MaxValue : 0, HasRecent: true))], 0).ToBytes();
         }
     }
 
     [Fact]
-    public async Task Bounds_out_of_order()
+    public async Task Unordered_split_bounds_are_malformed()
     {
         await DifferentAsync();
         _pair.Lie = (verb, body) => verb switch
@@ -152,7 +152,7 @@ public sealed class LyingPeerTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Pages_without_rows_that_go_on_for_ever()
+    public async Task Endless_empty_pages_are_malformed()
     {
         await DifferentAsync(peerHasAll: true);
         _pair.Asked = (verb, request) =>
@@ -172,7 +172,7 @@ public sealed class LyingPeerTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_page_that_says_more_rows_than_it_has()
+    public async Task A_page_that_claims_more_rows_than_it_holds_is_malformed()
     {
         await DifferentAsync(peerHasAll: true);
         _pair.Lie = static (verb, body) => verb != Verb.RowScan ? body : Body(static writer =>
@@ -187,7 +187,7 @@ public sealed class LyingPeerTests : IAsyncDisposable
     private readonly Queue<byte[]> _cuts = [];
     private int _further;
 
-    /// <summary>A key behind all that were given before, and before all rows but a few.</summary>
+    /// <summary>Returns a key after all those returned before, and before nearly all rows.</summary>
     private byte[] AlwaysFurther()
     {
         var key = new byte[16];

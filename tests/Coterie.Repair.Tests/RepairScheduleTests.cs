@@ -22,7 +22,7 @@ public sealed class RepairScheduleTests
     private readonly RepairSchedule _schedule = new(Node(1), Options);
 
     [Fact]
-    public void What_is_new_is_due_at_once_and_what_was_compared_an_interval_later()
+    public void A_new_target_is_due_at_once_and_a_compared_one_an_interval_later()
     {
         Update(At(0), First);
         Assert.Equal(First, Next(At(0)));
@@ -32,7 +32,7 @@ public sealed class RepairScheduleTests
     }
 
     [Fact]
-    public void What_failed_is_due_again_soon()
+    public void A_failed_target_is_due_again_soon()
     {
         Update(At(0), First);
         _schedule.Ended(First, succeeded: false, At(3));
@@ -41,7 +41,7 @@ public sealed class RepairScheduleTests
     }
 
     [Fact]
-    public void What_has_waited_longest_is_next()
+    public void The_longest_overdue_target_is_next()
     {
         Update(At(0), First, Second, Third);
         _schedule.Ended(First, true, At(10));
@@ -55,7 +55,7 @@ public sealed class RepairScheduleTests
     }
 
     [Fact]
-    public void One_that_fails_again_and_again_does_not_keep_the_others_from_their_turn()
+    public void A_target_that_keeps_failing_does_not_starve_the_others()
     {
         Update(At(0), First, Second);
         for (var now = 0; now < 10; now++)
@@ -75,7 +75,7 @@ public sealed class RepairScheduleTests
     }
 
     [Fact]
-    public void A_dead_peer_is_not_compared_with_and_the_others_are()
+    public void Only_live_peers_are_compared()
     {
         Update(At(0), First, Third);
         Assert.Equal(Third, _schedule.Next(At(0), peer => peer == Third.Peer));
@@ -83,7 +83,7 @@ public sealed class RepairScheduleTests
     }
 
     [Fact]
-    public void A_peer_that_has_come_back_is_compared_with_soon_and_not_at_once()
+    public void A_returning_peer_is_compared_after_a_short_delay()
     {
         Update(At(0), First, Second, Third);
         _schedule.Ended(First, true, At(0));
@@ -97,7 +97,7 @@ public sealed class RepairScheduleTests
     }
 
     [Fact]
-    public void A_return_never_puts_off_what_was_due_before()
+    public void A_returning_peer_never_postpones_a_due_target()
     {
         Update(At(0), First);
         _schedule.Returned(First.Peer, At(0));
@@ -105,7 +105,7 @@ public sealed class RepairScheduleTests
     }
 
     [Fact]
-    public void What_is_gone_is_forgotten_and_what_stays_keeps_its_time()
+    public void Removed_targets_are_forgotten_and_the_others_keep_their_due_time()
     {
         Update(At(0), First, Second);
         _schedule.Ended(First, true, At(0));
@@ -117,7 +117,7 @@ public sealed class RepairScheduleTests
     }
 
     [Fact]
-    public void Who_is_new_compares_with_who_leaves_first_then_with_a_majority_and_with_the_others_later()
+    public void A_joining_node_compares_with_the_leaving_node_then_a_majority_and_the_rest_later()
     {
         var targets = Joining(peers: [2, 3, 4], leaving: 3);
         Update(At(0), targets);
@@ -126,16 +126,16 @@ public sealed class RepairScheduleTests
         Assert.Equal([Node(2), Node(3), Node(4)], ComparedAt(At(60)));
     }
 
-    /// <summary>The first sends all rows, the others what has changed.</summary>
+    /// <summary>The first peer sends all rows, the others only differences.</summary>
     [Fact]
-    public void Who_is_new_copies_from_the_nearest()
+    public void A_joining_node_copies_from_the_nearest_peer()
     {
         Update(At(0), [.. Joining(peers: [2, 3, 4], leaving: 3).Select(static target => target with { Distance = target.Peer == Node(4) ? 0 : 2 })]);
         Assert.Equal([Node(4), Node(3)], ComparedAt(At(0)));
     }
 
     [Fact]
-    public void Who_is_new_waits_for_another_that_fetches_the_rows_for_both()
+    public void A_joining_node_waits_for_the_relay_that_fetches_rows_for_both()
     {
         var group = new ReplicaGroup([.. new[] { 1, 2, 3, 5 }.Select(Node)], [new TokenSpan(Token.Minimum, new Token(0))]) { Joining = [Node(1), Node(5)], Leaving = [Node(3)] };
         var forerunner = Of(9, group, 5) with { IsRelay = true };
@@ -154,7 +154,7 @@ public sealed class RepairScheduleTests
     }
 
     [Fact]
-    public void Who_is_new_compares_with_another_where_one_does_not_answer()
+    public void A_joining_node_substitutes_another_peer_for_a_dead_one()
     {
         Update(At(0), Joining(peers: [2, 3, 4], leaving: 3));
         Assert.Equal([Node(3), Node(4)], ComparedAt(At(0), dead: Node(2)));
@@ -163,7 +163,7 @@ public sealed class RepairScheduleTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void What_does_not_count_for_ranges_that_move_is_still_awaited_and_tried_again_soon(bool succeeded)
+    public void A_comparison_that_did_not_count_towards_a_range_move_stays_awaited_and_is_retried_soon(bool succeeded)
     {
         Update(At(0), Joining(peers: [2, 3, 4], leaving: 3));
         var first = Next(At(0))!;
@@ -176,7 +176,7 @@ public sealed class RepairScheduleTests
     }
 
     [Fact]
-    public void Ranges_that_move_come_before_what_has_waited_longer()
+    public void Moving_ranges_take_priority_over_overdue_targets()
     {
         Update(At(0), First);
         var targets = Joining(peers: [2, 3, 4], leaving: 3);
@@ -185,7 +185,7 @@ public sealed class RepairScheduleTests
     }
 
     [Fact]
-    public void Those_that_have_kept_moving_ranges_all_along_compare_an_interval_later()
+    public void Existing_replicas_of_a_moving_range_compare_an_interval_later()
     {
         var target = Moving(peer: 2, nodes: [1, 2, 3, 4], joining: 4, leaving: 3);
         Update(At(0), target);
@@ -206,13 +206,13 @@ public sealed class RepairScheduleTests
     private static RepairTarget Of(uint table, ReplicaGroup group, int peer) =>
         new(new TableSchema("ks", $"t{table}", Guid.Empty, new StorageId(table), [], TableOptions.Default), group, Node(peer));
 
-    /// <summary>Node 1 is new, and has these to compare with.</summary>
+    /// <summary>Creates the targets of node 1, which is joining, for the given peers.</summary>
     private static RepairTarget[] Joining(int[] peers, int leaving) => [.. peers.Select(peer => Moving(peer, [1, .. peers], joining: 1, leaving))];
 
     private static RepairTarget Moving(int peer, int[] nodes, int joining, int leaving) =>
         Of(9, new ReplicaGroup([.. nodes.Select(Node)], [new TokenSpan(Token.Minimum, new Token(0))]) { Joining = [Node(joining)], Leaving = [Node(leaving)] }, peer);
 
-    /// <summary>With whom, one after the other, each to an end that counts.</summary>
+    /// <summary>Completes every due comparison successfully and returns the peers in order.</summary>
     private List<NodeId> ComparedAt(TimeSpan now, NodeId? dead = null)
     {
         var peers = new List<NodeId>();

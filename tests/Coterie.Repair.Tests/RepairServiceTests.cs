@@ -14,7 +14,7 @@ public sealed class RepairServiceTests
     private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(30);
 
     [Fact]
-    public async Task What_breaks_one_comparison_is_its_failure_and_stops_neither_the_others_nor_the_node()
+    public async Task An_error_in_one_comparison_stops_neither_the_others_nor_the_node()
     {
         Exception? broken = null;
         await using var service = Create(new Broken(new BrokenRequestException("a body of 70 MB")), exception => broken = exception);
@@ -80,7 +80,7 @@ public sealed class RepairServiceTests
         public void SendTo(IPEndPoint target, Verb verb, ReadOnlySpan<byte> body, TimeSpan timeout, IReplySink sink, int slot) => throw exception;
     }
 
-    /// <summary>So that what has failed is not tried again.</summary>
+    /// <summary>Reports all peers as down, so that failed comparisons are not retried.</summary>
     private sealed class NobodyAlive : ILiveness
     {
         public event Action<NodeId, bool>? Changed

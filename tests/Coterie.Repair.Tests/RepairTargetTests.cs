@@ -42,7 +42,7 @@ public sealed class RepairTargetTests
     }
 
     [Fact]
-    public void A_target_is_called_the_same_from_one_epoch_to_the_next_and_differently_after_a_truncation()
+    public void A_target_keeps_its_key_across_epochs_but_not_across_a_truncation()
     {
         var view = new View(Cluster(3, 3));
         var maps = new ReplicaMaps(view, "dc1");

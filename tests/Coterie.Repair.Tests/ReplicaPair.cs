@@ -14,7 +14,7 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Coterie.Repair.Tests;
 
-/// <summary>Two replicas of one table and the messages between them, which a test can bend.</summary>
+/// <summary>Two replicas of one table, whose messages a test can intercept.</summary>
 internal sealed class ReplicaPair : IMetadataView, IMessenger, IAsyncDisposable
 {
     private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(60);
@@ -46,26 +46,26 @@ internal sealed class ReplicaPair : IMetadataView, IMessenger, IAsyncDisposable
 
     public FakeTimeProvider Time { get; } = new();
 
-    /// <summary>The replica that drives.</summary>
+    /// <summary>The replica that drives the exchange.</summary>
     public TestReplica Local { get; }
 
     public TestReplica Peer { get; }
 
     public ExchangeFigures Figures { get; } = new();
 
-    /// <summary>Puts another answer in the place of the peer's.</summary>
+    /// <summary>Replaces the peer's reply.</summary>
     public Func<Verb, byte[], byte[]>? Lie { get; set; }
 
     /// <summary>Called before each request is handled.</summary>
     public Action<NodeId, Verb>? Before { get; set; }
 
-    /// <summary>Shown each request to the peer before it is answered.</summary>
+    /// <summary>Called with each request to the peer before it is answered.</summary>
     public Action<Verb, byte[]>? Asked { get; set; }
 
-    /// <summary>Awaited when an exchange waits, before it goes on.</summary>
+    /// <summary>Awaited whenever the exchange waits, before it continues.</summary>
     public Func<Task>? Waiting { get; set; }
 
-    /// <summary>Shown how many bytes each answer has, and whose it is.</summary>
+    /// <summary>Called with the sender, verb and size of each reply.</summary>
     public Action<NodeId, Verb, int>? Answered { get; set; }
 
     public int Requests { get; private set; }
@@ -75,8 +75,8 @@ internal sealed class ReplicaPair : IMetadataView, IMessenger, IAsyncDisposable
 
     public bool IsPeer(NodeId node) => node == PeerId;
 
-    /// <param name="cut">Formation time in milliseconds; tombstones from before it are compared even where they are recent.</param>
-    /// <param name="withRecent">One of the two has lost writes, or is new.</param>
+    /// <param name="cut">A mutation creation time in milliseconds. Older tombstones are compared even in recently written rows.</param>
+    /// <param name="withRecent">Whether one of the replicas is new or has lost writes.</param>
     public Task CompareAsync(bool dryRun = false, long cut = 0, bool withRecent = false)
     {
         var group = new ReplicaGroup([LocalId, PeerId], [new TokenSpan(Token.Minimum, new Token(long.MaxValue))]);

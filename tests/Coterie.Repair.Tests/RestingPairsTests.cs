@@ -20,7 +20,7 @@ public sealed class RestingPairsTests
     }
 
     [Fact]
-    public void A_pair_rests_after_three_exchanges_that_had_nothing_to_do()
+    public void A_pair_becomes_idle_after_three_exchanges_without_work()
     {
         Exchange(2);
         Assert.False(_pairs.IsAtRest(_target, Marks, Now));
@@ -29,7 +29,7 @@ public sealed class RestingPairsTests
     }
 
     [Fact]
-    public void A_write_on_either_side_or_a_start_of_either_ends_the_rest()
+    public void A_write_or_restart_on_either_side_ends_the_idle_state()
     {
         Exchange(3);
         Assert.False(_pairs.IsAtRest(_target, Marks with { Mine = 11 }, Now));
@@ -40,7 +40,7 @@ public sealed class RestingPairsTests
     }
 
     [Fact]
-    public void An_exchange_that_found_a_difference_or_other_marks_begins_the_count_anew()
+    public void A_difference_or_changed_marks_reset_the_idle_count()
     {
         Exchange(3);
         _pairs.Exchanged(_target, Marks, hadNothingToDo: false, Now);
@@ -53,7 +53,7 @@ public sealed class RestingPairsTests
     }
 
     [Fact]
-    public void After_a_tenth_of_the_grace_there_is_another_exchange()
+    public void An_idle_pair_is_compared_again_after_a_tenth_of_gc_grace()
     {
         Exchange(3);
         var tenth = _target.Table.Options.GcGrace / 10;
@@ -62,7 +62,7 @@ public sealed class RestingPairsTests
     }
 
     [Fact]
-    public void Marks_are_of_tables_that_both_say_are_settled()
+    public void A_pair_has_marks_only_for_tables_that_both_sides_report()
     {
         var mine = new TableMarks(1, new Dictionary<uint, long> { [7] = 10, [8] = 11 });
         var theirs = TableMarks.Read(new TableMarks(2, new Dictionary<uint, long> { [7] = 20 }).ToBytes());

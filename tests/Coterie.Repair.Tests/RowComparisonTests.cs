@@ -8,7 +8,7 @@ public sealed class RowComparisonTests
     private const byte A = 1, B = 2, C = 3;
 
     [Fact]
-    public void A_row_that_one_side_lacks_goes_there()
+    public void A_row_is_sent_to_the_side_that_is_missing_it()
     {
         var transfers = Compare([Row(A, 5), Row(B, 5)], [0, 1], [Row(C, 5)]);
         AssertNames([A, B], [C], [], transfers);
@@ -17,14 +17,14 @@ public sealed class RowComparisonTests
     [Theory]
     [InlineData(9, 5, true, false)]
     [InlineData(5, 9, false, true)]
-    public void Of_two_versions_the_newer_travels_and_is_looked_at_again(long mine, long theirs, bool toPeer, bool toLocal)
+    public void The_newer_version_is_sent_and_the_row_is_compared_again(long mine, long theirs, bool toPeer, bool toLocal)
     {
         var transfers = Compare([Row(A, mine)], [0], [Row(A, theirs)]);
         AssertNames(toPeer ? [A] : [], toLocal ? [A] : [], [A], transfers);
     }
 
     [Fact]
-    public void Two_versions_of_one_time_travel_in_both_directions_at_once()
+    public void Versions_with_equal_timestamps_are_sent_in_both_directions()
     {
         AssertNames([A], [A], [], Compare([Row(A, 5)], [0], [Row(A, 5)]));
     }
@@ -32,7 +32,7 @@ public sealed class RowComparisonTests
     [Theory]
     [InlineData(9, 5)]
     [InlineData(5, 9)]
-    public void At_the_second_look_each_gets_what_the_other_has_and_there_is_no_third(long mine, long theirs)
+    public void The_second_comparison_sends_in_both_directions_and_is_the_last(long mine, long theirs)
     {
         AssertNames([A], [A], [], Compare([Row(A, mine)], [0], [Row(A, theirs)], again: true));
     }
@@ -40,13 +40,13 @@ public sealed class RowComparisonTests
     [Theory]
     [InlineData(true, false)]
     [InlineData(false, true)]
-    public void A_row_written_a_moment_ago_on_either_side_waits(bool mineIsRecent, bool theirsIsRecent)
+    public void A_row_recently_written_on_either_side_is_deferred(bool mineIsRecent, bool theirsIsRecent)
     {
         AssertNames([], [], [], Compare([Row(A, 9, mineIsRecent)], [0], [Row(A, 5, theirsIsRecent)]), waiting: [A]);
     }
 
     [Fact]
-    public void So_is_one_that_the_other_side_lacks()
+    public void A_recent_row_missing_on_the_other_side_is_deferred()
     {
         AssertNames([], [], [], Compare([Row(A, 9, isRecent: true)], [0], [Row(B, 9, isRecent: true)]), waiting: [A, B]);
     }
@@ -54,27 +54,27 @@ public sealed class RowComparisonTests
     [Theory]
     [InlineData(true, false)]
     [InlineData(false, true)]
-    public void A_tombstone_from_before_the_cut_travels_though_it_is_recent(bool mine, bool theirs)
+    public void A_tombstone_from_before_the_cut_is_sent_even_in_a_recent_row(bool mine, bool theirs)
     {
         var transfers = Compare([Row(A, 9, isRecent: true, hasOldTombstone: mine)], [0], [Row(A, 5, isRecent: true, hasOldTombstone: theirs)]);
         AssertNames([A], [], [A], transfers);
     }
 
     [Fact]
-    public void Such_a_tombstone_goes_to_a_side_that_has_nothing()
+    public void A_tombstone_from_before_the_cut_is_sent_to_a_side_without_the_row()
     {
         var transfers = Compare([Row(A, 9, isRecent: true, hasOldTombstone: true)], [0], [Row(B, 9, isRecent: true, hasOldTombstone: true)]);
         AssertNames([A], [B], [], transfers);
     }
 
     [Fact]
-    public void Rows_that_the_other_side_has_alike_stay()
+    public void Identical_rows_are_not_sent()
     {
         AssertNames([B], [], [], Compare([Row(A, 5), Row(B, 5), Row(C, 5)], [1], []));
     }
 
     [Fact]
-    public void At_the_second_look_it_does_not_matter_that_rows_are_recent()
+    public void The_second_comparison_does_not_defer_recent_rows()
     {
         var transfers = Compare([Row(A, 9, isRecent: true)], [0], [Row(A, 5, isRecent: true), Row(B, 5, isRecent: true)], again: true);
         AssertNames([A], [A, B], [], transfers);

@@ -15,7 +15,7 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Coterie.Repair.Tests;
 
-/// <summary>What one node has of what an exchange asks: engine, writer, leaves and handlers, all real but for the disk.</summary>
+/// <summary>The parts of a node that an exchange uses: engine, writer, Merkle leaves and handlers. Only the disk is fake.</summary>
 internal sealed class TestReplica : IAsyncDisposable
 {
     private readonly MerkleHandler _trees;
@@ -72,7 +72,7 @@ internal sealed class TestReplica : IAsyncDisposable
         Assert.Equal(WriteResult.Durable, await write.Result.Task.WaitAsync(TimeSpan.FromSeconds(30)));
     }
 
-    /// <summary>Nothing that was written before is recent any more.</summary>
+    /// <summary>Advances the clock until no earlier write counts as recent.</summary>
     public void Settle()
     {
         Leaves.Tick();
@@ -82,7 +82,7 @@ internal sealed class TestReplica : IAsyncDisposable
         Leaves.Tick();
     }
 
-    /// <summary>Lets the keeper read leaves, in its own time, until all are clean.</summary>
+    /// <summary>Runs the Merkle tree builder until all leaves are clean.</summary>
     public async Task ReadLeavesAsync()
     {
         await using var keeper = new MerkleTreeBuilder(

@@ -9,7 +9,7 @@ using Coterie.Model.Time;
 
 namespace Coterie.Repair.Tests;
 
-/// <summary>Rows of a table with one partition for each row, as the engine keeps them.</summary>
+/// <summary>Builds rows in storage format for a table with one row per partition.</summary>
 internal static class TestRows
 {
     public static readonly StorageId Table = new(7);
@@ -18,7 +18,7 @@ internal static class TestRows
 
     public static byte[] Key(StorageId table, int id) => Key(table, id, partitionKeyBytes: sizeof(int));
 
-    /// <summary>The longest partition key there is, of zeros but for its end: it takes twice as many bytes.</summary>
+    /// <summary>Builds a key with a partition key of the maximum length. It is almost all zeros, which doubles its encoded size.</summary>
     public static byte[] LongKey(int id) => Key(Table, id, Limits.PartitionKeyBytesMax);
 
     private static byte[] Key(StorageId table, int id, int partitionKeyBytes)
@@ -31,7 +31,7 @@ internal static class TestRows
         return destination.WrittenSpan.ToArray();
     }
 
-    /// <param name="column">Rows with values in different columns are parts of one row.</param>
+    /// <param name="column">Values written to different columns merge into one row.</param>
     public static byte[] Value(long timestamp, string value, int column = 1)
     {
         var destination = new ArrayBufferWriter<byte>();
@@ -43,7 +43,7 @@ internal static class TestRows
         return destination.WrittenSpan.ToArray();
     }
 
-    /// <param name="deletedAt">Milliseconds since 1970: what the cut of an exchange is compared with.</param>
+    /// <param name="deletedAt">Milliseconds since 1970. An exchange compares this time with its cut.</param>
     public static byte[] Deletion(long timestamp, long deletedAt)
     {
         var destination = new ArrayBufferWriter<byte>();

@@ -13,7 +13,7 @@ public sealed class TokenLanesTests
     [InlineData(4, 10L, 1_000L, 2_000L, 2_010L, 2_020L, 2_030L)]
     [InlineData(3, 0L, 3L)]
     [InlineData(4, 0L, 1L, 7L, 8L)]
-    public void Every_token_is_in_one_part_and_all_parts_have_about_as_many(int lanes, params long[] bounds)
+    public void Lanes_cover_each_token_once_and_have_about_equal_width(int lanes, params long[] bounds)
     {
         var ranges = bounds.Chunk(2).Select(static pair => new TokenSpan(new Token(pair[0]), new Token(pair[1]))).ToList();
 

@@ -6,7 +6,7 @@ using static Coterie.Repair.Tests.TestRows;
 
 namespace Coterie.Repair.Tests;
 
-/// <summary>Two trees looked at from the whole down to a row, as somebody does who wants to see the difference.</summary>
+/// <summary>Tests drilling down two Merkle trees from the root to a row, as a user does to find a difference.</summary>
 public sealed class TreeInspectionTests : IAsyncDisposable
 {
     private readonly ReplicaPair _pair = new();
@@ -18,7 +18,7 @@ public sealed class TreeInspectionTests : IAsyncDisposable
     [Theory]
     [InlineData(1)]
     [InlineData(3_000)]
-    public async Task The_way_down_leads_to_the_one_row_that_differs(int rows)
+    public async Task Drilling_down_finds_the_one_row_that_differs(int rows)
     {
         await BothAsync(rows);
         await _pair.Peer.WriteAsync((Key(0), Value(90, "newer there")));
@@ -45,7 +45,7 @@ public sealed class TreeInspectionTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Equal_replicas_have_equal_parts_and_nothing_is_changed_by_looking()
+    public async Task Equal_replicas_have_equal_parts()
     {
         await BothAsync(2_000);
         await ReadLeavesAsync();
@@ -59,13 +59,13 @@ public sealed class TreeInspectionTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_row_that_nobody_has_is_none_on_both()
+    public async Task A_missing_row_is_null_on_both_sides()
     {
         Assert.Equal((null, null), await _pair.Inspect().RowAsync(Key(5), Cancel));
     }
 
     [Fact]
-    public async Task A_peer_that_talks_nonsense_is_not_believed()
+    public async Task A_garbled_reply_from_the_peer_is_malformed()
     {
         await BothAsync(3);
         _pair.Lie = static (_, _) => [1, 2, 3];
@@ -74,7 +74,7 @@ public sealed class TreeInspectionTests : IAsyncDisposable
     }
 
     [Fact]
-    public void Of_many_rows_that_differ_some_are_named_and_all_are_counted()
+    public void Differing_rows_are_all_counted_but_listed_only_up_to_a_limit()
     {
         var left = Enumerable.Range(0, 9).Select(static i => Summary(i, 1)).ToList();
         var right = Enumerable.Range(1, 9).Select(static i => Summary(i, i == 5 ? 1UL : 2UL)).ToList();
@@ -89,7 +89,7 @@ public sealed class TreeInspectionTests : IAsyncDisposable
     [InlineData(1, 1)]
     [InlineData(4, 4)]
     [InlineData(17, 4)]
-    public void Pieces_are_put_together_without_a_gap(int count, int expected)
+    public void Adjacent_ranges_are_grouped_without_gaps(int count, int expected)
     {
         var pieces = Enumerable.Range(0, count).Select(static i => new KeyRange([(byte)i], [(byte)(i + 1)])).ToList();
 
@@ -102,7 +102,7 @@ public sealed class TreeInspectionTests : IAsyncDisposable
     }
 
     [Fact]
-    public void What_one_does_not_know_is_not_equal()
+    public void An_unknown_hash_never_compares_equal()
     {
         var known = new RangeHash(true, 7, 1, false);
         Assert.False(new TreePart(default, known, RangeHash.Unknown).IsEqual);

@@ -20,7 +20,7 @@ public sealed class WaitQueueHandlerTests : IReplyChannel
     public WaitQueueHandlerTests() => _host = new WaitQueueHandler(_time);
 
     [Fact]
-    public void Turns_go_by_arrival_within_each_line_and_pass_over_who_has_left()
+    public void Each_queue_grants_its_lock_in_arrival_order_and_skips_waiters_that_left()
     {
         Join(1);
         Join(2);
@@ -35,7 +35,7 @@ public sealed class WaitQueueHandlerTests : IReplyChannel
     }
 
     [Fact]
-    public void A_turn_that_nobody_ends_lapses_and_so_does_a_place_whose_request_is_over()
+    public void An_unreleased_lock_expires_and_so_does_a_waiter_whose_request_timed_out()
     {
         Join(1);
         Join(2, patienceSeconds: 1);
@@ -46,7 +46,7 @@ public sealed class WaitQueueHandlerTests : IReplyChannel
     }
 
     [Fact]
-    public void Who_finds_no_room_is_told_so_at_once()
+    public void A_full_queue_replies_overloaded_at_once()
     {
         for (var number = 0; number <= Limits.WaitQueueEntriesMax; number++)
         {

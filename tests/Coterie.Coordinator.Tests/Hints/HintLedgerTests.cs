@@ -12,7 +12,7 @@ public sealed class HintLedgerTests
     private static readonly HintOptions Options = new() { Window = TimeSpan.FromHours(3), BytesMax = 1_000, BytesPerTargetMax = 600, BytesPerSecond = 1 };
 
     [Fact]
-    public void Places_rise_over_everything_even_if_the_clock_goes_back()
+    public void Positions_strictly_increase_even_if_the_clock_goes_back()
     {
         var ledger = new HintLedger(Options);
         var places = new List<ulong>();
@@ -26,7 +26,7 @@ public sealed class HintLedgerTests
     }
 
     [Fact]
-    public void Places_are_behind_those_that_the_store_had_at_the_start()
+    public void New_positions_follow_those_loaded_from_the_store()
     {
         var ledger = new HintLedger(Options);
         ledger.Load([new HintsOfTarget(One, 2, 100, 99_000_000, OldestCreated: 5)]);
@@ -36,7 +36,7 @@ public sealed class HintLedgerTests
     }
 
     [Fact]
-    public void The_cap_of_a_target_and_the_cap_of_all_hold_exactly()
+    public void The_per_target_and_total_size_caps_are_exact()
     {
         var ledger = new HintLedger(Options);
         Assert.Null(ledger.TryTake(One, 600, 0, 0, out _));
@@ -49,7 +49,7 @@ public sealed class HintLedgerTests
     }
 
     [Fact]
-    public void What_was_there_before_a_restart_counts_against_the_caps()
+    public void Hints_from_before_a_restart_count_against_the_caps()
     {
         var ledger = new HintLedger(Options);
         ledger.Load([new HintsOfTarget(One, 3, 590, 1, OldestCreated: 0)]);
@@ -58,7 +58,7 @@ public sealed class HintLedgerTests
     }
 
     [Fact]
-    public void A_target_that_is_down_for_longer_than_the_window_gets_no_more_until_it_is_back()
+    public void A_target_down_longer_than_the_hint_window_gets_no_hints_until_it_is_back()
     {
         var ledger = new HintLedger(Options);
         ledger.Down(One, 0);
@@ -83,7 +83,7 @@ public sealed class HintLedgerTests
     }
 
     [Fact]
-    public void A_mutation_formed_before_the_window_gets_none()
+    public void A_mutation_older_than_the_hint_window_gets_no_hint()
     {
         var ledger = new HintLedger(Options);
         Assert.Equal(HintDrop.Window, ledger.TryTake(One, 1, formed: 0, now: (3 * Hour) + 1, out _));
@@ -92,11 +92,11 @@ public sealed class HintLedgerTests
     }
 
     [Fact]
-    public void A_window_of_nothing_means_no_hints() =>
+    public void A_zero_window_disables_hints() =>
         Assert.Equal(HintDrop.Off, new HintLedger(Options with { Window = TimeSpan.Zero }).TryTake(One, 1, 0, 0, out _));
 
     [Fact]
-    public void More_is_never_taken_away_than_there_is()
+    public void Counts_and_sizes_never_drop_below_zero()
     {
         var ledger = new HintLedger(Options);
         Assert.Null(ledger.TryTake(One, 5, 0, 0, out _));

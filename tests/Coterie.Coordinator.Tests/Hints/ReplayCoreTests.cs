@@ -6,7 +6,7 @@ namespace Coterie.Coordinator.Tests.Hints;
 public sealed class ReplayCoreTests
 {
     [Fact]
-    public void Hints_are_sent_in_order_and_no_more_at_a_time_than_may_be()
+    public void Hints_are_sent_in_order_within_the_in_flight_window()
     {
         var core = new ReplayCore(8);
         core.Begin(Hints(5));
@@ -17,7 +17,7 @@ public sealed class ReplayCoreTests
     }
 
     [Fact]
-    public void A_replica_that_takes_everything_is_sent_more_at_a_time_up_to_the_limit()
+    public void The_window_grows_to_its_limit_while_the_replica_accepts_everything()
     {
         var core = new ReplayCore(8);
         var windows = new List<int>();
@@ -34,7 +34,7 @@ public sealed class ReplayCoreTests
     [InlineData(ReplyStatus.Overloaded)]
     [InlineData(ReplyStatus.Timeout)]
     [InlineData(ReplyStatus.Unreachable)]
-    public void Trouble_stops_the_chunk_halves_the_pace_and_keeps_everything_from_there_on(ReplyStatus trouble)
+    public void An_error_stops_the_chunk_halves_the_window_and_keeps_the_remaining_hints(ReplyStatus trouble)
     {
         var core = new ReplayCore(4);
         Play(core, 2, static _ => ReplyStatus.Ok);
@@ -47,7 +47,7 @@ public sealed class ReplayCoreTests
     }
 
     [Fact]
-    public void Only_the_head_is_forgotten_whatever_was_taken_behind_it()
+    public void Only_hints_before_the_first_failure_are_deleted()
     {
         var core = new ReplayCore(4);
         var (end, _) = Play(core, 4, static index => index == 1 ? ReplyStatus.Failed : ReplyStatus.Ok);
@@ -56,14 +56,14 @@ public sealed class ReplayCoreTests
     }
 
     [Fact]
-    public void A_hint_of_a_table_that_is_gone_is_done_with()
+    public void A_hint_for_a_dropped_table_counts_as_delivered()
     {
         var (end, _) = Play(new ReplayCore(4), 3, static index => index == 1 ? ReplyStatus.Stale : ReplyStatus.Ok);
         Assert.Equal(new ReplayEnd(3, 30, 3, null), end);
     }
 
     [Fact]
-    public void What_is_to_be_dropped_is_not_sent_and_forgotten_in_its_turn()
+    public void Hints_marked_to_drop_are_deleted_without_being_sent()
     {
         var core = new ReplayCore(4);
         var hints = Hints(3);
@@ -78,7 +78,7 @@ public sealed class ReplayCoreTests
     }
 
     [Fact]
-    public void A_hint_that_is_refused_again_and_again_while_others_are_taken_is_given_up()
+    public void A_hint_that_keeps_failing_while_others_succeed_is_dropped()
     {
         var core = new ReplayCore(4);
         var dropped = new List<int>();
@@ -100,7 +100,7 @@ public sealed class ReplayCoreTests
     }
 
     [Fact]
-    public void A_replica_that_refuses_everything_loses_nothing()
+    public void No_hint_is_dropped_while_the_replica_rejects_all_of_them()
     {
         var core = new ReplayCore(4);
         for (var attempt = 0; attempt < 10; attempt++)
@@ -112,7 +112,7 @@ public sealed class ReplayCoreTests
     }
 
     [Fact]
-    public void The_rate_is_for_all_bytes_together_and_what_was_not_used_is_not_saved_up()
+    public void The_rate_limit_covers_all_bytes_and_idle_time_earns_no_credit()
     {
         var pace = new ReplayPace(1_000);
         pace.Spend(500, TimeSpan.FromSeconds(10));
@@ -135,7 +135,7 @@ public sealed class ReplayCoreTests
         Assert.Equal([0.5, 1, 2, 4, 5, 5], pauses);
     }
 
-    /// <summary>Hints at the places 1, 2, …, of ten bytes each, formed then.</summary>
+    /// <summary>Creates hints of ten bytes each, with positions and creation times 1, 2, and so on.</summary>
     private static ReplayHint[] Hints(int count) => [.. Enumerable.Range(1, count).Select(i => new ReplayHint((ulong)i, 10, i, null))];
 
     private static List<int> Send(ReplayCore core)

@@ -12,8 +12,9 @@ using Coterie.Model.Wire;
 namespace Coterie.Coordinator.Tests.Paxos;
 
 /// <summary>
-/// A request hears nothing of its first decree, finds other rows, and hears nothing of its second decree either. Then it turns out that the first one counts. Its caller goes by what it decided last,
-/// for the old values that it returns and for the index entries that it removes.
+/// A Paxos write gets no reply to its first proposal, reads different rows, and gets no reply to its second proposal either. Then the first proposal turns out
+/// to be the chosen one. The caller uses the last evaluation of the condition to return old values and remove index entries, so that evaluation must be on the
+/// first proposal's rows.
 /// </summary>
 public sealed class EarlierProposalTests : IMessenger, IWriteCoordinator
 {
@@ -28,11 +29,11 @@ public sealed class EarlierProposalTests : IMessenger, IWriteCoordinator
         : _isSettled ? PartitionState.Initial.Commit(first.Proposal)
         : PartitionState.Initial.WithPending(first.Ballot, first.Proposal.ToBytes());
 
-    /// <param name="isSettled">A rival has finished the first decree. False: the request finishes it itself.</param>
+    /// <param name="isSettled">True if another proposer has committed the first proposal; false if the request must commit it itself.</param>
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task The_last_decision_is_on_the_rows_of_the_decree_that_counts(bool isSettled)
+    public async Task The_condition_is_last_evaluated_on_the_rows_of_the_chosen_proposal(bool isSettled)
     {
         _isSettled = isSettled;
         List<bool> foundRows = [];

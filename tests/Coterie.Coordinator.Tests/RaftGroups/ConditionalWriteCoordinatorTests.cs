@@ -14,7 +14,7 @@ using Coterie.Model.Wire;
 
 namespace Coterie.Coordinator.Tests.RaftGroups;
 
-/// <summary>Against a leader that has one value, which others change when they like.</summary>
+/// <summary>Tests conditional writes against a fake leader with one value, which other writers may change at any time.</summary>
 public sealed class ConditionalWriteCoordinatorTests : IMessenger, ILiveness, ILeaderView
 {
     private static readonly byte[] RowKey = [0x40, 1];
@@ -33,7 +33,7 @@ public sealed class ConditionalWriteCoordinatorTests : IMessenger, ILiveness, IL
     }
 
     [Fact]
-    public async Task What_is_to_be_written_where_nothing_is_needs_no_read()
+    public async Task A_write_that_expects_no_row_needs_no_read()
     {
         var outcome = await WriteAsync(static value => value is null, "a", expectsNothing: true);
 
@@ -43,7 +43,7 @@ public sealed class ConditionalWriteCoordinatorTests : IMessenger, ILiveness, IL
     }
 
     [Fact]
-    public async Task A_first_guess_that_was_wrong_is_answered_with_what_is_there()
+    public async Task A_write_that_wrongly_expects_no_row_returns_the_current_row()
     {
         _value = "b";
         var outcome = await WriteAsync(static value => value is null, "a", expectsNothing: true);
@@ -55,7 +55,7 @@ public sealed class ConditionalWriteCoordinatorTests : IMessenger, ILiveness, IL
     }
 
     [Fact]
-    public async Task What_depends_on_a_value_is_read_first_and_written_if_it_is_still_there()
+    public async Task A_condition_on_a_value_reads_first_and_then_does_a_compare_and_set()
     {
         _value = "b";
         var outcome = await WriteAsync(static value => value == "b", "a");
@@ -77,7 +77,7 @@ public sealed class ConditionalWriteCoordinatorTests : IMessenger, ILiveness, IL
     }
 
     [Fact]
-    public async Task It_is_decided_again_on_what_others_have_written_meanwhile()
+    public async Task The_condition_is_evaluated_again_after_concurrent_writes()
     {
         _value = "b1";
         _changes.Enqueue("b2");
@@ -90,7 +90,7 @@ public sealed class ConditionalWriteCoordinatorTests : IMessenger, ILiveness, IL
     }
 
     [Fact]
-    public async Task It_is_not_written_where_the_condition_has_ceased_to_hold()
+    public async Task The_write_is_not_applied_if_the_condition_no_longer_holds()
     {
         _value = "b";
         _changes.Enqueue("c");
@@ -101,7 +101,7 @@ public sealed class ConditionalWriteCoordinatorTests : IMessenger, ILiveness, IL
     }
 
     [Fact]
-    public async Task What_was_sent_and_not_answered_is_unknown_and_not_sent_again()
+    public async Task An_unanswered_compare_and_set_times_out_and_is_not_resent()
     {
         _compared = ReplyStatus.Lost;
         var outcome = await WriteAsync(static value => value is null, "a", expectsNothing: true);
@@ -111,7 +111,7 @@ public sealed class ConditionalWriteCoordinatorTests : IMessenger, ILiveness, IL
     }
 
     [Fact]
-    public async Task Rows_that_cannot_be_read_are_a_failure_at_once()
+    public async Task A_failed_read_fails_the_write_at_once()
     {
         _read = ReplyStatus.Failed;
         var outcome = await WriteAsync(static value => value == "b", "a");
@@ -121,7 +121,7 @@ public sealed class ConditionalWriteCoordinatorTests : IMessenger, ILiveness, IL
     }
 
     [Fact]
-    public async Task A_leader_that_has_no_room_to_read_is_asked_again_after_a_pause()
+    public async Task A_read_from_an_overloaded_leader_is_retried_after_a_pause()
     {
         _read = ReplyStatus.Overloaded;
         var pending = WriteAsync(static value => value == "b", "a");
@@ -137,7 +137,7 @@ public sealed class ConditionalWriteCoordinatorTests : IMessenger, ILiveness, IL
     }
 
     [Fact]
-    public async Task Nothing_to_write_under_a_condition_that_holds_is_applied_once_it_was_read()
+    public async Task An_empty_write_whose_condition_holds_is_applied_after_the_read_alone()
     {
         var outcome = await WriteAsync(static value => value is null, null);
 
@@ -177,7 +177,7 @@ public sealed class ConditionalWriteCoordinatorTests : IMessenger, ILiveness, IL
         sink.OnReply(slot, _compared, (isEqual ? new LeaderReply(LeaderVerdict.Done) : new LeaderReply(LeaderVerdict.Unequal, Rows: rows)).ToBytes());
     }
 
-    /// <summary>The value, as that of the one column of a row.</summary>
+    /// <summary>Builds a read response that holds the value as the only column of one row.</summary>
     private byte[] Response()
     {
         var bytes = new ArrayBufferWriter<byte>();

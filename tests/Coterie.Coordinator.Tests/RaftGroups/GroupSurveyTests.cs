@@ -11,7 +11,7 @@ public sealed class GroupSurveyTests
     private static readonly NodeId Third = TestReplicas.Node(2);
 
     [Fact]
-    public void Who_answered_is_behind_by_what_was_committed_after_less_what_it_had_applied_before()
+    public void Lag_is_the_commit_index_after_the_request_minus_the_applied_index_before_it()
     {
         var told = Told(Progress(leader: First, committed: 100, applied: 90), Progress(leader: First, committed: 120, applied: 119));
 
@@ -19,11 +19,11 @@ public sealed class GroupSurveyTests
     }
 
     [Fact]
-    public void Nobody_is_ahead() =>
+    public void Lag_is_never_negative() =>
         Assert.Equal(0, Told(Progress(leader: First, committed: 100, applied: 100), Progress(leader: First, committed: 99, applied: 99))[2].Behind);
 
     [Fact]
-    public void Of_two_who_believe_to_lead_the_later_one_does()
+    public void The_higher_term_wins_if_two_members_claim_to_lead()
     {
         var after = Progress(leader: First, committed: 120, applied: 120);
         after[Second] = new GroupProgress(6, Leads: true, 150, 150);
@@ -32,7 +32,7 @@ public sealed class GroupSurveyTests
     }
 
     [Fact]
-    public void Without_a_leader_or_of_one_who_said_nothing_it_is_not_known()
+    public void Lag_is_unknown_without_a_leader_or_without_a_report_from_the_member()
     {
         var before = Progress(leader: First, committed: 100, applied: 100);
         Assert.All(Told(before, Progress(leader: null, committed: 100, applied: 100)), static entry => Assert.Equal((false, (long?)null), (entry.Leads, entry.Behind)));

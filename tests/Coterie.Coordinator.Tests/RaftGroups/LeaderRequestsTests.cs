@@ -12,7 +12,7 @@ namespace Coterie.Coordinator.Tests.RaftGroups;
 
 public sealed class LeaderRequestsTests : IMessenger, ILiveness, ILeaderView
 {
-    /// <summary>There is no reply.</summary>
+    /// <summary>A pseudo-status for a request that is never answered.</summary>
     private const ReplyStatus Never = (ReplyStatus)255;
 
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(2);
@@ -34,7 +34,7 @@ public sealed class LeaderRequestsTests : IMessenger, ILiveness, ILeaderView
     }
 
     [Fact]
-    public async Task A_member_asks_the_leader_that_it_has_heard_of()
+    public async Task A_member_sends_to_the_leader_it_knows()
     {
         _heardOf = Node(3);
         Expect(3, ReplyStatus.Ok, new LeaderReply(LeaderVerdict.Done));
@@ -57,7 +57,7 @@ public sealed class LeaderRequestsTests : IMessenger, ILiveness, ILeaderView
     [InlineData(ReplyStatus.Lost, true)]
     [InlineData(ReplyStatus.Timeout, true)]
     [InlineData(ReplyStatus.Unreachable, false)]
-    public async Task A_write_with_an_id_goes_to_the_next_leader_under_the_same(ReplyStatus status, bool mayBeDone)
+    public async Task A_write_is_retried_on_the_next_leader_with_the_same_id(ReplyStatus status, bool mayBeDone)
     {
         _heardOf = Node(2);
         Expect(2, status, before: () => _heardOf = Node(3));
@@ -69,7 +69,7 @@ public sealed class LeaderRequestsTests : IMessenger, ILiveness, ILeaderView
     }
 
     [Fact]
-    public async Task A_leader_that_says_nothing_is_waited_for_until_another_leads()
+    public async Task A_write_waits_for_a_silent_leader_until_another_is_elected()
     {
         _heardOf = Node(2);
         Expect(2, Never);
@@ -88,14 +88,14 @@ public sealed class LeaderRequestsTests : IMessenger, ILiveness, ILeaderView
     }
 
     [Fact]
-    public async Task Who_cannot_know_whether_it_was_done_says_so()
+    public async Task A_write_with_an_unknown_outcome_reports_a_timeout()
     {
         _heardOf = Node(2);
         Expect(2, ReplyStatus.Lost, before: () => _heardOf = Node(3));
         Expect(3, ReplyStatus.Ok, new LeaderReply(LeaderVerdict.Unknown));
         Assert.Equal(RequestResult.Timeout, (await EndAsync(WriteAsync())).Result);
 
-        // Nobody leads after that, and it may have been done all the same.
+        // No leader follows, but the write may still have been applied.
         _heardOf = Node(2);
         Expect(2, ReplyStatus.Lost, before: () => _heardOf = null);
         Assert.Equal(RequestResult.Timeout, (await EndAsync(WriteAsync())).Result);
@@ -105,7 +105,7 @@ public sealed class LeaderRequestsTests : IMessenger, ILiveness, ILeaderView
     [InlineData(ReplyStatus.Lost)]
     [InlineData(ReplyStatus.Timeout)]
     [InlineData(ReplyStatus.Unreachable)]
-    public async Task A_question_is_asked_again_of_who_leads_then(ReplyStatus status)
+    public async Task A_read_barrier_is_retried_on_the_new_leader(ReplyStatus status)
     {
         _heardOf = Node(2);
         Expect(2, status, before: () => _heardOf = Node(3));
@@ -116,7 +116,7 @@ public sealed class LeaderRequestsTests : IMessenger, ILiveness, ILeaderView
     }
 
     [Fact]
-    public async Task During_an_election_a_member_asks_nobody_and_waits_for_its_end()
+    public async Task A_member_sends_nothing_until_the_election_ends()
     {
         var write = WriteAsync();
         _time.Advance(TimeSpan.FromMilliseconds(200));
@@ -129,7 +129,7 @@ public sealed class LeaderRequestsTests : IMessenger, ILiveness, ILeaderView
     }
 
     [Fact]
-    public async Task Who_leaves_the_group_while_it_waits_for_a_leader_asks_those_that_stay()
+    public async Task A_member_removed_while_waiting_for_a_leader_asks_the_remaining_members()
     {
         var write = WriteAsync();
         _time.Advance(TimeSpan.FromMilliseconds(200));
@@ -141,7 +141,7 @@ public sealed class LeaderRequestsTests : IMessenger, ILiveness, ILeaderView
     }
 
     [Fact]
-    public async Task A_member_that_gives_up_its_seat_asks_around_instead_of_waiting_for_news()
+    public async Task A_leaving_member_polls_the_members_instead_of_waiting_for_a_leader()
     {
         _isLeaving = true;
         Expect(1, ReplyStatus.Ok, new LeaderReply(LeaderVerdict.NotLeader));
@@ -150,9 +150,9 @@ public sealed class LeaderRequestsTests : IMessenger, ILiveness, ILeaderView
         Assert.Equal(new LeaderAnswer(RequestResult.Success, Node(2)), await EndAsync(WriteAsync()));
     }
 
-    /// <summary>The next leader may have fetched its rows a moment ago. It knows nothing of the time before, and need not.</summary>
+    /// <summary>The next leader may have just installed a snapshot and know nothing of earlier writes. It does not need to.</summary>
     [Fact]
-    public async Task A_write_that_was_only_refused_so_far_is_new_to_the_next_leader()
+    public async Task A_write_that_was_only_redirected_is_not_marked_as_a_retry()
     {
         _heardOf = Node(2);
         Expect(2, ReplyStatus.Ok, new LeaderReply(LeaderVerdict.NotLeader, Node(3)), before: () => _time.Advance(TimeSpan.FromMilliseconds(50)));
@@ -163,7 +163,7 @@ public sealed class LeaderRequestsTests : IMessenger, ILiveness, ILeaderView
     }
 
     [Fact]
-    public async Task Who_has_come_for_all_that_were_in_the_group_is_asked()
+    public async Task A_request_goes_to_the_new_members_if_all_members_were_replaced()
     {
         _heardOf = Node(2);
         Expect(2, ReplyStatus.Ok, new LeaderReply(LeaderVerdict.NotLeader), before: () => _members = Now(Node(4)));
@@ -173,7 +173,7 @@ public sealed class LeaderRequestsTests : IMessenger, ILiveness, ILeaderView
     }
 
     [Fact]
-    public async Task A_member_that_hears_of_no_leader_in_time_has_done_nothing()
+    public async Task A_write_is_unavailable_and_unsent_if_no_leader_appears_in_time()
     {
         var write = EndAsync(WriteAsync());
 
@@ -182,11 +182,11 @@ public sealed class LeaderRequestsTests : IMessenger, ILiveness, ILeaderView
     }
 
     [Fact]
-    public async Task Who_does_not_want_to_wait_for_an_election_is_refused_at_once() =>
+    public async Task A_write_is_unavailable_at_once_if_waiting_for_elections_is_off() =>
         Assert.Equal(RequestResult.Unavailable, (await WriteAsync(new LeaderOptions { WaitsForElection = false })).Result);
 
     [Fact]
-    public async Task A_member_follows_the_name_that_the_other_gives()
+    public async Task A_member_follows_a_redirect_to_the_leader()
     {
         _heardOf = Node(2);
         Expect(2, ReplyStatus.Ok, new LeaderReply(LeaderVerdict.NotLeader, Node(3)));
@@ -196,7 +196,7 @@ public sealed class LeaderRequestsTests : IMessenger, ILiveness, ILeaderView
     }
 
     [Fact]
-    public async Task Who_is_no_member_asks_around_and_forgets_a_leader_that_did_not_answer()
+    public async Task A_non_member_polls_for_the_leader_and_forgets_one_that_times_out()
     {
         var outside = Requests(9);
         Expect(1, ReplyStatus.Ok, new LeaderReply(LeaderVerdict.NotLeader, Node(2)));
@@ -252,7 +252,7 @@ public sealed class LeaderRequestsTests : IMessenger, ILiveness, ILeaderView
     private LeaderRequests Requests(int self, LeaderOptions? options = null) =>
         new(new TestCluster().Context with { Self = Node(self), Messenger = this, Liveness = this, Time = _time }, this, _ => _members, options ?? new LeaderOptions());
 
-    /// <summary>Lets time pass until it has ended.</summary>
+    /// <summary>Advances the clock until the request completes.</summary>
     private async Task<LeaderAnswer> EndAsync(Task<LeaderAnswer> request)
     {
         for (var step = 0; step < 10_000 && !request.IsCompleted; step++)

@@ -24,7 +24,7 @@ public sealed class MemberCatchUpTests : IMessenger, ILiveness, ILeaderView
     }
 
     [Fact]
-    public async Task Who_has_come_into_the_group_is_waited_for_and_not_who_has_gone()
+    public async Task Catch_up_waits_for_added_members_but_not_for_removed_ones()
     {
         var time = new FakeTimeProvider();
         var requests = new LeaderRequests(

@@ -35,10 +35,10 @@ internal sealed class Database
 
     public long NowSeconds { get; set; } = 1_000_000;
 
-    /// <summary>Of the keyspace, as conditional writes are told.</summary>
+    /// <summary>Whether conditional writes treat the keyspace as leader-based.</summary>
     public bool IsLeaderBased { get; set; }
 
-    /// <summary>The stamp of the next statement; each takes the next microsecond.</summary>
+    /// <summary>The timestamp of the next statement. Each statement advances it by one microsecond.</summary>
     public long NextTimestamp { get; set; } = 1_000_000_000_000;
 
     public Plan Compile(string text) => CqlCompiler.Compile(text, Metadata, new NoSystem(), "ks", _ids);
@@ -85,7 +85,7 @@ internal sealed class Database
         return _mutations.Count;
     }
 
-    /// <summary>Executes a statement or batch with conditions. Null: it was applied; else what is shown, column by column.</summary>
+    /// <summary>Executes a conditional statement or batch. Returns null if it was applied, otherwise the result rows.</summary>
     public List<string>? WriteIf(string text, params object?[] values)
     {
         var created = new CreationTime(NowSeconds * 1000);
@@ -112,7 +112,7 @@ internal sealed class Database
         return Split(write.Columns, shown.WrittenSpan, count);
     }
 
-    /// <summary>The rows of a SELECT, one text each: values in the order of the columns, with a bar between.</summary>
+    /// <summary>Executes a SELECT. Returns one string per row, with the column values separated by '|'.</summary>
     public List<string> Read(string text, params object?[] values)
     {
         var plan = Compile<SelectPlan>(text);
@@ -144,7 +144,7 @@ internal sealed class Database
         return bound;
     }
 
-    /// <summary>As the one replica that there is.</summary>
+    /// <summary>Turns counter increments into new totals, acting as the only replica.</summary>
     private ReadOnlySpan<byte> Count(ReadOnlyMemory<byte> increment, in StampContext stamp)
     {
         CounterIncrements.Validate(increment.Span);

@@ -7,7 +7,7 @@ using Coterie.Model.Rows;
 
 namespace Coterie.Cql.Tests.Support;
 
-/// <summary>One replica without durability or peers: applies mutations with the one merge and answers reads as the seams describe them.</summary>
+/// <summary>An in-memory replica without peers. It applies mutations with the production row merge and answers read commands.</summary>
 internal sealed class MiniStore
 {
     private readonly SortedDictionary<(uint Table, long Token, string Key), SortedDictionary<byte[], byte[]>> _partitions = [];

@@ -2,7 +2,7 @@ using Coterie.Model.Ids;
 
 namespace Coterie.Cql.Tests.Support;
 
-/// <summary>Version 4 UUIDs that count.</summary>
+/// <summary>Generates sequential version 4 UUIDs.</summary>
 internal sealed class TestIds : IdSource
 {
     private int _next;

@@ -7,7 +7,7 @@ using Coterie.Model.Types;
 
 namespace Coterie.Cql.Tests.Support;
 
-/// <summary>Between values and text, for tests that are tables.</summary>
+/// <summary>Converts between CQL values and text, for table-driven tests.</summary>
 internal static class Values
 {
     public static string Show(CqlType type, ReadOnlySpan<byte> value)

@@ -1,8 +1,8 @@
 namespace Coterie.Raft.Tests.Harness;
 
 /// <summary>
-/// How often what happens, as shares of all steps and of all faults. Each seed has its own: a fault that is rare everywhere never meets another, and one that
-/// is frequent everywhere lets nothing else happen.
+/// The relative weights of the kinds of step and the kinds of fault. Each seed gets its own weights: a fault that is always rare never coincides with another,
+/// and one that is always frequent prevents all progress.
 /// </summary>
 internal sealed record Chances
 {
@@ -16,10 +16,10 @@ internal sealed record Chances
 
     public int Reads { get; init; }
 
-    /// <summary>States fetched, questions asked.</summary>
+    /// <summary>The weight of snapshot fetches and of recovery queries after a lost disk.</summary>
     public int Errands { get; init; }
 
-    /// <summary>Of who is in the group.</summary>
+    /// <summary>The weight of membership changes.</summary>
     public int Changes { get; init; }
 
     public int Faults { get; init; }
@@ -40,15 +40,15 @@ internal sealed record Chances
 
     public int Compactions { get; init; }
 
-    /// <summary>Of a thousand messages.</summary>
+    /// <summary>Lost messages per thousand.</summary>
     public int Losses { get; init; }
 
     public int Duplicates { get; init; }
 
-    /// <summary>Messages that overtake others.</summary>
+    /// <summary>Reordered messages per thousand.</summary>
     public int Reorderings { get; init; }
 
-    /// <summary>What goes wrong more often than everything else, in turn by seed.</summary>
+    /// <summary>Fault profiles, which each stress some kinds of fault. Seeds cycle through them.</summary>
     private static Func<Chances, Chances>[] Profiles { get; } =
     [
         static chances => chances,
@@ -59,8 +59,8 @@ internal sealed record Chances
     ];
 
     /// <summary>
-    /// Members come and go. None loses its disk: one that did is removed, and another taken in; the group's owner knows whom to ask what it has forgotten only
-    /// while nobody else comes and goes.
+    /// Enables membership changes and disables disk loss. A member that loses its disk would be replaced instead, because the owner knows which members to ask
+    /// for the lost state only while the membership is stable.
     /// </summary>
     public static Func<Chances, Chances> MembersChange(int seed) => chances => ProfileOf(seed)(chances) with { Changes = 100, Faults = seed % 2 == 0 ? 10 : chances.Faults, LostDisks = 0 };
 
@@ -88,7 +88,7 @@ internal sealed record Chances
         Reorderings = random.Next(700),
     };
 
-    /// <summary>Which of the shares the dice fall on.</summary>
+    /// <summary>Picks an index at random, weighted by the shares.</summary>
     public static int Pick(Random random, params ReadOnlySpan<int> shares)
     {
         var all = 0;

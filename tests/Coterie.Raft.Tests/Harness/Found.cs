@@ -2,7 +2,7 @@ using Coterie.Model;
 
 namespace Coterie.Raft.Tests.Harness;
 
-/// <summary>Runs a seed; what it finds says how to run it again.</summary>
+/// <summary>Runs one seed. A failure message says how to reproduce it.</summary>
 internal static class Found
 {
     public static void In(int seed, int members, int steps, Func<Chances, Chances>? with = null, int spares = 0)
@@ -13,7 +13,7 @@ internal static class Found
         }
     }
 
-    /// <summary>Null: nothing.</summary>
+    /// <summary>Returns the violation that the run found; null if none.</summary>
     public static string? What(int seed, int members, int steps, RaftRules rules, HarnessRules ownerRules, Func<Chances, Chances>? with = null, int spares = 0)
     {
         var run = new RandomRun(seed, members, rules, ownerRules, with, spares);

@@ -3,8 +3,8 @@ using Coterie.Model;
 namespace Coterie.Raft.Tests.Harness;
 
 /// <summary>
-/// What must be true of a group after each step (Raft figure 3, and what follows for reads and for disks). It sees everything and forgets nothing, so that it
-/// knows what no member can: everything that was ever promised.
+/// Checks the group's invariants after each step: those of Raft figure 3, and their consequences for reads and disks. Unlike any member, it has the full
+/// history of every promise made.
 /// </summary>
 internal sealed class Invariants(SimulatedMember[] members, Membership first, int electionTicks)
 {
@@ -14,7 +14,7 @@ internal sealed class Invariants(SimulatedMember[] members, Membership first, in
     private readonly List<(LogPosition Position, long InTerm)> _committed = [];
     private readonly Dictionary<long, ulong> _digests = [];
 
-    // Of committed entries that changed who is in the group.
+    // The committed membership changes.
     private readonly List<(long Index, Membership Membership)> _memberships = [(0, first)];
 
     /// <summary>The highest index that any member ever knew to be committed.</summary>
@@ -45,7 +45,7 @@ internal sealed class Invariants(SimulatedMember[] members, Membership first, in
         }
     }
 
-    /// <summary>What is said is true, and stays so when the member crashes now.</summary>
+    /// <summary>Checks that an outgoing message is true and would remain true if its sender crashed now.</summary>
     public void Said(SimulatedMember member, RaftMessage message)
     {
         var disk = member.Disk;
@@ -91,7 +91,7 @@ internal sealed class Invariants(SimulatedMember[] members, Membership first, in
         Check.That(read.Index >= floor, "a read sees everything that was committed before it was asked");
     }
 
-    /// <summary>A leader that hears of no majority does not go on for ever.</summary>
+    /// <summary>Checks that a leader steps down if it stops hearing from a majority.</summary>
     public void Ticked(SimulatedMember member)
     {
         var voters = member.Core!.Log.Membership.Voters;
@@ -136,7 +136,7 @@ internal sealed class Invariants(SimulatedMember[] members, Membership first, in
         ObserveMembership(member, core);
     }
 
-    /// <summary>What a member goes by is the latest in its log.</summary>
+    /// <summary>Checks that a member uses the latest membership in its log.</summary>
     private void ObserveMembership(SimulatedMember member, RaftCore core)
     {
         if (!core.Log.Membership.Equals(member.SeenMembership))

@@ -1,6 +1,6 @@
 namespace Coterie.Raft.Tests.Harness;
 
-/// <summary>The state machine: how far it is, and a digest of everything that was applied, in order.</summary>
+/// <summary>The state machine: the applied index, and a digest of all applied entries in order.</summary>
 internal readonly record struct Machine(long Applied, ulong Digest)
 {
     public Machine With(RaftEntry entry)

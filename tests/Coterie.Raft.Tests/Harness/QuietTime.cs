@@ -2,15 +2,15 @@ using Coterie.Model;
 
 namespace Coterie.Raft.Tests.Harness;
 
-/// <summary>Nothing goes wrong any more: everything that is sent arrives, everything that is written becomes durable, all clocks go at one pace.</summary>
+/// <summary>A period without faults: all messages arrive, all writes become durable, and all clocks tick at the same rate.</summary>
 internal sealed class QuietTime(SimulatedGroup group)
 {
-    /// <summary>So many messages after one tick, and something is going in circles.</summary>
+    /// <summary>More messages than this after one tick indicate a message loop.</summary>
     private const int MessagesMax = 20_000;
 
     private long _lastRead;
 
-    /// <summary>Within which there must be a leader, and members without a disk must count again: a few elections.</summary>
+    /// <summary>The deadline for electing a leader and for recovering members that lost their disk: a few election timeouts.</summary>
     private int TicksMax => 12 * group.Options.ElectionTicks;
 
     public void ComeToItself()
@@ -29,7 +29,7 @@ internal sealed class QuietTime(SimulatedGroup group)
         Check.That(ticksToLeader <= TicksMax, $"a leader within a few elections: {string.Join("; ", group.Members.Select(static member => member.ToString()))}");
         for (var i = 0; i < 5; i++)
         {
-            // Leadership may be on its way to another member.
+            // A leadership transfer may be under way.
             var command = BitConverter.GetBytes(-1L - i);
             var ticks = TicksUntil(() => HasLeader() && group.Propose(group.Leader!, command) == ProposeResult.Appended);
             Check.That(ticks <= TicksMax, "a leader in quiet times takes commands");
@@ -56,13 +56,13 @@ internal sealed class QuietTime(SimulatedGroup group)
         return false;
     }
 
-    /// <summary>Everything that is on its way arrives, and everything that follows from it.</summary>
+    /// <summary>Delivers messages and completes writes until none are left.</summary>
     public void Settle()
     {
         var delivered = 0;
         while (group.InFlight.Count > 0 || group.Members.Any(static member => member is { IsRunning: true, Writing: not null }))
         {
-            // What its owner does of itself, a member does before it hears more.
+            // Complete each member's local work before it receives more messages.
             foreach (var member in group.Members.Where(static member => member.IsRunning))
             {
                 group.CompleteWrite(member);
@@ -79,7 +79,7 @@ internal sealed class QuietTime(SimulatedGroup group)
         }
     }
 
-    /// <summary>How many ticks it takes; more than <see cref="TicksMax"/>: it does not come.</summary>
+    /// <summary>Ticks until the condition holds and returns the number of ticks; more than <see cref="TicksMax"/> if it never does.</summary>
     public int TicksUntil(Func<bool> isSo)
     {
         var ticks = 0;
@@ -97,7 +97,7 @@ internal sealed class QuietTime(SimulatedGroup group)
         return ticks;
     }
 
-    /// <summary>In the group, as its leader has it. Who was removed may never hear of it.</summary>
+    /// <summary>The members according to the leader. A removed member may never learn of its removal.</summary>
     private IEnumerable<SimulatedMember> Everyone() => group.Leader!.Core!.Log.Membership.Everyone.Select(member => group.Members[member]);
 
     private bool HasLeader() => group.Leader is { IsRunning: true, Core.KnowsCommitted: true };

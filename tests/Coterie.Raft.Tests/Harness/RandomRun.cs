@@ -1,7 +1,7 @@
 namespace Coterie.Raft.Tests.Harness;
 
 /// <summary>
-/// One run from a seed: steps in any order, with faults, then a quiet time in which the group must come to itself. All that is random comes from the seed.
+/// One randomized run: steps and faults in random order, then a period without faults in which the group must recover. The seed determines everything.
 /// </summary>
 internal sealed class RandomRun
 {
@@ -91,7 +91,7 @@ internal sealed class RandomRun
         }
     }
 
-    /// <summary>Anyone in, up or out, the one that leads among them; in more often than out.</summary>
+    /// <summary>Adds, promotes, demotes or removes a random member, possibly the leader. Additions are more likely than removals.</summary>
     private void ChangeMember(SimulatedMember leader)
     {
         var membership = leader.Core!.Log.Membership;
@@ -106,14 +106,14 @@ internal sealed class RandomRun
         Group.ChangeMember(leader, member, role);
     }
 
-    /// <summary>Most ask whoever leads; some ask one that led before.</summary>
+    /// <summary>Usually picks the leader; sometimes a random member, which may be a former leader.</summary>
     private SimulatedMember ToAsk(SimulatedMember any)
     {
         var leader = Group.Leader;
         return leader is { IsRunning: true } && _random.Next(4) != 0 ? leader : any;
     }
 
-    /// <summary>Whoever believes to lead, also one who leads no more.</summary>
+    /// <summary>Picks a member that believes it is the leader, even if it has been deposed.</summary>
     private SimulatedMember ToRead(SimulatedMember any)
     {
         var from = _random.Next(Group.Members.Length);
@@ -147,7 +147,7 @@ internal sealed class RandomRun
 
         if (Group.Members[message.To].IsPaused)
         {
-            // What comes for it meanwhile is in nobody's way.
+            // Set aside messages for a paused member, so that they do not hold up others.
             messages.Remove(message);
             if (_waiting[message.To].Count < WaitingMax)
             {
@@ -170,7 +170,7 @@ internal sealed class RandomRun
 
         if (member.IsPaused)
         {
-            // Long enough for the others to go on without it, mostly. Whoever had asked it meanwhile is answered before it hears what happened.
+            // A pause usually lasts long enough for the others to move on. On resuming, the member handles a read before it learns what happened.
             if (_random.Next(6) == 0)
             {
                 member.IsPaused = false;
@@ -212,12 +212,12 @@ internal sealed class RandomRun
         }
     }
 
-    /// <summary>What happens to a leader matters most.</summary>
+    /// <summary>Often picks the leader, because faults on the leader matter most.</summary>
     private SimulatedMember LeaderOr(SimulatedMember any) => _random.Next(2) == 0 && Group.Leader is { IsRunning: true } leader ? leader : any;
 
     private void LoseDisk(SimulatedMember member)
     {
-        // With a majority of the disks what was committed is gone, and nothing can help.
+        // Losing a majority of the disks would lose committed entries beyond recovery.
         var lost = Group.Members.Count(one => one != member && one.Disk.IsPassive) + 1;
         if (lost <= (Group.Members.Length - 1) / 2)
         {

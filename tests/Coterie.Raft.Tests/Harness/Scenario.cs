@@ -4,8 +4,8 @@ using System.Text;
 namespace Coterie.Raft.Tests.Harness;
 
 /// <summary>
-/// A text of commands, one a line, and what they led to, indented behind each. Between commands everything that is sent arrives and everything that is
-/// written becomes durable, except what the scenario holds back; clocks go only by <c>tick</c> and <c>elect</c>. Members are counted from 1, as in the paper.
+/// Runs a script of one command per line, each followed by its indented output. Between commands, all messages arrive and all writes become durable unless the
+/// script holds them back. Only <c>tick</c> and <c>elect</c> advance clocks. Members are numbered from 1, as in the Raft paper.
 /// </summary>
 internal sealed class Scenario(RaftRules rules, HarnessRules ownerRules)
 {
@@ -20,7 +20,7 @@ internal sealed class Scenario(RaftRules rules, HarnessRules ownerRules)
     private SimulatedGroup _group = new(1, new RaftOptions(), RaftRules.All, HarnessRules.All, new Random(1));
     private long _reads;
 
-    /// <summary>The commands again, each with what it led to.</summary>
+    /// <summary>Runs the commands and returns them, each followed by its output.</summary>
     public string Run(string text)
     {
         foreach (var line in text.Split('\n').Where(static line => !line.StartsWith(Indent, StringComparison.Ordinal)))
@@ -177,7 +177,7 @@ internal sealed class Scenario(RaftRules rules, HarnessRules ownerRules)
         }
     }
 
-    /// <summary>Members, the most bytes of a message, and how many there are that may be taken in.</summary>
+    /// <summary>Creates the group. The arguments are the number of members, the maximum message size and the number of spare members.</summary>
     private void Begin(string[] words)
     {
         var options = new RaftOptions { MessageBytesMax = words.Length > 2 ? Number(words[2]) : 1000 };
@@ -215,7 +215,7 @@ internal sealed class Scenario(RaftRules rules, HarnessRules ownerRules)
         {
             foreach (var other in _group.Members.Where(other => other.IsRunning && other != member))
             {
-                // The silence of the leader before is no matter here.
+                // Do not make the voters wait for the old leader to time out.
                 other.Core!.Suspect(other.Core.Leader ?? other.Id);
             }
 

@@ -2,7 +2,7 @@ using Coterie.Model;
 
 namespace Coterie.Raft.Tests.Harness;
 
-/// <summary>What a member has when it starts again. Each method is one write: a crash leaves it out as a whole or has it as a whole.</summary>
+/// <summary>A member's durable state. Each method is one write, which is atomic in a crash.</summary>
 internal sealed class SimulatedDisk(Membership first)
 {
     private readonly List<RaftEntry> _entries = [];
@@ -11,12 +11,12 @@ internal sealed class SimulatedDisk(Membership first)
 
     public LogPosition Before { get; private set; }
 
-    /// <summary>As of <see cref="Before"/>.</summary>
+    /// <summary>The membership as of <see cref="Before"/>.</summary>
     public Membership Membership { get; private set; } = first;
 
     public Machine Machine { get; private set; }
 
-    /// <summary>It was lost, and the member may have promised what it does not know of.</summary>
+    /// <summary>Whether the disk was lost, so that the member may have made promises that it no longer knows.</summary>
     public bool IsPassive { get; set; }
 
     public long LastIndex => Before.Index + _entries.Count;
@@ -39,7 +39,7 @@ internal sealed class SimulatedDisk(Membership first)
         }
     }
 
-    /// <summary>The state so far is durable, and entries up to the index are not needed any more.</summary>
+    /// <summary>Saves the state machine and drops the log up to the index.</summary>
     public void Compact(Machine machine, long dropUpTo, Membership membership)
     {
         Check.That(dropUpTo <= machine.Applied);
@@ -52,7 +52,7 @@ internal sealed class SimulatedDisk(Membership first)
         }
     }
 
-    /// <summary>The state came from elsewhere: the log begins anew behind the position, or goes on if that very entry is here.</summary>
+    /// <summary>Installs a snapshot. The log restarts after its position, unless the log already holds that entry.</summary>
     public void Restore(RaftFetch fetch, Machine machine)
     {
         var position = fetch.Position;

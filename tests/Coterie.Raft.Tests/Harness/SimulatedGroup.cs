@@ -3,8 +3,8 @@ using Coterie.Model;
 namespace Coterie.Raft.Tests.Harness;
 
 /// <summary>
-/// A group of cores with disks and a network that do only what they are told: each message is delivered, each write made durable by a call. The invariants
-/// are looked at after each.
+/// A group of Raft cores with simulated disks and network. Each message delivery and each completed write is an explicit call, and the invariants are checked
+/// after each.
 /// </summary>
 internal sealed class SimulatedGroup
 {
@@ -31,17 +31,17 @@ internal sealed class SimulatedGroup
 
     public RaftOptions Options { get; }
 
-    /// <summary>Those that it is of, and those that may be taken in.</summary>
+    /// <summary>The initial members, and the spares that may be added.</summary>
     public SimulatedMember[] Members { get; }
 
-    /// <summary>Who is in it at first.</summary>
+    /// <summary>The initial membership.</summary>
     public Membership First { get; }
 
     public Invariants Invariants { get; }
 
     public List<RaftMessage> InFlight { get; } = [];
 
-    /// <summary>How often what is rare has happened: a run in which it never does says nothing about it.</summary>
+    /// <summary>Counts rare events, because a run proves nothing about an event that never occurs in it.</summary>
     public Dictionary<string, int> Happened { get; } = [];
 
     /// <summary>Called with each message that is sent, and each that arrives.</summary>
@@ -66,7 +66,7 @@ internal sealed class SimulatedGroup
         Settle(member);
     }
 
-    /// <summary>What was being written is lost or, if it was synced and nobody has been told, durable.</summary>
+    /// <summary>Crashes a member. Its write in progress is either lost, or durable but never acknowledged.</summary>
     public void Crash(SimulatedMember member, bool isWriteDurable)
     {
         if (isWriteDurable && member.Writing is { } write)
@@ -164,7 +164,7 @@ internal sealed class SimulatedGroup
         return result;
     }
 
-    /// <summary>Null: nothing that anyone may ask for.</summary>
+    /// <summary>Proposes a change of role. Returns null if the change is not a valid request.</summary>
     public ProposeResult? ChangeMember(SimulatedMember leader, int member, MemberRole role)
     {
         var membership = leader.Core!.Log.Membership;
@@ -196,7 +196,7 @@ internal sealed class SimulatedGroup
         return isTaken;
     }
 
-    /// <summary>Whoever leads hands over.</summary>
+    /// <summary>Makes the current leader transfer leadership.</summary>
     public void HandOver(int to)
     {
         if (Leader is { IsRunning: true } leader)
@@ -206,7 +206,7 @@ internal sealed class SimulatedGroup
         }
     }
 
-    /// <summary>The owner keeps the state and drops the log up to an index, if all of it is applied and durable.</summary>
+    /// <summary>Saves the state machine and drops the log up to an index, as far as it is applied and durable.</summary>
     public void Compact(SimulatedMember member, long dropUpTo)
     {
         var log = member.Core!.Log;
@@ -216,7 +216,7 @@ internal sealed class SimulatedGroup
         Settle(member);
     }
 
-    /// <summary>The state is fetched as it is now, which may be later than was offered. It may be gone.</summary>
+    /// <summary>Fetches the source's current snapshot, which may be newer than the one offered or no longer available.</summary>
     public void CompleteFetch(SimulatedMember member)
     {
         if (member.Fetch is not { } fetch || member.Writing is not null)
@@ -243,7 +243,8 @@ internal sealed class SimulatedGroup
         Settle(member);
     }
 
-    /// <summary>A member without its disk asks all others what it may have promised, and counts again when it has what was committed then.</summary>
+    /// <summary>A member that lost its disk asks all others what it may have promised. It counts again once it has the entries committed at that
+    /// time.</summary>
     public void TryEndPassive(SimulatedMember member)
     {
         var core = member.Core!;
@@ -283,7 +284,7 @@ internal sealed class SimulatedGroup
 
     public void Settle(SimulatedMember member)
     {
-        // What it says, and what it commits, is judged by what everyone knows by then.
+        // Observe first, so that the member's messages and commits are checked against the current state of the group.
         Invariants.Observe(member);
         for (var output = new RaftReady(); member.Core!.TryGetReady(output); output = new RaftReady())
         {

@@ -1,13 +1,13 @@
 namespace Coterie.Raft.Tests.Harness;
 
-/// <summary>One member: its disk, and while it runs its core and what it has under way.</summary>
+/// <summary>One member: its disk and, while it runs, its core and its operations in progress.</summary>
 internal sealed class SimulatedMember(int id, Membership first)
 {
     public int Id { get; } = id;
 
     public SimulatedDisk Disk { get; set; } = new(first);
 
-    /// <summary>Null: it is down.</summary>
+    /// <summary>Null while the member is down.</summary>
     public RaftCore? Core { get; set; }
 
     public bool IsPaused { get; set; }
@@ -22,23 +22,23 @@ internal sealed class SimulatedMember(int id, Membership first)
 
     public RaftFetch? Fetch { get; set; }
 
-    /// <summary>What the others answered when it asked after it lost its disk.</summary>
+    /// <summary>The term and commit index that the other members reported after this one lost its disk.</summary>
     public (long Term, long Committed)? Answer { get; set; }
 
-    /// <summary>It counts again as soon as its next write is durable.</summary>
+    /// <summary>Whether the member stops being passive once its next write is durable.</summary>
     public bool EndsPassive { get; set; }
 
-    /// <summary>By the number of a read: what it must see.</summary>
+    /// <summary>The lowest index that each read must see, by read id.</summary>
     public Dictionary<long, long> ReadFloors { get; } = [];
 
     public List<ConfirmedRead> ConfirmedReads { get; } = [];
 
     public List<long> RefusedReads { get; } = [];
 
-    /// <summary>Of its own ticks, since it heard of each of the others.</summary>
+    /// <summary>For each peer, this member's ticks since it last heard from that peer.</summary>
     public int[] TicksSinceHeard { get; } = new int[9];
 
-    /// <summary>Entries given out in this life, up to here.</summary>
+    /// <summary>The last index handed to the state machine since the member started.</summary>
     public long GivenOut { get; set; }
 
     public Membership SeenMembership { get; set; } = first;

@@ -1,6 +1,6 @@
 namespace Coterie.Raft.Tests.Harness;
 
-/// <summary>All rules but one, by its name.</summary>
+/// <summary>Builds rule sets with one named rule disabled.</summary>
 internal static class Without
 {
     public static RaftRules Raft(string without) => without switch

@@ -9,7 +9,7 @@ using Coterie.Tools.Csv;
 
 namespace Coterie.Tools.Tests.Copy;
 
-/// <summary>What is written into a file is read from it as the same bytes, for every type.</summary>
+/// <summary>A value of any type that is exported to a file is imported as the same bytes.</summary>
 public sealed class CellCodecTests
 {
     private const string Frozen = "k.\"Odd Name\"{\"a\" text, \"B c\" list<int>}";
@@ -42,7 +42,7 @@ public sealed class CellCodecTests
     [InlineData("map<inet, frozen<map<time, blob>>>", "0000000100000010000000000000000000000000000000010000001500000001000000080000000000000001" + "0000000101")]
     [InlineData("tuple<int, text, frozen<tuple<date>>>", "00000004000000010000000127FFFFFFFF", "FFFFFFFF00000000000000080000000480000000")]
     [InlineData(Frozen, "FFFFFFFFFFFFFFFF", "00000001220000000C000000010000000400000001")]
-    public void A_value_survives_a_file(string cqlType, params string[] values)
+    public void A_value_round_trips_through_a_file(string cqlType, params string[] values)
     {
         var type = TypeOf(cqlType);
         foreach (var dialect in new[] { CsvDialect.Standard, new CsvDialect((byte)';', (byte)'\'', (byte)'\\') })
@@ -88,7 +88,7 @@ public sealed class CellCodecTests
     [InlineData("list<int>", "[1, 2", "',' is missing at its end")]
     [InlineData("list<int>", "[1] 2", "there is extra text after its end: 2")]
     [InlineData("duration", "5", "it is not a duration such as 1y2mo3d4h5m6s")]
-    public void What_is_no_value_is_refused_with_the_reason(string type, string text, string reason) =>
+    public void An_invalid_value_is_refused_with_the_reason(string type, string text, string reason) =>
         Assert.Equal(reason, Assert.Throws<FormatException>(() => Encode(new ValueFormat(), type, text)).Message);
 
     [Theory]
@@ -97,7 +97,7 @@ public sealed class CellCodecTests
     [InlineData("-1,234.5", '.', ',', "-1234.5")]
     [InlineData("1.5", ',', '.', null)]
     [InlineData("1,5.000", ',', '.', null)]
-    public void Separators_stand_where_they_belong(string text, char point, char thousands, string? number)
+    public void Decimal_and_thousands_separators_must_be_correctly_placed(string text, char point, char thousands, string? number)
     {
         var format = new ValueFormat { DecimalSeparator = point, ThousandsSeparator = thousands };
         if (number is null)
@@ -121,7 +121,7 @@ public sealed class CellCodecTests
     [InlineData("%Y%m%d", "2026034", false)]
     [InlineData("%Y-%d-%m", "20261304", false)]
     [InlineData("%d/%m/%Y", "2025-12-25", true)]
-    public void Beside_a_given_format_only_ISO_8601_is_read(string pattern, string text, bool isRead) => Assert.All(
+    public void An_explicit_date_format_falls_back_only_to_ISO_8601(string pattern, string text, bool isRead) => Assert.All(
         ["date", "timestamp"], type => Assert.Equal(isRead, Record.Exception(() => Encode(new ValueFormat { DateTime = new DateTimePattern(pattern) }, type, text)) is not FormatException));
 
     [Fact]

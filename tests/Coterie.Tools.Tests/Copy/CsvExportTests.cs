@@ -13,7 +13,7 @@ public sealed class CsvExportTests
 {
     private static readonly IPEndPoint Nowhere = new(IPAddress.None, 0);
 
-    /// <summary>Made of what a reader could take for a delimiter, a header, a number or an encoding.</summary>
+    /// <summary>Generates text from pieces that a reader could mistake for a delimiter, a header, a number or an encoding.</summary>
     private static readonly Gen<byte[]?> Text = OneOf("c0", "C0", "c1", "c2", "refused", ";", "|", "\t", ",", "\"", "\n", "\r", " ", "1", "1,50", "2.500", "=", "\uFEFF", "\0", "é", "a")
         .Array[0, 3].Select(static parts => (byte[]?)Encoding.UTF8.GetBytes(string.Concat(parts)));
 
@@ -26,7 +26,7 @@ public sealed class CsvExportTests
     };
 
     [Fact]
-    public void What_it_writes_by_default_is_imported_without_options() => OneOf("text", "text", "text", "int", "date", "float").Array[1, 3]
+    public void A_default_export_is_imported_without_options() => OneOf("text", "text", "text", "int", "date", "float").Array[1, 3]
         .SelectMany(types => Gen.Select(Gen.Const(types), RowOf(types).Array[1, 4]))
         .ForAll((types, rows) => Task.Run(() => RoundTripAsync(types, rows)).Wait(), iterations: 30_000);
 

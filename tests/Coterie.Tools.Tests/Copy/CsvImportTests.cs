@@ -7,7 +7,7 @@ using Coterie.Tools.Csv;
 
 namespace Coterie.Tools.Tests.Copy;
 
-/// <summary>Files into a table <c>t (id int PRIMARY KEY, price double)</c> behind which there is no cluster.</summary>
+/// <summary>Imports files into the table <c>t (id int PRIMARY KEY, price double)</c>, with a fake writer in place of a cluster.</summary>
 public sealed class CsvImportTests : IDisposable
 {
     private const string Prices = "Prices\n\nid;price\n1;2,5\nx;2,5\n3;\n4;1,5\n5;7\n";
@@ -29,9 +29,9 @@ public sealed class CsvImportTests : IDisposable
         Assert.Equal("refused;id;price\nline 5: id: it is not a whole number: 'x';x;2,5\n", await File.ReadAllTextAsync(RefusedPath));
     }
 
-    /// <summary>However they arrive, the last one stands.</summary>
+    /// <summary>The last row of the file wins, whatever order the writes arrive in.</summary>
     [Fact]
-    public async Task Timestamps_rise_from_row_to_row_of_one_key()
+    public async Task Rows_with_the_same_key_get_increasing_timestamps()
     {
         await RunAsync("1,2\n1,3\n1,4", new ImportOptions());
         Assert.Equal([1L, 2, 3], _writer.Rows.Select(static row => row.Line));
@@ -39,21 +39,21 @@ public sealed class CsvImportTests : IDisposable
     }
 
     [Fact]
-    public async Task Rows_are_passed_over_and_left_as_they_are_asked_to_be()
+    public async Task The_skip_count_and_the_row_limit_are_honoured()
     {
         await RunAsync(Prices, new ImportOptions { SkippedRows = 2, RowsMax = 1 });
         Assert.Equal([6L], _writer.Rows.Select(static row => row.Line));
     }
 
     [Fact]
-    public async Task It_ends_after_too_many_refusals_if_it_is_asked_to()
+    public async Task The_import_stops_above_the_limit_of_refused_rows()
     {
         var result = await RunAsync("x,1\ny,2\nz,3\n1,2", new ImportOptions { RefusedMax = 1 });
         Assert.Equal(new ImportResult(0, 2, RefusedPath, "more than 1 rows were refused"), result);
     }
 
     [Fact]
-    public async Task What_was_read_is_written_when_the_rest_of_the_file_cannot_be_read()
+    public async Task Rows_read_before_an_IO_error_are_still_written()
     {
         var text = string.Join('\n', Enumerable.Range(100_000, 50_000).Select(static id => $"{id},1.5"));
         await Assert.ThrowsAsync<IOException>(() => RunAsync(new BrokenStream(text), new ImportOptions()));
@@ -62,7 +62,7 @@ public sealed class CsvImportTests : IDisposable
     }
 
     [Fact]
-    public async Task Nothing_is_written_of_a_file_for_another_table()
+    public async Task A_file_for_another_table_writes_nothing()
     {
         await Assert.ThrowsAsync<FormatException>(() => RunAsync("id,colour\n1,red", new ImportOptions()));
         Assert.Empty(_writer.Rows);
@@ -73,7 +73,7 @@ public sealed class CsvImportTests : IDisposable
     public async Task A_line_of_spaces_is_skipped() => Assert.Equal(new ImportResult(2, 0, null, null), await RunAsync("1,2\n   \n\t\n3,4", new ImportOptions()));
 
     [Fact]
-    public async Task Bytes_that_the_encoding_lacks_are_not_replaced() =>
+    public async Task Bytes_invalid_in_the_encoding_are_an_error() =>
         await Assert.ThrowsAsync<IOException>(() => RunAsync("1,é", new ImportOptions { Encoding = CsvEncoding.Named("ascii") }));
 
     private Task<ImportResult> RunAsync(string text, ImportOptions options) => RunAsync(new MemoryStream(Encoding.UTF8.GetBytes(text)), options);
@@ -85,7 +85,7 @@ public sealed class CsvImportTests : IDisposable
             .RunAsync(file, RefusedPath, types, _writer, CancellationToken.None);
     }
 
-    /// <summary>Fails where the text ends.</summary>
+    /// <summary>A stream that throws at the end of the text.</summary>
     private sealed class BrokenStream(string text) : MemoryStream(Encoding.UTF8.GetBytes(text))
     {
         public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default) =>

@@ -4,7 +4,7 @@ using Coterie.Tools.Copy;
 
 namespace Coterie.Tools.Tests.Copy;
 
-/// <summary>Dates are shown as the shell shows them.</summary>
+/// <summary>The expected dates are in the shell's output format.</summary>
 public sealed class DateTimeTextTests
 {
     [Theory]
@@ -27,7 +27,7 @@ public sealed class DateTimeTextTests
     [InlineData("1775199906", "%s", "2026-04-03 07:05:06.000+0000")]
     [InlineData("20260403070506.5+0100", "%Y%m%d%H%M%S.%f%z", "2026-04-03 06:05:06.500+0000")]
     [InlineData("2026-04-03", "%d/%m/%Y", "2026-04-03 00:00:00.000+0000")]
-    public void Times_are_read_as_they_are_written(string text, string? pattern, string time)
+    public void Timestamps_are_parsed_in_common_formats(string text, string? pattern, string time)
     {
         var bytes = BitConverter.GetBytes(DateTimeText.Timestamp(text, pattern is null ? null : new DateTimePattern(pattern)));
         Array.Reverse(bytes);
@@ -47,10 +47,10 @@ public sealed class DateTimeTextTests
     [InlineData("31 Apr 2026")]
     [InlineData("3 Avril 2026")]
     [InlineData("tomorrow")]
-    public void What_could_be_two_times_or_is_none_is_refused(string text) => Assert.Throws<FormatException>(() => DateTimeText.Timestamp(text, null));
+    public void An_ambiguous_or_invalid_timestamp_is_refused(string text) => Assert.Throws<FormatException>(() => DateTimeText.Timestamp(text, null));
 
     [Fact]
-    public void A_date_without_its_time_of_day_would_be_another_value()
+    public void A_date_with_a_time_other_than_midnight_is_refused()
     {
         Assert.Equal((1U << 31) - 1, DateTimeText.Date("1969-12-31 00:00:00", null));
         Assert.Equal((1U << 31) + 1, DateTimeText.Date("19700102", null));
@@ -61,7 +61,7 @@ public sealed class DateTimeTextTests
     public void A_directive_that_is_not_known_is_refused() => Assert.Throws<FormatException>(() => new DateTimePattern("%d %B"));
 
     [Fact]
-    public void A_pattern_writes_what_it_reads()
+    public void A_pattern_parses_its_own_output()
     {
         var pattern = new DateTimePattern("%d.%m.%Y %b %H:%M:%S.%f %z %%");
         var time = new DateTimeOffset(2026, 4, 3, 7, 5, 6, 78, TimeSpan.Zero);

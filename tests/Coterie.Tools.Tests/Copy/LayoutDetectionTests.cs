@@ -3,7 +3,8 @@ using Coterie.Tools.Copy;
 
 namespace Coterie.Tools.Tests.Copy;
 
-/// <summary>What is found out about a file, against the table <c>t (id, day, name, price)</c> with the key <c>(id, day)</c>. Shown as the records before the rows, and the columns with their fields.</summary>
+/// <summary>Tests layout detection for the table <c>t (id, day, name, price)</c> with the key <c>(id, day)</c>. An expected layout gives the number of records
+/// before the data, then each column with its field index.</summary>
 public sealed class LayoutDetectionTests
 {
     private static readonly CopyTable Table = new("k", "t", [new("id", ColumnKind.PartitionKey), new("day", ColumnKind.Clustering), new("name", ColumnKind.Regular), new("price", ColumnKind.Regular)]);
@@ -18,7 +19,7 @@ public sealed class LayoutDetectionTests
     [InlineData("Nummer,Tag\n1,2", "id day", true, "1: id=0 day=1")]
     [InlineData("id,day,full name\n1,2,Ann", "id day name", true, "1: id=0 day=1 name=2")]
     [InlineData("id,day\n1,2", "id day", false, "0: id=0 day=1")]
-    public void Columns_are_found_by_the_header_or_by_their_places(string text, string? columns, bool? hasHeader, string layout)
+    public void Columns_are_matched_by_header_or_by_position(string text, string? columns, bool? hasHeader, string layout)
     {
         var found = Find(text, new ImportOptions { Columns = columns?.Split(' '), HasHeader = hasHeader });
         Assert.Equal(layout, $"{found.RecordsBefore}: {string.Join(' ', found.Columns.Select(static one => $"{one.Column.Name}={one.Field}"))}");
@@ -43,7 +44,7 @@ public sealed class LayoutDetectionTests
     [InlineData("a;1,250.5", '.')]
     [InlineData("a;2,5\nb;1.250", ',')]
     [InlineData("a;12", '.')]
-    public void A_decimal_comma_is_found_where_it_can_be_nothing_else(string text, char separator) =>
+    public void A_decimal_comma_is_detected_only_if_it_is_unambiguous(string text, char separator) =>
         Assert.Equal(separator, Find(text, new ImportOptions { Columns = ["id", "price"], Delimiter = (byte)';' }).Values.DecimalSeparator);
 
     [Theory]
@@ -69,7 +70,7 @@ public sealed class LayoutDetectionTests
     [InlineData("\"k\",\"v\"\n\"a\",\"b\"", "text", 1)]
     [InlineData("Report,\nk,v\na,b", "text", 2)]
     [InlineData("Report,March\nk,v\na,1", "int", 2)]
-    public void A_value_that_is_spelled_like_the_key_makes_no_header(string text, string type, int recordsBefore) => Assert.Equal(recordsBefore, FindPair(text, type).RecordsBefore);
+    public void A_value_spelled_like_the_key_column_is_not_mistaken_for_a_header(string text, string type, int recordsBefore) => Assert.Equal(recordsBefore, FindPair(text, type).RecordsBefore);
 
     [Theory]
     [InlineData("k,colour\na,b")]
@@ -91,14 +92,14 @@ public sealed class LayoutDetectionTests
     [Theory]
     [InlineData("Teas\n\nv;k\n1,5;a", "delimiter ';', decimal separator ',', header in line 3, columns v, k", "skipped line 1, above the header: Teas")]
     [InlineData("Tee;1,50", "warning: the file also fits the table with a comma as its delimiter. If that is meant, set DELIMITER = ','", "delimiter ';', decimal separator ',', no header, columns k, v")]
-    public void What_is_detected_and_skipped_is_reported(string text, params string[] lines)
+    public void The_detected_layout_and_skipped_lines_are_reported(string text, params string[] lines)
     {
         List<string> reported = [];
         FindPair(text, "double", reported.Add);
         Assert.Equal(lines, reported);
     }
 
-    /// <summary>For the table <c>(k text PRIMARY KEY, v)</c>.</summary>
+    /// <summary>Detects the layout for the table <c>(k text PRIMARY KEY, v)</c>.</summary>
     private static FileLayout FindPair(string text, string type, Action<string>? report = null) =>
         Find(text, new ImportOptions { Report = report ?? (static _ => { }) }, new CopyTable("k", "t", [new("k", ColumnKind.PartitionKey), new("v", ColumnKind.Regular)]), "text", type);
 

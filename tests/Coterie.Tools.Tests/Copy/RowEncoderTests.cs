@@ -28,7 +28,7 @@ public sealed class RowEncoderTests : IDisposable
     [InlineData("1,2,\"a", "a quote is opened and not closed")]
     public void A_row_is_refused_with_the_column_and_the_reason(string line, string reason) => Assert.Equal(reason, Assert.Throws<FormatException>(() => Encode(line)).Message);
 
-    /// <summary>The tokens are those that a driver has for these keys.</summary>
+    /// <summary>The expected tokens are those that a driver computes for these keys.</summary>
     [Theory]
     [InlineData("a", -4069959284402364209)]
     [InlineData("b, a", 4881097376275569167)]
@@ -41,7 +41,7 @@ public sealed class RowEncoderTests : IDisposable
     }
 
     [Fact]
-    public void Rows_that_write_to_the_same_cells_are_known()
+    public void Rows_that_write_the_same_cells_are_recognized()
     {
         var place = Encode("1,2,a,3").Place;
         Assert.Equal(place, Encode("1,2,a,4").Place);
@@ -50,7 +50,7 @@ public sealed class RowEncoderTests : IDisposable
         Assert.NotEqual(place.StaticHash, Encode("1,2,b,3").Place.StaticHash);
     }
 
-    /// <summary>So that it can be corrected where it is, and read by the same COPY.</summary>
+    /// <summary>This lets the user correct the file in place and import it with the same COPY statement.</summary>
     [Fact]
     public void Refused_rows_are_kept_as_they_were_with_the_reason_in_front()
     {

@@ -11,7 +11,7 @@ public sealed class RowSenderTests
     private readonly List<string> _refused = [];
 
     [Fact]
-    public async Task A_row_that_an_overloaded_cluster_did_not_take_is_sent_again()
+    public async Task A_row_is_retried_if_the_cluster_is_overloaded()
     {
         var writer = new Writer(static (_, attempt) => attempt < 4 ? new CqlErrorException(Overloaded, "busy") : null);
         using var sender = Sender(writer, new ImportOptions());
@@ -32,7 +32,7 @@ public sealed class RowSenderTests
     }
 
     [Fact]
-    public async Task When_nobody_answers_any_more_the_rest_is_left()
+    public async Task The_sender_gives_up_when_no_node_answers()
     {
         using var sender = Sender(new Writer(static (_, _) => new IOException("gone")), new ImportOptions { AttemptsMax = 3 });
         await sender.SendAsync(Row(1));
@@ -41,7 +41,7 @@ public sealed class RowSenderTests
     }
 
     [Fact]
-    public async Task No_more_rows_are_on_their_way_than_there_may_be()
+    public async Task Rows_in_flight_stay_within_the_limit()
     {
         var writer = new Writer(static (_, _) => null) { Held = new TaskCompletionSource() };
         using var sender = Sender(writer, new ImportOptions { InFlightMax = 2 });
@@ -56,7 +56,7 @@ public sealed class RowSenderTests
     }
 
     [Fact]
-    public async Task Rows_go_in_batches_in_which_no_two_write_different_values_to_one_cell()
+    public async Task No_batch_holds_conflicting_writes_to_one_cell()
     {
         var writer = new Writer(static (_, _) => null);
         using var sender = Sender(writer, new ImportOptions());
@@ -71,7 +71,7 @@ public sealed class RowSenderTests
     }
 
     [Fact]
-    public async Task Of_a_batch_that_is_refused_each_row_is_tried_by_itself()
+    public async Task The_rows_of_a_refused_batch_are_retried_individually()
     {
         var writer = new Writer(static (row, _) => row.Line == 2 ? new CqlErrorException(CqlErrorException.Invalid, "too long") : null);
         using var sender = Sender(writer, new ImportOptions());
@@ -86,7 +86,7 @@ public sealed class RowSenderTests
     }
 
     [Fact]
-    public async Task In_a_leader_based_keyspace_batches_are_of_one_partition_and_go_one_after_the_other()
+    public async Task In_a_leader_based_keyspace_batches_are_single_partition_and_sequential_per_partition()
     {
         var writer = new Writer(static (_, _) => null) { Held = new TaskCompletionSource() };
         using var sender = Sender(writer, new ImportOptions(), isLeaderBased: true);
@@ -129,10 +129,10 @@ public sealed class RowSenderTests
 
         public TaskCompletionSource? Held { get; init; }
 
-        /// <summary>The lines of each batch, as they came.</summary>
+        /// <summary>The line numbers of each batch, in order of arrival.</summary>
         public List<string> Asked { get; } = [];
 
-        /// <summary>The lines of each batch that was taken.</summary>
+        /// <summary>The line numbers of each accepted batch.</summary>
         public List<string> Taken { get; } = [];
 
         public async Task WriteAsync(IReadOnlyList<OutgoingRow> rows, long timestamp)
@@ -159,7 +159,7 @@ public sealed class RowSenderTests
         }
     }
 
-    /// <summary>Every pause is over at once.</summary>
+    /// <summary>A clock whose timers fire at once.</summary>
     private sealed class ImmediateTime : TimeProvider
     {
         public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) => base.CreateTimer(callback, state, TimeSpan.Zero, period);

@@ -8,14 +8,14 @@ public sealed class RowSorterTests
     private readonly List<long> _lines = [];
 
     [Fact]
-    public async Task Rows_go_in_the_order_of_their_tokens_and_those_of_one_partition_as_they_were()
+    public async Task Rows_are_sent_in_token_order_and_in_file_order_within_a_partition()
     {
         await SendAsync(static () => true);
         Assert.Equal([3L, 1, 4, 2, 5], _lines);
     }
 
     [Fact]
-    public async Task The_rest_is_left_when_it_is_told_to_stop()
+    public async Task A_stopped_sorter_sends_no_rows()
     {
         await SendAsync(() => false);
         Assert.Empty(_lines);

@@ -3,7 +3,7 @@ using Coterie.Tools.Csv;
 
 namespace Coterie.Tools.Tests.Csv;
 
-/// <summary>Records are shown as <c>line:field|field</c>, fields in quotes with a star before them, and what is wrong with a record as <c>line!</c>.</summary>
+/// <summary>Expected records are written as <c>line:field|field</c>. A star marks a quoted field, and <c>line!</c> a malformed record.</summary>
 public sealed class CsvReaderTests
 {
     [Theory]
@@ -21,15 +21,15 @@ public sealed class CsvReaderTests
     [Theory]
     [InlineData("a,\"b\n1,2\n3,4", "1! 2:1|2 3:3|4")]
     [InlineData("\"a\"b,c\n1,2", "1! 2:1|2")]
-    public void Quotes_that_make_no_sense_cost_one_line(string text, string records) => Assert.Equal(records, Read(text, CsvDialect.Standard));
+    public void Malformed_quotes_invalidate_only_one_line(string text, string records) => Assert.Equal(records, Read(text, CsvDialect.Standard));
 
     [Theory]
     [InlineData("\"a\\\"b\",c\\,d,e\\\\", "1:*a\"b|c,d|e\\")]
     [InlineData("\"a\\\\\",\"b\"\"c\"", "1:*a\\|*b\"c")]
-    public void A_backslash_escapes_if_it_is_said_to(string text, string records) => Assert.Equal(records, Read(text, CsvDialect.Standard with { Escape = (byte)'\\' }));
+    public void A_backslash_escapes_if_it_is_the_configured_escape_character(string text, string records) => Assert.Equal(records, Read(text, CsvDialect.Standard with { Escape = (byte)'\\' }));
 
     [Fact]
-    public void Records_of_any_length_go_over_the_ends_of_what_is_read_at_once()
+    public void Records_of_any_length_may_span_buffer_boundaries()
     {
         var expected = Enumerable.Range(1, 300).Select(static i => (First: new string('x', i * 31), Second: $"\n\"{i}")).ToList();
         var text = string.Concat(expected.Select(static row => $"{row.First},\"{row.Second.Replace("\"", "\"\"", StringComparison.Ordinal)}\"\r\n"));
@@ -46,7 +46,7 @@ public sealed class CsvReaderTests
     [Theory]
     [InlineData("utf-16")]
     [InlineData("utf-16BE")]
-    public async Task Text_in_UTF_16_is_known_by_its_first_letters(string encoding)
+    public async Task UTF_16_is_detected_from_the_first_bytes(string encoding)
     {
         var bytes = Encoding.GetEncoding(encoding).GetBytes("é,ü");
         byte[] marked = [.. Encoding.GetEncoding(encoding).GetPreamble(), .. bytes];
@@ -56,7 +56,7 @@ public sealed class CsvReaderTests
     }
 
     [Fact]
-    public async Task What_spreadsheets_call_ANSI_is_read_if_it_is_said_to_be() =>
+    public async Task Windows_1252_is_read_if_it_is_specified() =>
         Assert.Equal("1:é|€", Read(await CsvEncoding.AsUtf8Async(new MemoryStream([0xE9, (byte)',', 0x80]), CsvEncoding.Named("cp1252"), CancellationToken.None), CsvDialect.Standard));
 
     private static string Read(string text, CsvDialect dialect) => Read(new MemoryStream(Encoding.UTF8.GetBytes(text)), dialect);

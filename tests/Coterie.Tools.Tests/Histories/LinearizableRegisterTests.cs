@@ -5,7 +5,7 @@ namespace Coterie.Tools.Tests.Histories;
 public sealed class LinearizableRegisterTests
 {
     [Fact]
-    public void A_read_that_returns_what_was_overwritten_before_it_began_is_stale()
+    public void A_read_of_a_value_overwritten_before_it_began_is_stale()
     {
         RegisterCall[] stale = [Write(1, 0, 1), Write(2, 2, 3), Read(1, 4, 5)];
 
@@ -21,7 +21,7 @@ public sealed class LinearizableRegisterTests
     }
 
     [Fact]
-    public void A_write_without_an_answer_may_be_done_late_or_never_and_not_before_it_was_sent()
+    public void An_unanswered_write_may_apply_late_or_never_but_not_before_it_was_sent()
     {
         Assert.True(LinearizableRegister.Holds([Write(1, 0, 1), Write(2, 2, null), Read(1, 100, 101), Read(2, 200, 201)]));
         Assert.True(LinearizableRegister.Holds([Write(1, 0, 1), Write(2, 2, null), Read(1, 100, 101)]));
@@ -30,7 +30,7 @@ public sealed class LinearizableRegisterTests
     }
 
     [Fact]
-    public void What_a_compare_and_set_expected_was_there_and_was_replaced_by_it_alone()
+    public void A_compare_and_set_must_be_the_only_write_to_replace_its_expected_value()
     {
         Assert.True(LinearizableRegister.Holds([Swap(0, 1, 0, 1), Swap(1, 2, 2, 3), Read(2, 4, 5)]));
         Assert.False(LinearizableRegister.Holds([Write(1, 0, 1), Swap(1, 2, 2, 9), Swap(1, 3, 2, 9)]));
@@ -39,7 +39,7 @@ public sealed class LinearizableRegisterTests
     }
 
     [Fact]
-    public void A_chain_of_compare_and_sets_without_answers_was_done_if_its_end_was_seen()
+    public void A_chain_of_unanswered_compare_and_sets_was_applied_if_its_last_value_was_read()
     {
         RegisterCall[] chain = [Write(1, 0, 1), Swap(1, 2, 2, null), Swap(2, 3, 2, null)];
 
@@ -50,24 +50,24 @@ public sealed class LinearizableRegisterTests
     }
 
     [Fact]
-    public void Before_anything_is_written_nothing_is_read_and_afterwards_not_any_more()
+    public void A_register_reads_as_empty_only_before_the_first_write()
     {
         Assert.True(LinearizableRegister.Holds([Read(0, 0, 1), Write(1, 2, 3), Read(1, 4, 5)]));
         Assert.False(LinearizableRegister.Holds([Write(1, 0, 1), Read(0, 2, 3)]));
     }
 
     [Fact]
-    public void What_nobody_wrote_is_never_read() => Assert.False(LinearizableRegister.Holds([Read(7, 0, 1)]));
+    public void Reading_a_value_that_was_never_written_is_a_violation() => Assert.False(LinearizableRegister.Holds([Read(7, 0, 1)]));
 
     [Fact]
-    public void Values_that_are_not_their_writes_own_are_refused()
+    public void Written_values_must_be_unique_and_non_zero()
     {
         Assert.Throws<ArgumentException>(() => LinearizableRegister.Holds([Write(1, 0, 1), Write(1, 2, 3)]));
         Assert.Throws<ArgumentException>(() => LinearizableRegister.Holds([Write(0, 0, 1)]));
     }
 
     [Fact]
-    public void It_decides_as_trying_all_orders_does()
+    public void The_checker_agrees_with_a_brute_force_search()
     {
         var random = new Random(1);
         var (holds, violated) = (0, 0);
@@ -79,12 +79,12 @@ public sealed class LinearizableRegisterTests
             (holds, violated) = expected ? (holds + 1, violated) : (holds, violated + 1);
         }
 
-        // Both answers must have been put to the test.
+        // Both verdicts must have been exercised.
         Assert.True(holds > 3_000 && violated > 3_000, $"{holds} held, {violated} did not");
     }
 
     [Fact]
-    public void The_part_that_is_shown_of_a_violation_is_one_and_nothing_can_be_left_out_of_it()
+    public void The_reported_counterexample_is_a_minimal_violation()
     {
         var random = new Random(2);
         for (var i = 0; i < 3_000; i++)
@@ -103,7 +103,7 @@ public sealed class LinearizableRegisterTests
     }
 
     [Fact]
-    public void One_stale_read_among_thousands_of_calls_is_shown_with_what_makes_it_stale()
+    public void One_stale_read_among_thousands_of_calls_gives_a_short_counterexample()
     {
         var history = LongHistory(new Random(3), calls: 6_000);
         Assert.True(LinearizableRegister.Holds(history));
@@ -144,7 +144,7 @@ public sealed class LinearizableRegisterTests
         return history;
     }
 
-    /// <summary>Eight clients; each call takes effect at a moment between its ends; some writes that took effect have no answer.</summary>
+    /// <summary>Generates a history of eight clients. Each call takes effect between its start and end, and some applied writes get no reply.</summary>
     private static List<RegisterCall> LongHistory(Random random, int calls)
     {
         var free = new long[8];

@@ -13,7 +13,7 @@ public sealed class LabFiguresTests
     }
 
     [Fact]
-    public void A_gap_that_goes_on_when_the_node_is_back_counts_whole()
+    public void A_gap_that_outlasts_the_fault_counts_in_full()
     {
         Assert.Equal(TimeSpan.FromSeconds(8), LabFigures.LongestGap(Times(1, 4, 12, 30), Seconds(5), Seconds(8)));
     }
@@ -27,7 +27,7 @@ public sealed class LabFiguresTests
     [Theory]
     [InlineData(0)]
     [InlineData(1)]
-    public void A_gap_without_end_lasts_as_long_as_the_fault_at_least(int writesBefore)
+    public void A_gap_that_never_ends_lasts_at_least_as_long_as_the_fault(int writesBefore)
     {
         Assert.Equal(TimeSpan.FromSeconds(writesBefore == 0 ? 5 : 6), LabFigures.LongestGap(Times(4, 30)[..writesBefore], Seconds(5), Seconds(10)));
     }
@@ -50,7 +50,7 @@ public sealed class LabFiguresTests
     }
 
     [Fact]
-    public void Latencies_with_nothing_failing_leave_out_the_start_the_fault_and_what_settles_after_it()
+    public void Steady_state_latencies_exclude_warm_up_faults_and_recovery()
     {
         var figures = LabFigures.Of(
             [
@@ -100,7 +100,7 @@ public sealed class LabFiguresTests
     }
 
     [Fact]
-    public void Nothing_at_all_gives_zeros()
+    public void An_empty_run_gives_zeros()
     {
         var figures = LabFigures.Of([], [], TimeSpan.Zero);
 

@@ -9,7 +9,7 @@ public sealed class LabHistoryTests
     private static readonly string[] Nodes = ["a", "b", "c"];
 
     [Fact]
-    public void What_clients_may_see_is_linearizable()
+    public void A_valid_history_is_linearizable()
     {
         var history = LabHistory.Of([Write(0, 1, 0, 1), Read(0, 1, 2, 3), Write(1, 2, 2, 3), Write(0, 3, 4, null), Read(0, 3, 5, 6), Read(1, 2, 8, 9)], 0, Nodes);
 
@@ -17,7 +17,7 @@ public sealed class LabHistoryTests
     }
 
     [Fact]
-    public void A_stale_read_is_found_and_shown_with_what_makes_it_stale_and_nothing_else()
+    public void A_stale_read_is_reported_with_only_the_calls_that_prove_it()
     {
         var history = LabHistory.Of(
             [
@@ -37,13 +37,13 @@ public sealed class LabHistoryTests
     }
 
     [Fact]
-    public void The_value_of_a_write_that_was_said_not_to_be_done_is_nobodys()
+    public void Reading_the_value_of_a_failed_write_is_a_violation()
     {
         Assert.Equal(["register 2: read 5 at a, from 1.000000 s to 2.000000 s"], LabHistory.Of([Read(2, 5, 1, 2)], 0, Nodes).Violation);
     }
 
     [Fact]
-    public void One_register_says_nothing_about_another() =>
+    public void Registers_are_checked_independently() =>
         Assert.True(LabHistory.Of([Write(0, 1, 0, 1), Write(1, 2, 0, 1), Read(0, 1, 2, 3), Read(1, 2, 2, 3), Read(2, 0, 2, 3)], 0, Nodes).IsLinearizable);
 
     private static LabCall Write(int register, long value, double called, double? returned, int node = 0) =>

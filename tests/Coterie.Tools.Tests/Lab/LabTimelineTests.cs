@@ -7,7 +7,7 @@ public sealed class LabTimelineTests
     private readonly LabTimeline _timeline = new();
 
     [Fact]
-    public void A_time_without_an_acknowledgement_is_a_gap_that_begins_and_ends()
+    public void A_period_without_acknowledgements_is_reported_as_a_gap()
     {
         AcknowledgeEvery(20, 0, 5_000);
 
@@ -23,7 +23,7 @@ public sealed class LabTimelineTests
     }
 
     [Fact]
-    public void What_is_refused_is_red_in_its_tenth_of_a_second_and_ends_no_gap()
+    public void Unacknowledged_writes_are_red_in_their_bar_and_do_not_end_a_gap()
     {
         AcknowledgeEvery(50, 0, 3_000);
         Add(3_250, LabOutcome.Failed);
@@ -49,12 +49,12 @@ public sealed class LabTimelineTests
     }
 
     [Fact]
-    public void What_begins_when_something_else_happens_is_the_doing_of_that()
+    public void An_outage_that_begins_with_a_later_fault_is_charged_to_that_fault()
     {
         AcknowledgeEvery(20, 0, 3_000);
         AcknowledgeEvery(20, 8_000, 9_000);
 
-        // The first at 2.5 s cost nothing; the second, at 3.01 s, all of it.
+        // The fault at 2.5 s caused no outage; the one at 3.01 s caused all of it.
         Assert.Equal([new LabCost(At(20), false), new LabCost(At(5_000), false)], _timeline.CostsOf([Fault(2_500), Fault(3_010, 8_500)], At(9_000)));
     }
 
@@ -71,7 +71,7 @@ public sealed class LabTimelineTests
     }
 
     [Fact]
-    public void What_began_within_ten_seconds_of_a_fault_counts_to_its_end_and_what_began_later_not_at_all()
+    public void A_fault_is_charged_in_full_only_for_outages_that_begin_within_ten_seconds()
     {
         AcknowledgeEvery(20, 0, 9_000);
         AcknowledgeEvery(20, 30_000, 31_000);
@@ -81,7 +81,7 @@ public sealed class LabTimelineTests
     }
 
     [Fact]
-    public void An_outage_that_is_no_faults_doing_is_that_of_the_fault_that_comes_into_it()
+    public void An_unexplained_outage_is_charged_to_a_fault_that_occurs_during_it()
     {
         AcknowledgeEvery(20, 0, 20_000);
 
@@ -89,7 +89,7 @@ public sealed class LabTimelineTests
     }
 
     [Fact]
-    public void Of_two_faults_at_almost_the_same_time_the_first_has_the_outage()
+    public void An_outage_is_charged_to_the_first_of_two_nearly_simultaneous_faults()
     {
         AcknowledgeEvery(20, 0, 3_000);
 
@@ -97,7 +97,7 @@ public sealed class LabTimelineTests
     }
 
     [Fact]
-    public void What_was_in_flight_at_the_end_makes_no_number_smaller()
+    public void A_write_acknowledged_after_the_end_does_not_shorten_the_gap()
     {
         AcknowledgeEvery(20, 0, 3_000);
         Add(18_500, LabOutcome.Acknowledged);
@@ -107,7 +107,7 @@ public sealed class LabTimelineTests
     }
 
     [Fact]
-    public void A_minute_is_shown_and_all_is_counted()
+    public void Bars_show_the_last_minute_and_totals_cover_the_whole_run()
     {
         AcknowledgeEvery(100, 0, 90_000);
 
@@ -117,7 +117,7 @@ public sealed class LabTimelineTests
     }
 
     [Fact]
-    public void How_the_writes_begin_is_not_held_against_the_cluster()
+    public void Gaps_during_warm_up_are_ignored()
     {
         Add(900, LabOutcome.Acknowledged);
         Add(1_700, LabOutcome.Acknowledged);

@@ -9,7 +9,7 @@ public sealed class CartBookTests
     private long _number;
 
     [Fact]
-    public void What_is_as_it_was_left_is_neither_lost_nor_back()
+    public void Items_in_their_acknowledged_state_pass_the_check()
     {
         var kept = Put();
         var taken = Put();
@@ -28,10 +28,10 @@ public sealed class CartBookTests
     [Theory]
     [InlineData(true, null)]
     [InlineData(false, 1)]
-    public void An_item_that_is_in_one_of_set_and_map_is_lost(bool isInSet, int? count) => Assert.Single(Check(Put(), isInSet, count).Lost);
+    public void An_item_in_only_the_set_or_only_the_map_is_lost(bool isInSet, int? count) => Assert.Single(Check(Put(), isInSet, count).Lost);
 
     [Fact]
-    public void A_count_that_was_replaced_is_lost()
+    public void An_outdated_count_is_a_lost_write()
     {
         var item = Put();
         End(item, count: 5);
@@ -44,7 +44,7 @@ public sealed class CartBookTests
     [InlineData(true, 1)]
     [InlineData(true, null)]
     [InlineData(false, 1)]
-    public void An_item_that_was_taken_out_and_is_there_has_come_back(bool isInSet, int? count)
+    public void A_removed_item_that_is_present_is_reported_as_resurrected(bool isInSet, int? count)
     {
         var item = Put();
         End(item, count: null);
@@ -53,7 +53,7 @@ public sealed class CartBookTests
     }
 
     [Fact]
-    public void What_nobody_has_put_in_must_not_be_there()
+    public void An_item_that_was_never_added_is_reported()
     {
         var findings = new LabFindings();
         _book.Check(7, new HashSet<string> { "x" }, new Dictionary<string, int> { ["x"] = 1 }, findings);
@@ -65,7 +65,7 @@ public sealed class CartBookTests
     [InlineData(LabOutcome.Unknown, true, 1, 0)]
     [InlineData(LabOutcome.Unknown, false, 0, 0)]
     [InlineData(LabOutcome.Failed, true, 0, 1)]
-    public void After_a_step_that_was_not_acknowledged_both_may_be_unless_it_was_said_not_to_be_done(LabOutcome outcome, bool isDone, int unknownFound, int failedFound)
+    public void An_unacknowledged_step_may_have_been_applied_unless_it_definitely_failed(LabOutcome outcome, bool isDone, int unknownFound, int failedFound)
     {
         var item = Put();
         _book.Ended(new CartStep(item, null), new LabAnswer(outcome, "x"));
@@ -76,7 +76,7 @@ public sealed class CartBookTests
     }
 
     [Fact]
-    public void Of_a_step_that_is_unknown_no_third_thing_may_come()
+    public void A_step_with_an_unknown_outcome_allows_only_the_old_or_the_new_state()
     {
         var item = Put();
         _book.Ended(new CartStep(item, 9), new LabAnswer(LabOutcome.Unknown, "x"));
@@ -88,12 +88,12 @@ public sealed class CartBookTests
     [Theory]
     [InlineData(LabOutcome.Unknown, false)]
     [InlineData(LabOutcome.Acknowledged, true)]
-    public void An_item_that_an_unanswered_step_may_still_come_to_is_left_alone(LabOutcome outcome, bool wasTriedWithoutAnswer)
+    public void An_item_is_not_reused_while_an_unanswered_step_may_still_apply(LabOutcome outcome, bool wasTriedWithoutAnswer)
     {
         var left = _book.Next(_number++);
         _book.Ended(left, new LabAnswer(outcome, null, null, wasTriedWithoutAnswer));
 
-        // All others are used again and again.
+        // All other items are reused many times.
         var used = new Dictionary<CartItem, int>();
         for (var i = 0; i < 10_000; i++)
         {
@@ -107,7 +107,7 @@ public sealed class CartBookTests
     }
 
     [Fact]
-    public void Nothing_is_in_two_steps_at_once_and_items_go_in_and_out()
+    public void Steps_add_change_and_remove_items_and_never_overlap_on_one_item()
     {
         var inFlight = new Queue<CartStep>();
         var (put, changed, taken) = (0, 0, 0);
@@ -132,7 +132,7 @@ public sealed class CartBookTests
         Assert.All([put, changed, taken], count => Assert.InRange(count, 5_000, 9_000));
     }
 
-    /// <summary>A new item, one of it.</summary>
+    /// <summary>Adds a new item with a count of one.</summary>
     private CartItem Put()
     {
         var item = _book.Next(_number++).Item;

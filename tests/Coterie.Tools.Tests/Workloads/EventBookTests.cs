@@ -10,7 +10,7 @@ public sealed class EventBookTests
     private readonly EventModel _book = new();
 
     [Fact]
-    public void A_range_that_holds_all_events_the_latest_first_is_right()
+    public void A_range_with_all_events_newest_first_passes_the_check()
     {
         var events = WriteOfOneDevice(3);
 
@@ -34,7 +34,7 @@ public sealed class EventBookTests
     }
 
     [Fact]
-    public void Rows_in_the_wrong_order_are_told()
+    public void Rows_in_the_wrong_order_are_reported()
     {
         var events = WriteOfOneDevice(3);
 
@@ -42,7 +42,7 @@ public sealed class EventBookTests
     }
 
     [Fact]
-    public void What_nobody_has_written_or_what_is_there_twice_has_come_from_nowhere()
+    public void Unwritten_and_duplicate_events_are_reported()
     {
         var events = WriteOfOneDevice(2);
 
@@ -66,7 +66,7 @@ public sealed class EventBookTests
     }
 
     [Fact]
-    public void Events_around_midnight_are_of_two_days()
+    public void Events_around_midnight_fall_into_two_partitions()
     {
         var midnight = new DateTimeOffset(2026, 3, 5, 0, 0, 0, TimeSpan.Zero);
         _book.Next(1, midnight.AddMilliseconds(-1));

@@ -10,7 +10,7 @@ public sealed class RegisterBookTests
     private long _number;
 
     [Fact]
-    public void A_register_is_written_by_one_at_a_time_and_expects_what_was_written_last()
+    public void A_register_has_one_write_in_flight_which_expects_the_last_value()
     {
         var first = Next();
         var meanwhile = Next();
@@ -24,7 +24,7 @@ public sealed class RegisterBookTests
     }
 
     [Fact]
-    public void All_that_the_last_value_leads_back_to_is_there()
+    public void The_last_value_confirms_its_whole_chain_of_writes()
     {
         var last = Done(3);
 
@@ -32,17 +32,17 @@ public sealed class RegisterBookTests
     }
 
     [Fact]
-    public void The_last_write_is_lost_if_the_one_before_it_is_there() =>
+    public void The_last_write_is_lost_if_the_previous_value_is_read() =>
         Assert.Equal(["register 0: 3 instead of 2"], Check(Done(3).Expected).Lost);
 
     [Fact]
-    public void A_write_is_lost_if_another_came_in_the_place_of_what_it_had_replaced()
+    public void A_write_is_lost_if_a_later_write_replaced_the_same_value()
     {
         var first = Done(1);
         var lost = Next();
         End(lost);
 
-        // The cluster says that what the lost one has replaced is still there, and takes the next one after it.
+        // The cluster reports the value from before the lost write as current, and accepts the next write on top of it.
         var refused = Next();
         _book.Ended(refused, LabOutcome.Failed, first.Value);
         var last = Next();
@@ -53,7 +53,7 @@ public sealed class RegisterBookTests
     }
 
     [Fact]
-    public void A_register_that_holds_nothing_has_lost_all()
+    public void An_empty_register_has_lost_all_its_writes()
     {
         Done(2);
 
@@ -65,7 +65,7 @@ public sealed class RegisterBookTests
     [InlineData(LabOutcome.Unknown, false, 0, 0)]
     [InlineData(LabOutcome.Failed, true, 0, 1)]
     [InlineData(LabOutcome.Failed, false, 0, 0)]
-    public void A_write_that_was_not_acknowledged_may_be_there_unless_it_was_said_not_to_be_done(LabOutcome outcome, bool isDone, int unknownFound, int failedFound)
+    public void An_unacknowledged_write_may_have_been_applied_unless_it_definitely_failed(LabOutcome outcome, bool isDone, int unknownFound, int failedFound)
     {
         var before = Done(1);
         var write = Next();
@@ -80,7 +80,7 @@ public sealed class RegisterBookTests
     }
 
     [Fact]
-    public void A_register_of_which_nobody_knows_the_value_is_left_alone()
+    public void A_register_with_an_unknown_value_is_not_written_again()
     {
         _book.Ended(Next(), LabOutcome.Unknown, null);
 
@@ -88,7 +88,7 @@ public sealed class RegisterBookTests
     }
 
     [Fact]
-    public void A_value_that_nobody_has_written_there_must_not_be_there()
+    public void A_value_that_was_never_written_is_reported()
     {
         Done(1);
 
@@ -96,7 +96,7 @@ public sealed class RegisterBookTests
     }
 
     [Fact]
-    public void What_cannot_be_read_counts_for_each_write_that_was_acknowledged()
+    public void An_unreadable_register_counts_each_acknowledged_write_as_unread()
     {
         Done(2);
         _book.Ended(Next(), LabOutcome.Unknown, null);
@@ -110,7 +110,7 @@ public sealed class RegisterBookTests
 
     private void End(RegisterWrite write) => _book.Ended(write, LabOutcome.Acknowledged, write.Value);
 
-    /// <summary>So many acknowledged writes of the first register, one after another; the last of them.</summary>
+    /// <summary>Makes <paramref name="count"/> acknowledged writes to the first register and returns the last.</summary>
     private RegisterWrite Done(int count)
     {
         RegisterWrite? last = null;

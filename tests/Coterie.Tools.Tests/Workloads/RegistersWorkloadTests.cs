@@ -9,16 +9,16 @@ public sealed class RegistersWorkloadTests
     private readonly RegistersWorkload _workload = new("k.t");
 
     [Fact]
-    public void A_write_that_was_done_is_acknowledged() => Assert.Equal(LabOutcome.Acknowledged, Interpret(Answer([1])).Outcome);
+    public void An_applied_write_is_acknowledged() => Assert.Equal(LabOutcome.Acknowledged, Interpret(Answer([1])).Outcome);
 
     [Fact]
-    public void A_write_that_finds_its_own_value_was_done_by_the_node_that_was_asked_before() =>
+    public void A_write_that_finds_its_own_value_was_applied_by_an_earlier_attempt() =>
         Assert.Equal(LabOutcome.Acknowledged, Interpret(Answer([0], WireValue.Int(0), WireValue.Bigint(1))).Outcome);
 
     [Theory]
     [InlineData(7L)]
     [InlineData(null)]
-    public void A_write_that_finds_anything_else_was_not_done(long? there)
+    public void A_write_that_finds_another_value_has_failed(long? there)
     {
         var answer = Interpret(Answer([0], there is { } value ? WireValue.Bigint(value) : null));
 
@@ -33,7 +33,7 @@ public sealed class RegistersWorkloadTests
         Assert.Equal(lost, Interpret(lost));
     }
 
-    /// <summary>What the answer to the first write says, whose value is 1.</summary>
+    /// <summary>Interprets an answer to the first write, whose value is 1.</summary>
     private LabAnswer Interpret(LabAnswer answer)
     {
         _workload.Next(0);
