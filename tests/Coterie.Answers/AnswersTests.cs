@@ -26,7 +26,7 @@ public sealed class AnswersTests(ClusterOfThree cluster, ClusterWithPasswords gu
 
     [Theory]
     [MemberData(nameof(Files))]
-    public async Task What_Apache_Cassandra_answers_is_answered_here(string file)
+    public async Task Answers_match_those_of_Apache_Cassandra(string file)
     {
         var path = Path.Combine(Directory, $"{file}.cql");
         var keyspace = $"a_{file.Replace('-', '_')}";

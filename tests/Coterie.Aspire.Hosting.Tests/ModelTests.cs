@@ -16,7 +16,7 @@ public sealed class ModelTests
     }
 
     [Fact]
-    public void The_last_number_of_nodes_counts()
+    public void The_last_call_of_WithNodes_wins()
     {
         var builder = TestApplication.Builder();
         builder.AddCoterie("db").WithNodes(16).WithNodes(1).WithNodes(2);

@@ -22,7 +22,7 @@ public sealed class RunningTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    public async Task A_program_that_waits_for_the_cluster_is_given_its_nodes_and_the_dashboard_its_console()
+    public async Task A_dependent_program_gets_the_node_addresses_and_the_dashboard_gets_the_console()
     {
         IPEndPoint[] nodes;
         string console;

@@ -7,7 +7,7 @@ namespace Coterie.Contracts;
 public abstract class DurableEngineContract : EngineContract
 {
     [Fact]
-    public async Task What_was_not_synced_is_read_and_outlives_the_process()
+    public async Task Unsynced_writes_are_readable_and_survive_a_process_kill()
     {
         await CommitAsync(batch => Put(batch, "a"));
         await CommitAsync(batch => Put(batch, "b"), isSynced: false);
@@ -18,7 +18,7 @@ public abstract class DurableEngineContract : EngineContract
     }
 
     [Fact]
-    public async Task A_machine_that_goes_down_takes_only_what_was_not_synced_and_only_from_the_end()
+    public async Task A_power_loss_loses_only_a_suffix_of_the_unsynced_writes()
     {
         const int Synced = 20;
         const int Unsynced = 30;
@@ -49,7 +49,7 @@ public abstract class DurableEngineContract : EngineContract
     }
 
     [Fact]
-    public async Task An_empty_batch_syncs_what_was_committed_before_it()
+    public async Task An_empty_batch_syncs_earlier_commits()
     {
         for (var seed = 0; seed < 5; seed++)
         {

@@ -47,7 +47,7 @@ public abstract class EngineContract : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Get_appends_to_what_the_destination_holds()
+    public async Task Get_appends_to_the_destination()
     {
         await CommitAsync(batch => batch.Put(StorageArea.Local, "k"u8, "value"u8));
         var destination = new ArrayBufferWriter<byte>();
@@ -64,7 +64,7 @@ public abstract class EngineContract : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Areas_do_not_meet()
+    public async Task Storage_areas_are_independent()
     {
         await CommitAsync(batch =>
         {
@@ -97,7 +97,7 @@ public abstract class EngineContract : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Merges_join_with_what_is_there_across_batches()
+    public async Task Merges_combine_with_the_existing_value_across_batches()
     {
         await CommitAsync(batch => batch.Merge(StorageArea.Data, "k"u8, "bd"u8));
         Assert.Equal("bd", Get(StorageArea.Data, "k"));
@@ -137,7 +137,7 @@ public abstract class EngineContract : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Delete_range_takes_its_lower_bound_and_leaves_its_upper()
+    public async Task Delete_range_includes_its_lower_bound_and_excludes_its_upper()
     {
         await CommitAsync(batch => Put(batch, "a", "b", "ba", "c", "d"));
         await CommitAsync(batch => batch.DeleteRange(StorageArea.Data, "b"u8, "c"u8));
@@ -163,7 +163,7 @@ public abstract class EngineContract : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_scan_of_what_is_read_once_sees_the_same()
+    public async Task ScanOnce_sees_the_same_entries_as_a_scan()
     {
         await CommitAsync(batch => Put(batch, "a", "b", "ba", "c", "d"));
         using var cursor = Engine.ScanOnce(StorageArea.Data, "b"u8, "d"u8);
@@ -195,7 +195,7 @@ public abstract class EngineContract : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_scan_keeps_seeing_the_state_of_its_beginning()
+    public async Task A_scan_reads_a_snapshot_taken_at_its_start()
     {
         await CommitAsync(batch => Put(batch, "a", "b", "c"));
         using var cursor = Engine.Scan(StorageArea.Data, "a"u8, "z"u8, reverse: false);
@@ -241,7 +241,7 @@ public abstract class EngineContract : IAsyncLifetime
     }
 
     [Fact]
-    public async Task What_was_committed_is_there_after_opening_again()
+    public async Task Committed_writes_survive_reopening()
     {
         await CommitAsync(batch =>
         {
@@ -276,7 +276,7 @@ public abstract class EngineContract : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Bytes_held_grow_with_what_is_written()
+    public async Task The_approximate_size_grows_with_writes()
     {
         var before = Engine.ApproximateBytes();
         await CommitAsync(batch => batch.Put(StorageArea.Data, "k"u8, new byte[200_000]));
@@ -284,7 +284,7 @@ public abstract class EngineContract : IAsyncLifetime
     }
 
     [Fact]
-    public async Task The_bytes_between_two_keys_are_about_those_of_what_lies_there()
+    public async Task The_size_estimate_of_a_key_range_is_close_to_its_contents()
     {
         // Use random values, because compressible data would take less space.
         var random = new Random(1);
@@ -313,7 +313,7 @@ public abstract class EngineContract : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Random_batches_leave_what_a_simple_map_would_hold()
+    public async Task Random_batches_match_a_simple_map_model()
     {
         var random = new Random(7);
         var model = new SortedDictionary<byte, SortedSet<byte>>();

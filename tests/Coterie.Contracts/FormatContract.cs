@@ -22,7 +22,7 @@ public abstract class FormatContract : DurableEngineContract
     }
 
     [Fact]
-    public async Task A_level_that_was_raised_outlives_the_process_and_the_machine()
+    public async Task A_raised_level_survives_a_process_kill_and_a_power_loss()
     {
         await CommitAsync(batch => Put(batch, "a"));
         await Engine.RaiseFormatAsync(FormatLevel.Newest);
@@ -53,7 +53,7 @@ public abstract class FormatContract : DurableEngineContract
     }
 
     [Fact]
-    public async Task A_program_that_does_not_read_the_level_is_refused_and_changes_nothing()
+    public async Task An_older_version_that_does_not_support_the_level_is_refused_and_changes_nothing()
     {
         await CommitAsync(batch => Put(batch, "a"));
         await Engine.RaiseFormatAsync(One);
@@ -70,7 +70,7 @@ public abstract class FormatContract : DurableEngineContract
     }
 
     [Fact]
-    public async Task A_newer_program_reads_a_store_as_it_is_and_raises_it_past_levels_that_it_never_had()
+    public async Task A_newer_version_opens_a_store_unchanged_and_can_skip_levels_when_raising_it()
     {
         await CommitAsync(batch => Put(batch, "a"));
         await Engine.DisposeAsync();
@@ -88,7 +88,7 @@ public abstract class FormatContract : DurableEngineContract
     }
 
     [Fact]
-    public async Task A_level_is_raised_beside_writes_and_reads()
+    public async Task A_level_is_raised_concurrently_with_writes_and_reads()
     {
         const int Writes = 300;
         var written = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);

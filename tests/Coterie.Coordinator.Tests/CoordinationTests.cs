@@ -42,7 +42,7 @@ public sealed class CoordinationTests
     }
 
     [Fact]
-    public async Task The_vote_of_a_write_has_its_newest_timestamp_for_those_who_acknowledged_it()
+    public async Task A_write_report_has_the_newest_timestamp_for_each_replica_that_acknowledged()
     {
         var cluster = new TestCluster();
         cluster.Troubles[2] = Trouble.Slow;
@@ -84,7 +84,7 @@ public sealed class CoordinationTests
     }
 
     [Fact]
-    public async Task A_write_that_too_few_acknowledge_times_out_and_may_have_been_applied()
+    public async Task A_write_with_too_few_acknowledgements_times_out_and_may_have_been_applied()
     {
         var cluster = new TestCluster();
         cluster.Troubles[1] = cluster.Troubles[2] = Trouble.Silent;
@@ -97,7 +97,7 @@ public sealed class CoordinationTests
     }
 
     [Fact]
-    public async Task More_writes_than_may_be_in_flight_are_refused_before_anything_is_sent()
+    public async Task Writes_over_the_in_flight_limit_are_refused_before_anything_is_sent()
     {
         var cluster = new TestCluster(options: CoordinatorOptions.Default with { WritesInFlightMax = 1 });
         cluster.Troubles[0] = cluster.Troubles[1] = cluster.Troubles[2] = Trouble.Slow;
@@ -128,7 +128,7 @@ public sealed class CoordinationTests
     [InlineData(Trouble.Failing)]
     [InlineData(Trouble.Unreachable)]
     [InlineData(Trouble.Overloaded)]
-    public async Task A_read_asks_someone_else_when_one_fails(Trouble trouble)
+    public async Task A_read_queries_another_replica_when_one_fails(Trouble trouble)
     {
         var cluster = new TestCluster();
         await cluster.WriteAsync(ConsistencyLevel.All, "a", (RowKey(1), Value(10, "x")));
@@ -139,7 +139,7 @@ public sealed class CoordinationTests
     }
 
     [Fact]
-    public async Task A_slow_replica_is_passed_over_by_speculation()
+    public async Task Speculative_retry_bypasses_a_slow_replica()
     {
         var cluster = new TestCluster(speculative: new SpeculativeRetry(SpeculativeRetryKind.FixedMilliseconds, 20));
         await cluster.WriteAsync(ConsistencyLevel.All, "a", (RowKey(1), Value(10, "x")));
@@ -154,7 +154,7 @@ public sealed class CoordinationTests
     }
 
     [Fact]
-    public async Task A_read_that_too_few_answer_times_out_and_says_whether_data_came()
+    public async Task A_read_with_too_few_replies_times_out_and_reports_whether_data_was_present()
     {
         var cluster = new TestCluster(speculative: new SpeculativeRetry(SpeculativeRetryKind.Never, 0));
         cluster.Troubles[1] = cluster.Troubles[2] = Trouble.Silent;
@@ -168,7 +168,7 @@ public sealed class CoordinationTests
     [InlineData(ReadRepair.Blocking, true)]
     [InlineData(ReadRepair.Async, true)]
     [InlineData(ReadRepair.None, false)]
-    public async Task Modes_of_repair_do_what_they_say(ReadRepair mode, bool repairs)
+    public async Task Each_read_repair_mode_repairs_the_expected_replicas(ReadRepair mode, bool repairs)
     {
         var cluster = new TestCluster(readRepair: mode);
         cluster.Plant(0, "a", (RowKey(1), Value(10, "old")), (RowKey(2), Value(10, "only here")));
@@ -267,7 +267,7 @@ public sealed class CoordinationTests
     [InlineData(1, false)]
     [InlineData(3, false)]
     [InlineData(3, true)]
-    public async Task A_short_read_is_read_on_until_the_limit_is_met(int limit, bool reversed)
+    public async Task Short_read_protection_continues_until_the_limit_is_met(int limit, bool reversed)
     {
         var cluster = new TestCluster();
         for (byte i = 1; i <= 60; i++)
@@ -310,7 +310,7 @@ public sealed class CoordinationTests
     [InlineData("aaa", false, 1)]
     [InlineData("aaaaa", true, 7)]
     [InlineData("aaaaa", true, 1_000)]
-    public async Task Pages_of_the_ring_together_are_everything_in_order(string datacenters, bool distinctRanges, int limit)
+    public async Task A_paged_range_scan_returns_all_rows_in_order(string datacenters, bool distinctRanges, int limit)
     {
         var cluster = new TestCluster(datacenters, distinctRanges: distinctRanges);
         for (var i = 0; i < 30; i++)
@@ -344,7 +344,7 @@ public sealed class CoordinationTests
     }
 
     [Fact]
-    public async Task A_whole_ring_that_the_same_nodes_keep_is_one_read()
+    public async Task A_full_scan_is_one_read_if_all_ranges_have_the_same_replicas()
     {
         var cluster = new TestCluster();
         await cluster.WriteAsync(ConsistencyLevel.All, "a", (RowKey(1), Value(10, "x")));
@@ -369,7 +369,7 @@ public sealed class CoordinationTests
     }
 
     [Fact]
-    public async Task A_write_that_a_clock_has_stamped_is_told_of_a_newer_stamp_and_others_are_not()
+    public async Task Only_a_write_with_a_server_timestamp_learns_of_a_newer_timestamp()
     {
         var cluster = new TestCluster();
         Assert.Null((await cluster.WriteStampedAsync("a", Value(100, "x"))).NewerStamp);

@@ -16,7 +16,7 @@ public sealed class CheckedBenchTests
     ];
 
     [Fact]
-    public void At_a_rate_what_was_due_counts_however_late_it_was_answered()
+    public void At_a_fixed_rate_operations_count_by_due_time_however_late_they_complete()
     {
         var report = CheckedBench.Report(Settings(rate: 10), Writes);
 
@@ -25,10 +25,10 @@ public sealed class CheckedBenchTests
     }
 
     [Fact]
-    public void Without_a_rate_what_was_answered_counts() => Assert.Equal(2, CheckedBench.Report(Settings(rate: null), Writes).Operations);
+    public void Without_a_rate_operations_count_by_completion_time() => Assert.Equal(2, CheckedBench.Report(Settings(rate: null), Writes).Operations);
 
     [Fact]
-    public void Nothing_gives_zeros() => Assert.Equal(
+    public void An_empty_run_gives_zeros() => Assert.Equal(
         (0, 0.0, 0.0),
         (CheckedBench.Report(Settings(1), []).Operations, CheckedBench.Report(Settings(1), []).P50Ms,
             CheckedBench.Report(Settings(1), []).MaxMs));

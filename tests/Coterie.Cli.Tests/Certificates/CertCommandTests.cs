@@ -11,7 +11,7 @@ public sealed class CertCommandTests : IDisposable
     public void Dispose() => _directory.Delete(recursive: true);
 
     [Fact]
-    public async Task What_is_revoked_is_in_the_list_once()
+    public async Task A_revoked_certificate_is_listed_once()
     {
         var (authority, list) = (PathOf("authority"), PathOf("revoked.txt"));
         Assert.Equal(0, await RunAsync("authority", "--out", authority));
@@ -30,7 +30,7 @@ public sealed class CertCommandTests : IDisposable
 
     /// <summary>Revoking the authority would invalidate every certificate.</summary>
     [Fact]
-    public async Task An_authority_is_not_revoked()
+    public async Task An_authority_cannot_be_revoked()
     {
         Assert.Equal(0, await RunAsync("authority", "--out", PathOf("authority")));
         Assert.NotEqual(0, await RunAsync("revoke", PathOf("authority.pem"), "--out", PathOf("revoked.txt")));

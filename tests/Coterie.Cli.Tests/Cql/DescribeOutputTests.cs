@@ -20,7 +20,7 @@ public sealed class DescribeOutputTests
     }
 
     [Fact]
-    public void Names_stand_under_their_keyspaces()
+    public void Names_are_grouped_by_keyspace()
     {
         string? last = null;
         Assert.Equal("Keyspace k\n  a\n  b\n\nKeyspace l\n  a\n", Show(ref last, Names, "k|table|a", "k|table|b", "l|table|a"));
@@ -29,7 +29,7 @@ public sealed class DescribeOutputTests
     }
 
     [Fact]
-    public void Other_answers_are_tables()
+    public void Other_results_are_left_to_the_table_output()
     {
         string? last = null;
         Assert.False(DescribeOutput.TryWrite(TextWriter.Null, Result(["cluster", "partitioner"], "c|p"), ref last));

@@ -20,7 +20,7 @@ public sealed class ShellCommandTests
     [InlineData("EXIT now", "")]
     [InlineData("DESCRIBE", "")]
     [InlineData("SELECT 1", "")]
-    public void The_first_word_says_whether_it_is_the_shells(string statement, string command) =>
+    public void The_first_word_identifies_a_shell_command(string statement, string command) =>
         Assert.Equal(command, ShellCommand.TryParse(statement, out var kind, out var argument) ? $"{kind}:{argument}" : "");
 
     [Theory]

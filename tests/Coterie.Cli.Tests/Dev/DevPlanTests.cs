@@ -9,7 +9,7 @@ public sealed class DevPlanTests
     [InlineData(1, null, "dc1 dc1")]
     [InlineData(2, null, "dc1 dc2")]
     [InlineData(1, "datacenter1", "datacenter1 datacenter1")]
-    public void Data_centres_are_called_as_asked(int datacenters, string? name, string expected) =>
+    public void Data_centres_get_the_requested_names(int datacenters, string? name, string expected) =>
         Assert.Equal(expected, string.Join(' ', DevPlan.Create(2, datacenters, name, IPAddress.Loopback, oneAddress: true, "d").Select(static node => node.Datacenter)));
 
     [Fact]

@@ -11,7 +11,7 @@ public sealed class LabPictureTests
     private static readonly XNamespace Svg = "http://www.w3.org/2000/svg";
 
     [Fact]
-    public void A_bar_for_each_second_and_stream_and_red_where_writes_were_not_acknowledged()
+    public void Each_second_and_stream_has_a_bar_and_unacknowledged_writes_are_red()
     {
         var picture = Draw("kill", [new LabRound(1, "a", Seconds(1.5), Seconds(2), Seconds(2.5))]);
 
@@ -26,7 +26,7 @@ public sealed class LabPictureTests
     }
 
     [Fact]
-    public void A_bar_is_as_high_as_the_writes_and_stands_on_the_ground()
+    public void Bars_are_proportional_to_the_writes_and_share_a_baseline()
     {
         var bars = Of(Draw("kill", []), "rect", "leaderless").Skip(1).ToList();
 
@@ -41,7 +41,7 @@ public sealed class LabPictureTests
     [InlineData("kill", "is killed", "the node is dead")]
     [InlineData("pause", "is paused", "the node is paused")]
     [InlineData("partition", "is cut off from the others", "the node is cut off")]
-    public void It_says_what_was_done(string fault, string title, string legend)
+    public void The_title_and_legend_name_the_fault(string fault, string title, string legend)
     {
         var texts = Draw(fault, []).Descendants(Svg + "text").Select(text => text.Value).ToList();
 
@@ -50,7 +50,7 @@ public sealed class LabPictureTests
     }
 
     [Fact]
-    public void It_is_light_or_dark_and_needs_nothing_from_elsewhere()
+    public void The_picture_supports_dark_mode_and_is_self_contained()
     {
         var picture = Draw("kill", []);
 

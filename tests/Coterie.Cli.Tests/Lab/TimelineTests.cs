@@ -8,7 +8,7 @@ public sealed class TimelineTests
     private static readonly TimelineRow Broken = new("leader-based", [200, 100, 0, 1, 199], [0, 3, 1, 0, 0]);
 
     [Fact]
-    public void Bars_are_as_high_as_the_writes_on_one_scale_for_all()
+    public void Bars_of_all_rows_share_one_scale()
     {
         Assert.Equal(
             [
@@ -31,7 +31,7 @@ public sealed class TimelineTests
     }
 
     [Fact]
-    public void Red_at_the_end_of_a_line_ends_there()
+    public void The_colour_is_reset_at_the_end_of_each_line()
     {
         var row = new TimelineRow("x", [10, 10, 10], [0, 1, 1]);
 
@@ -39,7 +39,7 @@ public sealed class TimelineTests
     }
 
     [Fact]
-    public void A_long_run_goes_on_in_further_lines_each_with_its_seconds()
+    public void A_long_run_wraps_into_lines_with_their_own_time_axis()
     {
         var row = new TimelineRow("x", [.. Enumerable.Repeat(8, 45)], [.. Enumerable.Range(0, 45).Select(second => second == 44 ? 1 : 0)]);
 
@@ -60,7 +60,7 @@ public sealed class TimelineTests
     }
 
     [Fact]
-    public void The_one_who_goes_down_is_shown_before_the_one_who_comes_back_in_the_same_second()
+    public void A_down_mark_takes_precedence_over_an_up_mark_in_the_same_second()
     {
         TimelineMark[] marks = [new(2, Timeline.Up), new(2, Timeline.Down), new(3, Timeline.Down), new(3, Timeline.Up)];
 
@@ -68,7 +68,7 @@ public sealed class TimelineTests
     }
 
     [Fact]
-    public void One_write_is_more_to_see_than_none()
+    public void A_single_write_draws_a_visible_bar()
     {
         var row = new TimelineRow("x", [0, 1, 20_000], [0, 0, 0]);
 
@@ -76,7 +76,7 @@ public sealed class TimelineTests
     }
 
     [Fact]
-    public void What_was_held_up_makes_no_bar_higher_than_full()
+    public void A_burst_of_delayed_writes_is_clamped_to_a_full_bar()
     {
         Assert.Equal("x        █▇█", Timeline.Render([new TimelineRow("x", [200, 175, 900], [])], [], 200, 60, color: false)[1]);
     }

@@ -7,7 +7,7 @@ namespace Coterie.Cli.Tests.Members;
 public sealed class GivenUpTests
 {
     [Fact]
-    public void Copies_count_only_on_nodes_that_say_that_they_have_everything()
+    public void Copies_count_only_on_nodes_that_report_complete_data()
     {
         var answer = new RemoveNodeAnswer(false, ["shop.once"], [new FewerCopies("shop.cart", 2, 3)]);
 

@@ -9,7 +9,7 @@ public sealed class CellReaderTests
     private static readonly ValueColumn Map = new("m", false, CellKind.Elements, IsMap: true);
 
     [Fact]
-    public void Each_pair_of_a_map_has_its_own_time()
+    public void Each_map_entry_has_its_own_timestamp_and_TTL()
     {
         var cell = CellReader.Read(Map, List(2, [1], [10], [2], [20]), Longs(5, 7), Ints(0, 60))!;
 
@@ -19,7 +19,7 @@ public sealed class CellReaderTests
     }
 
     [Fact]
-    public void What_is_written_whole_has_the_greatest_time_and_expires_only_if_all_of_it_does()
+    public void A_collection_copied_whole_has_the_newest_timestamp_and_expires_only_if_all_elements_do()
     {
         var list = Map with { Kind = CellKind.Whole, IsMap = false };
 
@@ -29,10 +29,10 @@ public sealed class CellReaderTests
     }
 
     [Fact]
-    public void A_time_for_each_element_or_none_is_believed() => Assert.Throws<MalformedDataException>(() => CellReader.Read(Map, List(1, [1], [10]), Longs(5, 7), Ints(0, 0)));
+    public void The_number_of_timestamps_must_match_the_number_of_elements() => Assert.Throws<MalformedDataException>(() => CellReader.Read(Map, List(1, [1], [10]), Longs(5, 7), Ints(0, 0)));
 
     [Fact]
-    public void Null_is_no_cell() => Assert.Null(CellReader.Read(Map, null, null, null));
+    public void A_null_value_gives_no_cell() => Assert.Null(CellReader.Read(Map, null, null, null));
 
     private static ReadOnlyMemory<byte> Longs(params long?[] values) =>
         List(values.Length, [.. values.Select(static value => value is { } number ? BitConverter.GetBytes(BinaryPrimitives.ReverseEndianness(number)) : null)]);

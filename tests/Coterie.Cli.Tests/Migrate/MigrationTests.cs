@@ -26,7 +26,7 @@ public sealed class MigrationTests : IDisposable
     }
 
     [Fact]
-    public async Task What_has_changed_since_is_copied_and_what_the_target_has_of_its_own_stays()
+    public async Task A_later_run_copies_changes_and_keeps_writes_made_on_the_target()
     {
         await using var source = await PatientCluster.StartAsync(1);
         await using var target = await PatientCluster.StartAsync(1);
@@ -75,7 +75,7 @@ public sealed class MigrationTests : IDisposable
     }
 
     [Fact]
-    public async Task Rows_that_were_there_before_are_never_deleted()
+    public async Task Rows_that_the_target_already_had_are_never_deleted()
     {
         await using var source = await PatientCluster.StartAsync(1);
         await using var target = await PatientCluster.StartAsync(1);

@@ -13,17 +13,17 @@ public sealed class ReplicationFitTests
     [InlineData("NetworkTopologyStrategy east=3/1", "dc1=5", "dc1=3")]
     [InlineData("NetworkTopologyStrategy east=2 west=3", "east=3 west=3 north=3", "east=2 west=3")]
     [InlineData("NetworkTopologyStrategy replication_factor=2", "east=3 west=3", "east=2 west=2")]
-    public void Copies_fit_the_data_centres_of_the_target(string source, string target, string expected) =>
+    public void Replication_is_fitted_to_the_data_centres_of_the_target(string source, string target, string expected) =>
         Assert.Equal(expected, Fitted(source, target, None));
 
     [Theory]
     [InlineData("SimpleStrategy replication_factor=3")]
     [InlineData("NetworkTopologyStrategy north=3")]
-    public void Where_it_is_not_plain_it_must_be_said(string source) =>
+    public void An_ambiguous_mapping_requires_the_replication_option(string source) =>
         Assert.Contains("--replication east:3", Assert.Throws<FormatException>(() => Fitted(source, "east=3 west=3", None)).Message, StringComparison.Ordinal);
 
     [Fact]
-    public void What_is_said_counts()
+    public void Explicit_replication_wins_and_must_name_existing_data_centres()
     {
         Assert.Equal("west=2", Fitted("SimpleStrategy replication_factor=3", "east=3 west=3", new() { ["west"] = 2 }));
         Assert.Throws<FormatException>(() => Fitted("SimpleStrategy replication_factor=3", "east=3", new() { ["west"] = 2 }));

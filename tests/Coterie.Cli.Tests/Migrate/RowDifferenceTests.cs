@@ -44,7 +44,7 @@ public sealed class RowDifferenceTests
     [InlineData(null, "a@5 b@500", "DeleteRow@5")]
     [InlineData(null, "a@500 b@500", "")]
     [InlineData(null, "-", "DeleteRow@100")]
-    public void The_target_gets_what_the_source_has(string? source, string? target, string expected) =>
+    public void The_difference_brings_the_target_row_up_to_the_source(string? source, string? target, string expected) =>
         Assert.Equal(expected, Text(RowDifference.Between(Row(source), Row(target), new CopyTimes(CopiedUpTo, CopiedUpTo + 1))));
 
     [Theory]
@@ -52,13 +52,13 @@ public sealed class RowDifferenceTests
     [InlineData(null, "-")]
     [InlineData("- b@7", "a@5 b@7")]
     [InlineData("{x@5}", "{x@5,y@5}")]
-    public void Where_nothing_was_copied_nothing_is_deleted(string? source, string? target) =>
+    public void Nothing_is_deleted_from_a_row_that_was_never_copied(string? source, string? target) =>
         Assert.Empty(RowDifference.Between(Row(source), Row(target), new CopyTimes(null, CopiedUpTo)));
 
     [Theory]
     [InlineData("a@5", null, "Update@5 0=a")]
     [InlineData(null, "a@5 b@500", "DeleteCells@5 0")]
-    public void What_is_static_is_no_row(string? source, string? target, string expected) =>
+    public void A_static_row_is_changed_by_cell_updates_and_cell_deletes(string? source, string? target, string expected) =>
         Assert.Equal(expected, Text(RowDifference.Between(Row(source, isStatic: true), Row(target, isStatic: true), new CopyTimes(CopiedUpTo, CopiedUpTo + 1))));
 
     [Theory]

@@ -11,7 +11,7 @@ public sealed class RowPairsTests
     [InlineData("", "1 2", "=1 =2")]
     [InlineData("5 6", "", "5= 6=")]
     [InlineData("", "", "")]
-    public async Task Rows_of_one_key_are_put_together(string sources, string targets, string expected)
+    public async Task Source_and_target_rows_are_paired_by_key(string sources, string targets, string expected)
     {
         var pairs = await RowPairs.MatchAsync(Rows(sources), Rows(targets), CancellationToken.None).Select(static pair => $"{pair.Source?.Place.Token}={pair.Target?.Place.Token}").ToListAsync();
 
@@ -19,7 +19,7 @@ public sealed class RowPairsTests
     }
 
     [Fact]
-    public void The_parts_of_the_ring_leave_nothing_out()
+    public void The_token_ranges_cover_the_whole_ring()
     {
         var parts = Enumerable.Range(0, 7).Select(static index => TokenRange.Part(index, 7)).ToList();
 
@@ -29,7 +29,7 @@ public sealed class RowPairsTests
     }
 
     [Fact]
-    public void Rows_stand_by_token_then_key_then_clustering_in_its_order()
+    public void Rows_sort_by_token_then_partition_key_then_clustering_order()
     {
         var order = new KeyOrder([NativeType.Int, NativeType.Text], [true, false]);
         RowPosition[] places =

@@ -6,7 +6,7 @@ namespace Coterie.Cli.Tests.Migrate;
 public sealed class RowRateTests
 {
     [Fact]
-    public void Rows_are_spread_over_time_and_pauses_are_not_made_up_for()
+    public void Rows_are_paced_and_idle_time_earns_no_credit()
     {
         var clock = new Clock();
         var rate = new RowRate(100, clock);
@@ -19,10 +19,10 @@ public sealed class RowRateTests
     }
 
     [Fact]
-    public void Without_a_rate_nobody_waits() => Assert.Equal(TimeSpan.Zero, new RowRate(null, new Clock()).Reserve(int.MaxValue));
+    public void Without_a_rate_there_is_no_delay() => Assert.Equal(TimeSpan.Zero, new RowRate(null, new Clock()).Reserve(int.MaxValue));
 
     [Fact]
-    public void What_passes_is_tried_again_and_a_refusal_is_not()
+    public void Only_transient_errors_are_retried()
     {
         Assert.All(new[] { 0x0000, 0x1000, 0x1001, 0x1100, 0x1200 }, static code => Assert.True(Retries.IsTransient(new CqlErrorException(code, ""))));
         Assert.All(new[] { CqlErrorException.Syntax, CqlErrorException.Invalid, CqlErrorException.Protocol, 0x2100 }, static code => Assert.False(Retries.IsTransient(new CqlErrorException(code, ""))));

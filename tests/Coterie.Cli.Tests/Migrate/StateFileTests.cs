@@ -11,7 +11,7 @@ public sealed class StateFileTests : IDisposable
     public void Dispose() => _directory.Delete(recursive: true);
 
     [Fact]
-    public void What_was_written_is_read()
+    public void The_state_round_trips()
     {
         var state = MigrationState.Begin("old", "new", DateTimeOffset.UnixEpoch.AddHours(1));
         state.BeginRun();
@@ -28,10 +28,10 @@ public sealed class StateFileTests : IDisposable
     }
 
     [Fact]
-    public void There_may_be_none() => Assert.Null(StateFile.Read(State));
+    public void A_missing_file_reads_as_null() => Assert.Null(StateFile.Read(State));
 
     [Fact]
-    public void A_damaged_one_is_refused()
+    public void A_damaged_file_is_refused()
     {
         StateFile.Write(State, MigrationState.Begin("old", "new", DateTimeOffset.UnixEpoch));
         var text = File.ReadAllText(State);
@@ -45,7 +45,7 @@ public sealed class StateFileTests : IDisposable
     }
 
     [Fact]
-    public void One_of_other_clusters_is_refused()
+    public void A_file_for_other_clusters_is_refused()
     {
         StateFile.Write(State, MigrationState.Begin("old", "new", DateTimeOffset.UnixEpoch));
 
@@ -53,7 +53,7 @@ public sealed class StateFileTests : IDisposable
     }
 
     [Fact]
-    public void A_run_goes_on_where_the_last_one_ended_and_begins_anew_after_a_whole_one()
+    public void A_run_resumes_an_interrupted_run_and_starts_over_after_a_complete_one()
     {
         var state = MigrationState.Begin("old", "new", DateTimeOffset.UnixEpoch);
         state.Tables["k.t"] = new TableProgress(default, default, HadRows: false, Ranges: 2) { Done = [1] };

@@ -20,7 +20,7 @@ public sealed class TableShapeTests
         []);
 
     [Fact]
-    public void Many_cells_are_looked_at_one_by_one_where_the_source_tells_their_times()
+    public void Collections_are_compared_by_element_if_the_source_reports_element_timestamps()
     {
         Assert.Equal([("s", CellKind.Single), ("f", CellKind.Single), ("m", CellKind.Elements), ("u", CellKind.Whole)], Kinds(sourceTellsMany: true));
         Assert.Equal([("s", CellKind.Single), ("f", CellKind.Single), ("m", CellKind.Whole), ("u", CellKind.Whole)], Kinds(sourceTellsMany: false));
@@ -29,7 +29,7 @@ public sealed class TableShapeTests
     }
 
     [Fact]
-    public void Only_times_are_asked_for_that_are_told()
+    public void Only_timestamps_that_the_cluster_can_report_are_selected()
     {
         var shape = new TableShape(Table, sourceReportsMultiCell: false);
         const string Singles = """SELECT token("p"), "p", "c", "s", writetime("s"), ttl("s"), "f", writetime("f"), ttl("f"), """;
@@ -40,7 +40,7 @@ public sealed class TableShapeTests
     }
 
     [Fact]
-    public void Statements_name_the_whole_key_and_for_static_columns_only_that_of_the_partition()
+    public void Statements_use_the_primary_key_or_for_static_columns_the_partition_key()
     {
         var shape = new TableShape(Table, sourceReportsMultiCell: true);
 

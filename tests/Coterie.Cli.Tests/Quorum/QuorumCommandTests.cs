@@ -9,7 +9,7 @@ namespace Coterie.Cli.Tests.Quorum;
 public sealed class QuorumCommandTests
 {
     [Fact]
-    public void It_says_what_two_of_three_promise_and_why()
+    public void The_output_explains_the_guarantee_of_a_two_of_three_quorum()
     {
         var (code, output, error) = Run(new QuorumWords { Replicas = "3", Read = "2", Write = "2" });
 
@@ -21,7 +21,7 @@ public sealed class QuorumCommandTests
     }
 
     [Fact]
-    public void It_says_how_stale_reads_may_be()
+    public void The_output_says_how_stale_reads_may_be()
     {
         var (_, output, _) = Run(new QuorumWords { Read = "ONE", Write = "ONE", Model = "lnkd-disk" });
 
@@ -31,7 +31,7 @@ public sealed class QuorumCommandTests
     }
 
     [Fact]
-    public void It_shows_which_data_centres_are_sure_to_meet_and_what_the_dead_stop()
+    public void The_output_shows_quorum_overlap_by_data_centre_and_the_effect_of_dead_nodes()
     {
         var (_, output, _) = Run(new QuorumWords { Replicas = "east:3,west:3", Read = "local_quorum", Write = "local_quorum", Dead = "1,2" });
 
@@ -41,15 +41,15 @@ public sealed class QuorumCommandTests
     }
 
     [Fact]
-    public void Eighteen_nines_are_not_always() =>
+    public void Eighteen_nines_are_not_rounded_to_100_percent() =>
         Assert.Equal(["reads", "more than 99.99999999 %", "18.0", "4.4e-14"], Row(Run(new QuorumWords { Replicas = "9", Read = "1", Write = "8" }).Output, "reads  "));
 
     [Fact]
-    public void A_number_without_a_name_is_said_to_have_none() =>
+    public void A_count_without_a_CQL_consistency_level_is_flagged() =>
         Assert.Contains("R = 4 (CQL has no name for it: coterie.required)", Run(new QuorumWords { Replicas = "5", Read = "4" }).Output, StringComparison.Ordinal);
 
     [Fact]
-    public void Programs_get_the_same_as_JSON()
+    public void The_JSON_output_has_the_same_figures()
     {
         var (_, output, _) = Run(new QuorumWords { Replicas = "3", Read = "1", Write = "3" }, json: true);
 

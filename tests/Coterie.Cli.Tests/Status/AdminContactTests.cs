@@ -12,7 +12,7 @@ public sealed class AdminContactTests
 
     /// <summary>The password would cross the network unencrypted, to a TLS-only node that could never use it.</summary>
     [Fact]
-    public async Task A_password_is_not_sent_in_the_clear_to_what_speaks_TLS()
+    public async Task A_password_is_not_sent_in_the_clear_to_a_TLS_server()
     {
         var file = Path.GetTempFileName();
         await File.WriteAllTextAsync(file, "a secret\n", Cancel);

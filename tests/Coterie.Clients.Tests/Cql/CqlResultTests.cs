@@ -7,7 +7,7 @@ public sealed class CqlResultTests
 {
     /// <summary>Native protocol v4 §4.2.5.4: two bind markers of one table; the second is the partition key.</summary>
     [Fact]
-    public void A_prepared_statement_says_what_its_markers_take()
+    public void A_prepared_result_gives_the_types_of_its_markers()
     {
         var body = new FrameWriter();
         body.WriteInt(4);

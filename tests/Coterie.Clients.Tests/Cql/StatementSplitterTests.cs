@@ -11,7 +11,7 @@ public sealed class StatementSplitterTests
     [InlineData("-- first\nBEGIN\nBATCH INSERT 'APPLY BATCH'; INSERT b; APPLY\nBATCH;", "BEGIN\nBATCH INSERT 'APPLY BATCH'; INSERT b; APPLY\nBATCH")]
     [InlineData("SELECT 1;\n-- why; so\n/* and\nso */ CONSISTENCY QUORUM; // end", "SELECT 1|CONSISTENCY QUORUM")]
     [InlineData("INSERT INTO begin_batch; SELECT 2;", "INSERT INTO begin_batch|SELECT 2")]
-    public void Statements_end_at_their_semicolons_and_batches_at_theirs(string text, string statements)
+    public void Statements_end_at_a_semicolon_and_batches_after_APPLY_BATCH(string text, string statements)
     {
         var splitter = new StatementSplitter();
         var complete = text.Split('\n').SelectMany(splitter.Add).Select(static statement => statement.Text).ToList();
@@ -20,7 +20,7 @@ public sealed class StatementSplitterTests
 
     /// <summary>The shell recognizes a command by its first word, and the server's error positions count from that word.</summary>
     [Fact]
-    public void A_statement_begins_behind_its_comments_on_the_line_of_its_first_word()
+    public void The_line_number_of_a_statement_skips_leading_comments()
     {
         var splitter = new StatementSplitter();
         var statements = "-- two\n-- lines\nCONSISTENCY ALL;".Split('\n').SelectMany(splitter.Add).ToList();
@@ -28,7 +28,7 @@ public sealed class StatementSplitterTests
     }
 
     [Fact]
-    public void A_batch_that_is_not_applied_waits_for_more()
+    public void A_batch_without_APPLY_BATCH_waits_for_more_input()
     {
         var splitter = new StatementSplitter();
         Assert.Empty(splitter.Add("BEGIN BATCH INSERT a;"));

@@ -12,6 +12,6 @@ public sealed class ValueTextTests
     [InlineData(WireTypeId.Uuid, "01")]
     [InlineData(WireTypeId.Inet, "0102030405")]
     [InlineData(WireTypeId.Decimal, "0000")]
-    public void What_is_no_value_of_its_type_is_shown_as_its_bytes(WireTypeId type, string bytes) =>
+    public void A_value_invalid_for_its_type_is_shown_as_bytes(WireTypeId type, string bytes) =>
         Assert.Equal($"(not a {type}: 0x{bytes.ToLowerInvariant()})", ValueText.Format(new WireType(type, null, null, null), Convert.FromHexString(bytes)));
 }

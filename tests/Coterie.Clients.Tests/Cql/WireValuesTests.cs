@@ -8,7 +8,7 @@ public sealed class WireValuesTests
     private static readonly WireType Pair = new(WireTypeId.Tuple, null, null, null) { Fields = [("", Int), ("", Int)] };
 
     [Fact]
-    public void Nulls_at_the_end_of_fields_make_no_difference()
+    public void Trailing_null_fields_are_trimmed()
     {
         byte[] one = [0, 0, 0, 4, 0, 0, 0, 1], oneAndNull = [.. one, 0xFF, 0xFF, 0xFF, 0xFF], nullAndOne = [0xFF, 0xFF, 0xFF, 0xFF, .. one];
         Assert.Equal(one, WireValues.WithoutNullsAtEnd(Pair, oneAndNull).ToArray());
@@ -17,7 +17,7 @@ public sealed class WireValuesTests
     }
 
     [Fact]
-    public void Nor_do_they_inside_collections()
+    public void Trailing_null_fields_are_trimmed_inside_collections()
     {
         var map = new WireType(WireTypeId.Map, null, Int, Pair);
         byte[] key = [0, 0, 0, 4, 0, 0, 0, 9], value = [0, 0, 0, 4, 0, 0, 0, 1];

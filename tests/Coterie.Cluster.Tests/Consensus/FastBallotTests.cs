@@ -13,7 +13,7 @@ public sealed class FastBallotTests
     [InlineData(4)]
     [InlineData(5)]
     [InlineData(6)]
-    public void What_was_decided_without_promises_is_found_by_a_later_ballot(int replicas)
+    public void A_later_ballot_recovers_the_chosen_proposal_when_a_fast_ballot_competes(int replicas)
     {
         var states = Enumerable.Repeat(PartitionState.Initial, replicas).ToArray();
         var majority = (replicas / 2) + 1;

@@ -5,7 +5,7 @@ namespace Coterie.Cluster.Tests.Consensus;
 public sealed class FifoAsyncLockTests
 {
     [Fact]
-    public void One_at_a_time_in_the_order_in_which_they_came()
+    public void Waiters_enter_one_at_a_time_in_arrival_order()
     {
         var gate = new FifoAsyncLock();
         Assert.True(gate.EnterAsync(CancellationToken.None).IsCompletedSuccessfully);
@@ -21,7 +21,7 @@ public sealed class FifoAsyncLockTests
     }
 
     [Fact]
-    public async Task Who_has_given_up_is_passed_over()
+    public async Task A_cancelled_waiter_is_skipped()
     {
         var gate = new FifoAsyncLock();
         using var givingUp = new CancellationTokenSource();
@@ -34,7 +34,7 @@ public sealed class FifoAsyncLockTests
     }
 
     [Fact]
-    public async Task Who_gives_up_before_asking_takes_no_turn()
+    public async Task An_already_cancelled_caller_does_not_take_the_lock()
     {
         var gate = new FifoAsyncLock();
         using var givenUp = new CancellationTokenSource();

@@ -35,7 +35,7 @@ public sealed class PartitionFormatTests
     }
 
     [Fact]
-    public void The_state_of_a_partition()
+    public void The_Paxos_state_of_a_partition_keeps_its_format()
     {
         var read = PartitionState.Read(Golden(StateBytes, State.ToBytes()));
         Assert.Equal((3, 4, true), (read.CommittedStamp, read.Pending!.Stamp, read.HasDecided(First.Id, 0)));
@@ -47,7 +47,7 @@ public sealed class PartitionFormatTests
     }
 
     [Fact]
-    public void What_all_have_accepted_is_remembered_without_what_it_writes()
+    public void A_proposal_accepted_by_all_is_stored_without_its_mutation()
     {
         var state = PartitionState.Initial.Commit(First, isAcceptedByAll: true);
         Assert.True(state.ToBytes().Length < PartitionState.Initial.Commit(First).ToBytes().Length);
@@ -55,7 +55,7 @@ public sealed class PartitionFormatTests
     }
 
     [Fact]
-    public void Prepare_accept_and_their_answer()
+    public void Prepare_accept_and_their_reply_keep_their_format()
     {
         var prepare = PartitionPrepare.Decode(Golden($"0000000000000006 {Proposer} 05 AABB",
             new PartitionPrepare(Ballot, ReadRequestHead.Digest | ReadRequestHead.ByMeaning, new byte[] { 0xAA, 0xBB }).ToBytes()));
@@ -77,7 +77,7 @@ public sealed class PartitionFormatTests
     }
 
     [Fact]
-    public void A_decree_that_was_accepted_and_one_that_writes_nothing()
+    public void Accepted_and_empty_proposals_keep_their_format()
     {
         var key = Convert.FromHexString(Key.Replace(" ", "", StringComparison.Ordinal));
         var accepted = AcceptedProposal.Decode(Golden($"{Request} {Key}", new AcceptedProposal(First.Id, key).ToBytes()));
@@ -90,7 +90,7 @@ public sealed class PartitionFormatTests
     }
 
     [Fact]
-    public void What_is_in_doubt()
+    public void Messages_about_uncommitted_proposals_keep_their_format()
     {
         var key = Convert.FromHexString(Key.Replace(" ", "", StringComparison.Ordinal));
         var names = PartitionNames.Read(Golden($"02 7301 01 0F {Key}", new PartitionNames([key], new byte[] { 0x73, 1 }).ToBytes()));

@@ -11,23 +11,23 @@ public sealed class PartitionModelTests
     [InlineData(10L, 20L, 30L)]
     [InlineData(10L, 21L, 30L)]
     [InlineData(11L, 21L, 30L)]
-    public void Decrees_follow_one_another_and_any_majority_goes_on(params long[] attempts) => MustHold(new PartitionModel(3, attempts));
+    public void Commits_form_one_sequence_and_any_majority_makes_progress(params long[] attempts) => MustHold(new PartitionModel(3, attempts));
 
     /// <summary>The replica that lost its store gets its rows back, and rebuilds its Paxos state from all other replicas.</summary>
     [Theory]
     [Integration]
     [InlineData(11L, 20L, 30L)]
     [InlineData(11L, 21L, 30L)]
-    public void Decrees_follow_one_another_where_a_store_is_lost(params long[] attempts) =>
+    public void Commits_form_one_sequence_when_a_store_is_lost(params long[] attempts) =>
         MustHold(new PartitionModel(3, attempts) { LosesStore = true, AsksForProgress = false, AsksForFates = false });
 
     /// <summary>The largest search.</summary>
     [Fact]
     [Long]
-    public void Decrees_follow_one_another_where_a_store_is_lost_and_all_ballots_have_promises() => Decrees_follow_one_another_where_a_store_is_lost(10, 20, 30);
+    public void Commits_form_one_sequence_when_a_store_is_lost_and_no_ballot_is_fast() => Commits_form_one_sequence_when_a_store_is_lost(10, 20, 30);
 
     [Fact]
-    public void A_lost_store_whose_replica_does_not_ask_what_is_in_doubt_is_found_out() =>
+    public void The_model_detects_a_replica_that_loses_its_store_and_does_not_recover_pending_proposals() =>
         Assert.NotNull(new PartitionModel(3, 11, 20) { LosesStore = true, ForgetsPendingProposals = true, AsksForProgress = false, AsksForFates = false }.FindViolation(StatesMax));
 
     private static void MustHold(PartitionModel model)

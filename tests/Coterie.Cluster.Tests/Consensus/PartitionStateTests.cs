@@ -12,7 +12,7 @@ public sealed class PartitionStateTests
     private static readonly Guid Other = new(3, 0, 0, new byte[8]);
 
     [Fact]
-    public void A_decree_is_accepted_only_after_the_one_that_is_known()
+    public void A_proposal_is_accepted_only_if_it_follows_the_last_known_commit()
     {
         var state = PartitionState.Initial.Commit(Proposals.Of(0, 3));
         Assert.False(state.Accept(At(10), Proposals.Of(0, 5)).IsGranted);
@@ -21,7 +21,7 @@ public sealed class PartitionStateTests
     }
 
     [Fact]
-    public void A_promise_outlives_the_decree_for_which_it_was_given()
+    public void A_promise_survives_a_commit()
     {
         var state = PartitionState.Initial.Prepare(At(10)).State.Commit(Proposals.Of(0, 3));
         Assert.False(state.Prepare(At(10)).IsGranted);
@@ -29,7 +29,7 @@ public sealed class PartitionStateTests
     }
 
     [Fact]
-    public void Without_promises_nothing_takes_the_place_of_what_is_in_doubt()
+    public void A_fast_ballot_cannot_replace_a_pending_proposal()
     {
         var state = PartitionState.Initial.Accept(At(5), Proposals.Of(0, 1)).State;
         Assert.False(state.Accept(At(7), Proposals.Of(0, 2, Other)).IsGranted);
@@ -37,7 +37,7 @@ public sealed class PartitionStateTests
     }
 
     [Fact]
-    public void Who_asks_learns_what_became_of_a_decree_or_that_nobody_knows()
+    public void The_outcome_of_a_proposal_is_committed_not_committed_or_unknown()
     {
         var state = PartitionState.Initial.Commit(Proposals.Of(0, 3)).Commit(Proposals.Of(5, 7, Other));
         Assert.True(state.HasDecided(Proposals.Request, after: 0));
@@ -49,7 +49,7 @@ public sealed class PartitionStateTests
     }
 
     [Fact]
-    public void What_was_decided_a_minute_before_the_last_one_is_forgotten()
+    public void Commits_more_than_a_minute_before_the_latest_are_forgotten()
     {
         const long Minute = 60_000_000;
         var state = PartitionState.Initial.Commit(Proposals.Of(0, 3)).Commit(Proposals.Of(3, Minute, Other)).Commit(Proposals.Of(Minute, Minute + 4, Unknown));
@@ -58,14 +58,14 @@ public sealed class PartitionStateTests
     }
 
     [Fact]
-    public void Who_has_lost_what_it_remembered_goes_by_the_latest_that_others_know()
+    public void Recovery_takes_the_latest_commit_and_promise_of_the_other_replicas()
     {
         var recalled = PartitionState.Recovered([PartitionState.Initial.Commit(Proposals.Of(0, 3)), PartitionState.Initial.Prepare(At(10)).State]);
         Assert.Equal((3, 10, true), (recalled.CommittedStamp, recalled.Next.Promised.Round, recalled.HasDecided(Proposals.Request, after: 0)));
     }
 
     [Fact]
-    public void What_all_present_replicas_have_accepted_is_recalled_although_one_that_joins_has_not()
+    public void Recovery_keeps_a_proposal_accepted_by_all_replicas_except_a_joining_one()
     {
         var accepted = Accepted(At(5), Proposals.Of(0, 1));
         Assert.Equal(1, PartitionState.Recovered([accepted, accepted, PartitionState.Initial], present: 2).Pending?.Stamp);
@@ -73,7 +73,7 @@ public sealed class PartitionStateTests
     }
 
     [Fact]
-    public void What_all_have_accepted_without_promises_is_proposed_again_and_before_it_what_was_accepted_with_them()
+    public void A_fast_proposal_is_reproposed_only_if_all_accepted_it_and_no_classic_one_is_pending()
     {
         var (one, two) = (Accepted(At(5), Proposals.Of(0, 1)), Accepted(At(7), Proposals.Of(0, 2, Other)));
         Assert.Equal(1, FastBallots.Pending([one, one])!.Pending!.Stamp);
@@ -86,7 +86,7 @@ public sealed class PartitionStateTests
     /// Its condition may never have held, so a proposer that finds it must not re-propose it, and must prevent others from doing so.
     /// </summary>
     [Fact]
-    public void What_only_some_have_accepted_without_promises_is_left_over()
+    public void A_fast_proposal_accepted_by_only_some_replicas_is_a_leftover()
     {
         var tally = new PromiseTally(3);
         tally.Add(0, Granted(Accepted(At(5), Proposals.Of(0, 1))));
@@ -95,7 +95,7 @@ public sealed class PartitionStateTests
     }
 
     [Fact]
-    public void A_majority_that_has_the_same_is_clear_and_who_is_behind_must_catch_up()
+    public void A_majority_of_promises_is_not_clear_while_a_replica_is_behind()
     {
         var (ahead, behind) = (PartitionState.Initial.Commit(Proposals.Of(0, 3)), PartitionState.Initial);
         var tally = new PromiseTally(3);
@@ -106,7 +106,7 @@ public sealed class PartitionStateTests
     }
 
     [Fact]
-    public void Names_are_kept_for_a_minute_and_that_of_the_decree_before_the_last_in_any_case()
+    public void Commit_ids_are_kept_for_a_minute_and_the_second_latest_always()
     {
         const long Minute = 60_000_000;
         var state = PartitionState.Initial.Commit(Proposals.Of(0, 2 * Minute)).Commit(Proposals.Of(2 * Minute, (2 * Minute) + 1, Other));

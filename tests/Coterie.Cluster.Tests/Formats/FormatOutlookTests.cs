@@ -18,7 +18,7 @@ public sealed class FormatOutlookTests
     [InlineData(1, "3 2 3", 2, true)]
     [InlineData(0, "? ? 2", 2, false)]
     [InlineData(2, "1 2 2", 2, false)]
-    public void The_level_rises_to_what_all_read_and_by_itself_if_all_are_there_and_none_holds_it(ushort level, string members, ushort next, bool risesByItself)
+    public void The_level_rises_to_the_highest_common_one_automatically_if_no_node_is_absent_or_holds_it(ushort level, string members, ushort next, bool risesByItself)
     {
         var outlook = FormatOutlook.Of(new FormatLevel(level), members.Split(' ').Select(Member));
         Assert.Equal(new FormatLevel(next), outlook.Next);

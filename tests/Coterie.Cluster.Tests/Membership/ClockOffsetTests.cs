@@ -15,7 +15,7 @@ public sealed class ClockOffsetTests
     [InlineData("0,-300", 0)]
     [InlineData("3", -1.5)]
     [InlineData("1,2,3,300", -2)]
-    public void Who_is_off_is_told_by_the_median(string others, double expected)
+    public void The_clock_offset_is_the_median_over_the_nodes(string others, double expected)
     {
         var offset = new ClockOffset(_logger);
         offset.Update(others.Split(',', StringSplitOptions.RemoveEmptyEntries).Select(static one => TimeSpan.FromSeconds(int.Parse(one, System.Globalization.CultureInfo.InvariantCulture))));
@@ -23,7 +23,7 @@ public sealed class ClockOffsetTests
     }
 
     [Fact]
-    public void It_is_said_once_when_a_clock_goes_wrong_and_once_when_it_is_right_again()
+    public void Clock_skew_is_logged_once_when_it_begins_and_once_when_it_ends()
     {
         var offset = new ClockOffset(_logger);
         var late = TimeSpan.FromSeconds(3);

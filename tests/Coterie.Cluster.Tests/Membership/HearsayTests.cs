@@ -17,7 +17,7 @@ public sealed class HearsayTests
     private static readonly Epoch Now = new(7);
 
     [Fact]
-    public void An_answer_that_one_had_is_heard_of_by_another_and_never_seems_younger()
+    public void A_gossiped_reply_time_never_appears_more_recent_than_it_is()
     {
         var (one, two) = (Of(One), Of(Two));
         one.RecordReply(Three, Start);
@@ -30,7 +30,7 @@ public sealed class HearsayTests
     }
 
     [Fact]
-    public void Nobody_vouches_for_itself()
+    public void Gossip_from_a_node_does_not_count_as_a_reply_from_it()
     {
         var two = Of(Two);
         two.Join(Of(One).ToBytes(Start, Now, default), Start, out _);
@@ -39,7 +39,7 @@ public sealed class HearsayTests
     }
 
     [Fact]
-    public void The_same_told_twice_is_no_news_and_neither_is_a_later_answer()
+    public void Neither_repeated_gossip_nor_a_later_reply_counts_as_a_change()
     {
         var (one, two) = (Of(One), Of(Two));
         one.RecordReply(Three, Start);
@@ -51,7 +51,7 @@ public sealed class HearsayTests
     }
 
     [Fact]
-    public void Who_has_got_further_with_the_metadata_is_news_for_all()
+    public void A_newer_metadata_epoch_is_gossiped_and_counts_as_a_change()
     {
         var (one, two, three) = (Of(One), Of(Two), Of(Three));
         two.Join(one.ToBytes(Start, Now, default), Start, out _);
@@ -63,14 +63,14 @@ public sealed class HearsayTests
     }
 
     [Fact]
-    public void The_greatest_acknowledged_stamp_travels_along()
+    public void Gossip_carries_the_highest_acknowledged_timestamp()
     {
         Of(Two).Join(Of(One).ToBytes(Start, Now, new WriteTimestamp(42)), Start, out var ceiling);
         Assert.Equal(42, ceiling.Microseconds);
     }
 
     [Fact]
-    public void What_changes_is_told_once()
+    public void Each_liveness_change_is_reported_once()
     {
         var one = Of(One);
         Assert.Empty(one.Changed(Start, Seconds(10)));
@@ -83,7 +83,7 @@ public sealed class HearsayTests
     }
 
     [Fact]
-    public void A_table_of_other_members_is_left_unread_and_nonsense_is_refused()
+    public void A_table_for_another_member_list_is_ignored_and_a_malformed_one_is_refused()
     {
         var two = new Hearsay(Two);
         two.Follow(Members(2));
@@ -96,7 +96,7 @@ public sealed class HearsayTests
     }
 
     [Fact]
-    public void Its_bytes_are_as_described()
+    public void The_gossip_table_has_the_documented_format()
     {
         var one = Of(One);
         one.RecordReply(Two, Start);

@@ -38,7 +38,7 @@ public sealed class LivenessMonitorTests
     [InlineData(1)]
     [InlineData(2)]
     [InlineData(3)]
-    public async Task Jitter_up_to_a_second_makes_nobody_flap(int seed)
+    public async Task Jitter_up_to_a_second_causes_no_flapping(int seed)
     {
         await using var wire = new Wire();
         var random = new Random(seed);
@@ -51,7 +51,7 @@ public sealed class LivenessMonitorTests
     [Theory]
     [InlineData(1, 2)]
     [InlineData(2, 1)]
-    public async Task A_cut_in_one_direction_is_noticed_on_both_sides_within_three_seconds(int from, int to)
+    public async Task A_one_way_partition_is_noticed_on_both_sides_within_three_seconds(int from, int to)
     {
         await using var wire = new Wire();
         wire.Start();
@@ -72,7 +72,7 @@ public sealed class LivenessMonitorTests
     }
 
     [Fact]
-    public async Task A_lost_connection_that_cannot_be_made_again_convicts_at_once()
+    public async Task A_failed_reconnect_convicts_the_peer_at_once()
     {
         await using var wire = new Wire();
         wire.Start();
@@ -87,7 +87,7 @@ public sealed class LivenessMonitorTests
     }
 
     [Fact]
-    public async Task A_lost_connection_that_is_made_again_convicts_nobody()
+    public async Task A_successful_reconnect_does_not_convict_the_peer()
     {
         await using var wire = new Wire();
         wire.Start();
@@ -98,7 +98,7 @@ public sealed class LivenessMonitorTests
     }
 
     [Fact]
-    public async Task A_connection_that_breaks_under_several_heartbeats_is_one_event_and_convicts_nobody()
+    public async Task A_connection_lost_with_several_heartbeats_in_flight_counts_once_and_does_not_convict()
     {
         await using var wire = new Wire();
         wire.Start();
@@ -114,7 +114,7 @@ public sealed class LivenessMonitorTests
     }
 
     [Fact]
-    public async Task A_peer_that_comes_back_is_alive_as_soon_as_it_greets_and_answers()
+    public async Task A_returning_peer_is_alive_as_soon_as_it_connects_and_answers()
     {
         await using var wire = new Wire();
         wire.Start();
@@ -129,7 +129,7 @@ public sealed class LivenessMonitorTests
     }
 
     [Fact]
-    public async Task A_node_that_was_stopped_itself_does_not_blame_its_peers()
+    public async Task A_node_that_was_paused_does_not_convict_its_peers()
     {
         await using var wire = new Wire();
         wire.Start();
@@ -140,7 +140,7 @@ public sealed class LivenessMonitorTests
     }
 
     [Fact]
-    public async Task Answers_that_wait_behind_megabytes_convict_nobody_as_long_as_those_move()
+    public async Task Heartbeats_queued_behind_bulk_data_do_not_convict_while_the_data_flows()
     {
         await using var wire = new Wire();
         wire.Start();
@@ -156,7 +156,7 @@ public sealed class LivenessMonitorTests
     }
 
     [Fact]
-    public async Task Silent_connections_are_broken_from_time_to_time()
+    public async Task Silent_connections_are_aborted_periodically()
     {
         await using var wire = new Wire();
         wire.Start();

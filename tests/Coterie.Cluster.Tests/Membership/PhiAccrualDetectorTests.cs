@@ -18,7 +18,7 @@ public sealed class PhiAccrualDetectorTests
 
     [Theory]
     [MemberData(nameof(Traces))]
-    public void Jitter_convicts_nobody_and_silence_afterwards_convicts_in_seconds(string name, int[] intervals)
+    public void Jitter_does_not_convict_and_later_silence_convicts_within_seconds(string name, int[] intervals)
     {
         var detector = new PhiAccrualDetector(Options);
         var now = TimeSpan.FromHours(1);
@@ -63,7 +63,7 @@ public sealed class PhiAccrualDetectorTests
     }
 
     [Fact]
-    public void An_hour_of_death_does_not_make_the_next_death_go_unnoticed()
+    public void An_hour_of_downtime_does_not_delay_detection_of_the_next_failure()
     {
         var detector = new PhiAccrualDetector(Options);
         var now = Beat(detector, TimeSpan.Zero, 100);
@@ -72,7 +72,7 @@ public sealed class PhiAccrualDetectorTests
     }
 
     [Fact]
-    public void What_was_long_ago_is_forgotten()
+    public void Old_intervals_leave_the_sample_window()
     {
         var detector = new PhiAccrualDetector(Options);
         var now = TimeSpan.Zero;
@@ -87,7 +87,7 @@ public sealed class PhiAccrualDetectorTests
     }
 
     [Fact]
-    public void The_detectors_own_absence_is_forgiven()
+    public void A_local_pause_is_discounted()
     {
         var detector = new PhiAccrualDetector(Options);
         var now = Beat(detector, TimeSpan.Zero, 20);

@@ -10,7 +10,7 @@ namespace Coterie.Cluster.Tests.Membership;
 public sealed class WatchPlanTests
 {
     [Fact]
-    public void In_a_small_cluster_everybody_watches_everybody()
+    public void A_small_cluster_is_monitored_as_a_full_mesh()
     {
         var metadata = Cluster(WatchPlan.FullMeshMax);
         Assert.True(WatchPlan.IsFullMesh(metadata));
@@ -18,14 +18,14 @@ public sealed class WatchPlanTests
     }
 
     [Fact]
-    public void Below_its_format_level_a_large_cluster_does_as_a_small_one() =>
+    public void A_large_cluster_at_an_older_format_level_uses_a_full_mesh() =>
         Assert.Equal(99, WatchPlan.Of(Cluster(100) with { FormatLevel = new FormatLevel(6) }, TestNode.IdOf(1)).Count);
 
     [Theory]
     [InlineData(WatchPlan.FullMeshMax + 1)]
     [InlineData(100)]
     [InlineData(300)]
-    public void In_a_large_one_each_is_watched_by_several_and_watches_no_more(int nodes)
+    public void In_a_large_cluster_each_node_has_several_watchers_and_watches_a_bounded_number(int nodes)
     {
         var watchers = Watchers(Cluster(nodes), out var mostWatched);
         Assert.Equal(nodes, watchers.Count);
@@ -35,7 +35,7 @@ public sealed class WatchPlanTests
     }
 
     [Fact]
-    public void Nobody_is_watched_only_from_its_own_rack_or_its_own_data_centre()
+    public void Every_node_has_watchers_in_other_racks_and_data_centres()
     {
         var metadata = Cluster(120);
         foreach (var (node, watchers) in Watchers(metadata, out _))
@@ -46,7 +46,7 @@ public sealed class WatchPlanTests
     }
 
     [Fact]
-    public void What_one_says_reaches_everybody_in_a_few_steps()
+    public void Gossip_reaches_every_node_in_a_few_hops()
     {
         var metadata = Cluster(300);
         var reached = new HashSet<NodeId> { TestNode.IdOf(1) };

@@ -25,14 +25,14 @@ public sealed class BootstrapChecksTests
         Assert.Empty(BootstrapChecks.FormerMembers(Settings(hasBeenMember: false), [Answer(1, false), Answer(2, false)]));
 
     [Fact]
-    public void One_that_has_been_a_member_is_enough_that_none_of_them_does()
+    public void One_former_member_prevents_bootstrapping_a_new_cluster()
     {
         Assert.Equal([Addresses[2]], BootstrapChecks.FormerMembers(Settings(hasBeenMember: false), [Answer(1, false), Answer(2, true)]));
         Assert.Equal([Addresses[0]], BootstrapChecks.FormerMembers(Settings(hasBeenMember: true), [Answer(1, false), Answer(2, false)]));
     }
 
     [Fact]
-    public void A_node_alone_that_has_been_a_member_need_not_wait_for_anybody()
+    public void A_former_member_that_is_the_only_initial_node_reports_its_lost_store()
     {
         var settings = Settings(hasBeenMember: true);
         Assert.Empty(settings.Problems());
@@ -41,7 +41,7 @@ public sealed class BootstrapChecksTests
 
     /// <summary>Members change their addresses, and their lists of initial nodes are not all updated at the same time.</summary>
     [Fact]
-    public void The_same_list_is_needed_to_form_a_cluster_and_not_to_come_back_to_one()
+    public void Initial_node_lists_must_match_to_bootstrap_but_not_to_rejoin()
     {
         var (address, hello) = Answer(1, false);
         Assert.Contains("a different initial list", Assert.Single(BootstrapChecks.Problems(Settings(hasBeenMember: false), [(address, hello)])), StringComparison.Ordinal);

@@ -35,7 +35,7 @@ public sealed class MemberSearchTests : IMessenger, IMetadataView, IReplyChannel
     };
 
     [Fact]
-    public async Task Who_does_not_know_the_question_is_there_all_the_same()
+    public async Task A_node_that_fails_the_query_still_counts_as_reachable()
     {
         _there[AddressOf(3)] = (ReplyStatus.Failed, []);
         _there[AddressOf(4)] = (ReplyStatus.Ok, FindMemberMessage.Answer(null));
@@ -44,7 +44,7 @@ public sealed class MemberSearchTests : IMessenger, IMetadataView, IReplyChannel
     }
 
     [Fact]
-    public async Task One_who_knows_the_member_elsewhere_is_enough()
+    public async Task One_node_that_knows_another_address_of_the_member_is_enough()
     {
         _there[AddressOf(3)] = (ReplyStatus.Ok, FindMemberMessage.Answer(null));
         _there[AddressOf(4)] = (ReplyStatus.Ok, FindMemberMessage.Answer(AddressOf(9)));
@@ -76,7 +76,7 @@ public sealed class MemberSearchTests : IMessenger, IMetadataView, IReplyChannel
     [InlineData(7, 7, 7, 0)]
     [InlineData(2, 8, 8, 8)]
     [InlineData(2, 0, 2, 0)]
-    public void A_member_is_looked_for_where_it_is_known_and_where_it_said_to_be(int here, int told, int answers, int found)
+    public void A_member_is_probed_at_its_known_and_its_announced_address(int here, int told, int answers, int found)
     {
         _told = told == 0 ? null : AddressOf(told);
         if (answers != 0)
@@ -90,7 +90,7 @@ public sealed class MemberSearchTests : IMessenger, IMetadataView, IReplyChannel
     }
 
     [Fact]
-    public void Who_is_meant_answers_and_nobody_passes_the_question_on_twice()
+    public void The_sought_member_answers_and_a_forwarded_query_is_not_forwarded_again()
     {
         _there[AddressOf(2)] = (ReplyStatus.Ok, FindMemberMessage.Answer(AddressOf(2)));
         Ask(new FindMemberMessage(Self, AddressOf(7), AsksOthers: false));

@@ -40,7 +40,7 @@ public sealed class MetadataFormatTests
     };
 
     [Fact]
-    public void The_snapshot_of_the_log()
+    public void A_snapshot_keeps_its_format()
     {
         var bytes = Golden($"01 0000000000000008 {MetadataBytes}", new MetadataSnapshot(new Epoch(8), Metadata).ToBytes());
         var read = MetadataSnapshot.Read(bytes);
@@ -49,14 +49,14 @@ public sealed class MetadataFormatTests
     }
 
     [Fact]
-    public void An_entry_of_the_log()
+    public void A_log_entry_keeps_its_format()
     {
         var entry = new LogEntry(LowBallot.Proposer.Value, new DropKeyspace("ks", true));
         Assert.Equal(entry, LogEntry.Read(Golden($"{First} 01 03 01 00000002 6B73", entry.ToBytes())));
     }
 
     [Fact]
-    public void What_a_voter_remembers()
+    public void The_acceptor_state_keeps_its_format()
     {
         var state = new AcceptorState(HighBallot, LowBallot, Value);
         var read = AcceptorState.Read(Golden($"01 {High} {Low} 00000002 AABB", state.ToBytes()));
@@ -64,7 +64,7 @@ public sealed class MetadataFormatTests
     }
 
     [Fact]
-    public void Prepare_and_its_answers()
+    public void Prepare_and_its_replies_keep_their_format()
     {
         Assert.Equal((Epoch, LowBallot), MetadataMessages.ReadPrepare(Golden($"{Epoch5} {Low}", MetadataMessages.Prepare(Epoch, LowBallot))));
 
@@ -83,7 +83,7 @@ public sealed class MetadataFormatTests
     }
 
     [Fact]
-    public void Accept_and_its_answers()
+    public void Accept_and_its_replies_keep_their_format()
     {
         var (epoch, ballot, value) = MetadataMessages.ReadAccept(Golden($"{Epoch5} {Low} 00000002 AABB", MetadataMessages.Accept(Epoch, LowBallot, Value)));
         Assert.Equal((Epoch, LowBallot), (epoch, ballot));
@@ -99,7 +99,7 @@ public sealed class MetadataFormatTests
     }
 
     [Fact]
-    public void Commit_and_its_answer()
+    public void Commit_and_its_reply_keep_their_format()
     {
         var (epoch, entry) = MetadataMessages.ReadCommit(Golden($"{Epoch5} 00000002 AABB", MetadataMessages.Commit(Epoch, Value)));
         Assert.Equal(Epoch, epoch);
@@ -108,7 +108,7 @@ public sealed class MetadataFormatTests
     }
 
     [Fact]
-    public void What_a_pull_brings()
+    public void Pull_replies_keep_their_format()
     {
         var entries = Golden($"{Epoch5} 00000002 00000002 AABB 00000000", MetadataMessages.Entries(Epoch, [Value, []]));
         Assert.Null(MetadataMessages.ReadSnapshot(entries));
@@ -138,7 +138,7 @@ public sealed class MetadataFormatTests
     }
 
     [Fact]
-    public void Find_member()
+    public void Find_member_messages_keep_their_format()
     {
         var question = new FindMemberMessage(LowBallot.Proposer, IPEndPoint.Parse("10.0.0.1:7000"), AsksOthers: true);
         Assert.Equal(question, FindMemberMessage.Read(Golden($"{First} 04 0A000001 1B58 01", question.ToBytes())));

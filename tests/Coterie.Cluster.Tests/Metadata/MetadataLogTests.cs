@@ -20,7 +20,7 @@ public sealed class MetadataLogTests
     private readonly TestStore _store = new();
 
     [Fact]
-    public async Task The_log_is_shortened_behind_a_snapshot_and_a_restart_goes_on_from_it()
+    public async Task The_log_is_truncated_after_a_snapshot_and_a_restart_resumes_from_it()
     {
         using var log = Log(entriesKept: 10);
         await FormAsync(log, One);
@@ -37,7 +37,7 @@ public sealed class MetadataLogTests
     }
 
     [Fact]
-    public async Task At_level_zero_the_log_stays_whole_for_the_program_before()
+    public async Task At_level_zero_the_log_is_not_truncated_so_that_the_previous_version_can_read_it()
     {
         using var log = Log(entriesKept: 2);
         await FormAsync(log, FormatLevel.Zero);
@@ -50,7 +50,7 @@ public sealed class MetadataLogTests
     }
 
     [Fact]
-    public async Task The_store_is_of_the_level_before_the_entry_that_raises_it_is_stored()
+    public async Task The_store_format_is_raised_before_the_entry_that_raises_it_is_stored()
     {
         using var log = Log();
         await FormAsync(log, FormatLevel.Zero);
@@ -66,7 +66,7 @@ public sealed class MetadataLogTests
 
     /// <summary>Otherwise members would roll back to copies from different epochs, and could decide the next epoch differently.</summary>
     [Fact]
-    public async Task The_store_is_kept_once_for_each_epoch_in_which_the_level_might_rise()
+    public async Task The_store_is_backed_up_once_for_each_epoch_in_which_the_level_might_rise()
     {
         using var log = Log();
         await FormAsync(log, FormatLevel.Zero);
@@ -89,7 +89,7 @@ public sealed class MetadataLogTests
     }
 
     [Fact]
-    public async Task A_level_that_the_program_does_not_read_stops_the_node_and_stores_nothing()
+    public async Task An_unsupported_format_level_stops_the_node_and_stores_nothing()
     {
         using var log = Log();
         await FormAsync(log, One);
@@ -101,7 +101,7 @@ public sealed class MetadataLogTests
     }
 
     [Fact]
-    public async Task A_jump_takes_the_metadata_and_says_that_the_fate_of_an_offered_change_is_unknown()
+    public async Task Installing_a_snapshot_marks_the_outcome_of_a_proposed_change_as_unknown()
     {
         using var log = Log();
         await FormAsync(log, One);
@@ -124,7 +124,7 @@ public sealed class MetadataLogTests
     }
 
     [Fact]
-    public async Task Who_takes_over_goes_on_far_behind_the_last_entry_after_a_restart_too()
+    public async Task A_takeover_skips_far_ahead_in_epochs_and_survives_a_restart()
     {
         using var log = Log();
         await FormAsync(log, One);
@@ -142,7 +142,7 @@ public sealed class MetadataLogTests
     /// The node that took over may not serve pulls: it has lost its votes, and does not yet know until which epoch it must abstain.
     /// </summary>
     [Fact]
-    public async Task That_others_took_over_is_learned_when_they_say_so()
+    public async Task A_takeover_by_other_nodes_is_learned_at_its_resulting_epoch()
     {
         using var log = Log();
         await FormAsync(log, One);

@@ -21,7 +21,7 @@ public sealed class VoterRecoveryTests
     [InlineData(4, 2, 5, null)]
     [InlineData(2, 0, 5, 0L)]
     [InlineData(1, 0, 5, 0L)]
-    public void It_abstains_two_epochs_beyond_what_a_majority_without_it_has_applied(int voters, int answered, long applied, long? until)
+    public void A_recovering_voter_abstains_until_two_epochs_past_a_majority_of_the_others(int voters, int answered, long applied, long? until)
     {
         var metadata = MetadataOf(voters);
         var answers = Enumerable.Range(1, answered).ToDictionary(AddressOf, i => new Epoch(i == 1 ? applied : 1));
@@ -29,18 +29,18 @@ public sealed class VoterRecoveryTests
     }
 
     [Fact]
-    public void Its_own_answer_and_those_of_others_than_voters_do_not_count()
+    public void Answers_from_the_voter_itself_and_from_non_voters_do_not_count()
     {
         var answers = new Dictionary<IPEndPoint, Epoch> { [AddressOf(0)] = new(9), [AddressOf(1)] = new(9), [AddressOf(7)] = new(9) };
         Assert.Null(VoterRecovery.Until(MetadataOf(3), AddressOf(0), answers));
     }
 
     [Fact]
-    public void Who_does_not_vote_has_nothing_to_remember() =>
+    public void A_non_voter_has_nothing_to_recover() =>
         Assert.Equal(0, VoterRecovery.Until(MetadataOf(3), AddressOf(8), new Dictionary<IPEndPoint, Epoch>()));
 
     [Fact]
-    public async Task Until_it_knows_it_abstains_from_everything_and_after_it_from_what_it_may_have_promised_also_after_a_restart()
+    public async Task A_voter_abstains_from_all_epochs_until_resolved_then_from_those_it_may_have_promised_across_restarts()
     {
         var three = MetadataOf(3);
         Assert.False(new VoterRecovery(_store).AbstainsFrom(new Epoch(1), three));
@@ -61,7 +61,7 @@ public sealed class VoterRecoveryTests
     }
 
     [Fact]
-    public async Task What_is_no_epoch_is_malformed()
+    public async Task An_invalid_stored_epoch_is_malformed()
     {
         await _store.PutAsync("amnesia", new byte[3]);
         Assert.Throws<MalformedDataException>(() => new VoterRecovery(_store));

@@ -18,7 +18,7 @@ public sealed class AcceptorTests
     }
 
     [Fact]
-    public void A_promise_is_given_once_and_only_upwards()
+    public void A_promise_is_given_only_for_a_strictly_higher_ballot()
     {
         var (state, reply) = Acceptor.Prepare(AcceptorState.Initial, Middle);
         Assert.True(reply.Granted);
@@ -32,7 +32,7 @@ public sealed class AcceptorTests
     }
 
     [Fact]
-    public void What_was_accepted_is_told_with_the_next_promise()
+    public void A_promise_reports_the_accepted_value()
     {
         var (state, _) = Acceptor.Accept(AcceptorState.Initial, Low, new byte[] { 7 });
         var (_, reply) = Acceptor.Prepare(state, High);
@@ -54,7 +54,7 @@ public sealed class AcceptorTests
     }
 
     [Fact]
-    public void The_state_is_read_back_as_it_was_written_and_nothing_else_is()
+    public void The_state_round_trips_and_invalid_bytes_are_refused()
     {
         var state = new AcceptorState(High, Low, new byte[] { 1, 2, 3 });
         var bytes = state.ToBytes();

@@ -7,7 +7,7 @@ public sealed class PaxosSimulationTests
     private static readonly int Seeds = Tier.Count(300, 3_000);
 
     [Fact]
-    public void The_log_agrees_and_loses_nothing_through_loss_crash_and_rivalry()
+    public void The_log_agrees_and_loses_nothing_under_message_loss_crashes_and_contention()
     {
         var only = Environment.GetEnvironmentVariable(SeedVariable);
         var (first, count) = only is null ? (1, Seeds) : (int.Parse(only, System.Globalization.CultureInfo.InvariantCulture), 1);
@@ -23,7 +23,7 @@ public sealed class PaxosSimulationTests
             {
                 Assert.Fail(
                     $"{violation.Message}. To repeat it: {SeedVariable}={seed} dotnet run --project tests/Coterie.Cluster.Tests -- "
-                    + $"-method \"*{nameof(The_log_agrees_and_loses_nothing_through_loss_crash_and_rivalry)}\"");
+                    + $"-method \"*{nameof(The_log_agrees_and_loses_nothing_under_message_loss_crashes_and_contention)}\"");
             }
 
             decided += world.Decided.Count;
@@ -62,7 +62,7 @@ public sealed class PaxosSimulationTests
     }
 
     [Fact]
-    public void A_seed_repeats_itself()
+    public void A_seed_is_reproducible()
     {
         for (var seed = 1; seed <= 20; seed++)
         {

@@ -8,7 +8,7 @@ public sealed class ProposerTests
     private static readonly byte[] Own = [1];
 
     [Fact]
-    public void Without_rivals_it_prepares_accepts_and_decides_at_a_majority()
+    public void Without_contention_a_proposer_prepares_accepts_and_decides_at_a_majority()
     {
         var proposer = New();
         Assert.Equal(ProposerOutput.SendPrepare, proposer.Begin());
@@ -20,7 +20,7 @@ public sealed class ProposerTests
     }
 
     [Fact]
-    public void It_must_propose_the_value_of_the_highest_ballot_that_was_accepted()
+    public void A_proposer_adopts_the_value_of_the_highest_accepted_ballot()
     {
         var proposer = New();
         proposer.Begin();
@@ -60,7 +60,7 @@ public sealed class ProposerTests
     }
 
     [Fact]
-    public void It_fails_as_soon_as_a_majority_cannot_be_had_and_goes_above_what_it_has_seen()
+    public void A_proposer_fails_once_a_majority_is_impossible_and_retries_with_a_higher_ballot()
     {
         var proposer = New();
         proposer.Begin();
@@ -74,7 +74,7 @@ public sealed class ProposerTests
     }
 
     [Fact]
-    public void A_grant_that_comes_after_the_refusal_of_its_double_still_counts()
+    public void A_promise_that_arrives_after_the_refusal_of_a_duplicate_prepare_still_counts()
     {
         var proposer = New();
         proposer.Begin();

@@ -14,7 +14,7 @@ public sealed class AbsencesTests
     public AbsencesTests() => _absences = new Absences(_time, TimeSpan.FromSeconds(30));
 
     [Fact]
-    public void Who_does_not_answer_is_absent_since_it_went()
+    public void A_dead_node_is_absent_from_the_time_it_went_down()
     {
         Look(isAlive: false, 0);
         Look(isAlive: false, 20);
@@ -26,7 +26,7 @@ public sealed class AbsencesTests
 
     /// <summary>Otherwise a node that crashes repeatedly would block range moves forever.</summary>
     [Fact]
-    public void Who_comes_and_goes_was_never_back()
+    public void A_flapping_node_counts_as_continuously_absent()
     {
         for (var i = 0; i < 4; i++)
         {
@@ -39,7 +39,7 @@ public sealed class AbsencesTests
     }
 
     [Fact]
-    public void Who_has_answered_for_long_is_back()
+    public void A_long_uptime_resets_the_absence_of_a_node()
     {
         Look(isAlive: false, 0);
         Look(isAlive: true, 40);

@@ -22,7 +22,7 @@ public sealed class MovingRangeTests
     [InlineData("123", "1")]
     [InlineData("123", "14567")]
     [InlineData("12345", "167")]
-    public void Enough_answers_are_enough_of_both_sides(string present, string toCome)
+    public void The_required_count_satisfies_both_the_current_and_the_pending_replicas(string present, string toCome)
     {
         var moving = ReplicaSet.Moving(Set(present), Set(toCome), answerTogether: true, "dc1");
         for (var level = 1; level <= Math.Min(present.Length, toCome.Length); level++)
@@ -38,7 +38,7 @@ public sealed class MovingRangeTests
     }
 
     [Fact]
-    public void Who_is_only_filled_does_not_count()
+    public void Replicas_that_are_still_being_filled_do_not_count()
     {
         var filling = ReplicaSet.Moving(Set("123"), Set("145"), answerTogether: false, "dc1");
         Assert.Equal((5, 3, 1, 2), (filling.Count, filling.Answering, filling.Required(new ReplicaRequirement(RequirementScope.Anywhere, 1)), filling.Majority));
@@ -52,7 +52,7 @@ public sealed class MovingRangeTests
     [InlineData("3", "1 2")]
     [InlineData("3 1", "")]
     [InlineData("5", "1 2 3")]
-    public void A_new_replica_has_everything_from_those_that_leave_and_a_majority(string exchanged, string missing)
+    public void A_new_replica_is_complete_after_syncing_with_the_leaving_replicas_and_a_majority(string exchanged, string missing)
     {
         var group = new ReplicaGroup([.. Ids("1345"), .. Ids("2")], []) { Joining = [.. Ids("45")], Leaving = [.. Ids("3")] };
         Assert.Equal(missing, Names(group.Missing(Ids("4").Single(), [.. Ids(exchanged)])));
@@ -73,7 +73,7 @@ public sealed class MovingRangeTests
 
     /// <summary>The statement was compiled for a replication factor of three, which has since become five.</summary>
     [Fact]
-    public void A_quorum_goes_by_the_copies_there_are()
+    public void A_quorum_is_based_on_the_actual_number_of_replicas()
     {
         var quorum = new ReplicaRequirement(RequirementScope.Anywhere, 2) { Share = ReplicaShare.Majority };
         Assert.Equal(3, new ReplicaSet([.. Ids("12345")], [.. "aaaaa".Select(static _ => "a")], "a", new SimpleStrategy(5)).Required(quorum));
@@ -83,7 +83,7 @@ public sealed class MovingRangeTests
     /// With fewer copies, reads ask fewer replicas. So each remaining replica must get the data that only the leaving ones have.
     /// </summary>
     [Fact]
-    public void Where_there_will_be_fewer_copies_who_stays_compares_too()
+    public void Remaining_replicas_also_sync_when_the_replication_factor_drops()
     {
         var group = new ReplicaGroup([.. Ids("12345")], []) { Leaving = [.. Ids("45")] };
         Assert.Equal("1 2 3", Names(group.Receiving));
@@ -93,7 +93,7 @@ public sealed class MovingRangeTests
     }
 
     [Fact]
-    public void Nobody_waits_for_who_is_gone()
+    public void A_move_does_not_wait_for_a_permanently_lost_replica()
     {
         var group = new ReplicaGroup([.. Ids("1234")], []) { Joining = [.. Ids("4")], Leaving = [.. Ids("3")], Gone = [.. Ids("3")] };
         Assert.Equal("", Names(group.Missing(Ids("4").Single(), [.. Ids("12")])));
@@ -101,7 +101,7 @@ public sealed class MovingRangeTests
     }
 
     [Fact]
-    public void Who_has_lost_writes_needs_all_that_had_them()
+    public void A_replica_that_lost_writes_must_sync_with_all_previous_replicas()
     {
         var group = new ReplicaGroup([.. Ids("1234")], []) { Joining = [.. Ids("4")], Leaving = [.. Ids("3")] };
         Assert.Equal("3", Names(group.Missing(Ids("1").Single(), [.. Ids("2")])));

@@ -22,11 +22,11 @@ public sealed class PlacementTests
     [InlineData(400, "4 1 2")]
     [InlineData(401, "1 2 3")]
     [InlineData(long.MaxValue, "1 2 3")]
-    public void The_owner_has_the_first_token_not_below_and_the_next_nodes_follow(long token, string expected) =>
+    public void Replicas_start_at_the_first_token_at_or_after_the_key_and_follow_the_ring(long token, string expected) =>
         Assert.Equal(expected, Replicas(FourNodes, new SimpleStrategy(3), token));
 
     [Fact]
-    public void A_node_that_comes_again_on_the_ring_is_passed_over()
+    public void Further_tokens_of_an_already_chosen_node_are_skipped()
     {
         NodeInfo[] nodes = [TestNodes.Node(1, tokens: [10, 20, 40]), TestNodes.Node(2, tokens: [30, 60]), TestNodes.Node(3, tokens: [50])];
 
@@ -41,7 +41,7 @@ public sealed class PlacementTests
         Assert.Equal("3 4 1 2", Replicas(FourNodes, new SimpleStrategy(7), 250));
 
     [Fact]
-    public void Each_data_centre_gets_its_own_number_in_the_order_of_the_walk()
+    public void Each_data_centre_gets_its_replication_factor_in_ring_order()
     {
         NodeInfo[] nodes =
         [
@@ -57,7 +57,7 @@ public sealed class PlacementTests
     }
 
     [Fact]
-    public void A_rack_met_already_is_passed_over_while_there_are_as_many_racks_as_copies()
+    public void An_already_used_rack_is_skipped_if_there_are_as_many_racks_as_replicas()
     {
         NodeInfo[] nodes =
         [

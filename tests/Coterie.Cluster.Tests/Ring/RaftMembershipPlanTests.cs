@@ -12,10 +12,10 @@ namespace Coterie.Cluster.Tests.Ring;
 public sealed class RaftMembershipPlanTests
 {
     [Fact]
-    public void Nothing_moves_where_all_keep_the_same() => Assert.Null(Next(Cluster(3, 3)));
+    public void A_balanced_cluster_needs_no_moves() => Assert.Null(Next(Cluster(3, 3)));
 
     [Fact]
-    public void One_group_is_divided_when_there_are_more_nodes_and_then_all_keep_nearly_the_same()
+    public void Adding_nodes_splits_the_group_and_balances_the_load()
     {
         var cluster = Cluster(3, 6);
         Assert.IsType<DivideGroup>(Next(cluster));
@@ -26,7 +26,7 @@ public sealed class RaftMembershipPlanTests
     }
 
     [Fact]
-    public void Those_that_leave_are_replaced_first_and_by_nodes_of_their_data_centre()
+    public void Leaving_nodes_are_replaced_first_and_by_nodes_that_stay()
     {
         var cluster = Settle(Cluster(3, 6));
         cluster = cluster with { Ring = cluster.Ring with { Leaving = [Id(1), Id(2)] } };
@@ -37,7 +37,7 @@ public sealed class RaftMembershipPlanTests
     }
 
     [Fact]
-    public void Who_is_dead_gets_no_place()
+    public void No_replica_is_moved_to_a_dead_node()
     {
         var cluster = Settle(Cluster(3, 6));
         cluster = cluster with { Ring = cluster.Ring with { Leaving = [Id(1)] } };
@@ -46,7 +46,7 @@ public sealed class RaftMembershipPlanTests
     }
 
     [Fact]
-    public void Groups_get_the_copies_that_were_asked_for()
+    public void Groups_follow_a_change_of_the_replication_factor()
     {
         var more = Settle(Asked(Cluster(5, 5), "bank", new SimpleStrategy(5)));
         Assert.All(more.Ring.Leaders!.Groups.Values, static roster => Assert.Equal(5, roster.In(roster.Present).Count()));
@@ -58,7 +58,7 @@ public sealed class RaftMembershipPlanTests
     }
 
     [Fact]
-    public void Two_who_work_out_the_same_take_away_one_copy()
+    public void Two_concurrent_plans_remove_only_one_replica()
     {
         var asked = Asked(Cluster(3, 3), "bank", new SimpleStrategy(2));
         var first = Assert.IsType<MoveRaftMembers>(Next(asked));
@@ -68,7 +68,7 @@ public sealed class RaftMembershipPlanTests
     }
 
     [Fact]
-    public void A_keyspace_gets_other_copies_than_one_that_it_shared_its_group_with()
+    public void A_keyspace_can_change_its_replication_factor_independently_of_one_that_shared_its_group()
     {
         var two = Apply(
             Apply(
@@ -83,7 +83,7 @@ public sealed class RaftMembershipPlanTests
 
     /// <summary>The keyspace was created while the cluster had one node.</summary>
     [Fact]
-    public void Copies_for_which_there_were_no_nodes_are_made_when_there_are()
+    public void Missing_replicas_are_added_once_there_are_enough_nodes()
     {
         var settled = Settle(Cluster(1, 3));
         Assert.All(settled.Ring.Leaders!.Groups.Values, static roster => Assert.Equal(3, roster.In(roster.Present).Count()));

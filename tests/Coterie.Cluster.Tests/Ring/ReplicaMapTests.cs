@@ -31,7 +31,7 @@ public sealed class ReplicaMapTests
 
     [Theory]
     [MemberData(nameof(Rings))]
-    public void Groups_cover_each_token_once_and_are_kept_by_whom_the_look_up_names(int size, int copies)
+    public void Groups_cover_each_token_once_and_agree_with_the_look_up(int size, int copies)
     {
         var map = ReplicaMap.Create(TokenAllocation.Even([.. Enumerable.Range(1, size).Select(i => TestNodes.Node(i))]), new SimpleStrategy(copies), "dc1");
 
@@ -49,7 +49,7 @@ public sealed class ReplicaMapTests
     }
 
     [Fact]
-    public void A_replica_of_everything_has_one_group_of_one_range()
+    public void Full_replication_gives_one_group_with_one_range()
     {
         var map = ReplicaMap.Create(TokenAllocation.Even([TestNodes.Node(1), TestNodes.Node(2), TestNodes.Node(3)]), new SimpleStrategy(3), "dc1");
 
@@ -91,7 +91,7 @@ public sealed class ReplicaMapTests
     }
 
     [Fact]
-    public void Before_formation_there_are_no_replicas()
+    public void Before_cluster_bootstrap_there_are_no_replicas()
     {
         var map = ReplicaMap.Create([], new SimpleStrategy(3), "dc1");
 
@@ -100,7 +100,7 @@ public sealed class ReplicaMapTests
     }
 
     [Fact]
-    public void A_replica_set_knows_where_its_members_are()
+    public void A_replica_set_gives_the_data_centres_of_its_members()
     {
         NodeInfo[] nodes = [TestNodes.Node(1, "west", tokens: 1), TestNodes.Node(2, "east", tokens: 2), TestNodes.Node(3, "west", tokens: 3)];
 
@@ -124,14 +124,14 @@ public sealed class ReplicaMapTests
     }
 
     [Fact]
-    public void Replication_factors_are_told_by_data_centre_and_SimpleStrategy_counts_as_local()
+    public void Replication_factors_are_per_data_centre_and_SimpleStrategy_counts_as_local()
     {
         Assert.Equal(3, ReplicaMap.Create([], new SimpleStrategy(3), "west").ReplicationFactors["west"]);
         Assert.Equal(2, ReplicaMap.Create([], TestStrategies.Topology(("east", 2)), "west").ReplicationFactors["east"]);
     }
 
     [Fact]
-    public void The_maps_follow_the_metadata_and_keep_what_did_not_change()
+    public void The_maps_follow_the_metadata_and_unchanged_ones_are_reused()
     {
         var view = new SettableView();
         var maps = new ReplicaMaps(view, "dc1");

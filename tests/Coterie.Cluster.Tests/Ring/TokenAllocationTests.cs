@@ -37,7 +37,7 @@ public sealed class TokenAllocationTests
     }
 
     [Fact]
-    public void Nodes_of_the_racks_take_turns_so_that_spreading_over_racks_skips_no_one()
+    public void Racks_alternate_on_the_ring_so_that_rack_aware_placement_skips_no_node()
     {
         NodeInfo[] nodes =
         [

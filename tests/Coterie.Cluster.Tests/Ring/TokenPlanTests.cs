@@ -19,7 +19,7 @@ public sealed class TokenPlanTests
     [InlineData(1, 100, 99)]
     [InlineData(3, 3, 6, 9, 12, 9, 6, 3)]
     [InlineData(3, 9, 30, 33, 15)]
-    public void Every_node_keeps_the_same_share_whatever_joined_and_left_before(int racks, params int[] sizes)
+    public void Ownership_stays_even_after_any_joins_and_leaves(int racks, params int[] sizes)
     {
         var nodes = Sized([], sizes[0], racks);
         foreach (var size in sizes.Skip(1))
@@ -93,7 +93,7 @@ public sealed class TokenPlanTests
     }
 
     [Fact]
-    public void A_data_centre_grows_by_itself()
+    public void A_data_centre_grows_independently_of_the_others()
     {
         var before = TokenAllocation.Even([.. Enumerable.Range(1, 6).Select(i => TestNodes.Node(i, i > 3 ? "dc2" : "dc1"))]);
 

@@ -14,7 +14,7 @@ public sealed class HandshakeTests
     private static readonly NodeId There = new(Guid.Parse("00112233-4455-4677-8899-aabbccddeeff"));
 
     [Fact]
-    public void A_handshake_has_the_bytes_of_the_format()
+    public void A_handshake_has_the_documented_format()
     {
         var bytes = new byte[Handshake.EncodedBytes];
         Of(There, One).Encode(bytes);
@@ -28,7 +28,7 @@ public sealed class HandshakeTests
     }
 
     [Fact]
-    public void An_operator_who_holds_the_format_level_is_heard_and_costs_a_byte_only_then()
+    public void The_format_level_hold_round_trips_and_takes_a_byte_only_if_set()
     {
         var holds = Of(There, One) with { HoldsFormatLevel = true };
         var bytes = new byte[Handshake.EncodedBytes + 1];
@@ -40,7 +40,7 @@ public sealed class HandshakeTests
     [InlineData("10.0.0.1:7000", false, "0046", "00 04 0A000001 1B58")]
     [InlineData("10.0.0.1:7000", true, "0046", "01 04 0A000001 1B58")]
     [InlineData("[::1]:7000", false, "0052", "00 10 00000000000000000000000000000001 1B58")]
-    public void Who_says_where_it_listens_is_understood(string address, bool holds, string length, string flagsAndAddress)
+    public void The_announced_listen_address_round_trips(string address, bool holds, string length, string flagsAndAddress)
     {
         var handshake = Of(There, One) with { HoldsFormatLevel = holds, ListensAt = IPEndPoint.Parse(address) };
         var bytes = new byte[512];
@@ -55,7 +55,7 @@ public sealed class HandshakeTests
     [InlineData(0, 1, 0, 0, true)]
     [InlineData(1, 1, 0, 0, false)]
     [InlineData(1, 2, 1, 1, true)]
-    public void A_node_talks_to_who_reads_what_its_cluster_uses(ushort speaks, ushort reads, ushort theySpeak, ushort theyRead, bool talks)
+    public void A_node_accepts_peers_that_support_the_format_level_of_its_cluster(ushort speaks, ushort reads, ushort theySpeak, ushort theyRead, bool talks)
     {
         var ours = Of(Here, One) with { VersionMin = Handshake.VersionOf(new(speaks)), VersionMax = Handshake.VersionOf(new(reads)) };
         var theirs = Of(There, One) with { VersionMin = Handshake.VersionOf(new(theySpeak)), VersionMax = Handshake.VersionOf(new(theyRead)) };
@@ -104,7 +104,7 @@ public sealed class HandshakeTests
     [InlineData(-59, true)]
     [InlineData(61, false)]
     [InlineData(-61, false)]
-    public void A_clock_too_far_away_is_refused(int seconds, bool talks)
+    public void Excessive_clock_skew_is_refused(int seconds, bool talks)
     {
         var theirs = Of(There, One) with { WallClock = 1_000_000 + (seconds * 1_000_000L) };
         Assert.Equal(TimeSpan.FromSeconds(seconds), Handshake.Skew(Of(Here, One), theirs));
@@ -116,11 +116,11 @@ public sealed class HandshakeTests
     [Theory]
     [InlineData(long.MinValue)]
     [InlineData(long.MaxValue)]
-    public void A_forged_clock_is_only_very_far_away(long clock) =>
+    public void An_extreme_clock_value_gives_a_large_skew_without_overflow(long clock) =>
         Assert.True(Handshake.Skew(Of(Here, One), Of(There, One) with { WallClock = clock }).Duration() > TimeSpan.FromDays(36_000));
 
     [Fact]
-    public async Task A_handshake_in_single_bytes_arrives_and_what_follows_it_stays()
+    public async Task A_handshake_is_received_byte_by_byte_and_later_bytes_stay_unread()
     {
         var bytes = new byte[Handshake.EncodedBytes];
         Of(There, One).Encode(bytes);

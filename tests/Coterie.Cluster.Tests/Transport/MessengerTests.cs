@@ -65,7 +65,7 @@ public sealed class MessengerTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_request_to_an_address_is_answered_by_whoever_is_there()
+    public async Task A_request_to_an_address_is_answered_by_the_node_listening_there()
     {
         foreach (var target in new[] { _two.Address, _one.Address })
         {
@@ -79,7 +79,7 @@ public sealed class MessengerTests : IAsyncLifetime
 
     /// <summary>The address book has the member's old address, and the member has announced a new one. Both are tried in turn.</summary>
     [Fact]
-    public async Task A_member_that_has_moved_is_found_where_it_said_that_it_listens()
+    public async Task A_member_that_has_moved_is_found_at_its_announced_address()
     {
         _one.Book[_two.Id] = TestNode.AddressOf(8);
         Assert.Equal(ReplyStatus.Unreachable, await AskAsync(_two.Id));
@@ -94,7 +94,7 @@ public sealed class MessengerTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_node_whose_place_is_not_settled_answers_nothing_about_rows()
+    public async Task A_node_with_unconfirmed_membership_answers_heartbeats_but_no_data_requests()
     {
         _two.Messenger.AnswersMembers = false;
         Assert.Equal(ReplyStatus.Overloaded, await AskAsync(_two.Id));
@@ -162,7 +162,7 @@ public sealed class MessengerTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_lost_connection_answers_all_that_is_in_flight_at_once_and_the_next_request_connects_again()
+    public async Task A_lost_connection_fails_all_requests_in_flight_and_the_next_request_reconnects()
     {
         var arrived = new CountdownEvent(3);
         _handleMutate = (in Request _) => arrived.Signal();
@@ -185,7 +185,7 @@ public sealed class MessengerTests : IAsyncLifetime
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task A_connection_is_given_up_if_nothing_at_all_is_answered_on_it(bool answersOthers)
+    public async Task A_connection_is_closed_if_no_request_on_it_is_answered(bool answersOthers)
     {
         await AskAsync(_two.Id);
         var connection = _network.Last();
@@ -214,7 +214,7 @@ public sealed class MessengerTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Aborting_a_peer_answers_what_is_in_flight()
+    public async Task Aborting_a_peer_fails_its_requests_in_flight()
     {
         await AskAsync(_two.Id);
         var waiter = new Waiter();
@@ -224,7 +224,7 @@ public sealed class MessengerTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_node_that_is_not_there_is_unreachable_at_once_and_is_not_asked_again_before_the_pause_is_over()
+    public async Task A_down_node_is_unreachable_at_once_and_reconnects_back_off()
     {
         Assert.Equal(ReplyStatus.Unreachable, await AskAsync(TestNode.IdOf(3)));
         Assert.Equal(1, _one.Messenger.Counters.ConnectFailures.Value);
@@ -236,11 +236,11 @@ public sealed class MessengerTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_node_that_is_no_member_is_unreachable() =>
+    public async Task A_non_member_is_unreachable() =>
         Assert.Equal(ReplyStatus.Unreachable, await AskAsync(TestNode.IdOf(77)));
 
     [Fact]
-    public async Task A_peer_that_comes_to_us_is_asked_again_without_waiting_out_the_pause()
+    public async Task An_inbound_connection_from_a_peer_ends_the_reconnect_backoff()
     {
         await using var three = new TestNode(_network, _time, 3);
         Assert.Equal(ReplyStatus.Unreachable, await AskAsync(three.Id));
@@ -307,7 +307,7 @@ public sealed class MessengerTests : IAsyncLifetime
     [Theory]
     [InlineData(1)]
     [InlineData(2)]
-    public async Task A_handler_that_throws_fails_the_request_and_an_unknown_verb_too(int target)
+    public async Task A_throwing_handler_or_an_unknown_verb_fails_the_request(int target)
     {
         _handleMutate = static (in Request _) => throw new MalformedDataException("nonsense");
         Assert.Equal(ReplyStatus.Failed, await AskAsync(TestNode.IdOf(target), Verb.Mutate));
@@ -320,7 +320,7 @@ public sealed class MessengerTests : IAsyncLifetime
     [Theory]
     [InlineData(1)]
     [InlineData(2)]
-    public async Task An_answer_larger_than_a_frame_fails_the_request_and_never_whoever_gives_it(int target)
+    public async Task A_reply_larger_than_a_frame_fails_the_request_without_throwing_at_the_replier(int target)
     {
         var kept = new TaskCompletionSource<ReplyTo>(TaskCreationOptions.RunContinuationsAsynchronously);
         _handleMutate = (in Request request) => kept.SetResult(request.Reply);
@@ -336,7 +336,7 @@ public sealed class MessengerTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task An_answer_for_which_there_is_no_room_is_refused_and_the_connection_lives_on()
+    public async Task A_reply_that_overflows_the_send_queue_is_refused_and_the_connection_survives()
     {
         await using var three = new TestNode(_network, _time, 3, new TransportOptions { QueuedBytesMax = 100_000 });
         three.Handle(Verb.Mutate, (in Request request) => _handleMutate(request));
@@ -378,7 +378,7 @@ public sealed class MessengerTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_broken_invariant_in_a_handler_is_told_to_the_owner_of_the_node()
+    public async Task A_broken_invariant_in_a_handler_is_reported_to_the_owner_of_the_node()
     {
         _handleMutate = static (in Request _) => Check.That(false);
         var waiter = new Waiter();
@@ -414,7 +414,7 @@ public sealed class MessengerTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Requests_that_cannot_be_caught_up_with_fail_and_too_many_are_refused()
+    public async Task Requests_from_a_later_epoch_fail_if_catch_up_fails_and_too_many_are_refused()
     {
         var giveUp = new TaskCompletionSource();
         _two.CatchUp = (_, _) => giveUp.Task;
@@ -474,7 +474,7 @@ public sealed class MessengerTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_stranger_and_a_silent_connection_are_closed()
+    public async Task Connections_with_a_foreign_protocol_or_no_handshake_are_closed()
     {
         var stranger = await _network.ConnectAsync(TestNode.AddressOf(9), _two.Address, CancellationToken.None);
         await stranger.Output.WriteAsync("GET / HTTP/1.1\r\n"u8.ToArray());
@@ -489,7 +489,7 @@ public sealed class MessengerTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Disposing_answers_everything_that_still_waits()
+    public async Task Disposing_fails_all_pending_requests()
     {
         var waiter = new Waiter(2);
         await AskAsync(_two.Id);

@@ -14,7 +14,7 @@ public sealed class PeerFrameTests
 
     /// <summary>Changing these bytes changes the wire format between nodes of different versions: see docs/formats.md.</summary>
     [Fact]
-    public void A_frame_has_the_bytes_of_the_format()
+    public void A_frame_has_the_documented_format()
     {
         var frame = Encode(Example, "row"u8);
 
@@ -38,7 +38,7 @@ public sealed class PeerFrameTests
             });
 
     [Fact]
-    public void Every_flipped_bit_behind_the_length_is_noticed()
+    public void Every_flipped_bit_after_the_length_is_detected()
     {
         var frame = Encode(Example, "a few bytes of body"u8);
         for (var bit = 4 * 8; bit < frame.Length * 8; bit++)
@@ -55,7 +55,7 @@ public sealed class PeerFrameTests
     [InlineData((uint)Limits.PeerFrameBytesMax - 7)]
     [InlineData(0x80000000u)]
     [InlineData(uint.MaxValue)]
-    public void A_length_that_no_frame_has_is_refused_by_its_four_bytes(uint length)
+    public void An_invalid_frame_length_is_refused_from_the_length_field_alone(uint length)
     {
         var bytes = new ReadOnlySequence<byte>(BigEndian(length));
         Assert.Throws<MalformedDataException>(() => PeerFrame.SizeOf(bytes));

@@ -7,7 +7,7 @@ namespace Coterie.Cluster.Tests.Transport;
 public sealed class VerbTests
 {
     [Fact]
-    public void Every_message_between_nodes_is_described_with_the_connection_that_it_takes()
+    public void Every_verb_is_documented_with_its_connection_class()
     {
         var described = File.ReadAllText(Path.Combine(Path.GetDirectoryName(Here()) ?? "", "../../../docs/formats.md"));
         Assert.All(Enum.GetValues<Verb>(), verb =>

@@ -19,7 +19,7 @@ public sealed class BatchTests
     private static readonly HintOptions Ages = new() { Window = TimeSpan.FromDays(36_500) };
 
     [Fact]
-    public async Task A_batch_is_on_two_nodes_before_anything_of_it_is_sent_and_on_none_after()
+    public async Task A_batch_is_logged_on_two_nodes_before_it_is_sent_and_removed_afterwards()
     {
         var cluster = new TestCluster(hints: Ages);
         var batches = cluster.CreateBatches(new TestIds());
@@ -32,7 +32,7 @@ public sealed class BatchTests
     }
 
     [Fact]
-    public async Task A_batch_whose_second_holder_refuses_is_kept_by_another()
+    public async Task A_batch_is_logged_on_another_node_if_the_second_one_fails()
     {
         var cluster = new TestCluster(hints: Ages) { TroubledVerb = Verb.BatchStore };
         cluster.Troubles[1] = Trouble.Failing;
@@ -40,7 +40,7 @@ public sealed class BatchTests
     }
 
     [Fact]
-    public async Task A_batch_that_cannot_be_kept_is_not_sent()
+    public async Task A_batch_that_cannot_be_logged_is_not_sent()
     {
         var cluster = new TestCluster(hints: Ages) { TroubledVerb = Verb.BatchStore };
         cluster.Troubles[1] = cluster.Troubles[2] = Trouble.Failing;
@@ -52,7 +52,7 @@ public sealed class BatchTests
     }
 
     [Fact]
-    public async Task A_node_that_sees_nobody_else_keeps_it_alone()
+    public async Task A_coordinator_without_live_peers_logs_the_batch_alone()
     {
         var cluster = new TestCluster(hints: Ages);
         cluster.Troubles[1] = cluster.Troubles[2] = Trouble.Dead;
@@ -60,7 +60,7 @@ public sealed class BatchTests
     }
 
     [Fact]
-    public async Task Unavailable_is_said_before_anything_is_kept()
+    public async Task Unavailable_is_reported_before_the_batch_is_logged()
     {
         var cluster = new TestCluster(hints: Ages);
         cluster.Troubles[1] = cluster.Troubles[2] = Trouble.Dead;
@@ -82,7 +82,7 @@ public sealed class BatchTests
     [Theory]
     [InlineData(0)]
     [InlineData(1)]
-    public async Task A_batch_whose_coordinator_went_away_is_finished_by_whoever_keeps_it(int holder)
+    public async Task A_batch_whose_coordinator_died_is_replayed_by_either_batchlog_node(int holder)
     {
         var cluster = new TestCluster(hints: Ages);
         var mutations = Two(cluster, ConsistencyLevel.Quorum).Select(request => request.Mutation).ToList();
@@ -105,7 +105,7 @@ public sealed class BatchTests
     }
 
     [Fact]
-    public async Task A_batch_that_is_found_when_its_rest_is_too_old_is_forgotten_and_not_called_finished()
+    public async Task A_batch_with_an_expired_mutation_replays_the_rest_and_counts_as_too_late()
     {
         var cluster = new TestCluster(hints: Ages);
         var old = TestCluster.Mutation(TimeSpan.FromDays(11), "a", (RowKey(1), Value(10, "x")));
@@ -122,7 +122,7 @@ public sealed class BatchTests
     }
 
     [Fact]
-    public void A_mutation_is_too_late_if_nobody_took_it_and_somebody_never_will()
+    public void A_mutation_is_too_late_if_no_replica_applied_it_and_one_never_will()
     {
         Assert.True(BatchReplayCore.IsTooLate([ReplicaReplayResult.Gone, ReplicaReplayResult.Hinted]));
         Assert.False(BatchReplayCore.IsTooLate([ReplicaReplayResult.Gone, ReplicaReplayResult.Applied]));
@@ -130,7 +130,7 @@ public sealed class BatchTests
     }
 
     [Fact]
-    public void A_mutation_is_settled_when_everyone_has_it_or_a_hint_or_one_has_it_and_hints_are_over_their_limits()
+    public void A_mutation_is_done_if_applied_or_hinted_everywhere_or_applied_once_with_hints_over_their_limits()
     {
         Assert.True(BatchReplayCore.IsSettled([ReplicaReplayResult.Applied, ReplicaReplayResult.Hinted, ReplicaReplayResult.Gone]));
         Assert.True(BatchReplayCore.IsSettled([ReplicaReplayResult.Hinted, ReplicaReplayResult.Hinted]));

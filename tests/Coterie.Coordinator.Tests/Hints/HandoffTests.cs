@@ -15,7 +15,7 @@ public sealed class HandoffTests
     private static readonly HintOptions Ages = new() { Window = TimeSpan.FromDays(36_500) };
 
     [Fact]
-    public async Task A_replica_that_was_down_gets_what_it_missed_in_order_and_nothing_is_left()
+    public async Task A_returning_replica_gets_its_hints_in_order_and_none_are_left()
     {
         var cluster = new TestCluster(hints: Ages);
         cluster.Troubles[2] = Trouble.Dead;
@@ -63,7 +63,7 @@ public sealed class HandoffTests
     }
 
     [Fact]
-    public async Task A_replica_that_acknowledged_late_but_in_time_gets_none()
+    public async Task A_slow_replica_that_acknowledges_before_the_timeout_gets_no_hint()
     {
         var cluster = new TestCluster(hints: Ages);
         cluster.Troubles[2] = Trouble.Slow;
@@ -73,7 +73,7 @@ public sealed class HandoffTests
     }
 
     [Fact]
-    public async Task A_hint_of_a_dropped_table_dies_with_it()
+    public async Task A_hint_for_a_dropped_table_is_discarded()
     {
         var cluster = new TestCluster(hints: Ages);
         cluster.Troubles[2] = Trouble.Dead;
@@ -88,7 +88,7 @@ public sealed class HandoffTests
     }
 
     [Fact]
-    public async Task What_is_damaged_on_disk_is_left_out_and_counted_and_the_rest_goes_on()
+    public async Task A_corrupt_hint_is_skipped_and_counted_and_the_rest_are_delivered()
     {
         var cluster = new TestCluster(hints: Ages);
         cluster.Troubles[2] = Trouble.Dead;
@@ -105,7 +105,7 @@ public sealed class HandoffTests
     }
 
     [Fact]
-    public async Task After_a_restart_what_waits_is_known_exactly()
+    public async Task Pending_hint_counts_are_exact_after_a_restart()
     {
         var cluster = new TestCluster(hints: Ages);
         cluster.Troubles[1] = Trouble.Dead;
@@ -141,7 +141,7 @@ public sealed class HandoffTests
     }
 
     [Fact]
-    public async Task At_ANY_with_no_replica_and_no_hints_nothing_was_done_and_that_is_what_is_said()
+    public async Task A_write_at_ANY_is_unavailable_without_live_replicas_or_hints()
     {
         var cluster = new TestCluster("bb", hints: Ages with { Window = TimeSpan.Zero });
         cluster.Troubles[0] = cluster.Troubles[1] = Trouble.Dead;

@@ -46,7 +46,7 @@ public sealed class LeaderFormatTests
     ]);
 
     [Fact]
-    public void What_was_written_is_read()
+    public void The_state_round_trips()
     {
         foreach (var reply in (LeaderReply[])[new(LeaderVerdict.Done), new(LeaderVerdict.NotLeader, new NodeId(new Guid(1, 2, 3, new byte[8])))])
         {

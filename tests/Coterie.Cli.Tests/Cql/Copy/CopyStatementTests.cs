@@ -18,7 +18,7 @@ public sealed class CopyStatementTests
     [Theory]
     [InlineData("COPY t FROM STDIN", true)]
     [InlineData("COPY t TO STDOUT", false)]
-    public void Without_a_file_rows_come_and_go_by_the_standard_streams(string text, bool isImport)
+    public void Without_a_file_COPY_uses_the_standard_streams(string text, bool isImport)
     {
         var statement = CopyStatement.Parse(text);
         Assert.Equal((null, "t", isImport, null), (statement.Keyspace, statement.Table, statement.IsImport, statement.Path));
@@ -32,7 +32,7 @@ public sealed class CopyStatementTests
     [InlineData("COPY t FROM 'x' WITH HEADER", "COPY ends where = is expected")]
     [InlineData("COPY t FROM 'x' HEADER=true", "COPY has HEADER=true where the end is expected")]
     [InlineData("COPY t FROM 'x' WITH NULL='a' AND null='b'", "the option NULL is given twice")]
-    public void What_is_wrong_is_said_with_its_place(string text, string reason) => Assert.Equal(reason, Assert.Throws<FormatException>(() => CopyStatement.Parse(text)).Message);
+    public void A_syntax_error_is_reported_with_its_position(string text, string reason) => Assert.Equal(reason, Assert.Throws<FormatException>(() => CopyStatement.Parse(text)).Message);
 
     [Fact]
     public void Options_have_the_names_and_meanings_of_Cassandras_shell()
@@ -56,7 +56,7 @@ public sealed class CopyStatementTests
     [InlineData("COPY t FROM 'x' WITH DELIMITER='||'", "DELIMITER: must be one character")]
     [InlineData("COPY t FROM 'x' WITH ENCODING='klingon'", "ENCODING: there is no encoding 'klingon'")]
     [InlineData("COPY t FROM 'x' WITH TTL=99999999999", "TTL: ")]
-    public void An_option_that_makes_no_sense_is_refused_by_its_name(string text, string reason)
+    public void An_invalid_option_is_refused_by_name(string text, string reason)
     {
         var statement = CopyStatement.Parse(text);
         Assert.StartsWith(reason,
@@ -79,5 +79,5 @@ public sealed class CopyStatementTests
     }
 
     [Fact]
-    public void Progress_is_rows_so_far_and_a_second() => Assert.Equal("1,500 rows, 2 refused, 750 per second", CopyProgress.Line(1_500, 2, TimeSpan.FromSeconds(2)));
+    public void Progress_shows_the_row_count_and_the_rate() => Assert.Equal("1,500 rows, 2 refused, 750 per second", CopyProgress.Line(1_500, 2, TimeSpan.FromSeconds(2)));
 }
