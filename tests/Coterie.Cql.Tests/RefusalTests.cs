@@ -169,7 +169,7 @@ public sealed class RefusalTests
         {
             if (_db.Compile(text) is Plans.ModificationPlan plan)
             {
-                plan.AppendTo(new Plans.MutationSet(), Values.Bind(), default, []);
+                plan.AppendTo(new Plans.MutationSet(static _ => { }), Values.Bind(), default, []);
             }
         });
         Assert.IsType<CqlInvalidException>(exception);

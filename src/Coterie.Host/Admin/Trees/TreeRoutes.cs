@@ -40,7 +40,7 @@ internal sealed class TreeRoutes(CoterieNode node, string datacenter)
     {
         if (TreeQuery.Range(query, inspection.Whole) is not { } range)
         {
-            return TreeQuery.Text(400, $"lower and upper must be hex, at most {TreeQuery.HexMax} digits each, and form a range of the table's keys; or leave both out");
+            return AdminAnswer.Text(400, $"lower and upper must be hex, at most {TreeQuery.HexMax} digits each, and form a range of the table's keys; or leave both out");
         }
 
         var look = await inspection.LookAsync(range, cancellationToken);
@@ -62,7 +62,7 @@ internal sealed class TreeRoutes(CoterieNode node, string datacenter)
     {
         if (question.Key(query) is not { } key)
         {
-            return TreeQuery.Text(400, $"key must be a row's key in hex, at most {TreeQuery.HexMax} digits; if each partition is one row, you can give partition instead");
+            return AdminAnswer.Text(400, $"key must be a row's key in hex, at most {TreeQuery.HexMax} digits; if each partition is one row, you can give partition instead");
         }
 
         var text = RowDescription.KeyOf(question.Table, key);
@@ -81,7 +81,7 @@ internal sealed class TreeRoutes(CoterieNode node, string datacenter)
 
         if (question.Pair(query) is not { } pair)
         {
-            return TreeQuery.Text(400, "left and right must be the ids of two nodes that share ranges of the table");
+            return AdminAnswer.Text(400, "left and right must be the ids of two nodes that share ranges of the table");
         }
 
         if (node.Messenger is not { } messenger)
@@ -96,7 +96,7 @@ internal sealed class TreeRoutes(CoterieNode node, string datacenter)
         }
         catch (Exception e) when (e is ExchangeFailedException or MalformedDataException)
         {
-            return TreeQuery.Text(503, $"the two cannot be compared now: {e.Message}");
+            return AdminAnswer.Text(503, $"the two cannot be compared now: {e.Message}");
         }
     }
 

@@ -9,7 +9,6 @@ using Coterie.Model.Reads;
 using Coterie.Protocol;
 using Coterie.Server.Cql.Connections;
 using Coterie.Server.Cql.Messages;
-using Coterie.Server.Cql.SystemTables;
 
 namespace Coterie.Server.Cql.Execution;
 
