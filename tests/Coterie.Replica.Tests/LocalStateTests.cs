@@ -9,7 +9,7 @@ public sealed class LocalStateTests
     private readonly ReplicaFixture _replica = new();
 
     [Fact]
-    public async Task Identity_and_ceiling_are_what_was_kept()
+    public async Task Node_id_and_clock_ceiling_round_trip()
     {
         var state = new LocalState(_replica.Engine, _replica);
         Assert.Null(state.NodeId());
@@ -23,7 +23,7 @@ public sealed class LocalStateTests
     }
 
     [Fact]
-    public async Task Metadata_is_kept_by_name_apart_from_the_nodes_own()
+    public async Task Metadata_is_stored_by_name_separately_from_local_state()
     {
         var store = new EngineMetadataStore(_replica.Engine, _replica, static (_, _) => Task.CompletedTask);
         await store.PutAsync("log/1", new byte[] { 1, 2 });
@@ -35,7 +35,7 @@ public sealed class LocalStateTests
     [Theory]
     [InlineData(WriteResult.Full)]
     [InlineData(WriteResult.Failed)]
-    public async Task What_is_not_durable_is_an_io_error(WriteResult result)
+    public async Task A_write_that_is_not_durable_throws_an_io_error(WriteResult result)
     {
         _replica.WriterEndsWith = result;
         var store = new EngineMetadataStore(_replica.Engine, _replica, static (_, _) => Task.CompletedTask);

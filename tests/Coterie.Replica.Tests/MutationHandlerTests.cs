@@ -41,7 +41,7 @@ public sealed class MutationHandlerTests
     }
 
     [Fact]
-    public void A_write_to_a_truncated_table_dies()
+    public void A_write_to_a_truncated_table_is_rejected_as_stale()
     {
         _replica.Truncate();
         Assert.Equal(ReplyStatus.Stale, _replica.Apply("a", (RowKey(1), Value(10, "x"))));
@@ -49,9 +49,9 @@ public sealed class MutationHandlerTests
         Assert.Equal(2, _replica.Counters.Stale.Value);
     }
 
-    /// <summary>Clients have no business there; what was acknowledged before, and missed by this replica, belongs to the rows that may come back.</summary>
+    /// <summary>A write that was acknowledged before the drop, and missed by this replica, must be there if the table is restored.</summary>
     [Fact]
-    public void A_dropped_table_takes_what_is_replayed_and_nothing_from_clients()
+    public void A_dropped_table_accepts_replayed_writes_but_no_client_requests()
     {
         _replica.Drop();
         Assert.Equal(ReplyStatus.Stale, _replica.Apply("a", (RowKey(1), Value(10, "x"))));

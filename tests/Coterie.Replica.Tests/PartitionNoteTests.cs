@@ -6,7 +6,7 @@ using static Coterie.Replica.Tests.TestData;
 
 namespace Coterie.Replica.Tests;
 
-/// <summary>What reads find out, and the next ones rely on. The fixture compares each answer with that of a reader that remembers nothing.</summary>
+/// <summary>Partition notes, which reads record for later reads. The fixture compares each answer with that of a reader without notes.</summary>
 public sealed class PartitionNoteTests
 {
     private readonly ReplicaFixture _replica = new() { IsBootstrapped = true };
@@ -14,7 +14,7 @@ public sealed class PartitionNoteTests
     private long _nowSeconds = 1_000;
 
     [Fact]
-    public void What_a_range_deletion_shadows_is_skipped_but_for_what_is_written_there()
+    public void Rows_shadowed_by_a_range_deletion_are_skipped_except_newer_writes()
     {
         Fill();
         Delete(10, 250);
@@ -27,7 +27,7 @@ public sealed class PartitionNoteTests
     }
 
     [Fact]
-    public void Of_many_range_deletions_those_over_a_row_are_found()
+    public void The_range_deletions_covering_a_row_are_found_among_many()
     {
         Fill();
         for (byte start = 0; start < 200; start += 2)
@@ -45,14 +45,14 @@ public sealed class PartitionNoteTests
             }
         }
 
-        // A new one is seen at once, and the others need not be read again.
+        // A new range deletion is visible at once, without rereading the others.
         Delete(201, 202);
         Assert.Equal(102, _replica.Notes.RangesOf(Prefix())!.Count);
         Assert.Empty(_replica.Read(Command(reversed: false, 10, Only(201))).Partitions[0].Rows);
     }
 
     [Fact]
-    public void What_has_been_deleted_row_by_row_is_left_out_of_brief_answers_until_it_is_written_to()
+    public void A_run_of_deleted_rows_is_omitted_from_brief_replies_until_it_is_written_to()
     {
         Fill();
         Take(0, 180);
@@ -71,7 +71,7 @@ public sealed class PartitionNoteTests
     }
 
     [Fact]
-    public void A_slice_that_begins_or_ends_among_dead_rows_has_the_digest_of_its_own()
+    public void A_slice_that_begins_or_ends_among_dead_rows_digests_only_its_own_rows()
     {
         Fill();
         Take(0, 250);
@@ -126,7 +126,7 @@ public sealed class PartitionNoteTests
                     _replica.Apply("p", (RowKey((byte)random.Next(256)), Tombstone(++_timestamp)));
                     break;
                 case 3:
-                    // Older than what has deleted it.
+                    // A write older than the row's deletion.
                     _replica.Apply("p", (RowKey((byte)random.Next(256)), Value(random.NextInt64(_timestamp), "late")));
                     break;
                 default:
@@ -146,7 +146,7 @@ public sealed class PartitionNoteTests
         _replica.Apply("p", [.. Enumerable.Range(0, 255).Select(clustering => (RowKey((byte)clustering), Value(timestamp, "v")))]);
     }
 
-    /// <summary>Deletes them one by one, as those do who take from a queue.</summary>
+    /// <summary>Deletes the rows one by one, as queue consumers do.</summary>
     private void Take(int from, int to, CreationTime created = default)
     {
         for (var clustering = from; clustering < to; clustering++)
@@ -161,7 +161,7 @@ public sealed class PartitionNoteTests
 
     private void Read(bool reversed, int limit, RowSlice slice) => _replica.Read(Command(reversed, limit, slice));
 
-    /// <summary>Bounds without the kind.</summary>
+    /// <summary>The key prefix of the partition under test.</summary>
     private static ReadOnlySpan<byte> Prefix()
     {
         var prefix = new ArrayBufferWriter<byte>();

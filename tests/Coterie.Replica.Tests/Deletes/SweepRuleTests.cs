@@ -7,7 +7,7 @@ namespace Coterie.Replica.Tests.Deletes;
 public sealed class SweepRuleTests
 {
     [Fact]
-    public async Task Of_leaves_that_are_swept_side_by_side_none_begins_before_what_makes_it_safe_is_durable()
+    public async Task Concurrent_leaf_sweeps_wait_until_the_purge_limit_is_durable()
     {
         var rule = new SlowRule();
         var (first, second) = (rule.BeginAsync(), rule.BeginAsync());

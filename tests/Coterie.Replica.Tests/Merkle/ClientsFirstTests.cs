@@ -16,11 +16,11 @@ public sealed class ClientsFirstTests
     [InlineData(10, 1, 30)]
     [InlineData(0.2, 1, 0)]
     [InlineData(5_000, 1, 1_000)]
-    public void Work_that_met_a_client_rests_three_times_as_long_up_to_a_second(double milliseconds, int clients, double rest) =>
+    public void Work_that_overlaps_client_requests_pauses_three_times_as_long_up_to_a_second(double milliseconds, int clients, double rest) =>
         Assert.Equal(TimeSpan.FromMilliseconds(rest), Work(milliseconds, clients));
 
     [Fact]
-    public void Peers_that_read_at_the_same_time_share_the_quarter()
+    public void Concurrent_peers_share_a_quarter_of_the_time()
     {
         var works = new[] { _clientsFirst.Begin(), _clientsFirst.Begin(), _clientsFirst.Begin() };
         _served++;

@@ -17,7 +17,7 @@ public sealed class MerkleTreeBuilderTests : IAsyncDisposable
     public ValueTask DisposeAsync() => _replica.DisposeAsync();
 
     [Fact]
-    public async Task A_leaf_that_clients_have_filled_is_cut_into_leaves_of_about_256()
+    public async Task A_leaf_filled_by_clients_is_split_into_leaves_of_about_256_rows()
     {
         _replica.WriteNow(Enumerable.Range(0, 20_000));
         Assert.Equal((1, 1), (Described.Leaves, Described.Dirty));
@@ -32,7 +32,7 @@ public sealed class MerkleTreeBuilderTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task When_the_format_level_has_risen_leaves_are_hashed_by_their_meaning_and_a_restart_goes_on_with_it()
+    public async Task Raising_the_format_level_rehashes_leaves_by_meaning_and_resumes_after_a_restart()
     {
         await using var replica = new TreeFixture { Level = FormatLevel.Zero };
         replica.Write(Enumerable.Range(0, 50_000));
@@ -66,7 +66,7 @@ public sealed class MerkleTreeBuilderTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Leaves_of_a_leader_based_table_are_cut_when_they_have_grown_also_after_a_restart()
+    public async Task Grown_leaves_of_a_leader_based_table_are_split_even_after_a_restart()
     {
         await using var replica = new TreeFixture { IsLeaderBased = true };
         replica.Write(Enumerable.Range(0, 1_000));
@@ -83,7 +83,7 @@ public sealed class MerkleTreeBuilderTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_write_afterwards_is_one_leaf_to_read_and_the_hash_is_that_of_all_rows()
+    public async Task A_later_write_rereads_one_leaf_and_the_hash_covers_all_rows()
     {
         _replica.Write(Enumerable.Range(0, 5_000));
         await _replica.KeepUntilAsync(() => Described.Dirty == 0);
@@ -105,7 +105,7 @@ public sealed class MerkleTreeBuilderTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_clean_leaf_that_is_not_what_its_hash_says_is_found_and_put_right()
+    public async Task A_clean_leaf_with_a_wrong_hash_is_found_and_corrected()
     {
         _replica.Write(Enumerable.Range(0, 2_000));
         await _replica.KeepUntilAsync(() => Described.Dirty == 0);
@@ -124,7 +124,7 @@ public sealed class MerkleTreeBuilderTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Tombstones_and_what_has_expired_are_counted_also_after_a_restart()
+    public async Task Tombstones_and_expired_cells_are_counted_even_after_a_restart()
     {
         var now = _replica.Time.GetUtcNow();
         _replica.Write(Enumerable.Range(0, 100));
@@ -158,7 +158,7 @@ public sealed class MerkleTreeBuilderTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task So_are_those_that_were_never_read_before_a_restart()
+    public async Task Rows_of_a_removed_table_are_deleted_even_if_never_hashed_before_a_restart()
     {
         _replica.Write(Enumerable.Range(0, 100));
         await using var again = new TreeFixture(_replica.Disk);

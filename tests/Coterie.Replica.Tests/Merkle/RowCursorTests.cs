@@ -6,7 +6,7 @@ using Coterie.Storage;
 
 namespace Coterie.Replica.Tests.Merkle;
 
-/// <summary>Trees are of rows, also where a row is several records: here those whose keys begin alike.</summary>
+/// <summary>Merkle trees hash rows, even when a row spans several records. Here the records of a row share a key prefix.</summary>
 public sealed class RowCursorTests
 {
     private static readonly byte[] First = TestData.Value(1, "a", column: 1);
@@ -24,7 +24,7 @@ public sealed class RowCursorTests
     }
 
     [Fact]
-    public void Leaves_start_and_count_and_hash_alike_however_rows_lie_in_records()
+    public void Leaf_bounds_counts_and_hashes_do_not_depend_on_record_layout()
     {
         var keys = Enumerable.Range(0, 2_000).Select(static i => new byte[] { (byte)(i >> 8), (byte)i }).ToList();
         var whole = Read(keys.Select(static key => (key, Joined(First, Second, Third))), static record => record);

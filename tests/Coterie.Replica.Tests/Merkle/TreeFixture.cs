@@ -24,7 +24,7 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Coterie.Replica.Tests.Merkle;
 
-/// <summary>A replica's trees over the memory engine, with the real writer, spoken to as a messenger does.</summary>
+/// <summary>A replica's Merkle trees over the memory engine and the real writer. Tests call its handlers as a messenger would.</summary>
 internal sealed class TreeFixture : IMetadataView, IAsyncDisposable
 {
     public static readonly StorageId Table = new(7);
@@ -60,7 +60,7 @@ internal sealed class TreeFixture : IMetadataView, IAsyncDisposable
 
     public static KeyRange Whole { get; } = KeyRange.OfTokens(Table, Token.Minimum, new Token(long.MaxValue));
 
-    /// <summary>The table is one of a leader-based keyspace.</summary>
+    /// <summary>Whether the table belongs to a leader-based keyspace.</summary>
     public bool IsLeaderBased
     {
         get;
@@ -71,7 +71,7 @@ internal sealed class TreeFixture : IMetadataView, IAsyncDisposable
         }
     }
 
-    /// <summary>The cluster's. Requests compare meanings whatever it is.</summary>
+    /// <summary>The cluster's format level. Requests compare rows by meaning at every level.</summary>
     public FormatLevel Level
     {
         get;
@@ -99,7 +99,7 @@ internal sealed class TreeFixture : IMetadataView, IAsyncDisposable
 
     public MerkleCounters Counters { get; } = new();
 
-    /// <summary>How many requests of clients the replica has served. Asked before and after each piece of work for a peer.</summary>
+    /// <summary>Returns the number of client requests served. It is called before and after each unit of work for a peer.</summary>
     public Func<long> Served { get; set; } = static () => 0;
 
     public static byte[] Key(int id, uint table = 7)
@@ -141,7 +141,7 @@ internal sealed class TreeFixture : IMetadataView, IAsyncDisposable
         }
     });
 
-    /// <summary>The table is truncated: what is under its old id is dead.</summary>
+    /// <summary>Truncates the table, so the data under its old storage id is dead.</summary>
     public void Truncate() => Current = WithTable(new StorageId(8));
 
     public (ReplyStatus Status, byte[] Body) Ask(Verb verb, byte[] body, long deadline = long.MaxValue)
@@ -174,7 +174,7 @@ internal sealed class TreeFixture : IMetadataView, IAsyncDisposable
         return RangeHashes.Read(body, 1).Hashes[0];
     }
 
-    /// <summary>As clients' writes come, which count as written a moment ago.</summary>
+    /// <summary>Writes rows as a client would, so they count as recent.</summary>
     public void WriteNow(IEnumerable<int> ids)
     {
         foreach (var id in ids)
@@ -203,7 +203,7 @@ internal sealed class TreeFixture : IMetadataView, IAsyncDisposable
         Leaves.Tick();
     }
 
-    /// <summary>Lets the keeper work, in its own time, until it is so.</summary>
+    /// <summary>Runs the tree builder on fake time until the condition holds.</summary>
     public async Task KeepUntilAsync(Func<bool> isSo)
     {
         await using var keeper = new MerkleTreeBuilder(Engine, _writer, Leaves, _tables, _horizons, Time, new MerkleOptions(), Counters, NullLogger<MerkleTreeBuilder>.Instance);

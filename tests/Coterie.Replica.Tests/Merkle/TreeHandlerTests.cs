@@ -34,7 +34,7 @@ public sealed class TreeHandlerTests : IAsyncDisposable
 
     [Theory]
     [MemberData(nameof(Verbs))]
-    public async Task An_answer_waits_for_the_rest_that_its_work_has_earned_beside_clients(Verb verb)
+    public async Task A_reply_is_throttled_while_clients_are_being_served(Verb verb)
     {
         var (began, served) = (_replica.Time.GetTimestamp(), 0);
         var worked = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -64,7 +64,7 @@ public sealed class TreeHandlerTests : IAsyncDisposable
 
     [Theory]
     [MemberData(nameof(Verbs))]
-    public void A_table_that_is_gone_is_said_to_be(Verb verb)
+    public void A_request_for_a_truncated_table_is_answered_as_stale(Verb verb)
     {
         _replica.Truncate();
         Assert.Equal(ReplyStatus.Stale, _replica.Ask(verb, Whole(verb)).Status);
@@ -72,7 +72,7 @@ public sealed class TreeHandlerTests : IAsyncDisposable
 
     [Theory]
     [MemberData(nameof(Verbs))]
-    public void A_request_that_nobody_waits_for_is_not_worked_on(Verb verb)
+    public void An_expired_request_is_not_processed(Verb verb)
     {
         _replica.Time.Advance(TimeSpan.FromSeconds(1));
         Assert.Equal(ReplyStatus.Overloaded, _replica.Ask(verb, Whole(verb), _replica.Time.GetTimestamp() - 1).Status);
@@ -98,7 +98,7 @@ public sealed class TreeHandlerTests : IAsyncDisposable
     [InlineData(Verb.TreeHash)]
     [InlineData(Verb.RowFetch)]
     [InlineData(Verb.RowDifference)]
-    public void Counts_beyond_any_request_are_refused_before_they_are_believed(Verb verb)
+    public void Oversized_counts_are_refused_before_use(Verb verb)
     {
         foreach (var count in new[] { 0xFFFF_FFFF, 100_000u })
         {
@@ -117,7 +117,7 @@ public sealed class TreeHandlerTests : IAsyncDisposable
     }
 
     [Fact]
-    public void Of_rows_written_a_moment_ago_it_is_said_that_they_were()
+    public void A_range_hash_flags_recently_written_rows()
     {
         _replica.Write(Enumerable.Range(0, 10));
         _replica.Settle();
@@ -157,7 +157,7 @@ public sealed class TreeHandlerTests : IAsyncDisposable
     }
 
     [Fact]
-    public void Rows_of_a_range_with_too_many_are_cut_and_the_parts_are_whole()
+    public void A_range_with_too_many_rows_is_split_into_parts_that_cover_it()
     {
         _replica.Write(Enumerable.Range(0, 30_000));
         var rows = 0;

@@ -12,14 +12,14 @@ public sealed class TreeRepairHandlerTests : IAsyncDisposable
     public ValueTask DisposeAsync() => _replica.DisposeAsync();
 
     [Fact]
-    public void Rows_are_taken_and_counted_when_they_are_durable()
+    public void Repaired_rows_are_stored_and_counted_once_durable()
     {
         Assert.Equal(ReplyStatus.Ok, _replica.Ask(Verb.TreeRepair, Repair((Key(1), Value(1, "a")), (Key(2), Value(1, "b")))).Status);
         Assert.Equal((2, 2), (_replica.Rows(7), _replica.Counters.RowsRepaired.Value));
     }
 
     [Fact]
-    public void A_disk_that_is_full_is_not_an_acknowledgement()
+    public void A_repair_is_not_acknowledged_when_the_disk_is_full()
     {
         _replica.Disk.NoSpace = true;
         Assert.Equal(ReplyStatus.Failed, _replica.Ask(Verb.TreeRepair, Repair((Key(1), Value(1, "a")))).Status);
@@ -27,7 +27,7 @@ public sealed class TreeRepairHandlerTests : IAsyncDisposable
     }
 
     [Fact]
-    public void A_table_that_is_gone_is_said_to_be()
+    public void A_request_for_a_truncated_table_is_answered_as_stale()
     {
         _replica.Truncate();
         Assert.Equal(ReplyStatus.Stale, _replica.Ask(Verb.TreeRepair, Repair((Key(1), Value(1, "a")))).Status);
@@ -35,13 +35,13 @@ public sealed class TreeRepairHandlerTests : IAsyncDisposable
     }
 
     [Fact]
-    public void Of_a_request_that_is_cut_short_nothing_is_taken()
+    public void A_truncated_request_applies_nothing()
     {
         var whole = Repair((Key(1), Value(1, "a")), (Key(2), Value(1, "b")));
         var firstEnds = Repair((Key(1), Value(1, "a"))).Length;
         for (var length = 0; length < whole.Length; length++)
         {
-            // Without any entry, or with the first alone, it is a request like another.
+            // A cut before or right after the first entry leaves a valid request.
             if (length != 20 && length != firstEnds)
             {
                 Assert.Equal(ReplyStatus.Failed, _replica.Ask(Verb.TreeRepair, whole[..length]).Status);
@@ -53,7 +53,7 @@ public sealed class TreeRepairHandlerTests : IAsyncDisposable
     }
 
     [Fact]
-    public void Entries_of_another_table_or_under_another_token_or_with_noise_for_a_row_are_refused_with_their_neighbours()
+    public void An_entry_with_a_wrong_table_or_token_or_a_malformed_row_fails_the_whole_request()
     {
         var good = (Key(1), Value(1, "a"));
         var wrong = new (byte[] Key, byte[] Row)[]

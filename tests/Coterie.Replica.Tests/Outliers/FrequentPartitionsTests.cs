@@ -10,7 +10,7 @@ public sealed class FrequentPartitionsTests
     private readonly FrequentPartitions _frequent = new();
 
     [Fact]
-    public void What_comes_often_is_found_among_any_number_of_others()
+    public void Frequent_partitions_are_found_among_many_rare_ones()
     {
         for (var i = 0; i < 100_000; i++)
         {
@@ -24,7 +24,7 @@ public sealed class FrequentPartitionsTests
     }
 
     [Fact]
-    public void Nothing_is_said_to_have_come_more_often_than_it_has()
+    public void Counts_are_never_overestimated()
     {
         for (var i = 0; i < 10_000; i++)
         {
@@ -35,7 +35,7 @@ public sealed class FrequentPartitionsTests
     }
 
     [Fact]
-    public void After_it_was_cleared_it_knows_nothing()
+    public void Clear_resets_all_counts()
     {
         Add(1);
         _frequent.Clear();

@@ -16,7 +16,7 @@ public sealed class PartitionOutliersTests : IAsyncDisposable
     public ValueTask DisposeAsync() => _replica.DisposeAsync();
 
     [Fact]
-    public void A_partition_that_takes_more_than_its_share_is_told_of_once()
+    public void A_hot_partition_is_reported_once()
     {
         var outliers = Outliers(new OutlierOptions { HotPerSecond = 100 });
         for (var window = 0; window < 3; window++)
@@ -53,7 +53,7 @@ public sealed class PartitionOutliersTests : IAsyncDisposable
     }
 
     [Fact]
-    public void Reads_of_deleted_rows_are_counted_and_told_of_once_a_minute_for_each_table()
+    public void Reads_of_deleted_rows_are_counted_and_logged_once_a_minute_per_table()
     {
         var outliers = Outliers(new OutlierOptions { DeletedRows = 10 });
         outliers.Read(TreeFixture.Table, Key(1), 9);

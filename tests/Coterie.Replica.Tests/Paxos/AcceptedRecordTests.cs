@@ -6,7 +6,7 @@ using Coterie.Storage;
 
 namespace Coterie.Replica.Tests.Paxos;
 
-/// <summary>Where it is stored what a replica has accepted for several partitions at once.</summary>
+/// <summary>The records that store a replica's accepted proposals for several partitions at once.</summary>
 public sealed class AcceptedRecordTests
 {
     private readonly ReplicaFixture _replica = new();
@@ -15,7 +15,7 @@ public sealed class AcceptedRecordTests
     public AcceptedRecordTests() => Assert.True(_replica.Engine.RaiseFormatAsync(FormatLevel.Newest).AsTask().IsCompletedSuccessfully);
 
     [Fact]
-    public void What_comes_together_is_one_record_until_all_of_it_has_ended()
+    public void Proposals_accepted_together_share_a_record_until_all_are_resolved()
     {
         Accept(1, "a", "b");
         Accept(3, "c");
@@ -31,7 +31,7 @@ public sealed class AcceptedRecordTests
     }
 
     [Fact]
-    public void After_a_start_numbers_go_on_and_what_nobody_waits_for_goes()
+    public void After_a_restart_numbering_continues_and_unreferenced_records_are_removed()
     {
         Accept(1, "a");
         Accept(2, "b");

@@ -20,7 +20,7 @@ using static Coterie.Replica.Tests.TestData;
 
 namespace Coterie.Replica.Tests.Paxos;
 
-/// <summary>A replica that agrees on conditional writes of one partition, and is read meanwhile.</summary>
+/// <summary>A Paxos acceptor for one partition, with concurrent reads.</summary>
 public sealed class PaxosHandlerTests : IReplyChannel, IMessenger, ILiveness, IDisposable
 {
     private static readonly Ballot Fast = new(11, ReplicaFixture.Second);
@@ -44,7 +44,7 @@ public sealed class PaxosHandlerTests : IReplyChannel, IMessenger, ILiveness, ID
     public void Dispose() => _pendingProposals.Dispose();
 
     [Fact]
-    public void A_plain_read_waits_for_the_end_of_what_was_accepted()
+    public void A_plain_read_waits_until_an_accepted_proposal_is_resolved()
     {
         var proposal = Proposal(1, "new");
         Assert.True(Accept(proposal).IsGranted);
@@ -57,7 +57,7 @@ public sealed class PaxosHandlerTests : IReplyChannel, IMessenger, ILiveness, ID
     }
 
     [Fact]
-    public void A_scan_waits_too_and_other_partitions_do_not()
+    public void An_accepted_proposal_blocks_scans_but_not_reads_of_other_partitions()
     {
         var proposal = Proposal(1, "new");
         Accept(proposal);
@@ -71,7 +71,7 @@ public sealed class PaxosHandlerTests : IReplyChannel, IMessenger, ILiveness, ID
     }
 
     [Fact]
-    public void What_was_accepted_is_in_doubt_after_a_start_too()
+    public void An_accepted_proposal_is_still_pending_after_a_restart()
     {
         var proposal = Proposal(1, "new");
         Accept(proposal);
@@ -84,7 +84,7 @@ public sealed class PaxosHandlerTests : IReplyChannel, IMessenger, ILiveness, ID
     }
 
     [Fact]
-    public void Somebody_is_asked_to_find_out_what_a_read_waits_for_and_without_an_answer_it_fails()
+    public void A_blocked_read_triggers_recovery_and_fails_if_the_proposal_stays_pending()
     {
         var awaited = 0;
         _pendingProposals.Awaited += () => awaited++;
@@ -98,9 +98,9 @@ public sealed class PaxosHandlerTests : IReplyChannel, IMessenger, ILiveness, ID
         Assert.Equal(ReplyStatus.Failed, Answer(read)!.Value.Status);
     }
 
-    /// <summary>A read at ONE must go on when all others are down.</summary>
+    /// <summary>A read at ONE must succeed when all other replicas are down.</summary>
     [Fact]
-    public void Where_nobody_can_find_out_a_read_gets_what_there_is()
+    public void A_read_returns_local_data_when_the_proposal_cannot_be_resolved()
     {
         Accept(Proposal(1, "new"));
         _isAlone = true;
@@ -110,7 +110,7 @@ public sealed class PaxosHandlerTests : IReplyChannel, IMessenger, ILiveness, ID
     }
 
     [Fact]
-    public void Only_the_rows_on_which_it_was_decided_let_a_decree_in()
+    public void A_proposal_is_accepted_only_if_the_expected_rows_match()
     {
         Assert.False(Accept(Proposal(1, "new"), new ExpectedRows(5, Command())).IsGranted);
         var none = ReadDigest.Decode(_replica.ReadRaw(ReplicaFixture.Request(Rows, ReadRequestHead.Digest | ReadRequestHead.ByMeaning)).Body);
@@ -121,9 +121,9 @@ public sealed class PaxosHandlerTests : IReplyChannel, IMessenger, ILiveness, ID
         Assert.True(Accept(Proposal(1, "new"), new ExpectedRows(some.Hash, Command())).IsGranted);
     }
 
-    /// <summary>Else the next decree would follow one whose rows are not there.</summary>
+    /// <summary>Otherwise the next proposal would follow one whose rows are missing.</summary>
     [Fact]
-    public void What_did_not_fit_the_disk_is_not_remembered_as_applied()
+    public void A_commit_that_hit_a_full_disk_is_not_recorded_as_applied()
     {
         var proposal = Proposal(1, "new");
         Accept(proposal);
@@ -155,9 +155,9 @@ public sealed class PaxosHandlerTests : IReplyChannel, IMessenger, ILiveness, ID
         Assert.Empty(Remembered());
     }
 
-    /// <summary>A cluster may be off for longer than a table keeps deletions: its client was told all the same.</summary>
+    /// <summary>A cluster may be down for longer than the table keeps tombstones, and the write was already acknowledged to the client.</summary>
     [Fact]
-    public async Task What_was_accepted_is_written_however_late_its_end_is_known()
+    public async Task An_accepted_proposal_is_written_however_late_it_is_committed()
     {
         var proposal = Proposal(1, "new");
         Assert.True(Accept(proposal).IsGranted);
@@ -165,7 +165,7 @@ public sealed class PaxosHandlerTests : IReplyChannel, IMessenger, ILiveness, ID
         _replica.Time.Advance(TimeSpan.FromDays(11));
         Start();
 
-        // Until then no deletion is forgotten that came later.
+        // No later tombstone is purged until the proposal is committed.
         _replica.Horizons.Exchanges.OldestPendingProposal = _pendingProposals.OldestOf;
         Assert.True(await IsTooSoonAsync());
         Assert.Equal(ReplyStatus.Ok, Answer(Settle(proposal))!.Value.Status);

@@ -4,7 +4,7 @@ using Coterie.Raft;
 
 namespace Coterie.Replica.Tests.RaftGroups;
 
-/// <summary>Compare-and-set at a leader: nothing comes between what it has compared and its place in the log, and no answer comes from one that leads no more.</summary>
+/// <summary>Compare-and-set on a Raft leader: no write comes between the comparison and its log entry, and a deposed leader returns no result.</summary>
 public sealed class ComparisonsTests
 {
     private readonly TestGroup _group = new(3);
@@ -17,7 +17,7 @@ public sealed class ComparisonsTests
     }
 
     [Fact]
-    public void What_is_as_expected_is_written()
+    public void A_matching_comparison_applies_the_write()
     {
         var request = _leader.CompareAndSet(TestMember.HashOf(0), Mutation("a", 1));
         _group.Settle();
@@ -25,7 +25,7 @@ public sealed class ComparisonsTests
     }
 
     [Fact]
-    public void What_is_not_as_expected_is_told_and_nothing_is_written()
+    public void A_mismatch_returns_the_current_rows_and_writes_nothing()
     {
         var request = _leader.CompareAndSet(TestMember.HashOf(5), Mutation("a", 1));
         _group.Settle();
@@ -35,7 +35,7 @@ public sealed class ComparisonsTests
     }
 
     [Fact]
-    public void It_looks_when_everything_before_it_is_applied()
+    public void The_comparison_reads_after_all_earlier_entries_are_applied()
     {
         _leader.Write(Mutation("b", 1));
         var request = _leader.CompareAndSet(TestMember.HashOf(1), Mutation("a", 1));
@@ -62,12 +62,12 @@ public sealed class ComparisonsTests
         _group.Settle();
         Assert.All([held, other], request => Assert.Equal(LeaderVerdict.Done, _leader.AnswerTo(request)));
 
-        // The other's row has come between, and that is seen: only what is in the partition matters to real reads.
+        // The other partition's row affects the comparison, because the fixture counts all rows. Real reads see only their own partition.
         Assert.NotNull(_leader.AnswerTo(first));
     }
 
     [Fact]
-    public void Two_that_expect_the_same_are_not_both_done()
+    public void Only_one_of_two_comparisons_with_the_same_expectation_succeeds()
     {
         var first = _leader.CompareAndSet(TestMember.HashOf(0), Mutation("a", 1));
         var second = _leader.CompareAndSet(TestMember.HashOf(0), Mutation("a", 2));
@@ -77,7 +77,7 @@ public sealed class ComparisonsTests
     }
 
     [Fact]
-    public void One_that_is_cut_off_tells_nobody_what_it_has()
+    public void A_partitioned_leader_does_not_return_its_rows()
     {
         _group.IsCut = true;
         var request = _leader.CompareAndSet(TestMember.HashOf(5), Mutation("a", 1));
@@ -85,7 +85,7 @@ public sealed class ComparisonsTests
         Assert.Equal(1, _leader.Reads);
         Assert.Null(_leader.AnswerTo(request));
 
-        // It ceases to lead, since nobody answers.
+        // The leader steps down because no follower answers.
         for (var ticks = 0; ticks < 1_000 && _leader.Status.Role == RaftRole.Leader; ticks++)
         {
             _group.Tick(1);
@@ -95,7 +95,7 @@ public sealed class ComparisonsTests
     }
 
     [Fact]
-    public void Who_waits_when_it_ceases_to_lead_hears_that_nothing_was_done()
+    public void Waiting_requests_get_NotLeader_when_the_leader_steps_down()
     {
         _group.IsCut = true;
         _leader.Write(Mutation("b", 1));
@@ -110,7 +110,7 @@ public sealed class ComparisonsTests
     }
 
     [Fact]
-    public void Who_does_not_lead_says_who_does()
+    public void A_follower_redirects_to_the_leader()
     {
         var follower = _group[0] == _leader ? _group[1] : _group[0];
         var request = follower.CompareAndSet(TestMember.HashOf(0), Mutation("a", 1));

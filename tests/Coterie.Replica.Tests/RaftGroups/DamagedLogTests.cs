@@ -9,10 +9,8 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Coterie.Replica.Tests.RaftGroups;
 
-/// <summary>
-/// The log of a group in a real store whose process was killed, and whose newest file was then damaged or ends too early. Damage is refused with the file's name,
-/// or nothing is missing. An end that is torn is what a write leaves that nobody has acknowledged: it is gone whole, its vote with its entries.
-/// </summary>
+/// <summary>A Raft log in a real store whose newest file is damaged or truncated after a kill. Damage is either refused with the file's name or loses nothing.
+/// A torn tail is an unacknowledged write and is dropped whole, the vote together with the entries.</summary>
 public sealed class DamagedLogTests : IDisposable
 {
     private const int Entries = 60;
@@ -24,13 +22,13 @@ public sealed class DamagedLogTests : IDisposable
     public void Dispose() => Directory.Delete(_root, recursive: true);
 
     [Fact]
-    public async Task A_flipped_bit_is_refused_by_name_or_has_lost_nothing()
+    public async Task A_flipped_bit_is_refused_with_the_file_name_or_loses_nothing()
     {
         var (image, log, intact) = await KilledAsync();
         var refused = 0;
         for (var i = 0; i < Places; i++)
         {
-            // From the first byte to the last, with the very end, where a length that lies looks like a torn write.
+            // Offsets from the first byte to the last. At the very end a corrupt length looks like a torn write.
             var at = (int)((long)i * (intact.Length - 1) / (Places - 1));
             byte[] damaged = [.. intact];
             damaged[at] ^= 0x10;
@@ -50,7 +48,7 @@ public sealed class DamagedLogTests : IDisposable
     }
 
     [Fact]
-    public async Task A_torn_tail_has_lost_whole_writes_and_only_those_that_it_does_not_hold()
+    public async Task A_torn_tail_loses_only_whole_writes_beyond_the_cut()
     {
         var (image, log, intact) = await KilledAsync();
         var last = 0L;
@@ -59,7 +57,7 @@ public sealed class DamagedLogTests : IDisposable
             var length = (int)((long)i * intact.Length / (Places - 1));
             var loaded = await LoadAsync(image, log, intact[..length]);
 
-            // The state of a term was written with its entry, and each of them takes about as much.
+            // Each term's hard state was written with its entry, and all writes are about the same size.
             Assert.Equal(loaded.Log.LastIndex, loaded.State.Term);
             Assert.InRange(loaded.Log.LastIndex, Math.Max(last, ((long)length * Entries / intact.Length) - 2), Entries);
             last = loaded.Log.LastIndex;
@@ -68,7 +66,7 @@ public sealed class DamagedLogTests : IDisposable
         Assert.Equal(Entries, last);
     }
 
-    /// <summary>The files of a store that was killed after all that was synced, the name of its log, and the log's bytes.</summary>
+    /// <summary>Returns the image of a store killed after its last sync, and the name and bytes of its log.</summary>
     private async Task<(string Image, string Log, byte[] Bytes)> KilledAsync()
     {
         var image = Path.Combine(_root, "image");
@@ -77,7 +75,7 @@ public sealed class DamagedLogTests : IDisposable
         return (image, Path.GetFileName(log), await File.ReadAllBytesAsync(log, TestContext.Current.CancellationToken));
     }
 
-    /// <summary>What a process finds that starts on the image with another log.</summary>
+    /// <summary>Loads the group from a copy of the image whose log is replaced by <paramref name="bytes"/>.</summary>
     private async Task<StoredGroup> LoadAsync(string image, string log, byte[] bytes)
     {
         var copy = Path.Combine(_root, $"copy{++_copies}");
@@ -87,7 +85,7 @@ public sealed class DamagedLogTests : IDisposable
         return new GroupStore(Group).Load(engine, 3, 0);
     }
 
-    /// <summary>So many terms of one entry each, every one synced, and the files as they are then.</summary>
+    /// <summary>Writes and syncs one entry per term, then copies the files to <paramref name="image"/>.</summary>
     private static async Task WriteAsync(string store, string image)
     {
         await using var engine = Open(store);
@@ -101,7 +99,7 @@ public sealed class DamagedLogTests : IDisposable
             await engine.CommitAsync(batch);
         }
 
-        // A commit is continued on the commit thread, which must be free to seal what it has written: the file grows once more.
+        // The continuation runs on the commit thread. Free that thread so it can seal the commit, which grows the file once more.
         await Task.Yield();
         var written = Bytes(store);
         Assert.True(SpinWait.SpinUntil(() => Bytes(store) > written, TimeSpan.FromSeconds(30)), "the last commit was not sealed within 30 s");

@@ -15,7 +15,7 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Coterie.Replica.Tests.RaftGroups;
 
-/// <summary>The bytes of a group on the disk and between nodes, written out by hand from docs/formats.md.</summary>
+/// <summary>The disk and wire formats of a Raft group. The expected bytes are transcribed from docs/formats.md.</summary>
 public sealed class GroupFormatTests
 {
     private const string Group = "0123456789ABCDEF";
@@ -27,7 +27,7 @@ public sealed class GroupFormatTests
         Group + "00 = 0000000000000102 02");
 
     [Fact]
-    public void A_vote_for_nobody() => Expect(
+    public void No_vote_is_encoded_as_FF() => Expect(
         batch => _store.Append(batch, new RaftWrite(new HardState(258, HardState.Nobody), [])),
         Group + "00 = 0000000000000102 FF");
 
@@ -42,7 +42,7 @@ public sealed class GroupFormatTests
         batch => _store.Shorten(batch, new LogPosition(5, 3), Membership.Of(3), 70), Group + "01 = 0000000000000005 0000000000000003 0000000000000046");
 
     [Fact]
-    public void Members_that_are_not_those_of_the_beginning_are_kept_with_the_base()
+    public void A_changed_membership_is_stored_with_the_base()
     {
         _store.Load(new MemoryEngine(new MemoryDisk(), new FakeTimeProvider(), static () => TimeSpan.Zero, RowMerge.Merge), founders: 3, lastLoss: 0);
         Expect(
@@ -52,7 +52,7 @@ public sealed class GroupFormatTests
     }
 
     [Fact]
-    public void A_group_that_has_a_part_of_another_begins_behind_an_entry_that_nobody_has() => Expect(
+    public void A_group_split_from_another_starts_after_a_synthetic_entry() => Expect(
         batch => _store.Begin(batch, 70, 5), Group + "03 = 0000000000000005", Group + "00 = 0000000000000001 FF", Group + "01 = 0000000000000001 0000000000000001 0000000000000046");
 
     [Fact]
@@ -72,17 +72,17 @@ public sealed class GroupFormatTests
     }
 
     [Fact]
-    public void A_seat_that_was_taken_is_its_number() => Expect(batch => _store.SetMemberId(batch, 4), Group + "07 = 04");
+    public void An_assigned_member_id_is_stored_as_one_byte() => Expect(batch => _store.SetMemberId(batch, 4), Group + "07 = 04");
 
     [Fact]
-    public void A_fetch_that_was_begun_says_nothing_more() => Expect(_store.BeginFetch, Group + "04 =");
+    public void The_fetch_marker_has_an_empty_value() => Expect(_store.BeginFetch, Group + "04 =");
 
     [Fact]
-    public void What_is_applied_is_index_and_stamp() => Expect(
+    public void The_applied_mark_is_index_and_stamp() => Expect(
         batch => _store.MarkApplied(batch, 5, 70), Group + "05 = 0000000000000005 0000000000000046");
 
     [Fact]
-    public void A_member_that_counts_says_since_when() => Expect(
+    public void Leaving_passive_mode_stores_the_hard_state_and_incarnation() => Expect(
         batch => _store.EndPassive(batch, new HardState(3, 1), 9), Group + "00 = 0000000000000003 01", Group + "03 = 0000000000000009");
 
     [Fact]
@@ -97,7 +97,7 @@ public sealed class GroupFormatTests
     }
 
     [Fact]
-    public void A_command_that_may_be_asked_for_again_has_an_id_before_its_mutation()
+    public void A_retryable_command_has_an_id_before_its_mutation()
     {
         var id = new Guid("01020304-0506-0708-090a-0b0c0d0e0f10");
         var mutation = ReplicaFixture.Mutation("key", (TestData.RowKey(1), TestData.Value(70, "v")));
@@ -119,7 +119,7 @@ public sealed class GroupFormatTests
     }
 
     [Fact]
-    public void What_a_member_says_of_its_term()
+    public void A_term_reply_is_term_and_commit_index()
     {
         Assert.Equal("0000000000000007" + "0000000000000009", Convert.ToHexString(new TermReply(7, 9).ToBytes()));
         Assert.Equal("0000000000000007" + "FFFFFFFFFFFFFFFF", Convert.ToHexString(new TermReply(7, TermReply.NotLeading).ToBytes()));
@@ -141,7 +141,7 @@ public sealed class GroupFormatTests
     }
 
     [Fact]
-    public void A_frame_has_each_message_behind_its_group_and_its_length()
+    public void A_frame_prefixes_each_message_with_its_group_and_length()
     {
         var sent = new List<string>();
         var messenger = new ScriptedMessenger((_, verb, body) =>

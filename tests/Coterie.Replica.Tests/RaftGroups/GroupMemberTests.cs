@@ -6,7 +6,7 @@ using Coterie.Storage.Memory;
 
 namespace Coterie.Replica.Tests.RaftGroups;
 
-/// <summary>Members of a group by themselves: a group of one, and what becomes of writes to a table that some know and some do not.</summary>
+/// <summary>Raft group members without a node: single-member groups, and writes to a table that only some members know.</summary>
 public sealed class GroupMemberTests
 {
     private static readonly byte[] First = ReplicaFixture.Mutation("first", ([(byte)Model.Keys.EntryKind.Row, 1], TestData.Value(1, "v")));
@@ -37,9 +37,9 @@ public sealed class GroupMemberTests
         Assert.Equal(alone.Status.Committed, alone.Status.Applied);
     }
 
-    /// <summary>A mark of what is applied must not be ahead of the log on the disk: after a restart it would be of entries that are not there.</summary>
+    /// <summary>The applied mark must not be ahead of the durable log, or after a restart it would refer to missing entries.</summary>
     [Fact]
-    public void What_is_applied_before_it_is_in_the_log_on_the_disk_allows_no_sweep()
+    public void Entries_applied_before_they_are_durable_in_the_log_allow_no_sweep()
     {
         var group = new TestGroup(3);
         var leader = group.Elect();
@@ -61,7 +61,7 @@ public sealed class GroupMemberTests
     }
 
     [Fact]
-    public void What_is_said_from_a_seat_that_is_not_the_senders_changes_nothing()
+    public void A_message_with_a_member_id_other_than_the_senders_is_rejected()
     {
         var group = new TestGroup(3);
         group.Elect();
@@ -75,9 +75,9 @@ public sealed class GroupMemberTests
         Assert.Equal(1, group[0].Status.Term);
     }
 
-    /// <summary>There is nobody to ask, and nobody who remembers.</summary>
+    /// <summary>There is no peer to ask, and none that remembers the lost state.</summary>
     [Fact]
-    public void A_group_of_one_that_lost_its_disk_counts_at_once()
+    public void A_group_of_one_that_lost_its_disk_is_active_at_once()
     {
         var group = new TestGroup(1);
         group.Elect();
@@ -103,7 +103,7 @@ public sealed class GroupMemberTests
     }
 
     [Fact]
-    public void A_table_that_is_made_again_with_the_same_name_has_none_of_the_old_ones_writes_even_after_a_restart()
+    public void A_recreated_table_has_none_of_the_old_tables_writes_even_after_a_restart()
     {
         var group = new TestGroup(1);
         var alone = group.Elect();
@@ -117,9 +117,9 @@ public sealed class GroupMemberTests
         Assert.Equal(alone.Status.Committed, alone.Status.Applied);
     }
 
-    /// <summary>Nothing compares the replicas of a leader-based table: what one of them passes over it lacks for ever, and it may lead.</summary>
+    /// <summary>Leader-based tables have no anti-entropy: a member that skips a write would miss it forever, and may become leader.</summary>
     [Fact]
-    public void A_write_to_a_table_that_a_member_has_not_heard_of_yet_waits_there_until_it_has()
+    public void A_member_defers_a_write_until_it_knows_the_table()
     {
         var group = new TestGroup(3);
         var leader = group.Elect();
@@ -138,7 +138,7 @@ public sealed class GroupMemberTests
     }
 
     [Fact]
-    public void It_waits_there_over_a_restart_too()
+    public void A_write_to_an_unknown_table_stays_deferred_across_a_restart()
     {
         var group = new TestGroup(1);
         var alone = group.Elect();

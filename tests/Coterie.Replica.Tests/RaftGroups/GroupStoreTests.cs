@@ -11,7 +11,7 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Coterie.Replica.Tests.RaftGroups;
 
-/// <summary>What a member of a group keeps on its disk: written and read again, and refused by name where it is not what was written.</summary>
+/// <summary>The persistent state of a Raft member: it round-trips, and a corrupt record is refused with its location.</summary>
 public sealed class GroupStoreTests : IAsyncDisposable
 {
     private const int Members = 3;
@@ -22,7 +22,7 @@ public sealed class GroupStoreTests : IAsyncDisposable
     public ValueTask DisposeAsync() => _engine.DisposeAsync();
 
     [Fact]
-    public void Of_a_member_that_has_written_nothing_there_is_nothing()
+    public void An_empty_store_loads_the_initial_state()
     {
         var loaded = Load();
         Assert.Equal(HardState.Initial, loaded.State);
@@ -31,7 +31,7 @@ public sealed class GroupStoreTests : IAsyncDisposable
     }
 
     [Fact]
-    public void What_was_written_is_loaded_and_what_was_replaced_is_not()
+    public void Written_entries_are_loaded_and_replaced_entries_are_not()
     {
         Write(batch => _store.Append(batch, new RaftWrite(new HardState(4, 2), [Entry(1, 3), Command(2, 3, 50), Command(3, 4, 60), Command(4, 4, 70)])));
         Write(batch => _store.Append(batch, new RaftWrite(new HardState(5, HardState.Nobody), [Command(3, 5, 55)])));
@@ -43,7 +43,7 @@ public sealed class GroupStoreTests : IAsyncDisposable
     }
 
     [Fact]
-    public void A_log_that_was_cut_off_in_front_goes_on_behind_and_knows_the_greatest_stamp()
+    public void A_compacted_log_keeps_later_entries_and_the_greatest_stamp()
     {
         Write(batch => _store.Append(batch, new RaftWrite(new HardState(4, 2), [Command(1, 3, 90), Command(2, 3, 50), Command(3, 4, 60)])));
         Write(batch => _store.Shorten(batch, new LogPosition(2, 3), Membership.Of(3), 90));
@@ -53,7 +53,7 @@ public sealed class GroupStoreTests : IAsyncDisposable
     }
 
     [Fact]
-    public void What_is_applied_is_so_after_a_restart_and_never_less_than_what_was_dropped()
+    public void The_applied_index_survives_a_restart_and_is_never_below_the_log_base()
     {
         Write(batch => _store.Append(batch, new RaftWrite(new HardState(4, 2), [Command(1, 3, 50), Command(2, 3, 60), Command(3, 4, 70)])));
         Write(batch => _store.MarkApplied(batch, 2, 60));
@@ -65,7 +65,7 @@ public sealed class GroupStoreTests : IAsyncDisposable
     }
 
     [Fact]
-    public void A_fetch_that_was_begun_is_known_until_it_has_ended_and_the_log_begins_behind_it()
+    public void A_fetch_is_recorded_until_it_ends_and_the_log_then_starts_after_it()
     {
         Write(batch => _store.Append(batch, new RaftWrite(new HardState(4, 2), [Command(1, 3, 50), Command(2, 3, 60)])));
         Write(_store.BeginFetch);
@@ -79,7 +79,7 @@ public sealed class GroupStoreTests : IAsyncDisposable
     }
 
     [Fact]
-    public void Entries_behind_a_fetch_stay_if_they_are_the_leaders()
+    public void Entries_after_a_fetch_are_kept_if_they_match_the_leaders()
     {
         Write(batch => _store.Append(batch, new RaftWrite(new HardState(4, 2), [Command(1, 3, 50), Command(2, 3, 60), Command(3, 3, 70)])));
         Write(batch => _store.EndFetch(batch, new LogPosition(2, 3), Membership.Of(3), keepsEntries: true, 65));
@@ -87,7 +87,7 @@ public sealed class GroupStoreTests : IAsyncDisposable
     }
 
     [Fact]
-    public void A_member_is_passive_until_it_has_made_up_for_the_last_loss_of_its_node()
+    public void A_member_is_passive_until_it_has_recovered_from_the_last_disk_loss()
     {
         Assert.True(Load(lastLoss: 7).IsPassive);
         Write(batch => _store.EndPassive(batch, new HardState(6, 0), 7));
@@ -97,7 +97,7 @@ public sealed class GroupStoreTests : IAsyncDisposable
     }
 
     [Fact]
-    public void Other_groups_records_are_not_its_own()
+    public void Records_of_other_groups_are_ignored()
     {
         Write(batch => new GroupStore(new GroupId(Group.Value + 1)).Append(batch, new RaftWrite(new HardState(9, 1), [Command(1, 9, 5)])));
         Write(batch => new GroupStore(new GroupId(Group.Value - 1)).Append(batch, new RaftWrite(new HardState(9, 1), [Command(1, 9, 5)])));
@@ -128,7 +128,7 @@ public sealed class GroupStoreTests : IAsyncDisposable
 
     [Theory]
     [MemberData(nameof(Impossible))]
-    public void What_no_member_writes_is_refused_with_the_place(string what, string key, string value, string place)
+    public void A_malformed_record_is_refused_with_its_location(string what, string key, string value, string place)
     {
         Write(batch => _store.Append(batch, new RaftWrite(new HardState(4, 2), [Entry(1, 3), Command(2, 3, 50), Command(3, 4, 60)])));
         Write(batch => batch.Put(StorageArea.Raft, (byte[])[.. StateKey[..8], .. Convert.FromHexString(key)], Convert.FromHexString(value)));
@@ -188,7 +188,7 @@ public sealed class GroupStoreTests : IAsyncDisposable
         return new RaftEntry(new LogPosition(index, term), RaftEntryKind.Command, GroupCommand.Encode(mutation, stamp, FrozenSet<ColumnId>.Empty));
     }
 
-    /// <summary>As after a restart.</summary>
+    /// <summary>Loads with a new store, as after a restart.</summary>
     private StoredGroup Load(long lastLoss = 0) => new GroupStore(Group).Load(_engine, Members, lastLoss);
 
     private void Write(Action<StorageBatch> append)

@@ -4,7 +4,7 @@ using Coterie.Replica.RaftGroups;
 
 namespace Coterie.Replica.Tests.RaftGroups;
 
-/// <summary>When a leader hands over, and to whom.</summary>
+/// <summary>When a leader transfers leadership, and to which member.</summary>
 public sealed class LeaderPlacementTests
 {
     private const int First = 20;
@@ -20,20 +20,20 @@ public sealed class LeaderPlacementTests
     }
 
     [Fact]
-    public void Who_leads_hands_over_to_the_one_that_is_named_once_it_has_led_for_a_while()
+    public void A_leader_transfers_to_the_preferred_member_after_a_delay()
     {
         var placement = Placement(named: 2, self: 0);
         Assert.Equal(First, TicksUntil(placement, 2, isUnable: false, static member => member == 2));
     }
 
     [Fact]
-    public void The_one_that_is_named_keeps_it() => Assert.Null(TicksUntil(Placement(named: 0, self: 0), null, isUnable: false, static _ => true));
+    public void The_preferred_member_keeps_leadership() => Assert.Null(TicksUntil(Placement(named: 0, self: 0), null, isUnable: false, static _ => true));
 
     [Fact]
-    public void To_nobody_that_could_not_lead() => Assert.Null(TicksUntil(Placement(named: 2, self: 0), null, isUnable: false, static member => member == 1));
+    public void Leadership_is_not_transferred_to_a_member_that_cannot_lead() => Assert.Null(TicksUntil(Placement(named: 2, self: 0), null, isUnable: false, static member => member == 1));
 
     [Fact]
-    public void After_an_attempt_the_next_one_is_far_off()
+    public void A_transfer_attempt_is_followed_by_a_long_backoff()
     {
         var placement = Placement(named: 2, self: 0);
         TicksUntil(placement, 2, isUnable: false, static _ => true);
@@ -41,14 +41,14 @@ public sealed class LeaderPlacementTests
     }
 
     [Fact]
-    public void Who_cannot_do_its_work_for_a_while_hands_over_to_anybody_that_can()
+    public void A_leader_that_stays_impaired_transfers_to_any_able_member()
     {
         var placement = Placement(named: 0, self: 0);
         Assert.Equal(First, TicksUntil(placement, 1, isUnable: true, static _ => true));
     }
 
     [Fact]
-    public void Who_was_unable_for_a_moment_only_goes_on()
+    public void A_briefly_impaired_leader_keeps_leadership()
     {
         var placement = Placement(named: 0, self: 0);
         for (var tick = 0; tick < 10 * First; tick++)
@@ -58,7 +58,7 @@ public sealed class LeaderPlacementTests
     }
 
     [Fact]
-    public void Who_did_not_lead_for_a_moment_begins_anew()
+    public void Losing_leadership_restarts_the_transfer_delay()
     {
         var placement = Placement(named: 2, self: 0);
         for (var tick = 0; tick < First - 1; tick++)
@@ -73,10 +73,10 @@ public sealed class LeaderPlacementTests
     private static GroupId ReplicaGroup(int number) =>
         GroupId.Of([.. Nodes[..2], new NodeId(new Guid(number, 1, 0, new byte[8]))]);
 
-    /// <summary>Of a member <paramref name="self"/> of a group whose id names <paramref name="named"/>.</summary>
+    /// <summary>The placement for member <paramref name="self"/> of a group whose preferred leader is <paramref name="named"/>.</summary>
     private static LeaderPlacement Placement(int named, int self) => new(new GroupId(30UL + (ulong)named), self);
 
-    /// <summary>Ticks that pass before it hands over, to <paramref name="target"/>; null: it does not, for long.</summary>
+    /// <summary>Returns the ticks until the transfer to <paramref name="target"/>, or null if there is none for a long time.</summary>
     private static int? TicksUntil(LeaderPlacement placement, int? target, bool isUnable, Func<int, bool> couldLead)
     {
         for (var ticks = 0; ticks < 3 * AfterAttempt; ticks++)

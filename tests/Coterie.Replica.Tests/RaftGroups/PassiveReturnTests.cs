@@ -4,7 +4,7 @@ using Coterie.Replica.RaftGroups.Restore;
 
 namespace Coterie.Replica.Tests.RaftGroups;
 
-/// <summary>What a member that has lost its disk asks before it counts again, and what it makes of the answers.</summary>
+/// <summary>How a member that lost its disk queries its peers before it votes again.</summary>
 public sealed class PassiveReturnTests
 {
     private static readonly TermReply Silent = new(-9, 0);
@@ -17,7 +17,7 @@ public sealed class PassiveReturnTests
     private NodeId Third => _group[2].Self;
 
     [Fact]
-    public async Task All_others_are_asked_each_until_it_has_answered()
+    public async Task Each_peer_is_queried_until_it_answers()
     {
         (_answers[Second], _answers[Third]) = (new TermReply(4, TermReply.NotLeading), Silent);
         var back = Return();
@@ -34,7 +34,7 @@ public sealed class PassiveReturnTests
     }
 
     [Fact]
-    public async Task Where_nobody_has_ever_led_there_is_nothing_to_forget()
+    public async Task Term_zero_on_all_peers_means_the_group_never_had_a_leader()
     {
         (_answers[Second], _answers[Third]) = (new TermReply(0, TermReply.NotLeading), new TermReply(0, TermReply.NotLeading));
         var back = Return();
@@ -44,7 +44,7 @@ public sealed class PassiveReturnTests
     }
 
     [Fact]
-    public async Task The_leader_is_asked_what_is_committed_only_after_all_have_told_their_terms()
+    public async Task The_commit_index_is_requested_only_after_all_peers_report_their_terms()
     {
         (_answers[Second], _answers[Third]) = (new TermReply(4, 90), Silent);
         var back = Return();
@@ -61,7 +61,7 @@ public sealed class PassiveReturnTests
     }
 
     [Fact]
-    public async Task A_leader_of_an_earlier_term_than_one_has_told_is_none()
+    public async Task A_leader_with_a_stale_term_is_ignored()
     {
         (_answers[Second], _answers[Third]) = (new TermReply(4, 90), new TermReply(5, TermReply.NotLeading));
         var back = Return();
@@ -74,7 +74,7 @@ public sealed class PassiveReturnTests
     }
 
     [Fact]
-    public async Task Who_does_not_lead_and_who_answers_nonsense_says_nothing()
+    public async Task Invalid_replies_are_ignored_and_non_leaders_give_no_commit_index()
     {
         (_answers[Second], _answers[Third]) = (new TermReply(4, TermReply.NotLeading), new TermReply(-1, 0));
         var back = Return();

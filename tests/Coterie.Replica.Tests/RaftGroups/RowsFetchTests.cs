@@ -9,13 +9,13 @@ using Coterie.Replica.RaftGroups.Restore;
 
 namespace Coterie.Replica.Tests.RaftGroups;
 
-/// <summary>Rows of a group on their way from one member to another: pages that are cut short, changed or not answered, and an attempt that ends in the middle.</summary>
+/// <summary>Fetching a group's rows from another member, with truncated, corrupt or missing pages and interrupted attempts.</summary>
 public sealed class RowsFetchTests
 {
     private readonly TestGroup _group = new(3);
 
     [Fact]
-    public async Task All_pages_are_taken_each_before_the_next_is_asked_for()
+    public async Task Each_page_is_stored_before_the_next_is_requested()
     {
         var pages = new Queue<byte[]>([Page(50, Key("b"), "a"), Page(70, [], "b", "c")]);
         var asked = new List<RowsRequest>();
@@ -44,7 +44,7 @@ public sealed class RowsFetchTests
     }
 
     [Fact]
-    public async Task A_page_with_a_changed_byte_is_refused_or_says_what_a_page_may_say_and_nothing_else()
+    public async Task A_page_with_a_changed_byte_is_refused_or_parses_as_a_valid_page()
     {
         var page = Page(50, [], "a", "b");
         var refused = 0;
@@ -62,18 +62,18 @@ public sealed class RowsFetchTests
     [InlineData(ReplyStatus.Unreachable)]
     [InlineData(ReplyStatus.Stale)]
     [InlineData(ReplyStatus.Timeout)]
-    public async Task An_attempt_whose_source_is_gone_in_the_middle_comes_to_nothing(ReplyStatus end)
+    public async Task A_fetch_fails_if_its_source_disappears_midway(ReplyStatus end)
     {
         var pages = 0;
         Assert.Null(await FetchAsync((_, _, _) => pages++ == 0 ? (ReplyStatus.Ok, Page(50, Key("b"), "a")) : (end, [])));
 
-        // The rows that came stay, and that others are missing is on the disk: a restart begins anew.
+        // The fetched rows stay, and the disk records that the fetch is incomplete, so a restart begins it again.
         Assert.Equal(1, _group[0].Rows);
         Assert.True(new GroupStore(_group.Group.Id).Load(_group[0].Restarted().Engine, 3, 0).IsFetching);
     }
 
     [Fact]
-    public async Task A_page_that_does_not_lead_on_is_refused()
+    public async Task A_page_that_makes_no_progress_is_refused()
     {
         var pages = 0;
         Assert.Null(await FetchAsync((_, _, _) => (ReplyStatus.Ok, Page(50, Key("b"), ++pages == 1 ? "a" : "c"))));

@@ -4,7 +4,7 @@ using Coterie.Replica.RaftGroups.Restore;
 
 namespace Coterie.Replica.Tests.RaftGroups;
 
-/// <summary>When a member of a leader-based group may sweep, and what of: everything that has been applied in order, and is not applied again.</summary>
+/// <summary>When a Raft member may sweep tombstones, and how far: over entries that were applied in order and will not be applied again.</summary>
 public sealed class SweepPermitTests
 {
     private static readonly byte[] First = ReplicaFixture.Mutation("first", (TestData.RowKey(1), TestData.Value(1, "v")));
@@ -14,7 +14,7 @@ public sealed class SweepPermitTests
     private TestMember Alone => _group[0];
 
     [Fact]
-    public void Nothing_before_the_first_write_and_then_up_to_the_last_that_is_applied()
+    public void The_permit_starts_empty_and_follows_the_last_applied_write()
     {
         _group.Elect();
         Assert.Equal(0, Alone.Member.State.SweepPermits.TryGetPermit()!.Value.Stamp);
@@ -29,9 +29,9 @@ public sealed class SweepPermitTests
         Assert.True(first.Stamp > 0);
     }
 
-    /// <summary>The second entry is in the tables before the first: what it deleted must not go before that has come.</summary>
+    /// <summary>The second entry reaches the tables before the first. Its tombstones must stay until the first is applied.</summary>
     [Fact]
-    public void Not_beyond_an_entry_that_waits()
+    public void The_permit_does_not_pass_an_unapplied_entry()
     {
         _group.Elect();
         Alone.Write(First);
@@ -57,7 +57,7 @@ public sealed class SweepPermitTests
     }
 
     [Fact]
-    public async Task What_was_marked_is_not_applied_again_after_a_restart()
+    public async Task Entries_marked_as_applied_are_not_reapplied_after_a_restart()
     {
         _group.Elect();
         Alone.Write(First);
@@ -77,7 +77,7 @@ public sealed class SweepPermitTests
     }
 
     [Fact]
-    public async Task A_mark_that_the_disk_does_not_take_is_told()
+    public async Task Marking_reports_failure_when_the_disk_is_full()
     {
         _group.Elect();
         Alone.IsFull = true;
@@ -87,7 +87,7 @@ public sealed class SweepPermitTests
     }
 
     [Fact]
-    public void None_while_rows_are_missing_and_none_that_was_given_before_holds()
+    public void Missing_rows_block_new_permits_and_invalidate_old_ones()
     {
         _group.Elect();
         Alone.Write(First);
@@ -102,9 +102,10 @@ public sealed class SweepPermitTests
         Assert.Null(Alone.Member.State.SweepPermits.TryGetPermit());
     }
 
-    /// <summary>It was on its way when the rows were removed, and there was no room for it: what is fetched includes it, and perhaps what deleted it, which was swept there.</summary>
+    /// <summary>The entry was in flight when the rows were removed, and the disk was full. The fetched rows already reflect it, and perhaps a later deletion
+    /// that the source has swept.</summary>
     [Fact]
-    public void An_entry_that_the_disk_did_not_take_before_the_rows_were_removed_is_not_applied_to_those_that_are_fetched()
+    public void An_entry_that_failed_before_the_rows_were_removed_is_not_applied_to_fetched_rows()
     {
         _group.Elect();
         var write = Alone.Write(First);
@@ -114,7 +115,7 @@ public sealed class SweepPermitTests
             _group.Step();
         }
 
-        // Given to the writer, which has not come to it yet.
+        // The entry is queued at the writer but not yet written.
         Assert.True(Alone.Member.State.TryRemove(Removal()));
 
         Alone.IsFull = true;

@@ -10,7 +10,7 @@ using Coterie.Storage.Memory;
 
 namespace Coterie.Replica.Tests.RaftGroups;
 
-/// <summary>All members of one group. What one of them wants done is done after it has ended its step, one thing after another.</summary>
+/// <summary>All members of one Raft group. Work that a member schedules runs in order, after its current step.</summary>
 internal sealed class TestGroup
 {
     private readonly Queue<Action> _work = [];
@@ -31,7 +31,7 @@ internal sealed class TestGroup
     /// <summary>Messages between members are lost.</summary>
     public bool IsCut { get; set; }
 
-    /// <summary>Without a table.</summary>
+    /// <summary>The metadata without any table.</summary>
     public ClusterMetadata Bootstrapped { get; }
 
     public ReplicaGroup Group { get; }
@@ -44,7 +44,7 @@ internal sealed class TestGroup
 
     public TestMember Leader => _members.Single(static member => member.Status.Role == RaftRole.Leader);
 
-    /// <summary>The metadata with one table, of which this storage id is the latest given.</summary>
+    /// <summary>The metadata with one table, whose storage id is the last one assigned.</summary>
     public ClusterMetadata With(StorageId table)
     {
         ImmutableArray<ColumnSchema> columns = [new("k", ColumnKind.PartitionKey, NativeType.Text, 0, false, default)];
@@ -59,7 +59,7 @@ internal sealed class TestGroup
 
     public TestMember Member(NodeId node) => _members.Single(member => member.Self == node);
 
-    /// <summary>Null: its messages are lost.</summary>
+    /// <summary>Returns null if messages to the node are lost.</summary>
     public TestMember? Find(NodeId node) => IsCut ? null : _members.Find(member => member.Self == node);
 
     public void Do(Action work) => _work.Enqueue(work);
@@ -72,7 +72,7 @@ internal sealed class TestGroup
         }
     }
 
-    /// <summary>The next thing that is to be done.</summary>
+    /// <summary>Runs the next queued action.</summary>
     public void Step() => _work.Dequeue()();
 
     public void Tick(int times)
@@ -84,7 +84,7 @@ internal sealed class TestGroup
         }
     }
 
-    /// <summary>Ticks until one of them leads.</summary>
+    /// <summary>Ticks until a leader is elected.</summary>
     public TestMember Elect()
     {
         for (var ticks = 0; ticks < 1_000 && !_members.Exists(static member => member.Status.Role == RaftRole.Leader); ticks++)

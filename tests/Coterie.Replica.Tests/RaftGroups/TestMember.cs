@@ -18,7 +18,7 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Coterie.Replica.Tests.RaftGroups;
 
-/// <summary>One member of the one group of a test, over a memory engine and a writer that commits at once, with metadata of its own.</summary>
+/// <summary>A member of the test's Raft group, with its own metadata, a memory engine and a writer that commits at once.</summary>
 internal sealed class TestMember : IMetadataView, IStorageWriter, IReplyChannel, ILiveness
 {
     private readonly TestGroup _owner;
@@ -55,18 +55,18 @@ internal sealed class TestMember : IMetadataView, IStorageWriter, IReplyChannel,
 
     public ClusterMetadata Current { get; set; }
 
-    /// <summary>The incarnation since which the node's disk is lost; 0: it never was.</summary>
+    /// <summary>The incarnation in which the node last lost its disk, or 0 if it never did.</summary>
     public long LastLoss { get; init; }
 
-    /// <summary>Its disk takes nothing.</summary>
+    /// <summary>Whether the disk rejects all writes.</summary>
     public bool IsFull { get; set; }
 
-    /// <summary>Its disk takes anything but the log.</summary>
+    /// <summary>Whether the disk rejects log writes only.</summary>
     public bool RefusesLog { get; set; }
 
     public GroupStatus Status => Member.Status;
 
-    /// <summary>Keys of the tables' rows that are here.</summary>
+    /// <summary>The number of row keys stored locally.</summary>
     public int Rows
     {
         get
@@ -91,7 +91,7 @@ internal sealed class TestMember : IMetadataView, IStorageWriter, IReplyChannel,
         return new TestMember(_owner, Self, Disk, Current) { LastLoss = LastLoss };
     }
 
-    /// <returns>The answer, if there is one already; else it comes with <see cref="AnswerTo"/>.</returns>
+    /// <returns>The request id to pass to <see cref="AnswerTo"/>.</returns>
     public ulong Write(byte[] mutation, OnceWrite? once = null)
     {
         Member.Write(mutation, once, long.MaxValue, new ReplyTo(this, ++_requests));
@@ -116,7 +116,7 @@ internal sealed class TestMember : IMetadataView, IStorageWriter, IReplyChannel,
         return _requests;
     }
 
-    /// <summary>What a read here finds, which tests tell apart by how many keys there are; each is counted.</summary>
+    /// <summary>Counts a local read and returns a fake result that holds the number of keys.</summary>
     public byte[] ReadOwn()
     {
         Reads++;
@@ -125,7 +125,7 @@ internal sealed class TestMember : IMetadataView, IStorageWriter, IReplyChannel,
 
     public int Reads { get; private set; }
 
-    /// <summary>The hash by which a comparison finds that there are so many keys.</summary>
+    /// <summary>The digest that a compare-and-set expects for this number of keys.</summary>
     public static UInt128 HashOf(int rows) => ReadDigest.HashOf([(byte)rows], DigestForm.Encoding);
 
     public LeaderReply? ReplyTo(ulong request) => _replies.TryGetValue(request, out var reply) ? reply : null;
@@ -165,7 +165,7 @@ internal sealed class TestMember : IMetadataView, IStorageWriter, IReplyChannel,
         return true;
     }
 
-    /// <param name="messenger">Another than the one by which members of the group talk.</param>
+    /// <param name="messenger">Replaces the messenger that connects the group's members.</param>
     public GroupParts Parts(IMessenger? messenger = null)
     {
         var maps = new ReplicaMaps(this, "dc1");

@@ -5,7 +5,7 @@ using Coterie.Model.Wire;
 
 namespace Coterie.Replica.Tests.RaftGroups;
 
-/// <summary>Takes messages of Raft to the other members, and a member's own reads to itself. Whatever else is asked is answered by nobody.</summary>
+/// <summary>Delivers Raft messages to the other members and answers a member's local reads. Other requests reach no node.</summary>
 internal sealed class TestMessenger(TestGroup owner, NodeId self) : IMessenger
 {
     public void Send(NodeId target, Verb verb, ReadOnlySpan<byte> body, TimeSpan timeout, IReplySink sink, int slot)
@@ -38,7 +38,7 @@ internal sealed class TestMessenger(TestGroup owner, NodeId self) : IMessenger
     public void SendTo(IPEndPoint target, Verb verb, ReadOnlySpan<byte> body, TimeSpan timeout, IReplySink sink, int slot) => sink.OnReply(slot, ReplyStatus.Unreachable, []);
 }
 
-/// <summary>Answers every request at once, as the test says.</summary>
+/// <summary>Answers every request at once with the test's callback.</summary>
 internal sealed class ScriptedMessenger(Func<NodeId, Verb, byte[], (ReplyStatus Status, byte[] Body)> answer) : IMessenger
 {
     public void Send(NodeId target, Verb verb, ReadOnlySpan<byte> body, TimeSpan timeout, IReplySink sink, int slot)
