@@ -12,7 +12,7 @@ public sealed class ReadHandlerTests
     private readonly ReplicaFixture _replica = new(rowCacheBytes: 0);
 
     [Fact]
-    public void A_partition_that_is_not_there_is_nothing_and_all_of_it()
+    public void A_missing_partition_gives_an_empty_and_complete_reply()
     {
         var response = _replica.Read(ReplicaFixture.Single("a", RowSlice.All));
         Assert.Empty(response.Partitions);
@@ -30,7 +30,7 @@ public sealed class ReadHandlerTests
     }
 
     [Fact]
-    public void Of_large_rows_a_brief_answer_has_the_columns_that_are_wanted()
+    public void A_brief_reply_trims_large_rows_to_the_requested_columns()
     {
         var large = new string('x', 2_000);
         _replica.Apply("a", (RowKey(1), Value(10, "wanted")), (RowKey(2), Value(10, large, column: 2)), (RowKey(3), Value(10, large, column: 2)), (EntryKey.Static.ToArray(), Value(10, "s")));
@@ -54,7 +54,7 @@ public sealed class ReadHandlerTests
     }
 
     [Fact]
-    public void A_partition_deletion_shadows_older_rows_and_the_static_row_and_is_told()
+    public void A_partition_deletion_shadows_older_rows_and_the_static_row_and_is_returned()
     {
         _replica.Apply("a", (RowKey(1), Value(10, "old")), (RowKey(2), Value(30, "new")), (EntryKey.Static.ToArray(), Value(10, "s")));
         _replica.Apply("a", (EntryKey.Header.ToArray(), Deletion(20)));
@@ -91,7 +91,7 @@ public sealed class ReadHandlerTests
     }
 
     [Fact]
-    public void A_range_that_the_partitions_deletion_shadows_is_not_told()
+    public void A_range_tombstone_shadowed_by_the_partition_deletion_is_not_returned()
     {
         _replica.Apply("a", (EntryKey.Header.ToArray(), Deletion(30, hasRanges: true)), (RangeKey(3, 6), Deletion(20)), (RangeKey(4, 6), Deletion(40)));
         Assert.Equal(RangeKey(4, 6), Assert.Single(_replica.Read(ReplicaFixture.Single("a", RowSlice.All)).Partitions[0].Ranges).EntryKey.ToArray());
@@ -107,7 +107,7 @@ public sealed class ReadHandlerTests
     }
 
     [Fact]
-    public void A_limit_met_by_the_last_row_of_a_get_has_cut_nothing()
+    public void A_get_whose_last_row_meets_the_limit_is_complete()
     {
         Fill("a", 1, 3);
         Assert.Null(_replica.Read(With(ReplicaFixture.Single("a", Only(1)), limit: 1)).StoppedAfter);
@@ -147,7 +147,7 @@ public sealed class ReadHandlerTests
     [InlineData(1, false)]
     [InlineData(2, false)]
     [InlineData(3, true)]
-    public void Pages_of_a_partition_together_are_the_whole(int limit, bool reversed)
+    public void Pages_of_a_partition_add_up_to_the_unpaged_read(int limit, bool reversed)
     {
         Fill("a", 1, 7);
         _replica.Apply("a", (RowKey(3), Tombstone(50)), (EntryKey.Static.ToArray(), Value(5, "s")));
@@ -163,7 +163,7 @@ public sealed class ReadHandlerTests
     [InlineData(2)]
     [InlineData(5)]
     [InlineData(1_000)]
-    public void Pages_of_a_token_range_together_are_the_whole(int limit)
+    public void Pages_of_a_token_range_add_up_to_the_unpaged_read(int limit)
     {
         FillMany();
         var whole = Rows(_replica.Read(Range()));

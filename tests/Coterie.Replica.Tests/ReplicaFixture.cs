@@ -33,7 +33,7 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Coterie.Replica.Tests;
 
-/// <summary>One replica over the memory engine, spoken to as a messenger does, with a writer that commits at once.</summary>
+/// <summary>One replica over the memory engine, with a writer that commits at once. Tests call its handlers as a messenger would.</summary>
 internal sealed class ReplicaFixture : IMetadataView, IReplyChannel, IStorageWriter
 {
     public static readonly StorageId Table = new(7);
@@ -48,7 +48,7 @@ internal sealed class ReplicaFixture : IMetadataView, IReplyChannel, IStorageWri
     private readonly MutationHandler _mutations;
     private readonly ReadHandler _reads;
 
-    // Makes one without any memory of what was read before: what it answers the other must.
+    // Creates a handler with empty caches. The cached handler must give the same answers.
     private readonly Func<ReadHandler> _newReads;
     private readonly IWriteListener[] _listeners;
     private readonly HashSet<ulong> _answered = [];
@@ -101,22 +101,22 @@ internal sealed class ReplicaFixture : IMetadataView, IReplyChannel, IStorageWri
 
     public RowCache Rows { get; }
 
-    /// <summary>What reads have found out.</summary>
+    /// <summary>The partition notes recorded by reads.</summary>
     public TombstoneCache Notes { get; } = new();
 
     public ClusterMetadata Current { get; private set; }
 
-    /// <summary>What the writer does with the next write.</summary>
+    /// <summary>Whether the writer refuses new writes.</summary>
     public bool WriterIsFull { get; set; }
 
     public WriteResult WriterEndsWith { get; set; }
 
-    /// <summary>Writes that were taken while <see cref="Hold"/> was set.</summary>
+    /// <summary>Writes enqueued while <see cref="Hold"/> was set.</summary>
     public Queue<IPendingWrite> Held { get; } = [];
 
     public bool Hold { get; set; }
 
-    /// <summary>Three nodes keep the table, this one the first of them. Otherwise there are none.</summary>
+    /// <summary>If true, the table has three replicas and this node is the first. Otherwise the cluster has no nodes.</summary>
     public bool IsBootstrapped
     {
         get;
@@ -127,14 +127,14 @@ internal sealed class ReplicaFixture : IMetadataView, IReplyChannel, IStorageWri
         }
     }
 
-    /// <summary>Of the writer.</summary>
+    /// <summary>The writer's batch follower.</summary>
     public IBatchFollower? Follower { get; set; }
 
     public ReplicaGroup Group => new ReplicaMaps(this, "dc1").For("ks")!.Groups.Single();
 
     public CreationTime Horizon => Horizons.Index.HorizonOf(Table, new Token(5));
 
-    /// <summary>Exchanges with both others, when it is so late by this node's clock.</summary>
+    /// <summary>Runs an exchange with both peers at the local time <paramref name="now"/>.</summary>
     public async Task RaiseHorizonAsync(CreationTime now)
     {
         foreach (var peer in new[] { Second, Third })
@@ -148,7 +148,7 @@ internal sealed class ReplicaFixture : IMetadataView, IReplyChannel, IStorageWri
 
     public void Truncate() => Current = WithTable(new StorageId(8));
 
-    /// <summary>The table is dropped, and can come back.</summary>
+    /// <summary>Drops the table so that it can still be restored.</summary>
     public void Drop()
     {
         var keyspace = Current.Keyspaces.Values.First(static one => one.Tables.Values.Any(static table => table.StorageId == Table));
@@ -156,7 +156,7 @@ internal sealed class ReplicaFixture : IMetadataView, IReplyChannel, IStorageWri
         Current = MetadataTransition.Apply(Current, new DropTable(keyspace.Name, name, IfExists: false) { DroppedAt = DateTimeOffset.UnixEpoch }).Metadata;
     }
 
-    /// <summary>What a node that starts on the same store knows.</summary>
+    /// <summary>The horizons that a restarted node loads from the same store.</summary>
     public Horizons Restarted() => new(Self, Engine, this, this, new ReplicaMaps(this, "dc1"), Time, new HorizonsOptions());
 
     public static byte[] Key(string key) => Encoding.UTF8.GetBytes(key);
@@ -178,7 +178,7 @@ internal sealed class ReplicaFixture : IMetadataView, IReplyChannel, IStorageWri
         return destination.WrittenSpan.ToArray();
     }
 
-    /// <summary>The status answered; null if nothing was answered yet.</summary>
+    /// <summary>Returns the reply status, or null if there is no reply yet.</summary>
     public ReplyStatus? Mutate(byte[] body, long? deadline = null, Verb verb = Verb.Mutate)
     {
         _reply = null;
@@ -186,7 +186,7 @@ internal sealed class ReplicaFixture : IMetadataView, IReplyChannel, IStorageWri
         return _reply?.Status;
     }
 
-    /// <summary>A read repair with a horizon in front.</summary>
+    /// <summary>Sends a read repair prefixed with a horizon.</summary>
     public ReplyStatus? Repair(CreationTime horizon, byte[] mutation)
     {
         var body = new ArrayBufferWriter<byte>();
@@ -222,7 +222,7 @@ internal sealed class ReplicaFixture : IMetadataView, IReplyChannel, IStorageWri
         return ReadReply.Decode(body);
     }
 
-    /// <summary>The answer of a reader that remembers nothing.</summary>
+    /// <summary>Reads through a handler with empty caches.</summary>
     public byte[] ReadUnremembered(ReadCommand command, ReadRequestHead head)
     {
         _reply = null;
@@ -230,10 +230,10 @@ internal sealed class ReplicaFixture : IMetadataView, IReplyChannel, IStorageWri
         return _reply!.Value.Body;
     }
 
-    /// <summary>A brief answer has the rows that are alive, and its digest is that of the whole.</summary>
+    /// <summary>Asserts that the brief reply has the live rows and the same digest as the full reply.</summary>
     private void AssertBrief(ReadCommand command, ReadResponse whole, UInt128 digest)
     {
-        // It goes on where dead rows alone have ended the whole one.
+        // A brief reply continues past the point where dead rows alone ended the full reply.
         if (whole.StoppedAfter is not null && whole.Partitions.Sum(partition => Math.Max(1, partition.Rows.Count(IsLive))) < command.Limit)
         {
             return;
@@ -261,7 +261,7 @@ internal sealed class ReplicaFixture : IMetadataView, IReplyChannel, IStorageWri
 
     public static ReadCommand Single(string key, params RowSlice[] slices) => Some(key, null, slices);
 
-    /// <summary>Some columns of them; null: all.</summary>
+    /// <summary>Builds a read of the given columns, or of all columns if null.</summary>
     public static ReadCommand Some(string key, ColumnId[]? columns, params RowSlice[] slices) => new()
     {
         Table = Table,

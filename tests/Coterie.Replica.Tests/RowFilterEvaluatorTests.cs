@@ -10,7 +10,7 @@ namespace Coterie.Replica.Tests;
 
 public sealed class RowFilterEvaluatorTests
 {
-    /// <summary>As values are stored: how many elements, then each with its length.</summary>
+    /// <summary>The list [1, 2] as stored: the element count, then each element with its length.</summary>
     private static readonly byte[] OneAndTwo = [0, 0, 0, 2, 0, 0, 0, 4, 0, 0, 0, 1, 0, 0, 0, 4, 0, 0, 0, 2];
 
     [Theory]
@@ -18,7 +18,7 @@ public sealed class RowFilterEvaluatorTests
     [InlineData(ColumnKind.PartitionKey, 3, false)]
     [InlineData(ColumnKind.Clustering, 1, true)]
     [InlineData(ColumnKind.Clustering, 3, false)]
-    public void A_collection_in_a_key_is_asked_for_its_elements(ColumnKind kind, byte element, bool expected)
+    public void A_filter_tests_the_elements_of_a_collection_in_a_key(ColumnKind kind, byte element, bool expected)
     {
         var type = new ListType(NativeType.Int, frozen: true);
         var clustering = new ColumnSchema("c", ColumnKind.Clustering, type, 0, false, default);

@@ -7,7 +7,7 @@ using Coterie.Model.Time;
 
 namespace Coterie.Replica.Tests;
 
-/// <summary>Keys and rows of a table of one clustering byte and one column, as small as they can be.</summary>
+/// <summary>Minimal keys and rows for a table with a one-byte clustering key and one column.</summary>
 internal static class TestData
 {
     public static byte[] RowKey(byte clustering) => [(byte)EntryKind.Row, clustering];

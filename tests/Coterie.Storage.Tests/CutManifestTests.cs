@@ -3,12 +3,12 @@ using Coterie.Storage.Rocks;
 
 namespace Coterie.Storage.Tests;
 
-/// <summary>A manifest that a power loss cut short is whole but for what had no effect yet; one that has gone bad is damage.</summary>
+/// <summary>A manifest truncated by power loss is missing only records that had no effect yet. A corrupt manifest is damage.</summary>
 public sealed class CutManifestTests
 {
     private static readonly byte[] Key = [1];
 
-    /// <summary>What RocksDB writes first of all: the identity of a database, and that nothing is in it.</summary>
+    /// <summary>The first manifest that RocksDB writes: the database id and an empty state.</summary>
     private static readonly byte[] FirstManifest =
         Convert.FromHexString("DBD78BD82D000181402433333166326131622D396364382D343964372D393139322D363134643336626362353631020003020400");
 
@@ -20,7 +20,7 @@ public sealed class CutManifestTests
     [InlineData(3, 60)]
     [InlineData(12, 600)]
     [InlineData(0, 4096)]
-    public async Task A_record_that_was_cut_short_is_passed_over(int bytes, int zeros)
+    public async Task A_truncated_record_is_skipped(int bytes, int zeros)
     {
         await using var image = await WrittenStore();
         var (manifest, content, last) = Manifest(image);
@@ -31,7 +31,7 @@ public sealed class CutManifestTests
         Assert.Equal(GetResult.Found, engine.Get(StorageArea.Data, Key, new ArrayBufferWriter<byte>(), cachedOnly: false));
     }
 
-    /// <summary>Every bit of the last record: what it says was in effect.</summary>
+    /// <summary>Flips every bit of the last record, which had already taken effect.</summary>
     [Fact]
     public async Task A_flipped_bit_in_the_last_record_is_damage()
     {
@@ -49,10 +49,8 @@ public sealed class CutManifestTests
         }
     }
 
-    /// <summary>
-    /// RocksDB's reader neither takes nor passes over a record of the kinds that recycled logs have: it reads for ever. It takes one flipped bit of a type, and the list of a store's families is
-    /// asked for before anything else.
-    /// </summary>
+    /// <summary>RocksDB's reader loops forever on the record types of recycled logs. One flipped bit in a type is enough, and listing the column families reads
+    /// the manifest before anything else.</summary>
     [Theory]
     [InlineData(5)]
     [InlineData(6)]
@@ -60,7 +58,7 @@ public sealed class CutManifestTests
     [InlineData(8)]
     [InlineData(11)]
     [InlineData(131)]
-    public async Task A_record_of_a_recycled_log_is_refused_by_name_and_not_read_for_ever(byte type)
+    public async Task A_recycled_log_record_is_refused_with_the_file_name_without_hanging(byte type)
     {
         await using var image = await WrittenStore();
         var (manifest, content, last) = Manifest(image);
@@ -74,9 +72,9 @@ public sealed class CutManifestTests
         }
     }
 
-    /// <summary>A process that is killed while RocksDB makes its store leaves one with a manifest, and no log.</summary>
+    /// <summary>A kill while RocksDB creates a store leaves a manifest and no log.</summary>
     [Fact]
-    public async Task A_store_that_was_never_finished_is_made_anew()
+    public async Task A_half_created_store_is_recreated()
     {
         await using var home = new TemporaryStore();
         Directory.CreateDirectory(home.Path);
@@ -90,7 +88,7 @@ public sealed class CutManifestTests
     }
 
     [Fact]
-    public async Task What_a_scrub_has_left_is_removed()
+    public async Task Leftover_scrub_directories_are_removed()
     {
         await using var home = new TemporaryStore();
         foreach (var left in (string[])[home.Path + ".scrub", home.Path + ".scrub.tmp"])
@@ -119,7 +117,7 @@ public sealed class CutManifestTests
         await engine.CommitAsync(batch);
     }
 
-    /// <returns>The file, what is in it, and where its last record begins.</returns>
+    /// <returns>The file, its content and the offset of its last record.</returns>
     private static (string File, byte[] Content, int Last) Manifest(TemporaryStore image)
     {
         var file = Directory.GetFiles(image.Path, "MANIFEST-*").Single();

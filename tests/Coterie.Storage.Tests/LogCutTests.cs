@@ -2,7 +2,7 @@ using Coterie.Storage.Rocks;
 
 namespace Coterie.Storage.Tests;
 
-/// <summary>Logs as a machine leaves them that went down while commits were not synced. That what is left is whole is in the contract of the engine.</summary>
+/// <summary>Logs left by a machine crash with unsynced commits. The engine contract tests check that the remainder is consistent.</summary>
 public sealed class LogCutTests : IAsyncDisposable
 {
     private const int Writes = 400;
@@ -13,7 +13,7 @@ public sealed class LogCutTests : IAsyncDisposable
     public ValueTask DisposeAsync() => _store.DisposeAsync();
 
     [Fact]
-    public async Task A_gap_is_refused_where_everything_was_synced_and_cut_off_where_it_was_not()
+    public async Task A_gap_is_refused_in_a_synced_log_and_truncates_an_unsynced_one()
     {
         await using var image = await KilledAsync(Writes);
         var log = Directory.GetFiles(image.Path, "*.log").Single(file => new FileInfo(file).Length > 0);
@@ -25,7 +25,7 @@ public sealed class LogCutTests : IAsyncDisposable
         Assert.InRange(Count(engine), Writes / 2 - 20, Writes / 2);
     }
 
-    /// <summary>RocksDB alone would open for ever: see <see cref="LogDamageTests"/>.</summary>
+    /// <summary>RocksDB alone would hang on open: see <see cref="LogDamageTests"/>.</summary>
     [Fact]
     public async Task A_log_that_is_torn_over_many_blocks_is_cut_off_where_it_is_torn()
     {
@@ -38,12 +38,12 @@ public sealed class LogCutTests : IAsyncDisposable
         Assert.InRange(Count(engine), 80, 100);
     }
 
-    /// <summary>Nothing is written out to a table before the logs that hold it are synced: an older log that lacks something then has lost what was synced.</summary>
+    /// <summary>Logs are synced before their data is flushed to a table, so an older log that is too short has lost synced data.</summary>
     [Fact]
-    public async Task A_log_that_ends_before_what_tables_hold_of_it_is_refused()
+    public async Task A_log_that_ends_before_its_flushed_data_is_refused()
     {
-        // The first log lives on for the sake of what was put into the other area, while the data in it goes to a table. More than two buffers' worth: writes wait until
-        // the first of them is a table.
+        // The write to the other area keeps the first log alive while its data is flushed. With more than two write buffers of data, writes stall until the
+        // first is flushed.
         await using var image = await KilledAsync(10_000);
         var first = Directory.GetFiles(image.Path, "*.log").Order(StringComparer.Ordinal).First();
         Assert.NotEmpty(Directory.GetFiles(image.Path, "*.sst"));

@@ -9,7 +9,7 @@ public sealed class LogDamageTests
     private const int Flips = 60;
 
     [Fact]
-    public async Task A_flipped_byte_in_the_log_is_refused_by_name_or_loses_nothing()
+    public async Task A_flipped_byte_in_the_log_is_refused_with_the_file_name_or_loses_nothing()
     {
         await using var image = await KilledStore();
         var log = Directory.GetFiles(image.Path, "*.log").Single(f => new FileInfo(f).Length > 0);
@@ -17,7 +17,7 @@ public sealed class LogDamageTests
         var refused = 0;
         for (var i = 0; i < Flips; i++)
         {
-            // From the first byte to the last, with the very end, where a length that lies looks like a torn write.
+            // Offsets from the first byte to the last. At the very end a corrupt length looks like a torn write.
             var at = (int)((long)i * (intact.Length - 1) / (Flips - 1));
             var damaged = (byte[])intact.Clone();
             damaged[at] ^= 0x40;
@@ -39,9 +39,9 @@ public sealed class LogDamageTests
         Assert.InRange(refused, Flips - 3, Flips);
     }
 
-    /// <summary>RocksDB's own reader finds no end when what was torn goes on in the next block with something that is no record: it opens for ever.</summary>
+    /// <summary>RocksDB's reader hangs on open if a torn record continues with garbage in the next block.</summary>
     [Fact]
-    public async Task A_log_that_is_torn_over_more_than_a_block_is_refused_by_name_and_not_read_for_ever()
+    public async Task A_log_torn_across_blocks_is_refused_with_the_file_name_without_hanging()
     {
         await using var image = await KilledStore();
         var log = Directory.GetFiles(image.Path, "*.log").Single(f => new FileInfo(f).Length > 0);
@@ -56,10 +56,8 @@ public sealed class LogDamageTests
         await image.RefusedAsync(log);
     }
 
-    /// <summary>
-    /// RocksDB's reader neither takes nor passes over a record of the kinds that recycled logs have, in a log that is none: it opens for ever. Nothing here writes them, so it is damage;
-    /// in a sound record it takes one flipped bit of the type.
-    /// </summary>
+    /// <summary>RocksDB's reader hangs on a recycled-log record type in an ordinary log. Coterie never writes those types, so they mean damage. One flipped bit
+    /// in a valid record's type is enough.</summary>
     [Theory]
     [InlineData(5)]
     [InlineData(6)]
@@ -67,7 +65,7 @@ public sealed class LogDamageTests
     [InlineData(8)]
     [InlineData(11)]
     [InlineData(131)]
-    public async Task A_tail_that_looks_like_a_record_of_a_recycled_log_is_refused_by_name_and_not_read_for_ever(byte type)
+    public async Task A_tail_like_a_recycled_log_record_is_refused_with_the_file_name_without_hanging(byte type)
     {
         await using var image = await KilledStore();
         var log = Directory.GetFiles(image.Path, "*.log").Single(f => new FileInfo(f).Length > 0);
@@ -83,7 +81,7 @@ public sealed class LogDamageTests
     }
 
     [Fact]
-    public async Task A_store_without_its_CURRENT_file_is_refused_not_made_anew()
+    public async Task A_store_without_its_CURRENT_file_is_refused_not_recreated()
     {
         await using var image = await KilledStore();
         File.Delete(Path.Combine(image.Path, "CURRENT"));
@@ -91,7 +89,7 @@ public sealed class LogDamageTests
         Assert.Contains("CURRENT", refusal.Message, StringComparison.Ordinal);
     }
 
-    /// <summary>What is on the disk of a store that was killed after so many synced writes and its seal.</summary>
+    /// <summary>The disk image of a store killed after its synced writes were sealed.</summary>
     private static async Task<TemporaryStore> KilledStore()
     {
         await using var home = new TemporaryStore();
@@ -106,7 +104,7 @@ public sealed class LogDamageTests
             await engine.CommitAsync(batch);
         }
 
-        // A commit is continued on the commit thread, which must be free to seal.
+        // The continuation runs on the commit thread, which must be free to seal the commit.
         await Task.Yield();
         Assert.True(SpinWait.SpinUntil(() => engine.Writer.Seals > seals, TimeSpan.FromSeconds(30)), "the last commit was not sealed within 30 s");
         return home.Copy();

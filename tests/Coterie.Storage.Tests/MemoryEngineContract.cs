@@ -17,7 +17,7 @@ public sealed class MemoryEngineContract : FormatContract
 
         public void NoteSynced()
         {
-            // The disk knows.
+            // The memory disk tracks syncs itself.
         }
 
         public IEngineHome AfterKill()

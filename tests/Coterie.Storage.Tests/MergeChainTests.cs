@@ -8,7 +8,7 @@ namespace Coterie.Storage.Tests;
 public sealed class MergeChainTests
 {
     [Fact]
-    public void A_pile_is_high_after_so_many_merges_and_again_after_as_many()
+    public void A_merge_chain_is_reported_every_HeightMax_merges()
     {
         var chains = new MergeChains();
         for (var round = 0; round < 3; round++)
@@ -23,7 +23,7 @@ public sealed class MergeChainTests
     }
 
     [Fact]
-    public void The_bytes_of_a_pile_are_those_since_it_was_folded()
+    public void A_merge_chain_counts_bytes_since_its_last_fold()
     {
         var chains = new MergeChains();
         uint bytes = 0;
@@ -39,7 +39,7 @@ public sealed class MergeChainTests
     }
 
     [Fact]
-    public void A_large_row_is_not_looked_at_again_before_enough_has_come_to_it()
+    public void A_large_row_is_not_rechecked_until_enough_bytes_are_merged()
     {
         var chains = new MergeChains();
         chains.Add("row"u8, 10, out _);
@@ -48,7 +48,7 @@ public sealed class MergeChainTests
     }
 
     [Fact]
-    public void Rows_written_once_have_no_pile()
+    public void Rows_written_once_form_no_merge_chain()
     {
         var chains = new MergeChains();
         var high = 0;
@@ -90,7 +90,7 @@ public sealed class MergeChainTests
     }
 
     [Fact]
-    public async Task A_row_that_was_deleted_after_its_pile_became_high_does_not_come_back()
+    public async Task Folding_does_not_resurrect_a_row_deleted_after_a_long_merge_chain()
     {
         await using var home = new TemporaryStore();
         await using var engine = TemporaryStore.Open(home.Options, ByteSetJoin.Merge);
@@ -132,7 +132,7 @@ public sealed class MergeChainTests
     }
 
     [Fact]
-    public async Task What_came_to_a_large_row_is_joined_before_the_row_is()
+    public async Task Small_operands_are_merged_together_before_the_large_row()
     {
         var joined = 0L;
         await using var home = new TemporaryStore();

@@ -7,7 +7,7 @@ public sealed class RocksEngineContract : FormatContract
 {
     protected override IEngineHome MakeHome() => new Store(new TemporaryStore(), hasLostPower: false);
 
-    /// <summary>The killed process is an image of the files while they are open: what the system has of them. Where power was lost the log is torn, too.</summary>
+    /// <summary>Simulates a kill by copying the open files as the OS sees them. A power loss also tears the log.</summary>
     private sealed class Store(TemporaryStore store, bool hasLostPower) : IEngineHome
     {
         private Dictionary<string, long> _synced = [];
@@ -34,7 +34,7 @@ public sealed class RocksEngineContract : FormatContract
 
         private static IEnumerable<string> Logs(TemporaryStore store) => Directory.EnumerateFiles(store.Path, "*.log");
 
-        /// <summary>Shorter than it was, or with a hole of zeros in it, as a page that never reached the disk; never in what was synced.</summary>
+        /// <summary>Truncates the log or zeroes a part of it, like a page that never reached the disk. Synced bytes stay intact.</summary>
         private static void Tear(string log, long synced, Random random)
         {
             const int Page = 4096;

@@ -4,7 +4,7 @@ using Coterie.Storage.Rocks;
 
 namespace Coterie.Storage.Tests;
 
-/// <summary>The mark by which a RocksDB store says its format level.</summary>
+/// <summary>The mark that records a RocksDB store's format level.</summary>
 public sealed class RocksFormatTests : IAsyncDisposable
 {
     private readonly TemporaryStore _store = new();
@@ -28,7 +28,7 @@ public sealed class RocksFormatTests : IAsyncDisposable
         await using var before = _store.Copy();
         await engine.RaiseFormatAsync(next);
 
-        // All that raising does is in the manifest, in records: each end of one is where a crash may have come.
+        // Raising the level only appends manifest records, so each record boundary is a possible crash point.
         var manifest = Path.GetFileName(Directory.GetFiles(_store.Path, "MANIFEST-*").Single());
         var content = await File.ReadAllBytesAsync(Path.Combine(_store.Path, manifest), TestContext.Current.CancellationToken);
         var end = (int)new FileInfo(Path.Combine(before.Path, manifest)).Length;
@@ -60,7 +60,7 @@ public sealed class RocksFormatTests : IAsyncDisposable
     {
         await RaiseAsync(FormatLevel.Newest);
 
-        // What a scrub has left, and a log that is cut short: another program would clear the one away and cut the other off.
+        // A scrub's leftovers and a torn log, which a successful open would remove and truncate.
         Directory.CreateDirectory(_store.Path + ".scrub");
         await File.AppendAllTextAsync(Path.Combine(_store.Path, "999999.log"), "no record", TestContext.Current.CancellationToken);
         var before = Content();

@@ -7,7 +7,7 @@ namespace Coterie.Storage.Tests;
 public sealed class RocksResourceTests
 {
     [Fact]
-    public async Task A_merge_that_lacks_memory_is_tried_again_and_one_that_fails_is_no_damage()
+    public async Task A_merge_is_retried_when_out_of_memory_and_a_failed_merge_is_not_corruption()
     {
         await using var store = new TemporaryStore();
         var failures = new Queue<Exception>([new InsufficientMemoryException(), new InsufficientMemoryException()]);
@@ -26,7 +26,7 @@ public sealed class RocksResourceTests
     }
 
     [Fact]
-    public async Task A_full_disk_takes_a_range_deletion_and_its_space_is_freed()
+    public async Task A_full_disk_accepts_a_range_deletion_and_its_space_is_freed()
     {
         await using var store = new TemporaryStore();
         var (batch, value) = (new StorageBatch(), new byte[1024 * 1024]);

@@ -3,10 +3,8 @@ using Coterie.Storage.Rocks;
 
 namespace Coterie.Storage.Tests;
 
-/// <summary>
-/// What RocksDB says it runs with, read back from the file that it writes for itself: a setter that did nothing, or one whose meaning a new
-/// version has changed, is found here and not after a loss.
-/// </summary>
+/// <summary>Reads the effective options back from RocksDB's OPTIONS file. This catches a setter that has no effect, or whose meaning changed in a new version,
+/// before it loses data.</summary>
 public sealed class RocksSettingsTests
 {
     [Fact]
@@ -27,19 +25,19 @@ public sealed class RocksSettingsTests
     }
 
     [Fact]
-    public async Task Rows_are_joined_by_the_model_and_nothing_else_is()
+    public async Task Only_rows_use_the_merge_operator()
     {
         var options = await Options();
         var data = options["CFOptions \"default\""];
         Assert.Contains("coterie.row.1", data["merge_operator"], StringComparison.Ordinal);
 
-        // The engine folds hot rows itself; RocksDB's own way looks up the key of every merge.
+        // The engine folds hot rows itself, because RocksDB's mechanism looks up the key on every merge.
         Assert.Equal("0", data["max_successive_merges"]);
         Assert.Equal("nullptr", options["CFOptions \"local\""]["merge_operator"]);
     }
 
     [Fact]
-    public async Task Blocks_of_rows_are_cached_when_they_are_written_and_of_nothing_else()
+    public async Task Only_row_blocks_are_cached_on_write()
     {
         var options = await Options();
         Assert.Equal("kFlushAndCompaction", options["TableOptions/BlockBasedTable \"default\""]["prepopulate_block_cache"]);
@@ -47,7 +45,7 @@ public sealed class RocksSettingsTests
     }
 
     [Fact]
-    public async Task A_row_that_was_written_out_is_read_without_the_disk()
+    public async Task A_flushed_row_is_read_from_the_cache()
     {
         await using var home = new TemporaryStore();
         await using var engine = TemporaryStore.Open(home.Options, static (_, right, destination) => destination.Write(right));
@@ -55,7 +53,7 @@ public sealed class RocksSettingsTests
         batch.Merge(StorageArea.Data, "a"u8, "b"u8);
         await engine.CommitAsync(batch);
 
-        // Writes out what is in memory.
+        // A snapshot flushes the memtables.
         Assert.Equal(SnapshotResult.Made, await engine.SnapshotAsync("written"));
         Assert.Equal(GetResult.Found, engine.Get(StorageArea.Data, "a"u8, new ArrayBufferWriter<byte>(), cachedOnly: true));
     }

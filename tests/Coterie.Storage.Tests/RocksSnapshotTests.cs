@@ -5,7 +5,7 @@ using Coterie.Storage.Rocks;
 
 namespace Coterie.Storage.Tests;
 
-/// <summary>Copies of a store by hard links.</summary>
+/// <summary>Snapshots, which copy a store with hard links.</summary>
 public sealed class RocksSnapshotTests : IAsyncDisposable
 {
     private readonly TemporaryStore _store = new();
@@ -16,7 +16,7 @@ public sealed class RocksSnapshotTests : IAsyncDisposable
     private string Root => Path.Combine(Path.GetDirectoryName(_store.Path)!, "snapshots");
 
     [Fact]
-    public async Task A_snapshot_is_a_store_with_what_was_committed_before_it()
+    public async Task A_snapshot_opens_as_a_store_with_all_earlier_commits()
     {
         await PutAsync("a", isSynced: true);
         await PutAsync("b", isSynced: false);
@@ -64,7 +64,7 @@ public sealed class RocksSnapshotTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task There_are_no_more_than_the_limit_but_for_those_of_the_node_itself()
+    public async Task The_snapshot_limit_exempts_automatic_snapshots()
     {
         for (var i = 0; i < Limits.SnapshotsMax; i++)
         {
@@ -79,7 +79,7 @@ public sealed class RocksSnapshotTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task What_a_crash_has_left_half_made_or_half_removed_is_no_snapshot_and_goes()
+    public async Task Partial_snapshots_left_by_a_crash_are_not_listed_and_are_removed()
     {
         Assert.Equal(SnapshotResult.Made, await _engine.SnapshotAsync("monday"));
         foreach (var half in new[] { ".coming", ".coming.tmp", ".going" })
@@ -95,12 +95,12 @@ public sealed class RocksSnapshotTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_store_is_kept_as_it_is_before_its_level_is_raised_and_only_then()
+    public async Task A_snapshot_is_taken_only_when_the_format_level_actually_rises()
     {
         var one = new FormatLevel(1);
         await PutAsync("a", isSynced: true);
 
-        // As an earlier attempt has left it, or a level that was given up.
+        // A snapshot left by an earlier attempt, or by an abandoned level change.
         Assert.Equal(SnapshotResult.Made, await _engine.SnapshotAsync("before-format-1"));
         await PutAsync("b", isSynced: true);
         await Task.WhenAll(_engine.RaiseFormatAfterSnapshotAsync(one).AsTask(), _engine.RaiseFormatAfterSnapshotAsync(one).AsTask());
@@ -109,14 +109,14 @@ public sealed class RocksSnapshotTests : IAsyncDisposable
         Assert.Equal(one, _engine.Format);
         Assert.Equal("before-format-1", Assert.Single(await _engine.ListSnapshotsAsync()).Name);
 
-        // The program before opens it.
+        // The previous version can open the snapshot.
         await using var back = TemporaryStore.Open(_store.Options with { Path = Path.Combine(Root, "before-format-1"), NewestFormat = FormatLevel.Zero }, ByteSetJoin.Merge);
         Assert.Equal(FormatLevel.Zero, back.Format);
         Assert.Equal(["a", "b"], Keys(back));
     }
 
     [Fact]
-    public async Task A_store_whose_level_rose_for_nothing_is_kept_again_as_it_is_by_then()
+    public async Task Retrying_an_abandoned_format_raise_takes_a_new_snapshot()
     {
         var one = new FormatLevel(1);
         await PutAsync("a", isSynced: true);

@@ -6,7 +6,7 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Coterie.Storage.Tests;
 
-/// <summary>The cache answers what the engine would, whatever is written meanwhile, and takes no more memory than it may.</summary>
+/// <summary>The cache agrees with the engine under concurrent writes and stays within its memory limit.</summary>
 public sealed class RowCacheTests
 {
     private const int Keys = 60;
@@ -17,7 +17,7 @@ public sealed class RowCacheTests
     [InlineData(1 << 20)]
     [InlineData(64 << 10)]
     [InlineData(0)]
-    public async Task Reads_before_during_and_after_every_batch_are_the_engines(int bytes)
+    public async Task Reads_match_the_engine_before_during_and_after_every_batch(int bytes)
     {
         var (disk, time, random) = (new MemoryDisk(), new FakeTimeProvider(), new Random(bytes));
         await using var engine = new MemoryEngine(disk, time, () => Sync, ByteSetJoin.Merge);
@@ -41,9 +41,9 @@ public sealed class RowCacheTests
         Assert.InRange(cache.Bytes, 0, bytes + (16 << 10));
     }
 
-    /// <summary>Rows only grow here: who has seen one longer must not see it shorter, and what is durable is seen.</summary>
+    /// <summary>Rows only grow in this test, so a reader must never see a row shrink. It must also see every durable write.</summary>
     [Fact]
-    public async Task Readers_beside_a_writer_never_go_back_and_miss_nothing_durable()
+    public async Task Concurrent_reads_are_monotonic_and_see_all_durable_writes()
     {
         await using var store = new TemporaryStore();
         await using var engine = TemporaryStore.Open(store.Options, ByteSetJoin.Merge);

@@ -6,7 +6,7 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Coterie.Storage.Tests;
 
-/// <summary>The writer loop over an engine whose commits end as the test says.</summary>
+/// <summary>The writer loop over an engine whose commits the test completes.</summary>
 public sealed class StorageWriterTests : IAsyncDisposable
 {
     private readonly ScriptedEngine _engine = new();
@@ -51,7 +51,7 @@ public sealed class StorageWriterTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_full_disk_refuses_what_it_met_and_the_next_write_is_tried_again()
+    public async Task A_full_disk_fails_the_current_batch_and_the_next_write_is_attempted()
     {
         var first = Enqueue();
         await _engine.CommitBegunAsync();
@@ -66,7 +66,7 @@ public sealed class StorageWriterTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_write_that_cannot_be_put_into_bytes_fails_alone()
+    public async Task A_write_that_cannot_be_serialized_fails_alone()
     {
         var first = Enqueue();
         await _engine.CommitBegunAsync();
@@ -83,7 +83,7 @@ public sealed class StorageWriterTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task What_waits_is_bounded_in_number_and_bytes_and_refusals_are_counted()
+    public async Task The_queue_is_bounded_in_writes_and_bytes_and_refusals_are_counted()
     {
         var first = Enqueue();
         await _engine.CommitBegunAsync();
@@ -107,7 +107,7 @@ public sealed class StorageWriterTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Without_a_mode_every_batch_is_synced()
+    public async Task By_default_every_batch_is_synced()
     {
         var write = Enqueue(StorageArea.Data);
         await _engine.CommitBegunAsync();
@@ -121,7 +121,7 @@ public sealed class StorageWriterTests : IAsyncDisposable
     [Theory]
     [InlineData(SyncMode.Periodic)]
     [InlineData(SyncMode.None)]
-    public async Task Otherwise_data_is_not_waited_for_but_the_nodes_own_state_and_what_requires_it_are(SyncMode mode)
+    public async Task Relaxed_modes_sync_only_local_state_and_writes_that_require_it(SyncMode mode)
     {
         await using var lax = new LaxWriter(mode, _engine);
         foreach (var (write, isSynced) in new[]
@@ -160,7 +160,7 @@ public sealed class StorageWriterTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_sync_is_asked_of_the_engine_if_something_was_not_synced_and_only_then()
+    public async Task A_requested_sync_runs_only_if_there_are_unsynced_writes()
     {
         await using var lax = new LaxWriter(SyncMode.Periodic, _engine);
         lax.Writer.RequestSync();
@@ -178,7 +178,7 @@ public sealed class StorageWriterTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Each_interval_what_was_not_synced_is()
+    public async Task Unsynced_writes_are_synced_every_interval()
     {
         var time = new FakeTimeProvider();
         await using var lax = new LaxWriter(SyncMode.Periodic, _engine);
@@ -205,7 +205,7 @@ public sealed class StorageWriterTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_last_sync_for_which_there_is_no_room_is_a_failure()
+    public async Task A_final_sync_on_a_full_disk_is_a_failure()
     {
         await using var lax = new LaxWriter(SyncMode.None, _engine);
         var write = new Write(10, area: StorageArea.Data);
@@ -221,7 +221,7 @@ public sealed class StorageWriterTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task What_was_not_synced_is_when_the_writer_stops()
+    public async Task Unsynced_writes_are_synced_when_the_writer_stops()
     {
         await using var lax = new LaxWriter(SyncMode.None, _engine);
         var write = new Write(10, area: StorageArea.Data);
@@ -239,7 +239,7 @@ public sealed class StorageWriterTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_sync_that_fails_stops_the_writer_though_nobody_waits_for_it()
+    public async Task A_failed_background_sync_stops_the_writer()
     {
         await using var lax = new LaxWriter(SyncMode.Periodic, _engine);
         var write = new Write(10, area: StorageArea.Data);
@@ -256,7 +256,7 @@ public sealed class StorageWriterTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task On_a_full_disk_what_was_acknowledged_before_is_synced_all_the_same()
+    public async Task Acknowledged_writes_are_still_synced_on_a_full_disk()
     {
         await using var lax = new LaxWriter(SyncMode.Periodic, _engine);
         var before = new Write(10, area: StorageArea.Data);
@@ -298,7 +298,7 @@ public sealed class StorageWriterTests : IAsyncDisposable
         return write;
     }
 
-    /// <summary>A writer in another mode. Ends whatever the engine has been asked for when the test is over.</summary>
+    /// <summary>A writer with a relaxed sync mode. Disposal completes all outstanding commits.</summary>
     private sealed class LaxWriter : IAsyncDisposable
     {
         private readonly ScriptedEngine _engine;
@@ -344,7 +344,7 @@ public sealed class StorageWriterTests : IAsyncDisposable
             }
         }
 
-        // Twice would throw: each write is told once.
+        // SetResult throws on a second call, which checks that each write completes once.
         public void Completed(WriteResult result) => _result.SetResult(result);
     }
 
@@ -378,7 +378,7 @@ public sealed class StorageWriterTests : IAsyncDisposable
             }
         }
 
-        /// <summary>The commit under way, if there is one, and all that follow.</summary>
+        /// <summary>Completes the current commit, if any, and all later ones.</summary>
         public void EndAllFromNowOn()
         {
             _endsAll = true;

@@ -5,10 +5,10 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Coterie.Storage.Tests;
 
-/// <summary>Copies of a store in another place, and the reading of them.</summary>
+/// <summary>Copying a store to another location, and reading the copy.</summary>
 public sealed class StoreCopyTests : IAsyncDisposable
 {
-    /// <summary>Another file system than that of temporary directories, almost everywhere.</summary>
+    /// <summary>On almost all systems, a different file system from the temporary directory's.</summary>
     private const string Elsewhere = "/dev/shm";
 
     private readonly TemporaryStore _store = new();
@@ -18,7 +18,7 @@ public sealed class StoreCopyTests : IAsyncDisposable
     public StoreCopyTests() => _engine = TemporaryStore.Open(_store.Options, ByteSetJoin.Merge);
 
     [Fact]
-    public async Task On_the_same_disk_table_files_are_linked_and_what_a_store_changes_in_place_is_copied()
+    public async Task On_the_same_disk_table_files_are_linked_and_mutable_files_are_copied()
     {
         await PutAsync("a");
         var copy = await CopyAsync(_root, "one", earlier: null);
@@ -29,7 +29,7 @@ public sealed class StoreCopyTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task On_another_disk_what_the_copy_before_has_is_linked_to_that()
+    public async Task On_another_disk_unchanged_files_are_linked_to_the_previous_copy()
     {
         Assert.SkipUnless(Directory.Exists(Elsewhere), "There is no other file system to write to.");
         var there = Path.Combine(Elsewhere, $"coterie-copies-{Guid.NewGuid():N}");
@@ -44,7 +44,7 @@ public sealed class StoreCopyTests : IAsyncDisposable
             await PutAsync("b");
             await CopyAsync(there, "three", Path.Combine(there, "two"));
 
-            // A file of the same name and length that another store has written is not taken for this one's.
+            // Another store's file with the same name and length is not mistaken for this store's.
             foreach (var file in Directory.GetFiles(Path.Combine(there, "two"), "*.sst"))
             {
                 var other = await File.ReadAllBytesAsync(file, TestContext.Current.CancellationToken);
@@ -66,7 +66,7 @@ public sealed class StoreCopyTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_copy_leaves_others_the_space_that_they_need()
+    public async Task A_copy_does_not_use_reserved_disk_space()
     {
         await PutAsync("a");
         using var lent = await _engine.TemporarySnapshotAsync();
@@ -103,7 +103,7 @@ public sealed class StoreCopyTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task What_is_lent_goes_when_it_is_given_back_and_no_snapshot_minds()
+    public async Task A_temporary_snapshot_is_removed_on_dispose_without_affecting_named_snapshots()
     {
         await PutAsync("a");
         using (var lent = await _engine.TemporarySnapshotAsync())

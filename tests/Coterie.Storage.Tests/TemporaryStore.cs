@@ -14,7 +14,7 @@ internal sealed class TemporaryStore : IAsyncDisposable
 
     public static RocksEngine Open(RocksOptions options, RowMergeFunction merge) => RocksEngine.Open(options, merge, NullLogger<RocksEngine>.Instance);
 
-    /// <summary>The files as they are now, whether an engine has them open or not: what a process finds that starts after the one that has was killed.</summary>
+    /// <summary>Copies the files, even if an engine has them open. The copy is what a restart after a kill would find.</summary>
     public TemporaryStore Copy()
     {
         var copy = new TemporaryStore();
@@ -27,7 +27,7 @@ internal sealed class TemporaryStore : IAsyncDisposable
         return copy;
     }
 
-    /// <summary>Opening it ends, and says of this file that it is damaged.</summary>
+    /// <summary>Asserts that opening does not hang and reports this file as corrupt.</summary>
     public async Task RefusedAsync(string file)
     {
         var opening = Task.Factory.StartNew(

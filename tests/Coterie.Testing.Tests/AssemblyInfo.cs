@@ -1,2 +1,2 @@
-// CoterieClusterTests changes the directory for temporary files, which is the whole process's.
+// CoterieClusterTests changes the temporary directory, which is process-wide.
 [assembly: Xunit.v3.Parallelization(Mode = Xunit.Sdk.ParallelMode.None)]

@@ -3,7 +3,7 @@ using static Coterie.Testing.Tests.TestCluster;
 
 namespace Coterie.Testing.Tests;
 
-/// <summary>The clock by which values expire.</summary>
+/// <summary>The clock that drives TTL expiry.</summary>
 public sealed class ClockTests
 {
     [Theory]
@@ -63,7 +63,7 @@ public sealed class ClockTests
     }
 
     [Fact]
-    public async Task The_clock_goes_neither_back_nor_beyond_what_the_protocol_counts()
+    public async Task The_clock_cannot_move_back_or_beyond_the_protocols_range()
     {
         await using var cluster = await CoterieCluster.StartAsync(new CoterieClusterOptions { Nodes = 1, InMemory = true }, Cancel);
         Assert.Throws<ArgumentOutOfRangeException>(() => cluster.Clock.Advance(TimeSpan.FromSeconds(-1)));

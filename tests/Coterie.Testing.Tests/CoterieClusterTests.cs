@@ -5,7 +5,7 @@ using static Coterie.Testing.Tests.TestCluster;
 
 namespace Coterie.Testing.Tests;
 
-/// <summary>A cluster inside the test's process, as users start it. After each test nothing of it may be left in the directory for temporary files.</summary>
+/// <summary>An in-process cluster, started as users start it. Each test must leave the temporary directory empty.</summary>
 public sealed class CoterieClusterTests : IDisposable
 {
     private const string TemporaryFiles = "TMPDIR";
@@ -24,7 +24,7 @@ public sealed class CoterieClusterTests : IDisposable
     }
 
     [Fact]
-    public async Task What_is_written_through_one_node_is_read_through_another()
+    public async Task A_write_through_one_node_is_read_through_another()
     {
         await using var cluster = await CoterieCluster.StartAsync(3, Cancel);
         await FillAsync(cluster);
@@ -93,7 +93,7 @@ public sealed class CoterieClusterTests : IDisposable
     }
 
     [Fact]
-    public async Task Clusters_side_by_side_do_not_meet()
+    public async Task Concurrent_clusters_are_isolated()
     {
         var clusters = await Task.WhenAll(Enumerable.Range(0, 4).Select(_ => CoterieCluster.StartAsync(3, Cancel)));
         try
@@ -125,7 +125,7 @@ public sealed class CoterieClusterTests : IDisposable
     }
 
     [Fact]
-    public async Task The_data_centre_is_called_as_in_the_containers_of_Cassandra_unless_data_centres_are_asked_for()
+    public async Task The_default_data_centre_name_matches_Cassandras_containers()
     {
         CoterieClusterOptions[] options = [new() { Nodes = 1 }, new() { Nodes = 1, Datacenters = 1 }, new() { Nodes = 1, Settings = new Dictionary<string, string> { ["Datacenter"] = "east" } }];
         foreach (var (one, name) in options.Zip(["datacenter1", "dc1", "east"]))
@@ -138,7 +138,7 @@ public sealed class CoterieClusterTests : IDisposable
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task Only_the_store_of_production_has_files_and_both_outlive_a_restart(bool inMemory)
+    public async Task Only_the_disk_store_has_files_and_both_stores_survive_a_restart(bool inMemory)
     {
         await using var cluster = await StartFilledAsync(new() { InMemory = inMemory });
         await Task.WhenAll(cluster.Nodes.Select(node => node.KillAsync()));
@@ -150,7 +150,7 @@ public sealed class CoterieClusterTests : IDisposable
     }
 
     [Fact]
-    public async Task A_cluster_removes_what_a_killed_process_has_left_and_nothing_else()
+    public async Task A_cluster_removes_only_directories_left_by_a_killed_process()
     {
         await using var living = await CoterieCluster.StartAsync(1, Cancel);
         var (orphan, foreign) = (_directory.CreateSubdirectory("coterie-testing-orphan"), _directory.CreateSubdirectory("coterie-testing-foreign"));

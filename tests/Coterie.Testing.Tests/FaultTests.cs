@@ -5,13 +5,13 @@ using static Coterie.Testing.Tests.TestCluster;
 
 namespace Coterie.Testing.Tests;
 
-/// <summary>What a test can do to a node.</summary>
+/// <summary>Faults that a test can inject into a node.</summary>
 public sealed class FaultTests
 {
     private const string Coffee = "UPDATE shop.cart SET v = 'coffee' WHERE id = 1";
 
     [Fact]
-    public async Task A_paused_node_answers_nobody_until_it_is_resumed()
+    public async Task A_paused_node_does_not_respond_until_it_is_resumed()
     {
         await using var cluster = await StartFilledAsync();
         await using var client = await CqlClientConnection.ConnectAsync(cluster.ContactPoints[0], Cancel);
@@ -30,7 +30,7 @@ public sealed class FaultTests
     }
 
     [Fact]
-    public async Task A_node_that_is_cut_off_serves_what_it_has_and_catches_up_afterwards()
+    public async Task A_partitioned_node_serves_its_local_data_and_catches_up_afterwards()
     {
         await using var cluster = await StartFilledAsync();
 
@@ -54,14 +54,14 @@ public sealed class FaultTests
         var watch = Stopwatch.StartNew();
         Assert.Equal("tea", await ReadAsync(cluster.Nodes[0], ConsistencyLevel.All));
 
-        // Timers count in whole ticks of the system.
+        // Timers have the resolution of a system tick.
         Assert.InRange(watch.Elapsed, delay - TimeSpan.FromMilliseconds(20), TimeSpan.MaxValue);
     }
 
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task A_node_that_ends_leaves_its_faults_behind(bool isKilled)
+    public async Task Stopping_or_killing_a_node_clears_its_faults(bool isKilled)
     {
         await using var cluster = await StartFilledAsync();
         var node = cluster.Nodes[1];
@@ -78,11 +78,11 @@ public sealed class FaultTests
         Assert.Equal("coffee", await ReadAsync(node, ConsistencyLevel.All));
     }
 
-    /// <summary>Neither hints nor reads bring the row, so the wait has to repair.</summary>
+    /// <summary>Neither hints nor read repair deliver the row, so the wait has to run a repair.</summary>
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task Waiting_for_equal_replicas_brings_what_a_node_has_missed(bool inMemory)
+    public async Task Waiting_for_equal_replicas_repairs_missed_writes(bool inMemory)
     {
         await using var cluster = await StartFilledAsync(new() { InMemory = inMemory, Settings = new Dictionary<string, string> { ["Hints:Window"] = "0s", ["Repair:Enabled"] = "false" } });
         await cluster.Nodes[2].KillAsync();
@@ -97,7 +97,7 @@ public sealed class FaultTests
         Assert.Equal("coffee", await ReadAloneAsync(cluster, cluster.Nodes[2]));
     }
 
-    /// <summary>What the node has itself: the others are killed first.</summary>
+    /// <summary>Reads the node's own data by killing the other nodes first.</summary>
     private static async Task<string?> ReadAloneAsync(CoterieCluster cluster, CoterieClusterNode node)
     {
         await Task.WhenAll(cluster.Nodes.Where(other => other != node).Select(static other => other.KillAsync()));

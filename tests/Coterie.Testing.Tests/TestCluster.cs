@@ -4,7 +4,7 @@ using Coterie.Model.Consistency;
 
 namespace Coterie.Testing.Tests;
 
-/// <summary>A cluster with one row, and how tests read it.</summary>
+/// <summary>Helpers to start a cluster with one row and to read it.</summary>
 internal static class TestCluster
 {
     public const string Select = "SELECT v FROM shop.cart WHERE id = 1";
@@ -26,7 +26,7 @@ internal static class TestCluster
         await cluster.ExecuteAsync("INSERT INTO shop.cart (id, v) VALUES (1, 'tea')", Cancel);
     }
 
-    /// <summary>The first value of the one row; null: there is no row.</summary>
+    /// <summary>Returns the first column of the single row, or null if there is no row.</summary>
     public static async Task<string?> ReadAsync(CoterieClusterNode node, ConsistencyLevel level, string select = Select)
     {
         await using var client = await CqlClientConnection.ConnectAsync(node.ContactPoint, Cancel);

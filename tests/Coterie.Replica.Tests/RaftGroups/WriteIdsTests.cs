@@ -3,7 +3,7 @@ using Coterie.Replica.RaftGroups;
 
 namespace Coterie.Replica.Tests.RaftGroups;
 
-/// <summary>A write that is asked for more than once is done once.</summary>
+/// <summary>A retried write is applied once.</summary>
 public sealed class WriteIdsTests
 {
     private static readonly Guid Id = new(1, 0, 0, new byte[8]);
@@ -12,7 +12,7 @@ public sealed class WriteIdsTests
     private readonly TestGroup _group = new(1);
 
     [Fact]
-    public void Asked_again_before_it_is_committed_it_is_waited_for()
+    public void A_retry_before_the_commit_waits_for_the_first_attempt()
     {
         var leader = _group.Elect();
         var entries = leader.Status.Committed;
@@ -25,7 +25,7 @@ public sealed class WriteIdsTests
     }
 
     [Fact]
-    public void A_later_leader_finds_it_in_its_log()
+    public void A_later_leader_finds_a_retried_write_in_its_log()
     {
         var leader = _group.Elect();
         leader.Write(Mutation, First());
@@ -40,7 +40,7 @@ public sealed class WriteIdsTests
     }
 
     [Fact]
-    public void Who_has_come_since_it_was_asked_for_first_cannot_know_that_it_was_not_done()
+    public void A_member_started_after_the_first_attempt_answers_a_retry_with_Unknown()
     {
         var leader = _group.Elect();
         var again = leader.Write(Mutation, Again());
@@ -49,9 +49,9 @@ public sealed class WriteIdsTests
         Assert.Equal((LeaderVerdict.Unknown, LeaderVerdict.Done), (leader.AnswerTo(again), leader.AnswerTo(first)));
     }
 
-    /// <summary>The rows are as it has made them, and not as they were expected.</summary>
+    /// <summary>On the retry the rows reflect the first attempt, so they no longer match the expectation.</summary>
     [Fact]
-    public void A_comparison_that_is_asked_for_again_is_not_refused_for_what_it_has_changed_itself()
+    public void A_retried_comparison_is_not_refused_because_of_its_own_write()
     {
         var leader = _group.Elect();
         leader.CompareAndSet(TestMember.HashOf(0), Mutation, First());

@@ -3,7 +3,7 @@ using Coterie.Storage.Writer;
 
 namespace Coterie.Replica.Tests.RaftGroups;
 
-/// <summary>Commits each write as it is given.</summary>
+/// <summary>Commits each write synchronously.</summary>
 internal sealed class WriterAtOnce(IStorageEngine engine) : IStorageWriter
 {
     private readonly StorageBatch _batch = new();

@@ -3,7 +3,7 @@ using Coterie.Storage.Merkle;
 
 namespace Coterie.Storage.Tests.Merkle;
 
-/// <summary>The records of leaves, byte by byte as docs/formats.md has them, and read back from these bytes.</summary>
+/// <summary>Leaf records encode to, and decode from, the bytes given in docs/formats.md.</summary>
 public sealed class LeafFormatTests
 {
     private const string Counts = "000000000000000000000000000000AB 0000000000000003 0000000000000384";
@@ -15,7 +15,7 @@ public sealed class LeafFormatTests
     [InlineData("02", DigestForm.Encoding, 2)]
     [InlineData("03", DigestForm.Meaning, 0)]
     [InlineData("04", DigestForm.Meaning, 2)]
-    public void A_clean_leaf(string state, DigestForm form, long tombstones)
+    public void A_clean_leaf_record_round_trips(string state, DigestForm form, long tombstones)
     {
         var tail = tombstones == 0 ? "" : "0000000000000002";
         var leaf = Leaf.Decode(Start, Golden($"{state} {Counts} {tail}", Leaf.Clean(Start, form, 0xAB, 3, 900, tombstones)));
@@ -24,9 +24,9 @@ public sealed class LeafFormatTests
     }
 
     [Fact]
-    public void A_dirty_leaf() => Assert.False(Leaf.Decode(Start, Golden("00", Leaf.Dirty(Start))).IsClean);
+    public void A_dirty_leaf_record_round_trips() => Assert.False(Leaf.Decode(Start, Golden("00", Leaf.Dirty(Start))).IsClean);
 
-    /// <summary>The bytes that were written down, which are those that the leaf puts into its record.</summary>
+    /// <summary>Asserts that the leaf's record equals the golden bytes, and returns them.</summary>
     private static byte[] Golden(string bytes, Leaf leaf)
     {
         var golden = bytes.Replace(" ", "", StringComparison.Ordinal);

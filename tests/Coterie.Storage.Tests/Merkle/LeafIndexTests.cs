@@ -5,13 +5,13 @@ using CsCheck;
 
 namespace Coterie.Storage.Tests.Merkle;
 
-/// <summary>The index against a sorted list.</summary>
+/// <summary>Compares the index with a sorted list as its model.</summary>
 public sealed class LeafIndexTests
 {
     private const uint Table = 7;
 
     [Fact]
-    public void It_finds_what_a_sorted_list_finds_whatever_was_cut_and_joined() => Gen.Int.ForAll(Check, iterations: 60);
+    public void Lookups_match_a_sorted_list_after_any_splits_and_merges() => Gen.Int.ForAll(Check, iterations: 60);
 
     [Fact]
     public void A_table_without_records_is_one_leaf()
@@ -23,7 +23,7 @@ public sealed class LeafIndexTests
     }
 
     [Fact]
-    public void A_table_whose_first_record_is_lost_gets_one_to_be_read()
+    public void A_table_whose_first_record_is_lost_gets_a_dirty_first_leaf()
     {
         var index = new LeafIndex(Table, [Leaf.Clean(Key(5), DigestForm.Encoding, 1, 2, 3)]);
         Assert.Equal(2, index.Count);
@@ -62,7 +62,7 @@ public sealed class LeafIndexTests
             starts.Add(old.Start);
         }
 
-        // Cut anywhere up to the next one; or, with none, joined to the one before.
+        // Split the leaf at random keys before the next leaf. With no start keys, it merges into the previous leaf.
         var from = at == 0 ? 0 : BinaryPrimitives.ReadInt64BigEndian(old.Start.AsSpan(4));
         var to = at + 1 < model.Count ? BinaryPrimitives.ReadInt64BigEndian(model.Keys[at + 1].AsSpan(4)) : 200_000;
         for (var cuts = random.Next(4) == 0 ? random.Next(1_500) : random.Next(3); cuts > 0 && to - from > 1; cuts--)

@@ -21,7 +21,7 @@ public sealed class LeafRestTests
     }
 
     [Fact]
-    public async Task One_that_has_stayed_as_it_was_for_a_minute_is_read_soon_again()
+    public async Task The_backoff_resets_after_a_leaf_is_unchanged_for_a_minute()
     {
         for (var i = 0; i < 4; i++)
         {
@@ -34,7 +34,7 @@ public sealed class LeafRestTests
         Assert.Equal(2, await ReadWhenRestedAsync());
     }
 
-    /// <returns>The periods that it took.</returns>
+    /// <returns>The number of periods waited.</returns>
     private async Task<int> ReadWhenRestedAsync()
     {
         for (var periods = 0; periods < 100; periods++)

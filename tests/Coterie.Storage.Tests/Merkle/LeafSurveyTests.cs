@@ -5,7 +5,7 @@ using Coterie.Storage.Merkle;
 
 namespace Coterie.Storage.Tests.Merkle;
 
-/// <summary>Walks over many leaves, between the steps of which leaves come and go.</summary>
+/// <summary>Walks over many leaves while leaves are added and removed between steps.</summary>
 public sealed class LeafSurveyTests
 {
     private static readonly byte[] First = Start()[..sizeof(uint)];
@@ -46,7 +46,7 @@ public sealed class LeafSurveyTests
     }
 
     [Fact]
-    public void What_lies_partly_outside_of_the_range_is_to_be_read()
+    public void Leaves_partly_outside_the_range_must_be_read()
     {
         Fill(2_000);
         var unread = new List<LeafView>();
@@ -57,7 +57,7 @@ public sealed class LeafSurveyTests
     }
 
     [Fact]
-    public void A_leaf_that_was_joined_with_the_one_before_is_read_from_where_the_walk_was()
+    public void A_leaf_merged_into_its_predecessor_is_read_from_the_walks_position()
     {
         Fill(1_000);
         _betweenSteps = index =>
@@ -73,7 +73,7 @@ public sealed class LeafSurveyTests
     }
 
     [Fact]
-    public void A_leaf_that_is_cut_behind_the_walk_is_added_up_as_it_was_and_before_it_as_it_is()
+    public void A_walk_sees_splits_ahead_of_it_but_not_behind_it()
     {
         Fill(1_000);
         _betweenSteps = index =>

@@ -5,7 +5,7 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Coterie.Storage.Tests.Merkle;
 
-/// <summary>The marks that writes leave, through a real writer.</summary>
+/// <summary>How writes mark leaves dirty, tested through a real writer.</summary>
 public sealed class MerkleLeavesTests
 {
     private readonly MemoryDisk _disk = new();
@@ -24,7 +24,7 @@ public sealed class MerkleLeavesTests
     }
 
     [Fact]
-    public async Task Clean_counts_only_if_nobody_has_written_since_it_was_read()
+    public async Task A_leaf_becomes_clean_only_if_unwritten_since_it_was_read()
     {
         var store = await CleanAsync();
         await store.WriteAsync(15, value: 9);
@@ -38,13 +38,13 @@ public sealed class MerkleLeavesTests
     }
 
     [Fact]
-    public async Task Clean_does_not_count_in_one_batch_with_a_write_to_the_leaf()
+    public async Task A_leaf_does_not_become_clean_in_a_batch_that_writes_to_it()
     {
         var store = await CleanAsync();
         await store.WriteAsync(15, value: 9);
         var read = store.Read(store.View(15));
 
-        // Whether they meet in one batch or not: the write was taken first.
+        // The write is enqueued first, whether or not both land in one batch.
         var write = store.WriteAsync(16, value: 9);
         Assert.False(await store.CleanAsync(read));
         Assert.Equal(WriteResult.Durable, await write);
@@ -53,7 +53,7 @@ public sealed class MerkleLeavesTests
     }
 
     [Fact]
-    public async Task A_disk_that_is_full_takes_its_marks_back_and_the_next_write_marks_again()
+    public async Task A_full_disk_rolls_back_dirty_marks_and_the_next_write_marks_again()
     {
         var store = await CleanAsync();
         _disk.NoSpace = true;
@@ -68,7 +68,7 @@ public sealed class MerkleLeavesTests
     }
 
     [Fact]
-    public async Task A_disk_that_is_full_leaves_a_leaf_that_was_read_dirty()
+    public async Task A_rehashed_leaf_stays_dirty_when_the_disk_is_full()
     {
         var store = await CleanAsync();
         await store.WriteAsync(15, value: 9);
@@ -81,7 +81,7 @@ public sealed class MerkleLeavesTests
     }
 
     [Fact]
-    public async Task After_a_stop_all_is_as_it_was()
+    public async Task Leaf_states_survive_a_clean_restart()
     {
         var store = await CleanAsync();
         await store.WriteAsync(15, value: 9);
@@ -97,7 +97,7 @@ public sealed class MerkleLeavesTests
     }
 
     [Fact]
-    public async Task A_damaged_record_is_counted_and_read_anew()
+    public async Task A_damaged_record_is_counted_and_its_leaf_is_reread()
     {
         var store = await CleanAsync();
         await store.Writer.StopAsync();
@@ -126,7 +126,7 @@ public sealed class MerkleLeavesTests
     }
 
     [Fact]
-    public async Task Damaged_rows_do_not_keep_it_from_starting()
+    public async Task Damaged_rows_do_not_prevent_loading_the_leaves()
     {
         var store = await CleanAsync();
         await store.Writer.StopAsync();
@@ -140,7 +140,7 @@ public sealed class MerkleLeavesTests
     [InlineData(2)]
     [InlineData(3)]
     [InlineData(4)]
-    public async Task Whenever_it_crashes_a_record_that_says_clean_has_the_hash_of_what_is_on_disk(int seed)
+    public async Task After_any_crash_a_clean_record_matches_the_rows_on_disk(int seed)
     {
         var random = new Random(seed);
         var time = new FakeTimeProvider();
@@ -159,7 +159,7 @@ public sealed class MerkleLeavesTests
                 }
             }
 
-            // What is still under way is lost from somewhere on, or not.
+            // The crash loses a random suffix of the writes in flight, possibly none.
             _disk.Crash(random);
             clean += TreeStore.AssertRecordsAreTrue(new MemoryEngine(_disk, time, static () => TimeSpan.Zero, Contracts.ByteSetJoin.Merge));
         }
@@ -170,7 +170,7 @@ public sealed class MerkleLeavesTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task Rows_of_another_replica_cut_leaves_as_they_come_and_those_of_clients_do_not(bool isSettled)
+    public async Task Rows_from_another_replica_split_leaves_on_arrival_but_client_writes_do_not(bool isSettled)
     {
         var store = new TreeStore(_disk);
         for (var number = 0; number <= TreeStore.Starts[^1]; number++)

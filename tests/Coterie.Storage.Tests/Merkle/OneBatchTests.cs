@@ -5,7 +5,7 @@ using Coterie.Storage.Writer;
 
 namespace Coterie.Storage.Tests.Merkle;
 
-/// <summary>A leaf that was read and a write that was worked out from it, as a sweep is, in one and the same batch.</summary>
+/// <summary>One batch holds both a rehashed leaf and a write computed from that leaf, such as a sweep.</summary>
 public sealed class OneBatchTests
 {
     private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(30);
@@ -17,7 +17,7 @@ public sealed class OneBatchTests
     [InlineData(true, new[] { 10 })]
     [InlineData(false, new[] { 10 })]
     [InlineData(true, new[] { 4, 10, 14 })]
-    public async Task A_leaf_of_which_rows_go_is_not_clean_whichever_comes_first(bool readFirst, int[] cuts)
+    public async Task Removing_rows_dirties_the_leaf_in_either_order(bool readFirst, int[] cuts)
     {
         var store = new TreeStore(_disk);
         await FillAsync(store);
@@ -29,7 +29,7 @@ public sealed class OneBatchTests
         Assert.Equal(WriteResult.Durable, await removal.Done.WaitAsync(MaxWait));
         Assert.Equal(readFirst, read.WasUnchanged);
 
-        // The other way round nothing is put in its place: it stays one leaf.
+        // If the removal comes first, the leaf is not replaced and so is not split.
         var leaves = readFirst ? cuts.Length + 1 : 1;
         Assert.Equal((leaves, leaves), (store.Described.Leaves, store.Described.Dirty));
         await AssertTrueAsync(store);
@@ -38,7 +38,7 @@ public sealed class OneBatchTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task A_leaf_that_is_cut_by_a_row_of_another_replica_is_not_clean_whichever_comes_first(bool readFirst)
+    public async Task A_split_by_another_replicas_row_dirties_the_leaf_in_either_order(bool readFirst)
     {
         var store = new TreeStore(_disk);
         await FillAsync(store);
@@ -53,7 +53,7 @@ public sealed class OneBatchTests
     }
 
     [Fact]
-    public async Task A_leaf_that_was_removed_as_empty_comes_back_for_what_is_written_to_it()
+    public async Task A_leaf_removed_as_empty_is_restored_by_a_write_to_it()
     {
         var store = new TreeStore(_disk);
         await FillAsync(store);
@@ -70,7 +70,7 @@ public sealed class OneBatchTests
     }
 
     [Fact]
-    public async Task A_range_that_goes_marks_all_that_was_put_in_its_place()
+    public async Task A_range_removal_dirties_all_replacement_leaves()
     {
         var store = new TreeStore(_disk);
         await FillAsync(store);
@@ -85,7 +85,7 @@ public sealed class OneBatchTests
     }
 
     [Fact]
-    public async Task A_disk_that_is_full_leaves_the_leaf_as_it_was()
+    public async Task A_full_disk_leaves_the_leaf_unchanged()
     {
         var store = new TreeStore(_disk);
         await FillAsync(store);
@@ -101,14 +101,14 @@ public sealed class OneBatchTests
     }
 
     [Fact]
-    public async Task A_leaf_stays_clean_if_who_removes_its_rows_knows_its_hash()
+    public async Task A_removal_that_supplies_the_new_hash_keeps_the_leaf_clean()
     {
         var store = await CleanAsync();
         await TogetherAsync(store, new Removal(store, TreeStore.Key(5), TreeStore.Key(6)) { KnowsHash = true });
         Assert.Equal(new TableLeaves(2, 0, 18), store.Described);
         Assert.Equal(2, TreeStore.AssertRecordsAreTrue(store.Engine));
 
-        // And the next write marks it.
+        // The next write marks the leaf dirty.
         await store.WriteAsync(5, value: 9);
         Assert.Equal(1, store.Described.Dirty);
         await AssertTrueAsync(store);
@@ -117,7 +117,7 @@ public sealed class OneBatchTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task Not_if_another_removes_rows_of_it_at_the_same_time(bool otherKnows)
+    public async Task Concurrent_removals_dirty_the_leaf_despite_a_supplied_hash(bool otherKnows)
     {
         var store = await CleanAsync();
         await TogetherAsync(
@@ -129,7 +129,7 @@ public sealed class OneBatchTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task Nor_if_the_leaf_was_cut_or_written_to(bool isCut)
+    public async Task A_supplied_hash_is_ignored_if_the_leaf_was_split_or_written_to(bool isCut)
     {
         var store = await CleanAsync();
         var removal = new Removal(store, TreeStore.Key(5)) { KnowsHash = true };
@@ -149,7 +149,7 @@ public sealed class OneBatchTests
     }
 
     [Fact]
-    public async Task What_was_read_before_rows_went_does_not_take_the_leafs_place()
+    public async Task A_hash_read_before_a_removal_does_not_replace_the_leaf()
     {
         var store = await CleanAsync();
         var before = store.Read(First(store));
@@ -163,7 +163,7 @@ public sealed class OneBatchTests
     }
 
     [Fact]
-    public async Task A_disk_that_is_full_leaves_the_hash_that_the_leaf_had()
+    public async Task A_full_disk_keeps_the_leafs_old_hash()
     {
         var store = await CleanAsync();
         _disk.NoSpace = true;
@@ -205,7 +205,7 @@ public sealed class OneBatchTests
         await gate.Done.WaitAsync(MaxWait);
     }
 
-    /// <summary>Now, and when everything has been read: on disk, and in memory as after a restart.</summary>
+    /// <summary>Asserts that the leaves are correct now and after all are rehashed: on disk, and in memory as after a restart.</summary>
     private async Task AssertTrueAsync(TreeStore store)
     {
         TreeStore.AssertRecordsAreTrue(store.Engine);
@@ -224,7 +224,7 @@ public sealed class OneBatchTests
         Assert.Equal(store.Described, new TreeStore(_disk).Described);
     }
 
-    /// <summary>Filled into a batch, it has the others follow it there: the loop drains the queue before it commits.</summary>
+    /// <summary>Enqueues other writes while it is appended. They join its batch, because the writer drains the queue before it commits.</summary>
     private sealed class Gate(Action open) : IPendingWrite
     {
         private readonly TaskCompletionSource _done = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -238,13 +238,13 @@ public sealed class OneBatchTests
         public void Completed(WriteResult result) => _done.SetResult();
     }
 
-    /// <summary>Removes rows whether anybody has written since or not, as a sweep that has looked again.</summary>
+    /// <summary>Removes rows even if the leaf has changed since, like a sweep that has rechecked them.</summary>
     private sealed class Removal(TreeStore store, params byte[][] keys)
         : OptimisticWrite(store.Leaves, store.Leaves.Survey.BasisOf(keys[0], [.. keys[^1], 0]))
     {
         public bool IsRange { get; init; }
 
-        /// <summary>All rows are as they were first written, and lie in one leaf.</summary>
+        /// <summary>Whether the removal supplies the new hash. Requires that all rows are unmodified and in one leaf.</summary>
         public bool KnowsHash { get; init; }
 
         public override int Bytes => 64;

@@ -11,7 +11,7 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Coterie.Storage.Tests.Merkle;
 
-/// <summary>A store with its writer and its leaves, as one process has them; the disk outlives it.</summary>
+/// <summary>One process's store, writer and leaves. The disk outlives it.</summary>
 internal sealed class TreeStore
 {
     public const uint Table = 7;
@@ -44,10 +44,10 @@ internal sealed class TreeStore
         return key;
     }
 
-    /// <summary>The first numbers whose keys start a leaf wherever they are.</summary>
+    /// <summary>The first numbers whose keys are leaf boundaries.</summary>
     public static IReadOnlyList<int> Starts { get; } = [.. Enumerable.Range(0, int.MaxValue).Where(static number => EntryHash.StartsLeaf(EntryHash.OfKey(Key(number)))).Take(5)];
 
-    /// <param name="isSettled">It comes from another replica, which has had it for long.</param>
+    /// <param name="isSettled">True for an old row that comes from another replica.</param>
     public async Task<WriteResult> WriteAsync(int number, byte value = 1, bool isSettled = false)
     {
         var write = new RowWrite(Key(number), value, isSettled);
@@ -64,7 +64,7 @@ internal sealed class TreeStore
         return views;
     }
 
-    /// <summary>Reads the leaf as it is now, for a write that says "clean"; cut at the given keys.</summary>
+    /// <summary>Hashes the leaf, split at the given keys, and returns the write that marks it clean.</summary>
     public CleanWrite Read(in LeafView view, params int[] cuts)
     {
         var leaves = new KeyRange(view.Start, view.End).CutAt([.. cuts.Select(Key)]).Select(range =>
@@ -87,8 +87,8 @@ internal sealed class TreeStore
         return Engine.Get(StorageArea.Trees, start, record, cachedOnly: false) == GetResult.Found ? record.WrittenSpan.ToArray() : null;
     }
 
-    /// <summary>What must hold on disk at any time: a record that says "clean" has the hash of the entries from its start to the next one's.</summary>
-    /// <returns>Clean records.</returns>
+    /// <summary>Asserts the disk invariant: a clean record has the hash of the entries from its start key to the next record's.</summary>
+    /// <returns>The number of clean records.</returns>
     public static int AssertRecordsAreTrue(IStorageEngine engine)
     {
         var records = new List<(byte[] Start, byte[] Record)>();
@@ -160,7 +160,7 @@ internal sealed class TreeStore
     }
 }
 
-/// <summary>Puts leaves that were read in the place of one, if nobody has written to it since.</summary>
+/// <summary>Replaces a leaf with rehashed leaves, unless it has been written to since.</summary>
 internal sealed class CleanWrite(MerkleLeaves leaves, LeafView view, IReadOnlyList<Leaf> read)
     : OptimisticWrite(leaves, new LeafBasis([(view.Leaf, view.LastBatch)]))
 {
