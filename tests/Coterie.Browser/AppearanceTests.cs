@@ -29,7 +29,7 @@ public sealed class AppearanceTests(ConsoleInBrowser console)
 
     [Theory]
     [MemberData(nameof(Views))]
-    public async Task Nothing_is_cut_off_or_lies_on_another_and_everything_is_accessible_in_both_themes(string name, string query, int width)
+    public async Task Nothing_is_clipped_or_overlaps_and_everything_is_accessible_in_both_themes(string name, string query, int width)
     {
         await using var page = await console.OpenAsync(query, width);
         await PageChecks.AreRightInBothThemesAsync(page, name, width);
@@ -37,7 +37,7 @@ public sealed class AppearanceTests(ConsoleInBrowser console)
     }
 
     [Fact]
-    public async Task The_theme_that_was_chosen_stays_from_the_first_paint_on()
+    public async Task The_chosen_theme_applies_from_the_first_paint()
     {
         await using var page = await console.OpenAsync();
         var light = await BackgroundAsync(page);

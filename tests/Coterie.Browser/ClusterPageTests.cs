@@ -70,7 +70,7 @@ public sealed class ClusterPageTests(ConsoleInBrowser console)
     }
 
     [Fact]
-    public async Task Who_sees_whom_fits_on_a_phone_while_a_node_is_down()
+    public async Task The_liveness_matrix_fits_on_a_phone_while_a_node_is_down()
     {
         await using var page = await console.OpenAsync("cluster", ConsoleInBrowser.PhoneWidth);
         await Expect(page.Page.Locator(".sentence")).ToHaveTextAsync(Calm);

@@ -40,7 +40,7 @@ public sealed class LabPageTests : IAsyncLifetime
     [Theory]
     [InlineData("Pause", "paused", "Resume")]
     [InlineData("Cut off", "cut off", "Join")]
-    public async Task While_the_leader_is_away_the_leader_based_line_pauses_and_the_leaderless_one_goes_on(string take, string taken, string bringBack)
+    public async Task Losing_the_leader_pauses_leader_based_writes_but_not_leaderless_ones(string take, string taken, string bringBack)
     {
         await using var page = await OpenWritingAsync();
         await Expect(page.Page.Locator(".stream.r .gap.counting")).ToHaveCountAsync(0);
@@ -100,7 +100,7 @@ public sealed class LabPageTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task It_looks_right_before_anything_has_run_and_while_a_node_is_away()
+    public async Task The_page_looks_right_when_idle_and_while_a_node_is_down()
     {
         foreach (var width in PageChecks.Widths)
         {
@@ -124,7 +124,7 @@ public sealed class LabPageTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Whoever_looks_first_is_not_told_that_running_nodes_are_coming_up()
+    public async Task The_first_request_does_not_report_running_nodes_as_starting()
     {
         await using var page = await _console.OpenAsync("cluster");
         await Expect(page.Page.Locator(".opinion.up")).ToHaveCountAsync(9);

@@ -14,7 +14,7 @@ public sealed class LoginTests : IAsyncLifetime
     public ValueTask DisposeAsync() => _console.DisposeAsync();
 
     [Fact]
-    public async Task Who_logs_in_may_do_what_the_role_may_until_it_is_over()
+    public async Task A_session_has_its_roles_permissions_until_it_ends()
     {
         var (root, password) = _console.FirstRole;
         await using var page = await _console.NewPageAsync();

@@ -24,7 +24,7 @@ public sealed class QueryPageTests(ConsoleInBrowser console)
         """;
 
     [Fact]
-    public async Task A_statement_is_completed_by_keyboard_run_by_keyboard_and_the_vote_of_all_replicas_is_drawn()
+    public async Task A_statement_is_completed_and_run_by_keyboard_and_the_replica_report_is_drawn()
     {
         await using var page = await OpenAsync(console, "completed");
         await ClearAsync(page);
@@ -54,7 +54,7 @@ public sealed class QueryPageTests(ConsoleInBrowser console)
     [Theory]
     [InlineData(ConsoleInBrowser.LaptopWidth)]
     [InlineData(ConsoleInBrowser.PhoneWidth)]
-    public async Task Suggestions_move_nothing_and_the_chosen_one_is_in_sight(int width)
+    public async Task Suggestions_do_not_shift_the_layout_and_the_selected_one_is_visible(int width)
     {
         await using var page = await console.OpenAsync("query", width);
         await ClearAsync(page);
@@ -71,7 +71,7 @@ public sealed class QueryPageTests(ConsoleInBrowser console)
     }
 
     [Fact]
-    public async Task The_answer_is_turned_page_by_page_by_keyboard()
+    public async Task Results_are_paged_by_keyboard()
     {
         await using var page = await OpenAsync(console, "paged");
         await page.Page.Locator("#page-size").SelectOptionAsync("10");
@@ -93,7 +93,7 @@ public sealed class QueryPageTests(ConsoleInBrowser console)
     }
 
     [Fact]
-    public async Task A_syntax_error_is_shown_with_its_place_and_the_statement_can_be_mended()
+    public async Task A_syntax_error_is_shown_with_its_position_and_the_statement_can_be_fixed()
     {
         await using var page = await console.OpenAsync("query");
         await RunAsync(page, "SELECT key\nFRM system.local");
@@ -106,7 +106,7 @@ public sealed class QueryPageTests(ConsoleInBrowser console)
     }
 
     [Fact]
-    public async Task A_node_that_dies_while_it_is_asked_is_told_and_the_next_answers()
+    public async Task A_node_that_dies_during_a_query_is_reported_and_the_next_node_answers()
     {
         await using var own = new ConsoleInBrowser { HasLongTimeouts = true };
         await own.InitializeAsync();
@@ -138,7 +138,7 @@ public sealed class QueryPageTests(ConsoleInBrowser console)
     [InlineData(ConsoleInBrowser.LaptopWidth)]
     [InlineData(ConsoleInBrowser.TabletWidth)]
     [InlineData(ConsoleInBrowser.PhoneWidth)]
-    public async Task It_looks_right_with_an_answer_with_suggestions_and_with_an_error(int width)
+    public async Task The_page_looks_right_with_results_suggestions_and_an_error(int width)
     {
         await using var page = await OpenAsync(console, "looks", width);
         await page.Page.Locator("#page-size").SelectOptionAsync("10");

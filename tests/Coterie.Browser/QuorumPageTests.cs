@@ -74,7 +74,7 @@ public sealed class QuorumPageTests(ConsoleInBrowser console)
     }
 
     [Fact]
-    public async Task A_link_opens_what_it_was_copied_from()
+    public async Task A_copied_link_restores_the_settings()
     {
         await using var page = await console.OpenAsync();
         await page.Page.GetByRole(AriaRole.Button, new() { Name = "Two data centres" }).ClickAsync();
@@ -95,7 +95,7 @@ public sealed class QuorumPageTests(ConsoleInBrowser console)
     }
 
     [Fact]
-    public async Task A_link_with_nonsense_says_so_and_the_page_lives()
+    public async Task An_invalid_link_shows_errors_and_the_page_still_works()
     {
         await using var page = await console.OpenAsync("?n=3&r=9&w=0&model=%3Cimg%20src=x%20onerror=alert(1)%3E");
         await Expect(page.Page.GetByRole(AriaRole.Alert)).ToContainTextAsync("R must be from 1 to 3");

@@ -9,7 +9,7 @@ public sealed class RepairPageTests(ConsoleInBrowser console)
 {
 
     [Fact]
-    public async Task A_difference_is_descended_to_its_row_by_keyboard_and_repaired()
+    public async Task A_difference_is_traced_to_its_row_by_keyboard_and_repaired()
     {
         await using var page = await OpenAsync(ConsoleInBrowser.LaptopWidth, ColorScheme.Light);
         await DivergeAsync(page, "#diverge-trees");
@@ -39,7 +39,7 @@ public sealed class RepairPageTests(ConsoleInBrowser console)
     }
 
     [Fact]
-    public async Task A_read_finds_the_stale_replicas_and_mends_them()
+    public async Task A_read_finds_the_stale_replicas_and_repairs_them()
     {
         await using var page = await OpenAsync(ConsoleInBrowser.PhoneWidth, ColorScheme.Dark);
         await DivergeAsync(page, "#diverge-read");
@@ -68,7 +68,7 @@ public sealed class RepairPageTests(ConsoleInBrowser console)
     [InlineData(ConsoleInBrowser.PhoneWidth, ColorScheme.Light)]
     [InlineData(ConsoleInBrowser.TabletWidth, ColorScheme.Light)]
     [InlineData(ConsoleInBrowser.LaptopWidth, ColorScheme.Dark)]
-    public async Task Two_equal_trees_look_well(int width, ColorScheme scheme)
+    public async Task Two_equal_trees_look_right(int width, ColorScheme scheme)
     {
         await using var page = await OpenAsync(width, scheme);
         await DivergeAsync(page, "#diverge-read");

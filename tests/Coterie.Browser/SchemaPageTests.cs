@@ -16,7 +16,7 @@ public sealed class SchemaPageTests(ConsoleInBrowser console)
         """;
 
     [Fact]
-    public async Task A_table_is_found_and_shown_and_its_CQL_makes_it_again()
+    public async Task A_table_is_found_and_shown_and_its_CQL_recreates_it()
     {
         await using var page = await console.OpenAsync("schema");
         await Expect(page.Page.Locator("[data-keyspace=system_schema]")).ToBeVisibleAsync();

@@ -52,7 +52,7 @@ public sealed class StoryTests(ConsoleInBrowser console)
         """;
 
     [Fact]
-    public async Task With_one_and_one_the_read_returns_tea_and_with_other_luck_coffee()
+    public async Task With_R_and_W_of_one_a_read_is_stale_or_fresh_by_chance()
     {
         await using var page = await console.OpenAsync("?w=1&r=1");
         await Expect(page.Page.Locator(".story-copy")).ToHaveTextAsync(["tea", "tea", "tea"]);
@@ -104,7 +104,7 @@ public sealed class StoryTests(ConsoleInBrowser console)
     }
 
     [Fact]
-    public async Task It_plays_by_itself_and_more_slowly_in_slow_motion_but_not_where_less_motion_is_asked_for()
+    public async Task The_story_autoplays_at_normal_or_slow_speed_unless_reduced_motion_is_preferred()
     {
         using var directory = new TemporaryDirectory();
         await using var page = await OpenFileAsync(directory, ConsoleInBrowser.LaptopWidth);

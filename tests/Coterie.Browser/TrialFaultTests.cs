@@ -13,7 +13,7 @@ public sealed class TrialFaultTests : IAsyncLifetime
     public ValueTask DisposeAsync() => _console.DisposeAsync();
 
     [Fact]
-    public async Task A_trial_goes_on_when_a_node_dies_and_says_what_that_cost()
+    public async Task A_trial_continues_when_a_node_dies_and_reports_the_impact()
     {
         await using var page = await _console.OpenAsync();
         await page.Page.Locator("#trials").SelectOptionAsync("5000");

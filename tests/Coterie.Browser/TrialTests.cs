@@ -67,7 +67,7 @@ public sealed class TrialTests(ConsoleInBrowser console)
     [Theory]
     [InlineData("?n=5", "N is 5 in dc1, which has 3 nodes. Each copy needs its own node, so N can be at most 3 here.")]
     [InlineData("?n=3,3", "The setting has copies in data centre dc2, but this cluster has dc1 (3 nodes), so it cannot be tried here.")]
-    public async Task What_this_cluster_cannot_try_is_said(string query, string why)
+    public async Task A_trial_that_the_cluster_cannot_run_is_refused_with_a_reason(string query, string why)
     {
         await using var page = await console.OpenAsync(query);
         await page.Page.Locator("#trial-start").ClickAsync();

@@ -5,7 +5,7 @@ namespace Coterie.Campaigns.Tests;
 public sealed class CampaignOptionsTests
 {
     [Fact]
-    public void Everything_that_can_be_said_is_understood()
+    public void All_options_are_parsed()
     {
         var options = CampaignOptions.Parse(
             ["--seeds", "5-17", "--workload", "rows,schema", "--hours", "0.5", "--parallel", "3", "--crash-images", "9", "--json"], out var problem);
@@ -35,7 +35,7 @@ public sealed class CampaignOptionsTests
     [InlineData("--parallel", "0")]
     [InlineData("--crash-images", "-5")]
     [InlineData("--what", "1")]
-    public void What_is_not_understood_is_refused_with_its_name(string name, string value)
+    public void An_invalid_option_is_refused_and_named(string name, string value)
     {
         Assert.Null(CampaignOptions.Parse([name, value], out var problem));
         Assert.Contains($"{name} {value}", problem, StringComparison.Ordinal);

@@ -10,7 +10,7 @@ namespace Coterie.Campaigns.Tests;
 public sealed class CrashImageTests
 {
     [Fact]
-    public async Task Of_every_image_all_that_was_acknowledged_is_there_or_the_damaged_file_is_named()
+    public async Task Every_image_has_all_acknowledged_writes_or_names_the_damaged_file()
     {
         var (output, progress) = (new StringWriter(), new StringWriter());
         var options = CampaignOptions.Parse(["--crash-images", "300", "--json"], out _)!;
@@ -28,7 +28,7 @@ public sealed class CrashImageTests
 
     [Fact]
     [Integration]
-    public async Task A_scrub_that_says_nothing_is_found()
+    public async Task A_scrub_that_misses_damage_is_detected()
     {
         var output = new StringWriter();
         var options = CampaignOptions.Parse(["--crash-images", "200", "--json"], out _)!;
@@ -62,7 +62,7 @@ public sealed class CrashImageTests
     [InlineData(StorageArea.Data)]
     [InlineData(StorageArea.Hints)]
     [InlineData(StorageArea.Trees)]
-    public async Task A_batch_of_which_a_part_is_missing_or_too_much_is_found(StorageArea area)
+    public async Task Missing_or_extra_data_in_a_batch_is_detected(StorageArea area)
     {
         var store = await StoreWith(Enumerable.Range(0, 40));
         var batch = new StorageBatch();

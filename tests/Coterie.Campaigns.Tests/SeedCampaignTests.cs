@@ -7,7 +7,7 @@ namespace Coterie.Campaigns.Tests;
 public sealed class SeedCampaignTests
 {
     [Fact]
-    public void A_campaign_sums_up_what_was_done()
+    public void A_campaign_summarizes_its_runs()
     {
         var (status, summary) = Run("--workload", "registers,schema", "--seeds", "1-2", "--json", "--parallel", "1");
         Assert.Equal(0, status);
@@ -42,7 +42,7 @@ public sealed class SeedCampaignTests
 
     [Fact]
     [Integration]
-    public void A_failure_is_told_in_words_with_the_command_that_repeats_it()
+    public void A_failure_is_reported_as_text_with_the_command_that_reproduces_it()
     {
         // Do not hard-code the failing seed: it changes with the product code.
         var (_, summary) = Run("--workload", RunCatalog.Canary, "--seeds", "1-10", "--json", "--parallel", "2");

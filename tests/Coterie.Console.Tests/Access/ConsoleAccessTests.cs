@@ -68,7 +68,7 @@ public sealed class ConsoleAccessTests(GuardedNode guarded) : IClassFixture<Guar
     }
 
     [Fact]
-    public async Task Each_path_of_the_API_answers_whom_it_should()
+    public async Task Each_API_path_admits_the_right_roles()
     {
         var (_, document, _) = await SendAsync("GET", "/api/openapi.json", GuardedNode.Credentials("ann"));
         var described = JsonNode.Parse(document)!["paths"]!.AsObject().SelectMany(static path => path.Value!.AsObject().Select(method => $"{method.Key.ToUpperInvariant()} {path.Key}"));
@@ -100,7 +100,7 @@ public sealed class ConsoleAccessTests(GuardedNode guarded) : IClassFixture<Guar
     [InlineData("https://elsewhere.example/", "/")]
     [InlineData("/é", "/")]
     [InlineData("", "/")]
-    public async Task A_browser_logs_in_and_goes_where_it_wanted_if_that_is_here(string wanted, string sent)
+    public async Task Login_redirects_to_the_requested_page_only_if_it_is_local(string wanted, string sent)
     {
         var (status, _, away) = await SendAsync("GET", "/cluster?x=1");
         Assert.Equal((HttpStatusCode.Redirect, "/login?next=%2Fcluster%3Fx%3D1"), (status, away.Location?.OriginalString));
@@ -110,7 +110,7 @@ public sealed class ConsoleAccessTests(GuardedNode guarded) : IClassFixture<Guar
     }
 
     [Fact]
-    public async Task Another_password_is_told_on_the_page_and_gives_no_session()
+    public async Task A_wrong_password_shows_an_error_and_gives_no_session()
     {
         var (status, page, headers) = await LogInAsync("ben", "another", "");
         Assert.Equal(HttpStatusCode.Unauthorized, status);
@@ -119,7 +119,7 @@ public sealed class ConsoleAccessTests(GuardedNode guarded) : IClassFixture<Guar
     }
 
     [Fact]
-    public async Task Who_logs_out_is_out()
+    public async Task Logging_out_ends_the_session()
     {
         var cookie = CookieOf((await LogInAsync("ben", GuardedNode.Credentials("ben").Password, "")).Headers);
         Assert.Equal(HttpStatusCode.Redirect, (await SendAsync("POST", "/logout", cookie: cookie)).Status);
@@ -127,7 +127,7 @@ public sealed class ConsoleAccessTests(GuardedNode guarded) : IClassFixture<Guar
     }
 
     [Fact]
-    public async Task Who_is_out_already_may_log_out_again()
+    public async Task Logging_out_without_a_session_redirects_to_login()
     {
         var (status, _, headers) = await SendAsync("POST", "/logout");
         Assert.Equal((HttpStatusCode.Redirect, "/login"), (status, headers.Location?.OriginalString));
@@ -135,7 +135,7 @@ public sealed class ConsoleAccessTests(GuardedNode guarded) : IClassFixture<Guar
 
     /// <summary>The credentials may be right, so the user must not be led to try others.</summary>
     [Fact]
-    public async Task While_no_node_answers_nobody_is_told_that_the_password_is_wrong()
+    public async Task An_unreachable_cluster_is_not_reported_as_a_wrong_password()
     {
         await using var alone = await ConsoleServer.StartAsync(
             new IPEndPoint(IPAddress.Loopback, 0), new ConsoleCluster([]) { NeedsLogin = true }, _time, NullLoggerFactory.Instance, lab: null, Cancel);
@@ -147,7 +147,7 @@ public sealed class ConsoleAccessTests(GuardedNode guarded) : IClassFixture<Guar
     }
 
     [Fact]
-    public async Task Who_comes_by_a_link_too_long_to_be_kept_can_log_in_all_the_same()
+    public async Task An_overlong_link_redirects_to_login_without_a_return_address()
     {
         var (_, _, headers) = await SendAsync("GET", $"/?{new string('&', 2_000)}");
         Assert.Equal("/login", headers.Location?.OriginalString);
@@ -174,7 +174,7 @@ public sealed class ConsoleAccessTests(GuardedNode guarded) : IClassFixture<Guar
     }
 
     [Fact]
-    public async Task A_session_ends_when_its_role_is_dropped_and_another_of_the_name_does_not_get_it()
+    public async Task A_session_ends_when_its_role_is_dropped_even_if_the_role_is_recreated()
     {
         await using var root = await CqlClientConnection.ConnectAsync(new CqlServer(guarded.Cql) { Credentials = GuardedNode.Credentials("root") }, Cancel);
         await root.QueryAsync("CREATE ROLE eve WITH LOGIN = true AND PASSWORD = 'eve'", ConsistencyLevel.Quorum, Cancel);
@@ -189,7 +189,7 @@ public sealed class ConsoleAccessTests(GuardedNode guarded) : IClassFixture<Guar
 
     /// <summary>Otherwise a client that disconnects once a minute would keep its session for the maximum lifetime.</summary>
     [Fact]
-    public async Task Who_hangs_up_while_a_node_is_asked_gets_no_more_time()
+    public async Task Disconnecting_during_a_role_check_does_not_extend_the_session()
     {
         await using var root = await CqlClientConnection.ConnectAsync(new CqlServer(guarded.Cql) { Credentials = GuardedNode.Credentials("root") }, Cancel);
         await root.QueryAsync("CREATE ROLE dan WITH LOGIN = true AND PASSWORD = 'dan'", ConsistencyLevel.Quorum, Cancel);

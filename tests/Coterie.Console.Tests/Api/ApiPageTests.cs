@@ -20,7 +20,7 @@ public sealed class ApiPageTests : BunitContext
     }
 
     [Fact]
-    public async Task Every_route_of_the_document_is_there_and_all_but_the_reading_ones_say_that_they_write()
+    public async Task Every_documented_route_is_listed_and_all_but_GET_are_marked_as_writing()
     {
         var document = await DescribeAsync();
         var page = Render<ApiPage>();
@@ -33,7 +33,7 @@ public sealed class ApiPageTests : BunitContext
     }
 
     [Fact]
-    public async Task The_curl_line_and_the_button_ask_what_was_filled_in()
+    public async Task The_curl_line_and_the_button_use_the_entered_parameters()
     {
         await DescribeAsync();
         JSInterop.SetupVoid("import", static _ => true).SetVoidResult();

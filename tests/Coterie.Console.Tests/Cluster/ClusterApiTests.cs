@@ -27,7 +27,7 @@ public sealed class ClusterApiTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task The_API_answers_as_its_document_says_with_a_dead_node_in_it()
+    public async Task The_API_matches_its_OpenAPI_document_with_a_dead_node()
     {
         var cluster = await GetAsync("/api/cluster");
 
@@ -41,7 +41,7 @@ public sealed class ClusterApiTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Metrics_stand_side_by_side()
+    public async Task Metrics_are_listed_per_node()
     {
         var metrics = await GetAsync("/api/metrics?filter=cql");
         var line = metrics["families"]![0]!["lines"]![0]!;
@@ -52,7 +52,7 @@ public sealed class ClusterApiTests : IAsyncLifetime
     [Theory]
     [InlineData("?filter={long}")]
     [InlineData("?fliter=x")]
-    public async Task A_question_that_makes_no_sense_gets_its_reason(string query)
+    public async Task An_invalid_query_is_refused_with_a_reason(string query)
     {
         using var answer = await _console.Client.GetAsync(_console.Address($"/api/metrics{query.Replace("{long}", new string('x', 201), StringComparison.Ordinal)}"), Cancel);
         Assert.Equal(HttpStatusCode.BadRequest, answer.StatusCode);

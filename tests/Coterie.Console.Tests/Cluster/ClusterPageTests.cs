@@ -26,7 +26,7 @@ public sealed class ClusterPageTests : BunitContext
         Show(FakeSnapshots.Of(FakeSnapshots.Answer(1), FakeSnapshots.Answer(2) with { Status = FakeSnapshots.Status(2) with { Disk = "full" } }, FakeSnapshots.Answer(3))).Find(".sentence").TextContent);
 
     [Fact]
-    public void Three_nodes_that_are_well_are_drawn_with_their_shares_and_what_they_think_of_each_other()
+    public void Three_healthy_nodes_are_drawn_with_their_ownership_and_views_of_each_other()
     {
         var page = Show(FakeSnapshots.Calm());
 
@@ -63,7 +63,7 @@ public sealed class ClusterPageTests : BunitContext
     }
 
     [Fact]
-    public void Without_any_node_and_with_none_that_answers_the_page_says_so()
+    public void The_page_reports_when_there_are_no_nodes_or_none_answers()
     {
         var page = Render<ClusterPage>();
         Assert.Equal("Asking the nodes…", page.Find("[role=status]").TextContent);
@@ -78,7 +78,7 @@ public sealed class ClusterPageTests : BunitContext
     }
 
     [Fact]
-    public void Of_ten_thousand_tables_the_worst_are_listed_and_the_rest_counted()
+    public void The_worst_of_ten_thousand_tables_are_listed_and_the_rest_counted()
     {
         var one = FakeSnapshots.Answer(1);
         var tables = Enumerable.Range(0, 10_000).Select(static i => new TableReport("k", $"t{i}", [new PairReport(FakeSnapshots.Id(2), i == 77 ? null : i, null)])).ToList();
@@ -90,7 +90,7 @@ public sealed class ClusterPageTests : BunitContext
     }
 
     [Fact]
-    public void What_a_node_is_named_is_text_and_no_markup()
+    public void Names_from_nodes_are_rendered_as_text_not_markup()
     {
         var one = FakeSnapshots.Answer(1, 1);
         var page = Show(FakeSnapshots.Of(one with { Status = one.Status! with { Cluster = "<img src=x>", Tables = [new TableReport("<b>", "t", [])] } }));

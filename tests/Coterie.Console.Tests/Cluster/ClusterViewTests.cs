@@ -7,7 +7,7 @@ namespace Coterie.WebConsole.Tests.Cluster;
 public sealed class ClusterViewTests
 {
     [Fact]
-    public void Three_nodes_that_see_each_other_are_calm()
+    public void Three_nodes_that_see_each_other_are_reported_healthy()
     {
         var report = ClusterView.Of(FakeSnapshots.Calm());
 
@@ -34,7 +34,7 @@ public sealed class ClusterViewTests
     }
 
     [Fact]
-    public void With_nobody_that_answers_and_with_no_node_at_all_there_is_still_something_to_say()
+    public void The_summary_covers_no_responding_nodes_and_no_nodes_at_all()
     {
         Assert.Equal("No node answers.", ClusterView.Of(new ClusterSnapshot(1, [FakeSnapshots.Silent(1), FakeSnapshots.Silent(2)], null, 0)).Sentence);
         var nothing = ClusterView.Of(new ClusterSnapshot(1, [], null, 0));
@@ -42,7 +42,7 @@ public sealed class ClusterViewTests
     }
 
     [Fact]
-    public void Who_does_not_know_of_a_node_has_no_opinion_of_it()
+    public void A_peer_that_a_node_does_not_know_is_shown_as_unknown()
     {
         var report = ClusterView.Of(FakeSnapshots.Of(FakeSnapshots.Answer(1, 2), FakeSnapshots.Answer(2, 3), FakeSnapshots.Answer(3, 3)));
         Assert.Equal([Opinion.Up, Opinion.Up, Opinion.Unknown], report.Views[0].Of);
@@ -50,7 +50,7 @@ public sealed class ClusterViewTests
     }
 
     [Fact]
-    public void Who_joins_and_who_leaves_is_said_and_how_far_they_are()
+    public void Joining_and_leaving_nodes_are_reported_with_their_progress()
     {
         var report = ClusterView.Of(FakeSnapshots.Of(Moving(1, 0), Moving(2, 3), Moving(3, 4)));
 
@@ -76,7 +76,7 @@ public sealed class ClusterViewTests
     [Theory]
     [InlineData(false, "work that needs 127.0.0.3:9042 is waiting until it is back or removed")]
     [InlineData(true, "ranges will start moving in a moment")]
-    public void What_ranges_wait_for_has_a_name_unless_it_was_removed(bool isRemoved, string expected)
+    public void The_node_that_blocks_a_range_move_is_named_unless_it_was_removed(bool isRemoved, string expected)
     {
         var report = ClusterView.Of(FakeSnapshots.Of(Waiting(1), Waiting(2), FakeSnapshots.Silent(3)));
         Assert.Equal(expected, report.Moving);
@@ -109,7 +109,7 @@ public sealed class ClusterViewTests
     }
 
     [Fact]
-    public void Of_a_table_the_pair_that_lags_most_counts_and_the_worst_table_is_first()
+    public void Tables_are_ranked_by_their_most_lagging_pair()
     {
         var one = With(
             FakeSnapshots.Answer(1),
@@ -128,14 +128,14 @@ public sealed class ClusterViewTests
     }
 
     [Fact]
-    public void A_comparison_that_failed_names_nodes_as_people_know_them()
+    public void A_failed_comparison_shows_node_names_instead_of_ids()
     {
         var one = With(FakeSnapshots.Answer(1), new TableReport("k", "a", [new PairReport(FakeSnapshots.Id(3), 5, $"{FakeSnapshots.Id(3)} is down")]));
         Assert.Equal("node1 could not compare with node3: node3 is down", ClusterView.Of(FakeSnapshots.Of(one, FakeSnapshots.Answer(2), FakeSnapshots.Answer(3))).Tables[0].Failure);
     }
 
     [Fact]
-    public void Of_ten_thousand_tables_the_worst_thousand_are_listed()
+    public void The_worst_thousand_of_ten_thousand_tables_are_listed()
     {
         var tables = Enumerable.Range(0, 10_000).Select(i => new TableReport("k", $"t{i}", [new PairReport(FakeSnapshots.Id(2), i, null)])).ToArray();
         var report = ClusterView.Of(FakeSnapshots.Of(With(FakeSnapshots.Answer(1), tables), FakeSnapshots.Answer(2), FakeSnapshots.Answer(3)));
@@ -143,7 +143,7 @@ public sealed class ClusterViewTests
     }
 
     [Fact]
-    public void An_old_leader_that_has_not_heard_of_the_new_one_leads_nothing()
+    public void A_leader_with_a_stale_term_is_not_counted()
     {
         var report = ClusterView.Of(FakeSnapshots.Of(Leading(1, 4), Leading(2, 5), FakeSnapshots.Answer(3)));
         Assert.Equal([0, 1, 0], report.Nodes.Select(static node => node.GroupsLed));
@@ -157,7 +157,7 @@ public sealed class ClusterViewTests
     }
 
     [Fact]
-    public void Rates_and_times_are_of_what_came_between()
+    public void Rates_and_latencies_cover_the_interval_between_polls()
     {
         var before = FakeSnapshots.Answer(1, 1) with { At = TimeSpan.FromSeconds(8), Metrics = Metrics(100, 10, 10) };
         var report = ClusterView.Of(FakeSnapshots.Of(FakeSnapshots.Answer(1, 1) with { Metrics = Metrics(150, 10, 30), Before = before }));

@@ -17,7 +17,7 @@ public sealed class ClusterWatchTests : IAsyncLifetime
     public async ValueTask DisposeAsync() => await _node.DisposeAsync();
 
     [Fact]
-    public async Task Nobody_is_asked_while_nobody_looks_and_all_who_look_share_one_question()
+    public async Task Nodes_are_polled_only_on_demand_and_viewers_share_one_poll()
     {
         await using var watch = Watch();
         _time.Advance(TimeSpan.FromMinutes(1));
@@ -33,7 +33,7 @@ public sealed class ClusterWatchTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task The_next_look_has_rates_and_the_ring_is_asked_for_once()
+    public async Task The_second_poll_has_rates_and_the_ring_is_fetched_once()
     {
         await using var watch = Watch();
         var first = await watch.NextAsync(0, Cancel);
@@ -57,7 +57,7 @@ public sealed class ClusterWatchTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Nodes_on_other_machines_are_asked_through_the_one_that_the_console_stands_beside()
+    public async Task Remote_nodes_are_polled_through_the_consoles_local_node()
     {
         // Each node binds its admin address to loopback, so all report the same one.
         _node.Status = FakeSnapshots.Status(1, 3) with { Nodes = [.. Enumerable.Range(1, 3).Select(i => FakeSnapshots.Peer(i, true) with { AdminAddress = $"{_node.Address}" })] };
@@ -72,7 +72,7 @@ public sealed class ClusterWatchTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Peers_of_an_earlier_version_are_asked_themselves_and_one_that_cannot_be_reached_is_told()
+    public async Task Peers_of_an_earlier_version_are_polled_directly_and_unreachable_ones_are_reported()
     {
         await using var peer = await FakeAdmin.StartAsync(Cancel);
         peer.Status = FakeSnapshots.Status(2, 3);
@@ -96,7 +96,7 @@ public sealed class ClusterWatchTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_wait_can_be_given_up_and_the_end_ends_all()
+    public async Task A_wait_can_be_cancelled_and_disposal_ends_all_waits()
     {
         var watch = Watch();
         var first = await watch.NextAsync(0, Cancel);

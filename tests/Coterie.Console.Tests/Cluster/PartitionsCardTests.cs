@@ -19,7 +19,7 @@ public sealed class PartitionsCardTests : BunitContext
     }
 
     [Fact]
-    public async Task A_partition_that_stands_out_is_shown_once_with_all_who_have_found_it()
+    public async Task An_outlier_partition_is_shown_once_with_all_nodes_that_report_it()
     {
         await using var one = await FakeAdmin.StartAsync(Xunit.TestContext.Current.CancellationToken);
         await using var two = await FakeAdmin.StartAsync(Xunit.TestContext.Current.CancellationToken);
@@ -43,7 +43,7 @@ public sealed class PartitionsCardTests : BunitContext
     }
 
     [Fact]
-    public void Who_is_no_superuser_is_shown_no_keys()
+    public void Partition_keys_are_hidden_from_non_superusers()
     {
         Services.AddSingleton(new Visitor(new ConsoleCluster([]) { NeedsLogin = true }));
         Assert.Equal("", Render<PartitionsCard>().Markup.Trim());

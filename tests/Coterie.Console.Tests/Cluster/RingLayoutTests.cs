@@ -6,7 +6,7 @@ namespace Coterie.WebConsole.Tests.Cluster;
 public sealed class RingLayoutTests
 {
     [Fact]
-    public void Neighbours_of_one_owner_are_one_arc_and_what_is_behind_the_last_token_is_the_first_ones()
+    public void Adjacent_ranges_of_one_owner_form_one_arc_and_the_ring_wraps_to_the_first_token()
     {
         var ring = Assert.Single(RingLayout.Of(new RingReport("c", 1, [FakeSnapshots.Owner(1, "dc1", FakeSnapshots.Token(0.25), FakeSnapshots.Token(0.5)), FakeSnapshots.Owner(2, "dc1", FakeSnapshots.Token(0.75))])));
 
@@ -43,7 +43,7 @@ public sealed class RingLayoutTests
     }
 
     [Fact]
-    public void A_node_without_tokens_owns_nothing_and_one_that_is_no_token_is_passed_over()
+    public void A_node_without_tokens_owns_nothing_and_invalid_tokens_are_skipped()
     {
         var ring = Assert.Single(RingLayout.Of(new RingReport("c", 1, [FakeSnapshots.Owner(1, "dc1"), FakeSnapshots.Owner(2, "dc1", "nonsense", "-5")])));
 

@@ -23,7 +23,7 @@ public sealed class ConsoleServerTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task The_page_is_whole_before_any_script_has_run_and_asks_nobody_else_for_anything()
+    public async Task The_page_is_prerendered_and_loads_nothing_from_other_hosts()
     {
         var (status, text, headers) = await GetAsync("/?r=1");
 
@@ -36,7 +36,7 @@ public sealed class ConsoleServerTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Every_asset_that_the_page_names_is_there_and_may_be_kept()
+    public async Task Every_asset_of_the_page_is_served_and_cacheable()
     {
         var (_, text, _) = await GetAsync("/");
         var assets = System.Text.RegularExpressions.Regex.Matches(text, "(?:href|src)=\"(assets/[^\"]+)\"").Select(static match => match.Groups[1].Value).ToList();
@@ -51,7 +51,7 @@ public sealed class ConsoleServerTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Every_stylesheet_is_in_the_one_that_pages_get()
+    public async Task Every_stylesheet_is_in_the_served_bundle()
     {
         var (_, styles, _) = await GetAsync("/assets/console.css");
         var assembly = typeof(ConsoleServer).Assembly;
@@ -102,7 +102,7 @@ public sealed class ConsoleServerTests : IAsyncLifetime
     [InlineData("https://127.0.0.1:{port}")]
     [InlineData("http://127.0.0.1:1")]
     [InlineData("null")]
-    public async Task Another_sites_pages_are_refused_the_connection_of_a_page_too(string origin)
+    public async Task Cross_origin_requests_are_refused_including_Blazor_connections(string origin)
     {
         foreach (var path in new[] { "/", "/api/quorum", "/_blazor/negotiate?negotiateVersion=1" })
         {
@@ -114,7 +114,7 @@ public sealed class ConsoleServerTests : IAsyncLifetime
     [Theory]
     [InlineData("localhost")]
     [InlineData("127.0.0.1")]
-    public async Task Its_own_pages_are_served_under_its_own_names(string name)
+    public async Task Same_origin_requests_are_served_under_local_host_names(string name)
     {
         var host = $"{name}:{_server.Address.Port}";
         var (status, _, _) = await GetAsync("/api/quorum", ("Host", host), ("Origin", $"http://{host}"));
@@ -122,7 +122,7 @@ public sealed class ConsoleServerTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task The_API_answers_as_its_document_says()
+    public async Task The_API_matches_its_OpenAPI_document()
     {
         var (_, document, _) = await GetAsync("/api/openapi.json");
         var (status, text, _) = await GetAsync("/api/quorum?n=3,3&r=LOCAL_QUORUM&w=EACH_QUORUM&dead=1");
@@ -148,7 +148,7 @@ public sealed class ConsoleServerTests : IAsyncLifetime
     [InlineData("?n=3&n=5", "n appears more than once; for several data centres write n=3,3")]
     [InlineData("?model=w%3Dpareto(0.2,0.001);ars%3D1", "the shape of a Pareto delay must be at least 0.1: below that, its longest delays are not finite; not 'pareto(0.2,0.001)'")]
     [InlineData("?x=1", "there is no parameter 'x'; the parameters are at, dead, from, model, n, r, remote, up, w")]
-    public async Task A_question_that_makes_no_sense_gets_its_reasons(string query, string problem)
+    public async Task An_invalid_query_is_refused_with_its_problems(string query, string problem)
     {
         var (status, text, _) = await GetAsync("/api/quorum" + query);
         Assert.Equal(HttpStatusCode.BadRequest, status);
@@ -156,7 +156,7 @@ public sealed class ConsoleServerTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task What_is_not_there_is_said_not_to_be()
+    public async Task Unknown_paths_return_404()
     {
         var paths = JsonNode.Parse((await GetAsync("/api/openapi.json")).Text)!["paths"]!.AsObject().Select(static path => path.Key).ToList();
         Assert.Equal(
@@ -179,7 +179,7 @@ public sealed class ConsoleServerTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Where_there_is_no_page_a_page_says_so_to_who_asked_for_one()
+    public async Task An_unknown_page_returns_a_not_found_page()
     {
         var (status, text, _) = await GetAsync("/nothing");
         Assert.Equal(HttpStatusCode.NotFound, status);
@@ -189,7 +189,7 @@ public sealed class ConsoleServerTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_query_without_end_is_refused()
+    public async Task An_overlong_query_string_is_refused()
     {
         var query = "?n=" + new string('3', 5_000);
         var (status, page, headers) = await GetAsync("/" + query);
@@ -204,7 +204,7 @@ public sealed class ConsoleServerTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_method_that_a_path_does_not_have_is_told_which_it_has()
+    public async Task An_unsupported_method_returns_405_with_the_allowed_methods()
     {
         foreach (var (path, allowed) in new[] { ("/api/quorum", "GET"), ("/api/quorum/trial", "GET, POST, DELETE"), ("/api/openapi.json", "GET") })
         {
@@ -215,7 +215,7 @@ public sealed class ConsoleServerTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task What_may_change_something_says_in_the_document_which_header_it_takes()
+    public async Task Mutating_operations_document_their_security_headers()
     {
         var document = JsonNode.Parse((await GetAsync("/api/openapi.json")).Text)!;
         var schemes = document["components"]!["securitySchemes"]!.AsObject();
@@ -229,7 +229,7 @@ public sealed class ConsoleServerTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_port_that_is_taken_is_told()
+    public async Task A_port_in_use_is_reported()
     {
         var error = await Assert.ThrowsAsync<IOException>(() => ConsoleServer.StartAsync(_server.Address, new ConsoleCluster([]), TimeProvider.System, NullLoggerFactory.Instance, null, Cancel));
         Assert.Contains($"{_server.Address}", error.Message, StringComparison.Ordinal);

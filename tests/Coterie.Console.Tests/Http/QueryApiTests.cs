@@ -21,7 +21,7 @@ public sealed class QueryApiTests : IAsyncLifetime
     [InlineData("")]
     [InlineData("nonsense")]
     [InlineData("AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA")]
-    public async Task Nothing_is_asked_without_the_token_of_a_page(string? token) =>
+    public async Task A_query_without_the_page_token_is_forbidden(string? token) =>
         Assert.Equal(HttpStatusCode.Forbidden, (await PostAsync("{\"statement\":\"SELECT\"}", token)).Status);
 
     [Theory]
@@ -32,7 +32,7 @@ public sealed class QueryApiTests : IAsyncLifetime
     [InlineData("{\"statement\":\"SELECT\",\"pageSize\":0}", "a page must have from 1 to 1000 rows, not 0")]
     [InlineData("{\"statement\":\"SELECT\",\"consistency\":\"MOST\"}", "there is no such consistency level; use one of ")]
     [InlineData("{\"statement\":\"SELECT\",\"pagingState\":\"*\"}", "the paging state did not come from an earlier page")]
-    public async Task A_request_that_makes_no_sense_is_told_why(string body, string reason)
+    public async Task An_invalid_request_is_refused_with_a_reason(string body, string reason)
     {
         var (status, answer) = await PostAsync(body, await _console.TokenAsync("/query"));
         Assert.Equal((HttpStatusCode.BadRequest, "Refused"), (status, (string)answer["code"]!));
@@ -51,7 +51,7 @@ public sealed class QueryApiTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Without_a_cluster_it_says_so()
+    public async Task A_query_without_a_cluster_returns_503()
     {
         var (status, answer) = await PostAsync("{\"statement\":\"SELECT\"}", await _console.TokenAsync("/query"));
         Assert.Equal((HttpStatusCode.ServiceUnavailable, "NodeLost"), (status, (string)answer["code"]!));

@@ -10,7 +10,7 @@ public sealed class WarmUpRequestTests
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task The_first_page_is_asked_for_without_waiting_and_an_end_does_not_wait_for_it()
+    public async Task The_warm_up_request_blocks_neither_startup_nor_disposal()
     {
         using var silent = new TcpListener(IPAddress.Loopback, 0);
         silent.Start();
@@ -27,7 +27,7 @@ public sealed class WarmUpRequestTests
     }
 
     [Fact]
-    public async Task A_console_that_does_not_answer_itself_is_a_console_all_the_same()
+    public async Task A_failed_warm_up_request_is_ignored()
     {
         using var free = new TcpListener(IPAddress.Loopback, 0);
         free.Start();

@@ -7,7 +7,7 @@ namespace Coterie.WebConsole.Tests.Http;
 public sealed class WholeApiTests
 {
     [Fact]
-    public async Task Whatever_can_be_looked_at_is_answered_as_the_document_says()
+    public async Task Every_GET_response_matches_the_OpenAPI_document()
     {
         await using var cluster = await PatientCluster.StartAsync(3);
         await using var console = await ConsoleOverSocket.StartAsync(

@@ -65,14 +65,14 @@ public sealed class LabApiTests : IAsyncLifetime
     [InlineData("nodes/node1/0", HttpStatusCode.BadRequest, "There is no such action; use kill, pause, resume, cutoff, join or start.")]
     [InlineData("nodes/node1/explode", HttpStatusCode.BadRequest, "There is no such action; use kill, pause, resume, cutoff, join or start.")]
     [InlineData("stream?workload=poems", HttpStatusCode.BadRequest, "There is no such workload; use plain, carts or events.")]
-    public async Task What_makes_no_sense_gets_its_reason(string path, HttpStatusCode refused, string reason)
+    public async Task An_invalid_request_is_refused_with_a_reason(string path, HttpStatusCode refused, string reason)
     {
         var (status, answer) = await _console.SendAsync("POST", $"/api/lab/{path}", await _console.TokenAsync());
         Assert.Equal((refused, reason), (status, (string)answer["problem"]!));
     }
 
     [Fact]
-    public async Task What_cannot_be_done_says_why_and_the_lab_lives()
+    public async Task A_failed_action_gives_a_reason_and_the_lab_still_works()
     {
         await _console.SendAsync("POST", "/api/lab/nodes/node3/kill", await _console.TokenAsync());
         Assert.Equal("That could not be done: the disk is full.", (string)(await _console.SendAsync("POST", "/api/lab/nodes/node3/start", await _console.TokenAsync())).Answer["problem"]!);
@@ -82,7 +82,7 @@ public sealed class LabApiTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task The_API_answers_as_its_document_says()
+    public async Task The_API_matches_its_OpenAPI_document()
     {
         var paths = (await _console.SendAsync("GET", "/api/openapi.json", null)).Answer["paths"]!.AsObject();
         Assert.Equal(

@@ -32,7 +32,7 @@ public sealed class LabPageTests : BunitContext
     }
 
     [Fact]
-    public void A_dead_node_can_be_started_and_nothing_else()
+    public void A_dead_node_can_only_be_started()
     {
         _service.Snapshot = Labs.With(LabPhase.Writing, LabNodeState.Dead, 3, null);
         var page = Render<LabPage>();
@@ -45,7 +45,7 @@ public sealed class LabPageTests : BunitContext
     }
 
     [Fact]
-    public void While_one_waits_its_number_counts_in_red_and_the_time_has_a_red_ground()
+    public void A_stalled_stream_has_a_red_counter_and_a_red_timeline_background()
     {
         _service.Snapshot = Labs.With(LabPhase.Writing, LabNodeState.Dead, 0, new LabFaultReport("node2", "killed", true, 9, null, 21, 1_000, ConditionalGapMs: 23), 1_000);
         var page = Render<LabPage>();
@@ -84,7 +84,7 @@ public sealed class LabPageTests : BunitContext
     [Theory]
     [InlineData(LabPhase.Writing)]
     [InlineData(LabPhase.Done)]
-    public void An_outage_of_two_faults_is_one_in_the_table_and_in_the_large_number(LabPhase phase)
+    public void An_outage_spanning_two_faults_counts_once_in_the_table_and_the_headline_figure(LabPhase phase)
     {
         _service.Snapshot = Labs.With(phase, LabNodeState.Dead, 0, null) with
         {
@@ -106,7 +106,7 @@ public sealed class LabPageTests : BunitContext
     }
 
     [Fact]
-    public void The_large_number_gets_no_smaller_at_the_end()
+    public void The_headline_figure_does_not_shrink_when_the_run_ends()
     {
         var fault = new LabFaultReport("node2", "killed", true, 1, null, 21, 240);
         _service.Snapshot = Labs.With(LabPhase.Writing, LabNodeState.Dead, 0, fault, 14_800);
@@ -117,7 +117,7 @@ public sealed class LabPageTests : BunitContext
     }
 
     [Fact]
-    public void A_node_that_did_not_come_back_before_the_next_fault_was_not_away_for_a_time()
+    public void A_fault_superseded_by_the_next_one_shows_no_duration()
     {
         var killed = new LabFaultReport("node2", "killed", false, 1, 7.7, 21, 21);
         _service.Snapshot = Labs.Calm() with { Faults = [killed, killed with { Next = "killed" }, killed with { What = "paused", Next = "killed" }, killed with { To = null }] };
@@ -126,7 +126,7 @@ public sealed class LabPageTests : BunitContext
     }
 
     [Fact]
-    public void The_page_follows_what_happens_without_being_touched()
+    public void The_page_updates_without_user_input()
     {
         var page = Render<LabPage>();
         Assert.Equal("node2 leads. Both keyspaces take every write.", page.Find(".sentence").TextContent);

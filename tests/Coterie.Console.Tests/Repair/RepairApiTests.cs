@@ -56,7 +56,7 @@ public sealed class RepairApiTests : IAsyncLifetime
     [InlineData("diverge", HttpStatusCode.BadRequest, "There is no such net; use hints, readRepair or trees.")]
     [InlineData("start", HttpStatusCode.Conflict, "No node is waiting to be started.")]
     [InlineData("read", HttpStatusCode.Conflict, "There is no difference to read yet.")]
-    public async Task What_makes_no_sense_gets_its_reason(string path, HttpStatusCode refused, string reason)
+    public async Task An_invalid_request_is_refused_with_a_reason(string path, HttpStatusCode refused, string reason)
     {
         Assert.Equal((refused, reason), await ProblemAsync("POST", $"/api/repair/lab/{path}", await _console.TokenAsync()));
     }
