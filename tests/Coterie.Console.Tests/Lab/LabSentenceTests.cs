@@ -10,7 +10,7 @@ public sealed class LabSentenceTests
     private static readonly LabFaultReport Killed = new("node2", "killed", true, 9, null, 21, 240, ConditionalGapMs: 23);
 
     [Fact]
-    public void While_the_leader_is_gone_it_says_who_waits_and_then_how_long_that_was()
+    public void Losing_the_leader_reports_which_writes_wait_and_then_for_how_long()
     {
         Assert.Equal(
             "The leader, node2, was killed. Leader-based writes are waiting for an election. Leaderless writes continue.",
@@ -23,7 +23,7 @@ public sealed class LabSentenceTests
     }
 
     [Fact]
-    public void Of_several_groups_only_those_that_it_led_have_waited()
+    public void With_several_groups_only_those_of_the_lost_leader_wait()
     {
         var lab = Labs.With(LabPhase.Writing, LabNodeState.Dead, 3, Killed);
         lab = lab with { Nodes = [.. lab.Nodes.Select(static node => node with { Leads = node.Name == "node3" ? 2 : 0, Groups = 5 })] };
@@ -33,12 +33,12 @@ public sealed class LabSentenceTests
     }
 
     [Fact]
-    public void A_node_that_led_nothing_makes_nobody_wait() => Assert.Equal(
+    public void Losing_a_follower_stalls_no_writes() => Assert.Equal(
         "node2 was paused. It was not a leader, so no election is needed. Both keyspaces keep taking writes.",
         Labs.With(LabPhase.Writing, LabNodeState.Paused, 1, Killed with { Led = false, What = "paused" }).Sentence);
 
     [Fact]
-    public void Without_a_majority_it_says_so()
+    public void A_lost_majority_is_reported()
     {
         var lab = Labs.With(LabPhase.Writing, LabNodeState.Dead, 0, Killed);
         lab = lab with { Nodes = [lab.Nodes[0] with { State = LabNodeState.Alone }, lab.Nodes[1], lab.Nodes[2] with { State = LabNodeState.Paused }] };
@@ -46,7 +46,7 @@ public sealed class LabSentenceTests
     }
 
     [Fact]
-    public void With_more_nodes_than_replicas_it_says_what_was_measured_and_concludes_nothing_from_their_number()
+    public void With_more_nodes_than_replicas_the_summary_uses_measurements_not_the_node_count()
     {
         // Three of five nodes are down. Rows that still have two replicas can be written.
         Assert.Equal(
@@ -70,7 +70,7 @@ public sealed class LabSentenceTests
     }
 
     [Fact]
-    public void With_more_nodes_than_replicas_one_that_is_away_is_told_like_ever_until_writes_go_on_failing()
+    public void With_more_nodes_than_replicas_one_fault_is_reported_as_usual_until_writes_keep_failing()
     {
         Assert.StartsWith("node1 was cut off. It was not a leader, ", LabSentence.Of(OfFive(1, 0.2, 0.2, fault: 95)), StringComparison.Ordinal);
         Assert.StartsWith("node1 was cut off. It was not a leader, ", LabSentence.Of(OfFive(1, 0, 0)), StringComparison.Ordinal);
@@ -78,7 +78,7 @@ public sealed class LabSentenceTests
     }
 
     [Fact]
-    public void What_waits_for_an_answer_is_not_acknowledged_and_of_a_moment_nothing_is_said()
+    public void Pending_writes_count_as_unacknowledged_and_a_new_fault_gets_no_rates()
     {
         var lab = OfFive(2, 0, 0);
         Assert.Contains("Recently, about a quarter of the leaderless and none of", LabSentence.Of(lab with { Leaderless = lab.Leaderless with { Waiting = 500 } }), StringComparison.Ordinal);
@@ -86,7 +86,7 @@ public sealed class LabSentenceTests
     }
 
     [Fact]
-    public void In_the_end_it_says_what_was_found()
+    public void A_finished_run_reports_its_findings()
     {
         var lab = Labs.Calm(LabPhase.Done);
         var right = new LabFinding(0, 0, 0);
@@ -101,7 +101,7 @@ public sealed class LabSentenceTests
     }
 
     [Fact]
-    public void Conditional_writes_that_wait_alone_are_spoken_of_by_themselves()
+    public void A_stall_of_only_conditional_writes_is_reported_separately()
     {
         var calm = Labs.Calm();
         var waiting = calm.Conditional with { CurrentGapMs = 1_000 };

@@ -26,7 +26,7 @@ public sealed class MetricsChartsTests : BunitContext
     private static ChartTopic Requests => ChartTopic.All[0];
 
     [Fact]
-    public async Task The_quarter_of_an_hour_is_there_when_the_page_opens_in_lines_and_in_words()
+    public async Task The_page_opens_with_fifteen_minutes_of_history_as_charts_and_text()
     {
         await using var node = await FakeAdmin.StartAsync(Cancel);
         node.History = new HistoryReport(10, [Sample(900, 100), Sample(890, 400), new HistorySample
@@ -87,7 +87,7 @@ public sealed class MetricsChartsTests : BunitContext
     }
 
     [Fact]
-    public void After_a_restart_the_older_samples_stay_and_none_is_there_twice()
+    public void After_a_restart_older_samples_are_kept_without_duplicates()
     {
         var known = new NodeTrack("node1", 0, 10, [Sample(890, 1), Sample(20, 2), Sample(10, 3)]);
 
@@ -98,7 +98,7 @@ public sealed class MetricsChartsTests : BunitContext
     }
 
     [Fact]
-    public void Of_many_nodes_all_are_drawn_and_the_highest_are_listed()
+    public void With_many_nodes_all_are_drawn_and_the_highest_are_listed()
     {
         var chart = TimeChart.Of(Requests, [.. Enumerable.Range(0, 50).Select(static i => new NodeTrack($"node{i}", i, 10, [Sample(0, i)]))]);
 
@@ -107,7 +107,7 @@ public sealed class MetricsChartsTests : BunitContext
     }
 
     [Fact]
-    public async Task A_real_node_tells_its_history_and_that_of_its_peers()
+    public async Task A_real_node_reports_its_own_and_its_peers_history()
     {
         await using var cluster = await PatientCluster.StartAsync(2);
         using var poll = new ClusterPoll(new ConsoleCluster([new ConsoleNode("node1", cluster.Nodes[0].ContactPoint, cluster.Nodes[0].AdminAddress)]), TimeProvider.System);

@@ -22,7 +22,7 @@ public sealed class MetricsPageTests : BunitContext
     }
 
     [Fact]
-    public void Nodes_stand_side_by_side_and_one_that_is_dead_is_named()
+    public void Each_node_has_a_column_and_a_dead_node_is_named()
     {
         var page = Show(FakeSnapshots.Of(With(1, Text), FakeSnapshots.Silent(2)));
 
@@ -50,7 +50,7 @@ public sealed class MetricsPageTests : BunitContext
     }
 
     [Fact]
-    public void A_link_with_a_filter_opens_it_and_one_that_is_nonsense_is_told()
+    public void A_link_restores_its_filter_and_an_invalid_filter_is_reported()
     {
         Services.GetRequiredService<NavigationManager>().NavigateTo("metrics?filter=%3Cscript%3E");
         Assert.Equal("<script>", Render<MetricsPage>().Find("#filter").GetAttribute("value"));
@@ -60,7 +60,7 @@ public sealed class MetricsPageTests : BunitContext
     }
 
     [Fact]
-    public void Of_ten_thousand_series_some_are_shown_and_the_rest_counted()
+    public void A_few_of_ten_thousand_series_are_shown_and_the_rest_counted()
     {
         var page = Show(FakeSnapshots.Of(With(1, "# TYPE a gauge\n" + string.Concat(Enumerable.Range(0, 10_000).Select(static i => $"a{{table=\"t{i}\"}} {i}\n")) + "b 1\n")));
         Assert.Contains("and 9,992 more series; filter by its name", page.Markup, StringComparison.Ordinal);

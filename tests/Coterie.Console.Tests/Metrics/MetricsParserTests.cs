@@ -58,7 +58,7 @@ public sealed class MetricsParserTests
     [InlineData("abc{a=\"1\"}", "line 2: its value is not a number")]
     [InlineData("# TYPE abc sandwich", "line 2: the metric type is unknown")]
     [InlineData("# HELP <b> x", "line 2: the metric name is not valid")]
-    public void A_broken_line_is_told_and_the_others_are_read(string broken, string problem)
+    public void A_malformed_line_is_reported_and_the_others_are_parsed(string broken, string problem)
     {
         var set = MetricsParser.Parse($"a 1\n{broken}\nb 2\n");
         Assert.Equal((1, problem), (set.Broken, set.FirstBroken));
@@ -66,7 +66,7 @@ public sealed class MetricsParserTests
     }
 
     [Fact]
-    public void A_line_without_end_and_series_without_number_are_cut()
+    public void Line_length_and_series_count_are_limited()
     {
         Assert.Equal("line 1: it is longer than 2000 characters", MetricsParser.Parse($"a{{l=\"{new string('x', 3_000)}\"}} 1").FirstBroken);
         var set = MetricsParser.Parse(string.Concat(Enumerable.Range(0, 50).Select(static i => $"a{{l=\"{i}\"}} {i}\n")), samplesMax: 20);
@@ -75,7 +75,7 @@ public sealed class MetricsParserTests
     }
 
     [Fact]
-    public void Half_of_a_text_at_any_place_is_read_as_far_as_it_goes()
+    public void Text_truncated_anywhere_has_at_most_one_malformed_line()
     {
         const string Text = "# HELP a b\n# TYPE a counter\na{x=\"1\\\\\",y=\"}\"} 5\n# TYPE h histogram\nh_bucket{le=\"+Inf\"} 1\n";
         for (var i = 0; i <= Text.Length; i++)

@@ -9,7 +9,7 @@ public sealed class MetricsViewTests
     private const string Text = "# HELP a_total Apples\n# TYPE a_total counter\na_total{kind=\"red\"} 10\na_total{kind=\"green\"} 4\n# HELP b Bees\n# TYPE b gauge\nb 7\n";
 
     [Fact]
-    public void Values_stand_side_by_side_and_only_what_counts_up_has_a_rate()
+    public void Values_are_listed_per_node_and_only_counters_have_rates()
     {
         var one = With(1, Text) with { Before = With(1, Text.Replace("} 10", "} 4", StringComparison.Ordinal)) with { At = TimeSpan.FromSeconds(7) } };
         var report = MetricsView.Of(FakeSnapshots.Of(one, FakeSnapshots.Silent(2), With(3, "# TYPE b gauge\nb 8\n")), "");
@@ -32,7 +32,7 @@ public sealed class MetricsViewTests
     [InlineData("bees red", 0, 0)]
     [InlineData("<script>", 0, 0)]
     [InlineData("  ", 3, 2)]
-    public void Every_word_of_the_filter_must_be_somewhere(string filter, int lines, int families)
+    public void Every_word_of_the_filter_must_match(string filter, int lines, int families)
     {
         var report = MetricsView.Of(FakeSnapshots.Of(With(1, Text)), filter);
         Assert.Equal((lines, families, 2), (report.Families.Sum(static family => family.Lines.Count), report.FamiliesFound, report.FamiliesTotal));
@@ -58,7 +58,7 @@ public sealed class MetricsViewTests
     }
 
     [Fact]
-    public void What_cannot_be_read_is_told()
+    public void Unparsable_lines_are_reported()
     {
         Assert.Equal("2 lines cannot be read: line 1: it is not a sample", MetricsView.Of(FakeSnapshots.Of(With(1, "<html>\n</html>\n")), "").Nodes[0].Problem);
     }

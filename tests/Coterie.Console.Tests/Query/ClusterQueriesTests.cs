@@ -37,7 +37,7 @@ public sealed class ClusterQueriesTests
     }
 
     [Fact]
-    public async Task An_answer_that_cannot_be_read_is_no_loss_of_the_node()
+    public async Task An_unreadable_response_does_not_mark_the_node_as_lost()
     {
         await using var node = new FakeCqlNode(RowsOf(Tuple));
         var queries = Over(node.Place, UnreachableNode());
@@ -52,7 +52,7 @@ public sealed class ClusterQueriesTests
     }
 
     [Fact]
-    public async Task A_node_that_cannot_be_reached_is_passed_over()
+    public async Task An_unreachable_node_is_skipped()
     {
         await using var well = new FakeCqlNode(RowsOf(Int));
         var outcome = await Over(UnreachableNode(), well.Place).AskAsync(Request, Cancel);

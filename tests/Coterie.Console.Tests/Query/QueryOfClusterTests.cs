@@ -35,7 +35,7 @@ public sealed partial class QueryOfClusterTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Rows_come_page_by_page_with_the_vote_and_after_a_node_has_died_from_the_others()
+    public async Task Rows_are_paged_with_a_replica_report_even_after_a_node_dies()
     {
         await AskAsync("CREATE KEYSPACE shop WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 3}");
         await AskAsync("CREATE TABLE shop.cart (p int, id int, v text, PRIMARY KEY (p, id))");
@@ -59,7 +59,7 @@ public sealed partial class QueryOfClusterTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_syntax_error_has_its_place_and_what_the_cluster_cannot_do_is_no_mistake_of_who_asked()
+    public async Task A_syntax_error_has_a_position_and_unavailability_is_not_a_client_error()
     {
         var (status, wrong) = await PostAsync("SELECT key\nFRM system.local", null, null);
         Assert.Equal((HttpStatusCode.BadRequest, "SyntaxError", 2, 0), (status, (string)wrong["code"]!, (int)wrong["line"]!, (int)wrong["column"]!));

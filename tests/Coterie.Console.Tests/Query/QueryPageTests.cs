@@ -26,7 +26,7 @@ public sealed class QueryPageTests : BunitContext
     }
 
     [Fact]
-    public void Without_a_node_the_page_says_so_and_lives()
+    public void Without_a_node_the_page_shows_an_error_and_still_works()
     {
         var page = Render<QueryPage>();
         for (var i = 0; i < 2; i++)
@@ -58,7 +58,7 @@ public sealed class QueryPageTests : BunitContext
 
     /// <summary>The browser reports the caret after each key, and the report may arrive after an arrow key was pressed.</summary>
     [Fact]
-    public void What_an_arrow_chose_stays_chosen_when_the_suggestions_for_a_later_key_come()
+    public void The_selected_suggestion_survives_a_late_update_of_the_list()
     {
         var page = Render<QueryPage>();
         page.Find("#statement").Input("in");
@@ -78,7 +78,7 @@ public sealed class QueryPageTests : BunitContext
     }
 
     [Fact]
-    public void What_is_written_is_never_markup()
+    public void Typed_text_is_never_rendered_as_markup()
     {
         var page = Render<QueryPage>();
         page.Find("#statement").Input("<img src=x>");
@@ -87,7 +87,7 @@ public sealed class QueryPageTests : BunitContext
     }
 
     [Fact]
-    public void The_vote_is_drawn_to_scale()
+    public void The_replica_report_is_drawn_to_scale()
     {
         var vote = new QueryVote(2,
         [
@@ -110,7 +110,7 @@ public sealed class QueryPageTests : BunitContext
     [InlineData(1, 1, false, "1 of 1 replica was asked. 1 answer was needed; 1 arrived.")]
     [InlineData(1, 3, false, "This sums up 3 requests, one per partition or range. 1 answer was needed for each. 1 of 1 node was asked; 1 answered.")]
     [InlineData(1, 1, true, "1 of 1 replica was asked. 1 answer was needed; 0 arrived. A stored hint also counted.")]
-    public void The_vote_says_how_many_had_to_answer_and_of_what(int required, int parts, bool isSilent, string summary)
+    public void The_replica_report_summarizes_the_required_responses(int required, int parts, bool isSilent, string summary)
     {
         var vote = new QueryVote(required, [new ReplicaVote("1", "127.0.0.1:9042", true, "write", isSilent ? null : 1_000, null, false, false)], parts);
         Assert.Equal(summary, Render<VotePicture>(parameters => parameters.Add(static one => one.Vote, vote)).Find("p").TextContent);

@@ -25,7 +25,7 @@ public sealed class CodeSamplesTests
     [InlineData("Python", "(1,), custom_payload={\"coterie.required\": b\"4\"})")]
     [InlineData("Node.js", "consistencies.quorum, customPayload: { \"coterie.required\": Buffer.from(\"4\") } }")]
     [InlineData("Go", ".CustomPayload(map[string][]byte{\"coterie.required\": []byte(\"4\")})")]
-    public void A_number_without_a_name_goes_into_the_payload_of_that_request_alone(string language, string part)
+    public void A_replica_count_without_a_named_level_goes_only_into_that_requests_payload(string language, string part)
     {
         var code = Sample(language, new QuorumWords { Replicas = "5", Read = "4", Write = "2" });
         Assert.Contains(part, code, StringComparison.Ordinal);

@@ -83,7 +83,7 @@ public sealed class QuorumPageTests : BunitContext
     }
 
     [Fact]
-    public void The_picture_has_one_dot_a_replica_and_as_many_shared_as_are_sure()
+    public void The_picture_has_one_dot_per_replica_and_marks_the_guaranteed_overlap()
     {
         var page = Open("?n=5&r=4&w=4");
         Assert.Equal(5, page.FindAll(".dot").Count);
@@ -91,7 +91,7 @@ public sealed class QuorumPageTests : BunitContext
     }
 
     [Fact]
-    public void Two_data_centres_show_who_is_sure_to_meet_whom()
+    public void Two_data_centres_show_which_quorums_must_overlap()
     {
         var page = Open("?n=3,3&r=LOCAL_QUORUM&w=LOCAL_QUORUM");
         Assert.Equal("Strong within a data centre", page.Find(".promise").TextContent);
@@ -101,7 +101,7 @@ public sealed class QuorumPageTests : BunitContext
     }
 
     [Fact]
-    public void A_link_with_nonsense_says_what_is_wrong_and_the_page_lives()
+    public void An_invalid_link_shows_errors_and_the_page_still_works()
     {
         var page = Open("?n=3&r=9&w=%3Cscript%3E");
         Assert.Contains("R must be from 1 to 3", page.Find("[role=alert]").TextContent, StringComparison.Ordinal);
@@ -124,7 +124,7 @@ public sealed class QuorumPageTests : BunitContext
     }
 
     [Fact]
-    public void A_wrong_model_of_ones_own_is_refused_with_its_reason_and_the_last_one_stays()
+    public void An_invalid_custom_model_is_refused_with_a_reason_and_the_previous_one_stays()
     {
         var page = Open();
         page.Find("#model").Change("own");
@@ -152,7 +152,7 @@ public sealed class QuorumPageTests : BunitContext
     }
 
     [Fact]
-    public void That_no_read_tried_has_missed_a_write_is_not_said_of_all_reads()
+    public void Zero_stale_reads_in_trials_is_not_presented_as_a_guarantee()
     {
         Assert.Contains("No read in 100,000 trials missed a write that had just been acknowledged.", Open("?n=9&r=5&w=4").Find(".seen").TextContent, StringComparison.Ordinal);
         Assert.Contains("All reads see a write the moment it is acknowledged.", Open("?n=9&r=5&w=5").Find(".seen").TextContent, StringComparison.Ordinal);
@@ -169,7 +169,7 @@ public sealed class QuorumPageTests : BunitContext
     }
 
     [Fact]
-    public void A_hint_that_is_enough_is_never_unavailable_in_the_chart() => Assert.Contains(
+    public void Writes_at_ANY_are_always_available_in_the_chart() => Assert.Contains(
         "writes: all nines at 1 nines of each node, all at 5.",
         Open("?w=ANY").Find("[aria-labelledby=availability-title] svg[role=img]").GetAttribute("aria-label"),
         StringComparison.Ordinal);
@@ -177,7 +177,7 @@ public sealed class QuorumPageTests : BunitContext
     [Theory]
     [InlineData("0.5", "50 %", "M48 ")]
     [InlineData("0.9999999", "99.99999 %", "M364 ")]
-    public void An_availability_beyond_the_slider_is_said_and_marked_at_the_edge(string up, string shown, string mark)
+    public void An_availability_beyond_the_slider_is_explained_and_marked_at_the_edge(string up, string shown, string mark)
     {
         var panel = Open($"?up={up}").Find("[aria-labelledby=availability-title]");
         Assert.Equal($"The slider goes from 90 % to 99.999 %; the figures use {shown}, which is off the chart.", panel.QuerySelector("#up-beyond")!.TextContent);
@@ -186,7 +186,7 @@ public sealed class QuorumPageTests : BunitContext
     }
 
     [Fact]
-    public void Of_a_link_what_makes_sense_is_kept_and_the_rest_is_named()
+    public void Valid_link_parameters_are_kept_and_invalid_ones_are_named()
     {
         var page = Open("?n=5&r=1&w=1&model=cluster&up=2&dead=1&remote=7");
         Assert.Contains("N = 5 · W = 1 · R = 1", page.Find(".eyebrow").TextContent, StringComparison.Ordinal);
@@ -207,7 +207,7 @@ public sealed class QuorumPageTests : BunitContext
         "n: N must be a number of replicas, or one for each data centre: 3, or 3,3, or east:3,west:2; not 'x'|w: W must be from 1 to 3, the number of replicas, not 4",
         "N = 3 · W = 2 · R = 3")]
     [InlineData("?n=3,3&r=LOCAL_QUORUM&from=dc3&at=dc2", "from: there is no data centre 'dc3'; the data centres are dc1, dc2", "N = 6 · W = 4 · R = 2")]
-    public void What_a_link_says_twice_or_in_unknown_words_is_named_and_the_rest_is_kept(string link, string problems, string setting)
+    public void Duplicate_or_unknown_link_parameters_are_named_and_the_rest_are_kept(string link, string problems, string setting)
     {
         var page = Open(link);
         Assert.Equal(problems.Split('|'), page.FindAll("[role=alert] li").Select(static item => item.TextContent));
@@ -215,7 +215,7 @@ public sealed class QuorumPageTests : BunitContext
     }
 
     [Fact]
-    public void What_is_wrong_in_a_field_is_said_beside_it()
+    public void A_field_error_is_shown_beside_the_field()
     {
         var page = Open("?n=3,3");
         page.Find("#model").Change("own");
@@ -235,7 +235,7 @@ public sealed class QuorumPageTests : BunitContext
     }
 
     [Fact]
-    public void What_is_wrong_in_a_link_is_said_on_top_and_beside_the_field()
+    public void A_link_error_is_shown_at_the_top_and_beside_the_field()
     {
         var page = Open("?up=2");
         Assert.Single(page.FindAll("[role=alert]"));
@@ -246,7 +246,7 @@ public sealed class QuorumPageTests : BunitContext
     }
 
     [Fact]
-    public void Left_of_one_replica_the_slider_of_W_has_the_hint_as_long_as_it_is_set()
+    public void The_W_slider_has_a_zero_position_only_while_ANY_is_set()
     {
         var page = Open("?w=ANY");
         Assert.Equal(("0", "0"), (page.Find("#w-count").GetAttribute("min"), page.Find("#w-count").GetAttribute("value")));
@@ -274,7 +274,7 @@ public sealed class QuorumPageTests : BunitContext
     }
 
     [Fact]
-    public void One_replica_is_spoken_of_as_one()
+    public void A_single_replica_gets_singular_wording()
     {
         var page = Open("?r=1&w=ALL&dead=1");
         Assert.Contains("the 1 replica that answers a read and the 3 replicas that took the latest write have", page.Find(".why").TextContent, StringComparison.Ordinal);

@@ -6,7 +6,7 @@ namespace Coterie.WebConsole.Tests.Quorum;
 public sealed class QuorumStateTests
 {
     [Fact]
-    public void Fewer_replicas_take_R_and_W_down_with_them()
+    public void Lowering_N_clamps_R_and_W()
     {
         var state = new QuorumState();
         state.SetReplicas(0, 5);
@@ -40,7 +40,7 @@ public sealed class QuorumStateTests
     }
 
     [Fact]
-    public void The_dead_keep_their_place_when_another_data_centre_changes()
+    public void Dead_replicas_keep_their_place_when_another_data_centre_changes()
     {
         var state = QuorumState.FromLink(static key => key switch { "n" => "3,3", "dead" => "3,4,6", _ => null });
         state.SetReplicas(0, 2);
@@ -52,7 +52,7 @@ public sealed class QuorumStateTests
     }
 
     [Fact]
-    public void A_data_centre_that_is_gone_is_asked_no_more()
+    public void A_removed_data_centre_no_longer_coordinates_reads()
     {
         var state = QuorumState.FromLink(static key => key switch { "n" => "3,3", "r" => "LOCAL_QUORUM", "from" => "dc2", _ => null });
         state.RemoveDatacenter();
@@ -80,7 +80,7 @@ public sealed class QuorumStateTests
     }
 
     [Fact]
-    public void What_makes_no_sense_changes_nothing_and_is_said()
+    public void An_invalid_value_is_reported_and_changes_nothing()
     {
         var state = new QuorumState();
         state.SetModel("fast");
@@ -94,7 +94,7 @@ public sealed class QuorumStateTests
     [InlineData("?r=1")]
     [InlineData("?n=3,3&r=LOCAL_QUORUM&w=EACH_QUORUM&from=dc2&dead=1,6")]
     [InlineData("?n=east:3,west:2&r=4&w=ANY&up=0.999&model=w%3Dexp%285%29%3Bars%3D1&remote=40")]
-    public void A_link_restores_what_it_was_made_of(string link)
+    public void A_link_round_trips(string link)
     {
         var query = Microsoft.AspNetCore.WebUtilities.QueryHelpers.ParseQuery(link);
         var state = QuorumState.FromLink(key => query.TryGetValue(key, out var value) ? value.ToString() : null);
@@ -103,7 +103,7 @@ public sealed class QuorumStateTests
     }
 
     [Fact]
-    public void Every_preset_makes_sense()
+    public void Every_preset_is_valid()
     {
         foreach (var preset in QuorumSettings.Presets)
         {

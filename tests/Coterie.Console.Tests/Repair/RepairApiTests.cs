@@ -19,7 +19,7 @@ public sealed class RepairApiTests : IAsyncLifetime
     public ValueTask DisposeAsync() => _console.DisposeAsync();
 
     [Fact]
-    public async Task With_no_node_that_answers_there_is_nothing_to_tell_and_no_failure()
+    public async Task Without_a_responding_node_the_overview_is_empty_and_comparisons_return_503()
     {
         var (status, answer) = await _console.SendAsync("GET", "/api/repair", null);
         Assert.Equal((HttpStatusCode.OK, 0), (status, answer["nodes"]!.AsArray().Count));
@@ -62,7 +62,7 @@ public sealed class RepairApiTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Nodes_that_are_away_cannot_be_made_to_differ()
+    public async Task Divergence_cannot_be_injected_while_a_node_is_down()
     {
         await _nodes.DoAsync("node2", LabAction.Pause, CancellationToken.None);
         Assert.Equal(
@@ -74,7 +74,7 @@ public sealed class RepairApiTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task The_API_answers_as_its_document_says_and_the_lab_only_where_there_is_one()
+    public async Task The_document_lists_the_repair_paths_and_lab_paths_exist_only_with_a_lab()
     {
         Assert.Equal(
             ["/api/repair", "/api/repair/tree", "/api/repair/row", "/api/repair/run", "/api/repair/lab", "/api/repair/lab/diverge", "/api/repair/lab/start", "/api/repair/lab/read"],

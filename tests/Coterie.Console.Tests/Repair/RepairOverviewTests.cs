@@ -10,7 +10,7 @@ public sealed class RepairOverviewTests
         new ConsoleNode($"node{i}", IPEndPoint.Parse($"127.0.0.{i}:9042"), IPEndPoint.Parse($"127.0.0.{i}:9180")))];
 
     [Fact]
-    public void What_the_nodes_say_is_put_together_by_name()
+    public void Node_reports_are_combined_by_node_name()
     {
         var overview = RepairOverviews.Of(Places, [Status(1, 5, new HintsReport(2, 300, 4)), Status(2, 7, null)]);
 
@@ -20,7 +20,7 @@ public sealed class RepairOverviewTests
     }
 
     [Fact]
-    public void Beside_one_node_the_others_have_their_addresses_for_names()
+    public void A_single_nodes_console_names_nodes_by_address()
     {
         var overview = RepairOverviews.Of([Places[0] with { Name = "this node" }], [Status(1, 5, null)]);
         Assert.Equal(["127.0.0.1:9042", "127.0.0.2:9042", "127.0.0.3:9042"], overview.Nodes.Select(static node => node.Name));
@@ -36,7 +36,7 @@ public sealed class RepairOverviewTests
     }
 
     [Fact]
-    public void Without_an_answer_there_is_nothing() => Assert.Same(RepairOverview.Nothing, RepairOverviews.Of(Places, []));
+    public void Without_any_report_the_overview_is_empty() => Assert.Same(RepairOverview.Nothing, RepairOverviews.Of(Places, []));
 
     private static StatusReport Status(int node, double seconds, HintsReport? hints) => new(
         "dev",

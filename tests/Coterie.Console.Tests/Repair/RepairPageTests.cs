@@ -23,7 +23,7 @@ public sealed class RepairPageTests : BunitContext
     [Theory]
     [InlineData(1, "This cluster has 1 table, not counting system tables.", "When were the replicas last equal?")]
     [InlineData(1_200, "This cluster has 1,200 tables, not counting system tables.", "When were the replicas last equal? (first 1 listed)")]
-    public void It_says_which_tables_it_counts_and_what_the_button_shows(int total, string sentence, string button)
+    public void The_card_says_which_tables_it_counts_and_what_the_button_shows(int total, string sentence, string button)
     {
         var overview = new RepairOverview([], [new RepairTable("shop", "cart", 3, 12, null)], total, []);
         var card = Render<StandCard>(parameters => parameters.Add(static one => one.Overview, overview));
@@ -34,7 +34,7 @@ public sealed class RepairPageTests : BunitContext
     }
 
     [Fact]
-    public void The_difference_is_descended_to_the_row_which_is_shown_before_and_after_the_repair()
+    public void A_difference_is_traced_to_its_row_which_is_shown_before_and_after_repair()
     {
         var page = Open();
         page.Find("#table").Change("shop.cart");
@@ -65,7 +65,7 @@ public sealed class RepairPageTests : BunitContext
     [InlineData("shop", "Enter a table as keyspace.table.")]
     [InlineData("", "Enter a table as keyspace.table.")]
     [InlineData("led.t", "the keyspace led is leader-based")]
-    public void What_cannot_be_compared_is_told_why_and_the_page_lives(string table, string reason)
+    public void A_refused_comparison_shows_its_reason_and_the_page_still_works(string table, string reason)
     {
         _trees.Problem = "the keyspace led is leader-based";
         var page = Open();
@@ -93,7 +93,7 @@ public sealed class RepairPageTests : BunitContext
     }
 
     [Fact]
-    public void Hints_that_wait_are_shown_as_they_come_and_a_node_that_is_away_is_named()
+    public void Pending_hints_are_shown_live_and_a_down_node_is_named()
     {
         var page = Open();
         Assert.StartsWith("No hints are waiting", page.Find("#hints").TextContent, StringComparison.Ordinal);
@@ -112,7 +112,7 @@ public sealed class RepairPageTests : BunitContext
     }
 
     [Fact]
-    public void Outside_of_a_lab_nothing_can_be_made_to_differ()
+    public void Divergence_cannot_be_injected_outside_a_lab()
     {
         Assert.Empty(Open().FindAll(".nets"));
     }
@@ -138,7 +138,7 @@ public sealed class RepairPageTests : BunitContext
     }
 
     [Fact]
-    public void In_the_lab_the_trees_are_looked_at_and_the_table_is_repaired_by_a_button_each()
+    public void The_lab_has_buttons_to_compare_trees_and_repair_the_table()
     {
         Services.AddSingleton<IRepairLab>(_lab);
         var page = Open();
@@ -153,7 +153,7 @@ public sealed class RepairPageTests : BunitContext
     }
 
     [Fact]
-    public void A_killed_node_can_be_started_and_nothing_else()
+    public void A_killed_node_can_only_be_started()
     {
         Services.AddSingleton<IRepairLab>(_lab);
         var page = Open();

@@ -21,7 +21,7 @@ public sealed class TreeDescentTests
     }
 
     [Fact]
-    public void Where_all_is_equal_there_is_nowhere_to_go()
+    public void Equal_trees_have_no_next_step()
     {
         var whole = TreeDescent.Begin(Trees.Whole(-1));
         Assert.Equal((true, true, "The same on both: 2000 rows, one hash."), (whole.IsEqual, whole.Next is null, whole.Sentence()));
@@ -43,7 +43,7 @@ public sealed class TreeDescentTests
     }
 
     [Fact]
-    public void It_does_not_go_on_for_ever()
+    public void The_descent_has_a_bounded_depth()
     {
         var descent = TreeDescent.Begin(Trees.Whole(0));
         var steps = 0;

@@ -34,7 +34,7 @@ public sealed class SchemaPageTests : BunitContext
     }
 
     [Fact]
-    public void Without_a_node_the_page_says_so_and_lives()
+    public void Without_a_node_the_page_shows_an_error_and_still_works()
     {
         var navigation = Services.GetRequiredService<NavigationManager>();
         navigation.NavigateTo($"{navigation.BaseUri}schema?filter={new string('<', 300)}");

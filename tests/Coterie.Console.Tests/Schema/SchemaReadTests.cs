@@ -8,7 +8,7 @@ public sealed class SchemaReadTests
     private static readonly string[] PlainOptions = ["", "0", "864000", "BLOCKING", "99p", "{}"];
 
     [Fact]
-    public void A_keyspace_says_how_many_copies_it_keeps_and_whether_it_has_leaders()
+    public void A_keyspace_shows_its_replication_and_whether_it_is_leader_based()
     {
         var index = SchemaRead.Index(
             [
@@ -46,7 +46,7 @@ public sealed class SchemaReadTests
     }
 
     [Fact]
-    public void A_table_is_written_as_it_was_made()
+    public void A_table_is_shown_as_its_CREATE_statement()
     {
         var table = SchemaRead.Table(
             "shop",
@@ -84,7 +84,7 @@ public sealed class SchemaReadTests
     }
 
     [Fact]
-    public void What_is_usual_is_short_and_a_table_of_the_system_is_not_to_be_made()
+    public void A_plain_table_has_short_CQL_and_a_system_table_has_none()
     {
         string[][] columns = [["k", "partition_key", "0", "int", "none"], ["c", "clustering", "0", "int", "asc"]];
         Assert.Contains("PRIMARY KEY (k, c)\n) WITH gc_grace_seconds = 864000\n    AND read_repair", SchemaRead.Table("k", "t", PlainOptions, columns, false).Cql, StringComparison.Ordinal);
@@ -92,7 +92,7 @@ public sealed class SchemaReadTests
     }
 
     [Fact]
-    public void A_table_of_items_has_its_other_name_and_no_statement()
+    public void A_DynamoDB_table_has_its_DynamoDB_name_and_no_CQL()
     {
         string[] options = [.. PlainOptions[..^1], "{'dynamodb_table': 0x612e62, 'timestamps': 0x736572766572}"];
         var table = SchemaRead.Table("dynamodb", "a_b_0", options, [["id", "partition_key", "0", "text", "none"]], isSystem: false);
@@ -116,7 +116,7 @@ public sealed class SchemaReadTests
     [InlineData("{'odd'", "")]
     [InlineData("null", "")]
     [InlineData("", "")]
-    public void A_map_is_read_and_nonsense_is_none(string text, string pairs) =>
+    public void A_map_is_parsed_and_malformed_text_gives_an_empty_map(string text, string pairs) =>
         Assert.Equal(pairs, string.Join('|', SchemaText.Map(text).Select(static one => $"{one.Key}={one.Value}")));
 
     [Fact]

@@ -30,7 +30,7 @@ public sealed class AccessKeyTests
     }
 
     [Fact]
-    public void The_next_role_of_a_name_gets_no_key_of_the_one_before()
+    public void A_recreated_role_inherits_no_keys()
     {
         var again = TestSchema.After(WithKey, new DropRole("ann", false), new CreateRole("ann", Guid.Empty, RoleSettings.None, false));
         Assert.Empty(again.Roles["ann"].Keys);
@@ -38,7 +38,7 @@ public sealed class AccessKeyTests
     }
 
     [Fact]
-    public void An_id_is_given_once_and_a_role_has_only_so_many()
+    public void Key_ids_are_unique_and_keys_per_role_are_limited()
     {
         Assert.Equal("Access key K1 already exists", Refusal(WithKey, Add("K1") with { Role = "ben", RoleId = Ben }));
         var full = TestSchema.After(Roles, Enumerable.Range(0, Limits.AccessKeysMax).Select(static i => Add($"K{i}")));
@@ -68,7 +68,7 @@ public sealed class AccessKeyTests
     }
 
     [Fact]
-    public void Keys_stand_behind_the_limits_of_their_role()
+    public void Keys_are_encoded_after_their_roles_limits()
     {
         var bytes = MetadataCodec.Encode(WithKey);
         Assert.Contains($"{Ann:N}0006", Convert.ToHexStringLower(bytes), StringComparison.Ordinal);

@@ -13,7 +13,7 @@ public sealed class RoleTransitionTests
             new CreateKeyspace(TestSchema.Keyspace("shop"), false), New("ann"), New("staff"));
 
     [Fact]
-    public void What_is_granted_on_a_thing_is_allowed_on_what_it_stands_for()
+    public void A_grant_on_a_keyspace_covers_its_tables()
     {
         Apply(Table("carts"), Grant(Permissions.Select, Resource.OfKeyspace("shop"), "ann"));
         Assert.True(Ann.Has(Permissions.Select, Carts));
@@ -23,7 +23,7 @@ public sealed class RoleTransitionTests
     }
 
     [Fact]
-    public void All_keyspaces_are_not_those_of_the_system()
+    public void A_grant_on_all_keyspaces_excludes_system_keyspaces()
     {
         Apply(Grant(Permissions.Select, Resource.AllKeyspaces, "ann"));
         Assert.True(Ann.Has(Permissions.Select, Carts));
@@ -33,7 +33,7 @@ public sealed class RoleTransitionTests
     }
 
     [Fact]
-    public void A_role_may_do_what_the_roles_may_that_were_granted_to_it()
+    public void A_role_inherits_the_permissions_of_its_granted_roles()
     {
         Apply(New("boss"), new ChangeMembership("staff", "boss", IsRevoked: false), new ChangeMembership("boss", "ann", IsRevoked: false), Grant(Permissions.Drop, Resource.AllKeyspaces, "staff"));
         Assert.True(Ann.Has(Permissions.Drop, Carts));
@@ -45,7 +45,7 @@ public sealed class RoleTransitionTests
     }
 
     [Fact]
-    public void What_is_made_next_under_a_name_is_another_thing()
+    public void A_recreated_resource_inherits_no_grants()
     {
         Apply(Table("carts"), Grant(Permissions.Select, Carts, "ann"), new DropTable("shop", "carts", false), Table("carts"));
         Assert.False(Ann.Has(Permissions.Select, Carts));
@@ -55,7 +55,7 @@ public sealed class RoleTransitionTests
 
     /// <summary>Otherwise a node could not decode the metadata that it has written.</summary>
     [Fact]
-    public void Who_has_permissions_on_as_much_as_there_can_be_makes_nothing_more_unless_a_superuser()
+    public void A_role_at_the_grant_limit_cannot_create_resources_unless_it_is_a_superuser()
     {
         Apply(New("root", isSuperuser: true));
         var full = _metadata.Roles["ann"].Grants.SetItems(Enumerable.Range(0, Limits.GrantsMax).Select(static i => KeyValuePair.Create(Resource.OfRole($"role{i}"), Permissions.Alter)));
@@ -66,7 +66,7 @@ public sealed class RoleTransitionTests
     }
 
     [Fact]
-    public void Who_makes_a_thing_may_do_everything_with_it()
+    public void The_creator_of_a_resource_gets_all_permissions_on_it()
     {
         Apply(new MadeBy(Table("carts"), "ann"));
         Assert.True(Ann.Has(Permissions.Authorize, Carts));
@@ -78,7 +78,7 @@ public sealed class RoleTransitionTests
     }
 
     [Fact]
-    public void What_was_granted_already_is_said_and_no_error()
+    public void A_redundant_grant_or_revoke_gives_a_warning_not_an_error()
     {
         Apply(Table("carts"), Grant(Permissions.Select, Carts, "ann"));
         var again = MetadataTransition.Apply(_metadata, Grant(Permissions.Select | Permissions.Modify, Carts, "ann"));
@@ -88,7 +88,7 @@ public sealed class RoleTransitionTests
     }
 
     [Fact]
-    public void Only_what_is_there_is_changed()
+    public void Duplicate_or_unknown_roles_and_unknown_resources_are_refused()
     {
         Assert.Equal("ann already exists", Refusal(New("ann")));
         Assert.Equal("Role eve doesn't exist", Refusal(new AlterRole("eve", RoleSettings.None, IfExists: false)));

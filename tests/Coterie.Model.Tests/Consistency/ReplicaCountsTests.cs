@@ -12,7 +12,7 @@ public sealed class ReplicaCountsTests
     [InlineData(3, 2)]
     [InlineData(4, 3)]
     [InlineData(5, 3)]
-    public void Two_majorities_meet(int members, int majority)
+    public void Two_majorities_overlap(int members, int majority)
     {
         Assert.Equal(majority, ReplicaCounts.Majority(members));
         Assert.True(2 * ReplicaCounts.Majority(members) > members);
@@ -28,7 +28,7 @@ public sealed class ReplicaCountsTests
     [InlineData(ConsistencyLevel.LocalOne, RequirementScope.LocalDatacenter, 1)]
     [InlineData(ConsistencyLevel.LocalQuorum, RequirementScope.LocalDatacenter, 2)]
     [InlineData(ConsistencyLevel.EachQuorum, RequirementScope.EachDatacenter, 4)]
-    public void A_level_names_a_count_and_a_place(ConsistencyLevel level, RequirementScope scope, int count) =>
+    public void A_level_maps_to_a_count_and_a_scope(ConsistencyLevel level, RequirementScope scope, int count) =>
         Assert.Equal(new ReplicaRequirement(scope, count, level == ConsistencyLevel.Any), ReplicaCounts.For(level, TwoDatacenters, "east"));
 
     [Fact]

@@ -25,7 +25,7 @@ public sealed class CounterIncrementsTests
     private static readonly ColumnId Column = new(0);
 
     [Fact]
-    public void Own_sums_are_raised_by_all_that_was_added()
+    public void The_replicas_own_sums_grow_by_all_increments()
     {
         var known = Known((First, Row((Other, 100, 50), (Own, 10, 40))));
         var written = Write(known, stamp: 60, Increment((First, 1), (Second, 2)), Increment((First, 5)), Increment((Second, -7)));
@@ -40,7 +40,7 @@ public sealed class CounterIncrementsTests
     }
 
     [Fact]
-    public void The_static_row_is_counted_in_as_others()
+    public void The_static_row_is_incremented_like_other_rows()
     {
         var increment = Increment((EntryKey.Static.ToArray(), 2));
         var known = new PartitionRows { Token = default, PartitionKey = Key, Static = Row((Own, 5, 40)) };
@@ -63,7 +63,7 @@ public sealed class CounterIncrementsTests
     }
 
     [Fact]
-    public void What_has_an_id_is_written_under_it_and_once()
+    public void An_increment_with_an_id_is_written_once_under_that_id()
     {
         var increments = new CounterIncrements();
         increments.Add(Increment((First, 5)), Id);
@@ -126,7 +126,7 @@ public sealed class CounterIncrementsTests
     }
 
     [Fact]
-    public void A_row_has_room_for_so_many_ids()
+    public void Ids_per_row_are_limited()
     {
         var ids = Enumerable.Range(1, Limits.CounterIdsMax).Select(static id => (CounterElement.KeyOf(new Guid(id, 0, 0, new byte[8])), 1L, 5L)).ToArray();
         Assert.True(CounterIncrements.IsFullOfIds(Row(ids)));
@@ -135,7 +135,7 @@ public sealed class CounterIncrementsTests
     }
 
     [Fact]
-    public void Only_increments_are_taken()
+    public void Only_increments_are_accepted()
     {
         CounterIncrements.Validate(Increment((First, 1)));
         Assert.Throws<MalformedDataException>(() => CounterIncrements.Validate(Mutation((First, Deleted(5)))));
@@ -144,7 +144,7 @@ public sealed class CounterIncrementsTests
     }
 
     [Fact]
-    public void The_bytes_of_an_element_and_of_a_request()
+    public void Elements_and_requests_match_their_golden_bytes()
     {
         Assert.Equal("0000000001000000000000000000000000", Convert.ToHexString(Own));
         var request = new ArrayBufferWriter<byte>();

@@ -46,7 +46,7 @@ public sealed class PairCutsTests
     });
 
     [Fact]
-    public void Cuts_from_before_a_replica_lost_its_store_count_for_nothing()
+    public void Cuts_from_before_a_replica_lost_its_store_are_discarded()
     {
         var before = PairCuts.From([0, 0, 0], [10, 20, 30]);
         var after = before.WithIncarnation(2, 7);
@@ -57,7 +57,7 @@ public sealed class PairCutsTests
     }
 
     [Fact]
-    public void Every_pair_has_a_place_of_its_own()
+    public void Every_pair_has_its_own_slot()
     {
         for (var members = 1; members <= 6; members++)
         {

@@ -26,7 +26,7 @@ public sealed class PartitionPurgeTests
             Gen.OneOf(0L, 1, 2, 3, 2001));
 
     [Fact]
-    public void Nothing_that_a_reader_sees_changes_at_any_step_and_a_second_sweep_finds_nothing() => Partitions.ForAll(
+    public void A_sweep_never_changes_visible_data_and_is_idempotent() => Partitions.ForAll(
         one =>
         {
             var entries = Build(one.Partition, one.Ranges, one.Rows, one.Static);
@@ -45,7 +45,7 @@ public sealed class PartitionPurgeTests
         Iterations);
 
     [Fact]
-    public void The_flag_of_ranges_goes_with_the_last_range()
+    public void The_ranges_flag_is_removed_with_the_last_range_tombstone()
     {
         var entries = Build(Deletion.None, [(1, 2, Deleted(5, 1)), (2, 2, Deleted(6, 9))], [], null);
         Sweep(entries, new CreationTime(2), () => { });

@@ -16,7 +16,7 @@ public sealed class RowPurgeTests
         Gen.OneOf(0L, 1, 2, 3, 1000, 1001, 2001, long.MaxValue).Select(milliseconds => new CreationTime(milliseconds));
 
     [Fact]
-    public void What_is_left_is_what_was_neither_deleted_nor_expired_before_the_horizon() =>
+    public void A_purge_removes_exactly_the_data_deleted_or_expired_before_the_horizon() =>
         Gen.Select(RowGen.Rows, Horizons).ForAll(
             (row, horizon) =>
             {
@@ -32,7 +32,7 @@ public sealed class RowPurgeTests
 
     /// <summary>Where a log orders writes, a write that is not yet applied must still find all newer tombstones.</summary>
     [Fact]
-    public void Nothing_with_a_later_timestamp_than_the_limit_goes() =>
+    public void Data_newer_than_the_timestamp_limit_is_not_purged() =>
         Gen.Select(RowGen.Rows, Horizons, Gen.OneOf(long.MinValue, -1L, 0, 1, 2, 3, 5, long.MaxValue)).ForAll(
             (row, horizon, newest) =>
             {
@@ -43,7 +43,7 @@ public sealed class RowPurgeTests
             Iterations);
 
     [Fact]
-    public void There_is_something_to_sweep_exactly_above_the_oldest_that_can_be_swept() =>
+    public void A_purge_changes_a_row_exactly_when_the_horizon_passes_OldestPurgeable() =>
         Gen.Select(RowGen.Encoded, Horizons).ForAll(
             (row, horizon) => Assert.Equal(RowPurge.OldestPurgeable(row) < horizon.Milliseconds, !row.AsSpan().SequenceEqual(Apply(row, horizon))),
             Iterations);

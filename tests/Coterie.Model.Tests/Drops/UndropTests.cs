@@ -30,7 +30,7 @@ public sealed class UndropTests
     private static readonly TableSchema Orders = Shop.Table("shop", "orders")!;
 
     [Fact]
-    public void A_dropped_table_comes_back_as_it_was()
+    public void Undrop_restores_a_table_unchanged()
     {
         var dropped = After(Shop, new DropTable("shop", "orders", false));
         var name = Assert.Single(DroppedThing.AllOf(dropped)).Name;
@@ -44,7 +44,7 @@ public sealed class UndropTests
     }
 
     [Fact]
-    public void Users_see_nothing_of_what_was_dropped()
+    public void Dropped_tables_are_invisible_in_the_schema()
     {
         var dropped = After(Shop, new DropTable("shop", "orders", false), new DropTable("shop", "people", false));
 
@@ -55,7 +55,7 @@ public sealed class UndropTests
     }
 
     [Fact]
-    public void Replicas_keep_its_rows_until_it_is_forgotten()
+    public void Replicas_keep_a_dropped_tables_rows_until_it_is_forgotten()
     {
         var dropped = After(Shop, new DropTable("shop", "orders", false), new DropKeyspace("shop", false));
         Assert.Contains(Orders.StorageId, StoredIn(dropped));
@@ -69,7 +69,7 @@ public sealed class UndropTests
     }
 
     [Fact]
-    public void What_was_truncated_comes_back_beside_the_table()
+    public void Truncated_data_is_restored_as_a_separate_table()
     {
         var truncated = After(Shop, new TruncateTable("shop", "orders"));
         var thing = Assert.Single(DroppedThing.AllOf(truncated));
@@ -181,7 +181,7 @@ public sealed class UndropTests
     }
 
     [Fact]
-    public void Below_its_level_what_is_dropped_is_gone()
+    public void Below_the_undrop_format_level_drops_are_permanent()
     {
         var before = Shop with { FormatLevel = new FormatLevel(6) };
         var dropped = After(before, new DropTable("shop", "orders", false), new DropKeyspace("shop", false));
@@ -190,7 +190,7 @@ public sealed class UndropTests
     }
 
     [Fact]
-    public void Permissions_do_not_come_back()
+    public void Undrop_does_not_restore_permissions()
     {
         var granted = After(Shop, new CreateRole("ann", Guid.Empty, RoleSettings.None, false), new ChangePermissions(Permissions.Select, Resource.OfTable("shop", "orders"), "ann", IsRevoked: false));
         var dropped = After(granted, new DropTable("shop", "orders", false));

@@ -39,7 +39,7 @@ public sealed class ItemFormatTests
     ];
 
     [Fact]
-    public void The_bytes_stay_as_they_are() => GoldenFile.Check("items.txt",
+    public void The_encoding_matches_the_golden_file() => GoldenFile.Check("items.txt",
     [
         .. Cells.Select(static cell => $"{cell.Name} {Convert.ToHexString(Encode(cell.Stored))}"),
         $"change {Convert.ToHexString(MetadataCodec.Encode(new ChangeItemTable(ItemSchema.Keyspace, "orders", Attempt, ItemTransitionTests.Orders)))}",

@@ -21,7 +21,7 @@ public sealed class ItemTransitionTests
         Create(ItemSchema.Keyspace, Orders));
 
     [Fact]
-    public void A_table_that_is_created_with_its_indexes_needs_no_filling()
+    public void A_table_created_with_its_indexes_needs_no_backfill()
     {
         Assert.Equal((0, 0), (Definition(WithOrders).Generation, Definition(WithOrders).Indexes[0].Generation));
         Assert.Single(Entries(WithOrders));
@@ -51,7 +51,7 @@ public sealed class ItemTransitionTests
     }
 
     [Fact]
-    public void A_change_that_rests_on_an_older_version_does_nothing()
+    public void A_change_based_on_an_older_version_does_nothing()
     {
         var late = new ChangeItemTable(ItemSchema.Keyspace, "orders", Table(WithOrders).Id, Definition(WithOrders) with { Indexes = [] });
 
@@ -79,11 +79,11 @@ public sealed class ItemTransitionTests
     }
 
     [Fact]
-    public void A_name_is_taken_in_both_keyspaces() =>
+    public void A_table_name_is_unique_across_both_keyspaces() =>
         Assert.Equal(ChangeRefusal.TableExists, MetadataTransition.Apply(WithOrders, Create(ItemSchema.LeaderlessKeyspace, Orders)).Refusal);
 
     [Fact]
-    public void Names_that_CQL_does_not_allow_get_distinct_ones_that_it_does()
+    public void Names_invalid_in_CQL_map_to_distinct_valid_names()
     {
         string[] names = ["a.b", "a-b", "a_b", "A_b", new('o', 255), new('o', 254)];
 

@@ -56,7 +56,7 @@ public sealed class KeyTests
     }
 
     [Fact]
-    public void Entries_of_a_partition_stand_in_the_order_of_reading_and_before_the_next_partition()
+    public void Entries_of_a_partition_sort_in_read_order_and_before_the_next_partition()
     {
         var partition = Partition((7, 5, "a"u8.ToArray()));
         byte[][] keys =
@@ -76,7 +76,7 @@ public sealed class KeyTests
 
     [Theory]
     [MemberData(nameof(KeyTypes))]
-    public void Rows_stand_in_clustering_order_ascending_and_descending(string name)
+    public void Rows_sort_in_ascending_and_descending_clustering_order(string name)
     {
         var type = CqlTypeParser.Parse(name);
         var values = TypeSamples.Ascending[name];
@@ -123,7 +123,7 @@ public sealed class KeyTests
     [InlineData("30FFFFFFFF4040")]
     [InlineData("30000000064040")]
     [InlineData("40000000014040")]
-    public void What_is_no_range_tombstone_is_refused(string hex) =>
+    public void A_malformed_range_tombstone_key_is_refused(string hex) =>
         Assert.Throws<MalformedDataException>(() => EntryKey.ReadRangeTombstone(Convert.FromHexString(hex), out _, out _));
 
     [Fact]

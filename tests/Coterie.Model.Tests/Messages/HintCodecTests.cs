@@ -16,7 +16,7 @@ public sealed class HintCodecTests
     private static readonly Guid Batch = new("0f1e2d3c-4b5a-6978-8796-a5b4c3d2e1f0");
 
     [Fact]
-    public void Keys_are_as_written_down_and_sort_by_target_and_sequence()
+    public void Keys_match_their_golden_bytes_and_sort_by_target_and_sequence()
     {
         var hint = new byte[HintKey.HintBytes];
         HintKey.Hint(hint, Node, 0x0102030405060708);
@@ -36,7 +36,7 @@ public sealed class HintCodecTests
     }
 
     [Fact]
-    public void A_hint_is_its_mutation_behind_a_format_byte()
+    public void A_hint_is_a_format_byte_followed_by_its_mutation()
     {
         var destination = new ArrayBufferWriter<byte>();
         HintRecord.Write(destination, Node, 7, Mutation());
@@ -47,7 +47,7 @@ public sealed class HintCodecTests
     }
 
     [Fact]
-    public void A_batch_is_as_written_down()
+    public void A_batch_matches_its_golden_bytes()
     {
         var record = new BatchRecord(Batch, [Node], [Mutation(), Mutation()]).ToBytes();
         var mutation = Convert.ToHexString(Mutation());
@@ -61,7 +61,7 @@ public sealed class HintCodecTests
     }
 
     [Fact]
-    public void Messages_come_back_as_they_went()
+    public void Messages_round_trip()
     {
         Assert.Equal(new HintReadRequest(Node, 9), HintReadRequest.Read(new HintReadRequest(Node, 9).ToBytes()));
         Assert.Equal(HintReadRequest.Summary, HintReadRequest.Read(HintReadRequest.Summary.ToBytes()));
@@ -76,7 +76,7 @@ public sealed class HintCodecTests
 
     /// <summary>Every truncation and bit flip of a record is either decoded or refused as malformed.</summary>
     [Fact]
-    public void Other_bytes_are_refused_and_nothing_worse()
+    public void Damaged_bytes_throw_only_MalformedDataException()
     {
         var record = new BatchRecord(Batch, [Node], [Mutation()]).ToBytes();
         var hint = new ArrayBufferWriter<byte>();

@@ -34,7 +34,7 @@ public sealed class LeaderFormatTests
     }
 
     [Fact]
-    public void Formats_are_as_they_were_written_down() => GoldenFile.Check("leaders.txt",
+    public void Formats_match_the_golden_file() => GoldenFile.Check("leaders.txt",
     [
         .. Enum.GetValues<LeaderVerdict>().Where(static verdict => verdict != LeaderVerdict.Unequal).Select(static verdict => $"reply-{verdict} {Hex(new LeaderReply(verdict).ToBytes())}"),
         $"reply-named {Hex(new LeaderReply(LeaderVerdict.NotLeader, new NodeId(new Guid(1, 2, 3, new byte[8]))).ToBytes())}",
@@ -74,7 +74,7 @@ public sealed class LeaderFormatTests
     }
 
     [Fact]
-    public void What_is_cut_short_or_of_another_format_is_refused()
+    public void Truncated_messages_and_unknown_formats_are_refused()
     {
         var request = Encoded();
         for (var length = 0; length < request.Length - 2; length++)

@@ -28,7 +28,7 @@ public sealed class MessageFormatTests
     private static readonly RowSummary Summary = new(Key, 0xBB, 10, IsRecent: true, HasOldTombstone: true);
 
     [Fact]
-    public void Marks_of_tables()
+    public void Table_marks_match_their_golden_bytes()
     {
         var marks = new TableMarks(2, new Dictionary<uint, long> { [7] = 20, [9] = 30 });
         var bytes = Golden("0000000000000002 02 00000007 0000000000000014 00000009 000000000000001E", marks.ToBytes());
@@ -38,14 +38,14 @@ public sealed class MessageFormatTests
     }
 
     [Fact]
-    public void The_notice_of_a_horizon()
+    public void A_horizon_notice_matches_its_golden_bytes()
     {
         var notice = new HorizonNotice(Table, new Token(-1), new CreationTime(800));
         Assert.Equal(notice, HorizonNotice.Read(Golden("00000007 FFFFFFFFFFFFFFFF 0000000000000320", notice.ToBytes())));
     }
 
     [Fact]
-    public void The_request_about_an_exchange()
+    public void An_exchange_request_matches_its_golden_bytes()
     {
         var known = new ExchangeRequest(Table, [.. Nodes], Nodes[1], new CreationTime(1000), SomeCuts, new CreationTime(800));
         var unknown = known with { Cuts = null, Horizon = default };
@@ -58,7 +58,7 @@ public sealed class MessageFormatTests
     }
 
     [Fact]
-    public void The_reply_to_the_beginning_of_an_exchange()
+    public void An_exchange_reply_matches_its_golden_bytes()
     {
         foreach (var (flags, reply) in new[]
         {
@@ -72,7 +72,7 @@ public sealed class MessageFormatTests
     }
 
     [Fact]
-    public void The_request_for_hashes_and_its_answer()
+    public void A_hash_request_and_its_reply_match_their_golden_bytes()
     {
         var request = TreeHashRequest.Read(Golden($"{HeadBytes} 01 {RangeBytes}", new TreeHashRequest(Head, [Range]).ToBytes()));
         Assert.Equal(Head, request.Head);
@@ -87,7 +87,7 @@ public sealed class MessageFormatTests
     }
 
     [Fact]
-    public void The_request_about_a_range_and_where_it_is_cut()
+    public void A_range_request_and_its_split_points_match_their_golden_bytes()
     {
         var request = TreeRangeRequest.Read(Golden($"{HeadBytes} {RangeBytes}", new TreeRangeRequest(Head, Range).ToBytes()));
         Assert.Equal(Head, request.Head);
@@ -96,7 +96,7 @@ public sealed class MessageFormatTests
     }
 
     [Fact]
-    public void Summaries_of_rows()
+    public void Row_summaries_match_their_golden_bytes()
     {
         foreach (var (bytes, summaries) in new[]
         {
@@ -109,7 +109,7 @@ public sealed class MessageFormatTests
     }
 
     [Fact]
-    public void The_request_for_differences_and_its_answer()
+    public void A_difference_request_and_its_reply_match_their_golden_bytes()
     {
         var request = RowDifferenceRequest.Read(Golden($"{HeadBytes} {RangeBytes} 01 00000000000000BB", new RowDifferenceRequest(Head, Range, [0xBB]).ToBytes()));
         Assert.Equal(Head, request.Head);
@@ -123,7 +123,7 @@ public sealed class MessageFormatTests
     }
 
     [Fact]
-    public void The_request_for_rows_and_rows()
+    public void A_row_fetch_and_its_reply_match_their_golden_bytes()
     {
         byte[] asked = [0, 0, 0, 7, .. new byte[8], 1];
         var request = RowFetchRequest.Read(Golden($"{HeadBytes} 01 0D 00000007 0000000000000000 01", new RowFetchRequest(Head, [asked]).ToBytes()));
@@ -139,7 +139,7 @@ public sealed class MessageFormatTests
     }
 
     [Fact]
-    public void Requests_about_hints_and_their_answers()
+    public void Hint_requests_and_replies_match_their_golden_bytes()
     {
         var read = new HintReadRequest(Nodes[0], 9);
         Assert.Equal(read, HintReadRequest.Read(Golden($"{First} 0000000000000009", read.ToBytes())));

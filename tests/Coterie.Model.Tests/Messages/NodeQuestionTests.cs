@@ -20,7 +20,7 @@ public sealed class NodeQuestionTests
     }
 
     [Fact]
-    public void A_long_question_is_none()
+    public void An_oversized_question_is_malformed()
     {
         var question = new ArrayBufferWriter<byte>();
         new NodeQuestion("/repair", new byte[Limits.NodeQuestionBytesMax + 1]).Write(question);

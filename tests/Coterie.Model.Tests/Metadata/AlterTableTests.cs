@@ -11,7 +11,7 @@ public sealed class AlterTableTests
         TestSchema.After(TestSchema.Bootstrapped, new CreateKeyspace(TestSchema.Keyspace("shop"), false), new CreateTable(TestSchema.Table("shop", "carts"), false));
 
     [Fact]
-    public void The_id_of_a_dropped_column_is_nobody_elses()
+    public void The_id_of_a_dropped_column_is_never_reused()
     {
         var before = WithCarts.Table("shop", "carts")!;
         var after = Altered(new DropColumns(["places"], false, Today), Add("places", "frozen<map<text, list<int>>>"), new DropColumns(["places"], false, Today), Add("other", "int"));
@@ -44,14 +44,14 @@ public sealed class AlterTableTests
     [InlineData("tuple<int, text>", "tuple<int, blob, int>", true)]
     [InlineData("tuple<int, text>", "tuple<int>", false)]
     [InlineData("tuple<int, text>", "blob", true)]
-    public void A_dropped_name_comes_back_with_a_type_that_reads_its_bytes(string before, string after, bool isAllowed)
+    public void A_dropped_column_can_be_added_again_only_with_a_compatible_type(string before, string after, bool isAllowed)
     {
         var dropped = TestSchema.After(WithCarts, Of(Add("x", before)), Of(new DropColumns(["x"], false, Today)));
         Assert.Equal(isAllowed, MetadataTransition.Apply(dropped, Of(Add("x", after))).Changed);
     }
 
     [Fact]
-    public void Keys_are_renamed_and_neither_dropped_nor_hidden_by_another_name()
+    public void Key_columns_can_be_renamed_but_not_dropped_or_given_an_existing_name()
     {
         Assert.Equal(["number", "moment"], Altered(new RenameColumns([("id", "number"), ("at", "moment")])).Columns.Take(2).Select(static column => column.Name));
         AssertRefused(new RenameColumns([("tags", "labels")]), "non PRIMARY KEY");
@@ -62,7 +62,7 @@ public sealed class AlterTableTests
     }
 
     [Fact]
-    public void What_is_there_or_is_not_there_changes_nothing_if_that_was_said()
+    public void IF_EXISTS_and_IF_NOT_EXISTS_turn_errors_into_no_ops()
     {
         AssertRefused(Add("tags", "int"), "already exists");
         Assert.False(MetadataTransition.Apply(WithCarts, Of(new AddColumns([new AddedColumn("tags", CqlTypeParser.Parse("int"), false)], IfNotExists: true))).Changed);
@@ -83,7 +83,7 @@ public sealed class AlterTableTests
     }
 
     [Fact]
-    public void Options_that_are_so_already_change_nothing()
+    public void Setting_options_to_their_current_values_changes_nothing()
     {
         var kept = TableOptions.Default.Extra.Add("cdc", "true");
         var first = TestSchema.After(WithCarts, Of(new SetTableOptions(TableOptions.Default with { Comment = "carts", Extra = kept }, GivenOptions.Comment)));
@@ -93,7 +93,7 @@ public sealed class AlterTableTests
     }
 
     [Fact]
-    public void A_table_has_so_many_columns_and_no_more()
+    public void Columns_per_table_are_limited()
     {
         var many = new AddColumns([.. Enumerable.Range(0, Limits.ColumnsMax).Select(static i => new AddedColumn($"c{i}", CqlTypeParser.Parse("int"), false))], false);
         AssertRefused(many, $"at most {Limits.ColumnsMax}");

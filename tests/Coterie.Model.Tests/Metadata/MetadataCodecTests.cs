@@ -55,7 +55,7 @@ public sealed class MetadataCodecTests
     }
 
     [Fact]
-    public void A_change_that_was_read_back_does_the_same()
+    public void A_decoded_change_has_the_same_effect()
     {
         var direct = TestSchema.After(ClusterMetadata.Empty, TestSchema.OneOfEach);
         var decoded = TestSchema.After(ClusterMetadata.Empty, TestSchema.OneOfEach.Select(change => MetadataCodec.DecodeChange(MetadataCodec.Encode(change))));
@@ -120,7 +120,7 @@ public sealed class MetadataCodecTests
     }
 
     [Fact]
-    public void Damaged_bytes_are_malformed_or_another_value_with_just_those_bytes()
+    public void Damaged_bytes_are_malformed_or_reencode_to_the_same_bytes()
     {
         var random = new Random(11);
         var malformed = 0;

@@ -28,7 +28,7 @@ public sealed class MetadataTransitionTests
     }
 
     [Fact]
-    public void Formation_names_nodes_and_makes_the_first_of_the_list_voters()
+    public void Bootstrap_records_the_nodes_and_makes_the_first_ones_voters()
     {
         var nodes = Enumerable.Range(1, 7).Select(i => TestSchema.Node(8 - i, "dc1", "r1", i)).ToArray();
         var outcome = MetadataTransition.Apply(ClusterMetadata.Empty, new FormCluster(TestSchema.Bootstrap.ClusterId, "c", [.. nodes]));
@@ -43,7 +43,7 @@ public sealed class MetadataTransitionTests
     public void A_cluster_is_formed_once() => AssertRefused(TestSchema.Bootstrapped, TestSchema.Bootstrap, ChangeRefusal.Invalid, "already formed");
 
     [Fact]
-    public void A_formation_that_makes_no_sense_is_refused()
+    public void An_invalid_bootstrap_is_refused()
     {
         var id = TestSchema.Bootstrap.ClusterId;
         var node = TestSchema.Node(1, "dc1", "r1", 5);
@@ -57,7 +57,7 @@ public sealed class MetadataTransitionTests
     }
 
     [Fact]
-    public void A_member_takes_its_place_among_the_voters_to_its_new_addresses()
+    public void A_member_stays_a_voter_when_its_addresses_change()
     {
         var before = TestSchema.Bootstrapped.Nodes.Values.First();
         var change = new ChangeAddresses(before.Id, IPEndPoint.Parse("10.0.0.7:7000"), IPEndPoint.Parse("10.0.0.7:9042"), IPEndPoint.Parse("10.0.0.7:9180"));
@@ -77,7 +77,7 @@ public sealed class MetadataTransitionTests
     }
 
     [Fact]
-    public void A_member_takes_no_address_of_another_and_no_stranger_takes_any()
+    public void An_address_change_is_refused_for_a_used_address_or_a_non_member()
     {
         var (one, other) = (TestSchema.Bootstrapped.Nodes.Values.First(), TestSchema.Bootstrapped.Nodes.Values.Last());
         AssertRefused(
@@ -113,7 +113,7 @@ public sealed class MetadataTransitionTests
         WithShop with { NextStorageId = uint.MaxValue }, new CreateTable(TestSchema.Table("shop", "carts"), false), ChangeRefusal.LimitReached, "storage ids");
 
     [Fact]
-    public void What_exists_is_refused_or_with_IF_NOT_EXISTS_left_as_it_is()
+    public void Creating_an_existing_object_is_refused_or_a_no_op_with_IF_NOT_EXISTS()
     {
         AssertRefused(WithCarts, new CreateKeyspace(TestSchema.Keyspace("shop"), false), ChangeRefusal.KeyspaceExists, "shop");
         AssertRefused(WithCarts, new CreateTable(TestSchema.Table("shop", "carts"), false), ChangeRefusal.TableExists, "shop.carts");
@@ -122,7 +122,7 @@ public sealed class MetadataTransitionTests
     }
 
     [Fact]
-    public void What_does_not_exist_is_refused_or_with_IF_EXISTS_left_as_it_is()
+    public void Changing_a_missing_object_is_refused_or_a_no_op_with_IF_EXISTS()
     {
         AssertRefused(WithShop, new DropKeyspace("x", false), ChangeRefusal.KeyspaceUnknown, "'x'");
         AssertRefused(WithShop, new DropTable("x", "t", false), ChangeRefusal.KeyspaceUnknown, "'x'");
@@ -136,7 +136,7 @@ public sealed class MetadataTransitionTests
     }
 
     [Fact]
-    public void A_keyspace_without_tables_is_altered_in_what_is_said()
+    public void Altering_an_empty_keyspace_changes_only_the_given_options()
     {
         var altered = TestSchema.After(WithShop, new AlterKeyspace("shop", false, null, false, KeyspaceConsistency.Global)).Keyspaces["shop"];
         Assert.Equal((false, KeyspaceConsistency.Global, WithShop.Keyspaces["shop"].Replication), (altered.DurableWrites, altered.Consistency, altered.Replication));
@@ -154,7 +154,7 @@ public sealed class MetadataTransitionTests
     }
 
     [Fact]
-    public void What_alters_nothing_changes_nothing()
+    public void A_redundant_or_invalid_ALTER_KEYSPACE_changes_nothing()
     {
         AssertNothingToDo(WithCarts, new AlterKeyspace("shop", false, WithCarts.Keyspaces["shop"].Replication, true, KeyspaceConsistency.Eventual));
         AssertNothingToDo(WithShop, new AlterKeyspace("x", true, null, false, null));
@@ -163,7 +163,7 @@ public sealed class MetadataTransitionTests
     }
 
     [Fact]
-    public void A_keyspace_goes_with_its_tables()
+    public void Dropping_a_keyspace_drops_its_tables()
     {
         var outcome = MetadataTransition.Apply(WithCarts, new DropKeyspace("shop", false));
 
@@ -173,7 +173,7 @@ public sealed class MetadataTransitionTests
     }
 
     [Fact]
-    public void A_keyspace_comes_without_tables_whatever_the_entry_holds()
+    public void A_keyspace_is_created_empty_even_if_the_entry_holds_tables()
     {
         var keyspace = WithCarts.Keyspaces["shop"] with { Name = "copy" };
         Assert.Empty(TestSchema.After(WithCarts, new CreateKeyspace(keyspace, false)).Keyspaces["copy"].Tables);
@@ -226,7 +226,7 @@ public sealed class MetadataTransitionTests
     }
 
     [Fact]
-    public void A_table_must_make_sense()
+    public void An_invalid_table_is_refused()
     {
         var key = TestSchema.Column("k", ColumnKind.PartitionKey, "int", 0);
         Refused("no partition key", TestSchema.Column("v", ColumnKind.Regular, "int", 1));

@@ -18,7 +18,7 @@ public sealed class ReplaceTableTests
         IndexOf("restored", "owner", "by_owner"));
 
     [Fact]
-    public void The_other_table_has_the_name_and_the_names_of_the_indexes()
+    public void The_replacement_takes_over_the_table_name_and_index_names()
     {
         var restored = TwoTables.Table("shop", "restored")!;
 
@@ -32,7 +32,7 @@ public sealed class ReplaceTableTests
     }
 
     [Fact]
-    public void Without_a_table_of_the_name_it_is_renamed()
+    public void Replacing_a_missing_table_is_a_rename()
     {
         var after = TestSchema.After(TwoTables, new ReplaceTable("shop", "fresh", "restored"));
 
@@ -41,7 +41,7 @@ public sealed class ReplaceTableTests
     }
 
     [Fact]
-    public void Permissions_on_the_name_stay_and_those_on_the_other_table_go()
+    public void Permissions_on_the_name_stay_and_those_on_the_replacement_are_removed()
     {
         var granted = TestSchema.After(
             TwoTables,
@@ -57,7 +57,7 @@ public sealed class ReplaceTableTests
     [Theory]
     [InlineData("orders", "none", "'shop.none' does not exist")]
     [InlineData("no name", "restored", "letters, digits and underscores")]
-    public void What_cannot_be_is_refused_with_the_reason(string name, string by, string reason) =>
+    public void An_invalid_change_is_refused_with_a_reason(string name, string by, string reason) =>
         Assert.Contains(reason, MetadataTransition.Apply(TwoTables, new ReplaceTable("shop", name, by)).Message, StringComparison.Ordinal);
 
     private static CreateIndex IndexOf(string table, string column, string name) =>

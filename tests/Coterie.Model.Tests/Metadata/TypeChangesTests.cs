@@ -31,7 +31,7 @@ public sealed class TypeChangesTests
 
     /// <summary>The statement was bound before another one changed the type.</summary>
     [Fact]
-    public void A_table_that_comes_late_has_the_types_as_they_are()
+    public void A_table_created_after_a_type_change_uses_the_current_type()
     {
         var table = TestSchema.Table("shop", "late", [TestSchema.Column("id", ColumnKind.PartitionKey, "int", 0), TestSchema.Column("phone", ColumnKind.Regular, Phone, 0)]);
         var changed = TestSchema.After(WithTypes, new AlterType("shop", "phone", false, new RenameFields([("country", "land")], false)), new CreateTable(table, false));
@@ -51,7 +51,7 @@ public sealed class TypeChangesTests
     }
 
     [Fact]
-    public void What_cannot_be_is_refused_with_the_reason()
+    public void An_invalid_change_is_refused_with_a_reason()
     {
         Assert.Contains("still used by person, people", Refusal(WithTypes, new DropType("shop", "phone", false)), StringComparison.Ordinal);
         Assert.Contains("already exists", Refusal(WithTypes, Create(Phone)), StringComparison.Ordinal);

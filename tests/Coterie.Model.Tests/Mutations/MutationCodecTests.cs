@@ -17,7 +17,7 @@ public sealed class MutationCodecTests
         (kind switch { 0 => EntryKey.Header.ToArray(), 1 => EntryKey.Static.ToArray(), 2 => Range(key), _ => [(byte)EntryKind.Row, .. key] }, row));
 
     [Fact]
-    public void What_is_written_is_read_and_is_valid() =>
+    public void Mutations_round_trip_and_are_valid() =>
         Gen.Select(Gen.Byte.Array[1, 40], Gen.Long[0, long.MaxValue], Entries.Array[1, 6]).ForAll((key, formed, entries) =>
         {
             var bytes = Encode(key, new CreationTime(formed), entries);
@@ -109,7 +109,7 @@ public sealed class MutationCodecTests
     }
 
     [Fact]
-    public void The_bytes_are_what_they_were() =>
+    public void The_encoding_matches_the_golden_file() =>
         GoldenFile.Check("mutations.txt",
         [
             "one-row " + Convert.ToHexString(Encode(PartitionKey, new CreationTime(1_790_000_000_123), [(RowKey, GoldenRow("insert"))])),

@@ -21,7 +21,7 @@ public sealed class MutationShiftTests
     private static readonly Gen<byte[]> Movable = RowGen.Encoded.Where(static row => NewestTimestamp.Of(row) != WriteTimestamp.None && AreWithin(row, long.MaxValue / 2));
 
     [Fact]
-    public void A_moved_row_is_valid_and_moved_back_is_what_it_was() => Movable.ForAll(static row =>
+    public void Shifting_a_row_keeps_it_valid_and_is_reversible() => Movable.ForAll(static row =>
     {
         var moved = Shifted(row, Difference);
         RowMerge.Validate(moved);
@@ -30,11 +30,11 @@ public sealed class MutationShiftTests
     });
 
     [Fact]
-    public void Rows_merge_alike_wherever_they_are_moved_together() => Gen.Select(Movable, Movable).ForAll(static (left, right) =>
+    public void Shifting_commutes_with_merging() => Gen.Select(Movable, Movable).ForAll(static (left, right) =>
         Assert.Equal(Shifted(Merged(left, right), Difference), Merged(Shifted(left, Difference), Shifted(right, Difference))));
 
     [Fact]
-    public void The_newest_of_a_mutation_gets_the_new_time_and_nothing_else_changes() => Movable.Array[1, 4].ForAll(static rows =>
+    public void A_shift_moves_the_newest_timestamp_to_the_target_and_keeps_the_content() => Movable.Array[1, 4].ForAll(static rows =>
     {
         var mutation = Mutation(rows);
         var newest = rows.Max(static row => NewestTimestamp.Of(row).Microseconds);
@@ -55,7 +55,7 @@ public sealed class MutationShiftTests
     [Theory]
     [InlineData(long.MinValue + 1, long.MaxValue)]
     [InlineData(-2, long.MaxValue)]
-    public void A_time_that_cannot_be_reached_is_malformed(long timestamp, long newest)
+    public void A_shift_out_of_the_timestamp_range_is_malformed(long timestamp, long newest)
     {
         var row = new ArrayBufferWriter<byte>();
         var writer = new RowWriter(row);
@@ -66,7 +66,7 @@ public sealed class MutationShiftTests
     }
 
     [Fact]
-    public void What_is_appended_later_stands_later_whatever_the_clocks_said()
+    public void Later_appends_sort_last_regardless_of_clocks()
     {
         var first = Placed(ListRow(false, (1_000_000, "a"), (1_000_000, "b")), 50);
         var second = Placed(ListRow(false, (3, "c")), 60);
@@ -75,7 +75,7 @@ public sealed class MutationShiftTests
     }
 
     [Fact]
-    public void What_is_prepended_later_stands_earlier_whatever_the_clocks_said()
+    public void Later_prepends_sort_first_regardless_of_clocks()
     {
         var first = Placed(ListRow(true, (1_000_000, "a"), (1_000_000, "b")), 50);
         var second = Placed(ListRow(true, (3, "c")), 60);
@@ -105,7 +105,7 @@ public sealed class MutationShiftTests
     }
 
     [Fact]
-    public void What_replicas_agree_on_names_elements_that_clients_have_stamped()
+    public void A_Paxos_write_can_address_list_elements_with_client_timestamps()
     {
         var there = ListRow(false, (10, "a"), (10, "b"));
         var unstamped = WriteTimestamp.Unstamped.Microseconds;

@@ -5,7 +5,7 @@ namespace Coterie.Model.Tests.Pooling;
 public sealed class LargeArraysTests
 {
     [Fact]
-    public void An_array_that_was_given_back_is_the_next_ones()
+    public void A_returned_array_is_reused()
     {
         var arrays = new LargeArrays(keptBytesMax: 10_000);
         var first = arrays.Rent(3_000);
@@ -20,7 +20,7 @@ public sealed class LargeArraysTests
     }
 
     [Fact]
-    public void So_much_is_kept_and_no_more()
+    public void The_pool_retains_at_most_its_byte_limit()
     {
         var arrays = new LargeArrays(keptBytesMax: 10_000);
         var given = Enumerable.Range(0, 10).Select(_ => arrays.Rent(3_000)).ToHashSet();

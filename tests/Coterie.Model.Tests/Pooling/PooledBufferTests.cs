@@ -8,7 +8,7 @@ public sealed class PooledBufferTests
     private const int Large = 3 * 1024 * 1024;
 
     [Fact]
-    public void What_is_large_is_copied_once_though_more_comes_before_and_behind_it()
+    public void A_large_value_is_copied_once_despite_writes_before_and_after_it()
     {
         var buffer = new CountingBuffer();
         var value = new byte[Large];

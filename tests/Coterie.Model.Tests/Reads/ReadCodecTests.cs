@@ -18,7 +18,7 @@ public sealed class ReadCodecTests
 
     [Theory]
     [MemberData(nameof(Commands))]
-    public void A_command_survives_the_way(string name)
+    public void A_command_round_trips(string name)
     {
         var command = Command(name);
         var decoded = ReadCommand.Decode(Encode(command));
@@ -48,7 +48,7 @@ public sealed class ReadCodecTests
     }
 
     [Fact]
-    public void What_stands_for_rows_that_are_left_out_is_part_of_the_digest()
+    public void The_hash_of_omitted_rows_is_part_of_the_digest()
     {
         Assert.True(ReadResponse.Decode(Response(stopped: true, leftOut: 5)).IsBrief);
         Assert.False(ReadResponse.Decode(Response(stopped: true)).IsBrief);
@@ -73,7 +73,7 @@ public sealed class ReadCodecTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void A_response_survives_the_way(bool stopped)
+    public void A_response_round_trips(bool stopped)
     {
         var response = ReadResponse.Decode(Response(stopped));
         Assert.Equal(2, response.Partitions.Count);
@@ -95,14 +95,14 @@ public sealed class ReadCodecTests
     [Theory]
     [InlineData(DigestForm.Encoding)]
     [InlineData(DigestForm.Meaning)]
-    public void Digests_tell_apart_what_stopped_from_what_did_not(DigestForm form)
+    public void Digests_distinguish_partial_from_complete_responses(DigestForm form)
     {
         Assert.Equal(ReadDigest.HashOf(Response(stopped: true), form), ReadDigest.HashOf(Response(stopped: true), form));
         Assert.NotEqual(ReadDigest.HashOf(Response(stopped: true), form), ReadDigest.HashOf(Response(stopped: false), form));
     }
 
     [Fact]
-    public void A_digest_survives_the_way_and_its_damage_is_malformed()
+    public void A_digest_round_trips_and_a_wrong_length_is_malformed()
     {
         var destination = new ArrayBufferWriter<byte>();
         var digest = new ReadDigest(new UInt128(1, ulong.MaxValue), new WriteTimestamp(-5));
@@ -124,7 +124,7 @@ public sealed class ReadCodecTests
     }
 
     [Fact]
-    public void The_bytes_are_what_they_were()
+    public void The_encoding_matches_the_golden_file()
     {
         var digest = new ArrayBufferWriter<byte>();
         new ReadDigest(ReadDigest.HashOf(Response(stopped: true), DigestForm.Encoding), new WriteTimestamp(7)).Encode(digest);

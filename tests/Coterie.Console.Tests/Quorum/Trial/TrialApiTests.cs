@@ -40,7 +40,7 @@ public sealed class TrialApiTests : IAsyncLifetime
     [InlineData("?trials=many", "trials must be a number from 0 to 5000, not 'many'")]
     [InlineData("?color=red", "there is no parameter 'color'")]
     [InlineData("?model=cluster", "the delays of this cluster are not known")]
-    public async Task A_question_that_makes_no_sense_is_told_why(string query, string why)
+    public async Task An_invalid_query_is_refused_with_a_reason(string query, string why)
     {
         var (status, answer) = await AskAsync("POST", query, await _console.TokenAsync());
         Assert.Equal(HttpStatusCode.BadRequest, status);
@@ -48,7 +48,7 @@ public sealed class TrialApiTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Without_a_node_nothing_is_begun_and_that_is_said()
+    public async Task Without_a_node_a_trial_is_refused_with_a_reason()
     {
         var (status, answer) = await AskAsync("POST", "?r=1&w=1&trials=10", await _console.TokenAsync());
         Assert.Equal(HttpStatusCode.Conflict, status);
@@ -61,7 +61,7 @@ public sealed class TrialApiTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task It_describes_itself()
+    public async Task The_trial_API_is_in_the_OpenAPI_document()
     {
         var document = JsonNode.Parse(await _console.Client.GetStringAsync(_console.Address("/api/openapi.json"), Cancel))!;
         var trial = document["paths"]!["/api/quorum/trial"]!;

@@ -22,7 +22,7 @@ public sealed class TrialPanelTests : BunitContext
     }
 
     [Fact]
-    public void The_setting_of_the_page_is_tried()
+    public void A_trial_uses_the_pages_settings()
     {
         var page = Open("?r=1");
         page.Find("#trials").Change("300");
@@ -32,7 +32,7 @@ public sealed class TrialPanelTests : BunitContext
     }
 
     [Fact]
-    public void What_cannot_be_tried_is_told_and_the_page_lives()
+    public void A_refused_trial_shows_its_reason_and_the_page_still_works()
     {
         _service.Refusal = "N is 5 in dc1, which has 3 nodes.";
         var page = Open("?n=5");
@@ -43,7 +43,7 @@ public sealed class TrialPanelTests : BunitContext
     }
 
     [Fact]
-    public void What_was_measured_is_drawn_over_what_was_predicted()
+    public void Measurements_are_drawn_over_the_prediction()
     {
         _service.Shown = Trials.Look(TrialPhase.Done);
         var page = Open("?r=1&w=1");

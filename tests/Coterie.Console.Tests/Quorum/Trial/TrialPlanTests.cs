@@ -9,7 +9,7 @@ public sealed class TrialPlanTests
     private static readonly DateTimeOffset Now = DateTimeOffset.FromUnixTimeMilliseconds(1_700_000_000_000);
 
     [Fact]
-    public void One_data_centre_is_whichever_the_cluster_has()
+    public void A_single_data_centre_takes_the_clusters_data_centre_name()
     {
         var plan = Plan(Trials.Question("2", "1", "QUORUM"), Trials.Nodes("east", "east", "east"))!;
 
@@ -20,7 +20,7 @@ public sealed class TrialPlanTests
     }
 
     [Fact]
-    public void Reads_and_writes_are_coordinated_where_they_are_asked_from()
+    public void Reads_and_writes_are_coordinated_in_their_chosen_data_centres()
     {
         var plan = Plan(Trials.Question("1,2", "LOCAL_QUORUM", "LOCAL_ONE", "dc2"), Trials.Nodes("dc1", "dc2", "dc2"))!;
 
@@ -34,14 +34,14 @@ public sealed class TrialPlanTests
     [InlineData("3,3", 100, "The setting has copies in data centre dc1, but this cluster has east (3 nodes), so it cannot be tried here.")]
     [InlineData("3", -1, "The number of trials must be from 0 to 5,000, not -1.")]
     [InlineData("3", 5_001, "The number of trials must be from 0 to 5,000, not 5001.")]
-    public void What_cannot_be_tried_says_why(string replicas, int trials, string why)
+    public void An_impossible_trial_is_refused_with_a_reason(string replicas, int trials, string why)
     {
         Assert.Null(TrialPlan.Make(Trials.Question(replicas), Trials.Nodes("east", "east", "east"), trials, Now, out var problem));
         Assert.Equal(why, problem);
     }
 
     [Fact]
-    public void Of_several_data_centres_the_one_that_was_named_is_meant()
+    public void With_several_data_centres_the_name_must_match()
     {
         Assert.Null(TrialPlan.Make(Trials.Question("1"), Trials.Nodes("east", "west"), 1, Now, out var problem));
         Assert.Contains("in data centre dc1, but this cluster has east (1 node), west (1 node)", problem, StringComparison.Ordinal);
@@ -49,14 +49,14 @@ public sealed class TrialPlanTests
     }
 
     [Fact]
-    public void Without_a_node_that_is_up_nobody_coordinates()
+    public void Without_a_live_node_there_is_no_coordinator()
     {
         Assert.Null(TrialPlan.Make(Trials.Question(), [.. Trials.Nodes("dc1", "dc1", "dc1").Select(static node => node with { Up = false })], 1, Now, out var problem));
         Assert.Equal("No node is up in dc1, so there is no coordinator.", problem);
     }
 
     [Fact]
-    public void Waits_begin_at_nothing_fill_the_range_and_are_denser_where_more_happens()
+    public void Waits_span_the_range_and_are_denser_near_zero()
     {
         var waits = Enumerable.Range(0, 3_000).Select(static trial => TrialPlan.WaitOf(trial, 40)).ToList();
 
@@ -73,10 +73,10 @@ public sealed class TrialPlanTests
     [InlineData("coterie_trial_", false)]
     [InlineData("coterie_trial_mine", false)]
     [InlineData("shop", false)]
-    public void Only_what_an_old_trial_left_is_removed(string keyspace, bool leftover) => Assert.Equal(leftover, TrialPlan.IsLeftover(keyspace, Now));
+    public void Only_keyspaces_of_old_trials_are_leftovers(string keyspace, bool leftover) => Assert.Equal(leftover, TrialPlan.IsLeftover(keyspace, Now));
 
     [Fact]
-    public void A_lost_node_is_not_asked_again_and_a_read_goes_elsewhere_while_there_is_elsewhere()
+    public void A_lost_node_is_not_picked_again_and_reads_avoid_the_writer_if_possible()
     {
         var nodes = Trials.Nodes("dc1", "dc1", "dc1");
         var roster = new TrialRoster(nodes, nodes);

@@ -20,7 +20,7 @@ public sealed class TrialSentenceTests
     }
 
     [Fact]
-    public void What_is_under_way_is_said_with_what_was_set()
+    public void The_status_describes_the_phase_and_its_settings()
     {
         Assert.Equal("Writing with W = QUORUM, reading with R = ONE.", TrialSentence.Of(TrialPhase.Trying, Plan, null, false));
         Assert.Equal("Nothing was tried.", TrialSentence.Of(TrialPhase.Done, Plan, null, false));

@@ -13,7 +13,7 @@ public sealed class TrialTallyTests
     }
 
     [Fact]
-    public void Points_stand_for_as_many_trials_each_in_the_order_of_time()
+    public void Points_cover_equal_numbers_of_trials_in_time_order()
     {
         var tally = new TrialTally();
         for (var i = 99; i >= 0; i--)
@@ -31,7 +31,7 @@ public sealed class TrialTallyTests
     [InlineData(1, 1)]
     [InlineData(49, 1)]
     [InlineData(5_000, 20)]
-    public void There_are_no_more_points_than_can_be_told_apart(int trials, int points)
+    public void The_number_of_points_is_capped(int trials, int points)
     {
         var tally = new TrialTally();
         for (var i = 0; i < trials; i++)
@@ -43,7 +43,7 @@ public sealed class TrialTallyTests
     }
 
     [Fact]
-    public void Failures_are_counted_by_what_failed_and_a_success_ends_a_row_of_them()
+    public void Failures_are_counted_by_kind_and_a_success_resets_the_streak()
     {
         var tally = new TrialTally();
         tally.Add(new TrialOutcome(null, 0, null, "no"));
@@ -66,7 +66,7 @@ public sealed class TrialTallyTests
     }
 
     [Fact]
-    public void Delays_take_a_number_of_measurements()
+    public void Delays_need_a_minimum_number_of_measurements()
     {
         var tally = new TrialTally();
         for (var i = 0; i < TrialLimits.MeasurementsLeast - 1; i++)

@@ -52,7 +52,7 @@ public sealed class DeleteSearchTests(ITestOutputHelper output)
 
     [Theory]
     [MemberData(nameof(SceneNames))]
-    public void Nothing_deleted_comes_back(string name)
+    public void Deleted_data_is_never_resurrected(string name)
     {
         var search = new Search(Scenes.Single(scene => scene.Name == name), Rule.None, StatesMax);
         var wrong = search.Run();
@@ -64,7 +64,7 @@ public sealed class DeleteSearchTests(ITestOutputHelper output)
     [Theory]
     [Integration]
     [MemberData(nameof(Rules))]
-    public void Each_rule_is_missed(Rule rule, string name)
+    public void Omitting_any_rule_causes_a_violation(Rule rule, string name)
     {
         var search = new Search(Scenes.Single(scene => scene.Name == name), rule, StatesMax);
         var wrong = search.Run();
