@@ -19,7 +19,7 @@ public sealed class PercentagesTests
     [InlineData(1e-18, "more than 99.99999999 %", 18.0)]
     [InlineData(0.000298, "99.9702 %", 3.5)]
     [InlineData(1, "0 %", 0.0)]
-    public void What_is_missing_counts_when_the_share_is_rounded(double unavailability, string text, double nines)
+    public void Rounding_an_availability_uses_its_unavailability(double unavailability, string text, double nines)
     {
         var report = AvailabilityReport.Of(unavailability);
         Assert.Equal(text, Percentages.Of(report));
@@ -28,5 +28,5 @@ public sealed class PercentagesTests
     }
 
     [Fact]
-    public void What_never_fails_is_100_percent_available() => Assert.Equal("100 %", Percentages.Of(AvailabilityReport.Of(0)));
+    public void Zero_unavailability_is_100_percent() => Assert.Equal("100 %", Percentages.Of(AvailabilityReport.Of(0)));
 }

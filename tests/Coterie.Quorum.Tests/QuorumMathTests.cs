@@ -6,7 +6,7 @@ public sealed class QuorumMathTests
 {
     /// <summary>Checks by enumeration that every R of N replicas overlap every W of them exactly when R + W > N.</summary>
     [Fact]
-    public void Quorums_meet_exactly_when_the_arithmetic_says_so()
+    public void Quorums_overlap_exactly_when_the_formula_says_so()
     {
         for (var replicas = 1; replicas <= 5; replicas++)
         {

@@ -17,14 +17,14 @@ public sealed class QuorumQuestionTests
     [InlineData("3", "SERIAL", "1", "SERIAL is for conditional writes and does not specify a number of replicas")]
     [InlineData("1", "1", "TWO", "TWO needs two replicas, and N is 1")]
     [InlineData("2", "1", "three", "THREE needs three replicas, and N is 2")]
-    public void What_makes_no_sense_is_said(string replicas, string read, string write, string problem) =>
+    public void An_invalid_setting_is_reported(string replicas, string read, string write, string problem) =>
         Assert.Equal([problem], Problems(new QuorumWords { Replicas = replicas, Read = read, Write = write }));
 
     [Theory]
     [InlineData("1", "the node availability must be more than 0 and less than 1: no node is up all the time")]
     [InlineData("NaN", "the node availability must be a number from 0 to 1, not 'NaN'")]
     [InlineData("99", "the node availability must be a number from 0 to 1, not '99'")]
-    public void An_availability_is_a_chance(string text, string problem) => Assert.Equal([problem], Problems(new QuorumWords { NodeAvailability = text }));
+    public void Availability_must_be_a_probability(string text, string problem) => Assert.Equal([problem], Problems(new QuorumWords { NodeAvailability = text }));
 
     [Theory]
     [InlineData("NaN")]
@@ -37,10 +37,10 @@ public sealed class QuorumQuestionTests
     [Theory]
     [InlineData("x", "replicas are numbered from 1 to 3; 'x' is not one of them")]
     [InlineData("1,4", "replicas are numbered from 1 to 3; '4' is not one of them")]
-    public void The_dead_are_replicas(string dead, string problem) => Assert.Equal([problem], Problems(new QuorumWords { Dead = dead }));
+    public void Dead_replicas_must_be_valid_replica_numbers(string dead, string problem) => Assert.Equal([problem], Problems(new QuorumWords { Dead = dead }));
 
     [Fact]
-    public void All_problems_are_said_at_once() =>
+    public void All_problems_are_reported_at_once() =>
         Assert.Equal(5, Problems(new QuorumWords { Read = "9", Write = "0", NodeAvailability = "", Model = "fast", ReadFrom = "mars" }).Count);
 
     [Fact]
@@ -52,7 +52,7 @@ public sealed class QuorumQuestionTests
     }
 
     [Fact]
-    public void What_was_understood_says_the_same_again()
+    public void A_parsed_question_round_trips()
     {
         var words = new QuorumWords
         {

@@ -22,14 +22,14 @@ public sealed class QuorumVerdictTests
     [InlineData("3,3", "5", "LOCAL_QUORUM", QuorumPromise.Strong, 1)]
     [InlineData("1,3", "LOCAL_QUORUM", "LOCAL_QUORUM", QuorumPromise.StrongWithinDatacenter, 1)]
     [InlineData("1,3", "LOCAL_ONE", "LOCAL_QUORUM", QuorumPromise.Eventual, 1)]
-    public void A_setting_promises(string replicas, string read, string write, QuorumPromise promise, int meet)
+    public void Each_setting_has_its_guarantee_and_minimum_overlap(string replicas, string read, string write, QuorumPromise promise, int meet)
     {
         var verdict = Verdict(new QuorumWords { Replicas = replicas, Read = read, Write = write });
         Assert.Equal((promise, meet), (verdict.Promise, verdict.SureToMeet));
     }
 
     [Fact]
-    public void From_two_data_centres_local_quorums_are_not_sure_to_meet()
+    public void Local_quorums_of_different_data_centres_need_not_overlap()
     {
         var verdict = Verdict(new QuorumWords { Replicas = "east:3,west:2", Read = "LOCAL_QUORUM", Write = "LOCAL_QUORUM", WriteFrom = "east", ReadFrom = "west" });
         Assert.Equal(0, verdict.SureToMeet);
@@ -43,14 +43,14 @@ public sealed class QuorumVerdictTests
     [InlineData("3", "ONE", "ALL", 3, 1, 3)]
     [InlineData("5", "2", "4", 4, 2, 4)]
     [InlineData("3,3", "LOCAL_QUORUM", "EACH_QUORUM", 2, 2, 4)]
-    public void So_many_replicas_may_fail_until(string replicas, string read, string write, int readsStop, int writesStop, int dataMayBeLost)
+    public void The_verdict_counts_the_failures_that_stop_reads_stop_writes_or_lose_data(string replicas, string read, string write, int readsStop, int writesStop, int dataMayBeLost)
     {
         var verdict = Verdict(new QuorumWords { Replicas = replicas, Read = read, Write = write });
         Assert.Equal((readsStop, writesStop, dataMayBeLost), (verdict.ReadsStop.Smallest, verdict.WritesStop.Smallest, verdict.DataMayBeLost.Smallest));
     }
 
     [Fact]
-    public void With_a_hint_for_an_acknowledgement_writes_never_stop_and_no_replica_need_fail_for_a_loss()
+    public void At_ANY_writes_never_stop_and_data_can_be_lost_without_a_replica_failure()
     {
         var verdict = Verdict(new QuorumWords { Write = "ANY", Dead = "1,2,3" });
         Assert.Null(verdict.WritesStop.Smallest);
@@ -66,7 +66,7 @@ public sealed class QuorumVerdictTests
     [InlineData("1,2", false, false, false)]
     [InlineData("4,5", true, false, false)]
     [InlineData("1,2,4,5", false, false, true)]
-    public void With_these_dead(string dead, bool reads, bool writes, bool lost)
+    public void Dead_replicas_determine_availability_and_data_loss(string dead, bool reads, bool writes, bool lost)
     {
         var verdict = Verdict(new QuorumWords { Replicas = "3,3", Read = "LOCAL_QUORUM", Write = "EACH_QUORUM", Dead = dead });
         Assert.Equal(new DeadVerdict(reads, writes, lost), verdict.WithDead());
@@ -120,7 +120,7 @@ public sealed class QuorumVerdictTests
 
     /// <summary>Converting a count to a consistency level and back gives the same count.</summary>
     [Fact]
-    public void Levels_and_numbers_lead_back_to_each_other()
+    public void Levels_and_replica_counts_round_trip()
     {
         for (var replicas = 1; replicas <= 9; replicas++)
         {

@@ -32,7 +32,7 @@ public sealed class RequestQuorumTests
 
     [Theory]
     [MemberData(nameof(Layouts))]
-    public void Two_requests_are_sure_to_meet_in_as_many_replicas_as_the_worst_two_sets_share(int[] replicas)
+    public void The_guaranteed_overlap_is_the_smallest_intersection_of_two_quorums(int[] replicas)
     {
         var layout = ReplicaLayout.Of(replicas);
         var requests = Choices(layout).Select(one => (
@@ -54,7 +54,7 @@ public sealed class RequestQuorumTests
 
     [Theory]
     [MemberData(nameof(Layouts))]
-    public void The_sets_that_are_enough_and_those_that_block_are_the_smallest_of_all_sets(int[] replicas)
+    public void Sufficient_and_blocking_sets_are_minimal(int[] replicas)
     {
         var layout = ReplicaLayout.Of(replicas);
         foreach (var (level, datacenter) in Choices(layout))
@@ -103,11 +103,11 @@ public sealed class RequestQuorumTests
     [InlineData(0)]
     [InlineData(4)]
     [InlineData(-1)]
-    public void Nobody_can_need_more_replicas_than_there_are_or_none(int count) =>
+    public void A_quorum_of_zero_or_more_than_all_replicas_is_refused(int count) =>
         Assert.Throws<ArgumentException>(() => new RequestQuorum(ReplicaLayout.Of(3), new ReplicaRequirement(RequirementScope.Anywhere, count)));
 
     [Fact]
-    public void Blind_sets_miss_each_other_as_often_as_counting_them_says()
+    public void The_miss_probability_of_random_quorums_matches_enumeration()
     {
         var layout = ReplicaLayout.Of(6);
         for (var reads = 1; reads <= 6; reads++)

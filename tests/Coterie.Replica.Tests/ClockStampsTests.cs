@@ -15,7 +15,7 @@ public sealed class ClockStampsTests
     private readonly StorageBatch _batch = new();
 
     [Fact]
-    public void A_later_write_with_an_older_stamp_is_told_of_the_newer_one()
+    public void A_later_write_with_an_older_stamp_returns_the_newer_stamp()
     {
         Assert.Null(Take("a", (RowKey(1), Value(100, "first"))));
         Assert.Equal(100, Take("a", (RowKey(1), Value(90, "second"))));
@@ -24,7 +24,7 @@ public sealed class ClockStampsTests
     }
 
     [Fact]
-    public void Rows_count_for_themselves_and_what_deletes_many_for_their_partition()
+    public void Stamps_are_tracked_per_row_and_multi_row_deletions_per_partition()
     {
         Assert.Null(Take("a", (RowKey(1), Value(100, "x"))));
         Assert.Null(Take("a", (RowKey(2), Value(90, "x"))));
@@ -56,7 +56,7 @@ public sealed class ClockStampsTests
 
     /// <summary>A ceiling that did not reach the disk is written again with the next timestamp.</summary>
     [Fact]
-    public void A_ceiling_is_put_until_it_is_durable()
+    public void A_ceiling_is_rewritten_until_it_is_durable()
     {
         _batch.Clear();
         _replica.Stamps.Take(ReplicaFixture.Mutation("a", (RowKey(1), Value(100, "x"))), _batch, out _);
@@ -69,7 +69,7 @@ public sealed class ClockStampsTests
     }
 
     [Fact]
-    public void A_ceiling_that_did_not_reach_the_disk_is_not_taken_for_one_that_did()
+    public void A_lost_ceiling_write_is_not_treated_as_durable()
     {
         Take("a", (RowKey(1), Value(100, "x")));
         _batch.Clear();
@@ -81,7 +81,7 @@ public sealed class ClockStampsTests
     }
 
     [Fact]
-    public void A_store_that_is_new_knows_nothing_until_others_have_said_what_they_had()
+    public void A_new_store_has_unknown_stamps_until_it_learns_them_from_peers()
     {
         var stamps = new ClockStamps(new LocalState(new ReplicaFixture().Engine, _replica));
         stamps.Load();

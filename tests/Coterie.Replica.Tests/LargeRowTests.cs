@@ -21,7 +21,7 @@ public sealed class LargeRowTests
     [InlineData(1)]
     [InlineData(2)]
     [InlineData(3)]
-    public void Some_columns_of_it_are_those_of_the_row_whatever_is_written_between(int seed)
+    public void Selected_columns_match_the_full_row_after_any_writes(int seed)
     {
         var random = new Random(seed);
         Apply((ref RowWriter writer) => Elements(ref writer, 0, 1_000, "value"));
@@ -71,7 +71,7 @@ public sealed class LargeRowTests
 
     /// <summary>Other messages on the same connection, including heartbeats, would have to wait.</summary>
     [Fact]
-    public void The_thread_that_receives_does_not_walk_through_it()
+    public void A_large_row_is_not_read_on_the_receiving_thread()
     {
         Apply((ref RowWriter writer) => writer.SimpleColumn(Number, Plain("1")));
         Read();

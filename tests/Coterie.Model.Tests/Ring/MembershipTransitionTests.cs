@@ -21,7 +21,7 @@ public sealed class MembershipTransitionTests
         new CreateTable(TestSchema.Table("shop", "carts"), false));
 
     [Fact]
-    public void A_new_member_keeps_nothing_before_ranges_have_moved_to_it()
+    public void A_new_member_owns_nothing_until_ranges_have_moved_to_it()
     {
         var joined = TestSchema.After(Three, new AddNode(Node(4)));
         Assert.Equal(["1 2 3"], Keepers(joined));
@@ -76,7 +76,7 @@ public sealed class MembershipTransitionTests
     }
 
     [Fact]
-    public void Who_dies_before_it_has_a_share_is_left_out()
+    public void A_joining_node_that_dies_before_it_owns_ranges_is_left_out()
     {
         var joined = TestSchema.After(Three, new AddNode(Node(4)), new AddNode(Node(5)));
         var both = TestSchema.After(joined, Begin(joined, (1, 100), (2, 200), (3, 300), (4, 150), (5, 250)));
@@ -89,7 +89,7 @@ public sealed class MembershipTransitionTests
     }
 
     [Fact]
-    public void Other_copies_are_made_where_nobody_is_absent_who_is_needed()
+    public void A_replication_change_proceeds_for_ranges_that_need_no_absent_node()
     {
         var four = Joined(4, 150);
         var asked = TestSchema.After(four, Copies(2));
@@ -103,7 +103,7 @@ public sealed class MembershipTransitionTests
 
     /// <summary>With the absent node there will be more replicas than before, and without it just as many.</summary>
     [Fact]
-    public void One_more_copy_does_not_wait_for_the_node_that_is_to_have_it()
+    public void Raising_the_replication_factor_does_not_wait_for_an_absent_new_replica()
     {
         var two = TestSchema.After(Joined(4, 150), new DropTable("shop", "carts", false), Copies(2), new CreateTable(TestSchema.Table("shop", "carts"), false));
         var asked = TestSchema.After(two, Copies(3));
@@ -116,7 +116,7 @@ public sealed class MembershipTransitionTests
 
     /// <summary>Node 3 should take over a range from node 5. Node 1 holds that range until node 3 is back.</summary>
     [Fact]
-    public void Who_leaves_does_not_wait_for_an_absent_heir()
+    public void A_leaving_node_does_not_wait_for_an_absent_successor()
     {
         var joined = TestSchema.After(Joined(4, 150), new AddNode(Node(5)));
         var five = Step(Step(TestSchema.After(joined, Begin(joined, (1, 100), (2, 200), (3, 300), (4, 150), (5, 250))), RingMove.Join), RingMove.Finish);
@@ -137,7 +137,7 @@ public sealed class MembershipTransitionTests
 
     /// <summary>Only the log entries for ring steps change a range's replicas. Removing or keeping a node does not.</summary>
     [Fact]
-    public void What_is_held_back_stays_so_when_the_absent_one_is_removed()
+    public void Deferred_ranges_stay_deferred_when_the_absent_node_is_removed()
     {
         var joined = TestSchema.After(Joined(4, 150), new AddNode(Node(5)));
         var begun = TestSchema.After(joined, Begin(joined, (1, 100), (2, 200), (3, 300), (4, 150), (5, 250)));
@@ -150,7 +150,7 @@ public sealed class MembershipTransitionTests
 
     /// <summary>The leaving node has handed over the ranges that it could, and still serves the rest.</summary>
     [Fact]
-    public void Who_leaves_stays_where_there_would_be_fewer_copies()
+    public void A_leaving_node_stays_while_leaving_would_reduce_the_replica_count()
     {
         var leaving = TestSchema.After(Joined(4, 150), new RemoveNode(Id(4), IsGone: false));
         var begin = Begin(leaving, (1, 100), (2, 200), (3, 300));
@@ -163,7 +163,7 @@ public sealed class MembershipTransitionTests
     }
 
     [Fact]
-    public void Of_two_that_take_a_step_one_does()
+    public void A_duplicate_or_out_of_order_ring_step_changes_nothing()
     {
         var joined = TestSchema.After(Three, new AddNode(Node(4)));
         var filling = TestSchema.After(joined, Begin(joined, (1, 100), (2, 200), (3, 300), (4, 150)));
@@ -175,7 +175,7 @@ public sealed class MembershipTransitionTests
     }
 
     [Fact]
-    public void A_node_leaves_when_others_have_what_it_keeps()
+    public void A_node_leaves_once_its_ranges_have_moved()
     {
         var four = Joined(4, 150);
         var leaving = TestSchema.After(four, new RemoveNode(Id(2), IsGone: false));
@@ -189,14 +189,14 @@ public sealed class MembershipTransitionTests
     }
 
     [Fact]
-    public void A_new_member_that_keeps_nothing_yet_leaves_at_once()
+    public void A_new_member_without_ranges_leaves_at_once()
     {
         var joined = TestSchema.After(Three, new AddNode(Node(4)));
         Assert.Equal(3, TestSchema.After(joined, new RemoveNode(Id(4), IsGone: false)).Nodes.Count);
     }
 
     [Fact]
-    public void Who_is_gone_for_good_does_not_vote_any_more()
+    public void A_removed_node_is_no_longer_a_voter()
     {
         var four = Joined(4, 150);
         Assert.Equal(4, four.Voters.Length);
@@ -226,7 +226,7 @@ public sealed class MembershipTransitionTests
     }
 
     [Fact]
-    public void Rows_move_before_other_copies_count()
+    public void Rows_move_before_a_new_replication_factor_takes_effect()
     {
         var five = TestSchema.After(
             ClusterMetadata.Empty,
@@ -249,7 +249,7 @@ public sealed class MembershipTransitionTests
 
     /// <summary>Two operators give opposite orders. The last one wins, and the movement that the first began does not block it.</summary>
     [Fact]
-    public void Copies_that_are_not_wanted_any_more_are_not_made()
+    public void Reverting_a_replication_change_cancels_the_move()
     {
         var asked = TestSchema.After(Three, Copies(2));
         var joint = Step(TestSchema.After(asked, Begin(asked, (1, 100), (2, 200), (3, 300))), RingMove.Join);
@@ -274,14 +274,14 @@ public sealed class MembershipTransitionTests
     }
 
     [Fact]
-    public void A_keyspace_without_tables_has_other_copies_at_once()
+    public void A_keyspace_without_tables_changes_replication_at_once()
     {
         var empty = TestSchema.After(Three, new DropTable("shop", "carts", false), Copies(2));
         Assert.Equal((new SimpleStrategy(2), null), (empty.Keyspaces["shop"].Replication, empty.Keyspaces["shop"].PendingReplication));
     }
 
     [Fact]
-    public void What_is_to_come_is_stored()
+    public void A_pending_replication_change_round_trips()
     {
         var asked = TestSchema.After(Three, Copies(2));
         var filling = TestSchema.After(asked, Begin(asked, (1, 100), (2, 200), (3, 300)));
@@ -291,7 +291,7 @@ public sealed class MembershipTransitionTests
     }
 
     [Fact]
-    public void Leader_based_keyspaces_go_to_other_nodes_seat_by_seat()
+    public void Leader_based_keyspaces_move_one_Raft_member_at_a_time()
     {
         var global = TestSchema.After(
             Three, new CreateKeyspace(TestSchema.Keyspace("bank") with { Consistency = KeyspaceConsistency.Global }, false), new CreateTable(TestSchema.Table("bank", "accounts"), false));
@@ -316,7 +316,7 @@ public sealed class MembershipTransitionTests
 
     /// <summary>The Raft log may already have removed the old member, and needs the new one to undo that.</summary>
     [Fact]
-    public void Who_was_to_come_into_a_group_and_is_not_any_more_takes_part_until_its_log_knows()
+    public void A_node_whose_move_into_a_group_is_reverted_stays_until_the_Raft_log_confirms_it()
     {
         var global = TestSchema.After(
             Three, new CreateKeyspace(TestSchema.Keyspace("bank") with { Consistency = KeyspaceConsistency.Global }, false),
@@ -334,7 +334,7 @@ public sealed class MembershipTransitionTests
     }
 
     [Fact]
-    public void A_group_is_divided_and_neither_it_nor_its_parts_move_until_these_have_begun()
+    public void A_split_group_and_its_parts_do_not_move_until_the_parts_have_started()
     {
         var global = TestSchema.After(
             Three, new CreateKeyspace(TestSchema.Keyspace("bank") with { Consistency = KeyspaceConsistency.Global }, false),
@@ -358,7 +358,7 @@ public sealed class MembershipTransitionTests
     }
 
     [Fact]
-    public void A_node_that_is_needed_for_copies_that_were_asked_for_cannot_leave()
+    public void A_node_needed_for_a_requested_replication_factor_cannot_leave()
     {
         var two = TestSchema.After(Three, Copies(2));
         var fewer = Step(Step(TestSchema.After(two, Begin(two, (1, 100), (2, 200), (3, 300))), RingMove.Join), RingMove.Finish);
@@ -367,7 +367,7 @@ public sealed class MembershipTransitionTests
     }
 
     [Fact]
-    public void A_leader_based_keyspace_without_tables_holds_nobody_back()
+    public void A_leader_based_keyspace_without_tables_does_not_delay_a_leaving_node()
     {
         var global = TestSchema.After(Three, new CreateKeyspace(TestSchema.Keyspace("bank") with { Consistency = KeyspaceConsistency.Global }, false), new AddNode(Node(4)));
         var leaving = TestSchema.After(global, new RemoveNode(Id(1), IsGone: false));
@@ -378,7 +378,7 @@ public sealed class MembershipTransitionTests
     }
 
     [Fact]
-    public void Rows_move_before_a_node_is_in_another_rack()
+    public void Rows_move_before_a_rack_change_takes_effect()
     {
         var moved = TestSchema.After(TwoRacks, new ChangeRack(Id(2), "r2"));
         Assert.Equal(["1 3", "2 3", "1 4"], Keepers(moved));
@@ -395,7 +395,7 @@ public sealed class MembershipTransitionTests
     }
 
     [Fact]
-    public void A_node_that_is_back_in_its_rack_stops_what_moved_for_the_other()
+    public void Reverting_a_rack_change_cancels_the_move()
     {
         var moved = TestSchema.After(TwoRacks, new ChangeRack(Id(2), "r2"));
         var joint = Step(TestSchema.After(moved, Begin(moved, (1, 100), (2, 200), (3, 300), (4, 400))), RingMove.Join);
@@ -406,7 +406,7 @@ public sealed class MembershipTransitionTests
     }
 
     [Fact]
-    public void Leader_based_keyspaces_stay_where_they_are_when_a_node_is_in_another_rack()
+    public void A_rack_change_does_not_move_leader_based_keyspaces()
     {
         var global = TestSchema.After(
             TwoRacks,
@@ -420,7 +420,7 @@ public sealed class MembershipTransitionTests
     }
 
     [Fact]
-    public void A_range_that_moves_begins_a_tenure_which_knows_the_one_before()
+    public void A_moved_range_begins_a_tenure_that_records_its_predecessor()
     {
         var four = Joined(4, 150);
         var tenure = four.Ring.TenuresOf("shop").Of(new Token(0));
@@ -432,7 +432,7 @@ public sealed class MembershipTransitionTests
     }
 
     [Fact]
-    public void Ranges_that_come_to_the_same_nodes_from_others_keep_tenures_of_their_own()
+    public void Ranges_that_reach_the_same_replicas_from_different_ones_keep_separate_tenures()
     {
         // Nodes 2, 3 and 4 take over a range from 1, 2 and 3, and have held another range for longer.
         var four = Joined(4, 150);

@@ -15,7 +15,7 @@ public sealed class OppositeOrderTests
     private static readonly ClusterMetadata Leaving = TestSchema.After(Four, Leave(4));
 
     [Fact]
-    public void A_node_that_was_to_leave_stays()
+    public void A_decommission_can_be_cancelled()
     {
         var kept = TestSchema.After(Leaving, Keep(4));
         Assert.Empty(kept.Ring.Leaving);
@@ -30,7 +30,7 @@ public sealed class OppositeOrderTests
     [Theory]
     [InlineData(RingStep.Filling)]
     [InlineData(RingStep.Joint)]
-    public void What_is_on_its_way_from_it_stays(RingStep step)
+    public void Cancelling_a_decommission_cancels_its_range_moves(RingStep step)
     {
         var moving = TestSchema.After(Leaving, Begin(Leaving, (1, 100), (2, 200), (3, 300)));
         moving = step == RingStep.Joint ? Step(moving, RingMove.Join) : moving;
@@ -69,7 +69,7 @@ public sealed class OppositeOrderTests
     }
 
     [Fact]
-    public void A_node_that_was_removed_does_not_stay_and_does_not_have_to_leave()
+    public void A_removed_node_cannot_be_kept_and_decommissioning_it_is_a_no_op()
     {
         foreach (var removed in new[] { TestSchema.After(Four, Remove(4)), TestSchema.After(Leaving, Remove(4)),
             TestSchema.After(Four, new AddNode(Node(5), Id(4))), TestSchema.After(Leaving, new AddNode(Node(5), Id(4))) })
@@ -89,14 +89,14 @@ public sealed class OppositeOrderTests
     }
 
     [Fact]
-    public void Of_two_that_cannot_both_leave_the_second_is_told_of_the_first()
+    public void A_refused_second_decommission_names_the_node_already_leaving()
     {
         Refused(Leaving, Leave(3), "would have 2 nodes left when 127.0.0.4:9042 is gone, too");
         Assert.True(MetadataTransition.Apply(TestSchema.After(Leaving, Keep(4)), Leave(3)).Changed);
     }
 
     [Fact]
-    public void Who_asks_for_copies_that_need_a_node_which_leaves_is_told_so()
+    public void A_replication_factor_that_needs_a_leaving_node_gives_a_warning()
     {
         Assert.Null(LeavingRules.Warning(Leaving, Leaving.Keyspaces["shop"]));
         var asked = TestSchema.After(Leaving, Copies(4));
@@ -112,7 +112,7 @@ public sealed class OppositeOrderTests
 
     /// <summary>Node 1 may leave only because node 4 is joining.</summary>
     [Fact]
-    public void A_node_that_joins_for_one_that_leaves_does_so_until_that_one_stays()
+    public void A_node_joining_for_a_leaving_one_cannot_leave_until_the_decommission_is_cancelled()
     {
         var swapped = TestSchema.After(Three, new AddNode(Node(4)), Leave(1));
         var filling = TestSchema.After(swapped, Begin(swapped, (2, 200), (3, 300), (4, 100)));
@@ -135,7 +135,7 @@ public sealed class OppositeOrderTests
     }
 
     [Fact]
-    public void A_node_that_joins_is_told_not_to_and_joins_after_all()
+    public void A_joining_node_can_be_decommissioned_and_then_kept()
     {
         var joined = TestSchema.After(Three, new AddNode(Node(4)));
         Refused(TestSchema.After(joined, Leave(4)), Keep(4), "is not a member");

@@ -16,7 +16,7 @@ public sealed class TakeOverTests
         new CreateKeyspace(TestSchema.Keyspace("shop"), false));
 
     [Fact]
-    public void Those_that_are_gone_are_removed_and_others_vote()
+    public void A_takeover_removes_the_lost_nodes_and_picks_new_voters()
     {
         var after = MetadataTransition.Apply(Seven, Without(1, 2, 3)).Metadata;
         Assert.Equal(Ids(1, 2, 3), after.Ring.Gone);
@@ -26,7 +26,7 @@ public sealed class TakeOverTests
     }
 
     [Fact]
-    public void No_entry_of_those_that_are_left_behind_has_an_epoch_of_those_who_took_over()
+    public void Epochs_after_a_takeover_never_collide_with_those_of_the_old_voters()
     {
         var taken = MetadataTransition.Apply(Seven, Without(1, 2, 3)).Metadata;
         Assert.True(TakeOver.IsBetween(Seven.Epoch, taken.Epoch));
@@ -37,7 +37,7 @@ public sealed class TakeOverTests
     }
 
     [Fact]
-    public void As_long_as_a_majority_votes_nobody_takes_over()
+    public void A_takeover_is_refused_while_a_majority_of_voters_remains()
     {
         Assert.Contains("3 remain, and 3 are enough", Without(1, 2, 6, 7).Problem(Seven), StringComparison.Ordinal);
         Assert.Null(Without(1, 2, 3).Problem(Seven));
@@ -47,7 +47,7 @@ public sealed class TakeOverTests
 
     /// <summary>With replication factor 3 and one node left, that node has the only replica until others join.</summary>
     [Fact]
-    public void A_single_node_may_be_left()
+    public void A_single_node_can_take_over()
     {
         var after = MetadataTransition.Apply(Three, Without(1, 2)).Metadata;
         Assert.Equal(Ids(3), Voters(after));

@@ -10,7 +10,7 @@ public sealed class MeaningHashTests
     private static readonly byte[] Key = [0, 0, 0, 1, 2];
 
     [Fact]
-    public void Rows_that_say_the_same_have_one_hash_and_others_have_not() =>
+    public void Rows_hash_equally_exactly_when_they_mean_the_same() =>
         Gen.Select(RowGen.Encoded, RowGen.Encoded).ForAll(
             (x, y) => Assert.Equal(WithoutFlag(x).AsSpan().SequenceEqual(WithoutFlag(y)), Of(x) == Of(y)),
             Iterations);
@@ -32,7 +32,7 @@ public sealed class MeaningHashTests
             Iterations);
 
     [Fact]
-    public void A_header_that_only_says_that_there_are_ranges_says_nothing()
+    public void A_header_with_only_the_ranges_flag_has_no_meaning_hash()
     {
         Assert.False(EntryHash.TryOf(DigestForm.Meaning, Key, RowWriter.HeaderWithRanges, out var hash));
         Assert.Equal(UInt128.Zero, hash);

@@ -39,7 +39,7 @@ public sealed class RowGoldenTests
 
     /// <summary>Replicas compare these hashes, so they are as much a part of the format as the bytes.</summary>
     [Fact]
-    public void What_rows_mean_is_golden() => GoldenFile.Check(
+    public void Meaning_hashes_match_the_golden_file() => GoldenFile.Check(
         "meanings.txt", All().Select(static row => $"{row.Name} {(MeaningHash.TryOfRow(7, row.Row, out var hash) ? hash.ToString("X32", CultureInfo.InvariantCulture) : "nothing")}"));
 
     private static IEnumerable<(string Name, byte[] Row)> All()

@@ -106,7 +106,7 @@ public sealed class RowMalformedTests
     [InlineData("000203", "neither elements")]
     [InlineData("0003000203", "not a tombstone")]
     [InlineData("0002000161", "ends too early")]
-    public void What_is_wrong_is_said(string hex, string expected)
+    public void The_error_names_the_defect(string hex, string expected)
     {
         var row = Convert.FromHexString(hex);
         var refusal = Record.Exception(() => RowMerge.Validate(row));

@@ -10,11 +10,11 @@ public sealed class RowMergeTests
     private const int Iterations = 10_000;
 
     [Fact]
-    public void Merging_does_not_depend_on_the_order_of_two() =>
+    public void Merging_is_commutative() =>
         Gen.Select(RowGen.Encoded, RowGen.Encoded).ForAll((x, y) => Same(Merge(x, y), Merge(y, x)), Iterations);
 
     [Fact]
-    public void Merging_does_not_depend_on_how_three_are_grouped() =>
+    public void Merging_is_associative() =>
         Gen.Select(RowGen.Encoded, RowGen.Encoded, RowGen.Encoded)
             .ForAll((x, y, z) => Same(Merge(Merge(x, y), z), Merge(x, Merge(y, z))), Iterations);
 
@@ -31,7 +31,7 @@ public sealed class RowMergeTests
             Iterations);
 
     [Fact]
-    public void Merging_gives_what_joining_dictionaries_gives() =>
+    public void Merging_matches_the_dictionary_model() =>
         Gen.Select(RowGen.Rows, RowGen.Rows).ForAll(
             (x, y) =>
             {
@@ -44,7 +44,7 @@ public sealed class RowMergeTests
             Iterations);
 
     [Fact]
-    public void What_merging_gives_is_canonical() =>
+    public void A_merged_row_is_canonical() =>
         Gen.Select(RowGen.Encoded, RowGen.Encoded).ForAll((x, y) => RowMerge.Validate(Merge(x, y)), Iterations);
 
     [Fact]
@@ -58,7 +58,7 @@ public sealed class RowMergeTests
             Iterations);
 
     [Fact]
-    public void Shadowing_leaves_what_is_later_than_the_outer_deletion() =>
+    public void Shadowing_keeps_only_data_newer_than_the_outer_deletion() =>
         Gen.Select(RowGen.Rows, RowGen.Deletions).ForAll(
             (x, outer) =>
             {
@@ -95,7 +95,7 @@ public sealed class RowMergeTests
             (x, now) => Assert.Equal(x.Normal().IsLive(now), RowMerge.IsLive(x.Encode(), now)), Iterations);
 
     [Fact]
-    public void The_generated_rows_meet_in_every_way_that_matters()
+    public void The_generated_rows_cover_every_kind_of_conflict()
     {
         var seen = new SortedSet<string>(StringComparer.Ordinal);
         Gen.Select(RowGen.Rows, RowGen.Rows).ForAll(

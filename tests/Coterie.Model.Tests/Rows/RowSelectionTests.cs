@@ -13,7 +13,7 @@ public sealed class RowSelectionTests
     private static readonly Gen<ushort[]> Columns = Gen.OneOf<ushort>(0, 1, 2, 40, 1000, 1001).Array[0, 3].Select(static ids => (ushort[])[.. ids.Distinct().Order()]);
 
     [Fact]
-    public void What_is_wanted_stays_and_of_the_rest_one_living_cell_if_nothing_else_is_alive() =>
+    public void Selection_keeps_the_wanted_columns_and_one_live_cell_if_the_row_needs_it() =>
         Gen.Select(RowGen.Encoded, Columns).ForAll(
             static (row, columns) =>
             {
@@ -35,7 +35,7 @@ public sealed class RowSelectionTests
 
     /// <summary>Replicas are compared by their replies. If those are equal, merging the full rows must give the same result.</summary>
     [Fact]
-    public void Rows_of_which_the_same_is_selected_show_the_same_when_they_are_merged()
+    public void Rows_with_equal_selections_give_the_same_result_when_merged()
     {
         var equal = 0;
         Gen.Select(RowGen.Rows, RowGen.Rows, Columns).ForAll(

@@ -10,7 +10,7 @@ public sealed class CommonBeatTests
     [InlineData(7_500, 500)]
     [InlineData(7_501, 1_499)]
     [InlineData(7_999, 1_001)]
-    public void All_who_ask_wait_for_the_same_moments_and_for_half_a_period_at_least(long now, int expected) =>
+    public void Waits_end_on_shared_ticks_and_last_at_least_half_a_period(long now, int expected) =>
         Assert.InRange(new Clock(now).UntilNext(TimeSpan.FromSeconds(1)).TotalMilliseconds, expected, expected + 1);
 
     private sealed class Clock(long milliseconds) : TimeProvider

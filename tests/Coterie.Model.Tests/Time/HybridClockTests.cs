@@ -57,7 +57,7 @@ public sealed class HybridClockTests
     }
 
     [Fact]
-    public void A_clock_that_starts_at_its_ceiling_leads_by_what_is_left_of_the_step()
+    public void A_clock_that_starts_at_its_ceiling_leads_by_the_rest_of_the_step()
     {
         var before = Started(0);
         before.Next();

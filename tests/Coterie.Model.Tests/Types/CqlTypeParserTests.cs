@@ -16,7 +16,7 @@ public sealed class CqlTypeParserTests
     [InlineData("tuple<int, list<text>>", "frozen<tuple<int, frozen<list<text>>>>")]
     [InlineData("vector<float,3>", "vector<float, 3>")]
     [InlineData("vector<vector<text,2>,3>", "vector<vector<text, 2>, 3>")]
-    public void Names_are_read_and_written_in_one_way(string name, string written)
+    public void Type_names_parse_and_print_canonically(string name, string written)
     {
         var type = CqlTypeParser.Parse(name);
         Assert.Equal(written, type.CqlName);
@@ -43,7 +43,7 @@ public sealed class CqlTypeParserTests
     [InlineData("k.\"a\"{}")]
     [InlineData("k.\"a\"{\"\" int}")]
     [InlineData("k.\"a")]
-    public void What_is_no_type_is_refused(string name) => Assert.Throws<MalformedDataException>(() => CqlTypeParser.Parse(name));
+    public void An_invalid_type_name_is_refused(string name) => Assert.Throws<MalformedDataException>(() => CqlTypeParser.Parse(name));
 
     /// <summary>The definition stored in the metadata describes a user-defined type completely.</summary>
     [Theory]

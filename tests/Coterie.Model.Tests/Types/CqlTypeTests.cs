@@ -25,7 +25,7 @@ public sealed class CqlTypeTests
 
     [Theory]
     [MemberData(nameof(KeyTypes))]
-    public void Ordered_encodings_compare_as_the_values_do_and_none_begins_another(string name)
+    public void Ordered_encodings_preserve_order_and_are_prefix_free(string name)
     {
         var type = CqlTypeParser.Parse(name);
         ForAllPairs(name, (left, right, order) =>
@@ -41,7 +41,7 @@ public sealed class CqlTypeTests
 
     [Theory]
     [MemberData(nameof(KeyTypes))]
-    public void Ordered_encodings_are_read_back_and_know_their_end(string name)
+    public void Ordered_encodings_round_trip_and_are_self_delimiting(string name)
     {
         var type = CqlTypeParser.Parse(name);
         foreach (var value in TypeSamples.Ascending[name].Where(value => value.Length > 0))
@@ -125,7 +125,7 @@ public sealed class CqlTypeTests
     }
 
     [Fact]
-    public void A_varint_with_bytes_to_spare_is_the_same_key()
+    public void A_varint_with_redundant_bytes_is_the_same_key()
     {
         Assert.Equal(0, NativeType.Varint.Compare([0xFF, 0x80], [0x80]));
         Assert.Equal(Encode(NativeType.Varint, [0x80]), Encode(NativeType.Varint, [0xFF, 0xFF, 0x80]));
@@ -180,7 +180,7 @@ public sealed class CqlTypeTests
     [InlineData("list<int>", "000000010000000500000000")]
     [InlineData("map<int, text>", "000000010000000400000000")]
     [InlineData("list<frozen<list<int>>>", "000000010000000400000002")]
-    public void What_is_no_value_is_refused(string type, string hex)
+    public void An_invalid_value_is_refused(string type, string hex)
     {
         var refusal = Assert.Throws<MalformedDataException>(() => CqlTypeParser.Parse(type).Validate(Convert.FromHexString(hex)));
         Assert.NotEmpty(refusal.Message);
@@ -194,10 +194,10 @@ public sealed class CqlTypeTests
     [InlineData("duration", "F0FFFFFFFE00FFFFFFFFFFFFFFFFFE")]
     [InlineData("varint", "0000")]
     [InlineData("text", "F09F9880")]
-    public void What_is_a_value_is_accepted(string type, string hex) => CqlTypeParser.Parse(type).Validate(Convert.FromHexString(hex));
+    public void A_valid_value_is_accepted(string type, string hex) => CqlTypeParser.Parse(type).Validate(Convert.FromHexString(hex));
 
     [Fact]
-    public void Sets_and_maps_are_brought_into_one_form()
+    public void Sets_and_maps_are_normalized()
     {
         var set = CqlTypeParser.Parse("frozen<list<set<int>>>");
         Assert.True(set.HasNormalForm);
@@ -258,7 +258,7 @@ public sealed class CqlTypeTests
     }
 
     [Fact]
-    public void Durations_and_what_is_not_frozen_are_not_for_keys()
+    public void Durations_and_non_frozen_types_are_not_allowed_in_keys()
     {
         foreach (var name in (string[])["duration", "list<int>", "frozen<list<duration>>", "frozen<map<int, duration>>", "set<text>"])
         {

@@ -42,7 +42,7 @@ public sealed class VarintTests
     [InlineData("FF00")]
     [InlineData("FFFFFFFFFFFFFFFFFF02")]
     [InlineData("FFFFFFFFFFFFFFFFFFFF01")]
-    public void What_is_no_number_is_refused(string hex) => Assert.Throws<MalformedDataException>(() =>
+    public void A_malformed_varint_is_refused(string hex) => Assert.Throws<MalformedDataException>(() =>
     {
         ReadOnlySpan<byte> bytes = Convert.FromHexString(hex);
         Varint.Read(ref bytes);

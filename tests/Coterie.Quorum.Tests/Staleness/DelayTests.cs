@@ -103,7 +103,7 @@ public sealed class DelayTests
     [InlineData("pareto(1,0)")]
     [InlineData("mix(0.5,1,0.0999,1)")]
     [InlineData("mix(0.5,1,1,1e-7)")]
-    public void Nonsense_is_no_delay(string text) => Assert.Null(DelayText.Parse(text));
+    public void Invalid_text_is_not_parsed_as_a_delay(string text) => Assert.Null(DelayText.Parse(text));
 
     [Theory]
     [InlineData("fast", "the model must be one of lnkd-ssd, lnkd-disk, ymmr, or your own: w=exp(5);ars=exp(1); not 'fast'")]
@@ -113,7 +113,7 @@ public sealed class DelayTests
     [InlineData("w=pareto(0.2,0.0001);ars=1", "the shape of a Pareto delay must be at least 0.1: below that, its longest delays are not finite; not 'pareto(0.2,0.0001)'")]
     [InlineData("w=mix(0.5,0.2,0.01,1);ars=1", "the shape of a Pareto delay must be at least 0.1: below that, its longest delays are not finite; not 'mix(0.5,0.2,0.01,1)'")]
     [InlineData("wars=soon", "a delay in milliseconds must be one of 2, uniform(1,5), exp(10), pareto(0.2,3), mix(0.9,0.2,10,1.7); not 'soon'")]
-    public void A_model_that_makes_no_sense_is_refused(string text, string problem)
+    public void An_invalid_model_is_refused(string text, string problem)
     {
         Assert.False(DelayModel.TryParse(text, null, out _, out var said));
         Assert.Equal(problem, said);

@@ -16,7 +16,7 @@ public sealed class WarsSimulationTests
     [InlineData("lnkd-disk", "1", "1", 0.439, 45.5)]
     [InlineData("ymmr", "1", "1", null, 1364.0)]
     [InlineData("ymmr", "2", "1", null, 202.0)]
-    public void The_paper_says_about_the_same(string model, string read, string write, double? seenAtOnce, double seenWithin)
+    public void Results_approximate_the_published_figures(string model, string read, string write, double? seenAtOnce, double seenWithin)
     {
         var result = Run("3", read, write, model);
         Assert.Equal(seenWithin, result.SeenWithin(.999), seenWithin * 0.2);
@@ -45,7 +45,7 @@ public sealed class WarsSimulationTests
     [InlineData("ymmr", "2", "1", 0.99, 206.6909, 31.3547, 11.3604)]
     [InlineData("ymmr", "1", "2", 0.9165, 1425.5837, 5.6103, 437.4433)]
     [InlineData("ymmr", "2", "2", 1, 0, 33.0053, 420.5191)]
-    public void Another_program_says_the_same(string model, string read, string write, double seenAtOnce, double seenWithin, double readLatency, double writeLatency)
+    public void Results_match_an_independent_implementation(string model, string read, string write, double seenAtOnce, double seenWithin, double readLatency, double writeLatency)
     {
         var result = Run("3", read, write, model);
         Assert.Equal(seenAtOnce, result.SeenAfter(0), 0.005);
@@ -94,7 +94,7 @@ public sealed class WarsSimulationTests
     [InlineData("3,3", "LOCAL_QUORUM", "LOCAL_QUORUM")]
     [InlineData("3,3", "LOCAL_QUORUM", "EACH_QUORUM")]
     [InlineData("3,2,2", "QUORUM", "QUORUM")]
-    public void Where_reads_are_sure_to_meet_writes_no_trial_misses_one(string replicas, string read, string write)
+    public void Overlapping_quorums_never_give_a_stale_read(string replicas, string read, string write)
     {
         foreach (var model in DelayModel.Known)
         {
@@ -103,7 +103,7 @@ public sealed class WarsSimulationTests
     }
 
     [Fact]
-    public void Another_data_centre_is_as_far_as_it_is_said_to_be()
+    public void Requests_to_another_data_centre_take_the_configured_delay()
     {
         var each = Run("3,3", "EACH_QUORUM", "EACH_QUORUM", "wars=1", remote: 75);
         Assert.Equal((152, 152), (each.ReadPercentile(.5), each.WritePercentile(.5)));
@@ -117,7 +117,7 @@ public sealed class WarsSimulationTests
     }
 
     [Fact]
-    public void A_hint_is_not_needed_where_nobody_is_down()
+    public void ANY_behaves_like_ONE_when_no_node_is_down()
     {
         var any = Run("3", "ONE", "ANY", "ymmr");
         var one = Run("3", "ONE", "ONE", "ymmr");
@@ -137,7 +137,7 @@ public sealed class WarsSimulationTests
     }
 
     [Fact]
-    public void Round_trips_that_were_measured_come_out_as_they_were_measured()
+    public void The_model_reproduces_the_measured_round_trips()
     {
         // Reads usually take 2 ms, so an acknowledgement takes 1 and the write's delivery the rest: 3, 9, or half of 1.
         var model = DelayModel.OfRoundTrips([1, 4, 4, 10], [2, 2, 2, 6], "measured");
@@ -152,7 +152,7 @@ public sealed class WarsSimulationTests
     }
 
     [Fact]
-    public void What_was_not_measured_is_no_model()
+    public void The_cluster_model_requires_valid_measurements()
     {
         Assert.Throws<ArgumentException>(static () => DelayModel.OfRoundTrips([], [1], ""));
         Assert.Throws<ArgumentException>(static () => DelayModel.OfRoundTrips([-1], [1], ""));
@@ -165,7 +165,7 @@ public sealed class WarsSimulationTests
     }
 
     [Fact]
-    public void The_same_seed_gives_the_same_and_another_seed_something_else()
+    public void The_seed_determines_the_result()
     {
         var question = Question("3", "1", "1", "ymmr", 0, null);
         var first = DelayReport.Of(question, 10_000, 1);

@@ -14,7 +14,7 @@ public sealed class DroppedColumnTests
     private static readonly StorageId Table = new(7);
 
     [Fact]
-    public async Task What_a_dropped_column_had_is_deleted_and_nothing_else()
+    public async Task Only_the_cells_of_a_dropped_column_are_deleted()
     {
         var store = new IndexFixture(hasIndexes: false);
         for (var i = 0; i < 3_000; i++)

@@ -15,7 +15,7 @@ public sealed class GroupStateFormatTests
     private static readonly NodeId[] Nodes = [new(new Guid(1, 0, 0, new byte[8])), new(new Guid(2, 0, 0, new byte[8]))];
 
     [Fact]
-    public void A_group_that_has_lost_writes_and_one_that_knows_nothing()
+    public void Incomplete_and_fresh_group_states_match_their_golden_bytes()
     {
         var deletes = new GroupDeletes(PairCuts.From([0, 3], [900]), new CreationTime(800), new CreationTime(700), IsIncomplete: true);
         AssertIs(

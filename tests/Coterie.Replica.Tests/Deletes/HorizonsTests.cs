@@ -38,7 +38,7 @@ public sealed class HorizonsTests
     }
 
     [Fact]
-    public async Task The_pair_that_holds_the_horizon_back_is_told()
+    public async Task The_pair_that_holds_the_horizon_back_is_reported()
     {
         await ExchangeAsync(Second);
         Assert.Equal([new HorizonLag(Table, default, Self, Third)], _replica.Horizons.Index.Lagging());
@@ -50,7 +50,7 @@ public sealed class HorizonsTests
     }
 
     [Fact]
-    public async Task All_of_it_is_there_after_a_restart()
+    public async Task Horizon_state_survives_a_restart()
     {
         await RaiseHorizonAsync();
         await _replica.Horizons.BeginSweepAsync(Table, Group);
@@ -64,7 +64,7 @@ public sealed class HorizonsTests
     }
 
     [Fact]
-    public async Task What_is_not_durable_does_not_begin_an_exchange_nor_a_sweep()
+    public async Task An_exchange_or_sweep_does_not_begin_unless_its_state_is_durable()
     {
         await RaiseHorizonAsync();
         _replica.WriterEndsWith = WriteResult.Failed;
@@ -110,14 +110,14 @@ public sealed class HorizonsTests
     [InlineData(0)]
     [InlineData(7)]
     [InlineData(8)]
-    public void A_read_repair_that_is_no_repair_is_malformed(int length)
+    public void An_undecodable_read_repair_is_malformed(int length)
     {
         Assert.Equal(ReplyStatus.Failed, _replica.RepairRaw(new byte[length]));
         Assert.Equal(1, _replica.Counters.Malformed.Value);
     }
 
     [Fact]
-    public async Task What_the_horizon_allows_to_be_swept_is_not_answered_but_still_shadows()
+    public async Task Purgeable_tombstones_are_omitted_from_replies_but_still_shadow()
     {
         await RaiseHorizonAsync();
         var old = new CreationTime(Cut.Milliseconds - 1);
@@ -134,7 +134,7 @@ public sealed class HorizonsTests
     }
 
     [Fact]
-    public async Task Who_has_lost_writes_answers_no_read_until_it_has_exchanged_with_all_others()
+    public async Task A_replica_that_lost_writes_refuses_reads_until_it_has_exchanged_with_all_peers()
     {
         _replica.Apply("a", (RowKey(1), Value(1, "x")));
         await _replica.Horizons.RecordDataLossAsync(1_000);
@@ -194,7 +194,7 @@ public sealed class HorizonsTests
     }
 
     [Fact]
-    public async Task A_table_that_it_hears_of_before_it_has_exchanged_with_all_may_be_an_old_one()
+    public async Task A_table_learned_before_recovery_from_a_loss_is_also_incomplete()
     {
         await _replica.Horizons.RecordDataLossAsync(1_000);
         _replica.Time.Advance(TimeSpan.FromSeconds(5));
@@ -205,7 +205,7 @@ public sealed class HorizonsTests
     }
 
     [Fact]
-    public async Task What_a_peer_gone_for_good_had_can_be_given_up()
+    public async Task The_loss_of_a_permanently_gone_peers_data_can_be_accepted()
     {
         _replica.Time.Advance(TimeSpan.FromSeconds(5));
         await _replica.Horizons.RecordDataLossAsync(1_000);
@@ -225,7 +225,7 @@ public sealed class HorizonsTests
     }
 
     [Fact]
-    public async Task An_exchange_of_an_earlier_incarnation_ends_with_nothing()
+    public async Task An_exchange_of_an_earlier_incarnation_has_no_effect()
     {
         await _replica.Horizons.Exchanges.BeginAsync(Table, Group, Second, Now, null, default);
         var reborn = PairCuts.None(3).WithIncarnation(2, 9);
@@ -237,7 +237,7 @@ public sealed class HorizonsTests
     }
 
     [Fact]
-    public async Task States_of_tables_that_are_no_more_are_removed()
+    public async Task States_of_dead_tables_are_removed()
     {
         await RaiseHorizonAsync();
         _replica.Truncate();

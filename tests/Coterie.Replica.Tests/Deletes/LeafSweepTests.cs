@@ -25,7 +25,7 @@ public sealed class LeafSweepTests : IAsyncLifetime, IStorageWriter
     public ValueTask DisposeAsync() => _replica.DisposeAsync();
 
     [Fact]
-    public async Task What_is_old_goes_and_all_leaves_keep_the_hash_of_what_is_left()
+    public async Task Old_tombstones_are_swept_and_leaf_hashes_stay_correct()
     {
         await FillAsync(IsOld);
         Assert.True(await SweepAsync(new FixedRule(Horizon)));
@@ -41,7 +41,7 @@ public sealed class LeafSweepTests : IAsyncLifetime, IStorageWriter
     }
 
     [Fact]
-    public async Task What_is_written_between_the_reading_and_the_removal_stays()
+    public async Task A_write_between_the_sweeps_read_and_its_removal_survives()
     {
         await FillAsync(IsOld);
         var old = Enumerable.Range(0, Rows).Where(IsOld).ToList();
@@ -60,7 +60,7 @@ public sealed class LeafSweepTests : IAsyncLifetime, IStorageWriter
     }
 
     [Fact]
-    public async Task A_sweep_goes_no_further_than_it_has_begun_with()
+    public async Task A_sweep_uses_the_horizon_it_began_with()
     {
         await FillAsync(static id => id % 2 == 0);
 
@@ -89,7 +89,7 @@ public sealed class LeafSweepTests : IAsyncLifetime, IStorageWriter
     }
 
     [Fact]
-    public async Task A_leaf_behind_others_that_were_passed_over_is_swept_under_its_partitions_deletion()
+    public async Task A_leaf_after_skipped_leaves_is_swept_under_its_partitions_deletion()
     {
         await FillAsync(IsOld);
         var partition = TreeFixture.Key(Enumerable.Range(0, Rows).First(static id => (TreeFixture.Key(id)[4] & 0x3F) == 0x30))[..^2];

@@ -12,7 +12,7 @@ public sealed class OthersHaveAllTests
     private readonly GroupState _fresh = GroupState.Fresh([.. Nodes]);
 
     [Fact]
-    public void Where_nobody_has_lost_anything_they_have()
+    public void Peers_have_all_data_if_none_of_them_lost_writes()
     {
         Assert.True(_fresh.OthersHaveAll(Nodes[0]));
         Assert.True(_fresh.WithLoss(Nodes[0], 1_000).OthersHaveAll(Nodes[0]));
@@ -22,7 +22,7 @@ public sealed class OthersHaveAllTests
     public void A_group_of_one_has_no_others() => Assert.False(GroupState.Fresh([Nodes[0]]).OthersHaveAll(Nodes[0]));
 
     [Fact]
-    public void One_that_has_lost_its_writes_has_them_back_when_it_has_exchanged_with_everybody_since()
+    public void A_peer_that_lost_writes_is_complete_after_exchanging_with_all_replicas()
     {
         var before = Exchanged(Exchanged(Exchanged(_fresh, 0, 1), 1, 2), 0, 2);
         var lost = before with { Deletes = before.Deletes.Lost(1, 1_000) };

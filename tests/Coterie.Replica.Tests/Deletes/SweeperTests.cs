@@ -48,7 +48,7 @@ public sealed class SweeperTests : IAsyncLifetime, IStorageWriter
     public async ValueTask DisposeAsync() => await _writer.StopAsync();
 
     [Fact]
-    public async Task Tombstones_from_before_the_horizon_go_and_nothing_else()
+    public async Task Only_tombstones_from_before_the_horizon_are_swept()
     {
         await PutAsync("a", (RowKey(1), Tombstone(5, Old)), (RowKey(2), Tombstone(5, Cut)), (RowKey(3), Value(1, "x")));
         await PutAsync("a", (EntryKey.Static.ToArray(), Tombstone(5, Old)));
@@ -76,7 +76,7 @@ public sealed class SweeperTests : IAsyncLifetime, IStorageWriter
     }
 
     [Fact]
-    public async Task A_large_partition_goes_in_steps_and_its_deletion_last()
+    public async Task A_large_partition_is_swept_in_steps_and_its_tombstone_last()
     {
         const int Rows = 2_000;
         await PutAsync("p", (EntryKey.Header.ToArray(), Deletion(5, Old)));
@@ -102,7 +102,7 @@ public sealed class SweeperTests : IAsyncLifetime, IStorageWriter
     }
 
     [Fact]
-    public async Task Range_tombstones_go_with_what_they_shadow_and_the_flag_with_the_last()
+    public async Task Range_tombstones_are_swept_with_their_shadowed_rows_and_the_flag_with_the_last()
     {
         await PutAsync("r", (EntryKey.Header.ToArray(), HasRanges()), (RangeKey(1, 3), Deletion(5, Old)), (RangeKey(2, 9), Deletion(5, Cut)));
         await PutAsync("r", (RowKey(1), Value(4, "gone")), (RowKey(2), Value(6, "x")), (RowKey(7), Value(4, "hidden")));
@@ -122,7 +122,7 @@ public sealed class SweeperTests : IAsyncLifetime, IStorageWriter
     }
 
     [Fact]
-    public async Task What_is_written_while_a_sweep_is_on_its_way_is_not_swallowed()
+    public async Task A_write_during_a_sweep_is_not_lost()
     {
         await PutAsync("a", (RowKey(1), Tombstone(5, Old)));
         var written = false;
@@ -152,7 +152,7 @@ public sealed class SweeperTests : IAsyncLifetime, IStorageWriter
     }
 
     [Fact]
-    public async Task So_is_the_very_row_that_is_written_all_the_time()
+    public async Task A_constantly_written_row_is_swept()
     {
         await PutAsync("a", (RowKey(1), Tombstone(5, Old)));
         var last = Value(0, "");
@@ -167,7 +167,7 @@ public sealed class SweeperTests : IAsyncLifetime, IStorageWriter
     }
 
     [Fact]
-    public async Task So_are_many_of_them_with_the_deletion_of_their_partition()
+    public async Task Many_rows_and_their_partition_tombstone_are_swept_under_constant_writes()
     {
         const int Rows = 1_000;
         await PutAsync("a", (EntryKey.Header.ToArray(), Deletion(5, Old)));
@@ -189,7 +189,7 @@ public sealed class SweeperTests : IAsyncLifetime, IStorageWriter
     }
 
     [Fact]
-    public async Task A_range_tombstone_that_comes_while_the_others_go_keeps_its_header()
+    public async Task A_range_tombstone_written_during_a_sweep_keeps_its_header()
     {
         await PutAsync("r", (EntryKey.Header.ToArray(), HasRanges()), (RangeKey(1, 3), Deletion(5, Old)));
         _beforeSweep = () => Assert.True(_writer.TryEnqueue(new Merge([.. Prefix("r"), .. RangeKey(4, 6)], Deletion(9, Now))));
@@ -198,7 +198,7 @@ public sealed class SweeperTests : IAsyncLifetime, IStorageWriter
     }
 
     [Fact]
-    public async Task More_range_tombstones_than_are_shown_at_a_time_go_all_the_same()
+    public async Task More_range_tombstones_than_fit_in_one_pass_are_all_swept()
     {
         const int Ranges = (2 * PartitionDeletions.RangesMax) + 500;
         await PutAsync("r", (EntryKey.Header.ToArray(), HasRanges()));
@@ -221,7 +221,7 @@ public sealed class SweeperTests : IAsyncLifetime, IStorageWriter
     }
 
     [Fact]
-    public async Task What_the_writer_loop_would_have_to_wait_for_is_left_for_later()
+    public async Task A_recheck_that_would_block_the_writer_loop_is_deferred()
     {
         await PutAsync("a", (RowKey(1), Tombstone(5, Old)), (RowKey(2), Value(1, "x")));
         _replica.Disk.IsCold = static () => true;
@@ -232,7 +232,7 @@ public sealed class SweeperTests : IAsyncLifetime, IStorageWriter
     }
 
     [Fact]
-    public async Task Of_large_rows_the_writer_loop_looks_at_a_few_and_leaves_the_rest_for_the_next_try()
+    public async Task The_writer_loop_rechecks_a_few_large_rows_and_defers_the_rest()
     {
         const int Rows = 20;
         var large = Value(9, new string('x', 400_000), column: 2);
@@ -257,7 +257,7 @@ public sealed class SweeperTests : IAsyncLifetime, IStorageWriter
     [Theory]
     [InlineData(DigestForm.Encoding)]
     [InlineData(DigestForm.Meaning)]
-    public async Task A_leaf_that_was_clean_has_the_hash_of_what_is_left(DigestForm form)
+    public async Task A_swept_clean_leaf_has_the_hash_of_its_remaining_rows(DigestForm form)
     {
         await PutAsync("a", (RowKey(1), Tombstone(5, Old)), (RowKey(2), Tombstone(5, Cut)), (RowKey(3), Value(1, "x")));
         await PutAsync("a", (RowKey(4), Tombstone(5, Old)), (RowKey(4), Value(6, "x", column: 2)));
@@ -272,7 +272,7 @@ public sealed class SweeperTests : IAsyncLifetime, IStorageWriter
     }
 
     [Fact]
-    public async Task One_that_is_written_to_meanwhile_is_read_again()
+    public async Task A_leaf_written_to_during_a_sweep_becomes_dirty()
     {
         await PutAsync("a", (RowKey(1), Tombstone(5, Old)), (RowKey(3), Value(1, "x")));
         await HashAsync(DigestForm.Meaning);
@@ -283,7 +283,7 @@ public sealed class SweeperTests : IAsyncLifetime, IStorageWriter
     }
 
     [Fact]
-    public async Task So_is_one_of_which_nothing_is_left_to_be_joined_with_the_one_before()
+    public async Task A_leaf_emptied_by_a_sweep_becomes_dirty_so_it_can_be_merged()
     {
         await PutAsync("a", (RowKey(1), Tombstone(5, Old)));
         await HashAsync(DigestForm.Meaning);
@@ -292,7 +292,7 @@ public sealed class SweeperTests : IAsyncLifetime, IStorageWriter
     }
 
     [Fact]
-    public async Task The_deletion_of_a_partition_that_is_still_to_go_is_not_forgotten()
+    public async Task A_partition_tombstone_not_yet_swept_keeps_its_leaf_purgeable()
     {
         await PutAsync("a", (EntryKey.Header.ToArray(), Deletion(5, Old)), (RowKey(1), Value(4, "gone")), (RowKey(3), Value(9, "x")));
         await HashAsync(DigestForm.Meaning);

@@ -37,7 +37,7 @@ public sealed class HintHandlerTests : IReplyChannel, IStorageWriter, IAsyncDisp
     }
 
     [Fact]
-    public void Hints_come_back_in_the_order_of_their_places_and_are_forgotten_up_to_one()
+    public void Hints_are_read_in_sequence_order_and_removed_up_to_a_sequence_number()
     {
         foreach (var sequence in new ulong[] { 3, 1, 2 })
         {
@@ -58,7 +58,7 @@ public sealed class HintHandlerTests : IReplyChannel, IStorageWriter, IAsyncDisp
     [InlineData(Verb.HintStore)]
     [InlineData(Verb.HintRead)]
     [InlineData(Verb.HintForget)]
-    public void Another_node_is_refused(Verb verb)
+    public void Hint_requests_from_another_node_are_refused(Verb verb)
     {
         Assert.Equal(ReplyStatus.Ok, Store(Other, 1));
         var body = verb == Verb.HintStore ? Hint(Other, 2) : verb == Verb.HintRead ? new HintReadRequest(Other, 0).ToBytes() : new HintForgetRequest(Other, 1).ToBytes();
@@ -68,7 +68,7 @@ public sealed class HintHandlerTests : IReplyChannel, IStorageWriter, IAsyncDisp
     }
 
     [Fact]
-    public void What_is_no_mutation_is_not_kept()
+    public void A_malformed_hint_is_not_stored()
     {
         var hint = Hint(Other, 1);
         Assert.Equal(ReplyStatus.Failed, Ask(_hints, Verb.HintStore, hint[..^1]));
@@ -77,7 +77,7 @@ public sealed class HintHandlerTests : IReplyChannel, IStorageWriter, IAsyncDisp
     }
 
     [Fact]
-    public void A_hint_is_answered_as_the_disk_says()
+    public void A_hint_is_refused_when_the_writer_or_disk_is_full()
     {
         _full = true;
         Assert.Equal(ReplyStatus.Overloaded, Store(Other, 1));

@@ -15,7 +15,7 @@ public sealed class IndexTests
 
     [Fact]
     [Integration]
-    public async Task What_an_index_names_is_what_a_look_at_all_rows_finds()
+    public async Task An_index_lookup_matches_a_full_scan()
     {
         var random = new Random(1);
         var store = new IndexFixture();
@@ -58,7 +58,7 @@ public sealed class IndexTests
     }
 
     [Fact]
-    public async Task Entries_of_what_rows_had_before_are_swept()
+    public async Task Entries_for_overwritten_values_are_swept()
     {
         var store = new IndexFixture();
         await store.KeepAsync();
@@ -78,7 +78,7 @@ public sealed class IndexTests
     }
 
     [Fact]
-    public async Task An_entry_that_has_come_back_since_its_row_was_looked_at_stays()
+    public async Task An_entry_rewritten_after_its_row_was_checked_is_not_swept()
     {
         var store = new IndexFixture();
         await store.KeepAsync();
@@ -100,7 +100,7 @@ public sealed class IndexTests
     }
 
     [Fact]
-    public void Rows_that_one_read_has_no_use_for_are_there_for_the_next()
+    public void Rows_filtered_out_by_one_read_are_visible_to_the_next()
     {
         var store = new IndexFixture(hasIndexes: false);
         store.WriteState("p", 0, 1, "new");
@@ -137,7 +137,7 @@ public sealed class IndexTests
     }
 
     [Fact]
-    public async Task What_begins_with_a_text_is_found()
+    public async Task A_prefix_search_finds_matching_text()
     {
         var store = new IndexFixture();
         await store.KeepAsync();

@@ -54,7 +54,7 @@ public sealed class AddressTests
 
     /// <summary>Each node takes the next node's old address. The node whose new address is free must move first.</summary>
     [Fact]
-    public void A_whole_cluster_comes_back_one_address_further() =>
+    public void A_whole_cluster_restarts_with_addresses_shifted_by_one() =>
         Seeds.Run(4, static seed =>
         {
             var run = new Running(seed, nodes: 3);
@@ -76,7 +76,7 @@ public sealed class AddressTests
 
     /// <summary>Neither node can move first. Both are accepted again at their old addresses.</summary>
     [Fact]
-    public void Two_nodes_that_have_changed_places_are_refused() =>
+    public void Two_nodes_that_swapped_addresses_are_refused() =>
         Seeds.Run(4, static seed =>
         {
             var run = new Running(seed, nodes: 3);
@@ -100,7 +100,7 @@ public sealed class AddressTests
 
     /// <summary>Members that run an older version identify voters by address alone and cannot read an address change.</summary>
     [Fact]
-    public void Before_all_can_read_the_change_a_node_stays_where_it_was() =>
+    public void A_node_cannot_change_address_below_the_required_format_level() =>
         Seeds.Run(4, static seed =>
         {
             var run = new Running(seed, nodes: 3, ChangeAddresses.Since.LeastWritten);
@@ -139,7 +139,7 @@ public sealed class AddressTests
 
     /// <summary>Too few voters are up to commit a member's move. An empty node at its old address must not take its identity.</summary>
     [Fact]
-    public void An_empty_node_is_refused_where_a_member_was_that_answers_elsewhere() =>
+    public void An_empty_node_is_refused_at_the_old_address_of_a_live_member() =>
         Seeds.Run(6, static seed =>
         {
             var run = new Running(seed, nodes: 5);

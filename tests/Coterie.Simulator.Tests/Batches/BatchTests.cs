@@ -35,13 +35,13 @@ public sealed class BatchTests
         (Faulty with { Cluster = new() { Nodes = 5 } }).MustHold(5, "batch replayed");
 
     [Fact]
-    public void A_batch_that_is_not_kept_is_found() =>
+    public void A_batch_log_that_drops_batches_is_found() =>
         (OneReplicaEach with { Cluster = OneReplicaEach.Cluster with { Engine = static engine => new ForgottenHints(engine, losesHints: false) } })
             .MustBeFound(OneReplicaEach, 10, "in part");
 
     [Fact]
     [Quick]
-    public void The_check_finds_a_batch_in_part_one_that_is_gone_and_one_that_should_not_be()
+    public void The_checker_finds_partial_lost_and_unexpected_batches()
     {
         Assert.Null(After(CqlOutcome.Broken, 1, 2));
         Assert.Null(After(CqlOutcome.Broken));

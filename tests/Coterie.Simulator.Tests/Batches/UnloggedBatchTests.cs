@@ -11,7 +11,7 @@ public sealed class UnloggedBatchTests
 
     [Fact]
     [Quick]
-    public void An_unlogged_batch_is_an_atom_in_each_partition_and_is_whole_once_acknowledged() =>
+    public void An_unlogged_batch_is_atomic_per_partition_and_whole_once_acknowledged() =>
         Unlogged.MustHold(15, "batch with unknown outcome");
 
     [Fact]

@@ -16,7 +16,7 @@ public sealed class AppendHistoryTests
     }
 
     [Fact]
-    public void One_order_that_everybody_saw_a_part_of_passes()
+    public void Reads_that_are_prefixes_of_one_order_pass()
     {
         _history.AddRead(["a"], 12, 22);
         _history.AddRead(["a", "b"], 31, 40);
@@ -25,7 +25,7 @@ public sealed class AppendHistoryTests
     }
 
     [Fact]
-    public void What_is_unknown_may_be_missing_or_stand_before_what_came_at_the_same_time()
+    public void An_append_with_unknown_outcome_may_be_missing_or_precede_a_concurrent_one()
     {
         Assert.Null(_history.Check(["a", "b"]));
         Assert.Null(_history.Check(["a", "c", "b"]));
@@ -36,10 +36,10 @@ public sealed class AppendHistoryTests
     [InlineData("a,b,b", "twice")]
     [InlineData("a,b,x", "nobody appended")]
     [InlineData("b,a", "a stands behind b")]
-    public void A_list_that_cannot_be_is_found(string last, string wrong) => Assert.Contains(wrong, _history.Check(last.Split(',')), StringComparison.Ordinal);
+    public void An_impossible_final_list_is_found(string last, string wrong) => Assert.Contains(wrong, _history.Check(last.Split(',')), StringComparison.Ordinal);
 
     [Fact]
-    public void What_was_said_not_to_be_done_is_not_there()
+    public void A_refused_append_in_the_list_is_found()
     {
         _history.Begin("d", 50).IsRefused = true;
         Assert.Contains("said not to have been appended", _history.Check(["a", "b", "d"]), StringComparison.Ordinal);
@@ -49,7 +49,7 @@ public sealed class AppendHistoryTests
     [InlineData("b", 12, "no prefix")]
     [InlineData("a,c", 40, "no prefix")]
     [InlineData("a", 40, "missed b")]
-    public void A_read_that_cannot_be_is_found(string seen, long invoked, string wrong)
+    public void An_impossible_read_is_found(string seen, long invoked, string wrong)
     {
         _history.AddRead(seen.Split(','), invoked, invoked + 5);
         Assert.Contains(wrong, _history.Check(["a", "b", "c"]), StringComparison.Ordinal);

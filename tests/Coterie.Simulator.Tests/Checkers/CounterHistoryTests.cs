@@ -12,7 +12,7 @@ public sealed class CounterHistoryTests
     [InlineData(5, null)]
     [InlineData(8, null)]
     [InlineData(9, "too much")]
-    public void A_value_lies_between_what_is_certain_and_what_is_possible(long value, string? wrong)
+    public void A_value_must_lie_within_the_bounds_of_certain_and_possible_increments(long value, string? wrong)
     {
         var history = new CounterHistory();
         history.Begin(1, 5, now: 10).Acknowledged = 20;

@@ -28,7 +28,7 @@ public sealed class DatacenterViewTests
     }
 
     [Fact]
-    public void What_one_data_centre_has_seen_it_may_not_miss_afterwards()
+    public void Reads_within_a_data_centre_must_be_monotonic()
     {
         _history.AddRead(new RegisterRead("a", 10, 20, 25, "n2", Datacenter: 2));
         _history.AddRead(new RegisterRead(null, null, 30, 35, "n2", Datacenter: 2));

@@ -12,7 +12,7 @@ public sealed class GroupWatchTests
     private readonly object _process = new();
 
     [Fact]
-    public void One_leader_after_another_is_as_it_should_be()
+    public void Leaders_in_successive_terms_pass()
     {
         Observe("n1", RaftRole.Leader, term: 1, committed: 1, applied: 1);
         Observe("n1", RaftRole.Follower, term: 2, committed: 1, applied: 1);
@@ -23,7 +23,7 @@ public sealed class GroupWatchTests
     }
 
     [Fact]
-    public void Two_leaders_of_one_term_are_told_even_if_they_were_not_seen_at_the_same_time()
+    public void Two_leaders_of_one_term_are_reported_even_if_not_seen_at_the_same_time()
     {
         Observe("n1", RaftRole.Leader, term: 3);
         Observe("n1", RaftRole.Follower, term: 3);
@@ -34,7 +34,7 @@ public sealed class GroupWatchTests
     [Theory]
     [InlineData(1, 4, 5)]
     [InlineData(2, 5, 4)]
-    public void A_term_or_a_committed_index_that_falls_is_told(long term, long committed, long applied)
+    public void A_decreasing_term_or_commit_index_is_reported(long term, long committed, long applied)
     {
         Observe("n1", RaftRole.Follower, term: 2, committed: 5, applied: 5);
         Observe("n1", RaftRole.Follower, term, committed, Math.Min(committed, applied));
@@ -42,7 +42,7 @@ public sealed class GroupWatchTests
     }
 
     [Fact]
-    public void A_process_that_has_just_started_knows_less_than_the_one_before()
+    public void A_restarted_process_may_have_a_lower_commit_index()
     {
         Observe("n1", RaftRole.Follower, term: 2, committed: 5, applied: 5);
         _watch.Observe("n1", new object(), new GroupView(Group, RaftRole.Follower, 2, 0, 0));
@@ -50,7 +50,7 @@ public sealed class GroupWatchTests
     }
 
     [Fact]
-    public void What_is_applied_is_committed()
+    public void Applying_beyond_the_commit_index_is_reported()
     {
         Observe("n1", RaftRole.Follower, term: 2, committed: 5, applied: 6);
         Assert.Contains("applied 6", _watch.Wrong, StringComparison.Ordinal);

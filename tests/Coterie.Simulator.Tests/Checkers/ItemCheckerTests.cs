@@ -32,7 +32,7 @@ public sealed class ItemCheckerTests
         Assert.Contains("counted twice", Check(Write(1, 0, 1, Append(0)), Read(2, 3, " 1 1")), StringComparison.Ordinal);
 
     [Fact]
-    public void A_value_that_nobody_wrote_is_rejected() => Assert.Contains("nobody wrote", Check(Read(0, 1, " 1")), StringComparison.Ordinal);
+    public void A_value_that_was_never_written_is_rejected() => Assert.Contains("nobody wrote", Check(Read(0, 1, " 1")), StringComparison.Ordinal);
 
     [Fact]
     public void A_deletion_with_an_unknown_outcome_may_come_late_but_only_once()

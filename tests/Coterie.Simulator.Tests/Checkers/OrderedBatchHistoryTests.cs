@@ -11,7 +11,7 @@ public sealed class OrderedBatchHistoryTests
     [InlineData("a c", "a b", "b", "is torn")]
     [InlineData("c", "b", "b c", "was promised")]
     [InlineData("c a", "a b", "b c", "no one order")]
-    public void Three_batches_over_three_lists(string first, string second, string third, string? wrong)
+    public void Three_overlapping_batches_must_be_atomic_and_in_one_order(string first, string second, string third, string? wrong)
     {
         var history = new OrderedBatchHistory();
         history.Begin("a", [0, 1]).IsPromised = true;

@@ -15,7 +15,7 @@ public sealed class QueueWatchTests
     }
 
     [Fact]
-    public void The_first_queue_that_held_more_than_it_may_is_told_also_when_it_is_empty_again()
+    public void The_first_queue_over_its_limit_is_reported_even_after_it_drains()
     {
         _watch.Observe("n1", [new QueueLevel("writes", 11, 10)]);
         _watch.Observe("n2", [new QueueLevel("writes", 12, 10)]);

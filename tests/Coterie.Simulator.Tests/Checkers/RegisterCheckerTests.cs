@@ -11,11 +11,11 @@ public class RegisterCheckerTests
         Assert.NotNull(RegisterChecker.Check([Write(1, 10, 12), Read(1, 1, 5)], RegisterRule.Recency));
 
     [Fact]
-    public void A_value_that_nobody_wrote_is_caught() =>
+    public void A_value_that_was_never_written_is_caught() =>
         Assert.NotNull(RegisterChecker.Check([Write(1, 0, 1), Read(2, 3, 4)], RegisterRule.Recency));
 
     [Fact]
-    public void Missing_an_acknowledged_write_is_caught_by_every_rule_with_quorums_that_meet()
+    public void Missing_an_acknowledged_write_is_caught_by_every_rule_for_overlapping_quorums()
     {
         Assert.Null(RegisterChecker.Check([Write(1, 0, 1), Read(0, 2, 3)], RegisterRule.Real));
         foreach (var rule in new[] { RegisterRule.Full, RegisterRule.Begin, RegisterRule.Recency })
@@ -25,7 +25,7 @@ public class RegisterCheckerTests
     }
 
     [Fact]
-    public void Going_back_is_caught_but_by_the_recency_rule()
+    public void A_non_monotonic_read_is_caught_except_by_the_recency_rule()
     {
         RegisterOperation[] history = [Write(1, 0, null), Read(1, 2, 3), Read(0, 4, 5)];
         Assert.NotNull(RegisterChecker.Check(history, RegisterRule.Full));

@@ -11,7 +11,7 @@ public sealed class RowHistoryTests
     private readonly RowHistory _history = new();
 
     [Fact]
-    public void A_value_that_is_read_after_its_deletion_was_acknowledged_was_brought_back()
+    public void A_value_read_after_its_acknowledged_deletion_is_a_resurrection()
     {
         Insert("a", timestamp: 10, begun: 0, ended: 5);
         Delete(timestamp: 20, begun: 10, ended: 15);
@@ -46,7 +46,7 @@ public sealed class RowHistoryTests
     }
 
     [Fact]
-    public void A_value_that_has_been_read_once_may_not_be_missed_afterwards_unless_only_what_was_acknowledged_counts()
+    public void A_value_once_read_must_stay_visible_except_under_the_recency_rule()
     {
         Insert("a", timestamp: 10, begun: 0, ended: null);
         _history.Observe(Row, "a", 20, 25);
@@ -56,7 +56,7 @@ public sealed class RowHistoryTests
     }
 
     [Fact]
-    public void A_value_that_nobody_wrote_there_is_found()
+    public void A_value_never_written_to_that_row_is_found()
     {
         Insert("a", timestamp: 10, begun: 0, ended: 5);
         _history.Observe(new RowKey(1, 3), "a", 20, 25);

@@ -11,7 +11,7 @@ public sealed class CollectionTests
     private static readonly CollectionRun Faulty = new();
 
     [Fact]
-    public void Without_faults_collections_hold_what_was_put_there() =>
+    public void Without_faults_collections_hold_the_written_elements() =>
         new CollectionRun { Faults = FaultOptions.None, Span = TimeSpan.FromSeconds(8) }.MustHold(4);
 
     [Fact]

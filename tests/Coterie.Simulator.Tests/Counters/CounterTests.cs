@@ -30,7 +30,7 @@ public sealed class CounterTests
         Faulty.MustHold(15, "crash lost unsynced batches");
 
     [Fact]
-    public void Nodes_that_are_no_replicas_have_others_count() => FiveNodes.MustHold(8);
+    public void Non_replica_coordinators_forward_increments() => FiveNodes.MustHold(8);
 
     [Fact]
     public void Lost_stores_lose_no_count() => CounterRun.LostStores.MustHold(5, "fault: emptied");
@@ -39,7 +39,7 @@ public sealed class CounterTests
     public void Lost_writes_lose_no_count() => CounterRun.Unsynced.MustHold(5);
 
     [Fact]
-    public void What_is_asked_for_again_counts_once() => CounterRun.Insisting.MustHold(8);
+    public void A_retried_increment_counts_once() => CounterRun.Insisting.MustHold(8);
 
     [Fact]
     public void Ids_count_once_while_clocks_are_corrected() => CounterRun.CorrectedClocks.MustHold(8);
@@ -49,18 +49,18 @@ public sealed class CounterTests
 
     /// <summary>A folded increment id counts twice only on a replica that missed its tombstone, so this cuts links often.</summary>
     [Fact]
-    public void Ids_that_are_forgotten_while_clients_still_ask_are_found()
+    public void Ids_forgotten_while_clients_still_retry_are_found()
     {
         var run = CounterRun.Insisting with { Faults = CounterRun.Insisting.Faults with { Cut = 12, CutOneWay = 20 } };
         (run with { Cluster = run.Cluster with { Configure = static options => CounterRun.Kept(options, TimeSpan.Zero) } }).MustBeFound(run, 20, TooLittle, TooMuch);
     }
 
     [Fact]
-    public void A_sum_that_goes_on_from_an_older_one_is_found() =>
+    public void An_increment_based_on_a_stale_sum_is_found() =>
         (Faulty with { Cluster = new() { Engine = static engine => new StaleCache(engine) } }).MustBeFound(Faulty, 10, TooLittle, TooMuch);
 
     [Fact]
-    public void A_count_that_is_acknowledged_before_the_own_store_has_it_is_found() =>
+    public void An_increment_acknowledged_before_it_is_locally_durable_is_found() =>
         (Faulty with { Cluster = new() { Engine = static engine => new EarlyAcknowledgement(engine) } }).MustBeFound(Faulty, 20, TooLittle, TooMuch);
 
     [Fact]

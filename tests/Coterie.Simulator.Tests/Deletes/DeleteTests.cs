@@ -40,7 +40,7 @@ public sealed class DeleteTests
             .MustBeFound(DeleteRuns.SweptRows, 5, "has fallen");
 
     [Fact]
-    public void A_hint_that_is_replayed_as_if_it_were_formed_anew_is_found() =>
+    public void A_hint_replayed_with_a_new_creation_time_is_found() =>
         (DeleteRuns.SweptRowsFiveNodes with { Cluster = DeleteRuns.SweptRowsFiveNodes.Cluster with { Tampering = static _ => ReplayMistakes.ReplaysAreFormedAnew() } })
             .MustBeFound(DeleteRuns.SweptRowsFiveNodes, 20, Back, OlderBack);
 }

@@ -8,7 +8,7 @@ namespace Coterie.Simulator.Tests.Deletes;
 public sealed class SteadyTests
 {
     [Fact]
-    public void Under_a_steady_load_a_store_that_keeps_what_is_swept_is_found_and_one_that_does_not_stays_as_large_as_it_is()
+    public void Under_steady_load_the_store_size_is_stable_and_keeping_swept_rows_is_found()
     {
         var steady = new SteadyRun();
         (steady with { Cluster = steady.Cluster with { Engine = static engine => new SweptRowsStay(engine) } }).MustBeFound(steady, 1, "the fullest store grows");

@@ -15,19 +15,19 @@ public sealed class UpgradeTests
         new UpgradeRun().MustHold(12, "went back to the program before", "log LogRaised");
 
     [Fact]
-    public void A_member_that_was_left_behind_stops_until_it_runs_a_later_program() =>
+    public void A_member_with_an_outdated_version_stops_until_it_is_upgraded() =>
         new LeftBehindRun().MustHold(6);
 
     [Fact]
-    public void A_program_that_is_too_late_for_its_cluster_does_the_others_no_harm() =>
+    public void A_version_too_new_for_its_cluster_does_not_harm_other_nodes() =>
         new SkippedLevelRun().MustHold(4);
 
     [Fact]
-    public void A_cluster_that_was_stopped_goes_up_before_it_serves_with_a_much_later_program() =>
+    public void A_cluster_restarted_on_a_much_newer_version_raises_its_level_before_serving() =>
         new StoppedClusterRun().MustHold(4);
 
     [Fact]
-    public void A_deletion_of_a_range_that_anti_entropy_brings_deletes() =>
+    public void A_range_tombstone_delivered_by_anti_entropy_takes_effect() =>
         RangeDeletion.MustHold(3);
 
     [Fact]

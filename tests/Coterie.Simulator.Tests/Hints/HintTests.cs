@@ -16,7 +16,7 @@ public sealed class HintTests
         OneDown.MustHold(15, "hint stored", "hint replayed", "hint replay unanswered", "mutation missed");
 
     [Fact]
-    public void At_ANY_what_was_acknowledged_is_there_in_the_end() =>
+    public void Writes_acknowledged_at_ANY_are_eventually_applied() =>
         HintRun.Any.MustHold(15, "hint stored", "hint replayed");
 
     [Fact]

@@ -11,7 +11,7 @@ public sealed class DeletedTableTests
     [InlineData("global")]
     [InlineData("agreed")]
     [InlineData("eventual")]
-    public void A_write_that_meets_DeleteTable_finds_no_table(string kind) => Script.Run(new(), script =>
+    public void A_write_that_races_with_DeleteTable_finds_no_table(string kind) => Script.Run(new(), script =>
     {
         var (writer, deleter) = (script.Cluster.Nodes[0], script.Cluster.Nodes[1]);
         for (var round = 0; round < 5; round++)

@@ -13,11 +13,11 @@ public sealed class HotItemTests
     [Quick]
     [InlineData(TableMode.Global)]
     [InlineData(TableMode.Agreed)]
-    public void No_rival_runs_out_of_time_on_slow_machines(TableMode mode) =>
+    public void No_contending_write_times_out_on_slow_machines(TableMode mode) =>
         new HotItemRun { Mode = mode, DelayMax = TimeSpan.FromMilliseconds(25) }.MustSucceed(3, 250);
 
     /// <summary>Without the queue, a loser backs off while the winner continues, until replicas forget its write's outcome.</summary>
     [Fact]
-    public void Rivals_that_race_instead_of_waiting_in_line_are_found() =>
+    public void Contending_writes_without_a_wait_queue_are_found() =>
         (Agreed with { Cluster = new() { Configure = PaxosRun.WithoutWaitQueues } }).MustBeFound(Agreed, 5, "requests failed");
 }

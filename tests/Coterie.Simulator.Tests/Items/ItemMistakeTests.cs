@@ -28,10 +28,10 @@ public sealed class ItemMistakeTests
         (ItemRuns.Items with { Workload = ItemRuns.Items.Workload with { ReadsConsistently = false } }).MustBeFound(ItemRuns.Items, 10, NoOrder);
 
     [Fact]
-    public void A_transaction_that_does_not_look_at_its_holds_again_is_found() => With(Crowded, TransactionMistakes.NoSecondLook).MustBeFound(Crowded, 20, NoOrder);
+    public void A_transaction_that_does_not_recheck_its_write_intents_is_found() => With(Crowded, TransactionMistakes.NoSecondLook).MustBeFound(Crowded, 20, NoOrder);
 
     [Fact]
-    public void A_read_that_ignores_a_hold_is_found() => With(Crowded, TransactionMistakes.IgnoredHolds).MustBeFound(Crowded, 20, NoOrder);
+    public void A_read_that_ignores_a_write_intent_is_found() => With(Crowded, TransactionMistakes.IgnoredHolds).MustBeFound(Crowded, 20, NoOrder);
 
     [Fact]
     public void A_record_that_is_removed_before_its_items_are_written_is_found() => With(Crowded, TransactionMistakes.RecordRemovedEarly).MustBeFound(Crowded, 20, NoOrder);
@@ -43,7 +43,7 @@ public sealed class ItemMistakeTests
     public void An_entry_that_is_written_after_its_item_is_found() => With(LateReaders, EntryMistakes.WrittenLate).MustBeFound(LateReaders, 20, Differs);
 
     [Fact]
-    public void An_entry_that_is_removed_while_its_write_is_on_its_way_is_found() => With(LateReaders, EntryMistakes.RemovedEarly).MustBeFound(LateReaders, 20, Differs);
+    public void An_entry_removed_while_its_write_is_in_flight_is_found() => With(LateReaders, EntryMistakes.RemovedEarly).MustBeFound(LateReaders, 20, Differs);
 
     [Theory]
     [InlineData(TableMode.Global)]

@@ -17,7 +17,7 @@ public sealed class ItemTests
     public void Items_are_linearizable() => ItemRuns.Items.MustHold(2, "PutItem: ConditionalCheckFailedException", "UpdateItem: no answer");
 
     [Fact]
-    public void Agreed_items_are_linearizable() => ItemRuns.AgreedItems.MustHold(2, "PutItem: ConditionalCheckFailedException");
+    public void Paxos_items_are_linearizable() => ItemRuns.AgreedItems.MustHold(2, "PutItem: ConditionalCheckFailedException");
 
     [Fact]
     [Quick]
@@ -25,7 +25,7 @@ public sealed class ItemTests
         ItemRuns.FiveNodeTransactions.MustHold(3, Repeated, "UpdateItem: TransactionConflictException");
 
     [Fact]
-    public void Agreed_transactions_are_serializable() => ItemRuns.AgreedTransactions.MustHold(2, Repeated);
+    public void Paxos_transactions_are_serializable() => ItemRuns.AgreedTransactions.MustHold(2, Repeated);
 
     /// <summary>A node with a fast clock sees pending transactions as overdue, but they finish before it tries to end them.</summary>
     [Fact]
@@ -33,7 +33,7 @@ public sealed class ItemTests
         .MustHold(2);
 
     [Fact]
-    public void A_hold_that_comes_after_its_transaction_has_ended_is_removed() => WithDelays(static (node, own) => new DelayedWriteIntents(node, own).All)
+    public void A_write_intent_that_arrives_after_its_transaction_ended_is_removed() => WithDelays(static (node, own) => new DelayedWriteIntents(node, own).All)
         .MustHold(1, "hold outlived its record");
 
     [Fact]
@@ -44,20 +44,20 @@ public sealed class ItemTests
     public void Indexes_end_up_equal_to_their_table() => ItemRuns.Indexes.MustHold(3, "index added", "query of by_gr", Swept);
 
     [Fact]
-    public void An_index_ends_up_equal_to_its_agreed_table() => ItemRuns.AgreedIndexes.MustHold(2, Swept);
+    public void An_index_ends_up_equal_to_its_Paxos_table() => ItemRuns.AgreedIndexes.MustHold(2, Swept);
 
     [Fact]
     public void An_index_ends_up_equal_to_its_eventual_table() => ItemRuns.EventualIndexes.MustHold(2, Swept);
 
     [Fact]
-    public void Items_keep_their_promises_while_members_come_and_go() => MemberRuns.Items.MustHold(1);
+    public void Items_keep_their_guarantees_during_membership_changes() => MemberRuns.Items.MustHold(1);
 
     [Theory]
     [Quick]
     [InlineData(TableMode.Global)]
     [InlineData(TableMode.Agreed)]
     [InlineData(TableMode.Eventual)]
-    public void Items_expire_unless_their_time_is_moved_on(TableMode mode) =>
+    public void Items_expire_unless_their_TTL_is_extended(TableMode mode) =>
         new ExpiryRun { Mode = mode }.MustHold(1, "item expired", "time moved on");
 
     private static ItemRun WithDelays(Func<SimulatedNode, Coordinators, Coordinators> delays) => ItemRuns.Transactions with

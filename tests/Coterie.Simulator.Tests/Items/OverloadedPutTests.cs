@@ -15,7 +15,7 @@ public sealed class OverloadedPutTests
     [Theory]
     [InlineData(RequestResult.Overloaded)]
     [InlineData(RequestResult.Timeout, RequestResult.Overloaded)]
-    public void An_eventual_put_that_replicas_have_is_not_called_throttled(params RequestResult[] results)
+    public void An_eventual_put_that_replicas_applied_is_not_reported_as_throttled(params RequestResult[] results)
     {
         var table = new OneTable(TableMode.Eventual, new() { ItemCoordinators = (node, own) => new AppliedAnyway(node, own, new(results)).All });
 

@@ -38,7 +38,7 @@ public sealed class MachineFaultTests
     }
 
     [Fact]
-    public void A_slow_link_delays_one_direction_until_it_is_mended()
+    public void A_slow_link_delays_one_direction_until_it_is_healed()
     {
         var connection = Connect();
         _simulation.Network.Slow(_client.Address, Server.Address, TimeSpan.FromSeconds(100));
@@ -49,7 +49,7 @@ public sealed class MachineFaultTests
     }
 
     [Fact]
-    public void Of_a_half_open_connection_one_side_sees_a_reset_and_the_other_nothing()
+    public void Only_one_side_of_a_half_open_connection_sees_a_reset()
     {
         var connection = Connect();
         _simulation.Network.HalfOpen(Server.Address, _client.Address);

@@ -14,7 +14,7 @@ public sealed class WatchdogRunTests
     [InlineData("pause")]
     [InlineData("overload")]
     [InlineData("clock jump")]
-    public void It_is_not_triggered_by(string fault) => Run(script =>
+    public void External_faults_do_not_trigger_the_watchdog(string fault) => Run(script =>
     {
         var node = script.Cluster.Nodes[0];
         var process = node.Machine.Process!;
@@ -55,7 +55,7 @@ public sealed class WatchdogRunTests
     });
 
     [Fact]
-    public void It_names_a_writer_whose_disk_never_answers() => Run(static script =>
+    public void The_watchdog_names_a_writer_whose_disk_never_answers() => Run(static script =>
     {
         var node = script.Cluster.Nodes[0];
         node.SyncLatencyMax = TimeSpan.FromDays(10);

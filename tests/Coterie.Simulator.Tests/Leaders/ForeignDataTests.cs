@@ -16,7 +16,7 @@ public sealed class ForeignDataTests
 
     /// <summary>The node whose data was copied keeps running, so two nodes claim one identity.</summary>
     [Fact]
-    public void A_node_with_a_copy_of_another_nodes_data_is_refused_and_harms_nobody() =>
+    public void A_node_with_a_copy_of_another_nodes_data_is_refused_without_harming_the_cluster() =>
         Seeds.Run(6, static seed => Run(seed, run =>
         {
             var own = run.First.ChangeDisk(run.Cluster.Nodes[1].Disk.Copy());

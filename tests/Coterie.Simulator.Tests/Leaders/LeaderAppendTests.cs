@@ -10,11 +10,11 @@ public sealed class LeaderAppendTests
 {
     [Fact]
     [Quick]
-    public void Every_read_of_a_list_is_a_prefix_of_what_it_becomes() =>
+    public void Every_read_of_a_list_is_a_prefix_of_the_final_list() =>
         new LeaderAppendRun().MustHold(16, "crash lost unsynced batches", "leader of a group", "fault: stepped");
 
     [Fact]
-    public void Reads_of_any_replica_are_found()
+    public void Stale_reads_from_any_replica_are_found()
     {
         var asItShouldBe = new LeaderAppendRun();
         (asItShouldBe with { ReadConsistency = RegisterWorkloadOptions.One }).MustBeFound(asItShouldBe, 10, "missed", "after another had seen");
@@ -28,7 +28,7 @@ public sealed class LeaderAppendTests
     }
 
     [Fact]
-    public void A_write_that_the_next_leader_does_once_more_is_found()
+    public void A_write_reapplied_by_the_next_leader_is_found()
     {
         var asItShouldBe = new LeaderAppendRun();
         (asItShouldBe with { Cluster = asItShouldBe.Cluster with { Tampering = static _ => FrameMistakes.RetriesLookLikeNewWrites() } }).MustBeFound(asItShouldBe, 40, "twice");

@@ -14,7 +14,7 @@ public sealed class LeaderBatchTests
         Unlucky(new LeaderBatchRun()).MustHold(8, "batch timed out after its commit");
 
     [Fact]
-    public void The_same_holds_where_partitions_have_different_leaders() =>
+    public void Batches_are_atomic_and_ordered_across_different_leaders() =>
         Unlucky(LeaderBatchRun.FiveNodes).MustHold(6, "batch timed out after its commit");
 
     [Fact]

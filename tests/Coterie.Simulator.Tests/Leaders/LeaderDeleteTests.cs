@@ -9,7 +9,7 @@ public sealed class LeaderDeleteTests
 {
     [Fact]
     [Quick]
-    public void Deletions_are_swept_and_what_was_deleted_never_comes_back() =>
+    public void Tombstones_are_swept_and_deleted_rows_never_come_back() =>
         new LeaderDeleteRun().MustHold(6, "deleted rows", "entry swept", "log Fetched", "log Counts", "fault: emptied");
 
     [Fact]

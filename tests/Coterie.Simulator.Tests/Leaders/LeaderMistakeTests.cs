@@ -35,12 +35,12 @@ public sealed class LeaderMistakeTests
         WithEngine(static engine => new EarlyAcknowledgement(engine)).MustBeFound(Elections, 20, TooOld, Gone, Unlearnt, Differ, Displaced, "Broken invariant");
 
     [Fact]
-    public void A_vote_that_is_not_kept_is_found() =>
+    public void A_vote_that_is_not_persisted_is_found() =>
         WithEngine(static engine => new ForgottenVotes(engine)).MustBeFound(Elections, 60, "two leaders", "Broken invariant", TooOld, Gone, Displaced);
 
     /// <summary>The member never learns that it lost its disk, so it votes and acknowledges as if it had all its data.</summary>
     [Fact]
-    public void A_member_that_counts_although_it_lost_its_disk_is_found()
+    public void A_member_that_votes_after_an_unnoticed_disk_loss_is_found()
     {
         var run = LeaderRun.LostDisks with { Faults = LeaderRun.LostDisks.Faults with { Kill = 8, Cut = 6, Pause = 0, NoSpace = 0, FailSync = 0, Damage = 0 } };
         (run with { Cluster = run.Cluster with { Engine = static engine => new ForgetfulEngine(engine, "losses/") } })

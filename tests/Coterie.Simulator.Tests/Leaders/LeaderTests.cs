@@ -43,7 +43,7 @@ public sealed class LeaderTests
         LeaderRun.LostDisks.MustHold(8, "fault: emptied", "log Counts");
 
     [Fact]
-    public void Members_that_lost_their_disks_fetch_what_the_logs_lack() =>
+    public void Members_that_lost_their_disks_fetch_data_compacted_out_of_the_logs() =>
         LeaderRun.LostDisksShortLogs.MustHold(8, "fault: emptied", "log Fetched", "log Counts");
 
     [Fact]

@@ -17,7 +17,7 @@ public sealed class RestingGroupTests
 
     /// <summary>A member that was paused must also become quiescent, although the others have stopped sending to it.</summary>
     [Fact]
-    public void Members_say_nothing_while_nobody_writes_and_take_the_next_write() =>
+    public void An_idle_group_sends_no_messages_and_accepts_the_next_write() =>
         Seeds.Run(6, static seed =>
         {
             var running = new Running(seed);
@@ -38,7 +38,7 @@ public sealed class RestingGroupTests
 
     /// <summary>An idle Raft group sends no heartbeats, so only the failure detector notices that the leader is gone.</summary>
     [Fact]
-    public void A_leader_that_dies_at_rest_is_replaced_for_the_next_write() =>
+    public void A_leader_that_dies_while_idle_is_replaced_for_the_next_write() =>
         Seeds.Run(6, static seed =>
         {
             var running = new Running(seed);
@@ -52,7 +52,7 @@ public sealed class RestingGroupTests
 
     /// <summary>Without heartbeats, 0.1.0 members would elect a new leader, which would hand leadership back, endlessly.</summary>
     [Fact]
-    public void Nobody_rests_while_members_of_0_1_0_may_be_there() =>
+    public void Groups_do_not_quiesce_while_members_may_run_0_1_0() =>
         Seeds.Run(1, static seed =>
         {
             var running = new Running(seed, FormatLevel.Zero);

@@ -20,7 +20,7 @@ public sealed class LostStoreTests
 
     [Fact]
     [Quick]
-    public void Who_lost_its_store_and_who_was_never_told_are_no_quorum() =>
+    public void A_wiped_replica_and_one_that_missed_the_write_do_not_form_a_quorum() =>
         OfAQuorum.MustHold(10, "quorum without the witness refused");
 
     [Fact]
@@ -30,7 +30,7 @@ public sealed class LostStoreTests
             .MustBeFound(OfAQuorum, 10, Lies);
 
     [Fact]
-    public void It_is_found_too_while_clients_read_and_write_all_the_time() =>
+    public void An_incomplete_node_that_answers_reads_is_found_under_constant_load() =>
         (RegisterRuns.LostStores with { Cluster = RegisterRuns.LostStores.Cluster with { Engine = static engine => new ForgetfulEngine(engine, "losses/") } })
             .MustBeFound(RegisterRuns.LostStores, 20, "which had taken effect before");
 
@@ -40,7 +40,7 @@ public sealed class LostStoreTests
             .MustBeFound(OfAQuorum, 10, Lies);
 
     [Fact]
-    public void A_voter_that_does_not_know_what_it_has_forgotten_is_found() =>
+    public void A_voter_unaware_that_it_lost_its_state_is_found() =>
         (OfAQuorum with { Cluster = OfAQuorum.Cluster with { Engine = static engine => new ForgetfulEngine(engine, "metadata/amnesia") } })
             .MustBeFound(OfAQuorum, 10, "stopped itself", "metadata differ", "is lost");
 }

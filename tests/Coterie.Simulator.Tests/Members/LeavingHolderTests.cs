@@ -16,7 +16,7 @@ public sealed class LeavingHolderTests
 
     /// <summary>The only replica of some partitions is down and hints are off, so the batch log has the only copy of the writes.</summary>
     [Fact]
-    public void A_batch_outlives_the_nodes_that_keep_it() => Seeds.Run(2, seed =>
+    public void A_batch_outlives_the_nodes_that_hold_its_log() => Seeds.Run(2, seed =>
     {
         var cluster = new SimulatedCluster(seed, new() { Nodes = 5, Configure = static options => options with { Hints = options.Hints with { Window = TimeSpan.Zero } } });
         var simulation = cluster.Simulation;

@@ -21,28 +21,28 @@ public sealed class MemberMistakeTests
     private static readonly RegisterRun Stalled = Steady with { Replication = new(1), Faults = Steady.Faults with { Alter = 0, StallChance = 0.05 } };
 
     [Fact]
-    public void A_write_that_counts_where_nobody_keeps_it_is_found() =>
+    public void A_write_acknowledged_by_a_non_replica_is_found() =>
         (Registers with { Cluster = Registers.Cluster with { Tampering = static _ => MemberMistakes.AnyoneAcknowledges() } }).MustBeFound(Registers, 40, Gone, Older);
 
     [Fact]
-    public void A_write_that_counts_on_one_side_alone_is_found()
+    public void A_write_acknowledged_by_only_one_side_of_a_range_move_is_found()
     {
         var busy = Stalled with { Workload = Stalled.Workload with { ThinkTime = TimeSpan.FromMilliseconds(10) } };
         (busy with { Cluster = busy.Cluster with { Tampering = MemberMistakes.OneSideCounts } }).MustBeFound(busy, 10, Gone, Older);
     }
 
     [Fact]
-    public void A_read_that_is_answered_by_who_keeps_nothing_is_found() => Mistaken(Stalled, MemberMistakes.AnyoneAnswers).MustBeFound(Stalled, 20, Older);
+    public void A_read_answered_by_a_non_replica_is_found() => Mistaken(Stalled, MemberMistakes.AnyoneAnswers).MustBeFound(Stalled, 20, Older);
 
     [Fact]
-    public void A_removed_node_that_comes_back_and_counts_is_found()
+    public void A_removed_node_that_returns_and_counts_in_a_quorum_is_found()
     {
         var run = new RemovedNodeRun();
         (run with { Cluster = run.Cluster with { Tampering = MemberMistakes.EarlierRingsCount } }).MustBeFound(run, 10, "a quorum gives");
     }
 
     [Fact]
-    public void Hints_that_go_with_the_node_that_leaves_are_found() =>
+    public void Hints_lost_with_a_leaving_node_are_found() =>
         (Hints with { Cluster = Hints.Cluster with { Engine = static engine => new ForgottenHints(engine, losesHints: false) } }).MustBeFound(Hints, 20, Gone, Older);
 
     [Fact]
@@ -50,16 +50,16 @@ public sealed class MemberMistakeTests
         Mistaken(DeletedRows, HorizonMistakes.SlowPairsAreIgnored).MustBeFound(DeletedRows, 5, "brings back", "misses insert");
 
     [Fact]
-    public void Replicas_that_go_before_the_new_ones_have_everything_are_found() => MustBeFound(MemberMistakes.EveryoneIsReady, 5);
+    public void Replicas_that_leave_before_the_new_ones_have_all_data_are_found() => MustBeFound(MemberMistakes.EveryoneIsReady, 5);
 
     [Fact]
     public void A_last_comparison_that_is_left_out_is_found() => MustBeFound(MemberMistakes.OnceReadyIsReady, 10);
 
     [Fact]
-    public void A_new_replica_that_says_that_it_lacks_nothing_is_found() => MustBeFound(MemberMistakes.MissingRowsAreNotReported, 5);
+    public void A_new_replica_that_does_not_report_missing_rows_is_found() => MustBeFound(MemberMistakes.MissingRowsAreNotReported, 5);
 
     [Fact]
-    public void An_increment_that_nobody_counted_is_found()
+    public void An_increment_counted_by_a_non_replica_is_found()
     {
         var steady = MemberRuns.Counters with { Replication = new(1), Faults = Steady.Faults with { Alter = 0, StallChance = 0.05 } };
 
@@ -68,7 +68,7 @@ public sealed class MemberMistakeTests
     }
 
     [Fact]
-    public void A_write_that_counts_in_the_group_that_kept_its_partition_is_found()
+    public void A_write_acknowledged_by_its_partitions_former_group_is_found()
     {
         // Nodes learn of each Raft group split at different times.
         var steady = MemberRuns.DividedLeaders with { Faults = Steady.Faults with { Join = 4, Alter = 0, StallChance = 0.05 } };
@@ -76,10 +76,10 @@ public sealed class MemberMistakeTests
     }
 
     [Fact]
-    public void A_hint_that_nobody_took_is_found() => Mistaken(Hints, MemberMistakes.RefusedHintsAreForgotten).MustBeFound(Hints, 10, Gone, Older);
+    public void A_hint_dropped_after_a_refusal_is_found() => Mistaken(Hints, MemberMistakes.RefusedHintsAreForgotten).MustBeFound(Hints, 10, Gone, Older);
 
     [Fact]
-    public void Rows_of_an_earlier_time_are_found()
+    public void Rows_left_from_an_earlier_ownership_are_found()
     {
         // With three nodes and a replication factor of two or three, each node gives ranges away and gets them back.
         var restless = DeletedRows with { Faults = DeletedRows.Faults with { Join = 0, Leave = 0, Alter = 1, CopiesMax = 3 } };

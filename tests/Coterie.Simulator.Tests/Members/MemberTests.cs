@@ -13,20 +13,20 @@ public sealed class MemberTests
     public void No_request_fails_because_ranges_move() => MemberRuns.Steady.MustSucceed(3, 500);
 
     [Fact]
-    public void Reads_meet_the_latest_write_while_ranges_move() =>
+    public void Reads_see_the_latest_write_while_ranges_move() =>
         MemberRuns.Registers.MustHold(3, "fault: joined", "fault: asked", "fault: killed");
 
     [Fact]
-    public void Reads_meet_the_latest_write_while_nodes_are_carried_to_other_racks() =>
+    public void Reads_see_the_latest_write_while_nodes_change_racks() =>
         MemberRuns.Racks.MustHold(3, "fault: carried");
 
     [Fact]
     [Quick]
-    public void Reads_meet_the_latest_write_while_dead_nodes_are_removed_and_replaced() =>
+    public void Reads_see_the_latest_write_while_dead_nodes_are_removed_and_replaced() =>
         MemberRuns.Removals.MustHold(3, "fault: replaced", "given up while ranges move", "given up while another is down");
 
     [Fact]
-    public void Reads_meet_the_latest_write_while_two_of_five_replicas_are_removed() =>
+    public void Reads_see_the_latest_write_while_two_of_five_replicas_are_removed() =>
         (MemberRuns.DoubleRemovals with { Span = Short }).MustHold(1, "given up as the second replica of a range");
 
     [Fact]
@@ -38,12 +38,12 @@ public sealed class MemberTests
         MemberRuns.BatchRemovals.MustHold(2, "given up while ranges move", "batch replayed");
 
     [Fact]
-    public void Groups_with_a_leader_go_on_while_dead_members_are_removed() =>
+    public void Raft_groups_keep_working_while_dead_members_are_removed() =>
         (MemberRuns.LeaderRemovals with { Span = Short, Faults = MemberRuns.LeaderRemovals.Faults with { Remove = 24 } })
             .MustHold(1, "given up while another is removed", "given up while another joins", "log Seated");
 
     [Fact]
-    public void Who_was_removed_and_who_was_never_told_are_no_quorum() =>
+    public void A_removed_node_and_one_that_missed_the_removal_do_not_form_a_quorum() =>
         new RemovedNodeRun().MustHold(10, "quorum without the witness refused");
 
     [Fact]
@@ -63,11 +63,11 @@ public sealed class MemberTests
         MemberRuns.Paxos.MustHold(2, "fault: joined", "fault: asked");
 
     [Fact]
-    public void Groups_with_a_leader_go_on_while_their_members_change() =>
+    public void Raft_groups_keep_working_while_their_members_change() =>
         MemberRuns.Leaders.MustHold(3, "fault: joined", "fault: asked", "log Seated", "log Left");
 
     [Fact]
-    public void Groups_with_a_leader_go_on_while_they_are_divided() =>
+    public void Raft_groups_keep_working_while_they_split() =>
         MemberRuns.DividedLeaders.MustHold(3, "fault: joined", "log Divided", "log Seated");
 
     [Fact]

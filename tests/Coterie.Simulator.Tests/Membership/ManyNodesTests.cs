@@ -15,15 +15,15 @@ public sealed class ManyNodesTests
     private const int Nodes = 40;
 
     [Fact]
-    public void All_know_in_time_who_is_dead_and_who_is_back_and_it_costs_little() =>
+    public void All_nodes_detect_failures_and_recoveries_in_time_and_cheaply() =>
         new ManyNodesRun { Cluster = ManyNodesRun.Of(100) }.MustHold(2);
 
     [Fact]
-    public void Ten_that_join_get_even_shares_in_time_and_it_costs_little() =>
+    public void Ten_joining_nodes_get_even_shares_in_time_and_cheaply() =>
         new ManyNodesJoinRun { Cluster = ManyNodesRun.Of(100) with { Datacenters = 1 } }.MustHold(1);
 
     [Fact]
-    public void Whoever_is_cut_off_from_one_node_alone_finds_out_by_itself_and_tells_nobody_wrong()
+    public void A_node_cut_off_from_one_peer_detects_it_without_misleading_other_nodes()
     {
         var cluster = Bootstrapped(ManyNodesRun.Of(Nodes));
         foreach (var reversed in new[] { false, true })
@@ -47,7 +47,7 @@ public sealed class ManyNodesTests
 
     [Fact]
     [Quick]
-    public void A_node_that_was_stopped_for_twenty_seconds_comes_back_and_blames_nobody()
+    public void A_node_paused_for_twenty_seconds_returns_without_marking_peers_down()
     {
         var cluster = Bootstrapped(ManyNodesRun.Of(Nodes));
         var stopped = cluster.Nodes[7];
@@ -63,7 +63,7 @@ public sealed class ManyNodesTests
     }
 
     [Fact]
-    public void Two_data_centres_that_are_cut_from_one_another_each_know_who_is_left()
+    public void Two_partitioned_data_centres_each_know_which_nodes_are_reachable()
     {
         var cluster = Bootstrapped(ManyNodesRun.Of(Nodes) with { Datacenters = 2 });
         foreach (var one in cluster.Nodes.Where(static node => node.Datacenter == "dc1"))
@@ -101,7 +101,7 @@ public sealed class ManyNodesTests
     }
 
     [Fact]
-    public void Below_format_level_7_everybody_watches_everybody()
+    public void Below_format_level_7_every_node_monitors_every_peer()
     {
         var cluster = Bootstrapped(ManyNodesRun.Of(Nodes) with { Program = new FormatLevel(6) });
         Assert.All(cluster.Nodes, static node => Assert.DoesNotContain(node.Node!.Liveness!.Snapshot(), static peer => peer.RoundTrip is null));

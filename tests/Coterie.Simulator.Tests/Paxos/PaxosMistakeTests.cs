@@ -21,26 +21,26 @@ public sealed class PaxosMistakeTests
     };
 
     [Fact]
-    public void A_decree_that_is_accepted_and_not_kept_is_found() => WithEngine(static engine => new ForgottenProposals(engine)).MustBeFound(Contended, 40, Broken);
+    public void An_accepted_proposal_that_is_not_persisted_is_found() => WithEngine(static engine => new ForgottenProposals(engine)).MustBeFound(Contended, 40, Broken);
 
     [Fact]
-    public void A_refused_decree_that_counts_is_found() => With(PaxosMistakes.RefusedProposalsCount).MustBeFound(Contended, 40, Broken);
+    public void A_refused_proposal_counted_as_accepted_is_found() => With(PaxosMistakes.RefusedProposalsCount).MustBeFound(Contended, 40, Broken);
 
     [Fact]
-    public void A_proposer_that_does_not_finish_what_it_finds_is_found() => With(PaxosMistakes.AcceptedProposalsAreIgnored).MustBeFound(Contended, 40, Broken);
+    public void A_proposer_that_ignores_accepted_proposals_is_found() => With(PaxosMistakes.AcceptedProposalsAreIgnored).MustBeFound(Contended, 40, Broken);
 
     [Fact]
-    public void A_decree_after_one_that_a_majority_lacks_is_found() => With(PaxosMistakes.LaggingReplicasAreIgnored).MustBeFound(Contended, 40, Broken);
+    public void A_proposal_that_follows_one_missing_on_a_majority_is_found() => With(PaxosMistakes.LaggingReplicasAreIgnored).MustBeFound(Contended, 40, Broken);
 
     [Fact]
-    public void A_decree_that_its_request_does_not_know_again_is_found() => With(PaxosMistakes.ProposalsLoseTheirNames).MustBeFound(Contended, 40, Broken);
+    public void A_request_that_does_not_recognize_its_own_proposal_is_found() => With(PaxosMistakes.ProposalsLoseTheirNames).MustBeFound(Contended, 40, Broken);
 
     [Fact]
-    public void A_promise_that_is_told_before_it_is_kept_is_found() =>
+    public void A_promise_sent_before_it_is_durable_is_found() =>
         WithEngine(static engine => new EarlyAcknowledgement(engine)).MustBeFound(Contended, 40, Broken);
 
     [Fact]
-    public void A_decision_on_what_a_row_once_was_is_found() => WithEngine(static engine => new StaleCache(engine)).MustBeFound(Contended, 40, Broken);
+    public void A_condition_evaluated_on_a_stale_row_is_found() => WithEngine(static engine => new StaleCache(engine)).MustBeFound(Contended, 40, Broken);
 
     [Fact]
     public void A_serial_read_that_any_replica_answers_is_found() =>
@@ -48,7 +48,7 @@ public sealed class PaxosMistakeTests
 
     /// <summary>The replica never learns that it lost its disk, so it makes promises as if it had all its Paxos state.</summary>
     [Fact]
-    public void A_replica_that_counts_although_it_lost_its_disk_is_found()
+    public void A_replica_that_promises_after_an_unnoticed_disk_loss_is_found()
     {
         var run = PaxosRun.LostDisks.Racing() with
         {
@@ -60,14 +60,14 @@ public sealed class PaxosMistakeTests
 
     /// <summary>With this mistake, a plain read does not wait for the outcome of a proposal that the replica has accepted.</summary>
     [Fact]
-    public void A_doubt_that_a_start_does_not_find_is_found_by_plain_reads()
+    public void An_uncommitted_proposal_overlooked_at_startup_is_found_by_plain_reads()
     {
         var run = Contended with { Faults = Contended.Faults with { KillAll = 30 }, Workload = Contended.Workload with { ReadConsistency = RegisterWorkloadOptions.Quorum } };
         (run with { Cluster = run.Cluster with { Engine = static engine => new OverlookedProposals(engine) } }).MustBeFound(run, 40, Broken);
     }
 
     [Fact]
-    public void A_decree_that_is_accepted_by_replicas_with_other_rows_is_found()
+    public void A_proposal_accepted_by_replicas_with_different_rows_is_found()
     {
         var run = new MixedWriteRun();
         (run with { Cluster = run.Cluster with { Tampering = static _ => PaxosMistakes.RowsAreNotCompared() } }).MustBeFound(run, 40, "IF v = ");

@@ -20,14 +20,14 @@ public sealed class PaxosTests
         new PaxosRun().MustHold(15, "crash lost unsynced batches", "fault: killed", "fault: vanished", "fault: paused", "fault: cut", "fault: stepped");
 
     [Fact]
-    public void Rivals_that_race_agree() => new PaxosRun().Racing().MustHold(5);
+    public void Racing_proposers_agree() => new PaxosRun().Racing().MustHold(5);
 
     [Fact]
     public void Replicas_that_lost_their_disks_break_no_promise() =>
         PaxosRun.LostDisks.MustHold(6, "fault: emptied");
 
     [Fact]
-    public void Coordinators_that_are_no_replicas_agree() => PaxosRun.FiveNodes.MustHold(6);
+    public void Non_replica_coordinators_agree() => PaxosRun.FiveNodes.MustHold(6);
 
     [Fact]
     public void Replicas_that_lost_unsynced_rows_break_no_promise() => PaxosRun.Unsynced.MustHold(6, "fault: vanished");
@@ -39,9 +39,9 @@ public sealed class PaxosTests
     public void The_replicas_of_one_datacenter_agree() => PaxosRun.OneDatacenter.MustHold(5);
 
     [Fact]
-    public void A_plain_read_finds_what_was_acknowledged() => PaxosRun.PlainReads.MustHold(6);
+    public void A_plain_read_sees_acknowledged_conditional_writes() => PaxosRun.PlainReads.MustHold(6);
 
     [Fact]
     [Quick]
-    public void A_condition_is_decided_on_what_was_written_before() => new MixedWriteRun().MustHold(8);
+    public void A_condition_sees_earlier_plain_writes() => new MixedWriteRun().MustHold(8);
 }

@@ -23,18 +23,18 @@ public sealed class OwnWriteTests
     [Theory]
     [InlineData(Leaderless)]
     [InlineData(LeaderBased)]
-    public void Through_one_node_every_write_is_met_at_one(string kind) => Expect(kind, copies: 3, RegisterWorkloadOptions.One, RegisterWorkloadOptions.One, reader: 0);
+    public void A_read_at_ONE_sees_every_write_made_through_the_same_node(string kind) => Expect(kind, copies: 3, RegisterWorkloadOptions.One, RegisterWorkloadOptions.One, reader: 0);
 
     [Theory]
     [InlineData(Leaderless)]
     [InlineData(LeaderBased)]
-    public void After_all_every_node_has_it_at_one(string kind) => Expect(kind, copies: 3, RegisterWorkloadOptions.All, RegisterWorkloadOptions.One, reader: 1);
+    public void A_write_at_ALL_is_visible_at_ONE_through_another_node(string kind) => Expect(kind, copies: 3, RegisterWorkloadOptions.All, RegisterWorkloadOptions.One, reader: 1);
 
     /// <summary>With replication factor 1, QUORUM needs only one replica but must still give quorum guarantees.</summary>
     [Theory]
     [InlineData(Leaderless)]
     [InlineData(LeaderBased)]
-    public void A_quorum_of_one_copy_meets_every_write(string kind) => Expect(kind, copies: 1, RegisterWorkloadOptions.Quorum, RegisterWorkloadOptions.Quorum, reader: 1);
+    public void QUORUM_with_one_replica_sees_every_write(string kind) => Expect(kind, copies: 1, RegisterWorkloadOptions.Quorum, RegisterWorkloadOptions.Quorum, reader: 1);
 
     private static void Expect(string kind, int copies, ushort write, ushort read, int reader) =>
         Seeds.Run(2, seed =>

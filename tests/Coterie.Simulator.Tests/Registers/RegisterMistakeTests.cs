@@ -49,11 +49,11 @@ public sealed class RegisterMistakeTests
 
     [Fact]
     [Quick]
-    public void A_merge_that_keeps_what_came_last_is_found() =>
+    public void A_merge_in_which_the_last_arrival_wins_is_found() =>
         (RegisterRuns.InOrder with { Cluster = new() { Merge = WrongMerge.LaterArrivalWins } }).MustBeFound(RegisterRuns.InOrder, 10, TooOld, Differ);
 
     [Fact]
-    public void A_merge_whose_ties_go_to_what_came_last_is_found() =>
+    public void A_merge_whose_ties_go_to_the_last_arrival_is_found() =>
         (RegisterRuns.EqualTimestamps with { Cluster = new() { Merge = WrongMerge.LaterArrivalWinsTies } })
             .MustBeFound(RegisterRuns.EqualTimestamps, 10, TooOld, Differ);
 
@@ -70,7 +70,7 @@ public sealed class RegisterMistakeTests
         }).MustBeFound(RegisterRuns.ServerTimestampsAlone, 20, "stamped");
 
     [Fact]
-    public void Replicas_that_do_not_say_what_they_had_are_found() =>
+    public void Replicas_that_do_not_report_newer_timestamps_are_found() =>
         (RegisterRuns.ServerTimestamps with { Cluster = new() { Tampering = static _ => FrameMistakes.NewerTimestampsAreNotReported() } })
             .MustBeFound(RegisterRuns.ServerTimestamps, 20, "stamped");
 

@@ -27,11 +27,11 @@ public sealed class RegisterTests
         RegisterRuns.InOrder.MustHold(40, Situations.OfFaults);
 
     [Fact]
-    public void With_clients_that_log_in_all_is_as_without() =>
+    public void Register_guarantees_hold_with_authentication() =>
         RegisterRuns.LoggedIn.MustHold(10);
 
     [Fact]
-    public void With_clocks_apart_reads_are_never_older_than_what_had_taken_effect() =>
+    public void With_clock_skew_reads_are_never_older_than_writes_already_in_effect() =>
         RegisterRuns.ClocksApart.MustHold(20);
 
     [Fact]
@@ -43,7 +43,7 @@ public sealed class RegisterTests
         RegisterRuns.ServerTimestamps.MustHold(20, "repair failed");
 
     [Fact]
-    public void Before_replicas_know_of_stamps_those_of_a_node_still_rise() =>
+    public void A_nodes_timestamps_rise_even_before_replicas_track_them() =>
         RegisterRuns.ServerTimestampsAlone.MustHold(5);
 
     [Fact]
@@ -51,7 +51,7 @@ public sealed class RegisterTests
         RegisterRuns.NoRepair.MustHold(15);
 
     [Fact]
-    public void With_repair_behind_the_answer_every_acknowledged_write_is_seen() =>
+    public void With_async_read_repair_every_acknowledged_write_is_seen() =>
         RegisterRuns.RepairBehind.MustHold(10);
 
     [Fact]
@@ -63,11 +63,11 @@ public sealed class RegisterTests
         RegisterRuns.ReadAllWriteOne.MustHold(10);
 
     [Fact]
-    public void Read_one_write_one_reads_nothing_that_nobody_wrote() =>
+    public void Read_one_write_one_returns_only_written_values() =>
         RegisterRuns.OneAndOne.MustHold(10);
 
     [Fact]
-    public void Without_waiting_for_syncs_no_acknowledged_write_is_lost_with_one_machine_in_an_interval() =>
+    public void Without_waiting_for_syncs_one_machine_loss_per_interval_loses_no_acknowledged_write() =>
         RegisterRuns.Unsynced.MustHold(15, "crash lost unsynced batches", "start after unsynced writes were lost");
 
     [Fact]

@@ -12,18 +12,18 @@ public sealed class RepairTests
 
     [Fact]
     [Quick]
-    public void What_a_node_missed_it_gets_and_nothing_else_travels() =>
+    public void Anti_entropy_sends_only_the_missed_rows() =>
         Missed.MustHold(6, "rows sent by anti-entropy");
 
     [Fact]
-    public void So_it_does_within_one_large_partition() =>
+    public void Anti_entropy_sends_only_the_missed_rows_of_a_large_partition() =>
         new MissedWritesRun { OnePartition = true }.MustHold(6, "rows sent by anti-entropy");
 
     [Fact]
-    public void So_it_does_when_the_others_lost_their_power_after_the_writes() =>
+    public void Anti_entropy_sends_only_the_missed_rows_after_peers_lose_power() =>
         AfterPowerLoss.MustHold(4, "rows sent by anti-entropy");
 
     [Fact]
-    public void A_mark_that_is_not_on_the_disk_is_found() =>
+    public void A_dirty_mark_that_is_not_durable_is_found() =>
         (AfterPowerLoss with { Cluster = new() { Engine = static engine => new LostMarks(engine) } }).MustBeFound(AfterPowerLoss, 5, "not equal within", "rows were sent");
 }

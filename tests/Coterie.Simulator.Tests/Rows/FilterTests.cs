@@ -7,7 +7,7 @@ namespace Coterie.Simulator.Tests.Rows;
 public sealed class FilterTests
 {
     [Fact]
-    public void Rows_are_filtered_by_what_they_are_and_not_by_what_a_replica_still_has() =>
+    public void Filters_apply_to_merged_rows_not_stale_replica_data() =>
         new FilterRun().MustHold(8, "digest mismatch");
 
     [Fact]

@@ -16,5 +16,5 @@ public sealed class DeterminismTests
     [InlineData("schema")]
     [InlineData("item-indexes")]
     [InlineData("members-rows")]
-    public void So_does_one_of_a_longer_workload(string workload) => A_seed_leaves_the_same_trace_twice(workload);
+    public void A_seed_of_a_longer_workload_leaves_the_same_trace_twice(string workload) => A_seed_leaves_the_same_trace_twice(workload);
 }

@@ -8,18 +8,18 @@ namespace Coterie.Simulator.Tests.Runs;
 public sealed class SeedsTests
 {
     [Fact]
-    public void A_seed_that_fails_says_the_command_that_repeats_it()
+    public void A_failing_seed_prints_the_command_that_reproduces_it()
     {
         var failure = Assert.Throws<FailException>(() => Seeds.Run(1, static _ => throw new InvalidOperationException("no quorum")));
         Assert.Contains("COTERIE_SEED=", failure.Message, StringComparison.Ordinal);
         Assert.Contains(
-            "dotnet run --configuration Release --project tests/Coterie.Simulator.Tests -- -method \"*A_seed_that_fails_says_the_command_that_repeats_it\"",
+            "dotnet run --configuration Release --project tests/Coterie.Simulator.Tests -- -method \"*A_failing_seed_prints_the_command_that_reproduces_it\"",
             failure.Message, StringComparison.Ordinal);
         Assert.Contains("no quorum", failure.Message, StringComparison.Ordinal);
     }
 
     [Fact]
-    public void Two_runs_of_a_seed_that_differ_are_caught_with_the_place_where_they_part()
+    public void Diverging_runs_of_a_seed_are_caught_with_the_point_of_divergence()
     {
         var runs = 0;
         var failure = Assert.Throws<FailException>(() => Seeds.Run(1, seed => Ticking(seed, ++runs % 2 == 0), twice: true));
@@ -31,7 +31,7 @@ public sealed class SeedsTests
     public void Two_runs_of_a_seed_that_agree_pass() => Seeds.Run(1, static seed => Ticking(seed, false), twice: true);
 
     [Fact]
-    public void The_first_seed_that_finds_something_is_told()
+    public void The_search_returns_the_first_matching_seed()
     {
         Assert.Equal(7UL, KnownSeeds.Search(known: 1, 10, static seed => seed == 7));
         Assert.Null(KnownSeeds.Search(known: 1, 5, static seed => seed == 7));

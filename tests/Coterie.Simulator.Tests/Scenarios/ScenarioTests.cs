@@ -32,7 +32,7 @@ public sealed class ScenarioTests
     public void A_scenario_comes_out_the_same_twice() => Assert.Equal(Scenario.Replay(Short), Scenario.Replay(Short));
 
     [Fact]
-    public void What_is_recorded_wrongly_comes_out_right() =>
+    public void Replay_replaces_a_wrong_recorded_result() =>
         Assert.Contains("read k=1 ONE via n1\n  absent\n", Scenario.Replay($"{Short}  a\n"), StringComparison.Ordinal);
 
     [Theory]

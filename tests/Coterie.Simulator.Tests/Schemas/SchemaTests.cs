@@ -11,7 +11,7 @@ public sealed class SchemaTests
     private static readonly SchemaRun Faulty = new();
 
     [Fact]
-    public void While_nothing_is_wrong_all_changes_succeed_and_tables_can_be_written_at_once_through_other_nodes() =>
+    public void Without_faults_all_changes_succeed_and_new_tables_are_writable_at_once_through_other_nodes() =>
         new SchemaRun { Faults = FaultOptions.None, WritesAtOnce = true, Span = TimeSpan.FromSeconds(10) }
             .MustHold(5);
 
@@ -21,7 +21,7 @@ public sealed class SchemaTests
         Faulty.MustHold(20, "name fought for and lost", "request held for an epoch");
 
     [Fact]
-    public void Who_is_further_behind_than_the_log_reaches_takes_a_snapshot_and_proposes_nothing_twice() =>
+    public void A_node_behind_the_log_installs_a_snapshot_and_proposes_nothing_twice() =>
         SchemaRun.ShortLogs.MustHold(15, "log SnapshotTaken");
 
     [Fact]
@@ -47,7 +47,7 @@ public sealed class SchemaTests
 
     [Fact]
     [Quick]
-    public void What_was_in_a_column_that_was_dropped_is_never_seen_again() =>
+    public void Data_of_a_dropped_column_never_reappears() =>
         new DroppedColumnRun().MustHold(10);
 
     [Fact]
@@ -56,7 +56,7 @@ public sealed class SchemaTests
             .MustBeFound(Faulty, 10, "stopped itself", "is lost", "metadata differ", "there again", "were acknowledged");
 
     [Fact]
-    public void Messages_that_do_not_tell_their_epoch_are_found() =>
+    public void Messages_without_their_epoch_are_found() =>
         (Faulty with { Cluster = new() { Tampering = static _ => FrameMistakes.EpochsAreOmitted() } })
             .MustBeFound(Faulty, 20, "metadata differ", "a write to");
 }

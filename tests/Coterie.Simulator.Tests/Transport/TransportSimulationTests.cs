@@ -110,7 +110,7 @@ public sealed class TransportSimulationTests
     }
 
     [Fact]
-    public void A_node_that_was_stopped_for_twenty_seconds_comes_back_and_blames_nobody()
+    public void A_node_paused_for_twenty_seconds_returns_without_marking_peers_down()
     {
         for (ulong seed = 1; seed <= Seeds; seed++)
         {
