@@ -59,7 +59,7 @@ public sealed class MemberMistakeTests
     public void A_new_replica_that_does_not_report_missing_rows_is_found() => MustBeFound(MemberMistakes.MissingRowsAreNotReported, 5);
 
     [Fact]
-    public void An_increment_counted_by_a_non_replica_is_found()
+    public void An_increment_acknowledged_but_not_applied_by_a_non_replica_is_found()
     {
         var steady = MemberRuns.Counters with { Replication = new(1), Faults = Steady.Faults with { Alter = 0, StallChance = 0.05 } };
 

@@ -43,7 +43,7 @@ public sealed class MemberTests
             .MustHold(1, "given up while another is removed", "given up while another joins", "log Seated");
 
     [Fact]
-    public void A_removed_node_and_one_that_missed_the_removal_do_not_form_a_quorum() =>
+    public void A_removed_node_and_a_stale_member_do_not_form_a_quorum() =>
         new RemovedNodeRun().MustHold(10, "quorum without the witness refused");
 
     [Fact]
