@@ -29,7 +29,7 @@ public sealed class TreeInspectionTests : IAsyncDisposable
         while (look.Leaf is null)
         {
             Assert.InRange(look.Parts.Count, 2, MerkleInspection.PartsMax);
-            Assert.Equal(rows, look.Parts.Count == 0 || steps > 0 ? rows : look.Left.Count);
+            Assert.True(steps > 0 || look.Left.Count == rows);
             look = await inspection.LookAsync(Assert.Single(look.Parts, static part => !part.IsEqual).Range, Cancel);
             steps++;
         }

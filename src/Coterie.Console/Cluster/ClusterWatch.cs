@@ -7,7 +7,7 @@ namespace Coterie.WebConsole.Cluster;
 /// it pauses until the next caller arrives.
 /// </summary>
 /// <remarks>The loop starts with the console, so that it never waits for a page's dispatcher.</remarks>
-internal sealed class ClusterWatch(ConsoleCluster cluster, TimeProvider time) : IClusterWatch, IAsyncDisposable
+internal sealed class ClusterWatch : IClusterWatch, IAsyncDisposable
 {
     private static readonly TimeSpan Pace = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan RestMin = TimeSpan.FromMilliseconds(500);
@@ -15,22 +15,30 @@ internal sealed class ClusterWatch(ConsoleCluster cluster, TimeProvider time) : 
     /// <summary>The extra pause per series or table, so that polling a large cluster takes a small share of the time.</summary>
     private static readonly TimeSpan RestForEach = TimeSpan.FromMicroseconds(20);
 
-    private readonly ClusterPoll _poll = new ClusterPoll(cluster, time);
+    private readonly TimeProvider _time;
+    private readonly ClusterPoll _poll;
     private readonly CancellationTokenSource _ending = new();
     private readonly TrackedLock _gate = new();
-    private readonly Task _loop = WatchAsync();
+    private readonly Task _loop;
     private TaskCompletionSource _wanted = Signal();
     private TaskCompletionSource<ClusterSnapshot> _next = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private ClusterSnapshot? _last;
     private long _lastAt;
     private int _waiting;
 
+    public ClusterWatch(ConsoleCluster cluster, TimeProvider time)
+    {
+        _time = time;
+        _poll = new ClusterPoll(cluster, time);
+        _loop = WatchAsync();
+    }
+
     public async Task<ClusterSnapshot> NextAsync(long seen, CancellationToken cancellationToken)
     {
         Task<ClusterSnapshot> next;
         using (_gate.Enter())
         {
-            if (_last is { } last && last.Number > seen && time.GetElapsedTime(_lastAt) < Pace)
+            if (_last is { } last && last.Number > seen && _time.GetElapsedTime(_lastAt) < Pace)
             {
                 return last;
             }
@@ -76,11 +84,11 @@ internal sealed class ClusterWatch(ConsoleCluster cluster, TimeProvider time) : 
             await _wanted.Task;
             try
             {
-                var began = time.GetTimestamp();
+                var began = _time.GetTimestamp();
                 var moment = await _poll.AskAsync(_ending.Token);
                 Publish(moment);
-                var rest = Pace + (moment.Size * RestForEach) - time.GetElapsedTime(began);
-                await Task.Delay(rest > RestMin ? rest : RestMin, time, _ending.Token);
+                var rest = Pace + (moment.Size * RestForEach) - _time.GetElapsedTime(began);
+                await Task.Delay(rest > RestMin ? rest : RestMin, _time, _ending.Token);
                 RestIfUnwatched();
             }
             catch (OperationCanceledException) when (_ending.IsCancellationRequested)
@@ -114,7 +122,7 @@ internal sealed class ClusterWatch(ConsoleCluster cluster, TimeProvider time) : 
                 return;
             }
 
-            (_last, _lastAt) = (moment, time.GetTimestamp());
+            (_last, _lastAt) = (moment, _time.GetTimestamp());
             _next.TrySetResult(moment);
             _next = new TaskCompletionSource<ClusterSnapshot>(TaskCreationOptions.RunContinuationsAsynchronously);
         }

@@ -17,8 +17,8 @@ internal sealed class ReplicaRead
     private readonly IndexReader? _indexes;
     private readonly LiveTables _tables;
 
-    /// <param name="indexes">Null if secondary indexes are not used.</param>
-    public ReplicaRead(IStorageEngine engine, RowCache rows, TombstoneCache notes, LiveTables tables, IndexMaintainer indexes)
+    /// <param name="indexes">Null to scan the table even if an index could answer.</param>
+    public ReplicaRead(IStorageEngine engine, RowCache rows, TombstoneCache notes, LiveTables tables, IndexMaintainer? indexes)
     {
         _tables = tables;
         _indexes = indexes is null ? null : new IndexReader(engine, rows, notes, _page, _slices, indexes);

@@ -20,12 +20,12 @@ public sealed class FastBallotTests
         var (early, fast) = (TestProposals.New(0, 11, 1), TestProposals.New(0, 22, 2));
 
         Assert.Equal(PromiseOutcome.Clear, Prepare(states, BallotOf(10, 1), majority).Outcome);
-        var isDecided = Accept(states, BallotOf(21, 2), fast, Enumerable.Range(0, replicas - 1)) == replicas;
+        Accept(states, BallotOf(21, 2), fast, Enumerable.Range(0, replicas - 1));
         Accept(states, BallotOf(10, 1), early, Enumerable.Range(0, replicas));
 
         var (outcome, found) = Prepare(states, BallotOf(30, 3), majority);
         Assert.Equal(PromiseOutcome.InDoubt, outcome);
-        Assert.Equal(isDecided ? fast.Id : early.Id, found!.Id);
+        Assert.Equal(early.Id, found!.Id);
     }
 
     /// <summary>Runs the prepare phase on the last <paramref name="count"/> replicas.</summary>

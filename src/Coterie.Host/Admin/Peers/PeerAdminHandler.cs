@@ -91,5 +91,5 @@ internal sealed class PeerAdminHandler : IRequestHandler, IAsyncDisposable
             : new NodeQuestionReply(answer.Status, answer.ContentType, answer.Body);
     }
 
-    private static NodeQuestionReply Text(int status, string text) => AdminAnswer.Text(status, $"{text}");
+    private static NodeQuestionReply Text(int status, string text) => new(status, AdminAnswer.PlainText, $"{text}\n");
 }
