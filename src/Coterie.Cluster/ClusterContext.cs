@@ -2,7 +2,6 @@ using Coterie.Cluster.Membership;
 using Coterie.Cluster.Metadata;
 using Coterie.Cluster.Ring;
 using Coterie.Cluster.Transport;
-using Coterie.Model.Ids;
 
 namespace Coterie.Cluster;
 

@@ -1,5 +1,3 @@
-using Coterie.Model;
-
 namespace Coterie.Coordinator;
 
 /// <summary>A coordinator's statistics since startup. Any thread may update them; the metrics read them.</summary>

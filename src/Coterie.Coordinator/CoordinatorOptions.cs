@@ -1,5 +1,3 @@
-using Coterie.Model;
-
 namespace Coterie.Coordinator;
 
 /// <summary>Limits and tuning options for request coordination.</summary>

@@ -1,5 +1,3 @@
-using Coterie.Model.Ids;
-
 namespace Coterie.Coordinator;
 
 /// <summary>How a coordinated request ended. An expected outcome is a value, not an exception.</summary>

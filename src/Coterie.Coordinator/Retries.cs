@@ -1,5 +1,4 @@
 using Coterie.Cluster;
-using Coterie.Model.Ids;
 using Coterie.Model.Metadata;
 using Coterie.Model.Schema;
 

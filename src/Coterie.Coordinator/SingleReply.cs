@@ -1,6 +1,5 @@
 using System.Threading.Tasks.Sources;
 using Coterie.Cluster.Transport;
-using Coterie.Model.Ids;
 using Coterie.Model.Pooling;
 
 namespace Coterie.Coordinator;

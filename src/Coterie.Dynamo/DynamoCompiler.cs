@@ -1,7 +1,6 @@
 using System.Text.Json;
 using Coterie.Dynamo.Plans;
 using Coterie.Dynamo.Requests;
-using Coterie.Model;
 
 namespace Coterie.Dynamo;
 

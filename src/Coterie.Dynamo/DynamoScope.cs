@@ -1,6 +1,5 @@
 using Coterie.Dynamo.Requests;
 using Coterie.Dynamo.Tables;
-using Coterie.Model.Ids;
 using Coterie.Model.Schema;
 
 namespace Coterie.Dynamo;

@@ -5,8 +5,6 @@ using Coterie.Cluster.Ring;
 using Coterie.Cluster.Transport;
 using Coterie.Coordinator.Hints;
 using Coterie.Coordinator.Writes;
-using Coterie.Model;
-using Coterie.Model.Ids;
 using Coterie.Model.Metadata;
 using Coterie.Model.Threading;
 using Coterie.Model.Time;

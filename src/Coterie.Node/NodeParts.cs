@@ -2,7 +2,6 @@ using System.Net;
 using Coterie.Cluster.Transport;
 using Coterie.Coordinator;
 using Coterie.Model.Formats;
-using Coterie.Model.Ids;
 using Coterie.Server.Access;
 using Coterie.Server.Cql.Tracing;
 using Coterie.Storage;

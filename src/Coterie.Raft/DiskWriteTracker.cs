@@ -1,5 +1,3 @@
-using Coterie.Model;
-
 namespace Coterie.Raft;
 
 /// <summary>Tracks Raft's persistent state on disk (Raft figure 2). One write is in flight at a time, with all changes so far.</summary>

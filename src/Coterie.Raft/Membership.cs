@@ -1,7 +1,6 @@
 using System.Buffers.Binary;
 using System.Collections.Immutable;
 using System.Numerics;
-using Coterie.Model;
 using Coterie.Model.Consistency;
 
 namespace Coterie.Raft;

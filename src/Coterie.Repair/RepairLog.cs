@@ -1,4 +1,3 @@
-using Coterie.Model.Ids;
 using Microsoft.Extensions.Logging;
 
 namespace Coterie.Repair;

@@ -1,8 +1,6 @@
 using Coterie.Cluster.Transport;
-using Coterie.Model;
 using Coterie.Model.Deletes;
 using Coterie.Model.Formats;
-using Coterie.Model.Ids;
 using Coterie.Model.Messages;
 using Coterie.Model.Metadata;
 using Coterie.Model.Threading;

@@ -1,6 +1,5 @@
 using System.Collections.Frozen;
 using Coterie.Cluster.Metadata;
-using Coterie.Model.Ids;
 using Coterie.Model.Metadata;
 using Coterie.Model.Rows;
 using Coterie.Model.Schema;

@@ -1,5 +1,3 @@
-using Coterie.Model;
-
 namespace Coterie.Replica;
 
 /// <summary>Counts the requests that a replica has served and refused since it started. Thread-safe; read by the metrics.</summary>

@@ -1,5 +1,3 @@
-using Coterie.Model;
-
 namespace Coterie.Server;
 
 /// <summary>How long requests may take, from the frame's arrival to the answer.</summary>

@@ -1,5 +1,3 @@
-using Coterie.Model;
-
 namespace Coterie.Server;
 
 /// <summary>The server's metrics counters. Any thread may update or read them.</summary>

@@ -1,6 +1,5 @@
 using Coterie.Cluster.Metadata;
 using Coterie.Cluster.Ring;
-using Coterie.Model;
 using Coterie.Model.Metadata.Drops;
 using Coterie.Model.Time;
 using Microsoft.Extensions.Logging;

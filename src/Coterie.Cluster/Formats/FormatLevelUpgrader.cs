@@ -1,9 +1,7 @@
 using Coterie.Cluster.Membership;
 using Coterie.Cluster.Metadata;
 using Coterie.Cluster.Transport;
-using Coterie.Model;
 using Coterie.Model.Formats;
-using Coterie.Model.Ids;
 using Coterie.Model.Metadata;
 using Microsoft.Extensions.Logging;
 

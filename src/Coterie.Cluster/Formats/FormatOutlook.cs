@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using Coterie.Model.Formats;
-using Coterie.Model.Ids;
 
 namespace Coterie.Cluster.Formats;
 

@@ -1,6 +1,4 @@
 using Coterie.Cluster.Transport;
-using Coterie.Model;
-using Coterie.Model.Ids;
 
 namespace Coterie.Cluster.Membership;
 

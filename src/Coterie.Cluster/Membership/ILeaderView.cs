@@ -1,5 +1,3 @@
-using Coterie.Model.Ids;
-
 namespace Coterie.Cluster.Membership;
 
 /// <summary>This node's view of the leaders of the Raft groups that it belongs to.</summary>

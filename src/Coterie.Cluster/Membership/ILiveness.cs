@@ -1,5 +1,3 @@
-using Coterie.Model.Ids;
-
 namespace Coterie.Cluster.Membership;
 
 /// <summary>This node's local view of which peers are alive. It guides request routing and never removes a node from the cluster.</summary>

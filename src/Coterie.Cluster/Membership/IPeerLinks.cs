@@ -1,5 +1,3 @@
-using Coterie.Model.Ids;
-
 namespace Coterie.Cluster.Membership;
 
 /// <summary>The connection events and controls that failure detection uses.</summary>

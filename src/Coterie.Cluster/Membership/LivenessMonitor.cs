@@ -1,7 +1,5 @@
 using Coterie.Cluster.Metadata;
 using Coterie.Cluster.Transport;
-using Coterie.Model;
-using Coterie.Model.Ids;
 using Coterie.Model.Metadata;
 using Coterie.Model.Threading;
 using Coterie.Model.Time;

@@ -1,5 +1,4 @@
 using Coterie.Cluster.Transport;
-using Coterie.Model.Ids;
 using Coterie.Model.Threading;
 
 namespace Coterie.Cluster.Membership;

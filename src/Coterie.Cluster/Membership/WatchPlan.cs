@@ -1,7 +1,6 @@
 using System.IO.Hashing;
 using System.Runtime.InteropServices;
 using Coterie.Model.Formats;
-using Coterie.Model.Ids;
 using Coterie.Model.Metadata;
 
 namespace Coterie.Cluster.Membership;

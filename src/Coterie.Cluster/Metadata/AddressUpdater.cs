@@ -1,5 +1,4 @@
 using System.Net;
-using Coterie.Model.Ids;
 using Coterie.Model.Metadata;
 using Coterie.Model.Threading;
 using Microsoft.Extensions.Logging;

@@ -3,8 +3,6 @@ using Coterie.Cluster.Formats;
 using Coterie.Cluster.Membership;
 using Coterie.Cluster.Ring;
 using Coterie.Cluster.Transport;
-using Coterie.Model;
-using Coterie.Model.Ids;
 using Coterie.Model.Metadata;
 using Coterie.Model.Wire;
 using Microsoft.Extensions.Logging;

@@ -3,7 +3,6 @@ using System.Collections.Immutable;
 using System.IO.Hashing;
 using System.Net;
 using Coterie.Cluster.Membership;
-using Coterie.Model;
 using Coterie.Model.Metadata;
 
 namespace Coterie.Cluster.Metadata;

@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using System.Net;
 using Coterie.Model.Consistency;
-using Coterie.Model.Ids;
 using Coterie.Model.Metadata;
 using Coterie.Model.Metadata.Ring;
 

@@ -2,8 +2,6 @@ using System.Collections.Immutable;
 using System.Net;
 using Coterie.Cluster.Consensus.Paxos;
 using Coterie.Cluster.Transport;
-using Coterie.Model;
-using Coterie.Model.Ids;
 
 namespace Coterie.Cluster.Metadata;
 

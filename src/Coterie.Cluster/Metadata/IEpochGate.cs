@@ -1,5 +1,3 @@
-using Coterie.Model.Ids;
-
 namespace Coterie.Cluster.Metadata;
 
 /// <summary>

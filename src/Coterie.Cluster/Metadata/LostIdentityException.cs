@@ -1,5 +1,3 @@
-using Coterie.Model.Ids;
-
 namespace Coterie.Cluster.Metadata;
 
 /// <summary>The cluster lists another id at this node's peer address: the node has lost its store and its id.</summary>

@@ -1,7 +1,5 @@
 using System.Net;
 using Coterie.Cluster.Transport;
-using Coterie.Model;
-using Coterie.Model.Ids;
 using Coterie.Model.Threading;
 using Microsoft.Extensions.Logging;
 

@@ -1,5 +1,4 @@
 using System.Net;
-using Coterie.Model.Ids;
 using Coterie.Model.Metadata;
 
 namespace Coterie.Cluster.Metadata;

@@ -1,7 +1,5 @@
 using Coterie.Cluster.Consensus.Paxos;
-using Coterie.Model;
 using Coterie.Model.Formats;
-using Coterie.Model.Ids;
 using Coterie.Model.Metadata;
 using Coterie.Model.Metadata.Ring;
 using Coterie.Model.Threading;

@@ -1,7 +1,5 @@
 using System.Buffers;
 using Coterie.Cluster.Consensus.Paxos;
-using Coterie.Model;
-using Coterie.Model.Ids;
 using Coterie.Model.Metadata;
 using Coterie.Model.Wire;
 

@@ -3,8 +3,6 @@ using System.Net;
 using Coterie.Cluster.Consensus.Paxos;
 using Coterie.Cluster.Membership;
 using Coterie.Cluster.Transport;
-using Coterie.Model;
-using Coterie.Model.Ids;
 using Coterie.Model.Metadata;
 using Coterie.Model.Metadata.Access;
 using Coterie.Model.Metadata.Ring;

@@ -1,6 +1,4 @@
 using System.Buffers;
-using Coterie.Model;
-using Coterie.Model.Ids;
 using Coterie.Model.Metadata;
 using Coterie.Model.Wire;
 

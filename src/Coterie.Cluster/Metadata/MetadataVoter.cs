@@ -1,8 +1,6 @@
 using Coterie.Cluster.Consensus.Paxos;
 using Coterie.Cluster.Membership;
 using Coterie.Cluster.Transport;
-using Coterie.Model;
-using Coterie.Model.Ids;
 using Coterie.Model.Metadata;
 using Coterie.Model.Metadata.Ring;
 using Microsoft.Extensions.Logging;

@@ -1,8 +1,6 @@
 using System.Net;
 using System.Threading.Channels;
 using Coterie.Cluster.Transport;
-using Coterie.Model;
-using Coterie.Model.Ids;
 using Coterie.Model.Wire;
 using Microsoft.Extensions.Logging;
 

@@ -1,5 +1,4 @@
 using Coterie.Model.Consistency;
-using Coterie.Model.Ids;
 using Coterie.Model.Metadata;
 using Coterie.Model.Metadata.Ring;
 

@@ -1,8 +1,6 @@
 using System.Buffers.Binary;
 using System.Net;
-using Coterie.Model;
 using Coterie.Model.Consistency;
-using Coterie.Model.Ids;
 using Coterie.Model.Metadata;
 using Coterie.Model.Metadata.Ring;
 

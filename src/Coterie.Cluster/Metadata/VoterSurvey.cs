@@ -1,8 +1,6 @@
 using System.Collections.Immutable;
 using System.Net;
 using Coterie.Cluster.Transport;
-using Coterie.Model;
-using Coterie.Model.Ids;
 using Coterie.Model.Metadata;
 using Microsoft.Extensions.Logging;
 

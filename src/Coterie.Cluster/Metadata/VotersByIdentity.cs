@@ -1,6 +1,5 @@
 using System.Net;
 using Coterie.Cluster.Transport;
-using Coterie.Model.Ids;
 using Coterie.Model.Metadata;
 
 namespace Coterie.Cluster.Metadata;

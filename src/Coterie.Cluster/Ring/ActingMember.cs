@@ -1,5 +1,4 @@
 using Coterie.Cluster.Membership;
-using Coterie.Model.Ids;
 using Coterie.Model.Metadata;
 
 namespace Coterie.Cluster.Ring;

@@ -1,7 +1,5 @@
 using System.Collections.Immutable;
 using Coterie.Cluster.Transport;
-using Coterie.Model;
-using Coterie.Model.Ids;
 using Coterie.Model.Metadata;
 using Coterie.Model.Metadata.Ring;
 using Coterie.Model.Time;

@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using Coterie.Model.Consistency;
-using Coterie.Model.Ids;
 using Coterie.Model.Schema;
 
 namespace Coterie.Cluster.Ring;

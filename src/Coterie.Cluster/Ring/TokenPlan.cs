@@ -1,6 +1,4 @@
 using System.Collections.Immutable;
-using Coterie.Model;
-using Coterie.Model.Ids;
 using Coterie.Model.Metadata;
 
 namespace Coterie.Cluster.Ring;

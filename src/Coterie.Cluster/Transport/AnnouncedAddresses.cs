@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using System.Net;
-using Coterie.Model.Ids;
 
 namespace Coterie.Cluster.Transport;
 

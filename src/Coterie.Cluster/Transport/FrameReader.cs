@@ -1,6 +1,5 @@
 using System.Buffers;
 using System.IO.Pipelines;
-using Coterie.Model;
 using Coterie.Model.Pooling;
 
 namespace Coterie.Cluster.Transport;

@@ -1,5 +1,4 @@
 using System.IO.Pipelines;
-using Coterie.Model;
 using Coterie.Model.Pooling;
 using Coterie.Model.Threading;
 

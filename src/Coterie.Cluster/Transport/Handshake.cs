@@ -4,9 +4,7 @@ using System.IO.Hashing;
 using System.IO.Pipelines;
 using System.Net;
 using System.Net.Sockets;
-using Coterie.Model;
 using Coterie.Model.Formats;
-using Coterie.Model.Ids;
 
 namespace Coterie.Cluster.Transport;
 

@@ -1,7 +1,6 @@
 using System.Net;
 using Coterie.Cluster.Metadata;
 using Coterie.Model.Formats;
-using Coterie.Model.Ids;
 
 namespace Coterie.Cluster.Transport;
 

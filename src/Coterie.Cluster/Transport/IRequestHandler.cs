@@ -1,5 +1,3 @@
-using Coterie.Model.Ids;
-
 namespace Coterie.Cluster.Transport;
 
 /// <summary>Handles requests of some verbs. Registered with the messenger's dispatcher at startup.</summary>

@@ -1,7 +1,5 @@
 using System.Collections.Concurrent;
 using System.Net;
-using Coterie.Model;
-using Coterie.Model.Ids;
 using Coterie.Model.Threading;
 
 namespace Coterie.Cluster.Transport;

@@ -1,8 +1,6 @@
 using System.Net;
 using Coterie.Cluster.Membership;
 using Coterie.Cluster.Metadata;
-using Coterie.Model;
-using Coterie.Model.Ids;
 using Coterie.Model.Threading;
 
 namespace Coterie.Cluster.Transport;

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using Coterie.Model.Ids;
 
 namespace Coterie.Cluster.Transport;
 

@@ -1,8 +1,6 @@
 using System.Buffers;
 using System.Buffers.Binary;
 using System.IO.Hashing;
-using Coterie.Model;
-using Coterie.Model.Ids;
 
 namespace Coterie.Cluster.Transport;
 

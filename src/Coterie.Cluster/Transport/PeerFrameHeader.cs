@@ -1,5 +1,3 @@
-using Coterie.Model.Ids;
-
 namespace Coterie.Cluster.Transport;
 
 /// <summary>Whether a frame is a request or a reply. Part of the wire format.</summary>

@@ -1,5 +1,4 @@
 using System.Net;
-using Coterie.Model.Ids;
 
 namespace Coterie.Cluster.Transport;
 

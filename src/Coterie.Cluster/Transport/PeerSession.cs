@@ -1,6 +1,4 @@
 using System.Net;
-using Coterie.Model;
-using Coterie.Model.Ids;
 
 namespace Coterie.Cluster.Transport;
 

@@ -1,8 +1,6 @@
 using System.Net;
 using Coterie.Cluster.Metadata;
-using Coterie.Model;
 using Coterie.Model.Formats;
-using Coterie.Model.Ids;
 using Coterie.Model.Threading;
 using Coterie.Model.Time;
 using Microsoft.Extensions.Logging;

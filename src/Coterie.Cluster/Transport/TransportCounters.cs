@@ -1,5 +1,3 @@
-using Coterie.Model;
-
 namespace Coterie.Cluster.Transport;
 
 /// <summary>Transport statistics since startup, readable from any thread. Updated per flush or read where possible.</summary>

@@ -1,6 +1,5 @@
 using System.Net;
 using Coterie.Model.Formats;
-using Coterie.Model.Ids;
 using Microsoft.Extensions.Logging;
 
 namespace Coterie.Cluster.Transport;

@@ -1,5 +1,3 @@
-using Coterie.Model;
-
 namespace Coterie.Cluster.Transport;
 
 /// <summary>Settings of the transport. The defaults are for a cluster in one region.</summary>

@@ -1,5 +1,3 @@
-using Coterie.Model;
-
 namespace Coterie.Cluster.Transport;
 
 /// <summary>Routes remote and local requests to the handlers of their verbs.</summary>

@@ -4,8 +4,6 @@ using Coterie.Cluster.Transport;
 using Coterie.Coordinator.Hints;
 using Coterie.Coordinator.Quorums;
 using Coterie.Coordinator.Writes;
-using Coterie.Model;
-using Coterie.Model.Ids;
 using Coterie.Model.Messages;
 using Coterie.Model.Wire;
 

@@ -2,8 +2,6 @@ using Coterie.Cluster;
 using Coterie.Cluster.Ring;
 using Coterie.Cluster.Transport;
 using Coterie.Coordinator.Hints;
-using Coterie.Model;
-using Coterie.Model.Ids;
 using Coterie.Model.Messages;
 using Coterie.Model.Mutations;
 using Coterie.Model.Time;

@@ -1,5 +1,4 @@
 using System.Buffers;
-using Coterie.Model;
 using Coterie.Model.Wire;
 
 namespace Coterie.Coordinator.Contention;

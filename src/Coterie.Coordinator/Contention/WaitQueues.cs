@@ -2,7 +2,6 @@ using System.Buffers;
 using System.IO.Hashing;
 using Coterie.Cluster;
 using Coterie.Cluster.Transport;
-using Coterie.Model.Ids;
 using Coterie.Model.Reads;
 using Coterie.Model.Wire;
 

@@ -1,5 +1,4 @@
 using System.Buffers.Binary;
-using Coterie.Model;
 
 namespace Coterie.Coordinator.Counters;
 

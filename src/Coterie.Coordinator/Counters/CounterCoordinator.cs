@@ -4,7 +4,6 @@ using Coterie.Cluster.Ring;
 using Coterie.Cluster.Transport;
 using Coterie.Coordinator.Reads.Ranking;
 using Coterie.Coordinator.Writes;
-using Coterie.Model;
 using Coterie.Model.Consistency;
 using Coterie.Model.Counters;
 using Coterie.Model.Messages;

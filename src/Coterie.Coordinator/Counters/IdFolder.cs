@@ -1,10 +1,8 @@
 using System.Buffers;
 using Coterie.Cluster.Ring;
 using Coterie.Coordinator.Writes;
-using Coterie.Model;
 using Coterie.Model.Consistency;
 using Coterie.Model.Counters;
-using Coterie.Model.Ids;
 using Coterie.Model.Keys;
 using Coterie.Model.Mutations;
 using Coterie.Model.Reads;

@@ -4,7 +4,6 @@ using Coterie.Cluster.Transport;
 using Coterie.Coordinator.Hints;
 using Coterie.Coordinator.Writes;
 using Coterie.Model.Counters;
-using Coterie.Model.Ids;
 using Coterie.Model.Pooling;
 using Coterie.Model.Reads;
 using Coterie.Model.Time;

@@ -1,5 +1,3 @@
-using Coterie.Model;
-
 namespace Coterie.Coordinator.Hints;
 
 /// <summary>Statistics of hints and logged batches since startup. Any thread may update them; the metrics read them.</summary>

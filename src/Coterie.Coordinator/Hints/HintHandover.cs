@@ -1,8 +1,6 @@
 using Coterie.Cluster;
 using Coterie.Cluster.Transport;
 using Coterie.Coordinator.Batches;
-using Coterie.Model;
-using Coterie.Model.Ids;
 using Coterie.Model.Keys;
 using Coterie.Model.Messages;
 using Coterie.Model.Mutations;

@@ -2,8 +2,6 @@ using System.Collections.Immutable;
 using Coterie.Cluster;
 using Coterie.Cluster.Ring;
 using Coterie.Cluster.Transport;
-using Coterie.Model;
-using Coterie.Model.Ids;
 using Coterie.Model.Keys;
 using Coterie.Model.Messages;
 using Coterie.Model.Metadata;

@@ -1,7 +1,5 @@
 using Coterie.Cluster.Membership;
 using Coterie.Cluster.Transport;
-using Coterie.Model;
-using Coterie.Model.Ids;
 using Coterie.Model.Messages;
 using Coterie.Model.Mutations;
 using Coterie.Model.Pooling;

@@ -3,8 +3,6 @@ using Coterie.Cluster;
 using Coterie.Cluster.Consensus.Partitions;
 using Coterie.Cluster.Consensus.Paxos;
 using Coterie.Cluster.Transport;
-using Coterie.Model;
-using Coterie.Model.Ids;
 using Coterie.Model.Reads;
 using Coterie.Model.Threading;
 using Coterie.Model.Time;

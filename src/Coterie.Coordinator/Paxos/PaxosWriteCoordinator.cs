@@ -7,7 +7,6 @@ using Coterie.Coordinator.Contention;
 using Coterie.Coordinator.RaftGroups;
 using Coterie.Coordinator.Reads;
 using Coterie.Coordinator.Writes;
-using Coterie.Model;
 using Coterie.Model.Consistency;
 using Coterie.Model.Keys;
 using Coterie.Model.Mutations;

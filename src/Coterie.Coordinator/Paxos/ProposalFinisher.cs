@@ -3,7 +3,6 @@ using Coterie.Cluster.Consensus.Partitions;
 using Coterie.Cluster.Ring;
 using Coterie.Cluster.Transport;
 using Coterie.Coordinator.Hints;
-using Coterie.Model;
 using Coterie.Model.Keys;
 using Coterie.Model.Time;
 

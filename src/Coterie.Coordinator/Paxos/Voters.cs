@@ -1,6 +1,5 @@
 using System.Buffers;
 using Coterie.Cluster.Ring;
-using Coterie.Model.Ids;
 using Coterie.Model.Reads;
 
 namespace Coterie.Coordinator.Paxos;

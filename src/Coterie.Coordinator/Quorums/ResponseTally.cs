@@ -2,7 +2,6 @@ using System.Collections.Immutable;
 using System.Runtime.InteropServices;
 using Coterie.Cluster.Ring;
 using Coterie.Model.Consistency;
-using Coterie.Model.Ids;
 
 namespace Coterie.Coordinator.Quorums;
 

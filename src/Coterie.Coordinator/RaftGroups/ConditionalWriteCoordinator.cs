@@ -4,8 +4,6 @@ using Coterie.Cluster.Ring;
 using Coterie.Cluster.Transport;
 using Coterie.Coordinator.Contention;
 using Coterie.Coordinator.Writes;
-using Coterie.Model;
-using Coterie.Model.Ids;
 using Coterie.Model.Messages;
 using Coterie.Model.Reads;
 using Coterie.Model.Rows;

@@ -2,7 +2,6 @@ using System.Collections.Concurrent;
 using Coterie.Cluster.Ring;
 using Coterie.Coordinator.Reads;
 using Coterie.Model.Consistency;
-using Coterie.Model.Ids;
 
 namespace Coterie.Coordinator.RaftGroups;
 

@@ -5,8 +5,6 @@ using Coterie.Cluster;
 using Coterie.Cluster.Membership;
 using Coterie.Cluster.Ring;
 using Coterie.Cluster.Transport;
-using Coterie.Model;
-using Coterie.Model.Ids;
 using Coterie.Model.Messages;
 using Coterie.Model.Reads;
 using Coterie.Model.Wire;

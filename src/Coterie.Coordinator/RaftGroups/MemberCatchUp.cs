@@ -1,6 +1,5 @@
 using Coterie.Cluster.Membership;
 using Coterie.Cluster.Ring;
-using Coterie.Model.Ids;
 
 namespace Coterie.Coordinator.RaftGroups;
 

@@ -1,7 +1,5 @@
 using System.Collections.Concurrent;
 using Coterie.Cluster.Ring;
-using Coterie.Model;
-using Coterie.Model.Ids;
 
 namespace Coterie.Coordinator.RaftGroups;
 

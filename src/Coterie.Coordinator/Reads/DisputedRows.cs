@@ -1,5 +1,4 @@
 using Coterie.Cluster.Ring;
-using Coterie.Model;
 using Coterie.Model.Reads;
 
 namespace Coterie.Coordinator.Reads;

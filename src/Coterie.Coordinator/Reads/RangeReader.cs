@@ -2,7 +2,6 @@ using Coterie.Cluster.Ring;
 using Coterie.Cluster.Transport;
 using Coterie.Coordinator.Reads.Reconciliation;
 using Coterie.Coordinator.Reads.Repair;
-using Coterie.Model;
 using Coterie.Model.Messages;
 using Coterie.Model.Reads;
 using Coterie.Model.Schema;

@@ -1,7 +1,6 @@
 using System.Threading.Tasks.Sources;
 using Coterie.Cluster.Ring;
 using Coterie.Cluster.Transport;
-using Coterie.Model;
 using Coterie.Model.Consistency;
 using Coterie.Model.Pooling;
 using Coterie.Model.Reads;

@@ -1,6 +1,4 @@
 using Coterie.Cluster.Ring;
-using Coterie.Model;
-using Coterie.Model.Ids;
 using Coterie.Model.Reads;
 using Microsoft.Extensions.Logging;
 

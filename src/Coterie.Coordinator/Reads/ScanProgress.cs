@@ -1,4 +1,3 @@
-using Coterie.Model;
 using Coterie.Model.Reads;
 using Microsoft.Extensions.Logging;
 

@@ -1,5 +1,3 @@
-using Coterie.Model;
-
 namespace Coterie.Coordinator.Writes;
 
 /// <summary>Runs several writes concurrently, each to its own partition.</summary>

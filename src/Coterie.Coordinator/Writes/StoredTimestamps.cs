@@ -1,5 +1,4 @@
 using Coterie.Coordinator.Reads;
-using Coterie.Model;
 using Coterie.Model.Keys;
 using Coterie.Model.Mutations;
 using Coterie.Model.Reads;

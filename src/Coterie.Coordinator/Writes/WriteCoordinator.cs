@@ -4,8 +4,6 @@ using Coterie.Cluster.Membership;
 using Coterie.Cluster.Ring;
 using Coterie.Cluster.Transport;
 using Coterie.Coordinator.Hints;
-using Coterie.Model;
-using Coterie.Model.Ids;
 using Coterie.Model.Pooling;
 
 namespace Coterie.Coordinator.Writes;

@@ -2,8 +2,6 @@ using System.Threading.Tasks.Sources;
 using Coterie.Cluster.Ring;
 using Coterie.Cluster.Transport;
 using Coterie.Coordinator.Hints;
-using Coterie.Model;
-using Coterie.Model.Ids;
 using Coterie.Model.Messages;
 using Coterie.Model.Pooling;
 using Coterie.Model.Reads;

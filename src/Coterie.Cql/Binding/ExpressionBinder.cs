@@ -4,7 +4,6 @@ using Coterie.Cql.Binding.Functions;
 using Coterie.Cql.Plans;
 using Coterie.Cql.Plans.Functions;
 using Coterie.Cql.Syntax;
-using Coterie.Model.Ids;
 using Coterie.Model.Types;
 
 namespace Coterie.Cql.Binding;

@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using System.Globalization;
 using Coterie.Cql.Syntax;
-using Coterie.Model;
 using Coterie.Model.Metadata;
 using Coterie.Model.Schema;
 

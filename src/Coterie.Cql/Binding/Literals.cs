@@ -4,7 +4,6 @@ using System.Globalization;
 using System.Numerics;
 using System.Text;
 using Coterie.Cql.Syntax;
-using Coterie.Model;
 using Coterie.Model.Types;
 
 namespace Coterie.Cql.Binding;

@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using Coterie.Cql.Plans;
 using Coterie.Cql.Syntax;
-using Coterie.Model.Ids;
 using Coterie.Model.Metadata;
 using Coterie.Model.Schema;
 using Coterie.Model.Types;

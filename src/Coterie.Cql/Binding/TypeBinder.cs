@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using System.Text;
 using Coterie.Cql.Syntax;
-using Coterie.Model;
 using Coterie.Model.Types;
 
 namespace Coterie.Cql.Binding;

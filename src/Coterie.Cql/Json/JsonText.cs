@@ -2,7 +2,6 @@ using System.Buffers.Binary;
 using System.Globalization;
 using System.Text;
 using Coterie.Cql.Plans.Functions;
-using Coterie.Model;
 using Coterie.Model.Pooling;
 using Coterie.Model.Types;
 

@@ -2,7 +2,6 @@ using System.Buffers;
 using System.Text.Json;
 using Coterie.Cql.Binding;
 using Coterie.Cql.Syntax;
-using Coterie.Model;
 using Coterie.Model.Types;
 
 namespace Coterie.Cql.Json;

@@ -1,6 +1,5 @@
 using System.Buffers;
 using System.Buffers.Binary;
-using Coterie.Model;
 using Coterie.Model.Reads;
 
 namespace Coterie.Cql.Plans;

@@ -1,4 +1,3 @@
-using Coterie.Model;
 using Coterie.Model.Types;
 
 namespace Coterie.Cql.Plans;

@@ -1,6 +1,5 @@
 using System.Buffers;
 using System.Collections.Immutable;
-using Coterie.Model;
 using Coterie.Model.Keys;
 using Coterie.Model.Reads;
 using Coterie.Model.Schema;

@@ -1,6 +1,5 @@
 using System.Buffers.Binary;
 using System.Collections.Immutable;
-using Coterie.Model;
 using Coterie.Model.Schema;
 using Coterie.Model.Types;
 

@@ -1,4 +1,3 @@
-using Coterie.Model;
 using Coterie.Model.Reads;
 using Coterie.Model.Schema;
 using Coterie.Model.Types;

@@ -1,5 +1,4 @@
 using System.Buffers;
-using Coterie.Model;
 
 namespace Coterie.Cql.Plans;
 

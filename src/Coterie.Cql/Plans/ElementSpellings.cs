@@ -1,4 +1,3 @@
-using Coterie.Model.Ids;
 using Coterie.Model.Types;
 
 namespace Coterie.Cql.Plans;

@@ -1,7 +1,5 @@
 using System.Buffers;
 using System.Collections.Immutable;
-using Coterie.Model;
-using Coterie.Model.Ids;
 using Coterie.Model.Keys;
 
 namespace Coterie.Cql.Plans;

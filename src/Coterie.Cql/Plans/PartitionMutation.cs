@@ -1,7 +1,5 @@
 using System.Buffers;
 using System.Collections.Frozen;
-using Coterie.Model;
-using Coterie.Model.Ids;
 using Coterie.Model.Mutations;
 using Coterie.Model.Schema;
 using Coterie.Model.Time;

@@ -1,7 +1,6 @@
 using System.Buffers;
 using System.Collections.Frozen;
 using System.Collections.Immutable;
-using Coterie.Model.Ids;
 using Coterie.Model.Reads;
 using Coterie.Model.Schema;
 

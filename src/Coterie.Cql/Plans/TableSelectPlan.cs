@@ -1,8 +1,6 @@
 using System.Buffers;
 using System.Buffers.Binary;
 using System.Collections.Immutable;
-using Coterie.Model;
-using Coterie.Model.Ids;
 using Coterie.Model.Keys;
 using Coterie.Model.Reads;
 using Coterie.Model.Schema;

@@ -1,4 +1,3 @@
-using Coterie.Model;
 using Coterie.Model.Schema;
 
 namespace Coterie.Cql.Syntax;

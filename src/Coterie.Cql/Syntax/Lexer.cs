@@ -1,5 +1,4 @@
 using System.Text;
-using Coterie.Model;
 
 namespace Coterie.Cql.Syntax;
 

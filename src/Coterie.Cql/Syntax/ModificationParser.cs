@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using Coterie.Cql.Plans;
-using Coterie.Model;
 
 namespace Coterie.Cql.Syntax;
 

@@ -1,5 +1,4 @@
 using System.Globalization;
-using Coterie.Model;
 using Coterie.Model.Metadata.Access;
 
 namespace Coterie.Cql.Syntax;

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using Coterie.Model;
 
 namespace Coterie.Cql.Syntax;
 

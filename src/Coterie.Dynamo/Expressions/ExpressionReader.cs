@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using System.Globalization;
 using System.Text;
-using Coterie.Model;
 
 namespace Coterie.Dynamo.Expressions;
 

@@ -1,5 +1,4 @@
 using Coterie.Dynamo.Requests;
-using Coterie.Model;
 using Coterie.Model.Items;
 
 namespace Coterie.Dynamo.Expressions;

@@ -1,7 +1,6 @@
 using Coterie.Dynamo.Expressions;
 using Coterie.Dynamo.Plans;
 using Coterie.Dynamo.Tables;
-using Coterie.Model;
 using Coterie.Model.Items;
 
 namespace Coterie.Dynamo.Requests;

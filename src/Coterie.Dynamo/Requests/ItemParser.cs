@@ -1,5 +1,4 @@
 using System.Text;
-using Coterie.Model;
 using Coterie.Model.Items;
 
 namespace Coterie.Dynamo.Requests;

@@ -1,6 +1,5 @@
 using Coterie.Dynamo.Expressions;
 using Coterie.Dynamo.Tables;
-using Coterie.Model;
 using Coterie.Model.Items;
 using Coterie.Model.Reads;
 using Coterie.Model.Schema;

@@ -1,8 +1,6 @@
 using Coterie.Dynamo.Expressions;
 using Coterie.Dynamo.Plans;
 using Coterie.Dynamo.Tables;
-using Coterie.Model;
-using Coterie.Model.Ids;
 using Coterie.Model.Items;
 using Coterie.Model.Reads;
 using Coterie.Model.Schema;

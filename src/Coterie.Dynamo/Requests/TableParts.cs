@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using Coterie.Dynamo.Tables;
-using Coterie.Model;
 using Coterie.Model.Items;
 
 namespace Coterie.Dynamo.Requests;

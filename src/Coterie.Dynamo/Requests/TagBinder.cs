@@ -3,7 +3,6 @@ using System.Text;
 using System.Text.Json.Nodes;
 using Coterie.Dynamo.Plans;
 using Coterie.Dynamo.Tables;
-using Coterie.Model;
 
 namespace Coterie.Dynamo.Requests;
 

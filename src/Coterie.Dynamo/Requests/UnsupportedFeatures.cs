@@ -1,5 +1,4 @@
 using Coterie.Dynamo.Tables;
-using Coterie.Model;
 
 namespace Coterie.Dynamo.Requests;
 

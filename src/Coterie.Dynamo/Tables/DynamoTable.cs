@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using Coterie.Dynamo.Expressions;
 using Coterie.Dynamo.Requests;
-using Coterie.Model;
 using Coterie.Model.Items;
 using Coterie.Model.Metadata.Access;
 using Coterie.Model.Schema;

@@ -1,5 +1,4 @@
 using System.Buffers.Binary;
-using Coterie.Model;
 using Coterie.Model.Items;
 using Coterie.Model.Reads;
 using Coterie.Model.Rows;

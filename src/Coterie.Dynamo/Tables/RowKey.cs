@@ -1,5 +1,4 @@
 using System.Buffers;
-using Coterie.Model.Ids;
 using Coterie.Model.Items;
 using Coterie.Model.Keys;
 using Coterie.Model.Reads;

@@ -1,5 +1,4 @@
 using Coterie.Host.Admin;
-using Coterie.Model;
 using Coterie.Node;
 using Microsoft.Extensions.Logging;
 

@@ -1,4 +1,3 @@
-using Coterie.Model.Ids;
 using Microsoft.AspNetCore.Http;
 
 namespace Coterie.Host.Admin;

@@ -8,7 +8,6 @@ using Coterie.Host.Admin.Trees;
 using Coterie.Host.Configuration;
 using Coterie.Host.Network;
 using Coterie.Host.Network.Tls;
-using Coterie.Model.Ids;
 using Coterie.Node;
 using Coterie.Storage;
 

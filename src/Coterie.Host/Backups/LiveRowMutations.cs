@@ -1,7 +1,5 @@
 using System.Buffers;
-using Coterie.Model;
 using Coterie.Model.Deletes;
-using Coterie.Model.Ids;
 using Coterie.Model.Keys;
 using Coterie.Model.Mutations;
 using Coterie.Model.Pooling;

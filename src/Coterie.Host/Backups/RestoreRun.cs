@@ -1,7 +1,5 @@
 using System.Security.Cryptography;
 using System.Text;
-using Coterie.Model;
-using Coterie.Model.Ids;
 using Coterie.Model.Rows;
 using Coterie.Model.Schema;
 using Coterie.Model.Threading;

@@ -1,5 +1,4 @@
 using System.Globalization;
-using Coterie.Model;
 using Coterie.Model.Metadata;
 using Coterie.Model.Metadata.Drops;
 using Coterie.Model.Metadata.Ring;

@@ -1,7 +1,6 @@
 using System.Buffers;
 using System.Buffers.Binary;
 using Coterie.Model.Counters;
-using Coterie.Model.Ids;
 using Coterie.Model.Rows;
 using Coterie.Model.Schema;
 using Coterie.Model.Time;

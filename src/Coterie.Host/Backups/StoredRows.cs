@@ -1,4 +1,3 @@
-using Coterie.Model.Ids;
 using Coterie.Model.Keys;
 using Coterie.Storage;
 using Coterie.Storage.Rocks;

@@ -1,7 +1,6 @@
 using System.Runtime.InteropServices;
 using Coterie.Cluster.Metadata;
 using Coterie.Host.Configuration;
-using Coterie.Model;
 using Coterie.Storage;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Console;

@@ -1,4 +1,3 @@
-using Coterie.Model;
 using Coterie.Storage;
 using Coterie.Storage.Rocks;
 using Microsoft.Extensions.Logging;

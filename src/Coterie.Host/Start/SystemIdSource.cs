@@ -1,5 +1,3 @@
-using Coterie.Model.Ids;
-
 namespace Coterie.Host.Start;
 
 /// <summary>Generates random ids with <see cref="Guid.NewGuid"/>, which uses the system's cryptographic random source.</summary>

@@ -1,6 +1,5 @@
 using System.Buffers;
 using System.IO.Hashing;
-using Coterie.Model.Ids;
 using Coterie.Model.Reads;
 using Coterie.Model.Rows;
 using Coterie.Model.Time;

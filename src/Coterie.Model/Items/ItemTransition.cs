@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using Coterie.Model.Ids;
 using Coterie.Model.Metadata;
 using Coterie.Model.Metadata.Access;
 using Coterie.Model.Schema;

@@ -1,5 +1,4 @@
 using System.Buffers.Binary;
-using Coterie.Model.Ids;
 
 namespace Coterie.Model.Keys;
 

@@ -1,6 +1,5 @@
 using System.Buffers.Binary;
 using System.Numerics;
-using Coterie.Model.Ids;
 
 namespace Coterie.Model.Keys;
 

@@ -1,7 +1,6 @@
 using System.Buffers;
 using System.Collections.Immutable;
 using Coterie.Model.Deletes;
-using Coterie.Model.Ids;
 using Coterie.Model.Metadata.Ring;
 using Coterie.Model.Time;
 using Coterie.Model.Wire;

@@ -2,7 +2,6 @@ using System.Collections.Immutable;
 using System.Net;
 using System.Runtime.CompilerServices;
 using Coterie.Model.Formats;
-using Coterie.Model.Ids;
 using Coterie.Model.Metadata.Access;
 using Coterie.Model.Metadata.Ring;
 using Coterie.Model.Rows;

@@ -1,6 +1,5 @@
 using System.Buffers;
 using System.Collections.Immutable;
-using Coterie.Model.Ids;
 using Coterie.Model.Schema;
 using Coterie.Model.Wire;
 

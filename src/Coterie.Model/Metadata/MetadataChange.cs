@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using System.Net;
 using Coterie.Model.Formats;
-using Coterie.Model.Ids;
 using Coterie.Model.Items;
 using Coterie.Model.Schema;
 using Coterie.Model.Types;

@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using System.Net;
-using Coterie.Model.Ids;
 
 namespace Coterie.Model.Metadata;
 

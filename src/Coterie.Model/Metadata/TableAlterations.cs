@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using Coterie.Model.Ids;
 using Coterie.Model.Schema;
 using Coterie.Model.Types;
 

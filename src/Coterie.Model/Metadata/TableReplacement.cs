@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using Coterie.Model.Formats;
-using Coterie.Model.Ids;
 using Coterie.Model.Metadata.Drops;
 using Coterie.Model.Schema;
 

@@ -1,6 +1,5 @@
 using System.Buffers;
 using System.Buffers.Binary;
-using Coterie.Model.Ids;
 using Coterie.Model.Time;
 using Coterie.Model.Wire;
 

@@ -1,5 +1,4 @@
 using System.Buffers;
-using Coterie.Model.Ids;
 using Coterie.Model.Schema;
 using Coterie.Model.Wire;
 

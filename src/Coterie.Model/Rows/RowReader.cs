@@ -1,5 +1,4 @@
 using System.Diagnostics.CodeAnalysis;
-using Coterie.Model.Ids;
 using Coterie.Model.Time;
 using Coterie.Model.Wire;
 

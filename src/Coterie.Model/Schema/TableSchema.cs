@@ -1,6 +1,5 @@
 using System.Collections.Frozen;
 using System.Collections.Immutable;
-using Coterie.Model.Ids;
 using Coterie.Model.Mutations;
 using Coterie.Model.Types;
 

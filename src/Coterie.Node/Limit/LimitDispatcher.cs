@@ -2,7 +2,6 @@ using System.Collections.Immutable;
 using System.Collections.ObjectModel;
 using Coterie.Cluster.Transport;
 using Coterie.Model.Consistency;
-using Coterie.Model.Ids;
 using Coterie.Model.Pooling;
 using Coterie.Model.Schema;
 using Coterie.Protocol;

@@ -3,7 +3,6 @@ using System.Net;
 using Coterie.Cluster.Metadata;
 using Coterie.Cluster.Transport;
 using Coterie.Model.Formats;
-using Coterie.Model.Ids;
 
 namespace Coterie.Node.Limit;
 

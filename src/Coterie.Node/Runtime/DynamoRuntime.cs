@@ -1,4 +1,3 @@
-using Coterie.Model;
 using Coterie.Model.Metadata;
 using Coterie.Model.Schema;
 using Coterie.Model.Threading;

@@ -1,6 +1,4 @@
 using Coterie.Cluster.Membership;
-using Coterie.Model;
-using Coterie.Model.Ids;
 
 namespace Coterie.Node.Runtime;
 

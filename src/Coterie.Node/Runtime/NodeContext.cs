@@ -1,4 +1,3 @@
-using Coterie.Model;
 using Coterie.Model.Rows;
 using Coterie.Replica.Local;
 using Coterie.Replica.Mutations;

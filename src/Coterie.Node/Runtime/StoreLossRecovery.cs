@@ -1,5 +1,4 @@
 using Coterie.Cluster.Metadata;
-using Coterie.Model.Ids;
 using Coterie.Replica.Deletes;
 using Coterie.Replica.Local;
 using Coterie.Replica.Paxos;

@@ -1,4 +1,3 @@
-using Coterie.Model;
 using Coterie.Model.Keys;
 using Coterie.Model.Messages;
 using Coterie.Model.Wire;

@@ -1,6 +1,5 @@
 using System.Runtime.CompilerServices;
 using Coterie.Cluster.Transport;
-using Coterie.Model.Ids;
 
 namespace Coterie.Repair.Exchanges;
 

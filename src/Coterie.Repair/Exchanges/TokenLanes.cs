@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using Coterie.Cluster.Ring;
-using Coterie.Model.Ids;
 
 namespace Coterie.Repair.Exchanges;
 

@@ -1,5 +1,3 @@
-using Coterie.Model.Ids;
-
 namespace Coterie.Repair.Schedule;
 
 /// <summary>Picks the next due comparison: those that a range move awaits, then the longest overdue. Times are monotonic.</summary>

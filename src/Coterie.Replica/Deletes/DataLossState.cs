@@ -1,5 +1,4 @@
 using Coterie.Cluster.Ring;
-using Coterie.Model.Ids;
 
 namespace Coterie.Replica.Deletes;
 

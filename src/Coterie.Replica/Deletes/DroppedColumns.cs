@@ -1,7 +1,6 @@
 using System.Buffers;
 using System.Buffers.Binary;
 using System.Globalization;
-using Coterie.Model;
 using Coterie.Model.Keys;
 using Coterie.Model.Schema;
 using Coterie.Model.Time;

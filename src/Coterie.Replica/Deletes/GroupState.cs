@@ -1,9 +1,7 @@
 using System.Buffers;
 using System.Collections.Immutable;
 using Coterie.Cluster.Ring;
-using Coterie.Model;
 using Coterie.Model.Deletes;
-using Coterie.Model.Ids;
 using Coterie.Model.Time;
 using Coterie.Model.Wire;
 

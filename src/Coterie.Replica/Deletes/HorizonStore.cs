@@ -1,8 +1,6 @@
 using System.Buffers.Binary;
 using System.Globalization;
 using Coterie.Cluster.Ring;
-using Coterie.Model;
-using Coterie.Model.Ids;
 using Coterie.Model.Wire;
 using Coterie.Replica.Local;
 using Coterie.Storage;

@@ -1,7 +1,5 @@
 using Coterie.Cluster.Metadata;
 using Coterie.Cluster.Ring;
-using Coterie.Model;
-using Coterie.Model.Ids;
 using Coterie.Model.Time;
 using Coterie.Storage;
 using Coterie.Storage.Writer;

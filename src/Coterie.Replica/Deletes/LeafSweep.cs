@@ -1,6 +1,5 @@
 using Coterie.Cluster.Ring;
 using Coterie.Model.Deletes;
-using Coterie.Model.Ids;
 using Coterie.Model.Keys;
 using Coterie.Replica.Merkle;
 using Coterie.Storage.Merkle;

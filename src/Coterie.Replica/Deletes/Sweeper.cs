@@ -1,7 +1,6 @@
 using System.Buffers;
 using Coterie.Cluster.Ring;
 using Coterie.Model.Deletes;
-using Coterie.Model.Ids;
 using Coterie.Model.Keys;
 using Coterie.Replica.Merkle;
 using Coterie.Storage;

@@ -1,5 +1,4 @@
 using Coterie.Cluster.Ring;
-using Coterie.Model.Ids;
 using Coterie.Model.Keys;
 using Coterie.Model.Threading;
 using Coterie.Model.Time;

@@ -1,6 +1,5 @@
 using Coterie.Cluster.Ring;
 using Coterie.Model.Deletes;
-using Coterie.Model.Ids;
 using Coterie.Model.Time;
 
 namespace Coterie.Replica.Deletes;

@@ -1,5 +1,3 @@
-using Coterie.Model;
-using Coterie.Model.Ids;
 using Coterie.Model.Keys;
 using Coterie.Model.Schema;
 using Coterie.Model.Time;

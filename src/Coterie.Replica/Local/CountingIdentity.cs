@@ -1,6 +1,5 @@
 using System.Buffers.Binary;
 using System.IO.Hashing;
-using Coterie.Model.Ids;
 using Coterie.Replica.Deletes;
 
 namespace Coterie.Replica.Local;

@@ -1,6 +1,4 @@
 using System.Buffers.Binary;
-using Coterie.Model;
-using Coterie.Model.Ids;
 using Coterie.Storage;
 using Coterie.Storage.Writer;
 

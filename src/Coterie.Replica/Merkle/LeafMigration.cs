@@ -1,4 +1,3 @@
-using Coterie.Model.Ids;
 using Coterie.Model.Rows;
 using Coterie.Storage.Merkle;
 

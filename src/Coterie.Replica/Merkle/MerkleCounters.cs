@@ -1,5 +1,3 @@
-using Coterie.Model;
-
 namespace Coterie.Replica.Merkle;
 
 /// <summary>Counts a node's Merkle tree and repair work since it started. Thread-safe; read by the metrics.</summary>

@@ -1,7 +1,5 @@
 using System.Buffers;
 using Coterie.Cluster.Transport;
-using Coterie.Model;
-using Coterie.Model.Ids;
 using Coterie.Model.Keys;
 using Coterie.Model.Messages;
 using Coterie.Model.Wire;

@@ -1,5 +1,3 @@
-using Coterie.Model;
-using Coterie.Model.Ids;
 using Coterie.Model.Time;
 using Coterie.Replica.Deletes;
 using Coterie.Storage;

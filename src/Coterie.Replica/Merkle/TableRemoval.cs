@@ -1,5 +1,4 @@
 using Coterie.Model.Formats;
-using Coterie.Model.Ids;
 using Coterie.Model.Keys;
 using Coterie.Replica.Paxos;
 using Coterie.Storage;

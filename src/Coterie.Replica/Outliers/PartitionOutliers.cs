@@ -1,5 +1,3 @@
-using Coterie.Model;
-using Coterie.Model.Ids;
 using Microsoft.Extensions.Logging;
 
 namespace Coterie.Replica.Outliers;

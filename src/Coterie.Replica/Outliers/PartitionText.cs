@@ -1,5 +1,4 @@
 using System.Buffers.Binary;
-using Coterie.Model;
 using Coterie.Model.Schema;
 using Coterie.Model.Types;
 

@@ -1,6 +1,5 @@
 using Coterie.Cluster.Consensus.Partitions;
 using Coterie.Cluster.Transport;
-using Coterie.Model.Ids;
 using Coterie.Model.Mutations;
 using Coterie.Model.Reads;
 using Coterie.Model.Schema;

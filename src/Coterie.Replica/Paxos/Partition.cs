@@ -1,5 +1,4 @@
 using Coterie.Cluster.Consensus.Partitions;
-using Coterie.Model;
 using Coterie.Model.Threading;
 
 namespace Coterie.Replica.Paxos;

@@ -1,8 +1,6 @@
 using System.Buffers;
 using System.IO.Hashing;
 using Coterie.Cluster.Consensus.Partitions;
-using Coterie.Model;
-using Coterie.Model.Ids;
 using Coterie.Model.Keys;
 using Coterie.Model.Pooling;
 using Coterie.Model.Threading;

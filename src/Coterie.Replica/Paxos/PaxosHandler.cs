@@ -1,8 +1,6 @@
 using Coterie.Cluster.Consensus.Partitions;
 using Coterie.Cluster.Transport;
-using Coterie.Model;
 using Coterie.Model.Consistency;
-using Coterie.Model.Ids;
 using Coterie.Model.Keys;
 using Coterie.Model.Mutations;
 using Coterie.Model.Reads;

@@ -1,6 +1,5 @@
 using Coterie.Cluster.Membership;
 using Coterie.Cluster.Transport;
-using Coterie.Model.Ids;
 using Coterie.Replica.Deletes;
 using Coterie.Replica.Mutations;
 using Coterie.Replica.Outliers;

@@ -1,6 +1,4 @@
 using Coterie.Cluster.Consensus.Partitions;
-using Coterie.Model;
-using Coterie.Model.Ids;
 using Coterie.Model.Keys;
 using Coterie.Storage;
 

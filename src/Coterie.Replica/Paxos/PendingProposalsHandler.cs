@@ -1,6 +1,5 @@
 using Coterie.Cluster.Consensus.Partitions;
 using Coterie.Cluster.Transport;
-using Coterie.Model;
 using Coterie.Model.Wire;
 
 namespace Coterie.Replica.Paxos;

@@ -1,4 +1,3 @@
-using Coterie.Model.Ids;
 using Coterie.Model.Mutations;
 using Coterie.Model.Pooling;
 using Coterie.Model.Schema;

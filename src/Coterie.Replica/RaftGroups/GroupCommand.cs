@@ -1,7 +1,5 @@
 using System.Buffers;
 using System.Buffers.Binary;
-using Coterie.Model;
-using Coterie.Model.Ids;
 using Coterie.Model.Mutations;
 using Coterie.Model.Time;
 using Coterie.Model.Wire;

@@ -3,7 +3,6 @@ using Coterie.Cluster.Membership;
 using Coterie.Cluster.Metadata;
 using Coterie.Cluster.Ring;
 using Coterie.Model.Formats;
-using Coterie.Model.Ids;
 using Coterie.Model.Metadata;
 using Coterie.Model.Threading;
 

@@ -1,6 +1,5 @@
 using Coterie.Cluster.Membership;
 using Coterie.Cluster.Transport;
-using Coterie.Model.Ids;
 using Coterie.Storage;
 using Coterie.Storage.Writer;
 using Microsoft.Extensions.Logging;

@@ -1,5 +1,4 @@
 using Coterie.Cluster.Transport;
-using Coterie.Model;
 using Coterie.Model.Messages;
 using Coterie.Raft;
 

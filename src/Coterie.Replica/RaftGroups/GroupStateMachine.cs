@@ -1,4 +1,3 @@
-using Coterie.Model.Ids;
 using Coterie.Model.Schema;
 using Coterie.Raft;
 using Coterie.Replica.RaftGroups.Restore;

@@ -1,6 +1,5 @@
 using Coterie.Cluster.Metadata;
 using Coterie.Cluster.Ring;
-using Coterie.Model;
 using Coterie.Model.Deletes;
 using Coterie.Model.Keys;
 using Coterie.Model.Metadata;

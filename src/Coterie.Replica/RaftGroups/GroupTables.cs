@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using Coterie.Cluster.Metadata;
 using Coterie.Cluster.Ring;
-using Coterie.Model.Ids;
 using Coterie.Model.Keys;
 using Coterie.Model.Metadata.Ring;
 using Coterie.Model.Schema;

@@ -1,5 +1,4 @@
 using System.Numerics;
-using Coterie.Model.Ids;
 using Coterie.Raft;
 
 namespace Coterie.Replica.RaftGroups;

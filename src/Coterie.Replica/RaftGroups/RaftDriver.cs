@@ -1,5 +1,3 @@
-using Coterie.Model;
-using Coterie.Model.Ids;
 using Coterie.Model.Wire;
 using Coterie.Raft;
 using Coterie.Replica.RaftGroups.Restore;

@@ -1,6 +1,5 @@
 using System.Buffers;
 using Coterie.Cluster.Transport;
-using Coterie.Model.Ids;
 using Coterie.Model.Threading;
 using Coterie.Model.Wire;
 using Coterie.Raft;

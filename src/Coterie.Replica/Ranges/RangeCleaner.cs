@@ -1,6 +1,4 @@
 using Coterie.Cluster.Metadata;
-using Coterie.Model;
-using Coterie.Model.Ids;
 using Coterie.Model.Keys;
 using Coterie.Model.Metadata;
 using Coterie.Model.Time;

@@ -1,8 +1,6 @@
 using Coterie.Cluster.Metadata;
 using Coterie.Cluster.Ring;
 using Coterie.Cluster.Transport;
-using Coterie.Model;
-using Coterie.Model.Ids;
 using Coterie.Model.Metadata.Ring;
 using Coterie.Model.Wire;
 using Coterie.Replica.Deletes;

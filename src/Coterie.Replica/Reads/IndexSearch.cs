@@ -1,5 +1,4 @@
 using System.Buffers.Binary;
-using Coterie.Model.Ids;
 using Coterie.Model.Keys;
 using Coterie.Model.Pooling;
 using Coterie.Model.Reads;

@@ -1,6 +1,4 @@
-using Coterie.Model;
 using Coterie.Model.Deletes;
-using Coterie.Model.Ids;
 using Coterie.Model.Keys;
 using Coterie.Model.Pooling;
 using Coterie.Model.Reads;

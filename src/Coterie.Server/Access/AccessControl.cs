@@ -1,6 +1,5 @@
 using Coterie.Cluster.Metadata;
 using Coterie.Cql.Plans;
-using Coterie.Model;
 using Coterie.Model.Metadata;
 using Coterie.Model.Metadata.Access;
 using Coterie.Model.Schema;

@@ -2,8 +2,6 @@ using System.Collections.Concurrent;
 using System.Net;
 using System.Text;
 using Coterie.Cluster.Metadata;
-using Coterie.Model;
-using Coterie.Model.Ids;
 using Coterie.Protocol;
 using Microsoft.Extensions.Logging;
 

@@ -1,4 +1,3 @@
-using Coterie.Model;
 using Coterie.Model.Metadata.Access;
 using Coterie.Model.Threading;
 using Coterie.Protocol;

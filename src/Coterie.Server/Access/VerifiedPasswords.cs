@@ -2,8 +2,6 @@ using System.Collections.Concurrent;
 using System.Net;
 using System.Security.Cryptography;
 using System.Text;
-using Coterie.Model;
-using Coterie.Model.Ids;
 using Coterie.Model.Metadata.Access;
 using Coterie.Protocol;
 

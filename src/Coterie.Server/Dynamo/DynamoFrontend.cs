@@ -4,7 +4,6 @@ using Coterie.Dynamo;
 using Coterie.Dynamo.Answers;
 using Coterie.Dynamo.Plans;
 using Coterie.Dynamo.Tables;
-using Coterie.Model;
 using Coterie.Model.Schema;
 using Coterie.Protocol;
 using Coterie.Server.Access;

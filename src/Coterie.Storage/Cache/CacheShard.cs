@@ -1,4 +1,3 @@
-using Coterie.Model;
 using Coterie.Model.Pooling;
 using Coterie.Model.Threading;
 

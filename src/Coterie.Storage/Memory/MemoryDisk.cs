@@ -1,4 +1,3 @@
-using Coterie.Model;
 using Coterie.Model.Formats;
 using Coterie.Model.Threading;
 

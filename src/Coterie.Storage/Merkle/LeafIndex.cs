@@ -1,6 +1,5 @@
 using System.Buffers.Binary;
 using System.Runtime.InteropServices;
-using Coterie.Model;
 
 namespace Coterie.Storage.Merkle;
 

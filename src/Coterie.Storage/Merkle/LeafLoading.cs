@@ -1,5 +1,4 @@
 using System.Buffers.Binary;
-using Coterie.Model;
 using Microsoft.Extensions.Logging;
 
 namespace Coterie.Storage.Merkle;

@@ -1,5 +1,4 @@
 using System.Buffers.Binary;
-using Coterie.Model;
 using Coterie.Model.Keys;
 using Coterie.Model.Messages;
 using Coterie.Model.Rows;

@@ -1,5 +1,4 @@
 using System.Threading.Tasks.Sources;
-using Coterie.Model;
 
 namespace Coterie.Storage.Rocks;
 

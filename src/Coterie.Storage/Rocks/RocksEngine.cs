@@ -1,6 +1,5 @@
 using System.Buffers;
 using System.Runtime.InteropServices;
-using Coterie.Model;
 using Coterie.Model.Formats;
 using Microsoft.Extensions.Logging;
 using static Coterie.Storage.Rocks.RocksNative;

@@ -1,6 +1,5 @@
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
-using Coterie.Model;
 using Coterie.Model.Pooling;
 using Microsoft.Extensions.Logging;
 

@@ -1,4 +1,3 @@
-using Coterie.Model;
 using Coterie.Model.Threading;
 using Coterie.Storage.Files;
 

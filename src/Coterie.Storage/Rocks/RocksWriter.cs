@@ -1,4 +1,3 @@
-using Coterie.Model;
 using static Coterie.Storage.Rocks.RocksNative;
 
 namespace Coterie.Storage.Rocks;

@@ -1,5 +1,3 @@
-using Coterie.Model;
-
 namespace Coterie.Storage.Writer;
 
 /// <summary>Asks the writer to sync at each interval, for <see cref="SyncMode.Periodic"/>. It is free if nothing is unsynced.</summary>

@@ -1,6 +1,5 @@
 using System.Runtime.CompilerServices;
 using System.Threading.Channels;
-using Coterie.Model;
 using Coterie.Model.Threading;
 using Coterie.Storage.Merkle;
 using Microsoft.Extensions.Logging;

@@ -1,5 +1,3 @@
-using Coterie.Model;
-
 namespace Coterie.Storage.Writer;
 
 public sealed record StorageWriterOptions

@@ -1,6 +1,5 @@
 using System.Buffers;
 using Coterie.Cluster.Consensus.Paxos;
-using Coterie.Model;
 using Coterie.Model.Keys;
 using Coterie.Model.Metadata;
 using Coterie.Model.Reads;

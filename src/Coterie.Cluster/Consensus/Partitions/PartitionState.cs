@@ -1,7 +1,6 @@
 using System.Buffers;
 using System.Collections.Immutable;
 using Coterie.Cluster.Consensus.Paxos;
-using Coterie.Model;
 using Coterie.Model.Formats;
 using Coterie.Model.Metadata;
 using Coterie.Model.Reads;

@@ -1,5 +1,4 @@
 using System.Buffers;
-using Coterie.Model;
 using Coterie.Model.Keys;
 using Coterie.Model.Metadata;
 using Coterie.Model.Mutations;

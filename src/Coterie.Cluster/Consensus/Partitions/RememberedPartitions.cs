@@ -1,5 +1,4 @@
 using Coterie.Cluster.Transport;
-using Coterie.Model.Ids;
 
 namespace Coterie.Cluster.Consensus.Partitions;
 

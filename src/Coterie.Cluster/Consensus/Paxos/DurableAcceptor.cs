@@ -1,5 +1,4 @@
 using Coterie.Cluster.Metadata;
-using Coterie.Model.Ids;
 using Coterie.Model.Wire;
 
 namespace Coterie.Cluster.Consensus.Paxos;

@@ -1,6 +1,3 @@
-using Coterie.Model;
-using Coterie.Model.Ids;
-
 namespace Coterie.Cluster.Consensus.Paxos;
 
 /// <summary>

@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using Coterie.Cluster.Ring;
-using Coterie.Model.Ids;
 
 namespace Coterie.Coordinator.Reads.Ranking;
 

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using Coterie.Model.Ids;
 using Coterie.Model.Schema;
 
 namespace Coterie.Coordinator.Reads.Ranking;

@@ -1,7 +1,5 @@
 using System.Buffers;
 using Coterie.Coordinator.Reads.Reconciliation;
-using Coterie.Model;
-using Coterie.Model.Ids;
 using Coterie.Model.Mutations;
 using Coterie.Model.Reads;
 using Coterie.Model.Rows;

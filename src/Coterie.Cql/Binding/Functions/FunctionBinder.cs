@@ -1,7 +1,6 @@
 using Coterie.Cql.Plans;
 using Coterie.Cql.Plans.Functions;
 using Coterie.Cql.Syntax;
-using Coterie.Model.Ids;
 using Coterie.Model.Schema;
 using Coterie.Model.Types;
 

@@ -2,7 +2,6 @@ using System.Text;
 using Coterie.Cql.Json;
 using Coterie.Cql.Plans;
 using Coterie.Cql.Syntax;
-using Coterie.Model;
 using Coterie.Model.Items;
 using Coterie.Model.Types;
 

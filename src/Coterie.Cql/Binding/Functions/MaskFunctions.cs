@@ -4,7 +4,6 @@ using System.Security.Cryptography;
 using System.Text;
 using Coterie.Cql.Plans;
 using Coterie.Cql.Plans.Functions;
-using Coterie.Model;
 using Coterie.Model.Types;
 
 namespace Coterie.Cql.Binding.Functions;

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using Coterie.Model;
 using Coterie.Model.Types;
 
 namespace Coterie.Cql.Plans.Functions;

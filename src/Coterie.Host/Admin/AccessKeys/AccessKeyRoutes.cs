@@ -4,7 +4,6 @@ using System.Text.Json.Serialization.Metadata;
 using Coterie.Cluster.Metadata;
 using Coterie.Host.Access;
 using Coterie.Host.Admin.Access;
-using Coterie.Model;
 using Coterie.Model.Metadata;
 using Coterie.Model.Metadata.Access;
 using Coterie.Node;

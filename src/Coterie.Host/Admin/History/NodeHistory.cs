@@ -1,5 +1,4 @@
 using System.Text.Json;
-using Coterie.Model;
 using Coterie.Model.Threading;
 using Coterie.Model.Time;
 using Coterie.Server;

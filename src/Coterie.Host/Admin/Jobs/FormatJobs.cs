@@ -1,5 +1,4 @@
 using System.Text.Json;
-using Coterie.Model.Ids;
 using Coterie.Node;
 using Coterie.Storage;
 

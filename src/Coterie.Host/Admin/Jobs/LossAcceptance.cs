@@ -1,6 +1,5 @@
 using System.Text.Json;
 using Coterie.Cluster.Membership;
-using Coterie.Model.Ids;
 using Coterie.Model.Metadata;
 using Coterie.Node;
 

@@ -1,6 +1,5 @@
 using System.Text.Json;
 using Coterie.Cluster.Metadata;
-using Coterie.Model.Ids;
 using Coterie.Model.Metadata;
 using Coterie.Model.Metadata.Ring;
 using Coterie.Node;

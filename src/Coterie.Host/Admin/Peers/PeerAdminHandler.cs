@@ -1,7 +1,6 @@
 using System.Buffers;
 using Coterie.Cluster.Transport;
 using Coterie.Host.Backups;
-using Coterie.Model;
 using Coterie.Model.Messages;
 using Microsoft.AspNetCore.Http;
 

@@ -1,7 +1,6 @@
 using Coterie.Cluster.Membership;
 using Coterie.Cluster.Ring;
 using Coterie.Coordinator.Hints;
-using Coterie.Model.Ids;
 using Coterie.Model.Metadata;
 using Coterie.Repair;
 using Coterie.Replica.RaftGroups;

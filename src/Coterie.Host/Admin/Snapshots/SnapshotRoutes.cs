@@ -1,5 +1,4 @@
 using System.Text.Json;
-using Coterie.Model;
 using Coterie.Storage;
 using Coterie.Storage.Rocks;
 

@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Text.Json;
-using Coterie.Model;
 using Coterie.Model.Messages;
 using Coterie.Model.Schema;
 using Coterie.Node;

@@ -1,5 +1,4 @@
 using System.Globalization;
-using Coterie.Model.Ids;
 
 namespace Coterie.Model.Metadata.Drops;
 

@@ -1,4 +1,3 @@
-using Coterie.Model.Ids;
 using Coterie.Model.Schema;
 using static Coterie.Model.Metadata.ChangeOutcome;
 

@@ -1,6 +1,5 @@
 using System.Buffers;
 using System.Collections.Immutable;
-using Coterie.Model.Ids;
 using Coterie.Model.Wire;
 
 namespace Coterie.Model.Metadata.Ring;

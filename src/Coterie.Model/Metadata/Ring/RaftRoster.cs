@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using System.Numerics;
-using Coterie.Model.Ids;
 
 namespace Coterie.Model.Metadata.Ring;
 

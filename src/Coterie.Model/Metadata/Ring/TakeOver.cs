@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using System.Net;
 using Coterie.Model.Consistency;
-using Coterie.Model.Ids;
 
 namespace Coterie.Model.Metadata.Ring;
 

@@ -2,7 +2,6 @@ using System.Buffers.Binary;
 using System.Collections.Immutable;
 using System.IO.Hashing;
 using System.Text;
-using Coterie.Model.Ids;
 
 namespace Coterie.Model.Metadata.Ring;
 

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using Coterie.Model.Ids;
 
 namespace Coterie.Model.Metadata.Ring;
 

@@ -1,8 +1,6 @@
 using System.Buffers.Binary;
 using Coterie.Cluster.Ring;
 using Coterie.Cluster.Transport;
-using Coterie.Model;
-using Coterie.Model.Ids;
 
 namespace Coterie.Replica.RaftGroups.Restore;
 

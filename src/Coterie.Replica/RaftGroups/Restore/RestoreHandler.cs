@@ -1,8 +1,6 @@
 using System.Buffers;
 using System.Buffers.Binary;
 using Coterie.Cluster.Transport;
-using Coterie.Model;
-using Coterie.Model.Ids;
 using Coterie.Model.Messages;
 using Coterie.Model.Wire;
 using Coterie.Storage;

@@ -1,4 +1,3 @@
-using Coterie.Model.Ids;
 using Coterie.Raft;
 
 namespace Coterie.Replica.RaftGroups.Restore;

@@ -1,6 +1,5 @@
 using System.IO.Pipelines;
 using System.Threading.Tasks.Sources;
-using Coterie.Model;
 using Coterie.Model.Pooling;
 using Coterie.Model.Threading;
 

@@ -2,7 +2,6 @@ using System.Buffers;
 using System.IO.Pipelines;
 using System.Net;
 using Coterie.Cluster.Transport;
-using Coterie.Model;
 using Coterie.Protocol;
 using Coterie.Server.Cql.Messages;
 

@@ -1,6 +1,5 @@
 using System.Buffers;
 using System.Buffers.Binary;
-using Coterie.Model;
 using Coterie.Protocol;
 
 namespace Coterie.Server.Cql.Connections;

@@ -1,6 +1,5 @@
 using System.Net;
 using Coterie.Cluster.Transport;
-using Coterie.Model;
 using Coterie.Model.Threading;
 using Coterie.Model.Time;
 

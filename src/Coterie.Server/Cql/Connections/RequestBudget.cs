@@ -1,5 +1,3 @@
-using Coterie.Model;
-
 namespace Coterie.Server.Cql.Connections;
 
 /// <summary>A node's memory budget for requests that are in flight or partly received. Requests over it are rejected.</summary>

@@ -1,4 +1,3 @@
-using Coterie.Model;
 using Coterie.Model.Threading;
 
 namespace Coterie.Server.Cql.Connections;

@@ -2,7 +2,6 @@ using System.Buffers;
 using System.Buffers.Binary;
 using System.IO.Pipelines;
 using System.Runtime.CompilerServices;
-using Coterie.Model;
 using Coterie.Model.Pooling;
 using Coterie.Protocol;
 using Coterie.Server.Cql.Messages;

@@ -2,7 +2,6 @@ using System.Net;
 using Coterie.Cluster.Membership;
 using Coterie.Cluster.Metadata;
 using Coterie.Cluster.Transport;
-using Coterie.Model.Ids;
 using Coterie.Model.Metadata;
 using Coterie.Model.Threading;
 using Coterie.Protocol;

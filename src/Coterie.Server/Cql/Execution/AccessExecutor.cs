@@ -1,5 +1,4 @@
 using Coterie.Cql.Plans;
-using Coterie.Model;
 using Coterie.Model.Metadata;
 using Coterie.Model.Metadata.Access;
 using Coterie.Protocol;

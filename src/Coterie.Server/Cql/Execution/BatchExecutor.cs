@@ -1,7 +1,6 @@
 using Coterie.Coordinator;
 using Coterie.Cql.Binding;
 using Coterie.Cql.Plans;
-using Coterie.Model;
 using Coterie.Model.Time;
 using Coterie.Protocol;
 using Coterie.Server.Cql.Connections;

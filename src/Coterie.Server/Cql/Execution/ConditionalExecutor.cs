@@ -1,7 +1,6 @@
 using Coterie.Coordinator.Reads;
 using Coterie.Coordinator.Writes;
 using Coterie.Cql.Plans;
-using Coterie.Model;
 using Coterie.Model.Consistency;
 using Coterie.Model.Reads;
 using Coterie.Model.Schema;

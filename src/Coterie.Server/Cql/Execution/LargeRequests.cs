@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using Coterie.Model;
 using Coterie.Model.Threading;
 using Coterie.Server.Cql.Connections;
 using Coterie.Server.Cql.Prepared;

@@ -1,7 +1,6 @@
 using System.Runtime.CompilerServices;
 using Coterie.Coordinator.Reads;
 using Coterie.Cql.Plans;
-using Coterie.Model;
 using Coterie.Model.Reads;
 using Coterie.Model.Schema;
 using Coterie.Model.Time;

@@ -1,9 +1,7 @@
 using System.Buffers.Binary;
 using System.Security.Cryptography;
 using Coterie.Cql.Plans;
-using Coterie.Model;
 using Coterie.Model.Formats;
-using Coterie.Model.Ids;
 using Coterie.Model.Reads;
 using Coterie.Protocol;
 using Coterie.Server.Cql.Prepared;

@@ -1,7 +1,6 @@
 using System.Runtime.CompilerServices;
 using Coterie.Cql;
 using Coterie.Cql.Plans;
-using Coterie.Model;
 using Coterie.Protocol;
 using Coterie.Server.Access;
 using Coterie.Server.Cql.Connections;

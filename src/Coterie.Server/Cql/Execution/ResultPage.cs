@@ -1,7 +1,6 @@
 using Coterie.Coordinator;
 using Coterie.Coordinator.Reads;
 using Coterie.Cql.Plans;
-using Coterie.Model;
 using Coterie.Model.Reads;
 using Coterie.Protocol;
 

@@ -2,7 +2,6 @@ using System.Runtime.CompilerServices;
 using Coterie.Coordinator;
 using Coterie.Coordinator.Reads;
 using Coterie.Cql.Plans;
-using Coterie.Model;
 using Coterie.Model.Consistency;
 using Coterie.Model.Pooling;
 using Coterie.Model.Reads;

@@ -2,7 +2,6 @@ using System.Globalization;
 using Coterie.Cluster.Metadata;
 using Coterie.Coordinator;
 using Coterie.Cql;
-using Coterie.Model;
 using Coterie.Model.Consistency;
 using Coterie.Model.Metadata;
 using Coterie.Model.Time;

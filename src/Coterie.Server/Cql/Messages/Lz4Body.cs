@@ -1,5 +1,4 @@
 using System.Buffers.Binary;
-using Coterie.Model;
 using Coterie.Model.Pooling;
 using Coterie.Protocol;
 using K4os.Compression.LZ4;

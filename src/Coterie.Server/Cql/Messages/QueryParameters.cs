@@ -1,5 +1,4 @@
 using Coterie.Cql.Plans;
-using Coterie.Model;
 using Coterie.Model.Consistency;
 using Coterie.Protocol;
 

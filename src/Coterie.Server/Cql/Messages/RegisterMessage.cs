@@ -1,4 +1,3 @@
-using Coterie.Model;
 using Coterie.Protocol;
 
 namespace Coterie.Server.Cql.Messages;

@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using System.Net;
-using Coterie.Model;
 using Coterie.Model.Formats;
 
 namespace Coterie.Server.Cql.Prepared;

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using Coterie.Model;
 using Coterie.Model.Threading;
 
 namespace Coterie.Server.Cql.Prepared;

@@ -2,8 +2,6 @@ using System.Buffers;
 using Coterie.Cluster.Metadata;
 using Coterie.Cql;
 using Coterie.Cql.Plans;
-using Coterie.Model;
-using Coterie.Model.Ids;
 using Coterie.Model.Metadata;
 using Coterie.Model.Schema;
 using Coterie.Server.Cql.Connections;

@@ -1,7 +1,6 @@
 using System.Buffers.Binary;
 using Coterie.Cluster.Membership;
 using Coterie.Cluster.Metadata;
-using Coterie.Model.Ids;
 using Coterie.Model.Metadata;
 
 namespace Coterie.Server.Cql.SystemTables;

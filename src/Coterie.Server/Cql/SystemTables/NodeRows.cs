@@ -1,5 +1,4 @@
 using System.Net;
-using Coterie.Model;
 using Coterie.Model.Keys;
 using Coterie.Model.Metadata;
 

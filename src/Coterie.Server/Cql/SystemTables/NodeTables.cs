@@ -1,5 +1,3 @@
-using Coterie.Model.Ids;
-
 namespace Coterie.Server.Cql.SystemTables;
 
 /// <summary>Access to the sizes and build state of this node's tables and indexes.</summary>

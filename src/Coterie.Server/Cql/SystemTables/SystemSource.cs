@@ -1,5 +1,4 @@
 using System.Globalization;
-using Coterie.Model.Ids;
 using Coterie.Model.Metadata;
 using Coterie.Protocol;
 using Coterie.Server.Cql.Connections;

@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using System.Security.Cryptography;
 using System.Text;
-using Coterie.Model.Ids;
 using Coterie.Model.Schema;
 using Coterie.Model.Types;
 

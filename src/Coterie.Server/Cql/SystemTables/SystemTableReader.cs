@@ -1,7 +1,6 @@
 using Coterie.Coordinator;
 using Coterie.Coordinator.Reads;
 using Coterie.Cql;
-using Coterie.Model.Ids;
 using Coterie.Model.Keys;
 using Coterie.Model.Metadata;
 using Coterie.Model.Reads;

@@ -1,6 +1,5 @@
 using System.Net;
 using Coterie.Coordinator;
-using Coterie.Model.Ids;
 using Coterie.Model.Metadata;
 
 namespace Coterie.Server.Cql.Tracing;

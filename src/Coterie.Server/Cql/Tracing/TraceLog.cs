@@ -1,8 +1,6 @@
 using System.Buffers.Binary;
 using System.Diagnostics;
 using Coterie.Cql.Plans;
-using Coterie.Model;
-using Coterie.Model.Ids;
 using Coterie.Model.Threading;
 using Coterie.Server.Cql.Connections;
 

@@ -1,6 +1,5 @@
 using System.Globalization;
 using Coterie.Cql.Plans;
-using Coterie.Model;
 using Coterie.Model.Consistency;
 using Coterie.Model.Types;
 using Coterie.Server.Access;

@@ -3,8 +3,6 @@ using Coterie.Cluster.Metadata;
 using Coterie.Cluster.Transport;
 using Coterie.Coordinator;
 using Coterie.Coordinator.Reads;
-using Coterie.Model;
-using Coterie.Model.Ids;
 using Coterie.Model.Reads;
 using Coterie.Model.Schema;
 using Coterie.Model.Wire;

@@ -1,7 +1,6 @@
 using System.Threading.Channels;
 using Coterie.Dynamo;
 using Coterie.Dynamo.Tables;
-using Coterie.Model;
 using Coterie.Model.Time;
 
 namespace Coterie.Server.Dynamo.Items;

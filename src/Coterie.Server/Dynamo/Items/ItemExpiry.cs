@@ -1,6 +1,5 @@
 using System.Buffers.Binary;
 using Coterie.Dynamo.Tables;
-using Coterie.Model.Ids;
 using Coterie.Model.Items;
 using Coterie.Model.Reads;
 using Coterie.Model.Schema;

@@ -1,7 +1,6 @@
 using Coterie.Dynamo;
 using Coterie.Dynamo.Plans;
 using Coterie.Dynamo.Tables;
-using Coterie.Model.Ids;
 using Coterie.Model.Items;
 using Coterie.Model.Metadata;
 using Coterie.Model.Metadata.Access;

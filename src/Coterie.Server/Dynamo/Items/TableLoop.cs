@@ -3,8 +3,6 @@ using Coterie.Cluster.Membership;
 using Coterie.Cluster.Metadata;
 using Coterie.Dynamo;
 using Coterie.Dynamo.Tables;
-using Coterie.Model;
-using Coterie.Model.Ids;
 using Coterie.Model.Metadata;
 using Coterie.Model.Time;
 

@@ -1,5 +1,4 @@
 using Coterie.Coordinator.Writes;
-using Coterie.Model.Ids;
 using Coterie.Model.Mutations;
 using Coterie.Model.Schema;
 using Coterie.Model.Time;
