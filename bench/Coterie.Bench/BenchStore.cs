@@ -9,6 +9,7 @@ using Coterie.Processes.Fixtures;
 using Coterie.Replica;
 using Coterie.Replica.Deletes;
 using Coterie.Replica.Merkle;
+using Coterie.Replica.Trees;
 using Coterie.Storage.Merkle;
 using Coterie.Storage.Rocks;
 using Coterie.Storage.Writer;
@@ -62,14 +63,14 @@ internal sealed class BenchStore : IAsyncDisposable
     /// <summary>Completes when the table is split into Merkle tree leaves and all are hashed, as on a long-running node.</summary>
     public async Task CutAsync()
     {
-        await using var keeper = StartKeeper(new MerkleOptions { RowsPerSecond = 100_000_000, Interval = TimeSpan.FromMilliseconds(100) }, new MerkleCounters());
+        await using var keeper = StartKeeper(new TreeOptions { RowsPerSecond = 100_000_000, Interval = TimeSpan.FromMilliseconds(100) }, new MerkleCounters());
         while (Leaves.Survey.Describe(1) is not { Dirty: 0, Leaves: > 1 })
         {
             await Task.Delay(50);
         }
     }
 
-    public MerkleTreeBuilder StartKeeper(MerkleOptions options, MerkleCounters counters)
+    public MerkleTreeBuilder StartKeeper(TreeOptions options, MerkleCounters counters)
     {
         var keeper = new MerkleTreeBuilder(
             Engine, Writer, Leaves, new LiveTables(_table), NewHorizons(), TimeProvider.System, options, counters, NullLogger<MerkleTreeBuilder>.Instance);

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Globalization;
 using Coterie.Replica.Merkle;
+using Coterie.Replica.Trees;
 
 namespace Coterie.Bench;
 
@@ -18,7 +19,7 @@ internal static class TreeUpkeepCase
         var alone = await WriteAsync(store, 2);
         var counters = new MerkleCounters();
         double kept;
-        await using (store.StartKeeper(new MerkleOptions(), counters))
+        await using (store.StartKeeper(new TreeOptions(), counters))
         {
             await WriteAsync(store, 3);
             var before = counters.RowsRead.Value;

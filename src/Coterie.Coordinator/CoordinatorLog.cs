@@ -34,5 +34,5 @@ internal static partial class CoordinatorLog
     public static partial void BatchReplayed(ILogger logger, Guid batch, int mutations);
 
     [LoggerMessage(3018, LogLevel.Error, "Consensus maintenance for conditional writes failed; trying again")]
-    public static partial void AgreementsFailed(ILogger logger, Exception exception);
+    public static partial void PaxosFailed(ILogger logger, Exception exception);
 }

@@ -25,7 +25,7 @@ public sealed record RequestRouter : IReadCoordinator, IWriteCoordinator, ICondi
         _writeIf = write => (write.Keyspace.IsLeaderBased ? leaderBased : leaderless).ConditionalWrites.WriteAsync(write);
     }
 
-    /// <summary>Whether to retry after a TRUNCATE. False for transaction steps, whose record names tables by storage id.</summary>
+    /// <summary>Whether to retry after a TRUNCATE. False for items, transactions and restores, whose state refers to one storage id.</summary>
     public bool RetriesAfterTruncate { get; init; } = true;
 
     public Coordinators All => new(this, this, this);

@@ -100,7 +100,7 @@ public sealed class CoterieNode : IAsyncDisposable
     public PendingProposals? PendingProposals => _replica?.PendingProposals;
 
     /// <summary>The write coordinator of all keyspaces, for internal writes. Null until the node is a member.</summary>
-    public IWriteCoordinator? Writes => _coordinator?.Router;
+    public IWriteCoordinator? Writes => _coordinator is null ? null : _coordinator.Router with { RetriesAfterTruncate = false };
 
     /// <summary>The anti-entropy repair service. Null until the node is a member.</summary>
     public RepairService? Repair => _replica?.AntiEntropy.Repair;

@@ -15,6 +15,7 @@ using Coterie.Replica.Indexes;
 using Coterie.Replica.Merkle;
 using Coterie.Replica.Outliers;
 using Coterie.Replica.RaftGroups;
+using Coterie.Replica.Trees;
 using Coterie.Server;
 using Coterie.Server.Cql.Connections;
 using Coterie.Storage.Merkle;
@@ -100,7 +101,7 @@ public sealed record NodeOptions
 
     public MerkleLeavesOptions Leaves { get; init; } = new();
 
-    public MerkleOptions Trees { get; init; } = new();
+    public TreeOptions Trees { get; init; } = new();
 
     public IndexOptions Indexes { get; init; } = new();
 

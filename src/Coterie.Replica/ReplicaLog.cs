@@ -62,5 +62,5 @@ internal static partial class ReplicaLog
     public static partial void HintsUnreadable(ILogger logger, Exception exception);
 
     [LoggerMessage(2021, LogLevel.Error, "A consensus request for a conditional write could not be answered")]
-    public static partial void AgreementFailed(ILogger logger, Exception exception);
+    public static partial void PaxosFailed(ILogger logger, Exception exception);
 }

@@ -6,6 +6,7 @@ using Coterie.Model.Rows;
 using Coterie.Replica;
 using Coterie.Replica.Deletes;
 using Coterie.Replica.Merkle;
+using Coterie.Replica.Trees;
 using Coterie.Storage;
 using Coterie.Storage.Memory;
 using Coterie.Storage.Merkle;
@@ -86,7 +87,7 @@ internal sealed class TestReplica : IAsyncDisposable
     public async Task ReadLeavesAsync()
     {
         await using var keeper = new MerkleTreeBuilder(
-            Engine, _writer, Leaves, _tables, _horizons, _time, new MerkleOptions(), Counters, NullLogger<MerkleTreeBuilder>.Instance);
+            Engine, _writer, Leaves, _tables, _horizons, _time, new TreeOptions(), Counters, NullLogger<MerkleTreeBuilder>.Instance);
         keeper.Start(_time, static error => Assert.Fail(error.ToString()));
         for (var turn = 0; Leaves.Survey.Tables().Any(table => Leaves.Survey.Describe(table).Dirty > 0); turn++)
         {

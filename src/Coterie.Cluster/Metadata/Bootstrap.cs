@@ -4,6 +4,7 @@ using Coterie.Cluster.Membership;
 using Coterie.Cluster.Ring;
 using Coterie.Cluster.Transport;
 using Coterie.Model.Metadata;
+using Coterie.Model.Time;
 using Coterie.Model.Wire;
 using Microsoft.Extensions.Logging;
 
@@ -36,9 +37,9 @@ public sealed class Bootstrap(
     private static readonly TimeSpan ProposalStagger = TimeSpan.FromMilliseconds(300);
 
     private readonly MetadataService _metadata = metadata;
+    private readonly OncePerPeriod<bool> _formerReports = new(FormerReportPause, kindsMax: 1, io.Time);
     private string _lastMissing = "";
     private int _round;
-    private long? _formerReported;
 
     /// <summary>The latest reason why this node has not joined yet; null if there is none so far.</summary>
     public string? Obstacle { get; private set; }
@@ -237,9 +238,8 @@ public sealed class Bootstrap(
 
     private void ReportFormer(List<IPEndPoint> former)
     {
-        if (_formerReported is null || io.Time.GetElapsedTime(_formerReported.Value) >= FormerReportPause)
+        if (_formerReports.IsFirst(true))
         {
-            _formerReported = io.Time.GetTimestamp();
             logger.FormsNoCluster(string.Join(", ", former));
         }
     }

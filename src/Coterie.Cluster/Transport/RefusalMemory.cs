@@ -4,10 +4,10 @@ using Microsoft.Extensions.Logging;
 
 namespace Coterie.Cluster.Transport;
 
-/// <summary>Logs refused peer connections, once a day for each address and reason, so that retries do not fill the log.</summary>
+/// <summary>Logs refused peer connections, once an hour for each address and reason, so that retries do not fill the log.</summary>
 internal sealed class RefusalMemory(ILogger logger, TimeProvider time)
 {
-    private readonly OncePerPeriod<(IPAddress, HandshakeRefusal)> _logged = new(TimeSpan.FromDays(1), kindsMax: 1_024, time);
+    private readonly OncePerPeriod<(IPAddress, HandshakeRefusal)> _logged = new(TimeSpan.FromHours(1), kindsMax: 1_024, time);
 
     public void Refused(IPEndPoint from, HandshakeRefusal refusal, in Handshake ours, in Handshake theirs)
     {

@@ -57,7 +57,7 @@ public sealed class PaxosHandover(
         }
         catch (MalformedDataException exception)
         {
-            CoordinatorLog.AgreementsFailed(logger, exception);
+            CoordinatorLog.PaxosFailed(logger, exception);
             return false;
         }
     }

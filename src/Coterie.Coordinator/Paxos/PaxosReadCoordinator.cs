@@ -75,7 +75,7 @@ internal sealed class PaxosReadCoordinator(
                 case PromiseOutcome.Behind:
                     await proposer.CommitAsync(voters, tally.Newest!, left);
                     break;
-                case PromiseOutcome.InDoubt when ballot != Ballot.None:
+                case PromiseOutcome.HasPending when ballot != Ballot.None:
                     await proposer.FinishAsync(voters, ballot, tally.Pending!, left);
                     break;
                 default:

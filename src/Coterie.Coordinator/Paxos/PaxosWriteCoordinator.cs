@@ -136,14 +136,14 @@ public sealed class PaxosWriteCoordinator : IConditionalWriteCoordinator
                     case PromiseOutcome.Behind:
                         await proposer.CommitAsync(_voters, tally.Newest!, Left);
                         break;
-                    case PromiseOutcome.InDoubt when _tried.Exists(one => one.Proposal.Id == tally.Pending!.Id):
+                    case PromiseOutcome.HasPending when _tried.Exists(one => one.Proposal.Id == tally.Pending!.Id):
                         if (await proposer.AcceptAsync(_voters, ballot, null, tally.Pending!, Left))
                         {
                             return await CommitEarlierAsync(tally.Pending!);
                         }
 
                         break;
-                    case PromiseOutcome.InDoubt:
+                    case PromiseOutcome.HasPending:
                         _place.NoteContention();
                         await proposer.FinishAsync(_voters, ballot, tally.Pending!, Left);
                         break;

@@ -27,7 +27,11 @@ internal sealed class LeaderWriteCoordinator(
             }
         }
 
-        counters.WriteEnded(answer.Result);
+        if (answer.Result != RequestResult.Moved)
+        {
+            counters.WriteEnded(answer.Result);
+        }
+
         return new WriteOutcome(members.OutcomeOf(answer.Result), request.WantReport ? BuildReport(members, answer, cluster.Time.GetElapsedTime(began)) : null);
     }
 

@@ -13,7 +13,7 @@ namespace Coterie.Cql.Plans;
 /// Owned by one connection and used by one request at a time, so it stops allocating after the first requests. It also lends plans the
 /// buffers in which they build keys, rows and elements.
 /// </remarks>
-/// <param name="charge">Charges memory before the buffers grow large, and may throw. Null if memory is not tracked.</param>
+/// <param name="charge">Charges memory before the buffers grow large, and may throw.</param>
 public sealed class MutationSet(Action<long> charge)
 {
     /// <summary>The bytes that the memory charge for the request frame already covers. IN can expand a request far beyond this.</summary>

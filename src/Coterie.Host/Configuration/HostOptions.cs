@@ -10,6 +10,7 @@ using Coterie.Host.Telemetry;
 using Coterie.Repair;
 using Coterie.Replica.Merkle;
 using Coterie.Replica.Outliers;
+using Coterie.Replica.Trees;
 using Coterie.Storage.Writer;
 using Microsoft.Extensions.Logging;
 
@@ -131,7 +132,7 @@ public sealed record HostOptions
 
     public RepairOptions Repair { get; init; } = new();
 
-    public MerkleOptions Trees { get; init; } = new();
+    public TreeOptions Trees { get; init; } = new();
 
     /// <summary>The thresholds for reporting outlier partitions.</summary>
     public OutlierOptions Outliers { get; init; } = new();

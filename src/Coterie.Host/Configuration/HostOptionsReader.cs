@@ -11,6 +11,7 @@ using Coterie.Host.Network.Tls;
 using Coterie.Repair;
 using Coterie.Replica.Merkle;
 using Coterie.Replica.Outliers;
+using Coterie.Replica.Trees;
 using Coterie.Storage.Writer;
 using Microsoft.Extensions.Logging;
 
@@ -108,10 +109,10 @@ public static class HostOptionsReader
         var hints = Hints(settings);
         var drops = new DropOptions { KeepFor = settings.Length("KeepDropped", new DropOptions().KeepFor, TimeSpan.Zero, TimeSpan.FromDays(30)) };
         var repair = Repair(settings);
-        var trees = new MerkleOptions
+        var trees = new TreeOptions
         {
-            RowsPerSecond = settings.Number("Trees:RowsPerSecond", new MerkleOptions().RowsPerSecond, RowsPerSecondMin, RowsPerSecondMax),
-            CleanRowsPerSecond = settings.Number("Trees:CleanRowsPerSecond", new MerkleOptions().CleanRowsPerSecond, 0, RowsPerSecondMax),
+            RowsPerSecond = settings.Number("Trees:RowsPerSecond", new TreeOptions().RowsPerSecond, RowsPerSecondMin, RowsPerSecondMax),
+            CleanRowsPerSecond = settings.Number("Trees:CleanRowsPerSecond", new TreeOptions().CleanRowsPerSecond, 0, RowsPerSecondMax),
         };
         var outliers = new OutlierOptions
         {

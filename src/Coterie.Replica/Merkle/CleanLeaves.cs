@@ -1,3 +1,4 @@
+using Coterie.Replica.Trees;
 using Coterie.Storage.Merkle;
 
 namespace Coterie.Replica.Merkle;
@@ -6,7 +7,7 @@ namespace Coterie.Replica.Merkle;
 /// Picks the next clean Merkle tree leaves to verify, cycling slowly through all of them. Nothing else rereads an unmodified leaf, so a
 /// wrong hash, or damage that block checksums miss, would otherwise stay forever.
 /// </summary>
-internal sealed class CleanLeaves(LeafSurvey survey, MerkleOptions options, TimeProvider time)
+internal sealed class CleanLeaves(LeafSurvey survey, TreeOptions options, TimeProvider time)
 {
     private byte[]? _next;
     private long _passBegan;

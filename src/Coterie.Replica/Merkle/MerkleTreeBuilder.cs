@@ -1,5 +1,6 @@
 using Coterie.Model.Time;
 using Coterie.Replica.Deletes;
+using Coterie.Replica.Trees;
 using Coterie.Storage;
 using Coterie.Storage.Merkle;
 using Coterie.Storage.Writer;
@@ -18,7 +19,7 @@ public sealed class MerkleTreeBuilder(
     LiveTables tables,
     Horizons horizons,
     TimeProvider time,
-    MerkleOptions options,
+    TreeOptions options,
     MerkleCounters counters,
     ILogger<MerkleTreeBuilder> logger) : BackgroundLoop
 {

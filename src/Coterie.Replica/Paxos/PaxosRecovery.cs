@@ -41,7 +41,7 @@ public sealed class PaxosRecovery(PaxosHandler handler, PaxosParts parts, Func<I
         catch (Exception exception) when (exception is not OperationCanceledException)
         {
             // Local or received data may be corrupt. It may have been repaired by the next attempt.
-            ReplicaLog.AgreementFailed(parts.Logger, exception);
+            ReplicaLog.PaxosFailed(parts.Logger, exception);
         }
     }
 

@@ -36,7 +36,7 @@ public sealed class PaxosRecoveryHandler(PaxosHandler handler, PaxosParts parts)
             catch (Exception exception)
             {
                 // No exception may escape into the I/O pool.
-                ReplicaLog.AgreementFailed(parts.Logger, exception);
+                ReplicaLog.PaxosFailed(parts.Logger, exception);
                 End(ReplyStatus.Failed, []);
             }
         }

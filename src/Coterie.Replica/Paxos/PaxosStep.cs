@@ -91,7 +91,7 @@ internal abstract class PaxosStep(PaxosHandler owner, byte[] key, ReplyTo reply)
 
     public void Fail(Exception exception)
     {
-        ReplicaLog.AgreementFailed(owner.Parts.Logger, exception);
+        ReplicaLog.PaxosFailed(owner.Parts.Logger, exception);
         End(ReplyStatus.Failed, []);
     }
 

@@ -24,7 +24,7 @@ public sealed class FastBallotTests
         Accept(states, BallotOf(10, 1), early, Enumerable.Range(0, replicas));
 
         var (outcome, found) = Prepare(states, BallotOf(30, 3), majority);
-        Assert.Equal(PromiseOutcome.InDoubt, outcome);
+        Assert.Equal(PromiseOutcome.HasPending, outcome);
         Assert.Equal(early.Id, found!.Id);
     }
 

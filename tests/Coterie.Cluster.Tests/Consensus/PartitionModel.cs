@@ -215,7 +215,7 @@ internal sealed class PartitionModel(int replicas, params long[] attempts)
             return AsksForFates ? FalseFate(new string(state), tally, after) : null;
         }
 
-        if (outcome == PromiseOutcome.InDoubt)
+        if (outcome == PromiseOutcome.HasPending)
         {
             (state[at], state[at + 1]) = (Accepting, _proposals.NumberOf(tally.Pending!));
         }
@@ -350,7 +350,7 @@ internal sealed class PartitionModel(int replicas, params long[] attempts)
             var accepted = 0;
             foreach (var slot in alive)
             {
-                (now[slot], var isGranted) = outcome == PromiseOutcome.InDoubt ? now[slot].Accept(ballot, proposal) : (now[slot], true);
+                (now[slot], var isGranted) = outcome == PromiseOutcome.HasPending ? now[slot].Accept(ballot, proposal) : (now[slot], true);
                 accepted += isGranted ? 1 : 0;
             }
 

@@ -15,6 +15,7 @@ using Coterie.Model.Types;
 using Coterie.Model.Wire;
 using Coterie.Replica.Deletes;
 using Coterie.Replica.Merkle;
+using Coterie.Replica.Trees;
 using Coterie.Storage;
 using Coterie.Storage.Memory;
 using Coterie.Storage.Merkle;
@@ -206,7 +207,7 @@ internal sealed class TreeFixture : IMetadataView, IAsyncDisposable
     /// <summary>Runs the tree builder on fake time until the condition holds.</summary>
     public async Task KeepUntilAsync(Func<bool> isSo)
     {
-        await using var keeper = new MerkleTreeBuilder(Engine, _writer, Leaves, _tables, _horizons, Time, new MerkleOptions(), Counters, NullLogger<MerkleTreeBuilder>.Instance);
+        await using var keeper = new MerkleTreeBuilder(Engine, _writer, Leaves, _tables, _horizons, Time, new TreeOptions(), Counters, NullLogger<MerkleTreeBuilder>.Instance);
         keeper.Start(Time, static error => Assert.Fail(error.ToString()));
         for (var turn = 0; !isSo(); turn++)
         {

@@ -181,9 +181,9 @@ public sealed record PartitionState(AcceptorState Next, Proposal? Committed, Imm
 
         var promised = Ballot.Read(ref reader);
         var accepted = Ballot.Read(ref reader);
-        var value = reader.ReadBlock(Proposal.BytesMax, "accepted decree").ToArray();
-        var settled = reader.ReadBlock(Proposal.BytesMax, "settled decree").ToArray();
-        var earlier = new ProposalName[reader.ReadCount(EarlierMax, "names of decrees")];
+        var value = reader.ReadBlock(Proposal.BytesMax, "accepted proposal").ToArray();
+        var settled = reader.ReadBlock(Proposal.BytesMax, "committed proposal").ToArray();
+        var earlier = new ProposalName[reader.ReadCount(EarlierMax, "names of proposals")];
         for (var i = 0; i < earlier.Length; i++)
         {
             earlier[i] = new ProposalName(reader.ReadInt64(), reader.ReadGuid());

@@ -15,7 +15,7 @@ public enum PromiseOutcome : byte
     Behind,
 
     /// <summary>A pending proposal, <see cref="PromiseTally.Pending"/>, may have been decided and must be completed first.</summary>
-    InDoubt,
+    HasPending,
 
     /// <summary>No proposal is pending, so a new one may follow <see cref="PromiseTally.Newest"/>.</summary>
     Clear,
@@ -95,6 +95,6 @@ public sealed class PromiseTally(int voters, int majority)
         var states = Granted.Select(static one => one.Reply.State).ToList();
         Pending = FastBallots.Pending(states, [.. Granted.Where(one => one.Slot < Present).Select(static one => one.Reply.State)])?.Pending;
         Leftover = Pending is null ? states.Find(static state => state.HasPending)?.Pending : null;
-        return Pending is null ? PromiseOutcome.Clear : PromiseOutcome.InDoubt;
+        return Pending is null ? PromiseOutcome.Clear : PromiseOutcome.HasPending;
     }
 }

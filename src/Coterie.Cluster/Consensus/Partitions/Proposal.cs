@@ -57,6 +57,6 @@ public sealed record Proposal(long After, long Stamp, Guid Id, ReadOnlyMemory<by
         var (after, stamp, id, isLocal) = (reader.ReadInt64(), reader.ReadInt64(), reader.ReadGuid(), reader.ReadByte() != 0);
         var proposal = new Proposal(after, stamp, id, source[HeadBytes..], isLocal);
         MutationReader.Validate(proposal.Mutation.Span, entriesMin: 0);
-        return proposal.After >= 0 && proposal.Stamp > proposal.After ? proposal : throw new MalformedDataException($"a decree of {proposal.Stamp} after {proposal.After}");
+        return proposal.After >= 0 && proposal.Stamp > proposal.After ? proposal : throw new MalformedDataException($"a proposal of {proposal.Stamp} after {proposal.After}");
     }
 }

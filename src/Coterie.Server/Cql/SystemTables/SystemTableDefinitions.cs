@@ -21,12 +21,15 @@ internal static class SystemTableDefinitions
 
     private static readonly (string Keyspace, string Table, string Comment, string Columns)[] Definitions =
     [
-        (SystemKeyspaces.System, "local", "information about the local node", "*key text, bootstrapped text, broadcast_address inet, broadcast_port int, cluster_name text, cql_version text, data_center text, " +
+        (SystemKeyspaces.System, "local", "information about the local node",
+            "*key text, bootstrapped text, broadcast_address inet, broadcast_port int, cluster_name text, cql_version text, data_center text, " +
             "gossip_generation int, host_id uuid, listen_address inet, listen_port int, native_protocol_version text, partitioner text, rack text, " +
             "release_version text, rpc_address inet, rpc_port int, schema_version uuid, tokens frozen<set<text>>, truncated_at frozen<map<uuid, blob>>"),
-        (SystemKeyspaces.System, "peers", "information about known peers in the cluster", "*peer inet, data_center text, host_id uuid, preferred_ip inet, rack text, release_version text, rpc_address inet, " +
+        (SystemKeyspaces.System, "peers", "information about known peers in the cluster",
+            "*peer inet, data_center text, host_id uuid, preferred_ip inet, rack text, release_version text, rpc_address inet, " +
             "schema_version uuid, tokens frozen<set<text>>"),
-        (SystemKeyspaces.System, "peers_v2", "information about known peers in the cluster", "*peer inet, +peer_port int, data_center text, host_id uuid, native_address inet, native_port int, preferred_ip inet, " +
+        (SystemKeyspaces.System, "peers_v2", "information about known peers in the cluster",
+            "*peer inet, +peer_port int, data_center text, host_id uuid, native_address inet, native_port int, preferred_ip inet, " +
             "preferred_port int, rack text, release_version text, schema_version uuid, tokens frozen<set<text>>"),
         (SystemKeyspaces.System, "prepared_statements", "prepared statements", "*prepared_id blob, logged_keyspace text, query_string text"),
         (SystemKeyspaces.System, "size_estimates", "per-table primary range size estimates, table is deprecated in favor of table_estimates",
@@ -35,16 +38,20 @@ internal static class SystemTableDefinitions
             "*keyspace_name text, +table_name text, +range_type text, +range_start text, +range_end text, mean_partition_size bigint, partitions_count bigint"),
         (SystemKeyspaces.System, "IndexInfo", "built column indexes", "*table_name text, +index_name text, value blob"),
         (SystemKeyspaces.System, "built_views", "built views", "*keyspace_name text, +view_name text, status_replicated boolean"),
-        (SystemKeyspaces.System, "view_builds_in_progress", "views builds current progress", "*keyspace_name text, +view_name text, +start_token text, +end_token text, keys_built bigint, last_token text"),
+        (SystemKeyspaces.System, "view_builds_in_progress", "views builds current progress",
+            "*keyspace_name text, +view_name text, +start_token text, +end_token text, keys_built bigint, last_token text"),
         (SystemKeyspaces.Schema, "keyspaces", "keyspace definitions", "*keyspace_name text, consistency text, durable_writes boolean, replication frozen<map<text, text>>"),
         (SystemKeyspaces.Schema, "tables", "table definitions", "*keyspace_name text, +table_name text, flags frozen<set<text>>, " + TableParameters),
-        (SystemKeyspaces.Schema, "columns", "column definitions", "*keyspace_name text, +table_name text, +column_name text, clustering_order text, column_name_bytes blob, kind text, position int, type text"),
+        (SystemKeyspaces.Schema, "columns", "column definitions",
+            "*keyspace_name text, +table_name text, +column_name text, clustering_order text, column_name_bytes blob, kind text, position int, type text"),
         (SystemKeyspaces.Schema, "dropped_columns", "dropped column registry", "*keyspace_name text, +table_name text, +column_name text, dropped_time timestamp, kind text, type text"),
         (SystemKeyspaces.Schema, "triggers", "trigger definitions", "*keyspace_name text, +table_name text, +trigger_name text, options frozen<map<text, text>>"),
-        (SystemKeyspaces.Schema, "views", "view definitions", "*keyspace_name text, +view_name text, base_table_id uuid, base_table_name text, include_all_columns boolean, where_clause text, " + TableParameters),
+        (SystemKeyspaces.Schema, "views", "view definitions",
+            "*keyspace_name text, +view_name text, base_table_id uuid, base_table_name text, include_all_columns boolean, where_clause text, " + TableParameters),
         (SystemKeyspaces.Schema, "indexes", "secondary index definitions", "*keyspace_name text, +table_name text, +index_name text, kind text, options frozen<map<text, text>>"),
         (SystemKeyspaces.Schema, "types", "user defined type definitions", "*keyspace_name text, +type_name text, field_names frozen<list<text>>, field_types frozen<list<text>>"),
-        (SystemKeyspaces.Schema, "functions", "user defined function definitions", "*keyspace_name text, +function_name text, +argument_types frozen<list<text>>, argument_names frozen<list<text>>, body text, " +
+        (SystemKeyspaces.Schema, "functions", "user defined function definitions",
+            "*keyspace_name text, +function_name text, +argument_types frozen<list<text>>, argument_names frozen<list<text>>, body text, " +
             "called_on_null_input boolean, language text, return_type text"),
         (SystemKeyspaces.Schema, "aggregates", "user defined aggregate definitions",
             "*keyspace_name text, +aggregate_name text, +argument_types frozen<list<text>>, final_func text, initcond text, return_type text, " +
@@ -55,13 +62,15 @@ internal static class SystemTableDefinitions
         (SystemKeyspaces.Auth, "roles", "role definitions", "*role text, can_login boolean, is_superuser boolean, member_of frozen<set<text>>, salted_hash text"),
         (SystemKeyspaces.Auth, "role_members", "role memberships lookup table", "*role text, +member text"),
         (SystemKeyspaces.Auth, "role_permissions", "permissions granted to db roles", "*role text, +resource text, permissions frozen<set<text>>"),
-        (SystemKeyspaces.Views, "clients", "currently connected clients", "*address inet, +port int, client_options frozen<map<text, text>>, connection_stage text, driver_name text, driver_version text, " +
+        (SystemKeyspaces.Views, "clients", "currently connected clients",
+            "*address inet, +port int, client_options frozen<map<text, text>>, connection_stage text, driver_name text, driver_version text, " +
             "hostname text, keyspace_name text, protocol_version int, request_count bigint, ssl_cipher_suite text, ssl_enabled boolean, ssl_protocol text, username text"),
         (SystemKeyspaces.Views, "disk_usage", "", "*keyspace_name text, *table_name text, mebibytes bigint"),
         (SystemKeyspaces.Views, "sai_column_indexes", "indexes, and whether this node has built them",
             "*keyspace_name text, +index_name text, column_name text, is_building boolean, is_queryable boolean, table_name text"),
         (SystemKeyspaces.Views, "settings", "current settings", "*name text, value text"),
-        (SystemKeyspaces.Views, "sstable_tasks", "current sstable tasks", "*keyspace_name text, +table_name text, +task_id timeuuid, completion_ratio double, kind text, progress bigint, sstables int, " +
+        (SystemKeyspaces.Views, "sstable_tasks", "current sstable tasks",
+            "*keyspace_name text, +table_name text, +task_id timeuuid, completion_ratio double, kind text, progress bigint, sstables int, " +
             "target_directory text, total bigint, total_compressed bigint, unit text"),
         (SystemKeyspaces.VirtualSchema, "keyspaces", "virtual keyspace definitions", "*keyspace_name text"),
         (SystemKeyspaces.VirtualSchema, "tables", "virtual table definitions", "*keyspace_name text, +table_name text, comment text"),

@@ -1,6 +1,7 @@
-namespace Coterie.Replica.Merkle;
+// The name and namespace are released, as the type of HostOptions.Trees.
+namespace Coterie.Replica.Trees;
 
-public sealed record MerkleOptions
+public sealed record TreeOptions
 {
     /// <summary>The number of entries per second that a node reads to keep its Merkle trees current.</summary>
     public int RowsPerSecond { get; init; } = 50_000;
