@@ -13,7 +13,7 @@ public static class CoterieBuilderExtensions
 {
     private const int NodesByDefault = 3;
 
-    /// <summary>The nodes share the memory and the open-file limit of one process.</summary>
+    /// <summary>The maximum node count. It is low because all nodes share the memory and the open-file limit of one process.</summary>
     private const int NodesMax = 16;
 
     /// <summary>

@@ -17,12 +17,12 @@ public sealed class CoterieResource : Resource, IResourceWithConnectionString
 
     internal LocalConnectionString LocalConnectionString { get; }
 
-    /// <summary>Null unless the application is being published.</summary>
+    /// <summary>The parameter that holds the connection string when the application is being published; otherwise null.</summary>
     internal ParameterResource? PublishedConnectionString { get; init; }
 
     internal List<NodeResource> Nodes { get; } = [];
 
-    /// <summary>Null if the data is temporary and is deleted when the app host exits.</summary>
+    /// <summary>The directory that keeps the data between runs. Null if the data is deleted when the app host exits.</summary>
     internal string? DataDirectory { get; set; }
 
     internal List<string> InitScripts { get; } = [];

@@ -11,7 +11,7 @@ internal sealed class LocalConnectionString(string resource) : IValueProvider, I
 
     public string ValueExpression => $"{{{resource}.connectionString}}";
 
-    /// <summary>Builds the string. It has one port, so if nodes differ by port it lists the first, and drivers find the rest.</summary>
+    /// <summary>Builds the connection string. It allows one port, so only nodes on the first node's port are listed; drivers find the rest.</summary>
     public static string Of(IReadOnlyList<IPEndPoint> nodes) =>
         $"Contact Points={string.Join(',', nodes.Where(node => node.Port == nodes[0].Port).Select(static node => node.Address))};Port={nodes[0].Port}";
 

@@ -4,7 +4,7 @@ using Coterie.AspireHosting.Running;
 
 namespace Coterie.AspireHosting;
 
-/// <summary>A node's dashboard buttons. They use Aspire's built-in command names, so that its tools find them.</summary>
+/// <summary>A node's dashboard buttons. The buttons use Aspire's built-in command names, so that Aspire's tools recognize them.</summary>
 internal static class NodeCommands
 {
     public static IResourceBuilder<NodeResource> WithNodeCommands(this IResourceBuilder<NodeResource> builder) => builder

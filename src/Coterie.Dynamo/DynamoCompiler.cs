@@ -69,7 +69,7 @@ public static class DynamoCompiler
         }
         catch (JsonException)
         {
-            // Compilation fails at the same place and reports the error.
+            // Ignore malformed JSON here: Compile fails at the same place and reports the error.
         }
 
         return tokens <= DynamoLimits.RequestTokensMax

@@ -34,7 +34,7 @@ public sealed class DynamoException(string type, string message, int status = 40
         _ => "ValidationError",
     };
 
-    /// <summary>True for an empty key value. Unlike other key errors, it rejects a transaction instead of cancelling it.</summary>
+    /// <summary>True if a key value was empty. This error rejects a whole transaction request; other key errors cancel the transaction.</summary>
     internal bool IsOfEmptyKey { get; private init; }
 
     public static DynamoException Validation(string message) => new(ValidationType, message);

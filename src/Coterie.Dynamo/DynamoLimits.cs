@@ -18,7 +18,7 @@ public static class DynamoLimits
 
     public const int ExpressionBytesMax = 4 * 1024;
 
-    /// <summary>The maximum number of names, values and brackets in a request's JSON: enough for two of the densest items.</summary>
+    /// <summary>The maximum number of names, values and brackets in a request's JSON: enough for two items packed with tiny values.</summary>
     public const int RequestTokensMax = 2_000_000;
 
     /// <summary>The maximum number of operators and functions in one expression.</summary>

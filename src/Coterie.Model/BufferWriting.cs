@@ -2,10 +2,8 @@ using System.Buffers;
 
 namespace Coterie;
 
-/// <summary>
-/// Replaces the <c>Write</c> of <see cref="BuffersExtensions"/> throughout Coterie. It reserves all space at once, because a growing buffer
-/// would otherwise copy its contents for each chunk.
-/// </summary>
+/// <summary>A <c>Write</c> extension that Coterie uses instead of the one in <see cref="BuffersExtensions"/>. It reserves space for the whole value at once, so
+/// that a growing buffer is not copied again for each chunk.</summary>
 public static class BufferWriting
 {
     public static void Write(this IBufferWriter<byte> destination, ReadOnlySpan<byte> bytes)

@@ -20,7 +20,7 @@ public static class Limits
     /// <summary>Entries, live or not, that a replica scans per page, so that tombstones cannot stall it or exhaust memory.</summary>
     public const int PageScannedEntriesMax = 100_000;
 
-    /// <summary>Bytes after which a replica ends a page. A row, a static row and as many range tombstone bytes may exceed it.</summary>
+    /// <summary>Bytes after which a replica ends a page. A page may overshoot by a row, a static row and this many bytes of range tombstones.</summary>
     public const int PageBytesMax = 8 * 1024 * 1024;
 
     /// <summary>Writes in flight at one coordinator; more are rejected.</summary>
@@ -41,16 +41,16 @@ public static class Limits
     /// <summary>Increments with client request ids that one row stores individually; more are rejected.</summary>
     public const int CounterIdsMax = 1_000;
 
-    /// <summary>Bytes of counter updates that are combined into one mutation. A single update may exceed it.</summary>
+    /// <summary>Bytes of counter updates that are combined into one mutation. A single update may be larger.</summary>
     public const int CountedBytesMax = 1024 * 1024;
 
-    /// <summary>Partitions whose counter request ids one node folds into sums at a time; the others wait for a later increment.</summary>
+    /// <summary>Partitions in which one node compacts old counter increments at a time. Any other partition waits for its next increment.</summary>
     public const int CounterFoldsMax = 256;
 
     /// <summary>Reads in flight at one coordinator; more are rejected.</summary>
     public const int CoordinatedReadsMax = 32_768;
 
-    /// <summary>Read steps at one coordinator that still await a replica's reply, whether or not the client has had its response.</summary>
+    /// <summary>Rounds of replica reads at one coordinator that still await a reply, whether or not the client has had its response.</summary>
     public const int CoordinatedReadsHeldMax = 8 * CoordinatedReadsMax;
 
     /// <summary>Asynchronous read repairs (those that run after the client's response) in flight at one coordinator.</summary>
@@ -68,7 +68,7 @@ public static class Limits
     /// <summary>Rows that an ALLOW FILTERING query reads at a time.</summary>
     public const int FilteredRowsAtOnceMax = 2_000;
 
-    /// <summary>Rows that a filtering query scans per page. The page then ends if it has any rows, and the next continues.</summary>
+    /// <summary>Rows that a filtering query scans before it ends the page early. A page without any matching row is not ended.</summary>
     public const int FilteredRowsOfPageMax = 100_000;
 
     /// <summary>Rows that a filtering query may scan for a page without finding a match, before it is rejected.</summary>
@@ -122,7 +122,7 @@ public static class Limits
     /// <summary>Hints read at a time for replay.</summary>
     public const int HintChunkCountMax = 1_024;
 
-    /// <summary>Bytes of hints read at a time. One hint may exceed it.</summary>
+    /// <summary>Bytes of hints read at a time. A single hint may be larger.</summary>
     public const int HintChunkBytesMax = 1024 * 1024;
 
     /// <summary>Hints that one node has in flight to their target replica.</summary>
@@ -185,13 +185,13 @@ public static class Limits
     /// <summary>Dropped keyspaces and tables that are kept for undrop. The oldest is discarded to make room.</summary>
     public const int DroppedMax = 64;
 
-    /// <summary>Total tables kept for undrop. It equals the cluster's table limit, so that any keyspace can be restored.</summary>
+    /// <summary>Total tables kept for undrop. It equals the cluster's table limit, so that even the largest keyspace can be restored.</summary>
     public const int DroppedTablesMax = TablesMax;
 
     /// <summary>Keyspaces of one cluster.</summary>
     public const int KeyspacesMax = 1_000;
 
-    /// <summary>Characters of the name of a keyspace, as in Cassandra; before format level 4 also of a table.</summary>
+    /// <summary>Characters of a keyspace name, as in Cassandra. Below format level 4, table names have this limit too.</summary>
     public const int SchemaNameLengthMax = 48;
 
     /// <summary>Characters of the name of a table, as in Cassandra.</summary>
@@ -269,7 +269,7 @@ public static class Limits
     /// <summary>Raft groups in a cluster: enough for one per possible token, for several keyspaces.</summary>
     public const int GroupsMax = 100_000;
 
-    /// <summary>CQL connections of one node. One more is closed as soon as it is accepted.</summary>
+    /// <summary>CQL connections of one node. Further connections are closed as soon as they are accepted.</summary>
     public const int CqlConnectionsMax = 20_000;
 
     /// <summary>Requests in flight on one CQL connection. Further requests get an Overloaded error.</summary>
@@ -290,7 +290,7 @@ public static class Limits
     /// <summary>Unsent response bytes for one CQL client at which the node stops reading its requests.</summary>
     public const int CqlUnreadBytesPause = 1024 * 1024;
 
-    /// <summary>Unsent response bytes at which a CQL client is disconnected: the pause threshold plus a largest response.</summary>
+    /// <summary>Unsent response bytes at which a CQL client is disconnected: more than <see cref="CqlUnreadBytesPause"/> plus the largest response.</summary>
     public const int CqlUnreadBytesMax = CqlResponseBytesMax + (16 * 1024 * 1024);
 
     /// <summary>Expected response bytes of one CQL connection's in-flight requests. Beyond this, its further requests wait.</summary>
@@ -299,7 +299,7 @@ public static class Limits
     /// <summary>Prepared statements that a node caches. The least recently used are evicted, and clients prepare them again.</summary>
     public const int PreparedStatementsMax = 10_000;
 
-    /// <summary>Recent Unprepared errors that a node remembers; it may keep up to twice as many.</summary>
+    /// <summary>Recent Unprepared errors whose statement ids a node remembers. Pruning is periodic, so up to twice as many may be kept.</summary>
     public const int PreparedMissesMax = 10_000;
 
     /// <summary>Bytes of statement text in a node's prepared statement cache.</summary>
@@ -335,16 +335,14 @@ public static class Limits
     /// <summary>Rows of one comparison between replicas.</summary>
     public const int TreeRowsMax = 8_192;
 
-    /// <summary>The most entries that a Merkle tree reply may report as read: somewhat more than any valid reply does.</summary>
+    /// <summary>The largest count of entries read that a Merkle tree reply may report. Every valid reply reports fewer.</summary>
     public const int TreeRowsReadMax = 64 * 1_024;
 
-    /// <summary>Bytes of keys in a repair message; one key may exceed it. Fits ten longest keys, far below the frame limit.</summary>
+    /// <summary>Bytes of keys in a repair message, which the last key may overshoot. Room for ten maximum-size keys; far below the frame limit.</summary>
     public const int TreeKeyBytesMax = 4 * 1024 * 1024;
 
-    /// <summary>
-    /// Times that one repair exchange splits a range at the other replica's request. Enough for 500,000,000 rows that are missing here; a
-    /// replica that asks for more would never finish.
-    /// </summary>
+    /// <summary>Times that one repair exchange splits a range at the other replica's request. Enough to fetch 500,000,000 missing rows. Beyond this limit the
+    /// exchange fails, so that a faulty replica cannot keep it running forever.</summary>
     public const int TreeCutsMax = 128 * 1_024;
 
     /// <summary>Recently written keys that a node tracks, so that repair does not mistake writes in flight for differences.</summary>
@@ -365,10 +363,8 @@ public static class Limits
     /// <summary>Bytes of the reply to a forwarded admin request: enough for a report on 1,000 tables and 100 nodes.</summary>
     public const int NodeAnswerBytesMax = 16 * 1024 * 1024;
 
-    /// <summary>
-    /// Bytes that a logged batch over leader-based partitions may write to one of them. The mutation is staged in a cell, which a
-    /// compare-and-set must read whole.
-    /// </summary>
+    /// <summary>Bytes that a logged batch may write to one partition of a leader-based table. The mutation is staged in a cell, which a compare-and-set must
+    /// read whole.</summary>
     public const int HeldMutationBytesMax = 4 * 1024 * 1024;
 
     /// <summary>Nesting depth of lists and maps in an item, as in DynamoDB.</summary>

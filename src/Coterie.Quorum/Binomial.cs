@@ -1,9 +1,7 @@
 namespace Coterie.Quorum;
 
-/// <summary>
-/// Binomial probabilities for n replicas that fail independently. Sums the small failure probabilities, so that twelve nines are not lost
-/// to rounding near 1.
-/// </summary>
+/// <summary>Binomial probabilities for n replicas that fail independently. It sums the probabilities of failure rather than of success, because an availability
+/// very close to 1 would lose its precision to rounding.</summary>
 public static class Binomial
 {
     /// <summary>The number of ways to choose k of n; 0 if k is out of range.</summary>

@@ -5,7 +5,7 @@ namespace Coterie.Quorum;
 /// <summary>The consistency guarantee that a read has.</summary>
 public enum QuorumPromise
 {
-    /// <summary>A read sees the latest acknowledged write, whichever data centres coordinate them.</summary>
+    /// <summary>A read sees the latest acknowledged write, whichever data centres coordinate the read and the write.</summary>
     [JsonStringEnumMemberName("strong")]
     Strong,
 

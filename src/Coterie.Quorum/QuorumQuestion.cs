@@ -4,7 +4,7 @@ using Coterie.Quorum.Staleness;
 
 namespace Coterie.Quorum;
 
-/// <summary>A validated input to the quorum calculator, parsed only here for the command line, the API and console links.</summary>
+/// <summary>A validated input to the quorum calculator. The command line, the API and console links all use this type's parser.</summary>
 /// <param name="NodeUp">The availability of each node, more than 0 and less than 1.</param>
 /// <param name="Delays">The model of message delays between nodes.</param>
 /// <param name="RemoteMilliseconds">The extra delay of a message between two data centres.</param>
@@ -169,7 +169,7 @@ public sealed record QuorumWords
 
     public string NodeAvailability { get; init; } = "0.99";
 
-    /// <summary>See <see cref="DelayModel.TryParse"/>.</summary>
+    /// <summary>The message delay model: a name or a custom definition, as <see cref="DelayModel.TryParse"/> accepts it.</summary>
     public string Model { get; init; } = DelayModel.LinkedInSsd.Name;
 
     public string RemoteMilliseconds { get; init; } = "0";

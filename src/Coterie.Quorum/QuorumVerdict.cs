@@ -26,7 +26,7 @@ public sealed class QuorumVerdict
 
     public QuorumPromise Promise { get; }
 
-    /// <summary>The minimum overlap of a read and the latest acknowledged write: R + W − N if not tied to data centres.</summary>
+    /// <summary>The fewest replicas that a read shares with the latest acknowledged write: R + W − N, unless a level depends on data centres.</summary>
     public int SureToMeet { get; }
 
     /// <summary>The minimum overlap between two writes from any data centres. If 0, both may succeed on disjoint replicas.</summary>
@@ -44,10 +44,8 @@ public sealed class QuorumVerdict
     /// <summary>The replica sets whose failure makes writes fail.</summary>
     public NodeSetFamily WritesStop => Question.Write.Quorum.Blocking;
 
-    /// <summary>
-    /// The replica sets whose data loss may lose an acknowledged write, because they may be its only holders. For ANY this is the empty
-    /// set: the coordinator's hint may be the only copy.
-    /// </summary>
+    /// <summary>The minimal replica sets that may hold the only copies of an acknowledged write, so that losing their data may lose the write. For ANY this is
+    /// the empty set: the coordinator's hint may be the only copy.</summary>
     public NodeSetFamily DataMayBeLost => Question.Write.Quorum.Enough;
 
     /// <summary>Evaluates the quorums with the input's dead replicas down.</summary>
@@ -58,10 +56,8 @@ public sealed class QuorumVerdict
             Question.Read.Quorum.IsMetBy(alive), Question.Write.Quorum.IsMetBy(alive), DataMayBeLost.IsWithin(Question.Dead));
     }
 
-    /// <summary>
-    /// Returns a write and a read with the smallest possible overlap. The write used as many of the dead replicas as possible before they
-    /// died, and the read uses only survivors.
-    /// </summary>
+    /// <summary>Returns the replicas of a write and of a read that overlap as little as possible. The write is assumed to have reached as many of the dead
+    /// replicas as possible before they died, and the read uses only live replicas.</summary>
     /// <returns>The two replica sets; the read's is null if the read cannot succeed.</returns>
     public (NodeSet Write, NodeSet? Read) WorstCase()
     {
@@ -77,7 +73,7 @@ public sealed class QuorumVerdict
             return write.WorstMeeting(read);
         }
 
-        // As in WorstMeeting, the side that is tied to data centres chooses first.
+        // As in WorstMeeting, first pick the replicas of the quorum that is restricted by data centre, so that the other quorum can avoid them.
         if (write.IsFree)
         {
             var bound = read.Prefer(Question.Layout.All.Except(dead));

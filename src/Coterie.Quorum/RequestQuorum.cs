@@ -45,7 +45,7 @@ public sealed class RequestQuorum
     /// <summary>The per-group requirements, all of which must be met; empty for ANY, which a hint satisfies.</summary>
     public IReadOnlyList<QuorumPart> Parts { get; }
 
-    /// <summary>Whether any replicas satisfy the quorum, regardless of data centre.</summary>
+    /// <summary>Whether the quorum only needs a number of replicas, regardless of their data centres.</summary>
     public bool IsFree => Parts is [{ Datacenter: null }];
 
     /// <summary>The minimum number of replies to a successful request.</summary>
@@ -80,8 +80,8 @@ public sealed class RequestQuorum
     /// <summary>Returns two replica sets that satisfy this quorum and the other with the smallest possible overlap.</summary>
     public (NodeSet Own, NodeSet Other) WorstMeeting(RequestQuorum other)
     {
-        // The side tied to data centres chooses first, so that the free side can avoid it as far as possible. Replicas within a group are
-        // interchangeable, so the first side's choice does not matter.
+        // First pick the replicas of the quorum that is restricted by data centre, so that the unrestricted quorum can avoid them as far as possible.
+        // Replicas within a group are interchangeable, so it does not matter which ones are picked first.
         if (IsFree)
         {
             var bound = other.Choose(static (group, count) => group.Highest(count));

@@ -1,11 +1,11 @@
 namespace Coterie.Raft;
 
-/// <summary>Tracks Raft's persistent state on disk (Raft figure 2). One write is in flight at a time, with all changes so far.</summary>
+/// <summary>Tracks what of Raft's persistent state is on disk. One write is in flight at a time, and it batches all unwritten changes.</summary>
 internal sealed class DiskWriteTracker(RaftLog log, HardState state)
 {
     private LogPosition? _writing;
 
-    /// <summary>The term and vote on disk, including the write in flight.</summary>
+    /// <summary>The term and vote that are on disk, or will be once the write in flight completes.</summary>
     public HardState State { get; private set; } = state;
 
     public bool IsWriting { get; private set; }

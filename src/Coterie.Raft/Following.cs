@@ -14,7 +14,7 @@ internal sealed class Following(RaftLog log, Outbox outbox)
 
     public RaftRules Rules { get; set; } = RaftRules.All;
 
-    /// <summary>True if this member lost entries that a leader may believe it has, in this run or an earlier one.</summary>
+    /// <summary>True if this member has ever lost log entries, even before a restart. A leader may still believe that it has those entries.</summary>
     public bool HasForgotten { get; set; }
 
     public bool IsFetching => _fetching is not null;
@@ -29,7 +29,7 @@ internal sealed class Following(RaftLog log, Outbox outbox)
                 OnAppend(message);
                 break;
             case RaftMessageKind.Heartbeat:
-                // The leader may not know yet that this member has lost entries.
+                // After losing entries, commit only as far as the log is known to match: the leader may still assume that the lost entries are here.
                 var isSure = !HasForgotten || !Rules.HeartbeatsCommitWhatMatchesOnly;
                 log.Commit(Math.Min(message.Commit, isSure ? log.LastIndex : Math.Max(_matched, log.Committed)));
                 ReplyToHeartbeat(message);
@@ -41,7 +41,7 @@ internal sealed class Following(RaftLog log, Outbox outbox)
         }
     }
 
-    /// <summary>Returns the pending snapshot fetch once; null if there is none.</summary>
+    /// <summary>Returns the pending snapshot fetch and clears it; null if there is none.</summary>
     public RaftFetch? TakeFetch()
     {
         var fetch = _fetch;
@@ -109,10 +109,8 @@ internal sealed class Following(RaftLog log, Outbox outbox)
         }
     }
 
-    /// <summary>
-    /// Returns the last position up to the index whose term is at most the given one. No later entry can match a leader's entry of that
-    /// term.
-    /// </summary>
+    /// <summary>Returns the last position at or before the index whose term is at most the given term. The entries after that position have higher terms, so
+    /// they cannot match the leader's log.</summary>
     private LogPosition LastNotAfter(long index, long term)
     {
         while (index > log.Before.Index && log[index].Term > term)

@@ -115,7 +115,7 @@ internal sealed class Leadership
         SendEntries(reply.From);
         if (follower.Match == _log.LastIndex && _log.Committed == _log.LastIndex)
         {
-            // This follower acknowledged after the majority did, so it missed the new commit index.
+            // This follower acknowledged the entries after they were committed, so it has not been told the new commit index.
             SendHeartbeat(reply.From);
         }
 
@@ -298,10 +298,8 @@ internal sealed class Leadership
         return follower;
     }
 
-    /// <summary>
-    /// Finds the last index that can match a follower whose log ends or differs at the hint. No entry of a later term can match, so all of
-    /// them are skipped (Raft §5.3, last paragraphs).
-    /// </summary>
+    /// <summary>Returns the last index at which this log can match a follower's, given the position that the follower suggested in its rejection. Entries with
+    /// a higher term than that position cannot match, so all of them are skipped (Raft §5.3, last paragraphs).</summary>
     private long LastPossibleMatch(LogPosition hint)
     {
         var index = Math.Min(hint.Index, _log.LastIndex);
@@ -327,7 +325,7 @@ internal sealed class Leadership
 
             if (!_log.TryTermOf(before, out var term))
             {
-                // Offer a snapshot at a position that is already applied, so that the follower need not wait for it.
+                // The needed entries were compacted. Offer a snapshot at the compaction point, which is already applied and so can be served at once.
                 var position = _log.Before;
                 follower.AwaitSnapshot(position.Index);
                 _outbox.AtOnce.Add(_outbox.Message(RaftMessageKind.Snapshot, member) with { Position = position, Membership = _log.MembershipAt(position.Index), Commit = _log.Committed });
@@ -350,7 +348,7 @@ internal sealed class Leadership
         var follower = _followers[member]!;
         if (follower.State == ProgressState.Snapshot)
         {
-            // Repeat the offer with each heartbeat, in case it was lost. A follower that already has the state says so.
+            // Repeat the snapshot offer with each heartbeat, in case it was lost. A follower that already has the snapshot's state acknowledges it.
             var position = SnapshotPosition(follower);
             _outbox.AtOnce.Add(_outbox.Message(RaftMessageKind.Snapshot, member) with
             {

@@ -57,7 +57,7 @@ public sealed class Membership : IEquatable<Membership>
     /// <exception cref="MalformedDataException">The bytes were not produced by <see cref="Encode"/>.</exception>
     public static Membership Decode(ReadOnlySpan<byte> bytes)
     {
-        // A bit for each voter, a bit for each learner.
+        // The encoding is two 64-bit masks of member indexes: the voters, then the learners.
         var isWhole = bytes.Length == 2 * sizeof(ulong);
         var (voters, learners) = isWhole ? (BinaryPrimitives.ReadUInt64BigEndian(bytes), BinaryPrimitives.ReadUInt64BigEndian(bytes[sizeof(ulong)..])) : default;
         return voters != 0 && (voters & learners) == 0
@@ -65,7 +65,7 @@ public sealed class Membership : IEquatable<Membership>
             : throw new MalformedDataException("This is not a membership of a group.");
     }
 
-    /// <summary>Format: docs/formats.md.</summary>
+    /// <summary>Serializes the membership as bit masks of voters and learners. Format: docs/formats.md.</summary>
     public byte[] Encode()
     {
         var bytes = new byte[2 * sizeof(ulong)];

@@ -54,10 +54,8 @@ public sealed class RaftCore
 
     public RaftLog Log { get; }
 
-    /// <summary>
-    /// True if this member lost its disk and may have forgotten its votes and acknowledgements. It follows the leader, but neither votes
-    /// nor counts toward a quorum. The owner sets this, and ends it with <see cref="EndPassive"/>.
-    /// </summary>
+    /// <summary>True if this member lost its disk and may have forgotten its votes and acknowledgements. It follows the leader, but neither votes nor counts
+    /// toward a quorum. The code that drives this core sets the flag, and clears it with <see cref="EndPassive"/>.</summary>
     public bool IsPassive
     {
         get => _outbox.IsPassive;
@@ -207,10 +205,9 @@ public sealed class RaftCore
         Commit();
     }
 
-    /// <summary>
-    /// Reports that a snapshot at or after the position is durable. The same write must have restarted the log on disk there, keeping later
-    /// entries only if the log had that exact entry. No other write may be in flight or be taken meanwhile.
-    /// </summary>
+    /// <summary>Reports that a snapshot at or after the position is durable. The disk write that stored the snapshot must also have reset the on-disk log to
+    /// start after the position. It may keep later entries only if the log contained the entry at that exact position. No other disk write may be in flight or
+    /// be started until this call.</summary>
     /// <param name="position">The position given by <see cref="RaftReady.Fetch"/>.</param>
     public void Restored(LogPosition position)
     {
@@ -218,22 +215,19 @@ public sealed class RaftCore
         _following.Restored(position, Role == RaftRole.Follower ? _leader : null);
     }
 
-    /// <summary>
-    /// Discards the acknowledgements of a member that has lost its disk. The owner calls this before it replies to that member's request;
-    /// see <see cref="EndPassive"/>.
-    /// </summary>
+    /// <summary>Discards the acknowledgements of a member that has lost its disk. Call this when that member asks for the current term in order to rejoin,
+    /// before replying to it; see <see cref="EndPassive"/>.</summary>
     public void Forget(int member) => _leadership?.Forget(member);
 
     /// <summary>Reports that the snapshot could not be fetched. The leader will offer it again.</summary>
     public void FetchFailed() => _following.FetchFailed();
 
-    /// <summary>
-    /// Lets this member vote and count again. The owner must first have asked all other members, each of which called <see cref="Forget"/>
-    /// and then replied with its term. One of them led in the highest of those terms with <see cref="KnowsCommitted"/> true, and its
-    /// committed entries are durable here. No message from before the disk loss may arrive after the replies. Any forgotten promise was
-    /// made in <paramref name="highestTerm"/> or earlier, and this member never votes in those terms again.
-    /// </summary>
-    /// <remarks>On disk the member stays passive until the next write, which makes the term and the vote durable.</remarks>
+    /// <summary>Lets this member vote and count toward quorums again after a disk loss. It never again votes in <paramref name="highestTerm"/> or earlier, the
+    /// only terms in which it can have made promises that it has forgotten.</summary>
+    /// <remarks>Preconditions: (1) Every other member has called <see cref="Forget"/> and then reported its term. (2) One of those members led in the highest
+    /// reported term, with <see cref="KnowsCommitted"/> true. (3) That leader's committed entries are durable here. (4) No message from before the disk loss
+    /// can arrive after the reports.
+    /// On disk this member stays passive until the next write, which makes the term and the vote durable.</remarks>
     public void EndPassive(long highestTerm)
     {
         IsPassive = false;
@@ -332,7 +326,7 @@ public sealed class RaftCore
         var isVote = message.Kind is RaftMessageKind.PreVote or RaftMessageKind.Vote;
         if (isVote && !message.IsTransfer && HasLiveLeader())
         {
-            // A member that has lost contact with a live leader must not depose it (thesis §4.2.3).
+            // Ignore the vote request while the leader is alive, so that a member that merely lost contact cannot depose it (thesis §4.2.3).
             return false;
         }
 
@@ -354,10 +348,8 @@ public sealed class RaftCore
         return true;
     }
 
-    /// <summary>
-    /// Whether this member may start an election: it is a voter, or its removal is uncommitted. In that case a majority may be missing the
-    /// removal entry, and no other member could win (thesis §4.2.2).
-    /// </summary>
+    /// <summary>Whether this member may start an election: it is a voter, or the entry that removes it is uncommitted. In the second case a majority may lack
+    /// that entry, so this member may be the only one whose log is recent enough to win (thesis §4.2.2).</summary>
     private bool MayCampaign => !IsPassive &&
         (Log.Membership.IsVoter(_self) || (!Log.IsMembershipCommitted && Log.PreviousMembership?.IsVoter(_self) == true) || !Rules.OnlyVotersCampaign);
 
@@ -381,7 +373,7 @@ public sealed class RaftCore
         switch (message.Kind)
         {
             case RaftMessageKind.Append or RaftMessageKind.Heartbeat or RaftMessageKind.Snapshot:
-                // The sender leads an earlier term: it was replaced, or a follower raised its term alone. Reply with the current term.
+                // The sender leads an earlier term: it was replaced, or this member raised its term without a new leader. Reply with the current term.
                 Reply(RaftMessageKind.AppendReply, message.From, rejected: true, _outbox.AfterWrite);
                 break;
             case RaftMessageKind.PreVote:
@@ -416,10 +408,8 @@ public sealed class RaftCore
         Reply(RaftMessageKind.VoteReply, message.From, !isGranted, _outbox.AfterWrite);
     }
 
-    /// <summary>
-    /// Breaks the tie between simultaneous pre-candidates, as when two members lose their leader. Otherwise each would grant the other's
-    /// pre-vote and they would split the vote. With equal logs, the member with the lower index continues.
-    /// </summary>
+    /// <summary>Whether this member may grant the sender's pre-vote despite its own candidacy. If both are pre-candidates with equal logs, only the member with
+    /// the lower index gets the other's pre-vote. Otherwise both would start an election and split the vote.</summary>
     private bool YieldsTo(RaftMessage message) => Role != RaftRole.PreCandidate || message.Position != Log.Last || message.From < _self;
 
     private void OnVoteReply(RaftMessage message)
@@ -519,8 +509,8 @@ public sealed class RaftCore
         _following.TermBegins();
         if (Rules.DropsQueuedRepliesOnNewTerm)
         {
-            // Queued replies acknowledge unwritten entries. A later leader may replace those first, and the replies would then acknowledge
-            // copies that never existed.
+            // Drop queued replies: they acknowledge entries that are not written yet. The new term's leader may replace those entries first, and the
+            // replies would then acknowledge entries that never reached the disk.
             _outbox.AfterWrite.Clear();
         }
     }

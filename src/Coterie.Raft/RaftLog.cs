@@ -46,7 +46,7 @@ public sealed class RaftLog
 
     public long LastIndex => Before.Index + _entries.Count;
 
-    /// <summary>Entries up to this index are on this member's disk.</summary>
+    /// <summary>The index of the last entry that is durable on this member's disk.</summary>
     public long Stable { get; private set; }
 
     public long Committed { get; private set; }
@@ -80,7 +80,7 @@ public sealed class RaftLog
 
     public bool IsMembershipCommitted => _memberships.LatestIndex <= Committed;
 
-    /// <summary>The membership before the latest one. Null if the log does not contain it; the latest is then committed.</summary>
+    /// <summary>The membership before the latest one. Null if the log no longer contains it, which implies that the latest is committed.</summary>
     public Membership? PreviousMembership => _memberships.Previous;
 
     /// <summary>Returns the membership at an index that is in this log or directly precedes it.</summary>

@@ -17,7 +17,7 @@ public enum RaftMessageKind : byte
     Append = 5,
     AppendReply = 6,
 
-    /// <summary>AppendEntries without entries or a log position. Carries the read round that it confirms (thesis §6.4).</summary>
+    /// <summary>AppendEntries without entries or a log position. Carries a round number, whose replies confirm pending reads (thesis §6.4).</summary>
     Heartbeat = 7,
     HeartbeatReply = 8,
 
@@ -63,7 +63,7 @@ public sealed record RaftMessage
     /// <summary>In a rejected <see cref="RaftMessageKind.AppendReply"/>, the index of the entry that did not match.</summary>
     public long Refused { get; init; }
 
-    /// <summary>In heartbeats and their replies, the number of the read round.</summary>
+    /// <summary>In heartbeats and their replies, the number of the heartbeat round that confirms leadership for pending reads.</summary>
     public long Round { get; init; }
 
     public ImmutableArray<RaftEntry> Entries { get; init; } = [];

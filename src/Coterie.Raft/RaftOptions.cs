@@ -8,7 +8,7 @@ public sealed record RaftOptions
 
     public int HeartbeatTicks { get; init; } = 2;
 
-    /// <summary>The random election delay after the connection to the leader is lost, so that members do not campaign at once.</summary>
+    /// <summary>The maximum delay of an election after the connection to the leader is lost. The delay is random, to avoid split votes.</summary>
     public int SuspicionTicks { get; init; } = 4;
 
     /// <summary>The maximum size of the entries in one message. A single larger entry is still sent.</summary>

@@ -41,7 +41,7 @@ public sealed class RaftReady
 
 /// <summary>Tells the owner to fetch a snapshot from the leader and then call <see cref="RaftCore.Restored"/>.</summary>
 /// <param name="Position">The snapshot must be at or after this position.</param>
-/// <param name="Membership">The membership at the position. The log on disk restarts from both.</param>
+/// <param name="Membership">The membership at the position. The log on disk must be reset to start from this position and membership.</param>
 public readonly record struct RaftFetch(int From, LogPosition Position, Membership Membership);
 
 /// <summary>One atomic disk write of Raft state and log entries.</summary>

@@ -3,11 +3,9 @@ namespace Coterie.Raft;
 /// <summary>A read that may be answered once entries up to <see cref="Index"/> have been applied.</summary>
 public readonly record struct ConfirmedRead(long Id, long Index);
 
-/// <summary>
-/// Linearizable reads by read index (Ongaro's thesis §6.4). A read waits until a majority has answered a heartbeat sent after the read
-/// arrived. Then no other member can have been leader at its arrival, so it need only see the entries committed by then. Reads that arrive
-/// during a round share the next round.
-/// </summary>
+/// <summary>Linearizable reads by read index (Ongaro's thesis §6.4). A read waits until a majority has answered a round of heartbeats sent after the read
+/// arrived. This proves that no newer leader existed when the read arrived, so the read need only see the entries committed by then. Reads that arrive during a
+/// round share the next round.</summary>
 internal sealed class ReadRounds(int self, RaftLog log, RaftRules rules)
 {
     private List<long> _waiting = [];
@@ -15,7 +13,7 @@ internal sealed class ReadRounds(int self, RaftLog log, RaftRules rules)
     private long _index;
     private ulong _answered;
 
-    /// <summary>The number of the last round; 0 before the first.</summary>
+    /// <summary>The number of the latest round of heartbeats that confirms reads; 0 before the first round.</summary>
     public long Round { get; private set; }
 
     public int Count => _waiting.Count + _asked.Count;
@@ -24,7 +22,7 @@ internal sealed class ReadRounds(int self, RaftLog log, RaftRules rules)
 
     public void Add(long id) => _waiting.Add(id);
 
-    /// <summary>Begins a round if reads wait and none is running. If it returns true, the caller must send heartbeats.</summary>
+    /// <summary>Begins a heartbeat round if reads are waiting and no round is running. If it returns true, the caller sends the heartbeats.</summary>
     /// <param name="committed">The commit index that this round's reads must see.</param>
     public bool TryBegin(long committed)
     {

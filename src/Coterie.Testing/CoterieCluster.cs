@@ -155,7 +155,7 @@ public sealed class CoterieCluster : IAsyncDisposable
     /// <param name="obstacle">Returns the reason to keep waiting, or null when the wait is over.</param>
     private static async Task UntilAsync(Func<string?> obstacle, TimeSpan pause, CancellationToken cancellationToken)
     {
-        // Leave the test's scheduler, because the loops that a repair starts stay on the scheduler they start on.
+        // Switch to the thread pool. Otherwise the background loops that a repair starts would keep running on the test's scheduler.
         await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
         var began = Stopwatch.GetTimestamp();
         while (obstacle() is { } reason)

@@ -44,7 +44,7 @@ public sealed class CoterieClusterNode
     /// <summary>The node if it is running and neither paused nor cut off; otherwise null.</summary>
     internal EmbeddedNode? Reachable => _faults is { IsPaused: false, IsCutOff: false } ? _running : null;
 
-    /// <summary>Whether this node sees the other as up exactly when it can reach it. Always true if it is stopped or paused.</summary>
+    /// <summary>Whether this node considers the other up if it is reachable, and down if not. Always true while this node is stopped or paused.</summary>
     internal bool IsRightAbout(CoterieClusterNode other) =>
         other == this || _running is not { } running || _faults.IsPaused || running.IsAlive(other.Addresses.Peer) == (Reachable is not null && other.Reachable is not null);
 
@@ -105,7 +105,7 @@ public sealed class CoterieClusterNode
         }
     });
 
-    /// <summary>Runs changes one at a time on the thread pool, because a test's scheduler may have one thread that tests block.</summary>
+    /// <summary>Runs changes one at a time. It uses the thread pool, because the test may be blocking its own scheduler's only thread.</summary>
     private Task RunSeriallyAsync(Func<Task> change)
     {
         lock (_gate)

@@ -11,7 +11,7 @@ internal sealed record NodeAddresses(IPEndPoint Cql, IPEndPoint Peer, IPEndPoint
     private const int PeerPort = 7000;
     private const int AdminPort = 9180;
 
-    // Keeps the chosen ports below the ephemeral range that the system uses for outgoing connections.
+    // The largest offset added to the default ports. It keeps them below the ephemeral range that the system uses for outgoing connections.
     private const int ShiftMax = 20_000;
     private const int AttemptsMax = 100;
 

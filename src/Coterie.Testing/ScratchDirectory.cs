@@ -3,11 +3,9 @@ using System.Diagnostics;
 
 namespace Coterie.Testing;
 
-/// <summary>A temporary directory that is deleted with its owner, even if the test process is killed.</summary>
-/// <remarks>
-/// On Linux and macOS, a shell waits for a pipe held by this process to close, and then deletes the directory. If there is no shell, or it
-/// was killed too, the next cluster in any process deletes the directories that are not locked.
-/// </remarks>
+/// <summary>A temporary directory that is deleted on disposal, or even if the test process is killed.</summary>
+/// <remarks>On Linux and macOS, a child shell deletes the directory once this process exits, which the shell detects by a pipe closing. If there is no shell,
+/// or it was killed too, the next cluster to start in any process deletes all such directories that are no longer locked.</remarks>
 internal sealed class ScratchDirectory : IDisposable
 {
     private const string Prefix = "coterie-testing-";
@@ -43,7 +41,7 @@ internal sealed class ScratchDirectory : IDisposable
         _sweeper?.WaitForExit();
         _sweeper?.Dispose();
 
-        // Once the lock is free, a cluster that starts may remove the directory too.
+        // Once the lock is released, another cluster that is starting may delete this directory at the same time, which is harmless.
         _lock.Dispose();
         TryRemove(Path);
     }
@@ -85,7 +83,7 @@ internal sealed class ScratchDirectory : IDisposable
 
         try
         {
-            // Ctrl-C reaches the shell too, and must not end it before this process has ended.
+            // The shell ignores signals: Ctrl-C reaches it too, and it must outlive this process to delete the directory.
             return Process.Start(new ProcessStartInfo("/bin/sh", ["-c", "trap '' INT TERM HUP; read -r _; exec rm -rf -- \"$0\"", directory])
             {
                 RedirectStandardInput = true,
@@ -95,7 +93,7 @@ internal sealed class ScratchDirectory : IDisposable
         }
         catch (Win32Exception)
         {
-            // An image without a shell.
+            // No shell is available, as in a minimal container image. A later cluster deletes any leftover directory.
             return null;
         }
     }

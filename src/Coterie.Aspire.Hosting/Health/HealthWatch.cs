@@ -8,7 +8,7 @@ internal sealed class HealthWatch(CoterieResource cluster, ClusterHealth health,
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
-    /// <summary>Runs until cancelled.</summary>
+    /// <summary>Keeps refreshing the health shown in the dashboard until cancelled.</summary>
     public async Task RunAsync(CancellationToken stop)
     {
         using var timer = new PeriodicTimer(Interval);

@@ -59,7 +59,7 @@ internal sealed class ClusterRunner(
 
     public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
-    /// <summary>Stops the cluster. By this stage Aspire has stopped the programs that might still write to it.</summary>
+    /// <summary>Stops the cluster. Aspire calls this after it has stopped the programs that might still write to the cluster.</summary>
     public async Task StoppedAsync(CancellationToken cancellationToken)
     {
         await _stop.CancelAsync();
@@ -158,7 +158,7 @@ internal sealed class ClusterRunner(
                 }
                 catch
                 {
-                    // Cancel the other nodes, which would otherwise wait for this one.
+                    // This node failed to start. Cancel the start of the other nodes, which would otherwise wait for it.
                     await maxWait.CancelAsync();
                     throw;
                 }

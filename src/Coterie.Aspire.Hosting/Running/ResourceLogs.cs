@@ -23,7 +23,7 @@ internal sealed class ResourceLogs(ILogger resource, LogLevel least) : ILoggerFa
 
     public void AddProvider(ILoggerProvider provider) => throw new NotSupportedException("The log of a resource goes to the dashboard only");
 
-    // Aspire owns the log.
+    // Nothing to dispose: Aspire owns the resource's logger.
     public void Dispose()
     {
     }

@@ -22,7 +22,7 @@ internal static class ConsumedCapacity
         yield return new ConsumedUnits(read.Table, null, ReadUnits(item?.Size ?? 0, read.IsConsistent));
     }
 
-    /// <summary>An index is charged for its projection of the page, and its table for each item fetched from it.</summary>
+    /// <summary>Returns a page's read units. An index is charged for the projected attributes, and its table for each item fetched.</summary>
     public static IEnumerable<ConsumedUnits> OfPage(Page page)
     {
         var (table, index, _, isConsistent) = page.Plan;
@@ -33,7 +33,7 @@ internal static class ConsumedCapacity
         }
     }
 
-    /// <summary>An index is charged if its projected attributes changed, and twice if its key changed.</summary>
+    /// <summary>Returns a write's units. Each index is charged once if its projected attributes changed, and twice if its key changed.</summary>
     public static IEnumerable<ConsumedUnits> OfWrite(DynamoTable table, Item? before, Item? after)
     {
         yield return new ConsumedUnits(table, null, Math.Max(1, Math.Max(WriteUnits(before), WriteUnits(after))));

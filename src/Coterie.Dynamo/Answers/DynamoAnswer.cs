@@ -12,7 +12,7 @@ public readonly record struct DynamoAnswer(int Status, ReadOnlyMemory<byte> Body
 
     public bool IsSuccess => Status == Ok;
 
-    /// <summary>True if this counts as an error in metrics. As in CQL, a failed condition does not, even in a transaction.</summary>
+    /// <summary>True if the response counts as an error in metrics. As in CQL, a failed condition is no error, even in a transaction.</summary>
     public bool IsError { get; private init; }
 
     /// <summary>Builds a success response. As in DynamoDB, a table operation with an empty result sends no body.</summary>

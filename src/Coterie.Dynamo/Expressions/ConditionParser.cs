@@ -43,7 +43,7 @@ internal sealed class ConditionParser(ExpressionReader reader)
         : reader.IsCall && reader.Token != "size" ? Function()
         : Operator(Operand());
 
-    /// <summary>Each pair of parentheses needs an operator of its own, so more pairs than operators are redundant.</summary>
+    /// <summary>Parses a condition in parentheses. Rejects redundant pairs: doubled ones, or nesting deeper than the operator limit.</summary>
     private Condition Enclosed()
     {
         reader.Expect("(");

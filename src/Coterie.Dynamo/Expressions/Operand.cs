@@ -54,10 +54,8 @@ internal sealed record ListAppend(Operand First, Operand Second) : Operand
 {
     public override IEnumerable<AttributePath> Paths => First.Paths.Concat(Second.Paths);
 
-    /// <summary>
-    /// Concatenates the lists, up to one element per byte of the item size limit, as no longer list fits an item. Without this cap, nested
-    /// calls could multiply a list by hundreds.
-    /// </summary>
+    /// <summary>Concatenates the lists. Throws if the result has more elements than an item may have bytes, since no item could hold it. Without this check,
+    /// nested calls could make a list hundreds of times longer.</summary>
     public override ItemValue Evaluate(Item item) => First.Require(item, ItemKind.L).Elements.AddRange(Second.Require(item, ItemKind.L).Elements) is { Length: <= DynamoLimits.ItemBytesMax } both
         ? ItemValue.OfList(both)
         : throw Update.TooLarge();

@@ -3,7 +3,7 @@ using Coterie.Model.Items;
 
 namespace Coterie.Dynamo.Expressions;
 
-/// <summary>The names (<c>#n</c>) and values (<c>:v</c>) that a request gives its expressions. Each must be used.</summary>
+/// <summary>The name (<c>#n</c>) and value (<c>:v</c>) placeholders that a request defines. An unused placeholder is an error.</summary>
 internal sealed class Placeholders(Fields request)
 {
     private const string Names = "ExpressionAttributeNames";

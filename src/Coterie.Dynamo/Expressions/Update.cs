@@ -63,7 +63,7 @@ internal sealed class Update
     /// <summary>The total size of the constant values that the update writes.</summary>
     public int GivenBytes => _actions.Values.Sum(static action => (action.Value as Constant)?.Value.Size ?? 0);
 
-    /// <summary>The top-level attributes that the update sets or adds to with a constant, and those constants.</summary>
+    /// <summary>The constants that SET and ADD actions apply to top-level attributes, by attribute name.</summary>
     public Item Given => new(_actions.Values.Where(static action => action is { Verb: UpdateVerb.Set or UpdateVerb.Add, Path.Steps.Length: 1, Value: Constant })
         .ToDictionary(static action => action.Path.Attribute, static action => ((Constant)action.Value!).Value));
 

@@ -32,7 +32,7 @@ public sealed record ItemAction(ActionKind Kind, DynamoTable Table, ItemKey Key)
     /// <summary>True if the action can be applied without reading the current item.</summary>
     public bool IsBlind => Kind is ActionKind.Put or ActionKind.Delete && !Reveals;
 
-    /// <summary>True for a put whose condition is met by a missing item, so that the item most likely does not exist.</summary>
+    /// <summary>True for a put whose condition would hold if the item were missing. Such a put most likely creates a new item.</summary>
     public bool ExpectsNothing => Kind == ActionKind.Put && Condition?.Holds(Item.Empty) == true;
 
     internal Update? Update { get; init; }

@@ -28,7 +28,7 @@ public sealed record PagePlan(DynamoTable Table, DynamoIndex? Index, ReadCommand
 /// <summary>Accumulates one page of Query or Scan results.</summary>
 public sealed class Page(PagePlan plan)
 {
-    /// <summary>Rows in the first read, when item sizes are unknown. Even the largest items then fill only a few pages.</summary>
+    /// <summary>Rows to read first, while item sizes are unknown. This many items of the maximum size would fill only a few pages.</summary>
     private const int FirstRows = 32;
     private const int RowsMax = 1_000;
 
@@ -53,7 +53,7 @@ public sealed class Page(PagePlan plan)
 
     internal int Bytes { get; private set; }
 
-    /// <summary>The key after which the next page starts, or null. As in DynamoDB, a full page has one even if no items follow.</summary>
+    /// <summary>The key after which the next page starts; null unless this page is full. As in DynamoDB, it is set even if no items follow.</summary>
     internal Item? LastKey => IsFull ? _last!.Where(plan.Index is { } index ? index.IsKey : plan.Table.Key.Has) : null;
 
     public void Add(Item item)

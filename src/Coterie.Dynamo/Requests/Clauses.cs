@@ -17,7 +17,7 @@ internal sealed class Clauses(Fields request)
     /// <param name="legacyName"><c>QueryFilter</c> or <c>ScanFilter</c>.</param>
     public Condition? Filter(string legacyName) => Condition("FilterExpression", legacyName, LegacyParameters.Filter);
 
-    /// <summary>Parses the key condition. Only this legacy parameter may be mixed with expressions, as Amazon's .NET SDK does.</summary>
+    /// <summary>Parses the key condition. Unlike other legacy parameters, KeyConditions may accompany expressions: the .NET SDK mixes them.</summary>
     public Condition KeyCondition() => (Expression("KeyConditionExpression"), request["KeyConditions"]) switch
     {
         (not null, not null) => throw Mixed("KeyConditions", "KeyConditionExpression"),

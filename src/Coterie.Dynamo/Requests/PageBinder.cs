@@ -80,7 +80,7 @@ internal sealed class PageBinder
             Limit = int.MaxValue,
         });
 
-        // Lift the limit, because a full page would return a LastEvaluatedKey.
+        // At most one item can match. Remove the limit, or a limit of 1 would fill the page and return a needless LastEvaluatedKey.
         return isOneItem ? plan with { Limit = int.MaxValue } : plan;
     }
 
@@ -139,7 +139,7 @@ internal sealed class PageBinder
         var names = Key.All.Concat(_table.Key.All).Select(static part => part.Name).Distinct().ToList();
         var row = names.Count == key.Count && names.TrueForAll(key.Attributes.ContainsKey) ? _table.KeyOf(key).Row : null;
 
-        // In an index, resume past all of this item's entries under this index key, whatever their basis.
+        // An index may hold several entries for this item and index key, which differ only in EntryMark.Basis. Resume after all of them.
         return (row is null || _index is null ? row : _index.EntryOf(key, isReversed ? long.MinValue : long.MaxValue))
             ?? throw DynamoException.Validation("The provided starting key is invalid: The provided key element does not match the schema");
     }

@@ -2,7 +2,7 @@ using Coterie.Model.Items;
 
 namespace Coterie.Dynamo.Requests;
 
-/// <summary>Parses table and global index throughput. It is not enforced, but tools compare it with what they requested.</summary>
+/// <summary>Parses the throughput settings of tables and global indexes. They are not enforced, but stored because tools read them back.</summary>
 internal static class Throughputs
 {
     public const string Provisioned = "ProvisionedThroughput";

@@ -62,7 +62,7 @@ public sealed record SignatureClaim(string KeyId, string Scope, DateTimeOffset S
         authorization.Length <= HeaderLengthMax && authorization.Split('/') is [_, _, { Length: > 0 } region, _, ..]
             && region.All(static letter => char.IsAsciiLetterOrDigit(letter) || letter is '-' or '_') ? region : null;
 
-    /// <summary>Checks the time and service, but not the region. SDKs parse the time errors' wording to correct their clocks.</summary>
+    /// <summary>Checks the signature's time and service, not its region. Keep the time errors' wording: SDKs parse it to correct their clocks.</summary>
     /// <exception cref="DynamoException">The signature is for another time or service.</exception>
     public void CheckScope(DateTimeOffset now)
     {

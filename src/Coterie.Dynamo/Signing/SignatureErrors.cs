@@ -1,6 +1,6 @@
 namespace Coterie.Dynamo.Signing;
 
-/// <summary>Authentication errors, named as SDKs expect. None echoes credentials, as a secret may be sent as the key id.</summary>
+/// <summary>Authentication errors, named as SDKs expect. No message quotes the key id, since a client may send its secret there by mistake.</summary>
 public static class SignatureErrors
 {
     public static DynamoException Missing() => new("MissingAuthenticationTokenException", "Request is missing Authentication Token");

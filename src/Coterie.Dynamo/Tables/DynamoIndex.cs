@@ -56,10 +56,8 @@ public sealed class DynamoIndex(DynamoTable table, ItemIndex definition, TableSc
     /// <summary>Returns the index entries that are currently valid for a row.</summary>
     internal RowKey[] EntriesOf(StoredItem stored) => MarkOf(stored) is { } mark ? EntriesOf(stored, mark.Basis) : [];
 
-    /// <summary>
-    /// Returns the lowest item version that determines whether an entry with this basis is valid. In an eventual table it is one higher,
-    /// because two puts may share a timestamp and the winner may arrive second.
-    /// </summary>
+    /// <summary>Returns the item version from which the item shows for certain whether an index entry with this basis (<see cref="EntryMark.Basis"/>) is valid.
+    /// That is the basis itself, or one more in an eventual table, where two puts may share a timestamp and the winning put may arrive second.</summary>
     internal long DecidedFrom(long basis) => table.Mode == TableMode.Eventual ? basis + 1 : basis;
 
     internal EntryMark? MarkOf(StoredItem stored) => stored.Entries.FirstOrDefault(mark => mark.Index == Id) is var mark && mark.Index == Id ? mark : null;
@@ -79,6 +77,6 @@ public sealed record IndexEntry(DynamoIndex Index, RowKey Row, ItemKey Key, Entr
 {
     public bool IsValidFor(StoredItem stored) => Index.EntriesOf(stored).Contains(Row);
 
-    /// <summary>True if the write that this entry was created for can never apply, or was overwritten. Once true, it stays true.</summary>
+    /// <summary>True if this entry can never be valid again: the write that it was created for was overwritten or can no longer be applied.</summary>
     public bool IsDead(ItemRow row) => row.Version >= Index.DecidedFrom(Mark.Basis) && !IsValidFor(row.Stored);
 }

@@ -57,7 +57,7 @@ public sealed class ItemMutation(DynamoTable table, WriteTimestamp timestamp, Cr
         return _after[^1].Stored;
     }
 
-    /// <summary>Whether an index entry written for an earlier attempt on the same rows is dead once this mutation is applied.</summary>
+    /// <summary>Whether this mutation makes an index entry permanently invalid. The entry is from an earlier attempt to write the same rows.</summary>
     public bool Outdates(RowKey written) =>
         table.Indexes.First(index => index.Entries == written.Table).Read(written, default(WriteTimestamp)) is var entry
         && entry.IsDead(_after.First(row => row.Key == entry.Key));
@@ -103,11 +103,9 @@ public sealed class ItemMutation(DynamoTable table, WriteTimestamp timestamp, Cr
 
     private Cell CellOf(ReadOnlySpan<byte> value) => new() { Kind = CellKind.Plain, Timestamp = timestamp, Value = value };
 
-    /// <summary>
-    /// Computes the item's index entries. A compare-and-set write keeps those that still match, and the very next write to the row decides
-    /// whether its new ones are valid. A blind write keeps none, because a concurrent write may have deleted them, and its own timestamp
-    /// decides its new ones.
-    /// </summary>
+    /// <summary>Computes the item's index entries. A compare-and-set write keeps the old entries that still match the item; its new entries become valid only
+    /// if the very next write to the row lists them. A blind write keeps no old entries, because a concurrent write may have deleted them; its new entries are
+    /// tied to its own timestamp.</summary>
     private ImmutableArray<EntryMark> EntriesOf(ItemRow before, StoredItem next)
     {
         var isBlind = table.Mode == TableMode.Eventual;

@@ -19,13 +19,11 @@ public enum TransactionState : byte
     Aborted = 3,
 }
 
-/// <summary>
-/// The stored state of a transaction. The record is itself an item, written before any write intent; a transaction without a record has
-/// aborted or ended. See docs/decisions/0026-dynamodb.md.
-/// </summary>
-/// <param name="Name">The client's idempotency token, if it gave one.</param>
-/// <param name="Request">The hash of the client's request; empty if it gave no token.</param>
-/// <param name="Due">The time (Unix seconds) from which any node may finish or abort it, or delete it if finished.</param>
+/// <summary>The stored state of a transaction. The record is itself an item, written before any write intent; a transaction without a record has aborted or
+/// ended. See docs/decisions/0026-dynamodb.md.</summary>
+/// <param name="Name">The record's key: the client's idempotency token, or a generated name if the client gave none.</param>
+/// <param name="Request">The hash of the client's request; empty if the client gave no token.</param>
+/// <param name="Due">The time (Unix seconds) from which any node may finish or abort the transaction, or delete the record of a finished one.</param>
 /// <param name="Items">The keys of the items that get write intents, each with its table's storage id.</param>
 public sealed record TransactionRecord(string Name, Guid Attempt, TransactionState State, ReadOnlyMemory<byte> Request, long Due, ImmutableArray<(StorageId Table, Item Key)> Items)
 {
@@ -38,7 +36,7 @@ public sealed record TransactionRecord(string Name, Guid Attempt, TransactionSta
 
     public bool HasCommitted => State is TransactionState.Committed or TransactionState.Finished;
 
-    /// <summary>Builds the schema of the records table. Due records are found by the same mechanism as expired items.</summary>
+    /// <summary>Builds the schema of the transaction records table. <see cref="Due"/> is its TTL attribute, so expiry scans find due records.</summary>
     public static TableSchema TableOf(string keyspace, Guid id, DateTimeOffset now) => ItemSchema.TableOf(
         keyspace, id, new ItemKeySchema(new KeyAttribute(NameAttribute, ItemKind.S), null), new ItemTable(ItemSchema.Transactions, now) { IsAgreed = true, ExpiryAttribute = DueAttribute });
 

@@ -8,7 +8,7 @@ namespace Coterie.Model.Consistency;
 /// <param name="HintSuffices">True only for ANY: a durable hint is enough.</param>
 public readonly record struct ReplicaRequirement(RequirementScope Scope, int Count, bool HintSuffices = false)
 {
-    /// <summary>The rule behind <see cref="Count"/>, used to recompute it if the replication factor has changed.</summary>
+    /// <summary>How <see cref="Count"/> follows from the replication factor, so that it can be recomputed if the factor changes.</summary>
     public ReplicaShare Share { get; init; }
 
     /// <summary>Returns how many replies are required for the given replication factor.</summary>

@@ -54,7 +54,7 @@ internal sealed class CounterChange(ReadOnlyMemory<byte> own, WriteTimestamp sta
 
     public void AddById(byte[] element, long amount) => _ids[element] = unchecked(_ids.GetValueOrDefault(element) + amount);
 
-    /// <summary>Writes the elements in key order. A retried, already folded id gets its tombstone's timestamp and loses the tie.</summary>
+    /// <summary>Writes the elements in key order. A retry of an id that is already in a sum gets its tombstone's timestamp, so it stays deleted.</summary>
     public void Write(scoped ref RowWriter writer)
     {
         if (_hasSum)

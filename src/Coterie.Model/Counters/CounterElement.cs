@@ -17,10 +17,8 @@ public static class CounterElement
     private const byte OfId = 1;
     private const byte OfFoldedIds = 2;
 
-    /// <summary>
-    /// The key of the sum of folded ids (<see cref="IdFold"/>). Versions up to 0.9.0 keep one such sum per replica, with its identity in
-    /// place of the zeros.
-    /// </summary>
+    /// <summary>The element key of the sum into which <see cref="IdFold"/> compacts old increments that have request ids. Versions up to 0.9.0 keep one such
+    /// sum per replica, with the replica's counting identity in place of the zeros.</summary>
     public static ReadOnlySpan<byte> KeyOfFoldedIds => [OfFoldedIds, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0];
 
     public static byte[] KeyOf(CountingId id) => [OfReplica, .. id.Value.ToByteArray(bigEndian: true)];

@@ -139,7 +139,7 @@ public sealed class CounterIncrements
         writer.Finish();
     }
 
-    /// <summary>The newest timestamp of the replica's own elements and of deletions. A new sum must be later, or it is lost.</summary>
+    /// <summary>The newest timestamp among deletions and the replica's own elements. A new sum needs a later timestamp, or it would be lost.</summary>
     public static WriteTimestamp Floor(PartitionRows? known, ReadOnlySpan<byte> element)
     {
         if (known is null)
@@ -249,7 +249,7 @@ public sealed class CounterIncrements
         return i;
     }
 
-    /// <summary>Finds the first request with this id; retries with the same id are adjacent and are not counted.</summary>
+    /// <summary>Returns the sequence number of the first request with this id. Later requests with the id are retries and are not counted.</summary>
     private int FirstWith(byte[] element, int from, int at)
     {
         while (at > from && _increments[at - 1].Element.AsSpan().SequenceEqual(element))

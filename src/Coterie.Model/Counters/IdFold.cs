@@ -6,28 +6,22 @@ using Coterie.Model.Time;
 
 namespace Coterie.Model.Counters;
 
-/// <summary>
-/// Compacts a counter: folds old increments that have request ids into one sum and deletes their elements. Pure. See
-/// docs/decisions/0019-counters.md.
-/// </summary>
-/// <remarks>
-/// The result must be written with Paxos, conditional on the row that it was computed from: folding an id twice would count it twice. A
-/// replica that has the sum must also have the tombstones of all ids in it. It may have missed earlier folds, so each fold repeats the
-/// tombstones that are not yet swept.
-/// </remarks>
+/// <summary>Compacts a counter: adds up ("folds") old increments that have request ids into one sum, and deletes their elements. Pure. See
+/// docs/decisions/0019-counters.md.</summary>
+/// <remarks>The result must be written with Paxos, on condition that the row is unchanged, because folding an increment twice would count it twice. A replica
+/// that has the sum must also have the tombstones of all increments in that sum. Since a replica may have missed earlier folds, each fold rewrites the
+/// tombstones that are not yet swept.</remarks>
 /// <param name="Place">This node's index among the replicas.</param>
 /// <param name="Replicas">The number of replicas.</param>
-/// <param name="Before">Only ids that were written before this time are folded.</param>
+/// <param name="Before">Only increments that were written before this time are folded.</param>
 public readonly record struct IdFold(int Place, int Replicas, WriteTimestamp Before)
 {
-    /// <summary>The minimum number of ids per fold, because a fold costs a Paxos round and repeats the tombstones.</summary>
+    /// <summary>The fewest increments worth folding into a sum, since each fold costs a Paxos round and rewrites earlier folds' tombstones.</summary>
     internal const int IdsLeast = 16;
 
-    /// <summary>
-    /// The index of the replica that folds an id. This spreads the work and avoids conflicts with 0.9.0 nodes, which fold their share
-    /// without Paxos.
-    /// </summary>
-    /// <param name="element">The key of the id's element.</param>
+    /// <summary>Returns the index of the replica that is responsible for folding this increment into the sum. Assigning increments by hash spreads the work and
+    /// avoids conflicts with 0.9.0 nodes, which fold the increments assigned to them without Paxos.</summary>
+    /// <param name="element">The key of the increment's element.</param>
     public static int OwnerOf(ReadOnlySpan<byte> element, int replicas) => (int)(XxHash3.HashToUInt64(element) % (ulong)replicas);
 
     /// <summary>Whether any counter in the row has enough old request ids to fold.</summary>
@@ -55,7 +49,7 @@ public readonly record struct IdFold(int Place, int Replicas, WriteTimestamp Bef
         return true;
     }
 
-    /// <summary>The sum gets its newest part's timestamp, not the current time, so a racing DELETE still removes it.</summary>
+    /// <summary>Folds one counter. The sum is timestamped by its newest part, not by the clock, so that a concurrent DELETE still removes it.</summary>
     private void WriteColumn(ReadOnlySpan<byte> row, ColumnId column, scoped in Cell tombstone, scoped ref RowWriter writer)
     {
         var (sum, newest) = (0L, WriteTimestamp.None);

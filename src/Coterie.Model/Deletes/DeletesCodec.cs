@@ -5,7 +5,7 @@ using Coterie.Model.Wire;
 
 namespace Coterie.Model.Deletes;
 
-/// <summary>Serializes tombstone GC state: member count, incarnations, each replica pair's cut, and the horizon.</summary>
+/// <summary>Serializes tombstone GC state: the <see cref="PairCuts"/> of a replica group, then the horizon.</summary>
 public static class DeletesCodec
 {
     public static void Write(PairCuts cuts, CreationTime horizon, IBufferWriter<byte> destination)

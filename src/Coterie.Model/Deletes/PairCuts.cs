@@ -3,16 +3,13 @@ using Coterie.Model.Time;
 
 namespace Coterie.Model.Deletes;
 
-/// <summary>
-/// For each pair of replicas in a group, the cut: the time up to which repair has given both the same deletions. Also holds each replica's
-/// incarnation. Cuts only rise, so merging takes the maximum; the lowest cut is the horizon. A single replica pairs with itself. Immutable.
-/// </summary>
-/// <remarks>
-/// A replica that has lost writes has also lost deletions. A peer that never had those deletions may send it the shadowed data. And a
-/// deletion that it passed to just one peer may never reach the others, if that peer's exchanges with them came earlier. So the replica
-/// starts a new incarnation, which voids all earlier cuts of the group.
-/// Invariant: <c>_cuts</c> has the pairs (0,1), (0,2), …, (1,2), … in that order, all made with the incarnations in <c>_incarnations</c>.
-/// </remarks>
+/// <summary>For each pair of replicas in a group, the cut: the time up to which repair has given both the same deletions. Also holds each replica's
+/// incarnation, a number that rises when the replica loses writes. Cuts only rise, so merging takes the maximum; the lowest cut is the horizon. A single
+/// replica pairs with itself. Immutable.</summary>
+/// <remarks>A new incarnation voids all earlier cuts of the group, because the replica has also lost deletions. A peer that never had those deletions could
+/// send the deleted data back to the replica. And if the replica had passed a deletion to only one peer, after that peer's exchanges with the other replicas,
+/// those replicas might never get the deletion.
+/// Invariant: <c>_cuts</c> has the pairs (0,1), (0,2), …, (1,2), … in that order, all made with the incarnations in <c>_incarnations</c>.</remarks>
 public sealed class PairCuts : IEquatable<PairCuts>
 {
     private readonly ImmutableArray<long> _incarnations;
@@ -27,7 +24,7 @@ public sealed class PairCuts : IEquatable<PairCuts>
 
     public int Members => _incarnations.Length;
 
-    /// <summary>Deletions created before this are on every replica or were swept there; no shadowed data can still arrive.</summary>
+    /// <summary>The time before which every replica has received all deletions. Data that those deletions shadow can no longer arrive.</summary>
     public CreationTime Horizon { get; }
 
     public static PairCuts None(int members)
@@ -57,14 +54,14 @@ public sealed class PairCuts : IEquatable<PairCuts>
 
     public CreationTime Of(int left, int right) => new(_cuts[Index(left, right)]);
 
-    /// <summary>Raises a pair's cut after its repair exchange has finished and all data sent is durable on both sides.</summary>
+    /// <summary>Raises the time up to which two replicas have the same deletions. Call it once their repair exchange is durable on both.</summary>
     public PairCuts Raise(int left, int right, CreationTime cut)
     {
         var index = Index(left, right);
         return cut.Milliseconds <= _cuts[index] ? this : new PairCuts(_incarnations, _cuts.SetItem(index, cut.Milliseconds));
     }
 
-    /// <summary>Starts a new incarnation for a member that lost writes, resetting all cuts. No-op unless it is newer.</summary>
+    /// <summary>Records that a member lost writes, which resets the repair progress of all pairs. Ignored unless the incarnation is newer.</summary>
     public PairCuts WithIncarnation(int member, long incarnation) =>
         incarnation <= _incarnations[member] ? this : Merge(new PairCuts(_incarnations.SetItem(member, incarnation), [.. new long[_cuts.Length]]));
 
@@ -78,7 +75,7 @@ public sealed class PairCuts : IEquatable<PairCuts>
         return Equals(merged) ? this : merged;
     }
 
-    /// <summary>The replica pair that holds back the horizon: the first pair with the lowest cut.</summary>
+    /// <summary>The replica pair that holds back the horizon: the pair whose repair lags furthest behind, or the first such pair.</summary>
     public (int Left, int Right) Slowest()
     {
         for (var left = 0; left < Members; left++)

@@ -5,17 +5,12 @@ using Coterie.Model.Rows;
 
 namespace Coterie.Model.Deletes;
 
-/// <summary>
-/// Purges tombstones from one partition entry by entry, so the partition may be larger than memory. Pass the header and range tombstones
-/// first, then the rows in any order and batch size. After all rows are swept, it decides on the range tombstones and the header. Pure and
-/// not thread-safe; reusable after <see cref="Begin"/>.
-/// </summary>
-/// <remarks>
-/// Partition and range deletions are removed last, since removing them makes shadowed rows visible again. Only those passed at the start
-/// are removed, because only their rows are known to be swept. A row that arrives under such a deletion meanwhile was created after the
-/// horizon, so it was written after the delete, however old its timestamp.
-/// Reads use only the first two steps, so they omit exactly what a sweep would remove.
-/// </remarks>
+/// <summary>Purges tombstones from one partition entry by entry, so the partition may be larger than memory. There are three steps: register the header and
+/// range tombstones; purge the rows, in any order and batch size; then purge the range tombstones and the header. Reads use only the first two steps, so they
+/// omit exactly what a sweep would remove. Pure and not thread-safe; reusable after <see cref="Begin"/>.</summary>
+/// <remarks>Partition and range deletions are removed last, since removing them earlier would make shadowed rows visible again. Only the deletions registered
+/// in the first step are removed, because only the rows under those are known to be swept. A row that arrives under such a deletion during the sweep need not
+/// be removed: it was created after the horizon, and so after the delete, however old its timestamp.</remarks>
 public sealed class PartitionPurge
 {
     private readonly List<RangeDeletion> _ranges = [];
@@ -52,7 +47,7 @@ public sealed class PartitionPurge
         HasPurgeable |= RowPurge.IsPurgeable(_partition, _limit);
     }
 
-    /// <summary>Registers a range tombstone, after the header. Unregistered ones shadow nothing here and are not swept.</summary>
+    /// <summary>Registers a range tombstone; call it after <see cref="Header"/>. Unregistered range tombstones are neither applied nor swept.</summary>
     /// <exception cref="MalformedDataException">Key or row is not decodable.</exception>
     public void Range(ReadOnlySpan<byte> entryKey, ReadOnlySpan<byte> row)
     {
@@ -102,10 +97,8 @@ public sealed class PartitionPurge
         return PurgeAction.Replace;
     }
 
-    /// <summary>
-    /// Decides on a range tombstone's current value, after all rows. It is removed if the partition deletion shadows it, or if it is
-    /// purgeable and unchanged since it was registered.
-    /// </summary>
+    /// <summary>Decides whether to remove a range tombstone, given its current value. Call it after all rows are purged. The tombstone is removed if the
+    /// partition deletion shadows it, or if it is purgeable and unchanged since it was registered.</summary>
     public PurgeAction LastRange(ReadOnlySpan<byte> entryKey, ReadOnlySpan<byte> row)
     {
         var deletion = new RowReader(row).RowDeletion;
@@ -121,7 +114,7 @@ public sealed class PartitionPurge
     /// <param name="anyRangeLeft">Whether any range tombstone remains.</param>
     public PurgeAction LastHeader(ReadOnlySpan<byte> row, bool anyRangeLeft, IBufferWriter<byte> destination)
     {
-        // If the partition deletion has changed since the rows were swept, keep it until they are swept under the new one.
+        // If the partition deletion changed after the rows were swept, keep it: a later sweep must first remove the rows that it shadows.
         var limit = new RowReader(row).RowDeletion == _partition ? _limit : default;
         var scratch = new ArrayBufferWriter<byte>(row.Length + 1);
         if (!RowPurge.Apply(row, Deletion.None, limit, anyRangeLeft, scratch))

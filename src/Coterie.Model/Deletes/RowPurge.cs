@@ -63,10 +63,8 @@ public static class RowPurge
         return true;
     }
 
-    /// <summary>
-    /// The earliest tombstone creation time or cell expiry in the row, in milliseconds; <see cref="long.MaxValue"/> if there is none. Write
-    /// timestamps aside, the row has purgeable data exactly at horizons above this value.
-    /// </summary>
+    /// <summary>The earliest tombstone creation time or cell expiry in the row, in milliseconds; <see cref="long.MaxValue"/> if there is none. The row has
+    /// something to purge once the horizon is later than this time, unless <see cref="PurgeLimit.Newest"/> prevents it.</summary>
     /// <exception cref="MalformedDataException">The row is not decodable.</exception>
     public static long OldestPurgeable(ReadOnlySpan<byte> row)
     {

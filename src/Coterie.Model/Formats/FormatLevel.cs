@@ -2,11 +2,9 @@ using System.Collections.Immutable;
 
 namespace Coterie.Model.Formats;
 
-/// <summary>
-/// The version of the storage and message formats. The cluster has a level in its metadata, and each store has one on disk. A build reads
-/// every level up to its own, and writes and sends two: its own and the previous one. See docs/decisions/0011-format-levels.md and
-/// docs/formats.md.
-/// </summary>
+/// <summary>The version of the storage and message formats. The cluster has a level in its metadata, and each store has a level on disk. A build can read every
+/// level up to its newest, but can write and send only its newest level and the one before. See docs/decisions/0011-format-levels.md and
+/// docs/formats.md.</summary>
 public readonly record struct FormatLevel(ushort Number) : IComparable<FormatLevel>
 {
     /// <summary>The first release that reads each level, indexed by level.</summary>

@@ -18,7 +18,7 @@ public static class ItemCodec
     private const byte AllFlags = ItemFlag | IntentFlag | IntentWritesFlag | IntentItemFlag;
     private const int DigitsBytesMax = 16;
 
-    /// <summary>Higher than the limit for requests, so a deeper stored item must be corrupt.</summary>
+    /// <summary>The maximum nesting depth when decoding. Requests have a lower limit, so a stored item that is deeper must be corrupt.</summary>
     private const int DepthMax = 2 * Limits.ItemDepthMax;
 
     /// <param name="key">The key attributes, which are omitted from the cell.</param>

@@ -17,7 +17,7 @@ public readonly record struct ItemNumber : IComparable<ItemNumber>
     private const int SizeMax = 21;
     private const int ScaleBytes = sizeof(int);
 
-    /// <summary>Clamps a parsed exponent: far above any valid value, and far below overflow.</summary>
+    /// <summary>The cap on an exponent during parsing: far above any valid exponent, and low enough that arithmetic cannot overflow.</summary>
     private const long ExponentCap = 1L << 40;
 
     private static readonly Int128[] Powers = [.. Enumerable.Range(0, DigitsMax + 1).Select(static power => (Int128)BigInteger.Pow(10, power))];

@@ -20,7 +20,7 @@ public static class ItemSchema
     /// <summary>The key in <c>system_schema.tables.extensions</c> that marks a DynamoDB table. Its value is <see cref="NameOf"/>.</summary>
     public const string Extension = "dynamodb_table";
 
-    /// <summary>Leaves room in a table name for a suffix that makes it unique.</summary>
+    /// <summary>The maximum length of a generated table name before the suffix that makes it unique.</summary>
     private const int StemLengthMax = 180;
 
     public static ImmutableArray<string> Keyspaces { get; } = [Keyspace, LeaderlessKeyspace];
@@ -40,7 +40,7 @@ public static class ItemSchema
     /// <summary>The table's name for DynamoDB clients. A table restored or undropped under another name uses the new name.</summary>
     public static string NameOf(TableSchema table) => table.Options.Items is ItemTable { Name: var name } && CqlName(name) == table.Name ? name : table.Name;
 
-    /// <summary>Whether the table only supports other tables. Such a table is not backed up or dropped on its own.</summary>
+    /// <summary>Whether the table holds index entries or transaction records. Such a table is not backed up or dropped on its own.</summary>
     public static bool IsInternal(TableSchema table) => table.Options.Items is ItemEntries or ItemTable { Name: Transactions };
 
     public static TableSchema TableOf(string keyspace, Guid id, ItemKeySchema key, ItemTable items)

@@ -38,10 +38,10 @@ public sealed record ItemTable(string Name, DateTimeOffset CreatedAt) : ItemRole
     /// <summary>Incremented when existing items need a backfill: entries in a new index, or their expiry time.</summary>
     public int Generation { get; init; }
 
-    /// <summary>The latest generation whose backfill has finished. Its indexes can be read.</summary>
+    /// <summary>The latest <see cref="Generation"/> whose first backfill has finished. Indexes created up to that generation can be read.</summary>
     public int Filled { get; init; }
 
-    /// <summary>The latest generation backfilled again after all nodes knew of it; until then, writes may have ignored it.</summary>
+    /// <summary>The latest <see cref="Generation"/> whose second backfill has finished, covering writes by nodes that learned of it late.</summary>
     public int Settled { get; init; }
 }
 

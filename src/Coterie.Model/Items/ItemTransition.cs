@@ -5,10 +5,8 @@ using Coterie.Model.Schema;
 
 namespace Coterie.Model.Items;
 
-/// <summary>
-/// Applies metadata changes to DynamoDB tables, and maintains an entry table for each index and an index on expiry times. These are derived
-/// from the base tables after every change, so create, drop, undrop and restore can ignore them. Pure and total.
-/// </summary>
+/// <summary>Applies metadata changes to DynamoDB tables. After every change it also derives, from the base tables, a table of entries for each index and an
+/// index on expiry times. So the code for create, drop, undrop and restore need not handle those. Pure and total.</summary>
 internal static class ItemTransition
 {
     /// <summary>Returns the keyspace unchanged if the table was changed or dropped in the meantime.</summary>
@@ -25,7 +23,7 @@ internal static class ItemTransition
         _ => null,
     };
 
-    /// <summary>Finds a table name used in both DynamoDB keyspaces. Clients see no keyspaces, so one would hide the other.</summary>
+    /// <summary>Returns a table name that both DynamoDB keyspaces use, or null. Clients see no keyspaces, so one table would hide the other.</summary>
     public static string? SharedName(ClusterMetadata metadata) => metadata.Keyspaces.GetValueOrDefault(ItemSchema.Keyspace)?.VisibleTables
         .FirstOrDefault(table => table.Options.Items is ItemTable && metadata.Table(ItemSchema.LeaderlessKeyspace, table.Name)?.Options.Items is ItemTable)?.Name;
 

@@ -20,9 +20,8 @@ public sealed record StoredItem(Item? Item)
 
 /// <summary>Identifies an item's entry in one index.</summary>
 /// <param name="Index">The first bytes of the id of the index's entry table.</param>
-/// <param name="Basis">
-/// The lowest timestamp of a write that can make this entry valid. An item at least this new that does not list the entry never will.
-/// </param>
+/// <param name="Basis">The lowest timestamp of a write that can make this entry valid. If the item has reached this timestamp and does not list the entry, the
+/// entry will never become valid.</param>
 public readonly record struct EntryMark(long Index, long Basis);
 
 /// <summary>An unfinished transaction's write intent on an item. The transaction record says whether it has committed.</summary>

@@ -43,10 +43,8 @@ public static class EntryKey
         }
     }
 
-    /// <summary>
-    /// Ends a bound that lies before or after all rows with the prefix written so far. "Before" needs no extra byte, since a prefix (or a
-    /// whole row key) sorts before all keys that start with it.
-    /// </summary>
+    /// <summary>Ends a bound that lies before or after all rows with the prefix written so far. A bound before the rows needs no extra byte, since a prefix (or
+    /// a whole row key) sorts before all keys that start with it.</summary>
     public static void EndBound(bool after, IBufferWriter<byte> destination)
     {
         if (after)

@@ -15,7 +15,7 @@ public readonly record struct KeyRange(byte[] Lower, byte[] Upper)
         var destination = new ArrayBufferWriter<byte>(DataKey.TokenStartBytes);
         if (start == Token.Minimum)
         {
-            // Start where the table's first Merkle tree leaf starts, so that the range contains all of it. No key has the minimum token.
+            // Omit the token, so that the range includes the start of the table's first Merkle tree leaf. This adds no rows: no key has the minimum token.
             destination.WriteUInt32(table.Value);
         }
         else

@@ -3,10 +3,8 @@ using Coterie.Model.Types;
 
 namespace Coterie.Model.Keys;
 
-/// <summary>
-/// Encodes a value inside a key: a lead byte, then the type's order-preserving encoding. An empty value is just a lead byte, so it sorts
-/// first and fixed-size types need no encoding for it. Lower bytes are reserved to end a collection, and higher ones to end a bound.
-/// </summary>
+/// <summary>Encodes a value inside a key: a lead byte, then the type's order-preserving encoding. An empty value is just a lead byte, so it sorts first and
+/// fixed-size types need no encoding for it. Byte values below the lead bytes are reserved to end a collection, and those above to end a bound.</summary>
 internal static class OrderedValue
 {
     /// <summary>Terminates a collection. It is below every lead byte, so that a shorter collection sorts first.</summary>

@@ -12,7 +12,7 @@ namespace Coterie.Model.Messages;
 /// </summary>
 public static class CompareAndSet
 {
-    /// <summary>The format byte when the hash covers the encoding. From level 1, the next one marks a hash of logical content.</summary>
+    /// <summary>The format byte of a request whose hash covers the rows' encoding. <see cref="MeaningFormat"/> marks a hash of their content.</summary>
     private const byte Format = 1;
     private const byte MeaningFormat = 2;
 

@@ -7,10 +7,8 @@ using Coterie.Model.Wire;
 
 namespace Coterie.Model.Messages;
 
-/// <summary>
-/// Begins or ends an anti-entropy exchange at a replica. On begin, the replica starts rejecting mutations older than the exchange allows,
-/// and replies with the cuts that it knows. See docs/decisions/0003-safe-deletes.md.
-/// </summary>
+/// <summary>Begins or ends an anti-entropy exchange at a replica. On begin, the replica starts rejecting mutations older than the exchange allows, and replies
+/// with its cuts: for each replica pair, the time up to which both have the same deletions. See docs/decisions/0003-safe-deletes.md.</summary>
 /// <param name="Table">The table's storage id.</param>
 /// <param name="Nodes">The replicas of the group, sorted by id.</param>
 /// <param name="Peer">The other replica of the exchange.</param>
@@ -23,10 +21,8 @@ public sealed record ExchangeRequest(
     /// <summary>A flag in the node count: an explicit group id follows the node ids. Since format level 7.</summary>
     private const uint IsNamed = 1 << 16;
 
-    /// <summary>
-    /// The replica group's id. The same nodes may form several groups, if they have held ranges since different times
-    /// (<see cref="Tenure"/>).
-    /// </summary>
+    /// <summary>The replica group's id. The node ids alone do not identify a group: ranges that the same nodes acquired at different times belong to different
+    /// groups (<see cref="Tenure"/>).</summary>
     public UInt128 Group { get; init; } = Tenure.NameOf(Nodes);
 
     public void Write(IBufferWriter<byte> destination)
@@ -89,8 +85,8 @@ public sealed record ExchangeRequest(
 /// <summary>A replica's reply to the request that begins an exchange.</summary>
 /// <param name="IsSwept">False if the replica has not yet swept up to the horizon; comparison must wait until it has.</param>
 /// <param name="IsIncomplete">Whether the replica has lost writes and has not yet been repaired from all other replicas.</param>
-/// <param name="IsTooSoon">Whether this exchange must not count as complete: it repairs what it can, but yields no cut.</param>
-/// <param name="Cuts">The cuts of all replica pairs, as this replica knows them.</param>
+/// <param name="IsTooSoon">Whether this exchange must not count as complete: it repairs what it can, but does not advance tombstone GC.</param>
+/// <param name="Cuts">For each pair of replicas, the time up to which this replica knows that both have the same deletions.</param>
 /// <param name="Horizon">The replica's tombstone GC horizon.</param>
 public sealed record ExchangeReply(bool IsSwept, bool IsIncomplete, bool IsTooSoon, PairCuts Cuts, CreationTime Horizon) : IWritable
 {

@@ -4,7 +4,7 @@ using Coterie.Model.Wire;
 
 namespace Coterie.Model.Messages;
 
-/// <summary>Notifies a token's replica of another replica's tombstone GC horizon.</summary>
+/// <summary>Tells a replica of a token which tombstone GC horizon another replica has reached.</summary>
 public readonly record struct HorizonNotice(StorageId Table, Token Token, CreationTime Horizon) : IWritable
 {
     public void Write(IBufferWriter<byte> destination)

@@ -15,7 +15,7 @@ public enum LeaderVerdict : byte
     /// <summary>The leader is overloaded. Nothing was done.</summary>
     Busy = 2,
 
-    /// <summary>Another leader's entry overwrote this one, so it was not applied and never will be.</summary>
+    /// <summary>Another leader overwrote the request's log entry, so the write was not applied and never will be.</summary>
     Displaced = 3,
 
     /// <summary>The table or the Raft group does not exist on this node any more.</summary>
@@ -27,7 +27,7 @@ public enum LeaderVerdict : byte
     /// <summary>The rows to compare cannot be read. Nothing was done.</summary>
     Failed = 6,
 
-    /// <summary>The request is a retry, and this leader is too new to know whether an earlier attempt succeeded.</summary>
+    /// <summary>The request is a retry, and this leader was elected too recently to know whether an earlier attempt succeeded.</summary>
     Unknown = 7,
 
     /// <summary>The partition has moved to another Raft group. Nothing was done. Since format level 7.</summary>

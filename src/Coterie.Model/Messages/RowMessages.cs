@@ -11,7 +11,7 @@ namespace Coterie.Model.Messages;
 /// <param name="Digest">The entry's hash, salted for this exchange (<see cref="EntryHash.Short"/>).</param>
 /// <param name="Newest">The entry's newest timestamp in microseconds, which decides which side's version is sent first.</param>
 /// <param name="IsRecent">Whether the entry was just written on this replica.</param>
-/// <param name="HasOldTombstone">Whether the entry has a tombstone or expired cell from before the exchange's cut.</param>
+/// <param name="HasOldTombstone">Whether the entry has a tombstone or expired cell from before <see cref="TreeRequestHead.Cut"/>.</param>
 public readonly record struct RowSummary(byte[] Key, ulong Digest, long Newest, bool IsRecent, bool HasOldTombstone) : IWritable
 {
     private const byte RecentFlag = 1;
@@ -178,9 +178,8 @@ public sealed record RowDifference(IReadOnlyList<int> Unknown, RowSummaries Othe
     }
 }
 
-/// <summary>
-/// Encodes entries sent between replicas, each as its stored key and row. A repair message prefixes them with its source's horizon.
-/// </summary>
+/// <summary>Encodes a list of entries sent between replicas, each as its stored key and row. In a repair message, the list follows the tombstone GC horizon of
+/// the replica that read the entries.</summary>
 public static class EntryList
 {
     public static void Write(IBufferWriter<byte> destination, ReadOnlySpan<byte> key, ReadOnlySpan<byte> row)

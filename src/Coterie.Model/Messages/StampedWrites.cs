@@ -3,10 +3,8 @@ using Coterie.Model.Time;
 
 namespace Coterie.Model.Messages;
 
-/// <summary>
-/// Helpers for writes timestamped by a node's clock. A replica applies them normally. If it had already seen such a timestamp at least as
-/// high, it replies with that (8 bytes, big endian); otherwise the reply is empty.
-/// </summary>
+/// <summary>Encodes a replica's reply to a write that a node's clock timestamped. The replica applies the write as usual. If it has already seen an equal or
+/// higher timestamp from a node's clock, it replies with the highest one (8 bytes, big endian); otherwise the reply is empty.</summary>
 public static class StampedWrites
 {
     public static void WriteNewer(Span<byte> destination, WriteTimestamp newer) => BinaryPrimitives.WriteInt64BigEndian(destination, newer.Microseconds);

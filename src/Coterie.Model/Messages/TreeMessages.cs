@@ -5,17 +5,12 @@ using Coterie.Model.Wire;
 
 namespace Coterie.Model.Messages;
 
-/// <summary>
-/// The header of every Merkle tree request: the table, the cut that the exchange will give its replica pair, and the salt for short digests
-/// (docs/decisions/0003-safe-deletes.md).
-/// </summary>
+/// <summary>The header of every Merkle tree request in an anti-entropy exchange. See docs/decisions/0003-safe-deletes.md.</summary>
 /// <param name="Table">The table's storage id.</param>
-/// <param name="Cut">The cut, as a mutation creation time in milliseconds.</param>
-/// <param name="Salt">A new value for each exchange.</param>
-/// <param name="WithRecent">
-/// Treat recent writes like any others, without flagging them. Set when one replica has lost writes, since a write in flight may be all
-/// that remains of a quorum.
-/// </param>
+/// <param name="Cut">The creation time, in milliseconds, up to which both replicas will have the same deletions once the exchange has finished.</param>
+/// <param name="Salt">The salt for short digests, new for each exchange.</param>
+/// <param name="WithRecent">Whether to compare recent writes like any others, instead of flagging them as possibly in flight. Set when one replica has lost
+/// writes, since a recent write may then be the only remaining copy of an acknowledged one.</param>
 /// <param name="Form">Whether the hashes cover the encoding or the logical content.</param>
 public readonly record struct TreeRequestHead(StorageId Table, long Cut, ulong Salt, bool WithRecent, DigestForm Form) : IWritable
 {

@@ -12,10 +12,8 @@ public enum ChangeRefusal : byte
     Invalid,
 }
 
-/// <summary>
-/// The result of applying a metadata change. A refused change still advances the epoch, since its entry was decided, but changes nothing
-/// else. So does a no-op, such as IF NOT EXISTS on an existing table; <see cref="Changed"/> is then false.
-/// </summary>
+/// <summary>The result of applying a metadata change. A refused change still advances the epoch, since its entry was decided, but changes nothing else. The
+/// same holds for a no-op, such as IF NOT EXISTS on an existing table. In both cases <see cref="Changed"/> is false.</summary>
 public sealed record ChangeOutcome(ClusterMetadata Metadata, bool Changed, ChangeRefusal Refusal, string Message)
 {
     internal static ChangeOutcome Done(ClusterMetadata metadata) => new(metadata, true, ChangeRefusal.None, "");

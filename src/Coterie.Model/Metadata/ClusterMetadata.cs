@@ -29,7 +29,7 @@ public sealed record ClusterMetadata
     /// <summary>The members, sorted by <see cref="NodeId"/>. Empty before bootstrap.</summary>
     public ImmutableSortedDictionary<NodeId, NodeInfo> Nodes { get; init; } = ImmutableSortedDictionary<NodeId, NodeInfo>.Empty;
 
-    /// <summary>The Paxos voters for the next entry, up to <see cref="Limits.VotersMax"/>. At bootstrap, the first nodes listed.</summary>
+    /// <summary>The Paxos voters for the next log entry, at most <see cref="Limits.VotersMax"/>. Initially the first nodes of the bootstrap list.</summary>
     public ImmutableArray<IPEndPoint> Voters { get; init; } = [];
 
     /// <summary>The keyspaces visible to users. Code that stores, moves or compares rows uses <see cref="Stored"/> instead.</summary>
@@ -45,7 +45,7 @@ public sealed record ClusterMetadata
     }
     = ImmutableSortedDictionary.Create<string, KeyspaceSchema>(StringComparer.Ordinal);
 
-    /// <summary>Restorable dropped keyspaces by dropped name (<see cref="Metadata.Drops.DroppedNames"/>). Empty before format level 7.</summary>
+    /// <summary>The dropped keyspaces that can be restored, by names such as <c>shop@17</c>. Empty before format level 7.</summary>
     public ImmutableSortedDictionary<string, KeyspaceSchema> DroppedKeyspaces
     {
         get;
@@ -66,7 +66,7 @@ public sealed record ClusterMetadata
     /// <summary>The roles and their permissions, by name. Empty before format level 6.</summary>
     public ImmutableSortedDictionary<string, Role> Roles { get; init; } = ImmutableSortedDictionary.Create<string, Role>(StringComparer.Ordinal);
 
-    /// <summary>The state of current and past range moves. Always at rest before format level 7.</summary>
+    /// <summary>The state of current and past range moves. Always <see cref="RingState.AtRest"/> before format level 7.</summary>
     public RingState Ring { get; init; } = RingState.AtRest;
 
     /// <summary>The version of the formats that members store and send. It never decreases.</summary>
@@ -95,7 +95,7 @@ public sealed record ClusterMetadata
     public NodeInfo? MemberNamed(string name) =>
         NodeNames.Find(Nodes.Values, name, static node => node.Id.ToString(), static node => [node.CqlAddress, node.PeerAddress, node.AdminAddress]);
 
-    /// <summary>The member with this peer address, which also identifies voters; null if there is none.</summary>
+    /// <summary>The member with this peer address; null if there is none. <see cref="Voters"/> are listed by peer address.</summary>
     public NodeId? MemberAt(IPEndPoint peerAddress)
     {
         foreach (var node in Nodes.Values)

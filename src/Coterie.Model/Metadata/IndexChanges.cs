@@ -7,9 +7,8 @@ namespace Coterie.Model.Metadata;
 /// <summary>Creates and drops the indexes of tables. Pure.</summary>
 internal static class IndexChanges
 {
-    /// <returns>
-    /// The table with the index added, keeping the given storage id. The same table and no error if there is nothing to do.
-    /// </returns>
+    /// <returns>The table with the index added under the storage id that the change gives, or an error message. If IF NOT EXISTS finds the index, the unchanged
+    /// table and no error.</returns>
     public static (TableSchema Changed, string? Problem) Create(KeyspaceSchema keyspace, TableSchema table, CreateIndex create)
     {
         var index = create.Index;

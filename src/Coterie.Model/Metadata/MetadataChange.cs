@@ -13,7 +13,7 @@ namespace Coterie.Model.Metadata;
 /// </summary>
 public abstract record MetadataChange
 {
-    /// <summary>The format level that introduced this change. Below it, the cluster may have older nodes that cannot read it.</summary>
+    /// <summary>The format level that introduced this kind of change. A cluster below that level may have nodes that cannot read the change.</summary>
     public virtual FormatLevel LeastLevel => FormatLevel.Zero;
 
     /// <summary>Prepares the change for proposal by embedding the current time, so that every node applies it identically.</summary>
@@ -31,7 +31,7 @@ public sealed record FormCluster(ClusterId ClusterId, string ClusterName, Immuta
 /// <summary>Raises the cluster's format level. It is proposed once every member can read that level, and cannot be undone.</summary>
 public sealed record RaiseFormatLevel(FormatLevel Level) : MetadataChange;
 
-/// <summary>Records that a member has restarted with new addresses. If it is a voter, it remains one. Since format level 2.</summary>
+/// <summary>Records that a member has restarted with new addresses. A voter stays a voter. Since format level 2.</summary>
 public sealed record ChangeAddresses(NodeId Node, IPEndPoint PeerAddress, IPEndPoint CqlAddress, IPEndPoint AdminAddress) : MetadataChange
 {
     /// <summary>The format level that introduced this change. Older nodes cannot read it.</summary>
@@ -42,7 +42,7 @@ public sealed record ChangeAddresses(NodeId Node, IPEndPoint PeerAddress, IPEndP
 
 public sealed record CreateKeyspace(KeyspaceSchema Keyspace, bool IfNotExists) : MetadataChange;
 
-/// <summary>ALTER KEYSPACE. A null option is left unchanged. The consistency of a keyspace with tables cannot be changed.</summary>
+/// <summary>ALTER KEYSPACE. A null option is left unchanged. <paramref name="Consistency"/> can change only while there are no tables.</summary>
 public sealed record AlterKeyspace(string Name, bool IfExists, ReplicationStrategy? Replication, bool? DurableWrites, KeyspaceConsistency? Consistency) : MetadataChange;
 
 public sealed record DropKeyspace(string Name, bool IfExists) : DroppingChange;

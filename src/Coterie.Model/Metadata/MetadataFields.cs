@@ -24,7 +24,7 @@ public static class MetadataFields
 
     public static int ReadInt32(this ref ByteReader reader) => unchecked((int)reader.ReadUInt32());
 
-    /// <summary>Writes a time in milliseconds or, from format level 9, a finer time as negated microseconds.</summary>
+    /// <summary>Writes a time as Unix milliseconds or, if it has a fraction of a millisecond (format level 9 on), as negated microseconds.</summary>
     public static void WriteFineTime(this IBufferWriter<byte> writer, DateTimeOffset time) =>
         writer.WriteInt64(time.Microseconds() % 1_000 == 0 ? time.ToUnixTimeMilliseconds() : -time.Microseconds());
 

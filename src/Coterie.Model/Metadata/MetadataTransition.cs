@@ -43,8 +43,8 @@ public static class MetadataTransition
             outcome = outcome with { Metadata = GroupCopies.CompleteReplicationChanges(outcome.Metadata) };
         }
 
-        // No node could load larger metadata at its next start. The check depends on the format level, so that older nodes get the same
-        // result.
+        // Refuse a change that makes the metadata too large for nodes to load at their next start. Below format level 4 the check is skipped, because
+        // older nodes do not make it and all nodes must reach the same result.
         var isTooLarge = outcome.Changed && metadata.FormatLevel >= AlterTable.Since && MetadataCodec.Encode(outcome.Metadata).Length > Limits.MetadataBytesMax;
         if (isTooLarge && DroppedThing.AllOf(outcome.Metadata) is { Count: > 0 } dropped)
         {

@@ -147,7 +147,7 @@ internal static class TableAlterations
         return (table.WithColumns(columns, table.Dropped), null);
     }
 
-    /// <summary>One more than the highest column id ever used. A dropped column's record keeps its name's highest id.</summary>
+    /// <summary>One more than the highest column id ever used. The record of dropped columns keeps the highest id that each name has had.</summary>
     private static int NextId(TableSchema table) => table.Columns.Where(static column => !column.IsKey).Select(static column => column.Id.Value)
         .Concat(table.Dropped.Values.Select(static column => column.Id.Value)).Select(static id => id + 1).DefaultIfEmpty(0).Max();
 }

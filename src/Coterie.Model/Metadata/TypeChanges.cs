@@ -89,7 +89,7 @@ internal static class TypeChanges
             return (type, $"Cannot add new field {Quoted.Of(add.Name)} to user type {type.Name} as it is used in the partition key of table {keyed.Name}");
         }
 
-        // Replicas merge elements by their bytes, which the new field changes. A write could neither replace nor remove an old element without reading first.
+        // Replicas match set elements and map keys by their bytes, which a new field changes. Writes could then not replace or remove old elements.
         if (keyspace.Tables.Values.FirstOrDefault(table => table.Columns.Any(column => IsInElementKey(column.Type, type.Name))) is { } held)
         {
             return (type, $"Cannot add new field {Quoted.Of(add.Name)} to user type {type.Name} as it is used in elements of a set or keys of a map of table {held.Name}");

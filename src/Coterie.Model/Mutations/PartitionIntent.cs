@@ -8,10 +8,8 @@ using Coterie.Model.Wire;
 
 namespace Coterie.Model.Mutations;
 
-/// <summary>
-/// A write intent: a logged batch over leader-based partitions locks this partition against other such batches and stages its mutation
-/// here. It is a hidden cell of the static row, in a column that no table has. See docs/decisions/0026-dynamodb.md and docs/formats.md.
-/// </summary>
+/// <summary>A write intent: a logged batch that spans leader-based partitions locks each one against other such batches, and stages the partition's mutation in
+/// it. The intent is a hidden cell of the static row, under a reserved column id. See docs/decisions/0026-dynamodb.md and docs/formats.md.</summary>
 /// <param name="Keyspace">The keyspace that stores the batch's record.</param>
 /// <param name="Attempt">The id of the batch's record.</param>
 public sealed record PartitionIntent(string Keyspace, Guid Attempt, ReadOnlyMemory<byte> Mutation)
@@ -67,7 +65,7 @@ public sealed record PartitionIntent(string Keyspace, Guid Attempt, ReadOnlyMemo
         return With(new Cell { Kind = CellKind.Plain, Timestamp = new WriteTimestamp(0), Value = value.WrittenSpan }, now, withWrites: false);
     }
 
-    /// <summary>Builds the mutation that removes the write intent. On commit it includes the batch's writes, so they apply once.</summary>
+    /// <summary>Builds the mutation that removes the write intent. On commit it also carries the staged writes, so they are applied only once.</summary>
     public ReadOnlyMemory<byte> Release(bool hasCommitted, CreationTime now) =>
         With(new Cell { Kind = CellKind.Tombstone, Timestamp = NewestTimestamp.OfMutation(Mutation.Span), Created = now }, now, hasCommitted);
 

@@ -1,15 +1,13 @@
 namespace Coterie.Model.Pooling;
 
-/// <summary>
-/// Rejects large results while the heap is near its limit. A small request can read or compute a lot, which no budget can predict, and
-/// running out of memory may kill the process.
-/// </summary>
+/// <summary>Rejects large results while the heap is near its limit, since running out of memory may kill the process. Limits on request size are not enough,
+/// because a small request can read or compute a large result.</summary>
 public static class HeapRoom
 {
     private const int SmallBytes = 64 * 1024;
     private const int BetweenCollectionsMilliseconds = 250;
 
-    /// <summary>The heap size above which large allocations are rejected. The rest is reserved for copies of admitted data.</summary>
+    /// <summary>The heap size above which large allocations are rejected. Memory beyond it is left for copying results already accepted.</summary>
     private static readonly long HighBytes = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes is var limit ? limit - Math.Min(limit / 2, 1L << 30) : 0;
 
     private static long _collectedAt;

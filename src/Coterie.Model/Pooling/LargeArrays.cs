@@ -2,10 +2,8 @@ using Coterie.Model.Threading;
 
 namespace Coterie.Model.Pooling;
 
-/// <summary>
-/// A pool of multi-megabyte arrays. First touching fresh memory is expensive (a first copy took up to 100 times as long as a second), so
-/// some arrays are kept for reuse. They are released when the process is idle.
-/// </summary>
+/// <summary>A pool of multi-megabyte arrays. Writing to freshly allocated memory took up to 100 times as long as writing to reused memory, so some arrays are
+/// kept for reuse. They are released when the process is idle.</summary>
 internal sealed class LargeArrays(long keptBytesMax)
 {
     private readonly TrackedLock _gate = new();

@@ -3,12 +3,10 @@ using Coterie.Model.Rows;
 
 namespace Coterie.Model.Reads;
 
-/// <summary>
-/// A summary of rows that contain only deleted or expired data. It replaces them in a brief reply, so that differences between replicas are
-/// still detected.
-/// </summary>
+/// <summary>A summary of rows that contain only deleted or expired data. A brief read reply carries this summary instead of the rows, so that differences
+/// between replicas are still detected.</summary>
 /// <param name="Hash">The sum of the rows' hashes (<see cref="MeaningHash"/>).</param>
-/// <param name="SweptFrom">The time in milliseconds above which a horizon purges some of this data.</param>
+/// <param name="SweptFrom">The earliest tombstone creation time or expiry in the rows, in milliseconds. A later horizon purges some of their data.</param>
 /// <param name="DeadFrom">The time in Unix seconds from which all of the rows are dead.</param>
 public readonly record struct DeadRows(int Count, UInt128 Hash, long SweptFrom, long DeadFrom)
 {

@@ -23,7 +23,7 @@ public sealed class ReadCommand
     internal const byte FiltersFlag = 32;
     internal const byte AllFlags = SingleFlag | ReversedFlag | StaticFlag | ResumeFlag | ColumnsFlag | FiltersFlag;
 
-    /// <summary>Boxed, because it is large and most reads have none.</summary>
+    /// <summary>The boxed <see cref="ResumePoint"/>, or null. Boxed because the struct is large and most reads have no resume point.</summary>
     private readonly object? _resumeAfter;
 
     public required StorageId Table { get; init; }
@@ -40,11 +40,9 @@ public sealed class ReadCommand
     /// <summary>A token range's inclusive end. Ranges do not wrap here: the coordinator splits them.</summary>
     public Token EndToken { get; init; }
 
-    /// <summary>
-    /// The paging position: the read resumes after this entry in read order; null to start from the beginning. In a range read, it must lie
-    /// inside the range. The partition's static row is read again for the remaining rows, but on its own it is neither counted nor
-    /// returned, since it was on the previous page.
-    /// </summary>
+    /// <summary>The paging position: the read resumes after this entry in read order; null to start from the beginning. In a range read, the position must lie
+    /// inside the range. The static row of the resumed partition is returned again with that partition's remaining rows. If no rows remain, the static row is
+    /// neither counted nor returned, since it was on the previous page.</summary>
     public ResumePoint? ResumeAfter { get => (ResumePoint?)_resumeAfter; init => _resumeAfter = value; }
 
     /// <summary>The row slices to read: disjoint and in entry-key order, even if reversed. Empty to read only the static row.</summary>
@@ -62,22 +60,18 @@ public sealed class ReadCommand
     /// <summary>The maximum number of live rows per partition; <see cref="int.MaxValue"/> for no limit.</summary>
     public int PartitionLimit { get; init; } = int.MaxValue;
 
-    /// <summary>
-    /// The static and regular columns to read, in ascending order; null for all. For other columns, a brief reply may show only that the
-    /// row is alive (<see cref="Rows.RowSelection"/>).
-    /// </summary>
+    /// <summary>The static and regular columns to read, in ascending order; null for all. A brief reply may omit the other columns, except for one cell that
+    /// proves that the row is alive (<see cref="Rows.RowSelection"/>).</summary>
     public IReadOnlyList<ColumnId>? Columns { get; init; }
 
-    /// <summary>Filters that a row must all match; token ranges only. Rows on which replicas differ may bypass them.</summary>
+    /// <summary>Filters that a row must all match, in token range reads only. Rows on which replicas differ may be returned unfiltered.</summary>
     public IReadOnlyList<RowFilter> Filters { get; init; } = [];
 
-    /// <summary>Whether the row filters are the only restrictions, so every match counts toward the limit. Not sent.</summary>
+    /// <summary>Whether the query has no restrictions beyond <see cref="Filters"/>, so each match counts toward the limit. Not sent to replicas.</summary>
     public bool FiltersSuffice { get; init; }
 
-    /// <summary>
-    /// The table's schema, if it has dropped columns. A row with only dropped columns is hidden from clients, but replicas count it. Not
-    /// sent.
-    /// </summary>
+    /// <summary>The table's schema if it has dropped columns; otherwise null. The coordinator uses it to hide rows that have only dropped columns, which
+    /// replicas count as live. Not sent to replicas.</summary>
     public TableSchema? DroppedFrom { get; init; }
 
     /// <summary>Copies the command with a different resume point and limit.</summary>

@@ -17,7 +17,7 @@ public readonly record struct ReadDigest(UInt128 Hash, WriteTimestamp Newest)
 {
     private const byte Format = 1;
 
-    /// <summary>Hashed where a partition limit was reached or the replica stopped, since the data after that is unknown.</summary>
+    /// <summary>A marker that is hashed where a result was cut short, so that a truncated result and a complete one get different digests.</summary>
     private static readonly Deletion EndMark = new(new WriteTimestamp(0), new CreationTime(0));
 
     /// <param name="response">The output of <see cref="ReadResponseWriter"/>.</param>

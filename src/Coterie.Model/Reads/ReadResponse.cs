@@ -9,7 +9,7 @@ namespace Coterie.Model.Reads;
 /// </param>
 public sealed record ReadResponse(IReadOnlyList<PartitionRows> Partitions, ResumePoint? StoppedAfter)
 {
-    /// <summary>Whether the replica omitted data. A missing row may be deleted, so it must not be taken from another replica.</summary>
+    /// <summary>Whether the replica omitted dead rows or unselected columns. If so, a row that only another replica returned may be deleted.</summary>
     public bool IsBrief { get; init; }
 
     /// <exception cref="MalformedDataException">The response is invalid or exceeds a limit.</exception>

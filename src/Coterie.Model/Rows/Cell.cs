@@ -33,6 +33,6 @@ public readonly ref struct Cell
     /// <summary>The value's wire bytes. Empty for tombstones and row markers; may be empty for a value too.</summary>
     public ReadOnlySpan<byte> Value { get; init; }
 
-    /// <summary>Whether a read at <paramref name="nowSeconds"/> sees it.</summary>
+    /// <summary>Whether the cell is neither a tombstone nor expired at <paramref name="nowSeconds"/>.</summary>
     public bool IsLive(long nowSeconds) => Kind == CellKind.Plain || (Kind == CellKind.Expiring && nowSeconds < ExpiresAtSeconds);
 }

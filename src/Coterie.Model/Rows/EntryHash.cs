@@ -11,7 +11,7 @@ namespace Coterie.Model.Rows;
 /// <remarks>This is the additive hash, modulo 2^128, of Clarke et al., "Incremental Multiset Hash Functions" (2003).</remarks>
 public static class EntryHash
 {
-    /// <summary>One key in 2^8 starts a leaf, so leaves have 256 entries on average.</summary>
+    /// <summary>A key starts a Merkle tree leaf if these bits of its hash are zero, so leaves have 256 entries on average.</summary>
     private const ulong LeafStartMask = 0xFF;
 
     /// <summary>Hashes one entry: its key (see "Data key" in docs/formats.md) and its row.</summary>

@@ -3,16 +3,12 @@ using Coterie.Model.Time;
 
 namespace Coterie.Model.Rows;
 
-/// <summary>
-/// The 16-byte keys of list cells, whose unsigned order is the list order: prepended elements, newest first, then appended or assigned
-/// elements, oldest first. Layout: kind (1), timestamp (8), position in the request (3; descending for prepends), value hash (4). See
-/// docs/decisions/0002-list-cells.md.
-/// </summary>
-/// <remarks>
-/// A Raft leader assigns a write's timestamp, and so the positions of its new elements, and marks their keys as placed. Keys of existing
-/// elements are already placed and stay unchanged. In leaderless keyspaces, the position follows the write's timestamp, whether the client
-/// or Paxos chose it.
-/// </remarks>
+/// <summary>The 16-byte keys of list cells, whose unsigned order is the list order: prepended elements, newest first, then appended or assigned elements,
+/// oldest first. Layout: kind (1), timestamp (8), position in the request (3; descending for prepends), value hash (4). See
+/// docs/decisions/0002-list-cells.md.</summary>
+/// <remarks>A Raft leader assigns a write's timestamp, rewrites the keys of the write's new elements with that timestamp, and marks those keys as placed
+/// (final). Keys of existing elements are already placed and stay unchanged. In leaderless keyspaces, a key holds the write's timestamp, whether the client or
+/// Paxos chose it.</remarks>
 public static class ListElementKey
 {
     public const int Bytes = 16;
@@ -37,13 +33,13 @@ public static class ListElementKey
         BinaryPrimitives.WriteUInt32BigEndian(key[12..], hash);
     }
 
-    /// <summary>Whether the key is that of a new element that no leader has placed.</summary>
+    /// <summary>Whether the key belongs to a prepended or appended element whose position no Raft leader has made final.</summary>
     public static bool IsNew(ReadOnlySpan<byte> key) => key.Length == Bytes && key[0] is Prepended or Appended;
 
-    /// <summary>Whether the key is that of an appended element that no leader has placed.</summary>
+    /// <summary>Whether the key belongs to an appended element whose position no Raft leader has made final.</summary>
     public static bool IsNewlyAppended(ReadOnlySpan<byte> key) => key.Length == Bytes && key[0] == Appended;
 
-    /// <summary>The timestamp that positions an element not placed by a leader.</summary>
+    /// <summary>Reads the timestamp from the key of an element whose position no Raft leader has made final.</summary>
     public static WriteTimestamp TimestampOf(ReadOnlySpan<byte> key)
     {
         var ordered = BinaryPrimitives.ReadUInt64BigEndian(key[TimestampAt..]);

@@ -10,16 +10,16 @@ internal static class RowFormat
 
     public const byte KindBits = 0x03;
 
-    /// <summary>The cell's timestamp is the row's first one, and is left out.</summary>
+    /// <summary>A flag: the cell's timestamp is omitted because it equals the first timestamp in the row.</summary>
     public const byte SameTimestamp = 0x04;
 
-    /// <summary>The expiry and TTL, or the tombstone's creation time, are omitted because they repeat the previous ones.</summary>
+    /// <summary>A flag: the expiry and TTL, or the tombstone's creation time, are omitted because they equal the last ones written in the row.</summary>
     public const byte Repeats = 0x08;
 
     public const byte HasValue = 0x10;
     public const byte KnownCellBits = KindBits | SameTimestamp | Repeats | HasValue;
 
-    /// <summary>Replaces an element's head byte to end a collection. No cell has this kind.</summary>
+    /// <summary>Ends a collection, in place of the next element's first byte. The value is not a valid cell kind.</summary>
     public const byte EndOfCollection = 0x03;
 }
 

@@ -2,12 +2,9 @@ using System.Buffers;
 
 namespace Coterie.Model.Rows;
 
-/// <summary>
-/// Splits a row into parts that merge back into it, so that a row that has outgrown the mutation limits can still be sent.
-/// </summary>
-/// <remarks>
-/// Every part fits the given sizes, unless it is a single larger cell. Such a cell arrived in one mutation, so it fits in one.
-/// </remarks>
+/// <summary>Splits a row into parts that merge back into it, so that a row that has outgrown the mutation limits can still be sent.</summary>
+/// <remarks>Every part is within the given limits, unless it consists of one cell that exceeds them. Such a cell was written by a single mutation, so it still
+/// fits in a mutation.</remarks>
 public static class RowParts
 {
     /// <exception cref="MalformedDataException">The row is not decodable.</exception>

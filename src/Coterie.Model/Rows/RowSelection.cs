@@ -3,11 +3,9 @@ using Coterie.Model.Pooling;
 
 namespace Coterie.Model.Rows;
 
-/// <summary>
-/// Projects a live row onto the selected columns, keeping its deletion and marker. If none of that is live, the first live cell is kept
-/// too, as proof that the row exists. Logically equal rows give equal results.
-/// </summary>
-/// <remarks>It stops reading as early as possible, so a large collection after the last selected column costs nothing.</remarks>
+/// <summary>Projects a live row onto the selected columns, keeping the row's deletion and marker. If neither the marker nor a selected cell is live, the row's
+/// first live cell is kept too, as proof that the row exists. Logically equal rows give equal results.</summary>
+/// <remarks>Reading stops as early as possible, so a large collection after the last selected column costs nothing.</remarks>
 public static class RowSelection
 {
     /// <summary>Appends the projected row. Returns false and appends nothing if the row is dead.</summary>
@@ -49,12 +47,11 @@ public static class RowSelection
         return true;
     }
 
-    /// <summary>Projects a row together with later writes to it. Also returns false if that would need a full merge.</summary>
-    /// <remarks>
-    /// Writes that only add data do not move either side's first live cell, so the merged row's is the earlier of the two. Only a late
-    /// write, older than the row's version of the same cell, can make another cell the proof of liveness. Replicas then differ, and are
-    /// asked for the full row.
-    /// </remarks>
+    /// <summary>Appends the projection of a row merged with later writes. Returns false if the row is dead or the writes delete or expire data.</summary>
+    /// <remarks>The row is projected before the merge, which is cheaper than merging the whole row. If the writes only add data, the merged row's first live
+    /// cell is the row's or the writes', whichever comes first, so the result is the same. The exception is a late write that loses to the row's version of the
+    /// same cell: another cell may then be kept as proof that the row exists. The replicas' replies then differ, and the coordinator reads the full
+    /// row.</remarks>
     /// <param name="since">The merge of the later writes; empty if there are none.</param>
     /// <param name="scratch">A temporary buffer, which is overwritten.</param>
     public static bool TryApply(

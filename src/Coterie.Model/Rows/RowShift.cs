@@ -73,7 +73,7 @@ internal static class RowShift
         }
     }
 
-    /// <summary>In leaderless keyspaces, only the timestamp in the key distinguishes existing list elements from new ones.</summary>
+    /// <summary>Returns where a list element goes. In leaderless keyspaces, only the key's timestamp tells existing elements from new ones.</summary>
     private static Place PlaceOf(RowReader reader) =>
         !ListElementKey.IsNew(reader.ElementKey) || (reader.Cell.Timestamp == WriteTimestamp.Unstamped && ListElementKey.TimestampOf(reader.ElementKey) != WriteTimestamp.Unstamped) ? Place.AsBefore
         : ListElementKey.IsNewlyAppended(reader.ElementKey) ? Place.Last

@@ -142,7 +142,7 @@ public struct RowWriter
         Check.Request(cell.Kind != CellKind.Tombstone || (cell.Created.Milliseconds >= 0 && cell.Value.IsEmpty));
     }
 
-    /// <summary>Moves to a column's position: twice its id, plus one if multi-cell. An id used both ways is two columns.</summary>
+    /// <summary>Advances to a column, given as twice its id, plus one if multi-cell. So a simple and a multi-cell column may share an id.</summary>
     private void MoveTo(int column)
     {
         Check.Request(column > _column);

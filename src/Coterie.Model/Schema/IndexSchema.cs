@@ -31,12 +31,12 @@ public enum IndexKind : byte
     Patterns,
 }
 
-/// <summary>A local secondary index. Each replica maintains it for its own rows, and its entries are never sent.</summary>
+/// <summary>A local secondary index. Each replica indexes its own rows, and index entries are never sent between nodes.</summary>
 /// <param name="StorageId">The id under which the index entries are stored. TRUNCATE changes it.</param>
 /// <param name="ClassName">The class in the USING clause; null if there was none.</param>
 public sealed record IndexSchema(string Name, string Column, IndexTarget Target, StorageId StorageId, string? ClassName, ImmutableSortedDictionary<string, string> Options)
 {
-    /// <summary>The kind, derived from the last part of the Cassandra class name, or from 'sai'.</summary>
+    /// <summary>The kind of index, derived from <see cref="ClassName"/>, which is a Cassandra class name or the alias 'sai'.</summary>
     public IndexKind Kind => ClassName is null ? IndexKind.Plain : KindOf(ClassName) ?? IndexKind.Plain;
 
     /// <summary>Whether this is a SASI index in CONTAINS mode, which matches substrings but not ranges.</summary>

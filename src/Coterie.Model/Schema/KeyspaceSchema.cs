@@ -7,10 +7,8 @@ namespace Coterie.Model.Schema;
 /// <summary>Determines where a key's replicas are placed.</summary>
 public abstract record ReplicationStrategy
 {
-    /// <summary>
-    /// The replication factor in each data centre, for quorum arithmetic. SimpleStrategy has no data centres, so its whole factor is listed
-    /// under the caller's. LOCAL_QUORUM then means a majority of all replicas, as in Cassandra.
-    /// </summary>
+    /// <summary>The replication factor in each data centre, for quorum arithmetic. SimpleStrategy has no data centres, so its whole factor is listed under the
+    /// given data centre. LOCAL_QUORUM then means a majority of all replicas, as in Cassandra.</summary>
     public ImmutableSortedDictionary<string, int> FactorsSeenFrom(string datacenter) => this switch
     {
         NetworkTopologyStrategy topology => topology.ReplicationFactors,

@@ -38,7 +38,7 @@ public enum SpeculativeRetryKind : byte
 /// <summary>Table options. <see cref="Extra"/> keeps, verbatim, those that are accepted but ignored (compaction, caching, ...).</summary>
 public sealed record TableOptions
 {
-    /// <summary>The <see cref="Extra"/> key for the option's text, when <see cref="SpeculativeRetry"/> cannot express it all.</summary>
+    /// <summary>The key in <see cref="Extra"/> that keeps the option's original text, if <see cref="SpeculativeRetry"/> cannot represent it.</summary>
     public const string SpeculativeRetryName = "speculative_retry";
 
     public static TableOptions Default { get; } = new();
@@ -47,7 +47,7 @@ public sealed record TableOptions
 
     public TimeSpan GcGrace { get; init; } = TimeSpan.FromDays(10);
 
-    /// <summary>Zero means no default TTL.</summary>
+    /// <summary>The TTL of writes that specify none. Zero means that they do not expire.</summary>
     public int DefaultTimeToLiveSeconds { get; init; }
 
     public ReadRepair ReadRepair { get; init; } = ReadRepair.Blocking;

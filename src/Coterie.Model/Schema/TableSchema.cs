@@ -121,7 +121,7 @@ public sealed class TableSchema
             return [];
         }
 
-        // Only the last dropped column of each name is listed. But every id up to the highest was assigned, so any not in use was dropped.
+        // Dropped lists only the last column of each name. But ids are assigned without gaps, so every lower id that is not in use was dropped too.
         var isDropped = new bool[Dropped.Values.Max(static column => column.Id.Value) + 1];
         Array.Fill(isDropped, true);
         foreach (var column in Statics.Concat(Regulars).Where(column => column.Id.Value < isDropped.Length))

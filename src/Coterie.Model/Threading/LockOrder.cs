@@ -4,13 +4,12 @@ using LockField = (string File, string Member);
 
 namespace Coterie.Model.Threading;
 
-/// <summary>
-/// Finds code that could deadlock, whether or not it does in this run. It records which locks are taken while which others are held, and refuses a cycle. It also refuses a message
-/// or an event under a lock, because their callbacks take other locks. See docs/decisions/0028-deadlocks.md.
-/// </summary>
+/// <summary>Detects potential deadlocks, even if none occurs in this run. It records which locks are taken while others are held, and throws on a cycle. It
+/// also throws if a message is sent or an event is raised under a lock, because their callbacks take other locks. See
+/// docs/decisions/0028-deadlocks.md.</summary>
 public static class LockOrder
 {
-    /// <summary>A pair means that the second lock was taken while the first was held.</summary>
+    /// <summary>The lock orders seen so far, each with a description: the inner lock was taken while the outer lock was held.</summary>
     private static readonly ConcurrentDictionary<(LockField Outer, LockField Inner), string> Pairs = [];
 
     [ThreadStatic]
@@ -22,7 +21,7 @@ public static class LockOrder
     /// <summary>All violations thrown in this process, in case a caller has swallowed one.</summary>
     public static ConcurrentDictionary<BrokenInvariantException, string> Violations { get; } = [];
 
-    /// <summary>Call this before running code of other components.</summary>
+    /// <summary>Checks that this thread holds no lock. Call it before running code of other components.</summary>
     /// <exception cref="BrokenInvariantException">This thread holds a lock.</exception>
     public static void CheckNoneHeld([CallerMemberName] string caller = "")
     {
@@ -65,7 +64,7 @@ public static class LockOrder
         }
     }
 
-    /// <summary>Describes the pairs that lead from one lock to the other; null if none do. The pairs have no cycle, so this ends.</summary>
+    /// <summary>Describes a chain of recorded lock orders from one lock to the other; null if there is none. The orders never form a cycle.</summary>
     private static string? PathBetween(LockField from, LockField to) => from == to ? "" : Pairs
         .Where(pair => pair.Key.Outer == from)
         .Select(pair => PathBetween(pair.Key.Inner, to) is { } rest ? $", and {pair.Value}{rest}" : null)

@@ -38,7 +38,7 @@ public sealed class TrackedLock([CallerFilePath] string file = "", [CallerMember
         return new Scope(this);
     }
 
-    /// <summary>Never waits. If it succeeds, the caller disposes of the scope.</summary>
+    /// <summary>Takes the lock if it is free, without waiting. If this returns true, the caller must dispose of the scope.</summary>
     public bool TryEnter(out Scope scope)
     {
         scope = new Scope(this);
@@ -64,7 +64,7 @@ public sealed class TrackedLock([CallerFilePath] string file = "", [CallerMember
         Waiters.TryRemove(waiter, out _);
     }
 
-    /// <summary>A ref struct, so that the compiler refuses an <c>await</c> while the lock is held.</summary>
+    /// <summary>Releases the lock when disposed. It is a ref struct, so that the compiler rejects an <c>await</c> while the lock is held.</summary>
     public readonly ref struct Scope(TrackedLock held)
     {
         public void Dispose()

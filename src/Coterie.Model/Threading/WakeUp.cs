@@ -1,9 +1,7 @@
 namespace Coterie.Model.Threading;
 
-/// <summary>
-/// What a background loop waits for: that someone signals, or that a time has passed. A signal is not lost when nobody waits. Not a timed wait on a
-/// task: those go on in the thread pool, where a simulation cannot follow.
-/// </summary>
+/// <summary>Lets a background loop wait for a signal or a timeout. A signal sent while the loop is not waiting ends its next wait. It uses a timer, because a
+/// task's timed wait would resume on the thread pool, outside the simulator's control.</summary>
 internal sealed class WakeUp : IDisposable
 {
     private readonly TrackedLock _lock = new();
@@ -23,8 +21,8 @@ internal sealed class WakeUp : IDisposable
         }
     }
 
-    /// <summary>For one waiting loop.</summary>
-    /// <param name="atMost">Null: until there is a signal.</param>
+    /// <summary>Waits for a signal or the timeout. Only one caller may wait at a time.</summary>
+    /// <param name="atMost">The timeout; null to wait until there is a signal.</param>
     public async Task WaitAsync(TimeSpan? atMost)
     {
         Task signal;
@@ -35,7 +33,7 @@ internal sealed class WakeUp : IDisposable
 
         if (atMost is { } span)
         {
-            // Timers know no part of a millisecond: rounded down, a wait would end before its time, again and again.
+            // Timers have millisecond resolution. Round up, or the wait would end early and the loop would spin until the time has passed.
             _timer.Change(TimeSpan.FromMilliseconds(Math.Ceiling(span.TotalMilliseconds)), Timeout.InfiniteTimeSpan);
         }
 

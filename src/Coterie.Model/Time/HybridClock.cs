@@ -1,18 +1,14 @@
 namespace Coterie.Model.Time;
 
-/// <summary>
-/// A hybrid logical clock for write timestamps: strictly increasing wall time in microseconds. It adopts other nodes' clocks up to 1 s
-/// ahead. It never goes back after a restart, because it persists a ceiling ahead of itself and restarts above it. It never adopts a
-/// client's timestamp: one USING TIMESTAMP in the year 9999 would poison the cluster. Based on Kulkarni et al., "Logical Physical Clocks"
-/// (2014), with the logical part folded into the microseconds.
-/// </summary>
-/// <remarks>
-/// Invariant: no issued timestamp exceeds the durable ceiling, so a restart begins above all of them. If the next one would (the ceiling
-/// was not persisted in time, or the wall clock jumped), <see cref="TryNext"/> returns false and the request fails instead of waiting. A
-/// new clock issues nothing until <see cref="RaiseCeiling"/> is called. Within <see cref="CeilingNeededIn"/>, the owner must persist
-/// <see cref="NextCeiling"/> and raise the ceiling. On a clean stop it persists <see cref="Latest"/> instead, so that it restarts without a
-/// lead over the wall clock. Thread-safe and lock-free.
-/// </remarks>
+/// <summary>A hybrid logical clock for write timestamps: strictly increasing wall time in microseconds. It advances to another node's time if that is at most 1
+/// s ahead. It never adopts a client's timestamp: one USING TIMESTAMP in the year 9999 would poison the cluster. Based on Kulkarni et al., "Logical Physical
+/// Clocks" (2014), with the logical part folded into the microseconds. Thread-safe and lock-free.</summary>
+/// <remarks>The clock never goes back after a restart: it issues no timestamp above a ceiling that is stored on disk, and restarts above that ceiling. If the
+/// next timestamp would exceed the ceiling (a new one was not persisted in time, or the wall clock jumped), <see cref="TryNext"/> returns false and the request
+/// fails instead of waiting.
+/// A new clock issues nothing until <see cref="RaiseCeiling"/> is called. Within <see cref="CeilingNeededIn"/>, the owner must persist
+/// <see cref="NextCeiling"/> and raise the ceiling. On a clean stop the owner persists <see cref="Latest"/> instead, so that the clock does not restart ahead
+/// of wall time.</remarks>
 public sealed class HybridClock
 {
     private readonly TimeProvider _time;
@@ -39,10 +35,8 @@ public sealed class HybridClock
     /// <summary>The latest timestamp issued or adopted, which heartbeats carry.</summary>
     public WriteTimestamp Latest => new(Volatile.Read(ref _latest));
 
-    /// <summary>
-    /// How far this clock leads the wall clock; zero or less if it does not. Other nodes adopt at most <see cref="MaximumAdoption"/>, so
-    /// with a larger lead this node's writes win over their later ones.
-    /// </summary>
+    /// <summary>How far this clock is ahead of the wall clock; zero or less if it is not. If the lead exceeds <see cref="MaximumAdoption"/>, other nodes do not
+    /// adopt this node's time, so this node's writes win over writes that they make later.</summary>
     public TimeSpan Lead => TimeSpan.FromMicroseconds(Volatile.Read(ref _latest) - _time.Microseconds());
 
     /// <summary>
@@ -88,10 +82,9 @@ public sealed class HybridClock
         return stamp;
     }
 
-    /// <summary>
-    /// Adopts another node's timestamp, unless it leads this node's wall clock by more than <see cref="MaximumAdoption"/>; then returns
-    /// false. Comparing with the latest timestamp instead would let nodes push each other ever further ahead.
-    /// </summary>
+    /// <summary>Advances the clock to another node's timestamp. Returns false instead if that timestamp is more than <see cref="MaximumAdoption"/> ahead of
+    /// this node's wall clock. The limit is relative to the wall clock, not to the latest timestamp, so that nodes cannot push each other ever further
+    /// ahead.</summary>
     public bool Observe(WriteTimestamp other)
     {
         if (other.Microseconds > _time.Microseconds() + Microseconds(MaximumAdoption))

@@ -14,10 +14,8 @@ public readonly record struct WriteTimestamp(long Microseconds) : IComparable<Wr
     /// </summary>
     public static WriteTimestamp Unstamped => new(1L << 62);
 
-    /// <summary>
-    /// Moves this timestamp up to 1 ms above a newer one. The offset varies, so that two writes moved above the same timestamp still differ
-    /// and their rows do not mix.
-    /// </summary>
+    /// <summary>Returns a timestamp up to 1 ms later than <paramref name="newer"/>. The offset depends on this timestamp, so that two writes moved above the
+    /// same timestamp are unlikely to tie, which would mix their cells in one row.</summary>
     /// <exception cref="LastTimestampException">The newer timestamp is already the maximum.</exception>
     public WriteTimestamp MovedAbove(WriteTimestamp newer) => newer.Next().Plus(Math.Abs(Microseconds % Spread));
 

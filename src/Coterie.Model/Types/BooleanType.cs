@@ -2,7 +2,7 @@ using System.Buffers;
 
 namespace Coterie.Model.Types;
 
-/// <summary>False sorts first. As in Cassandra, any non-zero byte is true; it is stored as 1, so equal values have equal bytes.</summary>
+/// <summary>CQL <c>boolean</c>; false sorts first. As in Cassandra, any non-zero byte is true. True is stored as 1, so that it has one form.</summary>
 internal sealed class BooleanType() : NativeType("boolean", 0x0004, allowsEmpty: true)
 {
     private static ReadOnlySpan<byte> True => [1];

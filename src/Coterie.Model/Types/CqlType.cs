@@ -19,7 +19,7 @@ public abstract class CqlType : IEquatable<CqlType>
     /// </summary>
     public virtual string Definition => CqlName;
 
-    /// <summary>The length of <see cref="Definition"/>, known without building it, since nested types can make it huge.</summary>
+    /// <summary>The length of <see cref="Definition"/>, computed without building the text, which nested types can make huge.</summary>
     public virtual long DefinitionLength => CqlName.Length;
 
     /// <summary>The lowest format level at which a column may have this type.</summary>
@@ -94,10 +94,8 @@ public abstract class CqlType : IEquatable<CqlType>
     /// <summary>Whether values equal by <see cref="CompareValues"/> can differ by <see cref="Compare"/>, like 1.0 and 1.00.</summary>
     public virtual bool HasSpellings => SpellingBytes > 0;
 
-    /// <summary>
-    /// The number of trailing bytes from <see cref="EncodeOrdered"/> that only distinguish forms of one value (1.0, 1.00), which therefore
-    /// sort together.
-    /// </summary>
+    /// <summary>The number of bytes at the end of the output of <see cref="EncodeOrdered"/> that only distinguish forms of the same value, such as 1.0 and
+    /// 1.00. Since these bytes come last, all forms of a value sort next to each other.</summary>
     public virtual int SpellingBytes => 0;
 
     /// <summary>

@@ -127,7 +127,7 @@ public abstract class FieldsType : CqlType
             }
         }
 
-        // Trailing nulls are never written, so that each value has exactly one key.
+        // Reject trailing nulls: the encoder never writes them, so that each value has exactly one key.
         var endsInNull = kind == NullField || (kind == End && before == NullField && rest.Length < source.Length);
         return !rest.IsEmpty && rest[0] == End && !endsInNull ? source.Length - rest.Length + 1 : throw Malformed();
     }

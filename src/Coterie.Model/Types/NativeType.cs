@@ -38,7 +38,7 @@ public abstract class NativeType : CqlType
 
     public static NativeType Uuid { get; } = new UuidType();
 
-    /// <summary>Also called varchar.</summary>
+    /// <summary>CQL <c>text</c>, also called <c>varchar</c>.</summary>
     public static NativeType Text { get; } = new BytesType("text", 0x000D, BytesContent.Utf8);
 
     public static NativeType Varint { get; } = new VarintType();
@@ -47,17 +47,17 @@ public abstract class NativeType : CqlType
 
     public static NativeType Inet { get; } = new InetType();
 
-    /// <summary>Days, unsigned, 2^31 being 1970-01-01.</summary>
+    /// <summary>CQL <c>date</c>: an unsigned day number, in which 1970-01-01 is 2^31.</summary>
     public static NativeType Date { get; } = new IntegerType("date", 0x0011, sizeof(int), signed: false, allowsEmpty: false);
 
-    /// <summary>Nanoseconds of a day.</summary>
+    /// <summary>CQL <c>time</c>: nanoseconds since midnight.</summary>
     public static NativeType Time { get; } = new TimeType();
 
     public static NativeType SmallInt { get; } = new IntegerType("smallint", 0x0013, sizeof(short), signed: true, allowsEmpty: false);
 
     public static NativeType TinyInt { get; } = new IntegerType("tinyint", 0x0014, sizeof(sbyte), signed: true, allowsEmpty: false);
 
-    /// <summary>Its type id comes from protocol v5.</summary>
+    /// <summary>CQL <c>duration</c>. Its type id comes from protocol v5, since v4 has none.</summary>
     public static NativeType Duration { get; } = new DurationType();
 
     /// <summary>All native types, sorted by name.</summary>

@@ -1,9 +1,7 @@
 namespace Coterie.Model.Types;
 
-/// <summary>
-/// Cassandra's type compatibility rules. A type can read another's bytes if the meaning is the same or more general, the order is the same
-/// where it matters, and a variable length does not become fixed.
-/// </summary>
+/// <summary>Cassandra's type compatibility rules. A new type can read an old type's bytes if they keep their meaning or get a more general one, if they sort
+/// the same wherever order matters, and if a variable-length type does not become fixed-length.</summary>
 internal static class ReadableTypes
 {
     /// <summary>Whether every value of the old type is also a valid value of the new one.</summary>

@@ -16,7 +16,7 @@ public sealed class VectorType : CqlType
     /// <summary>The maximum number of dimensions, as in Cassandra.</summary>
     public const int DimensionsMax = 8192;
 
-    /// <summary>Keeps the class name sent to drivers, which is a few times as long as the definition, within its 64 KB limit.</summary>
+    /// <summary>The maximum length of the type's definition. It keeps the class name sent to drivers, which is a few times longer, under 64 KB.</summary>
     private const int DefinitionLengthMax = 8_000;
 
     public VectorType(CqlType element, int dimensions)
@@ -156,7 +156,7 @@ public sealed class VectorType : CqlType
         return 0;
     }
 
-    /// <summary>The type's fixed length, or 0. Cassandra treats some fixed-size types as variable-length.</summary>
+    /// <summary>The type's length as a vector element, or 0 if it gets a length prefix. As in Cassandra, some fixed-size types get a prefix.</summary>
     private static int LengthOf(CqlType type) => type switch
     {
         VectorType vector => vector.ElementLength * vector.Dimensions,

@@ -16,7 +16,7 @@ public sealed record DelayReport(
     IReadOnlyList<PercentileReport> SeenWithin,
     IReadOnlyList<CurvePoint> Curve)
 {
-    /// <summary>Enough trials to resolve 99.9 %, and few enough to finish without a noticeable wait.</summary>
+    /// <summary>The default number of trials: enough to estimate the 99.9th percentile, and few enough to finish without a noticeable wait.</summary>
     public const int UsualTrials = 100_000;
 
     private const int CurvePoints = 60;

@@ -58,10 +58,9 @@ public sealed class ParetoExponentialDelay(double bodyChance, double least, doub
 
     public static ParetoExponentialDelay Pareto(double least, double shape) => new(1, least, shape, 1);
 
-    /// <summary>
-    /// One uniform number selects the component (the body if it is at most the body's probability) and is then rescaled to v in (0, 1]. −ln
-    /// v is exponential with mean 1, and xₘ·exp(−ln v / α) is Pareto. Processes four values at a time.
-    /// </summary>
+    /// <summary>Converts uniform random numbers into delays, four at a time. Each number first selects the component: Pareto if the number is at most that
+    /// component's probability, otherwise exponential. It is then rescaled to v in (0, 1]. −ln v is exponential with mean 1, and xₘ·exp(−ln v / α) is
+    /// Pareto.</summary>
     // Skip tiered compilation, or the console's first request would run unoptimized code.
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public override void Draw(Span<double> uniform)
@@ -82,7 +81,7 @@ public sealed class ParetoExponentialDelay(double bodyChance, double least, doub
     {
         var isBody = Vector256.LessThanOrEqual(u, Vector256.Create(bodyChance));
 
-        // With only one component, the unused branch would otherwise divide by zero.
+        // Guard both divisors: if the mixture has only one component, the other component's branch would divide by zero.
         var body = u / Vector256.Create(Math.Max(bodyChance, double.Epsilon));
         var tail = (u - Vector256.Create(bodyChance)) / Vector256.Create(bodyChance < 1 ? 1 - bodyChance : 1);
         var exponential = -Vector256.Log(Vector256.ConditionalSelect(isBody, body, tail));

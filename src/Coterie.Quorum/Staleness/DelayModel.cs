@@ -9,7 +9,7 @@ namespace Coterie.Quorum.Staleness;
 /// <param name="Name">The model's name, as <see cref="TryParse"/> accepts it.</param>
 public sealed record DelayModel(string Name, string Description, Delay Write, Delay Acknowledge, Delay Read, Delay Answer)
 {
-    /// <summary>The name of the single model measured on the cluster (<see cref="OfRoundTrips"/>).</summary>
+    /// <summary>The name that selects the model built from the cluster's own measurements (<see cref="OfRoundTrips"/>).</summary>
     public const string MeasuredName = "cluster";
 
     private const int TextLengthMax = 500;
@@ -38,11 +38,9 @@ public sealed record DelayModel(string Name, string Description, Delay Write, De
     /// </summary>
     public bool IsPaired { get; private init; }
 
-    /// <summary>
-    /// Builds a model from coordinator-replica round trips in milliseconds, since one-way delays need synchronized clocks. A read's round
-    /// trip is halved. A write's acknowledgement gets half the median read, and at most half its own round trip. The rest of the write is
-    /// the replica's work, mostly disk, and reads cannot see the write until that is done.
-    /// </summary>
+    /// <summary>Builds a model from round trips between coordinator and replica, in milliseconds; measuring one-way delays would need synchronized clocks. A
+    /// read's request and reply each get half of its round trip. A write's acknowledgement gets half of the median read round trip, but at most half of the
+    /// write's own. The rest of the write's round trip, mostly disk time, counts as the delay before reads can see the write.</summary>
     /// <exception cref="ArgumentException">There are no samples, or one is negative or not finite.</exception>
     public static DelayModel OfRoundTrips(IReadOnlyList<double> writes, IReadOnlyList<double> reads, string description)
     {

@@ -15,8 +15,8 @@ public static class DelayText
     private const double LeastNumber = 1e-6;
     private const double MostNumber = 1e6;
 
-    // The smallest random number, 2⁻⁵³, gives a Pareto delay of least · 2^(53 / shape). A shape of 0.01 would overflow a double and make
-    // differences NaN. With this minimum, delays are at most 10¹⁶⁶ and all sums are finite.
+    // The minimum Pareto shape. The largest Pareto delay is least · 2^(53 / shape), since the smallest random number is 2⁻⁵³. A shape of 0.01
+    // would overflow a double and produce NaNs. With this minimum, delays are at most 10¹⁶⁶ and all sums are finite.
     private const double LeastShape = 0.1;
 
     /// <summary>Returns null if the text matches none of the forms, or a number is out of range.</summary>

@@ -2,16 +2,12 @@ using System.Runtime.CompilerServices;
 
 namespace Coterie.Quorum.Staleness;
 
-/// <summary>
-/// Predicts latency and staleness by Monte Carlo simulation of the WARS model: Bailis and others, "Probabilistically Bounded Staleness for
-/// Practical Partial Quorums", VLDB 2012, §4.
-/// </summary>
-/// <remarks>
-/// In each trial, a write goes to all replicas and completes when enough acknowledge it. A time t later, a read goes to all replicas and
-/// completes when enough reply. It sees the write if the write reached one of those first. Each trial yields the smallest such t, so one
-/// run gives the whole curve. The model has no failures, repair or concurrent writes. ANY is treated as ONE, since hints are only for
-/// replicas that do not reply.
-/// </remarks>
+/// <summary>Predicts latency and staleness by Monte Carlo simulation of the WARS model: Bailis and others, "Probabilistically Bounded Staleness for Practical
+/// Partial Quorums", VLDB 2012, §4.</summary>
+/// <remarks>In each trial, a write goes to all replicas and completes when enough acknowledge it. A time t later, a read goes to all replicas and completes
+/// when enough reply. The read sees the write if one of those replying replicas received the write before the read. Each trial yields the smallest t at which
+/// that happens, so one run gives the probability for every t. The model has no failures, repair or concurrent writes. ANY is treated as ONE, since hints are
+/// only for replicas that do not reply.</remarks>
 public sealed class WarsSimulation
 {
     // Delays are drawn in blocks, which is cheaper; a block fits in the L1 cache.
@@ -108,7 +104,7 @@ public sealed class WarsSimulation
         return commit;
     }
 
-    /// <summary>Returns the read's latency, and the minimum delay after the acknowledgement at which it would see the write.</summary>
+    /// <summary>Returns the read's latency, and how long after the write's acknowledgement the read must start in order to see the write.</summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private (double Answered, double Needed) Read(
         ReadOnlySpan<double> arrival, ReadOnlySpan<double> request, ReadOnlySpan<double> answer, double commit, Span<double> times, Span<int> nodes)

@@ -3,9 +3,9 @@ using Coterie.Model.Formats;
 
 namespace Coterie.Model.Metadata.Access;
 
-/// <summary>A role's key for signing DynamoDB API requests. Verification needs the secret, so it is encrypted, not hashed.</summary>
+/// <summary>A role's key for signing DynamoDB API requests. Verification needs the secret itself, so the secret is encrypted, not hashed.</summary>
 /// <param name="Id">Unique in the cluster.</param>
-/// <param name="SealedBy">The fingerprint of the key that encrypted the secret. That key is never stored in the metadata.</param>
+/// <param name="SealedBy">The fingerprint of the encryption key that protects the secret. The encryption key is never stored in the metadata.</param>
 public sealed record AccessKey(string Id, DateTimeOffset CreatedAt, long SealedBy, ImmutableArray<byte> SealedSecret)
 {
     /// <summary>The format level that introduced access keys.</summary>

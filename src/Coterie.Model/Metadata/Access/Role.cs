@@ -26,7 +26,7 @@ public sealed record Role(string Name, Guid Id)
     /// <summary>The permissions granted directly to this role.</summary>
     public ImmutableSortedDictionary<Resource, Permissions> Grants { get; init; } = ImmutableSortedDictionary<Resource, Permissions>.Empty;
 
-    /// <summary>The role's access keys by id. They sign only for this role and are dropped with it.</summary>
+    /// <summary>The role's access keys by id. A request signed with a key acts as this role. Dropping the role drops its keys.</summary>
     public ImmutableSortedDictionary<string, AccessKey> Keys { get; init; } = ImmutableSortedDictionary.Create<string, AccessKey>(StringComparer.Ordinal);
 
     public Role Grant(Resource resource, Permissions permissions) =>

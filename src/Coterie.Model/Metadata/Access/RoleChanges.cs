@@ -10,7 +10,7 @@ public abstract record RoleChange : MetadataChange
 
     public override FormatLevel LeastLevel => Since;
 
-    /// <summary>Whether the change may remove access or change a password. A node that misses it still allows the old access.</summary>
+    /// <summary>Whether the change may remove access or change a password. A node allows the old access until it has applied the change.</summary>
     public virtual bool MayRevokeAccess => false;
 }
 
@@ -20,7 +20,7 @@ public sealed record RoleSettings(bool? CanLogin, bool? IsSuperuser, string? Pas
 {
     public static RoleSettings None { get; } = new(null, null, null, DateTimeOffset.UnixEpoch);
 
-    /// <summary>Replaces all existing limits, unless null.</summary>
+    /// <summary>The new request limits, which replace all of the role's existing ones; null to leave them unchanged.</summary>
     public RoleLimits? RequestLimits { get; init; }
 }
 
@@ -50,7 +50,7 @@ public sealed record ChangePermissions(Permissions Permissions, Resource Resourc
     public override bool MayRevokeAccess => IsRevoked;
 }
 
-/// <summary>Wraps a change with the role that requested it. The role gets all permissions on the resource that it creates.</summary>
+/// <summary>Wraps a change with the role that requested it. The role gets all permissions on the resource that the change creates.</summary>
 public sealed record MadeBy(MetadataChange Change, string Role) : RoleChange
 {
     public override FormatLevel LeastLevel => Change.LeastLevel > Since ? Change.LeastLevel : Since;

@@ -6,7 +6,7 @@ public readonly record struct RoleLimits(int RequestsPerSecond, int RequestsInFl
     public const string RequestsPerSecondName = "requests_per_second";
     public const string RequestsInFlightName = "requests_in_flight";
 
-    /// <summary>The maximum of both limits. It exceeds what a node can serve for all clients together.</summary>
+    /// <summary>The highest value that either limit can have. It exceeds what a node can serve for all clients together.</summary>
     public const int MaxValue = 1_000_000;
 
     public static RoleLimits None => default;

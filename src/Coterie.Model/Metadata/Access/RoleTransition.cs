@@ -27,7 +27,7 @@ internal static class RoleTransition
             return outcome;
         }
 
-        // At the grant limit, skip the grant for superusers: they create the most resources and need no grants.
+        // If the role has reached the grant limit, refuse the change, unless the role is a superuser: a superuser needs no grant, so it is skipped.
         return maker.Grants.Count < Limits.GrantsMax ? outcome with { Metadata = With(outcome.Metadata, maker.Grant(resource, resource.Applicable)) }
             : new RoleAuthority(before, made.Role).IsSuperuser ? outcome
             : TooManyGrants(before, made.Role);
@@ -151,7 +151,7 @@ internal static class RoleTransition
             : Done(metadata, change.IsRevoked ? role.Revoke(change.Resource, change.Permissions) : role.Grant(change.Resource, change.Permissions)) with { Message = message };
     }
 
-    /// <summary>Adds an access key. All keys must be encrypted with the same key file, or no node could verify them all.</summary>
+    /// <summary>Adds an access key. All secrets must be encrypted with the same key file, or no node could decrypt them all.</summary>
     private static ChangeOutcome Add(ClusterMetadata metadata, AddAccessKey add)
     {
         if (!metadata.Roles.TryGetValue(add.Role, out var role) || role.Id != add.RoleId)

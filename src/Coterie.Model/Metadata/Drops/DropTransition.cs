@@ -14,7 +14,7 @@ internal static class DropTransition
         return droppedAt is { } at ? keyspace with { Dropped = keyspace.Dropped.Add(name, new DroppedTable(table.WithName(keyspace.Name, name), at, isTruncated)) } : keyspace;
     }
 
-    /// <summary>Hides a keyspace from users and clears the range move history under its name, which may be reused.</summary>
+    /// <summary>Drops a keyspace, keeping it for undrop if there is a drop time. No ring state stays under its name, which may be reused.</summary>
     public static ClusterMetadata Drop(ClusterMetadata metadata, KeyspaceSchema keyspace, DateTimeOffset? droppedAt)
     {
         var left = metadata with { Keyspaces = metadata.Keyspaces.Remove(keyspace.Name) };
@@ -27,7 +27,7 @@ internal static class DropTransition
         return left with { DroppedKeyspaces = left.DroppedKeyspaces.Add(dropped.Name, dropped), Ring = Renamed(left.Ring, keyspace.Name, dropped.Name) };
     }
 
-    /// <summary>Discards the oldest drops beyond the limits, but never the newest. Objects dropped together count as one.</summary>
+    /// <summary>Discards the oldest dropped objects until the undrop limits are met. Objects dropped together count as one; the newest stays.</summary>
     public static ClusterMetadata Bounded(ClusterMetadata metadata)
     {
         var drops = DroppedThing.AllOf(metadata).GroupBy(static thing => thing.DroppedAt).Select(static drop => drop.ToList()).ToList();
@@ -41,10 +41,8 @@ internal static class DropTransition
         return gone == 0 ? metadata : Forget(metadata, drops.Take(gone).SelectMany(static drop => drop).Select(static thing => thing.Name));
     }
 
-    /// <summary>
-    /// Moves a keyspace's dropped tables into a dropped keyspace of their own. Used when a keyspace without live tables changes its
-    /// placement, because the dropped rows must stay on their current replicas.
-    /// </summary>
+    /// <summary>Moves a keyspace's dropped tables into a dropped keyspace of their own. Used when a keyspace without live tables changes its placement, because
+    /// the dropped tables' rows must stay on their current replicas.</summary>
     public static ClusterMetadata Detach(ClusterMetadata metadata, KeyspaceSchema keyspace) =>
         keyspace.Dropped.IsEmpty ? metadata : Drop(metadata, keyspace, keyspace.Dropped.Values.Max(static table => table.DroppedAt));
 
@@ -55,7 +53,7 @@ internal static class DropTransition
             : left.DroppedKeyspaces.TryGetValue(name.Keyspace, out keyspace) && Without(keyspace, name.Table) is { } changed ? With(left, changed)
             : left);
 
-    /// <summary>Removes the named table, or else all live ones, from a dropped keyspace. Null if there is none to remove.</summary>
+    /// <summary>Removes the named table from a dropped keyspace or, without a name, all tables dropped with it. Null if nothing is removed.</summary>
     private static KeyspaceSchema? Without(KeyspaceSchema dropped, string? table) =>
         table is null ? dropped.Tables.IsEmpty ? null : dropped with { Tables = dropped.Tables.Clear() }
         : dropped.Tables.ContainsKey(table) || dropped.Dropped.ContainsKey(table) ? dropped with { Tables = dropped.Tables.Remove(table), Dropped = dropped.Dropped.Remove(table) }

@@ -2,10 +2,8 @@ using System.Globalization;
 
 namespace Coterie.Model.Metadata.Drops;
 
-/// <summary>
-/// Names a dropped keyspace or table by its original name and the epoch of the drop: <c>orders@17</c>. Users cannot choose such a name, so
-/// the original is free at once. The names are unique, because an epoch drops only one object.
-/// </summary>
+/// <summary>Names a dropped keyspace or table by its original name and the epoch of the drop: <c>orders@17</c>. Users cannot choose such a name, so the
+/// original name can be reused at once. The names are unique, because each epoch drops at most one object.</summary>
 public static class DroppedNames
 {
     private const char Separator = '@';

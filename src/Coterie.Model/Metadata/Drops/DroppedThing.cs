@@ -31,10 +31,8 @@ public sealed record DroppedThing(DroppedName Name, DateTimeOffset DroppedAt, bo
             : things.LastOrDefault(thing => thing.Name.Table is null && IsMeant(name, thing.Name.Keyspace));
     }
 
-    /// <summary>
-    /// Suggests matches, newest first, for a name that <see cref="Find"/> does not know: a keyspace's tables, an unqualified table, or a
-    /// different case or epoch.
-    /// </summary>
+    /// <summary>Suggests dropped objects, newest first, for a name that <see cref="Find"/> does not know. It suggests the dropped tables of a keyspace with
+    /// that name, tables with that name in any keyspace, and names that differ only in case or epoch.</summary>
     public static IReadOnlyList<DroppedName> Like(ClusterMetadata metadata, string name)
     {
         var parts = name.Split('.', 2);

@@ -30,7 +30,7 @@ public static class DroppedTypes
         return null;
     }
 
-    /// <summary>Whether the current type can read old values. Fields may only be appended, and not to a type in a key.</summary>
+    /// <summary>Whether the current type can read values of the old type. Only appended fields are allowed, and none if the type is in a key.</summary>
     private static bool Reads(UserType now, UserType then, bool inKey) =>
         (inKey ? now.Fields.Length == then.Fields.Length : now.Fields.Length >= then.Fields.Length)
         && then.FieldTypes.Zip(now.FieldTypes).All(static pair => pair.First.AsFrozen().CqlName == pair.Second.AsFrozen().CqlName);

@@ -29,7 +29,7 @@ internal static class UndropTransition
         var before = metadata;
         if (metadata.DroppedKeyspaces.TryGetValue(name, out var dropped))
         {
-            // The rows are placed by the dropped keyspace, so restore it too. Its other tables can be restored later.
+            // The dropped keyspace determines where the table's rows are, so restore the keyspace too. Its other tables stay dropped.
             if (KeyspaceProblem(metadata, undrop.ToKeyspace) is { } refusal)
             {
                 return refusal;
@@ -82,7 +82,7 @@ internal static class UndropTransition
         Ring = DropTransition.Renamed(metadata.Ring, keyspace.Name, name),
     };
 
-    /// <summary>Adds the restored table. Its indexes keep their names, unless other indexes have taken them.</summary>
+    /// <summary>Adds the restored table. Each of its indexes keeps its name, unless another index has taken that name.</summary>
     private static ClusterMetadata With(ClusterMetadata metadata, KeyspaceSchema keyspace, TableSchema table)
     {
         var bare = table.WithIndexes(table.Indexes.Clear());

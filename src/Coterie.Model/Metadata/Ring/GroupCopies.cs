@@ -19,10 +19,8 @@ public static class GroupCopies
         return [.. places.Select(place => (Place: place, Lacking: place.CopiesOn(there) - kept.Count(place.Has))).Where(static one => one.Lacking != 0)];
     }
 
-    /// <summary>
-    /// Allows adding or removing a Raft member without a replacement only if the group has too few or too many. Two nodes may have planned
-    /// the same move from the same metadata.
-    /// </summary>
+    /// <summary>Whether a Raft membership move is allowed. A replacement always is. Adding a member is allowed only if the group has too few, and removing one
+    /// only if it has too many. This prevents overshooting when two nodes plan the same move from the same metadata.</summary>
     internal static bool Allow(ClusterMetadata metadata, MemberMove move, RaftRoster roster)
     {
         if (move is { From: not null, To: not null })
@@ -41,7 +39,7 @@ public static class GroupCopies
             .Exists(one => one.Place.Has(known) && (move.To is null ? one.Lacking < 0 : one.Lacking > 0)));
     }
 
-    /// <summary>Makes the pending replication current for keyspaces whose Raft groups have reached the requested size.</summary>
+    /// <summary>Completes the pending replication change of each keyspace whose Raft groups have reached the requested size.</summary>
     internal static ClusterMetadata CompleteReplicationChanges(ClusterMetadata metadata)
     {
         var settled = metadata.Stored.Values

@@ -5,17 +5,15 @@ namespace Coterie.Model.Metadata.Ring;
 /// <summary>A token range, from the previous span's end to <paramref name="End"/>, and the Raft group that owns it.</summary>
 public readonly record struct GroupSpan(Token End, GroupId Group);
 
-/// <summary>
-/// Maps the ranges of leader-based keyspaces to Raft groups, and groups to members. Until ranges first move, this is derived from the
-/// nodes' tokens and not stored. After that, a group keeps its ranges and its members change instead. Immutable.
-/// </summary>
+/// <summary>Maps the ranges of leader-based keyspaces to Raft groups, and groups to members. Until ranges first move, the layout is derived from the nodes'
+/// tokens and not stored. After that, a range moves by changing its group's members, not by changing its group. Immutable.</summary>
 /// <param name="Groups">The Raft groups that own at least one range.</param>
 /// <param name="Keyspaces">Each keyspace's spans in token order; the last ends at the end of the ring.</param>
 public sealed record LeaderLayout(ImmutableSortedDictionary<GroupId, RaftRoster> Groups, ImmutableSortedDictionary<string, ImmutableArray<GroupSpan>> Keyspaces)
 {
     private static LeaderLayout Empty { get; } = new(ImmutableSortedDictionary<GroupId, RaftRoster>.Empty, ImmutableSortedDictionary.Create<string, ImmutableArray<GroupSpan>>(StringComparer.Ordinal));
 
-    /// <summary>Derives the layout from the tokens, so that it can be stored before they change.</summary>
+    /// <summary>Derives the layout from the nodes' tokens, so that the layout can be stored before the tokens change.</summary>
     public static LeaderLayout Of(ClusterMetadata metadata)
     {
         var layout = Empty;
@@ -27,7 +25,7 @@ public sealed record LeaderLayout(ImmutableSortedDictionary<GroupId, RaftRoster>
         return layout;
     }
 
-    /// <summary>Updates the layout: removes dropped keyspaces, and places those without tables by the current tokens.</summary>
+    /// <summary>Updates the layout: removes keyspaces that no longer exist, and lays out keyspaces without tables by the current tokens.</summary>
     public LeaderLayout After(ClusterMetadata metadata)
     {
         var layout = this with { Keyspaces = Keyspaces.RemoveRange(Keyspaces.Keys.Where(name => !IsKept(metadata, name))) };
@@ -46,7 +44,7 @@ public sealed record LeaderLayout(ImmutableSortedDictionary<GroupId, RaftRoster>
     /// <summary>Returns the layout with a keyspace renamed.</summary>
     internal LeaderLayout Renamed(string name, string to) => Keyspaces.TryGetValue(name, out var spans) ? this with { Keyspaces = Keyspaces.Remove(name).Add(to, spans) } : this;
 
-    /// <summary>Whether a group split from this one has yet to start. Until then, this one cannot change members or split.</summary>
+    /// <summary>Whether the group has a split-off child group that has not started. If so, the group can neither change members nor split.</summary>
     public bool IsDividing(GroupId group) => DividedSince(group) is not null;
 
     /// <summary>The epoch at which the group's unfinished split began; null if there is none.</summary>
@@ -122,7 +120,7 @@ public sealed record LeaderLayout(ImmutableSortedDictionary<GroupId, RaftRoster>
         return weights.ToImmutableSortedDictionary();
     }
 
-    /// <summary>If the group's parent owns no ranges any more, links the group to its nearest ancestor that does.</summary>
+    /// <summary>Returns the roster with its parent group replaced by the nearest ancestor that still owns ranges; with no parent if none does.</summary>
     private RaftRoster WithParent(RaftRoster roster, HashSet<GroupId> kept)
     {
         while (roster.Parent is { } parent && !kept.Contains(parent.Group))

@@ -10,7 +10,7 @@ internal static class LeaderLayoutCodec
 {
     private const int KeyspaceBytesMax = 65_536;
 
-    /// <summary>A flag in the founder count byte: more fields follow the roster.</summary>
+    /// <summary>A flag in the byte that counts a group's founding members: the roster's abandoned members and parent group follow.</summary>
     private const byte HasMore = 0x80;
 
     public static void Write(IBufferWriter<byte> writer, LeaderLayout layout)

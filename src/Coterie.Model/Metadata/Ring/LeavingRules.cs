@@ -14,7 +14,7 @@ public static class LeavingRules
             return "It is the last node of the cluster";
         }
 
-        // A dropped keyspace may have fewer replicas, unless it is leader-based: a Raft member must be replaced.
+        // Skip dropped keyspaces, which may lose replicas, unless they are leader-based: a leaving Raft member needs a replacement.
         // Check the requested replication, since it takes effect before the node is gone.
         return
         (

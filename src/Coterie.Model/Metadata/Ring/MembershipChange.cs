@@ -25,19 +25,16 @@ public sealed record KeepNode(NodeId Node) : MembershipChange;
 
 /// <summary>Starts moving ranges. Refused if the ring or the membership has changed since the tokens were computed.</summary>
 /// <param name="Ring">The ring epoch for which the tokens were computed.</param>
-/// <param name="Tokens">
-/// The new tokens of every member that will have any: all token owners that stay, plus the new nodes that are available.
-/// </param>
+/// <param name="Tokens">The tokens after the move, by member. Lists every current token owner that is not leaving, and every new node that is
+/// available.</param>
 public sealed record BeginRingChange(Epoch Ring, ImmutableSortedDictionary<NodeId, ImmutableArray<Token>> Tokens) : MembershipChange;
 
 /// <summary>Advances a ring change by one step. Refused if another step was taken first.</summary>
 /// <param name="Ring">The ring epoch of the previous step.</param>
 public sealed record StepRingChange(Epoch Ring, RingMove Move) : MembershipChange;
 
-/// <summary>
-/// Defers the ranges that need unreachable members to a later ring change, so that this one can continue. Refused if another step was taken
-/// first.
-/// </summary>
+/// <summary>Defers the ranges that need unreachable members to a later ring change, so that the current ring change can continue. Refused if another step was
+/// taken first.</summary>
 /// <param name="Ring">The ring epoch of the previous step.</param>
 /// <param name="Absent">The unreachable members. New nodes among them get no ranges.</param>
 public sealed record HoldRangesBack(Epoch Ring, ImmutableSortedSet<NodeId> Absent) : MembershipChange;
@@ -56,17 +53,14 @@ public readonly record struct MemberMove(GroupId Group, NodeId? From, NodeId? To
 /// <param name="MemberIds">The bit mask of each group's members.</param>
 public sealed record ConfirmRaftMembers(ImmutableSortedDictionary<GroupId, ulong> MemberIds) : MembershipChange;
 
-/// <summary>
-/// Splits a Raft group. It keeps the first part of its ranges, and its members form new groups for the other parts, which can then move to
-/// other nodes.
-/// </summary>
+/// <summary>Splits a Raft group's ranges into parts. The group keeps the first part. Each other part gets a new group with the same members, which can then
+/// move to other nodes.</summary>
 /// <param name="Ends">The last token of each part except the final one, in order.</param>
-/// <param name="Keyspace">
-/// Null to split all of the group's keyspaces by token. Otherwise no tokens are given, and this keyspace's ranges go to a new group.
-/// </param>
+/// <param name="Keyspace">Null to split all of the group's keyspaces by token. Otherwise no tokens are given, and this keyspace's ranges go to a new
+/// group.</param>
 public sealed record DivideGroup(GroupId Group, ImmutableArray<Token> Ends, string? Keyspace = null) : MembershipChange;
 
-/// <summary>Records that a member lost its store, with its Paxos promises and accepted values. It votes again on later entries.</summary>
+/// <summary>Records that a member lost its store, and so its Paxos state. The member may vote again on log entries after this one.</summary>
 public sealed record LoseVotes(NodeId Node) : MembershipChange;
 
 /// <summary>The transitions of a ring change.</summary>

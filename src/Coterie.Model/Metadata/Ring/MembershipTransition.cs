@@ -22,21 +22,19 @@ internal static class MembershipTransition
         DivideGroup divide => Divide(metadata, divide),
         TakeOver taking => Remove(metadata, taking),
 
-        // This entry changes no state; it only needs to be decided.
+        // This entry changes no state. Its epoch only marks the point after which the member may vote again.
         LoseVotes => Done(metadata),
         _ => Refused(metadata, $"Unknown change of membership {change.GetType().Name}"),
     };
 
-    /// <summary>
-    /// Changes a keyspace's replication: at once if it has no tables, otherwise after the new replicas have been filled. Cancels any ring
-    /// change that is under way for an earlier request.
-    /// </summary>
+    /// <summary>Changes a keyspace's replication: at once if the keyspace has no tables, otherwise after the new replicas have received the data. Cancels any
+    /// ring change that is under way for an earlier replication change.</summary>
     public static ClusterMetadata Replicate(ClusterMetadata metadata, KeyspaceSchema keyspace, ReplicationStrategy asked)
     {
         var isEmpty = keyspace.Tables.IsEmpty && keyspace.Dropped.IsEmpty;
         if (keyspace.IsLeaderBased && !isEmpty && metadata.Ring.Leaders is null)
         {
-            // Store the layout that the current tokens imply; the Raft groups change from there.
+            // Store the layout that the current tokens imply, as the starting point for changes to the Raft groups.
             metadata = metadata with { Ring = metadata.Ring with { Leaders = LeaderLayout.Of(metadata) } };
         }
 
@@ -119,7 +117,7 @@ internal static class MembershipTransition
             return new ChangeOutcome(metadata, false, ChangeRefusal.None, "");
         }
 
-        // Cancel any move of ranges away from the node. If they have already moved, it gets a share like a new member.
+        // Cancel any move of ranges away from the node. If its ranges have already moved, the node later gets ranges as a new member would.
         var kept = metadata with { Ring = ring with { Leaving = ring.Leaving.Remove(node.Id) } };
         return Done(WithVoters(!node.Tokens.IsEmpty && ring.Change?.Tokens.ContainsKey(node.Id) == false ? Cancelled(kept) : kept));
     }
@@ -136,7 +134,7 @@ internal static class MembershipTransition
             return new ChangeOutcome(metadata, false, ChangeRefusal.None, "");
         }
 
-        // Cancel any move for a rack that the node has since left.
+        // Cancel a ring change that is moving this node to a rack, since the node has changed racks again.
         var stopped = metadata.Ring.Change?.Racks.ContainsKey(node.Id) == true ? Cancelled(metadata) : metadata;
         var racks = node.Rack == change.Rack ? stopped.Ring.Racks.Remove(node.Id) : stopped.Ring.Racks.SetItem(node.Id, change.Rack);
         return Done(stopped with { Ring = stopped.Ring with { Racks = racks } });
@@ -227,7 +225,7 @@ internal static class MembershipTransition
         return Done(metadata with { Ring = metadata.Ring with { Leaders = layout with { Groups = groups } } });
     }
 
-    /// <summary>Completes Raft membership changes. Requests routed earlier are then rejected: they may target a former member.</summary>
+    /// <summary>Completes Raft membership changes. From then on, requests routed by older metadata are rejected: they may go to an ex-member.</summary>
     private static ChangeOutcome Take(ClusterMetadata metadata, ConfirmRaftMembers take)
     {
         if (metadata.Ring.Leaders is not { } layout || !take.MemberIds.All(pair => layout.Groups.TryGetValue(pair.Key, out var roster) && !roster.IsAtRest && roster.Wanted == pair.Value))
@@ -283,10 +281,8 @@ internal static class MembershipTransition
         });
     }
 
-    /// <summary>
-    /// Keeps the existing voters unless they are gone, and adds more up to the limit, spread over racks. Only token owners are added: a new
-    /// node that never comes up must not count.
-    /// </summary>
+    /// <summary>Updates the metadata voters: keeps those that are not gone, and adds more up to the limit, spread over racks. Only token owners are added, so
+    /// that a new node that never comes up cannot become a voter.</summary>
     private static ClusterMetadata WithVoters(ClusterMetadata metadata)
     {
         var members = metadata.Nodes.Values.Where(node => !node.Tokens.IsEmpty && !metadata.Ring.Leaving.Contains(node.Id)).ToList();

@@ -17,7 +17,7 @@ public sealed record PlacedRange(Token End, IReadOnlyList<NodeInfo> Present, IRe
     /// <summary>Whether the range's move is waiting for an unreachable node while other ranges proceed.</summary>
     public bool IsHeldBack { get; init; }
 
-    /// <summary>The final replicas, if a substitute stands in for an absent node until it returns; otherwise null.</summary>
+    /// <summary>The range's final replicas, if it first moves to a substitute because one of them is unreachable; otherwise null.</summary>
     public IReadOnlyList<NodeInfo>? Later { get; init; }
 
     /// <summary>All ranges of a keyspace in token order; the last ends at the end of the ring. Empty before bootstrap.</summary>
@@ -88,7 +88,7 @@ public sealed record PlacedRange(Token End, IReadOnlyList<NodeInfo> Present, IRe
             return metadata.Ring.Change is { } going ? range with { Step = going.Step } : range with { IsHeldBack = true };
         }
 
-        // A leaving node does not wait for an absent node that must receive or give up ranges: a substitute stands in until it returns.
+        // This move is blocked by an unreachable node. If a replica is leaving, move the range to a substitute for now, so that the replica need not wait.
         var stay = now.FindAll(node => change.Tokens.ContainsKey(node.Id));
         var heirs = substitutes.Ring.IsEmpty ? [] : next.Concat(substitutes.ReplicasAt(substitutes.PlaceOf(end))).Where(node => !change.Absent.Contains(node.Id));
         var detour = range with { ToCome = [.. stay.Concat(heirs).DistinctBy(static node => node.Id).Take(next.Count)], Later = next, Step = change.Step };

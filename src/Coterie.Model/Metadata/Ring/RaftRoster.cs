@@ -3,11 +3,10 @@ using System.Numerics;
 
 namespace Coterie.Model.Metadata.Ring;
 
-/// <summary>The parent from which a Raft group was split.</summary>
-/// <param name="Since">The epoch of the metadata entry that split it.</param>
-/// <param name="Begun">
-/// The epoch of the entry that records its first leader. While this is null, its rows also belong to the parent group.
-/// </param>
+/// <summary>The parent group from which a Raft group was split.</summary>
+/// <param name="Since">The epoch of the metadata entry that split the parent.</param>
+/// <param name="Begun">The epoch of the entry that records the child group's first leader. While this is null, the child's rows also belong to the parent
+/// group.</param>
 public readonly record struct GroupPart(GroupId Group, Epoch Since, Epoch? Begun = null);
 
 /// <summary>
@@ -22,10 +21,10 @@ public sealed record RaftRoster(ImmutableArray<NodeId> Nodes, int Founders, ulon
 {
     public const int Max = 64;
 
-    /// <summary>The Raft group that this one was split from, whose log sets its starting point. Null if it started empty.</summary>
+    /// <summary>The Raft group that this group was split from, whose log determines this group's initial rows. Null if it started empty.</summary>
     public GroupPart? Parent { get; init; }
 
-    /// <summary>A bit mask of abandoned target members. They take part as long as the Raft log may still count on them.</summary>
+    /// <summary>A bit mask of members that an abandoned change was adding. They stay in the group while its Raft log may still list them.</summary>
     public ulong Past { get; init; }
 
     /// <summary>A bit mask of the members once any pending change has finished.</summary>
@@ -73,8 +72,8 @@ public sealed record RaftRoster(ImmutableArray<NodeId> Nodes, int Founders, ulon
 
     public bool IsFounder(int memberId) => memberId >= 0 && memberId < Founders;
 
-    /// <summary>Returns the membership after the given members have taken over and the group has a leader.</summary>
-    /// <param name="epoch">The epoch of the metadata entry that records this.</param>
+    /// <summary>Returns the roster once the pending change is complete: the given members are the current ones, and the group has started.</summary>
+    /// <param name="epoch">The epoch of the metadata entry that records the completion.</param>
     internal RaftRoster Settled(ulong taken, Epoch epoch) => this with { Present = taken, ToCome = 0, Past = 0, Parent = Parent is { } part ? part with { Begun = part.Begun ?? epoch } : null };
 
     /// <summary>

@@ -12,24 +12,18 @@ public sealed record RangeReplicas(ImmutableArray<NodeId> Present, ImmutableArra
     /// <summary>The union of the current and pending replicas.</summary>
     public ImmutableArray<NodeId> All { get; } = ToCome.IsEmpty ? Present : [.. Present.Union(ToCome).Order()];
 
-    /// <summary>
-    /// The replicas that need all data before the move's next step: the new ones and, if the replication factor falls, also the remaining
-    /// ones, since quorums get smaller.
-    /// </summary>
+    /// <summary>The replicas that must receive all of the range's data before the move's next step. These are the new replicas and, if the replication factor
+    /// falls, also the replicas that stay, since smaller quorums could otherwise miss a write.</summary>
     public IEnumerable<NodeId> Receiving => ToCome.Length < Present.Length ? ToCome : ToCome.Except(Present);
 
     public static RangeReplicas Of(PlacedRange range) => new(
         Sorted(range.Present), range.ToCome is { } toCome ? Sorted(toCome) : [], range.Step);
 
-    /// <summary>
-    /// Whether absent nodes block the move's next step. It needs the outgoing replicas, the receiving ones, and a majority of the current
-    /// ones, which know what was acknowledged.
-    /// </summary>
+    /// <summary>Whether absent nodes block the move's next step. The step needs the outgoing replicas, the receiving replicas, and a majority of the current
+    /// replicas, since a majority has every acknowledged quorum write.</summary>
     /// <param name="gone">Permanently dead nodes, which are not waited for.</param>
-    /// <param name="late">
-    /// Long-absent nodes. If the replication factor rises and does not fall below the current one without them, they are filled when they
-    /// return. Until then they serve no reads, as if they had lost their disks.
-    /// </param>
+    /// <param name="late">Long-absent nodes. New replicas among them do not block the step if the other pending replicas are at least as many as the current
+    /// replicas. Such a node receives the data when it returns, and serves no reads until then, as if it had lost its disk.</param>
     public bool IsBlockedBy(ImmutableSortedSet<NodeId> absent, ImmutableSortedSet<NodeId> gone, ImmutableSortedSet<NodeId> late)
     {
         var canBeLate = ToCome.Count(node => !late.Contains(node)) >= Present.Length;

@@ -23,10 +23,8 @@ public sealed record RingChange(
     /// <summary>Unreachable members. Ranges that need them stay in the filling step and do not move with the others.</summary>
     public ImmutableSortedSet<NodeId> Absent { get; init; } = [];
 
-    /// <summary>
-    /// The absent members that were known to be permanently dead. One removed later still counts as just absent until this change ends,
-    /// because ranges advance only through their own log entries.
-    /// </summary>
+    /// <summary>The absent members that were known to be permanently dead when ranges were deferred. A member declared dead later counts as merely absent until
+    /// this ring change ends, because only a ring change's own log entries may advance a range's move.</summary>
     public ImmutableSortedSet<NodeId> Gone { get; init; } = [];
 
     /// <summary>The nodes with the tokens and racks that they will have after the move.</summary>

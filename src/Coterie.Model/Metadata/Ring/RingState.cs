@@ -11,10 +11,8 @@ public sealed record RingState
     /// <summary>The epoch of the last entry that changed a range's replicas or their roles.</summary>
     public Epoch Epoch { get; init; }
 
-    /// <summary>
-    /// The lowest epoch under which a request may have been routed: the last one at which pending replicas began to serve. Older requests
-    /// are rejected, since they rely on the old replicas alone and new reads do not.
-    /// </summary>
+    /// <summary>The oldest metadata epoch by which a request may be routed: the last epoch at which pending replicas began to serve. Requests routed by older
+    /// metadata are rejected, because they use only the old replicas, and so might not overlap with newer requests.</summary>
     public Epoch LeastPlaced { get; init; }
 
     /// <summary>The ring change in progress; null if there is none.</summary>
@@ -32,10 +30,10 @@ public sealed record RingState
     /// <summary>The tenure map of each keyspace in which a range has moved.</summary>
     public ImmutableSortedDictionary<string, TenureMap> Tenures { get; init; } = ImmutableSortedDictionary.Create<string, TenureMap>(StringComparer.Ordinal);
 
-    /// <summary>The Raft groups of leader-based keyspaces; null while no range has ever moved and they follow from the tokens.</summary>
+    /// <summary>The Raft groups of leader-based keyspaces. Null until a range first moves; until then the groups are derived from the tokens.</summary>
     public LeaderLayout? Leaders { get; init; }
 
-    /// <summary>Whether any range is moving to other replicas, or is waiting for an absent node to do so.</summary>
+    /// <summary>Whether any range is moving to other replicas, or has a move that is deferred until an unreachable node returns.</summary>
     public bool IsMoving => Change is not null || IsHoldingBack;
 
     /// <summary>Whether some ranges were deferred in a ring change and still have to move.</summary>

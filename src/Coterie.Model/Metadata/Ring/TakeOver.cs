@@ -4,24 +4,20 @@ using Coterie.Model.Consistency;
 
 namespace Coterie.Model.Metadata.Ring;
 
-/// <summary>
-/// Forced recovery of the metadata log after a majority of voters is permanently dead or has lost its Paxos state. It replaces the next log
-/// entry, and all remaining members must agree to it. See docs/decisions/0001-metadata-log.md.
-/// </summary>
+/// <summary>Forced recovery of the metadata log after a majority of voters is permanently dead or has lost its Paxos state. The takeover takes the place of the
+/// next log entry, and all remaining members must agree to it. See docs/decisions/0001-metadata-log.md.</summary>
 /// <param name="Gone">The permanently dead members. They are removed even if fewer nodes remain than the replication factor needs.</param>
 /// <param name="Forgotten">The remaining voters that have lost their Paxos promises and accepted values.</param>
 public sealed record TakeOver(ImmutableSortedSet<NodeId> Gone, ImmutableSortedSet<NodeId> Forgotten) : MembershipChange
 {
-    /// <summary>The epoch jump of a takeover: more entries than the excluded members can have decided on their own.</summary>
+    /// <summary>How far a takeover advances the epoch: beyond any epoch that the excluded members could have reached on their own.</summary>
     private const long EpochsAhead = 1_000_000;
 
-    /// <summary>Takeover votes use an epoch this far ahead, which the log never reaches, to keep them apart from normal votes.</summary>
+    /// <summary>The offset added to the epoch when voting on a takeover. The log never gets that far, so normal votes cannot collide with it.</summary>
     private const long VotedAhead = 1L << 40;
 
-    /// <summary>
-    /// A varying epoch offset below <see cref="EpochsAhead"/>. If both sides of a partition take over, neither mistakes the other's entries
-    /// for its own.
-    /// </summary>
+    /// <summary>An extra epoch jump, taken from the clock and less than <see cref="EpochsAhead"/>. If both sides of a network partition take over, they
+    /// continue at different epochs, so neither mistakes the other's log entries for its own.</summary>
     public long Tie { get; init; }
 
     /// <summary>The epoch used for voting on a takeover that follows the given epoch.</summary>

@@ -5,26 +5,20 @@ using System.Text;
 
 namespace Coterie.Model.Metadata.Ring;
 
-/// <summary>
-/// A period during which the same nodes hold the same ranges. Tombstone GC state belongs to one tenure (<c>Coterie.Replica.Deletes</c>): a
-/// range that moves to nodes has not been through the same repair exchanges as their other ranges, and must not be treated as if it had.
-/// </summary>
-/// <param name="Name">
-/// A unique id. 0 if the replicas have held the ranges since bootstrap, in which case their node ids identify the tenure.
-/// </param>
+/// <summary>A period during which the same nodes hold the same ranges. Tombstone GC state is kept per tenure (<c>Coterie.Replica.Deletes</c>), because repair
+/// that nodes did on their existing ranges proves nothing about a range that moves to them later.</summary>
+/// <param name="Name">A unique id. 0 if the replicas have held the ranges since bootstrap, in which case their node ids identify the tenure.</param>
 /// <param name="Began">The epoch at which the tenure began.</param>
 /// <param name="Table">The next unassigned storage id when the tenure began.</param>
 /// <param name="Before">The earlier tenures of these ranges, newest first; the oldest may be omitted.</param>
-/// <param name="Joined">The replicas that joined these ranges, and when. All others have held them from the start.</param>
+/// <param name="Joined">The replicas that joined these ranges, and when. All other replicas have held the ranges from the start.</param>
 public sealed record Tenure(UInt128 Name, Epoch Began, uint Table, ImmutableArray<PastTenure> Before, ImmutableSortedDictionary<NodeId, Joining> Joined)
 {
-    /// <summary>The number of past tenures kept. A node that has missed more has its ranges refilled.</summary>
+    /// <summary>The number of past tenures kept. A node that has missed more tenures than this must receive the ranges' data again.</summary>
     public const int BeforeMax = 12;
 
-    /// <summary>
-    /// The current and pending replicas, overriding the tokens, if the move was deferred because a node was unreachable. Null if the tokens
-    /// determine them.
-    /// </summary>
+    /// <summary>The current and pending replicas of ranges whose move was deferred because a node was unreachable. Null for all other ranges, whose replicas
+    /// follow from the tokens.</summary>
     public RangeReplicas? HeldBack { get; init; }
 
     /// <summary>The tenure of all ranges that have never moved.</summary>

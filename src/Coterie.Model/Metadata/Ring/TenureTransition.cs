@@ -20,7 +20,7 @@ internal static class TenureTransition
         },
     };
 
-    /// <summary>The tenures after a ring change: deferred ranges keep their replicas, and substitutes keep their ranges.</summary>
+    /// <summary>Returns the tenures at the end of a ring change, recording the replicas of ranges that were deferred or went to a substitute.</summary>
     public static ImmutableSortedDictionary<string, TenureMap> HoldingBack(ClusterMetadata metadata) => ForEach(
         metadata,
         keyspace => PlacementInputs.Of(metadata, keyspace),
