@@ -20,19 +20,15 @@ public sealed record CoordinatorOptions
     /// <summary>The maximum number of concurrent ASYNC read repairs; more are left to a later read.</summary>
     public int BackgroundRepairsMax { get; init; } = Limits.BackgroundRepairsMax;
 
-    /// <summary>How often reads are checked for speculative retry. Coarse on purpose: all share one timer, which stops when idle.</summary>
+    /// <summary>How often reads are checked for speculative retry. It is coarse because all reads share one timer, which stops when idle.</summary>
     public TimeSpan SpeculationTick { get; init; } = TimeSpan.FromMilliseconds(5);
 
-    /// <summary>
-    /// How long a counter increment's id prevents duplicates. After that it is folded into the sum, and a retry would count again. Clients
-    /// are promised less (docs/compatibility.md), because node clocks may differ.
-    /// </summary>
+    /// <summary>How long a counter increment's id prevents duplicates. After that, the increment is merged into the counter's sum and its id is forgotten, so a
+    /// retry would count again. Clients are promised a shorter time (docs/compatibility.md), because node clocks may differ.</summary>
     public TimeSpan CounterIdsKept { get; init; } = TimeSpan.FromMinutes(20);
 
-    /// <summary>
-    /// Whether contending conditional writes use wait queues. If false they race, as they do below format level 8. The simulator uses that
-    /// to stress Paxos.
-    /// </summary>
+    /// <summary>Whether contending conditional writes use wait queues. If false, the writes race, as they do below format level 8. The simulator turns the
+    /// queues off to stress Paxos.</summary>
     internal bool UsesWaitQueues { get; init; } = true;
 
     /// <summary>

@@ -61,10 +61,8 @@ public sealed record ReplicaReportEntry(NodeId Node, bool Asked, string Role, Ti
     /// <summary>Whether the replica was the Raft leader.</summary>
     public bool Leads { get; init; }
 
-    /// <summary>
-    /// For a read from any replica, an upper bound on the committed Raft entries that this one had not applied. Null if it was not queried
-    /// or there was no leader to compare with.
-    /// </summary>
+    /// <summary>For a read from any replica, an upper bound on the number of committed Raft entries that this replica had not applied. Null if the replica was
+    /// not queried or there was no leader to compare with.</summary>
     public long? Behind { get; init; }
 
     public static ReplicaReportEntry Join(ReplicaReportEntry one, ReplicaReportEntry other) => new(

@@ -25,7 +25,7 @@ internal static class Retries
 {
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(5);
 
-    /// <summary>Whether replicas chosen at that epoch may be outdated. One that has left sends no refusal; it just looks dead.</summary>
+    /// <summary>Whether replicas chosen at that epoch may be outdated. Needed because a replica that has left sends no refusal; it looks dead.</summary>
     public static bool HasMovedSince(this ClusterMetadata now, Epoch placed) => now.Ring.Epoch > placed || now.Ring.LeastPlaced > placed;
 
     /// <summary>Resends a request that ended as <see cref="RequestResult.Moved"/> to the new replicas, until its timeout.</summary>
@@ -56,10 +56,8 @@ internal static class Retries
     }
 
     /// <summary>Returns the table's current schema if a TRUNCATE may have made the request fail; otherwise null.</summary>
-    /// <remarks>
-    /// Replicas refuse requests for the old storage id, which is a timeout if others do not reply. A retry applies nothing twice, since
-    /// the old data is gone. A request for a dropped table must not reach a later table of the same name.
-    /// </remarks>
+    /// <remarks>Replicas refuse requests for the old storage id; the request ends as a timeout if the other replicas do not reply. A retry applies nothing
+    /// twice, since the old data is gone. A request for a dropped table must not reach a later table of the same name.</remarks>
     public static async Task<TableSchema?> FindTruncatedAsync(this ClusterContext cluster, TableSchema table, RequestResult result)
     {
         if (result is not (RequestResult.Failure or RequestResult.Timeout))

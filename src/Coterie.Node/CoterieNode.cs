@@ -90,7 +90,7 @@ public sealed class CoterieNode : IAsyncDisposable
     /// <summary>The current Merkle tree leaves of all tables.</summary>
     public MerkleLeaves Leaves => _context.Leaves;
 
-    /// <summary>The state for safe tombstone purging (floors, cuts, horizons) and this node's data losses. Null before startup.</summary>
+    /// <summary>This node's state for purging tombstones safely, and its record of lost data. Null before startup.</summary>
     public Horizons? Deletes => _replica?.Deletes;
 
     /// <summary>The sweeps that remove old tombstones from disk. Null before startup.</summary>
@@ -108,7 +108,7 @@ public sealed class CoterieNode : IAsyncDisposable
     /// <summary>The status of each Raft group that this node is a member of.</summary>
     public IReadOnlyList<GroupStatus> Groups => _replica?.Groups.Status() ?? [];
 
-    /// <summary>The number of tables and groups that refuse reads here while lost data is recovered. Null unless serving.</summary>
+    /// <summary>The number of tables and groups for which this node refuses reads while it recovers lost data. Null unless it is serving.</summary>
     public int? Incomplete => IsServing ? CountIncomplete() : null;
 
     /// <summary>Why the node has not joined yet, or cannot confirm that it is still a member. Null if there is no obstacle.</summary>
@@ -232,7 +232,7 @@ public sealed class CoterieNode : IAsyncDisposable
 
     private async Task StopOnceAsync()
     {
-        // Leave the caller's stack: it may hold the gate, or belong to a component that is about to be stopped.
+        // Yield first: the caller may hold this node's lock, or belong to a component that is about to be stopped.
         await Task.Yield();
         IsServing = false;
         await StopAsync(_frontend);

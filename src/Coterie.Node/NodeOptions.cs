@@ -48,7 +48,7 @@ public sealed record NodeOptions
     /// <summary>Whether the node was a member before it lost its store. It then only rejoins, and never bootstraps a cluster.</summary>
     public bool HasBeenMember { get; init; }
 
-    /// <summary>Whether the operator asked for a new cluster. The node then does not abandon it for an older one.</summary>
+    /// <summary>Whether the operator explicitly asked for a new cluster. If so, the node keeps running even if an older cluster lists it.</summary>
     public bool FormsNewCluster { get; init; }
 
     /// <summary>Whether to serve clients after a long downtime even if no other member is reachable.</summary>

@@ -14,7 +14,7 @@ public sealed record NodeParts
 {
     public required TimeProvider Time { get; init; }
 
-    /// <summary>The clock for TTL expiry if a request supplies no time. It is never behind <see cref="Time"/>, the default.</summary>
+    /// <summary>The clock for TTL expiry if a request supplies no time. It must never be behind <see cref="Time"/>, which is used if it is null.</summary>
     public TimeProvider? ExpiryTime { get; init; }
 
     public required INetwork Network { get; init; }

@@ -17,7 +17,7 @@ public sealed record SyncMark(string Boot, bool HasLost)
     public static SyncMark? AtStart(SyncMark? found, string boot, SyncMode mode) =>
         found is null && mode == SyncMode.Group ? null : new SyncMark(boot, found is not null && (found.HasLost || found.Boot != boot));
 
-    /// <summary>The marker to write after startup, when opening the store has synced it and any loss is recorded.</summary>
+    /// <summary>The marker to write after startup, by which time the store is synced and any loss is recorded; null for none.</summary>
     public static SyncMark? Started(string boot, SyncMode mode) => mode == SyncMode.Group ? null : new SyncMark(boot, HasLost: false);
 
     /// <summary>The marker to write after shutdown; null for none.</summary>

@@ -2,9 +2,9 @@ using Coterie.Repair.Exchanges;
 
 namespace Coterie.Repair;
 
-/// <summary>Throttles a repair exchange to a rate of rows read, and aborts it once it is obsolete.</summary>
+/// <summary>Throttles a repair exchange to a rate of rows read, and aborts the exchange once it is obsolete.</summary>
 /// <param name="rowsPerSecond">The rate limit; null for none.</param>
-/// <param name="isNeeded">Returns false once the ranges' move has taken a step, so that they must be compared again.</param>
+/// <param name="isNeeded">Returns false once a move of the ranges has advanced to its next step, which requires a new comparison.</param>
 internal sealed class Pace(TimeProvider time, ExchangeFigures figures, int? rowsPerSecond, Func<bool> isNeeded, CancellationToken cancellationToken)
 {
     private readonly long _started = time.GetTimestamp();

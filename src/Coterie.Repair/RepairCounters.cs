@@ -45,7 +45,7 @@ public sealed class RepairCounters
         }
     }
 
-    /// <summary>When the target was last known to be equal, and why its last comparison failed; each is null if there is none.</summary>
+    /// <summary>When the target's replicas were last known to be equal (null if never), and why their last comparison failed (null if it did not).</summary>
     internal (DateTimeOffset? EqualAt, string? Failure) StateOf(string key)
     {
         using (_lock.Enter())

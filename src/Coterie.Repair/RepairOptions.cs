@@ -11,7 +11,7 @@ public sealed record RepairOptions
     /// <summary>The pause after a failed comparison.</summary>
     public TimeSpan RetryPause { get; init; } = TimeSpan.FromSeconds(5);
 
-    /// <summary>The pause after a failed or inconclusive comparison that a range move awaits; the peer may be a step behind.</summary>
+    /// <summary>The pause before retrying a comparison that a range move is waiting for. It is short, as the peer may just be one step behind.</summary>
     public TimeSpan AwaitedRetryPause { get; init; } = TimeSpan.FromSeconds(1);
 
     /// <summary>How long to let a returning peer receive its hints before comparing with it.</summary>

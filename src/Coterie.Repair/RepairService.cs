@@ -19,7 +19,7 @@ public sealed class RepairService : BackgroundLoop
     private const int AttemptsMax = 30;
     private static readonly TimeSpan Tick = TimeSpan.FromSeconds(1);
 
-    /// <summary>How long the tables' change marks are reused while comparisons are due.</summary>
+    /// <summary>How long fetched change marks (<see cref="TableMarks"/>), which reveal idle tables, are reused before they are fetched again.</summary>
     private static readonly TimeSpan MarksAgeMax = TimeSpan.FromSeconds(5);
 
     private static readonly TimeSpan MarksTimeout = TimeSpan.FromSeconds(2);
@@ -46,7 +46,7 @@ public sealed class RepairService : BackgroundLoop
 
     private TimeSpan Now => _parts.Cluster.Time.GetElapsedTime(_started);
 
-    /// <summary>Starts the run's comparisons that this node drives, at once and unthrottled. The run reports progress.</summary>
+    /// <summary>Starts, at once and unthrottled, the run's comparisons that this node drives. Their progress is recorded in the run.</summary>
     /// <returns>False if the node is stopping and nothing was started.</returns>
     public bool Begin(RepairRun run)
     {
@@ -134,8 +134,8 @@ public sealed class RepairService : BackgroundLoop
                     _schedule.AbandonRelay(target);
                 }
 
-                // A new replica is complete once it has compared with enough peers, so do not retry early; the next step makes it due
-                // again.
+                // An incomplete replica is normally compared again early, but not while its ranges move: a new replica is complete once it has compared with
+                // enough peers, and the move's next step makes the target due again.
                 _schedule.Ended(target, part.Failure is null && (!part.End.IsRefilling || target.Group.IsMoving), Now);
             }
         }
@@ -161,7 +161,7 @@ public sealed class RepairService : BackgroundLoop
     private PairMarks? MarksOf(RepairTarget target, Dictionary<NodeId, TableMarks> marks) =>
         PairMarks.Of(target.Table.StorageId.Value, marks.GetValueOrDefault(_parts.Cluster.Self), marks.GetValueOrDefault(target.Peer));
 
-    /// <summary>Fetches the live nodes' change marks. Nodes without a valid reply, and all at format level 0, get compared.</summary>
+    /// <summary>Fetches the live nodes' change marks, which reveal idle tables. Omits nodes without a valid reply; empty at format level 0.</summary>
     private async Task<Dictionary<NodeId, TableMarks>> AskMarksAsync()
     {
         var marks = new Dictionary<NodeId, TableMarks>();
@@ -189,7 +189,7 @@ public sealed class RepairService : BackgroundLoop
         return marks;
     }
 
-    /// <summary>Marks every idle pair as equal, due or not, so that they fall due together and share one marks request.</summary>
+    /// <summary>Records every idle replica pair as equal, even if not yet due, so that all fall due together and one request checks them all.</summary>
     private void SkipIdlePairs(Dictionary<NodeId, TableMarks> marks, DateTimeOffset began)
     {
         var now = Now;
@@ -232,7 +232,7 @@ public sealed class RepairService : BackgroundLoop
         }
         catch (OperationCanceledException)
         {
-            // Stopped.
+            // The node is stopping.
         }
         catch (Exception exception)
         {

@@ -29,7 +29,7 @@ public enum StorageArea : byte
 
 public static class StorageAreas
 {
-    /// <summary>Areas are numbered from 0 to this, without gaps.</summary>
+    /// <summary>The number of storage areas. They are numbered from 0, without gaps.</summary>
     public const int Count = 7;
 
     /// <summary>The first format level at which <see cref="StorageArea.Indexes"/> is read or written.</summary>

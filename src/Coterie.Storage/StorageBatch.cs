@@ -40,13 +40,11 @@ public sealed class StorageBatch
 
     public int Bytes { get; private set; }
 
-    /// <summary>
-    /// Whether the commit waits for fsync. If not, the batch survives a process crash, but a power loss only once a later batch is synced.
-    /// Set by the writer; true by default.
-    /// </summary>
+    /// <summary>Whether the commit waits for fsync. If not, the batch survives a process crash, but survives a power loss only after a later batch is synced.
+    /// Set by the writer; true by default.</summary>
     public bool IsSynced { get; set; } = true;
 
-    /// <summary>True if all its writes may use the disk reserve: see <see cref="Writer.IPendingWrite.MayUseReserve"/>.</summary>
+    /// <summary>True if all the batch's writes may use the disk reserve: see <see cref="Writer.IPendingWrite.MayUseReserve"/>.</summary>
     public bool MayUseReserve { get; set; }
 
     /// <summary>True if the batch needs an fsync in every sync mode: it has node-local state, or a write asked for it.</summary>

@@ -6,10 +6,8 @@ using Microsoft.Extensions.Logging;
 
 namespace Coterie.Cluster.Drops;
 
-/// <summary>
-/// Permanently deletes dropped or truncated data when its retention ends, or all of it when a disk is nearly full. The first live member
-/// checks retention; every node checks its own disk.
-/// </summary>
+/// <summary>Permanently deletes dropped or truncated data when its retention ends, or deletes all such data early when a disk is nearly full. The first live
+/// member checks retention; every node checks its own disk.</summary>
 /// <param name="isRunningFull">Whether this node's disk has little room left.</param>
 public sealed partial class DroppedDataReaper(
     ClusterContext cluster, IMetadataChanger changer, Func<bool> isRunningFull, DropOptions options, ILogger<DroppedDataReaper> logger) : BackgroundLoop

@@ -30,10 +30,8 @@ public sealed partial class FormatLevelUpgrader(
         return outlook.RisesByItself ? outlook.Next : outlook.Level;
     }
 
-    /// <summary>
-    /// Raises the level to the oldest one that this program writes, before clients are served. This is needed when a whole cluster is
-    /// stopped and restarted with a much newer program.
-    /// </summary>
+    /// <summary>Raises the cluster's format level to the lowest level that this program can write, before clients are served. This is needed when a whole
+    /// cluster is stopped and restarted with a much newer program.</summary>
     public async Task RaiseToWrittenAsync(CancellationToken cancellationToken)
     {
         while (metadata.Current.FormatLevel < options.Program.LeastWritten)
@@ -74,7 +72,7 @@ public sealed partial class FormatLevelUpgrader(
         }
     }
 
-    /// <summary>Ends once the cluster is at the program's own level.</summary>
+    /// <summary>Raises the format level whenever all members are ready. Ends once the cluster has reached this program's highest level.</summary>
     protected override async Task RunAsync()
     {
         long? readySince = null;
@@ -103,7 +101,7 @@ public sealed partial class FormatLevelUpgrader(
         }
     }
 
-    /// <summary>Contacts unconnected members, of which a large cluster has many, so that they report their format level.</summary>
+    /// <summary>Connects to every member that is not connected yet, to learn its format level. In a large cluster, many are not connected.</summary>
     private async Task ConnectToAllAsync(CancellationToken cancellationToken)
     {
         if (!WatchPlan.IsFullMesh(metadata.Current))

@@ -23,9 +23,9 @@ public sealed record FormatOutlook(FormatLevel Level, FormatLevel Next, Immutabl
 
     public bool CanRise => Next > Level;
 
-    /// <summary>Members whose supported level is unknown. One that returns with too old a program is refused.</summary>
+    /// <summary>The unconnected members, whose supported level is unknown. A member that returns with too old a program is refused.</summary>
     public IEnumerable<MemberFormat> Absent => Members.Where(static member => member.Reads is null);
 
-    /// <summary>Whether the level can rise automatically: all members are connected, support it, and none blocks it.</summary>
+    /// <summary>Whether the level can rise automatically: every member is connected, supports the next level, and does not block upgrades.</summary>
     public bool RisesByItself => CanRise && Members.All(static member => member.Reads is not null && !member.Holds);
 }

@@ -2,13 +2,11 @@ using Microsoft.Extensions.Logging;
 
 namespace Coterie.Cluster.Membership;
 
-/// <summary>
-/// Tracks and logs this node's wall-clock offset, measured by heartbeats. The reference is the median of all clocks, including its own, so
-/// only a wrong clock is blamed. With two nodes, each reports half of the difference. Not thread-safe.
-/// </summary>
+/// <summary>Tracks and logs this node's wall-clock offset, measured by heartbeats. The offset is relative to the median of all clocks, including this node's,
+/// so only the node with the wrong clock reports one. With two nodes, each reports half of the difference. Not thread-safe.</summary>
 internal sealed class ClockOffset(ILogger logger)
 {
-    /// <summary>Larger than any offset between clocks synchronized by NTP.</summary>
+    /// <summary>An offset above this is logged as a warning. Clocks synchronized by NTP differ by less.</summary>
     private static readonly TimeSpan Tolerance = TimeSpan.FromMilliseconds(500);
 
     /// <summary>Positive if this node's clock is ahead.</summary>

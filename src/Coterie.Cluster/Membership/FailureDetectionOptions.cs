@@ -41,7 +41,7 @@ public sealed record FailureDetectionOptions
     /// </summary>
     public TimeSpan HearsayMax { get; init; } = TimeSpan.FromSeconds(10);
 
-    /// <summary>The silence assumed for a member that other nodes report as silent. Leaves one second until conviction.</summary>
+    /// <summary>When others report a member as silent, how long it is assumed to have been silent already. It then has a second to reply.</summary>
     public TimeSpan SilenceShared { get; init; } = TimeSpan.FromMilliseconds(1_600);
 
     /// <summary>The minimum time for which a live but suspected member is probed directly.</summary>

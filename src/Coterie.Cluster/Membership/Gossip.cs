@@ -2,11 +2,9 @@ using Coterie.Cluster.Transport;
 
 namespace Coterie.Cluster.Membership;
 
-/// <summary>
-/// Spreads <see cref="Hearsay"/> in a large cluster. At each heartbeat, this node swaps its whole table with one watched peer, round robin.
-/// A node that finds a member silent notifies all its watched peers at once; each probes that member, and forwards the report if it finds
-/// the same.
-/// </summary>
+/// <summary>Spreads <see cref="Hearsay"/> in a large cluster. At each heartbeat, this node exchanges its whole gossip table with one watched peer, round robin.
+/// A node that finds a member silent notifies all its watched peers at once. Each of them probes that member, and forwards the report if it gets no reply
+/// either.</summary>
 internal sealed class Gossip(LivenessMonitor owner, LivenessParts parts) : IRequestHandler, IReplySink
 {
     private const byte TableKind = 1;
@@ -17,7 +15,7 @@ internal sealed class Gossip(LivenessMonitor owner, LivenessParts parts) : IRequ
 
     public Hearsay State { get; } = new(parts.Self);
 
-    /// <summary>The message timeout is short, because a delayed message makes the ages in it seem more recent than they are.</summary>
+    /// <summary>The timeout of a gossip message. It is short, because a delayed message understates how long ago each member replied.</summary>
     private TimeSpan Timeout => parts.Options.HeartbeatInterval * 2;
 
     /// <param name="peers">The peers to which this node sends heartbeats.</param>

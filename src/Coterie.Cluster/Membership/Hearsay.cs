@@ -20,7 +20,7 @@ internal sealed class Hearsay(NodeId self)
     public const int HeaderBytes = 3 * sizeof(long);
     public const int BytesPerMember = 2;
 
-    /// <summary>Special byte values: the cap for an age or an epoch lag, and the marker for unknown.</summary>
+    /// <summary>The largest age or epoch lag that one byte encodes. The next byte value means unknown.</summary>
     private const int EncodedMax = 254;
     private const byte Unknown = 255;
 

@@ -12,7 +12,7 @@ public interface IPeerLinks
     /// <summary>A request to the peer was not answered in time, or no connection could be made for it.</summary>
     event Action<NodeId>? Unanswered;
 
-    /// <summary>The bytes moved to and from the peer in frames large enough to delay heartbeats. Rises during a transfer.</summary>
+    /// <summary>The total bytes sent to and received from the peer in frames large enough to delay heartbeats. Rises during a transfer.</summary>
     long LargeBytesTo(NodeId peer);
 
     /// <summary>Closes the open connections to the peer, so that the next request reconnects.</summary>

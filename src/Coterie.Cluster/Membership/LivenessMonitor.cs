@@ -171,7 +171,7 @@ public sealed class LivenessMonitor : ILiveness, IRequestHandler, IAsyncDisposab
     /// <param name="wallClock">The peer's wall clock, from its reply.</param>
     internal TimeSpan AheadOfThis(long wallClock, TimeSpan roundTrip) => TimeSpan.FromMicroseconds(wallClock - _parts.Time.Microseconds()) + (roundTrip / 2);
 
-    /// <summary>Applies the effects of a heartbeat's outcome, which were decided under the peer's lock, outside that lock.</summary>
+    /// <summary>Acts on a heartbeat's outcome. The outcome was decided under the peer's lock; this method runs outside that lock.</summary>
     internal void OnHeartbeatOutcome(Peer peer, bool revived, bool convicted, bool again)
     {
         if (revived)
@@ -300,10 +300,8 @@ public sealed class LivenessMonitor : ILiveness, IRequestHandler, IAsyncDisposab
         _clockOffset.Update(peers.Select(static peer => peer.ClockIsAheadBy).OfType<TimeSpan>());
     }
 
-    /// <summary>
-    /// Does not count a reply delayed behind a large transfer as silence. If the peer is dead or unreachable, the transfer stalls once the
-    /// buffers are full.
-    /// </summary>
+    /// <summary>Keeps a heartbeat reply that is delayed behind a large transfer from counting as silence. A dead or unreachable peer is still detected, because
+    /// the transfer stalls once the buffers are full.</summary>
     private void DiscountLarge(Peer peer, TimeSpan now)
     {
         var bytes = _parts.Links.LargeBytesTo(peer.Id);
@@ -443,10 +441,8 @@ public sealed class LivenessMonitor : ILiveness, IRequestHandler, IAsyncDisposab
         }
     }
 
-    /// <summary>
-    /// Announces this node's epoch, which every message carries, at once: after a schema change, drivers wait until all nodes are known to
-    /// have it. The replies bypass the failure detector, or after a burst of changes it would expect that rate permanently.
-    /// </summary>
+    /// <summary>Sends extra heartbeats at once to announce this node's epoch, because after a schema change, drivers wait until all nodes are known to have it.
+    /// The replies bypass the failure detector, which would otherwise learn a burst of them as the normal heartbeat rate.</summary>
     private void AnnounceEpoch()
     {
         Span<byte> body = stackalloc byte[HeartbeatBody.Bytes];

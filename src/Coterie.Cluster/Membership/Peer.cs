@@ -98,7 +98,7 @@ internal sealed class Peer(LivenessMonitor owner, NodeId id, FailureDetectionOpt
         }
     }
 
-    /// <summary>Stops probing if the peer has replied for a while, or no node has had a reply since its conviction here.</summary>
+    /// <summary>Stops probing a live peer that has been replying for a while, or a convicted peer that no node has heard from since.</summary>
     /// <param name="heard">When any node last had a reply from the peer.</param>
     public bool TryStopProbing(TimeSpan now, TimeSpan? heard)
     {
@@ -237,7 +237,7 @@ internal sealed class Peer(LivenessMonitor owner, NodeId id, FailureDetectionOpt
         _isAlive = _opinion.IsAlive;
     }
 
-    /// <summary>Whether another node has recently had a reply since the conviction here, by a margin larger than gossip's error.</summary>
+    /// <summary>Whether gossip shows a recent reply from the peer that is clearly later than its conviction by this node.</summary>
     private bool IsBack(TimeSpan now, TimeSpan? heard) => heard > _deadSince + options.HeartbeatInterval && now - heard < options.HearsayMax;
 
     /// <summary>The time in milliseconds, modulo 2^32.</summary>

@@ -53,7 +53,7 @@ internal sealed class PeerOpinion(FailureDetectionOptions options)
         return true;
     }
 
-    /// <summary>Marks the peer alive, based on other nodes' reply at the given time, until a probe shows otherwise.</summary>
+    /// <summary>Marks the peer alive until a probe shows otherwise, because it replied to another node at the given time.</summary>
     public void AssumeAlive(TimeSpan heard)
     {
         IsAlive = true;
@@ -64,11 +64,8 @@ internal sealed class PeerOpinion(FailureDetectionOptions options)
     /// <summary>Records a heartbeat timeout. This only resets the count of consecutive replies; phi decides on conviction.</summary>
     public void Missed() => _answersInARow = 0;
 
-    /// <summary>
-    /// Records that no connection could be made, or that it broke during the heartbeat. Heartbeats are numbered in send order, modulo 2^32.
-    /// A broken connection fails all heartbeats in flight, which is one event, so only a heartbeat sent after it counts as a second
-    /// failure.
-    /// </summary>
+    /// <summary>Records that no connection could be made, or that the connection broke during the heartbeat. Heartbeats are numbered in send order, modulo
+    /// 2^32. One broken connection fails all heartbeats in flight, so only a heartbeat sent after the first failure counts as a second failure.</summary>
     public UnreachableAdvice Unreachable(int heartbeat, int latest)
     {
         _answersInARow = 0;

@@ -74,7 +74,7 @@ internal sealed class PhiAccrualDetector(FailureDetectionOptions options)
         return SoftPlus(exponent) / Math.Log(10);
     }
 
-    /// <summary>ln(1 + e^x), without overflow: −ln of the probability of coming later, which is 1 / (1 + e^x).</summary>
+    /// <summary>Computes ln(1 + e^x) without overflow. This is −ln p, where p = 1 / (1 + e^x) is the probability of an even later heartbeat.</summary>
     private static double SoftPlus(double x) => x > 30 ? x : Math.Log(1 + Math.Exp(x));
 
     private void Remember(int interval)

@@ -57,7 +57,7 @@ internal static class WatchPlan
         return (next ?? least).Node;
     }
 
-    /// <summary>Interleaves data centres or racks of any size: the j-th of s members goes to (j + ½) / s of the circle.</summary>
+    /// <summary>Orders members on a circle, interleaving data centres or racks: member j of a group of s goes to position (j + ½) / s.</summary>
     private static List<Place> Places(ClusterMetadata metadata, int circle)
     {
         var places = new List<Place>(metadata.Nodes.Count);

@@ -22,7 +22,7 @@ public sealed class AddressUpdater(
 {
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>How long a refusal is retried: the address's old owner may be about to move, or this node may be behind.</summary>
+    /// <summary>How long a refused address change is retried: the address's old owner may be about to move, or the metadata may be stale.</summary>
     private static readonly TimeSpan RefusedMax = TimeSpan.FromSeconds(15);
 
     private readonly MetadataService _metadata = metadata;
@@ -72,7 +72,7 @@ public sealed class AddressUpdater(
         }
     }
 
-    /// <summary>Starts correcting this node's addresses whenever a change, such as a pre-restart proposal, overwrites them.</summary>
+    /// <summary>Starts restoring this node's addresses whenever a metadata change, such as one proposed before a restart, overwrites them.</summary>
     public void Start()
     {
         _metadata.Changed += OnChanged;
@@ -114,7 +114,7 @@ public sealed class AddressUpdater(
 
     private async Task FollowAsync()
     {
-        // Leave the metadata change callback and the lock first.
+        // Yield, so that the update runs outside the metadata change callback and its lock.
         await Task.Yield();
         try
         {

@@ -21,7 +21,7 @@ public sealed class Bootstrap(
 {
     private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(1);
 
-    /// <summary>Long enough for the metadata change that a join requires.</summary>
+    /// <summary>The timeout of a join request. It is long enough for the metadata change that admits the node.</summary>
     private static readonly TimeSpan JoinTimeout = TimeSpan.FromSeconds(15);
 
     /// <summary>The pause between hello rounds. Scaled up in a large cluster, where every node contacts the voters.</summary>

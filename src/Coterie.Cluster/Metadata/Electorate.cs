@@ -6,7 +6,7 @@ using Coterie.Model.Metadata.Ring;
 
 namespace Coterie.Cluster.Metadata;
 
-/// <summary>The nodes that decide a metadata change: a majority of the voters or, without one, all remaining members.</summary>
+/// <summary>The nodes that decide a metadata change: normally a majority of the voters, or for a takeover, all remaining members.</summary>
 /// <param name="Epoch">The epoch being voted on.</param>
 /// <param name="Quorum">How many of the nodes must agree.</param>
 internal readonly record struct Electorate(Epoch Epoch, ImmutableArray<IPEndPoint> Voters, int Quorum)

@@ -1,13 +1,9 @@
 namespace Coterie.Cluster.Metadata;
 
-/// <summary>
-/// Lets the transport delay a request until this node has caught up to the sender's epoch, which every message carries. So a write through
-/// one node always works after CREATE TABLE through another.
-/// </summary>
-/// <remarks>
-/// <c>Hello</c>, <c>Heartbeat</c> and the four <c>Metadata*</c> verbs bypass the gate, because a lagging node catches up through them. A
-/// heartbeat may start a catch-up but never waits for it.
-/// </remarks>
+/// <summary>Lets the transport delay a request until this node has caught up to the sender's epoch, which every message carries. So after a CREATE TABLE
+/// through one node, a write through any other node works.</summary>
+/// <remarks><c>Hello</c>, <c>Heartbeat</c> and the four <c>Metadata*</c> verbs are never delayed, because a lagging node catches up through them. A heartbeat
+/// may start a catch-up but never waits for it.</remarks>
 public interface IEpochGate
 {
     /// <summary>This node's epoch, which only rises. Reading it never blocks or allocates.</summary>

@@ -18,10 +18,10 @@ public sealed class MemberSearch(
     /// <summary>The timeout for a node that is asked to search. That node waits half as long for its own probes.</summary>
     private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(2);
 
-    /// <summary>Several rounds are tried, because a busy member may miss one.</summary>
+    /// <summary>How many rounds a member must miss to count as not running. A busy member may miss a single round.</summary>
     private const int RoundsOfSilence = 3;
 
-    /// <summary>Whether the member replies to any node. One unreachable from here may be alive and hold unique data.</summary>
+    /// <summary>Whether the member replies to any node. A member that this node cannot reach may still be alive and hold unique data.</summary>
     public async Task<bool> AnswersAnyoneAsync(NodeId member, CancellationToken cancellationToken)
     {
         var members = metadata.Current.Nodes.Values.Select(static node => node.PeerAddress).ToList();
@@ -36,7 +36,7 @@ public sealed class MemberSearch(
         return false;
     }
 
-    /// <returns>The member's address if it runs elsewhere, and how many nodes replied, even without supporting the verb.</returns>
+    /// <returns>The member's address if it runs elsewhere, and how many nodes replied, including old versions that lack the verb.</returns>
     public async Task<(IPEndPoint? There, int Reached)> FindElsewhereAsync(NodeId member, IEnumerable<IPEndPoint> nodes, CancellationToken cancellationToken)
     {
         var body = new FindMemberMessage(member, self.PeerAddress, AsksOthers: true).ToBytes();

@@ -9,10 +9,8 @@ public sealed record MetadataIdentity(NodeId Id, IPEndPoint PeerAddress)
     /// <summary>This node's address as recorded in the metadata and its voter list, which may differ from the current one.</summary>
     internal IPEndPoint NameIn(ClusterMetadata metadata) => metadata.Nodes.GetValueOrDefault(Id)?.PeerAddress ?? PeerAddress;
 
-    /// <summary>
-    /// Whether this node may vote. It may at a new address too, unless the format level allows members that identify voters only by address
-    /// and could mistake it for another voter.
-    /// </summary>
+    /// <summary>Whether this node is a voter. After an address change it votes only if the format level supports address changes; below that level, members
+    /// identify voters by address and could mistake it for another voter.</summary>
     internal bool IsVoter(ClusterMetadata metadata)
     {
         var name = NameIn(metadata);

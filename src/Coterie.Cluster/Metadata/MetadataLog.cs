@@ -66,7 +66,7 @@ internal sealed class MetadataLog : IMetadataView, IDisposable
 
     public event Action<ClusterMetadata, ClusterMetadata>? Changed;
 
-    /// <summary>Raised when the node must stop, as when one epoch has two entries or the format level is unreadable.</summary>
+    /// <summary>Raised when the node must stop, for example if an epoch has two different entries or the format level is too new.</summary>
     public event Action<Exception>? Broken;
 
     /// <summary>The decided entry of an epoch; null if it is unknown here or has been truncated.</summary>
@@ -177,10 +177,8 @@ internal sealed class MetadataLog : IMetadataView, IDisposable
         DurableAcceptor.Load(_store, InstanceKey.Of(epoch)) is { Value.IsEmpty: false } state
         && LogEntry.Read(state.Value.Span).Change is RaiseFormatLevel or FormCluster;
 
-    /// <summary>
-    /// Whether the later metadata excludes this node. After a takeover it must leave at once: it may know changes that the others never
-    /// saw.
-    /// </summary>
+    /// <summary>Whether the later metadata excludes this node. A node that a takeover declared gone must leave at once, because it may have applied changes
+    /// that the other nodes never saw.</summary>
     private bool HasGone(ClusterMetadata later, Epoch before) =>
         !later.Nodes.ContainsKey(_self) || (later.Ring.Gone.Contains(_self) && TakeOver.IsBetween(before, later.Epoch));
 
@@ -225,7 +223,7 @@ internal sealed class MetadataLog : IMetadataView, IDisposable
         Changed?.Invoke(before, outcome.Metadata);
     }
 
-    /// <summary>Truncates the log from time to time, but not at format level 0, where programs expect to find the first entry.</summary>
+    /// <summary>Truncates the log from time to time. Does nothing at format level 0, whose programs expect the log's first entry to exist.</summary>
     private async Task TryTruncateAsync()
     {
         var current = _current;
@@ -240,7 +238,7 @@ internal sealed class MetadataLog : IMetadataView, IDisposable
         }
         catch (IOException)
         {
-            // A longer log is harmless; the next entry retries.
+            // A failed truncation is harmless, and is retried after the next entry.
         }
     }
 

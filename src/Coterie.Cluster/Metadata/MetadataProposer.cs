@@ -136,7 +136,7 @@ internal sealed class MetadataProposer(
         return true;
     }
 
-    /// <summary>Returns why another node's entry has made the change obsolete, or null. Proposing it would waste an epoch.</summary>
+    /// <summary>Returns why another node's entry has made the change obsolete, or null. Proposing an obsolete change would waste an epoch.</summary>
     private string? ObsoleteReason(MetadataChange change) => change switch
     {
         FormCluster => log.Current.IsBootstrapped ? "The cluster is already formed" : null,

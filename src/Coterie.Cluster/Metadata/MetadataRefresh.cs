@@ -2,11 +2,9 @@ using Coterie.Cluster.Consensus;
 
 namespace Coterie.Cluster.Metadata;
 
-/// <summary>
-/// Asks the voters for a later epoch when a request names something unknown to this node. An acknowledged change is known to all nodes that
-/// were alive then, so replies from a majority (counting this node) suffice. A caller shares any query that starts after it arrives, and
-/// queries are spaced out, which limits the load on the voters however many requests name things that do not exist.
-/// </summary>
+/// <summary>Asks the voters for a later epoch when a request names something unknown to this node. An acknowledged change is known to all nodes that were alive
+/// at the time, so replies from a majority (counting this node) suffice. Waiting callers share the next query, and queries are spaced out, so the load on the
+/// voters stays bounded however many requests name things that do not exist.</summary>
 internal sealed class MetadataRefresh(
     MetadataLog log, MetadataCatchUp catchUp, MetadataIdentity self, TimeProvider time, CancellationToken stopping)
 {
@@ -17,7 +15,7 @@ internal sealed class MetadataRefresh(
     private long _begun;
     private long _ended = time.GetTimestamp();
 
-    /// <summary>Always returns in bounded time.</summary>
+    /// <summary>Waits for the next query of the voters, and catches up if they know a later epoch. Always returns in bounded time.</summary>
     public async Task RunAsync()
     {
         var seen = Volatile.Read(ref _begun);

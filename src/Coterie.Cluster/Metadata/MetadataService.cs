@@ -19,7 +19,7 @@ public sealed class MetadataService : IMetadataView, IMetadataChanger, IEpochGat
 {
     private static readonly TimeSpan RecallPause = TimeSpan.FromSeconds(1);
 
-    /// <summary>How long a voter that cannot commit the loss of its votes delays a takeover, so rows are restored first.</summary>
+    /// <summary>How long a voter tries to commit the loss of its votes before proposing a takeover, so that its rows are restored first.</summary>
     private static readonly TimeSpan TakeOverDelay = TimeSpan.FromMinutes(1);
 
     private readonly MetadataIdentity _self;
@@ -102,8 +102,7 @@ public sealed class MetadataService : IMetadataView, IMetadataChanger, IEpochGat
         return !ReferenceEquals(before, _log.Current);
     }
 
-    /// <summary>Call before a node that lost its store resumes its id, so that it abstains where it may already have voted.</summary>
-    /// <exception cref="IOException">The marker could not be made durable; the node must not resume its id.</exception>
+    /// <summary>Call before a node that lost its store resumes its id. The node then abstains from epochs in which it may already have voted.</summary>
     public static Task ForgetAsync(IMetadataStore store) => VoterRecovery.BeginAsync(store);
 
     /// <summary>False while this node has lost its votes and does not yet know from which epoch it may vote again.</summary>

@@ -50,7 +50,7 @@ internal sealed class MetadataVoter(
                 Verb.MetadataAccept => await OnAcceptAsync(from, body),
                 Verb.MetadataCommit => await OnCommitAsync(from, body),
 
-                // A voter that has lost its votes must not report the cluster's progress to another such voter.
+                // A voter that has lost its votes serves no pulls: another such voter would rely on its epoch, which may be too low.
                 Verb.MetadataPull => recovery.IsUnresolved ? null : OnPull(body),
                 _ => null,
             };
@@ -86,8 +86,8 @@ internal sealed class MetadataVoter(
 
         if (reply.Accepted > Ballot.None && !MayBeDecided(epoch, LogEntry.Read(reply.Value.Span).Change))
         {
-            // A node declared gone is back, so this takeover will not be decided. Nor was it: a node that had applied it would not be
-            // asking.
+            // Report no accepted value: a node that this takeover declares gone is back, so the takeover will not be decided. It was not decided earlier
+            // either, or the proposer would have applied it and would not be asking.
             reply = reply with { Accepted = Ballot.None, Value = default };
         }
 
@@ -174,10 +174,8 @@ internal sealed class MetadataVoter(
             && (epoch <= metadata.Epoch || (epoch == metadata.Epoch.Next && self.IsVoter(metadata) && !recovery.AbstainsFrom(epoch, metadata)));
     }
 
-    /// <summary>
-    /// Whether the change may be decided at this epoch. A takeover is decided only by the remaining members, and only if nothing else can
-    /// be: the nodes declared gone must be dead, and those declared to have lost their votes must really have lost them.
-    /// </summary>
+    /// <summary>Whether the change may be decided at this epoch. A takeover is voted on only by the remaining members, and only if the ordinary voters cannot
+    /// decide anything: the nodes declared gone must be dead, and those declared to have lost their votes must really have lost them.</summary>
     private bool MayBeDecided(Epoch epoch, MetadataChange change) => (TakeOver.LastBefore(epoch), change) switch
     {
         (null, not TakeOver) => true,

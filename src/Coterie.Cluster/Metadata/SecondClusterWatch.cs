@@ -6,12 +6,10 @@ using Microsoft.Extensions.Logging;
 
 namespace Coterie.Cluster.Metadata;
 
-/// <summary>
-/// Detects that a node which bootstrapped a one-node cluster from an empty store really belongs to a larger cluster and lost its disk. That
-/// cluster's members soon connect; this queries them and stops the node if they list a member at its address. Ends when a second node
-/// joins. See docs/decisions/0008-damage-and-space.md.
-/// </summary>
-/// <param name="createMessenger">Creates a messenger without a cluster id, because the node's own cannot talk to another cluster.</param>
+/// <summary>Detects that this node, having bootstrapped a one-node cluster from an empty store, really belongs to a larger cluster and lost its disk. When a
+/// member of that cluster connects, this loop queries it, and stops the node if that cluster lists a member at this node's address. The loop ends when a second
+/// node joins. See docs/decisions/0008-damage-and-space.md.</summary>
+/// <param name="createMessenger">Creates a messenger without a cluster id, because the node's usual messenger cannot talk to another cluster.</param>
 /// <param name="fail">Stops the node.</param>
 public sealed class SecondClusterWatch(
     BootstrapSettings settings, IMetadataView metadata, Func<Messenger> createMessenger, Action<Exception> fail, ILogger<MemberSearch> logger) : BackgroundLoop
@@ -19,7 +17,7 @@ public sealed class SecondClusterWatch(
     private const int CallersMax = 16;
     private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(2);
 
-    /// <summary>Addresses still to be checked. Dropping one is harmless, because its node connects again.</summary>
+    /// <summary>The addresses of connecting nodes that are still to be checked. Dropping an address is harmless: its node will reconnect.</summary>
     private readonly Channel<IPEndPoint> _callers = Channel.CreateBounded<IPEndPoint>(CallersMax);
 
     /// <summary>Reports a connection from a node of another cluster that listens at this address.</summary>
@@ -39,7 +37,7 @@ public sealed class SecondClusterWatch(
 
     private bool IsAlone => metadata.Current.Nodes.Count == 1;
 
-    /// <summary>Whether the caller's cluster has the same name and a member at this address that is not running elsewhere.</summary>
+    /// <summary>Whether the connecting node's cluster has the same name, and lists at this node's address a member not running elsewhere.</summary>
     private async Task<bool> MissesThisNodeAsync(IPEndPoint caller)
     {
         await using var messenger = createMessenger();

@@ -6,19 +6,17 @@ using Coterie.Model.Metadata.Ring;
 
 namespace Coterie.Cluster.Metadata;
 
-/// <summary>
-/// Makes a voter that lost its store abstain from the Paxos instances in which it may have promised or accepted; otherwise two values could
-/// be chosen. Its only state is one durable epoch number. See docs/decisions/0007-complete-or-incomplete.md.
-/// </summary>
+/// <summary>Makes a voter that lost its store abstain from the Paxos instances in which it may have promised or accepted; otherwise two values could be chosen.
+/// The only state is one durable epoch number. See docs/decisions/0007-complete-or-incomplete.md.</summary>
 /// <remarks>
-/// <para>From format level 7, the loss is a log entry (<see cref="LoseVotes"/>) that the other voters decide alone. To have voted in a
-/// later instance, this voter would have had to apply an entry that it proposed only after the loss. So it may vote on all later entries,
-/// however the voter set changes.</para>
-/// <para>Below level 7 the voters never change. If this voter took part in instance e, it had applied e − 1, so a majority had accepted e −
-/// 1. Any majority that excludes this voter intersects that one in a voter that had applied e − 2. So e is at most the highest epoch that
-/// they have applied, plus two.</para>
-/// <para>With two voters no such majority exists, and none is needed: every quorum contains the other voter, which remembers all chosen
-/// values and whose promises bind every attempt.</para>
+/// <para>From format level 7, the voter proposes a log entry that records the loss (<see cref="LoseVotes"/>), and the other voters decide it alone. Voting in
+/// an instance requires having applied all earlier entries, and this entry did not exist before the loss. So the voter cannot have voted in any later instance,
+/// and may vote in all of them, however the voter set changes.</para>
+/// <para>Below level 7 the voters never change. If this voter took part in instance e, it had applied e − 1, so a majority had accepted e − 1, and each of
+/// those voters had applied e − 2. Any majority that excludes this voter contains one of them. So e is at most the highest epoch applied in such a majority,
+/// plus two.</para>
+/// <para>With two voters, no majority excludes this voter, and none is needed: every quorum contains the other voter, which remembers all chosen values and
+/// whose promises bind every attempt.</para>
 /// </remarks>
 internal sealed class VoterRecovery
 {

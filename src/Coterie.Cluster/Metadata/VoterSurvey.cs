@@ -19,10 +19,8 @@ internal sealed class VoterSurvey(IMessenger messenger, ILogger logger)
         return await Task.WhenAll(metadata.Voters.Select(async voter => Read(voter, await voters.AskAsync(voter, Verb.MetadataPull, body, AnswerTimeout, cancellationToken))));
     }
 
-    /// <summary>
-    /// Returns the voters that abstain because they lost their stores. Empty for two voters or fewer, where the other one remembers for
-    /// both.
-    /// </summary>
+    /// <summary>Returns the voters that abstain because they lost their stores. Empty for two voters or fewer: no voter need abstain then, because every quorum
+    /// includes the voter that kept its store.</summary>
     public async Task<ImmutableSortedSet<NodeId>> ForgottenAsync(ClusterMetadata metadata, CancellationToken cancellationToken) => metadata.Voters.Length <= 2
         ? []
         : [.. (await AskAsync(metadata, cancellationToken)).Where(static answer => answer.HasForgotten).Select(answer => metadata.MemberAt(answer.Voter)).OfType<NodeId>()];

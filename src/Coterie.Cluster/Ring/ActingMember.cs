@@ -3,7 +3,7 @@ using Coterie.Model.Metadata;
 
 namespace Coterie.Cluster.Ring;
 
-/// <summary>Picks the first live member to run a cluster-wide task. If two run it, the metadata log accepts one's change.</summary>
+/// <summary>Picks the first live member to run a cluster-wide task. If two nodes both run it, the metadata log accepts only one change.</summary>
 internal static class ActingMember
 {
     public static bool Is(NodeId self, ClusterMetadata current, ILiveness liveness)

@@ -12,10 +12,10 @@ namespace Coterie.Cluster.Ring;
 /// <remarks>A replacement is in the same data centre. An unused rack is preferred, then the lowest load.</remarks>
 public sealed class RaftMembershipPlan
 {
-    /// <summary>The maximum number of groups that get a new member at once, since each copies its rows.</summary>
+    /// <summary>The maximum number of groups that get a new member at once. It is limited because each new member copies the group's rows.</summary>
     private const int MovesMax = 8;
 
-    /// <summary>The size of a split group's parts, as a fraction of the mean node load. Groups below twice this stay whole.</summary>
+    /// <summary>The target size of a split group's parts, as a fraction of the mean node load. A group under twice this size is not split.</summary>
     private const double PartOfShare = 0.05;
 
     private const int PartsMax = 64;
@@ -117,7 +117,7 @@ public sealed class RaftMembershipPlan
             .OrderBy(node => RackmatesOf(roster, node, node)).ThenBy(node => _loads[node]).ThenBy(static node => node).Select(static node => (NodeId?)node).FirstOrDefault();
     }
 
-    /// <summary>Picks the member to remove: a leaving or dead one, else the one with most rack mates, else the most loaded.</summary>
+    /// <summary>Picks the member to remove: a leaving or dead one, else the one that shares its rack with most members, else the most loaded.</summary>
     private NodeId MostDispensable(GroupId group, CopyPlace place)
     {
         var roster = _groups[group];
@@ -125,7 +125,7 @@ public sealed class RaftMembershipPlan
             .OrderBy(_loads.ContainsKey).ThenByDescending(node => RackmatesOf(roster, node, node)).ThenByDescending(node => _loads.GetValueOrDefault(node)).ThenBy(static node => node).First();
     }
 
-    /// <summary>Plans a split of the largest group if node loads are uneven and the group is too large to balance them.</summary>
+    /// <summary>Plans a split of the largest group if node loads are uneven and moving that group whole could not balance them.</summary>
     private DivideGroup? Division()
     {
         if (_loads.Count == 0 || _groups.Count == 0)

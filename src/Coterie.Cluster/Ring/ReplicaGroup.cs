@@ -28,7 +28,7 @@ public sealed record ReplicaGroup(ImmutableArray<NodeId> Nodes, ImmutableArray<T
     public RangeReplicas Keepers => new([.. Nodes.Except(Joining)], [.. Nodes.Except(Leaving)], null);
 
     /// <inheritdoc cref="RangeReplicas.Receiving"/>
-    /// <remarks>Avoids <see cref="Keepers"/>, which allocates: repair reads this for every pair after each comparison.</remarks>
+    /// <remarks>Does not use <see cref="Keepers"/>, which allocates, because repair reads this property for every replica pair after each comparison.</remarks>
     public ImmutableArray<NodeId> Receiving => Joining.Length < Leaving.Length ? Nodes.RemoveRange(Leaving) : Joining;
 
     /// <summary>Whether the ranges are moving to other replicas.</summary>
@@ -51,16 +51,12 @@ public sealed record ReplicaGroup(ImmutableArray<NodeId> Nodes, ImmutableArray<T
     /// <summary>The Raft membership, if the keyspace is leader-based.</summary>
     public RaftRoster Roster { get; init; } = RaftRoster.Of(Nodes);
 
-    /// <summary>
-    /// The peers that a replica must still repair with to have all acknowledged writes, given those it has repaired with since it started
-    /// empty or lost data. Empty if it is complete.
-    /// </summary>
-    /// <remarks>
-    /// A replica that lost writes needs all peers: a write that it acknowledged may survive on any one of them. A new replica has
-    /// acknowledged nothing, so it needs a majority, plus the leaving replicas for data that only they have. The same suffices for a
-    /// remaining replica when the replication factor drops. New replicas have nothing to give each other.
-    /// </remarks>
-    /// <param name="hasLost">Whether the replica has lost writes; null assumes so unless it is new.</param>
+    /// <summary>The peers that a replica must still repair with to have all acknowledged writes, given the peers it has repaired with since it started empty or
+    /// lost data. Empty if the replica has all those writes.</summary>
+    /// <remarks>A replica that lost writes needs all peers, because a write that it acknowledged may survive on only one of them. A new replica has
+    /// acknowledged nothing, so it needs a majority, plus the leaving replicas for data that only they have. The same suffices for a remaining replica when the
+    /// replication factor drops. A new replica never needs another new replica.</remarks>
+    /// <param name="hasLost">Whether the replica has lost writes. If null, a loss is assumed unless the replica is new.</param>
     public ImmutableArray<NodeId> Missing(NodeId self, ImmutableArray<NodeId> exchanged, bool? hasLost = null)
     {
         var isNew = Joining.Contains(self);

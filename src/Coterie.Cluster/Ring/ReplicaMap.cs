@@ -26,7 +26,7 @@ public sealed class ReplicaMap
         Groups = ReplicaGroup.Of(placed, gone);
     }
 
-    /// <summary>The keyspace's replication factor in each data centre, seen from this node's own.</summary>
+    /// <summary>The keyspace's replication factor in each data centre. SimpleStrategy's whole factor is listed under this node's data centre.</summary>
     public ImmutableSortedDictionary<string, int> ReplicationFactors { get; }
 
     /// <summary>All ranges in token order, covering each token once. Empty before bootstrap.</summary>
@@ -133,7 +133,7 @@ public sealed class ReplicaMap
 
         public ReplicaSet Of(PlacedRange range, bool isWrite)
         {
-            // A held-back range's replicas were chosen under the replication factors of that time.
+            // If a range's move is suspended, its replicas were chosen under earlier replication factors, so take the factors from those replicas.
             var (strategy, role) = range.Tenure.HeldBack is null ? (present, "") : (CopiesOf(range.Present), "held back: ");
             if (range.ToCome is null || (range.Step == RingStep.Filling && !isWrite))
             {

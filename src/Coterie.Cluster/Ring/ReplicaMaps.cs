@@ -22,7 +22,7 @@ public sealed class ReplicaMaps(IMetadataView view, string localDatacenter)
     /// <summary>The members of a Raft group; null if the group does not exist or holds no ranges.</summary>
     public ReplicaSet? MembersOf(GroupId group) => Latest().ByGroup.GetValueOrDefault(group);
 
-    /// <summary>The replica groups of leaderless keyspaces whose ranges are moving and are not held back by an absent node.</summary>
+    /// <summary>The replica groups of leaderless keyspaces whose ranges are moving, except moves suspended for an unreachable node.</summary>
     public IReadOnlyList<ReplicaGroup> MovingGroups() =>
         Metadata.Ring.Change is null
             ? []

@@ -4,14 +4,10 @@ using Coterie.Model.Schema;
 
 namespace Coterie.Cluster.Ring;
 
-/// <summary>
-/// The replicas of a token range in placement order (the first owns the range), with the counts that a coordinator needs precomputed.
-/// Immutable, and shared by all ranges with the same replicas in the same order.
-/// </summary>
-/// <remarks>
-/// While a range moves, the set includes its future replicas (<see cref="Moving"/>). In the joint state, the required count is raised so
-/// that any such replies satisfy both the old and the new replica set. The number of tolerated failures stays the same.
-/// </remarks>
+/// <summary>The replicas of a token range in placement order (the first owns the range), with precomputed quorum sizes for coordinators. Immutable, and shared
+/// by all ranges with the same replicas in the same order.</summary>
+/// <remarks>While a range moves, the set includes its future replicas (<see cref="Moving"/>). In the joint state, more replies are required, so that they
+/// satisfy both the old and the new replica set, whichever nodes send them. The number of tolerated failures stays the same.</remarks>
 public sealed class ReplicaSet
 {
     private readonly ImmutableArray<ReplicaSet> _sides = [];
@@ -77,10 +73,10 @@ public sealed class ReplicaSet
 
     public int Count => Nodes.Length;
 
-    /// <summary>How many of <see cref="Nodes"/>, from the first, are complete. The rest get writes but are not waited for.</summary>
+    /// <summary>How many of the first <see cref="Nodes"/> count towards quorums. The rest receive writes but are not waited for.</summary>
     public int Answering { get; }
 
-    /// <summary>How many of <see cref="Nodes"/>, from the first, are current replicas. The rest are future replicas.</summary>
+    /// <summary>How many of the first <see cref="Nodes"/> are current replicas. The rest are future replicas.</summary>
     public int Present { get; }
 
     /// <summary>The id of the group that these replicas form, regardless of which of them owns a range.</summary>
@@ -132,7 +128,7 @@ public sealed class ReplicaSet
 
     public bool Contains(NodeId node) => IndexOf(node) >= 0;
 
-    /// <summary>A separate method, so that its closure is not allocated on every call of <see cref="Required"/>.</summary>
+    /// <summary>Computes <see cref="Required"/> for a moving range. It is a separate method so that other ranges allocate no closure.</summary>
     private int RequiredOfSides(ReplicaRequirement requirement) => requirement.Scope == RequirementScope.LocalDatacenter
         ? Over(LocalIndexes.Length, static side => side.LocalIndexes.Length, side => side.Required(requirement))
         : Over(Answering, static side => side.Count, side => side.Required(requirement));

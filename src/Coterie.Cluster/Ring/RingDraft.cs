@@ -24,7 +24,7 @@ internal sealed class RingDraft
     private readonly bool[] _new;
     private readonly List<Rule> _rules = [];
 
-    // Each node's change in share from one more token: from whole preceding arcs, and in proportion to its part of the split arc.
+    // How one more token changes each node's share: _whole is the change from the preceding arcs, and _split scales with the token's position in its arc.
     private readonly double[] _whole;
     private readonly double[] _split;
     private readonly List<int> _touched = [];
@@ -76,7 +76,7 @@ internal sealed class RingDraft
         return arc == 0 ? 1 : arc / RingSize;
     }
 
-    /// <summary>The relative deviation of the node's share from the mean of its peers, under the worst replication factor.</summary>
+    /// <summary>The relative deviation of the node's share from its fair share, under whichever replication factor makes it largest.</summary>
     public double Distance(int node) => _rules.Max(rule => Math.Abs(rule.Excess(node)));
 
     /// <summary>The largest relative deviation of any node's share.</summary>
@@ -85,7 +85,7 @@ internal sealed class RingDraft
     /// <summary>The sum of the squared relative deviations of all shares, which the planner minimizes.</summary>
     public double Unevenness() => _rules.Sum(rule => Enumerable.Range(0, _present.Length).Sum(node => rule.Excess(node) * rule.Excess(node)));
 
-    /// <summary>How far the node's share is below the mean, under the worst replication factor.</summary>
+    /// <summary>How far the node's share is below its fair share, under whichever replication factor makes the shortfall largest.</summary>
     public double Shortage(int node) => -_rules.Min(rule => rule.Excess(node));
 
     /// <summary>All tokens as they are now, for <see cref="Restore"/>.</summary>
@@ -128,8 +128,8 @@ internal sealed class RingDraft
         _ring.RemoveAt(index);
     }
 
-    /// <summary>Finds the best position for one more token, given the part of a fair share that the node should then have.</summary>
-    /// <param name="tries">How many evenly spread arcs to sample. A large ring has good positions everywhere.</param>
+    /// <summary>Finds the best position for one more token of the node, which should then hold the given fraction of its fair share.</summary>
+    /// <param name="tries">How many evenly spread arcs to sample. Sampling suffices, because a large ring has good positions everywhere.</param>
     public Token BestPlace(int node, double part, int tries)
     {
         var stride = 1 + (_ring.Count / tries);
@@ -149,8 +149,8 @@ internal sealed class RingDraft
 
     private (double Cost, double Where) Try(int index, int node, double part)
     {
-        // The cost is quadratic in the position within the arc. Nodes far from their mean weigh more, as does this node, which takes from
-        // many and would otherwise accumulate their errors.
+        // The cost is quadratic in the position within the arc. Nodes far from their fair share weigh more. So does the node that gets the token, because it
+        // takes data from many nodes and would otherwise accumulate their errors.
         double constant = 0, linear = 0, square = 0;
         foreach (var rule in _rules)
         {
@@ -422,7 +422,7 @@ internal sealed class RingDraft
 
         public int Factor => factor;
 
-        /// <summary>The achievable number of replicas.</summary>
+        /// <summary>The number of replicas per key: the replication factor, or the number of nodes if that is smaller.</summary>
         public int Copies { get; set; }
 
         /// <summary>How many replicas may be placed on a rack that already has one.</summary>

@@ -14,6 +14,6 @@ public sealed record RingOptions
     /// <summary>How long a replica may be unreachable in the joint state before the move goes back one step.</summary>
     public TimeSpan MaxWait { get; init; } = TimeSpan.FromSeconds(5);
 
-    /// <summary>How long a fill waits for an unreachable member before other ranges proceed. Longer than a restart.</summary>
+    /// <summary>How long a range move waits for an unreachable member before the other ranges proceed. Longer than a restart takes.</summary>
     public TimeSpan AbsenceMax { get; init; } = TimeSpan.FromSeconds(30);
 }

@@ -29,10 +29,10 @@ internal static class TokenPlan
     /// <summary>The most data that may move between existing nodes during a join, as a fraction of the new nodes' share.</summary>
     private const double MovedByJoining = 0.09;
 
-    /// <summary>The maximum number of times that a new node's tokens are rearranged, summed over all new nodes.</summary>
+    /// <summary>The maximum number of attempts to rearrange new nodes' tokens, in total for all new nodes.</summary>
     private const int Rearrangements = 24;
 
-    /// <summary>The maximum number of arcs sampled per token. When many nodes join, they balance each other and each needs fewer.</summary>
+    /// <summary>The maximum number of arcs sampled per token. Fewer are sampled when many nodes join, because they balance each other.</summary>
     private const int TriesMax = 1024;
 
     /// <summary>Returns every member's tokens after the joins and leaves.</summary>
@@ -194,7 +194,7 @@ internal static class TokenPlan
         }
     }
 
-    /// <summary>Shifts any node's tokens, highest gain first, until shares are near the mean or the limit has moved.</summary>
+    /// <summary>Shifts any node's tokens, highest gain first, until shares are near the mean or the given fraction of the ring has moved.</summary>
     private static void Rebalance(RingDraft ring, double limit)
     {
         if (limit <= 0)

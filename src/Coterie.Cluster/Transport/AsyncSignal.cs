@@ -3,10 +3,8 @@ using System.Threading.Tasks.Sources;
 namespace Coterie.Cluster.Transport;
 
 /// <summary>An allocation-free async auto-reset event for one waiting loop. Repeated sets count as one.</summary>
-/// <remarks>
-/// Invariant: one waiter at a time. A semaphore would count and allocate; a channel would hold items. The continuation never runs inside
-/// <see cref="Set"/>: a sender must not become the flusher.
-/// </remarks>
+/// <remarks>Invariant: one waiter at a time. A semaphore would count signals and allocate; a channel would hold items. The continuation never runs inside
+/// <see cref="Set"/>, so a thread that queues a frame never ends up running the send loop.</remarks>
 internal sealed class AsyncSignal : IValueTaskSource
 {
     private const int Idle = 0;

@@ -1,9 +1,7 @@
 namespace Coterie.Cluster.Transport;
 
-/// <summary>
-/// The kind of a connection between two nodes. Bulk transfers have their own, so that they never delay a heartbeat. Part of the wire
-/// format.
-/// </summary>
+/// <summary>The kind of a connection between two nodes. Bulk transfers use a separate connection, so that they never delay a heartbeat. Part of the wire
+/// format.</summary>
 public enum ConnectionClass : byte
 {
     /// <summary>Client requests, metadata consensus and heartbeats.</summary>

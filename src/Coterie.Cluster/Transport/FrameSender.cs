@@ -40,7 +40,7 @@ internal sealed class FrameSender(MonotonicClock clock, TransportCounters counte
     private bool _closed;
     private long _largeBytes;
 
-    /// <summary>The total bytes of buffers too large for one flush. Rises while the peer is receiving one.</summary>
+    /// <summary>The total bytes sent from buffers too large for one flush. Rises while the peer is receiving such a buffer.</summary>
     public long LargeBytes => Volatile.Read(ref _largeBytes);
 
     /// <summary>Bytes appended and not yet taken by the network.</summary>

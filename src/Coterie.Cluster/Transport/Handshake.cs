@@ -231,6 +231,6 @@ public readonly record struct Handshake(
             : throw new MalformedDataException("A handshake with a field out of range.");
     }
 
-    /// <summary>A forged clock must not overflow a TimeSpan: more than a century counts as a century.</summary>
+    /// <summary>The largest clock skew reported: a century, in microseconds. The cap keeps a forged clock from overflowing a TimeSpan.</summary>
     private const long SkewShownMax = 100L * 366 * 24 * 3600 * 1_000_000;
 }

@@ -3,14 +3,10 @@ using Coterie.Model.Threading;
 
 namespace Coterie.Cluster.Transport;
 
-/// <summary>
-/// Buffers requests that carry a newer epoch while this node catches up from their sender, then dispatches them. Also starts a catch-up
-/// when a frame that bypasses the epoch gate shows that this node is behind.
-/// </summary>
-/// <remarks>
-/// One loop runs, and only while there is work. If the catch-up fails, the requests get <see cref="ReplyStatus.Failed"/>: applying them
-/// under an older schema could write to a dropped table. Invariant: <see cref="_bytes"/> is the total body size of <see cref="_waiting"/>.
-/// </remarks>
+/// <summary>Buffers requests that carry a newer epoch while this node catches up from their sender, then dispatches them. Also starts a catch-up when a frame
+/// that needs no buffering, such as a heartbeat, carries a newer epoch.</summary>
+/// <remarks>One loop runs, and only while there is work. If the catch-up fails, the requests get <see cref="ReplyStatus.Failed"/>: applying them under an older
+/// schema could write to a dropped table. Invariant: <see cref="_bytes"/> is the total body size of <see cref="_waiting"/>.</remarks>
 internal sealed class HeldRequests(TransportContext context, VerbDispatcher dispatcher)
 {
     private readonly TrackedLock _lock = new();
@@ -131,7 +127,7 @@ internal sealed class HeldRequests(TransportContext context, VerbDispatcher disp
         }
     }
 
-    /// <summary>Removes the requests that this attempt covers. Those with a later epoch wait for the next attempt.</summary>
+    /// <summary>Removes and returns the held requests up to the target epoch. Requests with a later epoch wait for the next catch-up.</summary>
     private List<Held> TakeUpTo(Epoch target)
     {
         using (_lock.Enter())

@@ -32,7 +32,7 @@ public interface INetworkConnection : IAsyncDisposable
 
     PipeReader Input { get; }
 
-    /// <summary>Its <c>FlushAsync</c> waits while the peer does not read: back pressure.</summary>
+    /// <summary>The outgoing bytes. For back pressure, <c>FlushAsync</c> waits while the peer does not read.</summary>
     PipeWriter Output { get; }
 
     /// <summary>Breaks the connection at once, without flushing. Safe from any thread, any number of times.</summary>

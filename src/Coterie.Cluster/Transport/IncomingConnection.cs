@@ -45,7 +45,7 @@ internal sealed class IncomingConnection(
         }
         catch (Exception)
         {
-            // The connection has ended, and the peer sees that too.
+            // Nothing to report: the connection has ended, and the peer detects that itself.
         }
         finally
         {
@@ -70,7 +70,7 @@ internal sealed class IncomingConnection(
         var result = Append(requestId, status, body);
         if (result == AppendResult.Full && body.Length > 0)
         {
-            // Pages are produced faster than they are sent. Fail only this request, not the whole connection.
+            // The send buffer is full, as when large replies are produced faster than they are sent. Fail only this request, not the connection.
             context.Counters.Ended(ReplyStatus.Overloaded);
             result = Append(requestId, ReplyStatus.Overloaded, []);
         }
@@ -204,7 +204,7 @@ internal sealed class IncomingConnection(
         }
         catch (Exception exception) when (exception is not BrokenInvariantException)
         {
-            // The read loop sees the same failure.
+            // No need to report the failure here: the read loop gets the same error.
             _writer.Close();
         }
 

@@ -294,10 +294,8 @@ public sealed class Messenger : IMessenger, IPeerLinks, IAsyncDisposable
         }
     }
 
-    /// <summary>
-    /// Sets the single timeout timer to the earliest deadline; for most requests this costs one comparison. Call it after registering the
-    /// request: either this call schedules a sweep in time, or a sweep that is starting sees the request.
-    /// </summary>
+    /// <summary>Sets the single timeout timer to the earliest deadline; for most requests this costs one comparison. Call it after registering the request, so
+    /// that no deadline is missed: either this call sets the timer in time, or a timeout scan that is just starting sees the request.</summary>
     private void SweepAt(long deadline)
     {
         Interlocked.MemoryBarrier();

@@ -168,6 +168,6 @@ internal sealed class PeerLink(TransportContext context, ConnectionClass connect
         return session;
     }
 
-    /// <summary>After failures, alternates between the metadata's address and the announced one. Call under the lock.</summary>
+    /// <summary>The address to connect to. After failures, it alternates between the metadata's and the peer's announced one. Hold the lock.</summary>
     private IPEndPoint NextAddress() => _failures % 2 == 1 && expected is { } node && context.Announced.Of(node) is { } announced ? announced : _remote;
 }

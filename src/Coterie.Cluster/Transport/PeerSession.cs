@@ -37,7 +37,7 @@ internal sealed class PeerSession(TransportContext context, PeerLink link, IPEnd
 
     public int QueuedBytes => _writer.QueuedBytes;
 
-    /// <summary>The bytes moved, both ways, in frames large enough to delay heartbeats. Rises during a transfer.</summary>
+    /// <summary>The total bytes sent and received in frames large enough to delay heartbeats. Rises during a transfer.</summary>
     public long LargeBytes => _writer.LargeBytes + (Volatile.Read(ref _reader)?.LargeBytes ?? 0);
 
     public void Send(Verb verb, ReadOnlySpan<byte> body, TimeSpan timeout, IReplySink sink, int slot, long now, Epoch placed)
@@ -57,10 +57,8 @@ internal sealed class PeerSession(TransportContext context, PeerLink link, IPEnd
         context.AnswerHere(sink, slot, result == AppendResult.Full ? ReplyStatus.Overloaded : ReplyStatus.Unreachable);
     }
 
-    /// <summary>
-    /// Removes the timed-out requests, and closes the connection if it has been silent too long. A peer that lost power never closes it,
-    /// and a newer connection to the same peer says nothing about this one.
-    /// </summary>
+    /// <summary>Removes the timed-out requests, and closes the connection if it has been silent too long. This is needed because a peer that lost power never
+    /// closes its connections, and a newer connection to the same peer does not show that this connection works.</summary>
     public long TakeExpired(long now, List<PendingReply> into)
     {
         var before = into.Count;
@@ -84,7 +82,7 @@ internal sealed class PeerSession(TransportContext context, PeerLink link, IPEnd
         }
         catch (ObjectDisposedException)
         {
-            // The connect phase has just ended, and the session checks the abort flag itself.
+            // The connect phase has just ended, so there is nothing to cancel. The session checks the abort flag next.
         }
     }
 
@@ -245,7 +243,7 @@ internal sealed class PeerSession(TransportContext context, PeerLink link, IPEnd
         }
         catch (Exception exception) when (exception is not BrokenInvariantException)
         {
-            // The reading side sees the same end and reports it.
+            // No need to report the failure here: the read loop also sees the connection end, and reports it.
             _writer.Close();
         }
 
@@ -260,7 +258,7 @@ internal sealed class PeerSession(TransportContext context, PeerLink link, IPEnd
         var unanswered = new List<PendingReply>();
         _pending.Close(unanswered);
 
-        // Nothing is written before the connection is established.
+        // If the connection was never established, no request was sent, so none can have been applied.
         var status = IsEstablished ? ReplyStatus.Lost : ReplyStatus.Unreachable;
         foreach (var reply in unanswered)
         {

@@ -61,10 +61,9 @@ internal sealed class TransportContext(MessengerParts parts)
         parts.Formats.Hold,
         Address);
 
-    /// <summary>
-    /// Returns the handshake as it is sent, with the cluster's level instead of this program's minimum. Otherwise a program too new for its
-    /// cluster would make the other members stop permanently (<see cref="CheckReadable"/>); instead it refuses them itself.
-    /// </summary>
+    /// <summary>Returns the handshake to send, which states the cluster's format level instead of this program's minimum. If a program too new for its cluster
+    /// sent its own minimum, the other members would stop permanently (<see cref="CheckReadable"/>). This way, the new program refuses their connections
+    /// instead.</summary>
     public Handshake AsSent(in Handshake ours) => ours.ClusterId == ClusterId.None ? ours : ours with { VersionMin = Handshake.VersionOf(Addresses.FormatLevel) };
 
     /// <summary>Records the epoch and address from a peer's handshake.</summary>
@@ -77,10 +76,8 @@ internal sealed class TransportContext(MessengerParts parts)
         }
     }
 
-    /// <summary>
-    /// Rejects frames from a peer that stayed connected when the cluster's format level rose above what it reads. Such a peer never reaches
-    /// the epoch of that change, and its messages are no longer meaningful.
-    /// </summary>
+    /// <summary>Rejects frames from a peer that stayed connected when the cluster's format level rose above the highest level that the peer reads. Such a peer
+    /// can never apply the entry that raised the level, and its messages are no longer meaningful.</summary>
     /// <exception cref="MalformedDataException">The peer is too old: it is disconnected, and refused from then on.</exception>
     public void CheckLevel(in Handshake theirs, Epoch epoch)
     {

@@ -85,7 +85,7 @@ public enum Verb : byte
     [Message(ConnectionClass.Bulk)]
     TreeRepair = 41,
 
-    /// <summary>Begin and end a Merkle tree comparison with another replica, negotiating floors, cuts and horizons.</summary>
+    /// <summary>Begin and end a Merkle tree comparison, in which two replicas agree on floors, horizons and how far their deletions match.</summary>
     [Message(ConnectionClass.Bulk)]
     TreeBegin = 42,
 
@@ -120,7 +120,7 @@ public enum Verb : byte
     /// <summary>Passes one replica's purge horizon to another that has not yet learned it in a repair exchange.</summary>
     HorizonLearn = 51,
 
-    /// <summary>Fetches the change marks of idle tables (<c>Coterie.Model.Messages.TableMarks</c>). Since format level 1.</summary>
+    /// <summary>Fetches a version number for each idle table (<c>Coterie.Model.Messages.TableMarks</c>). Since format level 1.</summary>
     [Message(ConnectionClass.Bulk)]
     TreeMarks = 52,
 
@@ -149,10 +149,8 @@ public enum Verb : byte
     LeaderWriteOnce = 67,
     LeaderCompareAndSetOnce = 68,
 
-    /// <summary>
-    /// An admin query, forwarded by a peer that is answering an operator about the whole cluster. A lagging node replies too, reporting its
-    /// lag.
-    /// </summary>
+    /// <summary>An admin query from a peer that is collecting a cluster-wide answer for an operator. A node with outdated metadata replies too, and reports its
+    /// lag.</summary>
     [Message(ConnectionClass.Bulk, PassesEpochGate = true)]
     Question = 70,
 
@@ -183,14 +181,12 @@ public enum Verb : byte
     /// <summary>Lists a replica's partitions with Paxos state, from a given key on, for a peer that has lost its store.</summary>
     PartitionNames = 86,
 
-    /// <summary>
-    /// Enter and leave the wait queue of conditional writes that contend for the same rows (<c>Coterie.Coordinator.Rivals</c>). The first
-    /// is answered when the sender may proceed. Since format level 8.
-    /// </summary>
+    /// <summary>Join and leave the wait queue of conditional writes that contend for the same rows (<c>Coterie.Coordinator.Contention</c>). A join is answered
+    /// when the sender may proceed. Since format level 8.</summary>
     WaitQueueJoin = 90,
     WaitQueueLeave = 91,
 
-    /// <summary>Increments counters on one of their replicas, which then writes its new sums to all. Since format level 5.</summary>
+    /// <summary>Increments counters on one of their replicas, which then writes its new sums to all replicas. Since format level 5.</summary>
     [Message(IsPlaced = true)]
     Count = 100,
 }

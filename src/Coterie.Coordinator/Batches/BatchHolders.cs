@@ -23,7 +23,7 @@ internal static class BatchHolders
             .OrderBy(one => metadata.Ring.Leaving.Contains(one.Node.Id)).ThenBy(one => Distance(own, one.Node)).ThenBy(one => one.Turn).Select(one => one.Node.Id)];
     }
 
-    /// <summary>The live, staying members that can take over a leaving node's batches. Each node starts at a different one.</summary>
+    /// <summary>The live members that are not leaving and can take over this node's batches. Each node lists them from a different start.</summary>
     public static List<NodeId> HandoverTargets(ClusterMetadata metadata, NodeId self, Func<NodeId, bool> isAlive) =>
     [
         .. metadata.Nodes.Values.Where(node => node.Id != self && !node.Tokens.IsEmpty && !metadata.Ring.Leaving.Contains(node.Id) && isAlive(node.Id))

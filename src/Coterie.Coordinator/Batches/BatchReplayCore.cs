@@ -41,10 +41,8 @@ internal static class BatchReplayCore
         return new BatchReplayOutcome(isSettled, isSettled || IsHopeless(replicas, isOld), isSettled && IsTooLate(replicas) ? 1 : 0);
     }
 
-    /// <summary>
-    /// Whether the mutation will reach all replicas without the batch record. That is so if each has it or a hint. It is also so if one has
-    /// it and the hint limits left the others without: repair then spreads it, as after any write.
-    /// </summary>
+    /// <summary>Whether the mutation will reach all replicas without the batch record. That holds if every replica has the mutation or a hint for it. It also
+    /// holds if one replica has the mutation and the hint limits left the others without hints, because repair then spreads it, as after any write.</summary>
     public static bool IsSettled(ReadOnlySpan<ReplicaReplayResult> replicas)
     {
         var everywhere = true;
@@ -64,7 +62,7 @@ internal static class BatchReplayCore
     /// </summary>
     public static bool IsTooLate(ReadOnlySpan<ReplicaReplayResult> replicas) => replicas.Contains(ReplicaReplayResult.Gone) && !replicas.Contains(ReplicaReplayResult.Applied);
 
-    /// <summary>Whether no replica will ever accept the mutation: all have refused it, and it is too old for that to change.</summary>
+    /// <summary>Whether no replica will ever accept the mutation: all have refused it, and it is so old that the refusals are permanent.</summary>
     public static bool IsHopeless(ReadOnlySpan<ReplicaReplayResult> replicas, bool isTooOld)
     {
         foreach (var replica in replicas)

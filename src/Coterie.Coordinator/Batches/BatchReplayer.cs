@@ -25,10 +25,8 @@ public sealed class BatchReplayer(ClusterContext cluster, HintStore hints, TimeS
     private static readonly TimeSpan ReplyTimeout = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan HandOverPause = TimeSpan.FromMilliseconds(200);
 
-    /// <summary>
-    /// The age at which a batch that all replicas refuse is dropped. By default no tombstone is kept longer, so replicas have reason to
-    /// refuse such old mutations. Other causes of refusal, such as a full disk, end sooner.
-    /// </summary>
+    /// <summary>The age at which a batch that all replicas refuse is dropped. By default no tombstone is kept longer than this, so replicas may refuse such old
+    /// mutations permanently. Temporary causes of refusal, such as a full disk, end sooner.</summary>
     private static readonly TimeSpan GiveUpAge = TimeSpan.FromDays(10);
 
     // The maximum number of one batch's mutations in flight.

@@ -17,7 +17,7 @@ public sealed class WaitQueueHandler(TimeProvider time) : IRequestHandler
 
     private readonly TrackedLock _lock = new();
 
-    /// <summary>The entries of all queues, in arrival order. There are few: only running requests that met contention.</summary>
+    /// <summary>The entries of all queues, in arrival order. One list suffices, because only requests that met contention have an entry.</summary>
     private readonly List<Waiter> _waiters = [];
 
     public void Handle(in Request request)

@@ -19,7 +19,7 @@ public sealed class WaitQueues(ClusterContext cluster, CoordinatorOptions option
 
     private static readonly TimeSpan LeaveTimeout = TimeSpan.FromSeconds(1);
 
-    /// <summary>Recent contention, indexed by queue hash. After a collision, the evicted queue must detect it again.</summary>
+    /// <summary>The queues that recently saw contention, indexed by hash. A queue evicted by a collision counts as uncontended again.</summary>
     private readonly ContendedQueue?[] _contended = new ContendedQueue?[1024];
 
     private readonly PartitionLocks _local = new();
@@ -71,7 +71,7 @@ public sealed class WaitQueues(ClusterContext cluster, CoordinatorOptions option
 
         public void NoteContention() => queues.Remember(Queue);
 
-        /// <summary>Waits for the permit for at most half the remaining time: the queue's host or an earlier request may be dead.</summary>
+        /// <summary>Waits for the permit for at most half the remaining time, since the queue's host or an earlier request's node may be dead.</summary>
         /// <param name="replicas">The replicas, in the same order on every node.</param>
         /// <returns>Whether other requests may have written in the meantime.</returns>
         public async Task<bool> WaitAsync(IEnumerable<NodeId> replicas, TimeSpan left)

@@ -11,12 +11,10 @@ using Coterie.Model.Pooling;
 
 namespace Coterie.Coordinator.Counters;
 
-/// <summary>Sends a counter increment to one replica (<see cref="CountHandler"/>): this node if it is one, else the fastest.</summary>
-/// <remarks>
-/// Another replica is tried only if the first was unreachable or says that it applied nothing. An increment that may have been applied is
-/// never retried, since it could count twice; the client gets a timeout. One that was refused because its range moved is resent to the new
-/// replicas.
-/// </remarks>
+/// <summary>Sends a counter increment to one replica (<see cref="CountHandler"/>): this node if it is a replica, else the fastest one.</summary>
+/// <remarks>Another replica is tried only if the first was unreachable or says that it applied nothing. An increment that may have been applied is never
+/// retried, since it could count twice; the client gets a timeout. An increment that was refused because its range moved is resent to the new
+/// replicas.</remarks>
 public sealed class CounterCoordinator(ClusterContext cluster, CoordinatorOptions options) : IWriteCoordinator
 {
     private readonly ReplicaLatencies _latencies = new(cluster.Self, cluster.Time);
@@ -81,7 +79,7 @@ public sealed class CounterCoordinator(ClusterContext cluster, CoordinatorOption
             new(new RequestOutcome(result, request.Requirement.Count, 0, failed, DataPresent: false), null);
     }
 
-    /// <summary>The live replicas, best first. A LOCAL level excludes remote ones, which could not tell whether it is met.</summary>
+    /// <summary>The live replicas, best first. A LOCAL level excludes remote replicas, which could not tell whether that level is met.</summary>
     private int[] Rank(ReplicaSet replicas, RequirementScope scope)
     {
         Span<bool> alive = stackalloc bool[replicas.Count];
@@ -94,7 +92,7 @@ public sealed class CounterCoordinator(ClusterContext cluster, CoordinatorOption
         return ranked[.._latencies.Rank(replicas, alive, ranked)];
     }
 
-    /// <summary>Moves the id's owner to the front. That replica folds old ids, and does so only when it gets an increment.</summary>
+    /// <summary>Ranks first the replica that owns this increment id. An owner merges its old ids into the sum only when it gets an increment.</summary>
     private static void PutOwnerFirst(Span<int> ranked, Guid id, int replicas)
     {
         var place = replicas == 0 ? -1 : ranked.IndexOf(IdFold.OwnerOf(CounterElement.KeyOf(id), replicas));

@@ -12,7 +12,8 @@ using Coterie.Model.Time;
 
 namespace Coterie.Coordinator.Counters;
 
-/// <summary>Runs each <see cref="IdFold"/> as a background conditional write. A later increment restarts a failed fold.</summary>
+/// <summary>Merges old increments that have ids into their counter's sum (<see cref="IdFold"/>), in background conditional writes. A later increment restarts a
+/// failed fold.</summary>
 internal sealed class IdFolder(CountingParts parts)
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);

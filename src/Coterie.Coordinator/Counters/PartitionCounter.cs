@@ -10,15 +10,11 @@ using Coterie.Model.Time;
 
 namespace Coterie.Coordinator.Counters;
 
-/// <summary>
-/// Applies one partition's queued counter increments until none are left. It reads this node's own sums from the local store, adds to them,
-/// and writes them to all replicas. Pooled.
-/// </summary>
-/// <remarks>
-/// Invariant: a sum is acknowledged only once the local store has it, and no sum is read while another is being written. So every sum read
-/// includes all acknowledged increments. A sum that reached only other replicas was never acknowledged, and the next one overwrites it. A
-/// node that gives up the range meanwhile needs no local copy: it can count there again only under a new identity.
-/// </remarks>
+/// <summary>Applies one partition's queued counter increments until none are left. It reads this node's own sums from the local store, adds to them, and writes
+/// them to all replicas. Pooled.</summary>
+/// <remarks>Invariant: a sum is acknowledged only once the local store has it, and no sum is read while another is being written. So every sum read includes
+/// all acknowledged increments. A sum that reached only other replicas was never acknowledged, and the next sum overwrites it. If this node gives up the range
+/// meanwhile, the sum need not be stored locally, because the node can count in that range again only under a new counting identity.</remarks>
 internal sealed class PartitionCounter(CountHandler owner, CountingParts parts, TableIndex tables, IdFolder folder)
 {
     private readonly SingleReply _read = new(parts.Cluster.Messenger, parts.Options.RunContinuationsAsynchronously);
@@ -84,7 +80,7 @@ internal sealed class PartitionCounter(CountHandler owner, CountingParts parts, 
 
         var left = parts.Cluster.Time.GetElapsedTime(parts.Cluster.Time.GetTimestamp(), latest);
 
-        // Take the timestamp before reading: a deletion that the read misses is then later, apart from clock skew.
+        // Take the timestamp before reading, so that any deletion that the read misses has a later timestamp, apart from clock skew.
         if (left <= TimeSpan.Zero || !parts.Clock.TryNext(out var stamp))
         {
             return (ReplyStatus.Overloaded, default);
@@ -134,13 +130,11 @@ internal sealed class PartitionCounter(CountHandler owner, CountingParts parts, 
             NeedsOwn = true,
         });
 
-        // "Overloaded" would promise that nothing was written anywhere.
+        // Do not pass on Overloaded: it would promise that nothing was written, but some replicas may have the write.
         return (ReplyStatus.Ok, written.Outcome.Result == RequestResult.Overloaded ? written.AsPossiblyApplied.Outcome : written.Outcome);
     }
 
-    /// <summary>
-    /// Returns the clock's timestamp, moved above the floor if necessary. The floor may be ahead of this node's clock, after a deletion
-    /// from a fast clock. The result then varies with the clock, so that it differs from one chosen before a restart.
-    /// </summary>
+    /// <summary>Returns the clock's timestamp, moved above the floor if necessary, as after a deletion from a node with a fast clock. The distance above the
+    /// floor varies with the clock, so that the result differs from a timestamp chosen before a restart.</summary>
     private static WriteTimestamp Above(WriteTimestamp floor, WriteTimestamp stamp) => floor.CompareTo(stamp) < 0 ? stamp : stamp.MovedAbove(floor);
 }

@@ -11,7 +11,7 @@ internal sealed record PendingCount(byte[] Body, CountRequest Head, long Deadlin
 {
     public ReadOnlyMemory<byte> Increments => Body.AsMemory(Head.HeadBytes);
 
-    /// <summary>Whether both can share one write: same partition, same consistency level, and both or neither with an id.</summary>
+    /// <summary>Whether two updates can share one write: same partition, same consistency level, and both or neither have an increment id.</summary>
     public bool CanCombineWith(PendingCount other) =>
         Head.Requirement == other.Head.Requirement && Head.Id is null == other.Head.Id is null
         && new MutationReader(Increments.Span).PartitionKey.SequenceEqual(new MutationReader(other.Increments.Span).PartitionKey);

@@ -19,7 +19,7 @@ public sealed class HintHandover(ClusterContext cluster, HintStore hints) : Back
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(5);
 
-    /// <summary>Younger hints do not delay leaving, since under load there always are some. They are handed over at shutdown.</summary>
+    /// <summary>Hints younger than this do not delay leaving, since under load there are always some. They are handed over at shutdown.</summary>
     private static readonly TimeSpan Recent = TimeSpan.FromSeconds(10);
 
     /// <summary>Whether this node is leaving and holds hints that must be delivered or handed over first.</summary>
@@ -78,7 +78,7 @@ public sealed class HintHandover(ClusterContext cluster, HintStore hints) : Back
             cluster.Self, Verb.HintForget, new HintForgetRequest(target, chunk[^1].Sequence).ToBytes(), MaxWait, Stopping);
         if (status == ReplyStatus.Ok)
         {
-            // The remaining hints are newer than these.
+            // The last hint handed over gives a lower bound on the creation time of the remaining hints.
             long? oldestLeft = mutations.Count > 0 ? new MutationReader(mutations[^1].Span).Created.Milliseconds : null;
             hints.RecordDeleted(target, chunk.Count, chunk.Sum(static hint => (long)HintKey.HintBytes + hint.Record.Length), oldestLeft);
         }

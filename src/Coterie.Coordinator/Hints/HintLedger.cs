@@ -135,7 +135,7 @@ internal sealed class HintLedger(HintOptions options)
         }
     }
 
-    /// <summary>Zeroes the totals of a target that has no hints stored or in flight. Returns the count, which was stale.</summary>
+    /// <summary>Resets the totals of a target that has no hints stored or in flight. Returns the outdated hint count that it had.</summary>
     public long Clear(NodeId node)
     {
         if (!_targets.TryGetValue(node, out var target))

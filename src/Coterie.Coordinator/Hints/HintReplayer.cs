@@ -57,7 +57,7 @@ public sealed class HintReplayer : BackgroundLoop
 
     private void OnLiveness(NodeId node, bool alive) => Signal();
 
-    /// <summary>Wakes the loop when a member is removed. Its hints are then due, but a dead node raises no liveness event.</summary>
+    /// <summary>Wakes the loop when a member is removed: its hints can then be replayed, but no liveness event would signal that.</summary>
     private void OnMetadata(ClusterMetadata before, ClusterMetadata after)
     {
         if (!ReferenceEquals(before.Nodes, after.Nodes) && !before.Nodes.Keys.All(after.Nodes.ContainsKey))
@@ -182,7 +182,7 @@ public sealed class HintReplayer : BackgroundLoop
         return true;
     }
 
-    /// <summary>The replicas that will replace the target for this row. They may already have done their last exchange with it.</summary>
+    /// <summary>The replicas that will replace the target for this row. They need the hint, as they may have finished copying from the target.</summary>
     private ImmutableArray<NodeId> SuccessorsOf(NodeId target, in MutationReader mutation) =>
         _tables.KeyspaceOf(mutation.Table) is { } keyspace && _cluster.Maps.For(keyspace.Name) is { } map
             && map.IsMoving(mutation.Token) && map.GroupOf(mutation.Token) is { } group && group.Leaving.Contains(target)

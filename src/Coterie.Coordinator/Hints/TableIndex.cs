@@ -4,11 +4,9 @@ using Coterie.Model.Schema;
 
 namespace Coterie.Coordinator.Hints;
 
-/// <summary>
-/// Maps storage ids to their keyspace and table; built lazily, once per epoch. An unknown id means that the table was dropped or truncated,
-/// because this node already has the metadata under which the mutation was created.
-/// </summary>
-/// <param name="alsoDropped">Whether to include dropped or truncated tables that can still be restored, for earlier writes.</param>
+/// <summary>Maps storage ids to their keyspace and table; built lazily, once per epoch. An unknown id means that the table was dropped or truncated, because
+/// this node already has the metadata under which the mutation was created.</summary>
+/// <param name="alsoDropped">Whether to include dropped or truncated tables that can still be restored, so that earlier writes can be replayed to them.</param>
 internal sealed class TableIndex(IMetadataView metadata, bool alsoDropped = false)
 {
     private volatile Snapshot? _snapshot;

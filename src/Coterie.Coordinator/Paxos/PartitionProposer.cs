@@ -122,7 +122,7 @@ internal sealed class PartitionProposer(ClusterContext cluster, Random random)
         return (outcome, round.Tally);
     }
 
-    /// <summary>The Paxos accept phase. Returns true if the proposal is decided; after false, it may still be or become so.</summary>
+    /// <summary>The Paxos accept phase. Returns true if the proposal is decided. False means unknown: it may be decided now or later.</summary>
     /// <param name="expected">The rows that acceptors must have on the fast path; null if the ballot was prepared.</param>
     /// <param name="refused">Called when a replica rejects the proposal, but not when it fails to reply.</param>
     public Task<bool> AcceptAsync(Voters voters, Ballot ballot, ExpectedRows? expected, Proposal proposal, TimeSpan timeout, Action? refused = null)
@@ -165,7 +165,7 @@ internal sealed class PartitionProposer(ClusterContext cluster, Random random)
         return true;
     }
 
-    /// <summary>Proposes a no-op in place of a partly accepted proposal. Returns true if that one can never be decided.</summary>
+    /// <summary>Proposes a no-op in place of a partly accepted proposal. Returns true if the replaced proposal can now never be decided.</summary>
     public Task<bool> AbandonAsync(Voters voters, Ballot ballot, Proposal leftover, TimeSpan timeout)
     {
         var stamp = Next();
@@ -185,7 +185,7 @@ internal sealed class PartitionProposer(ClusterContext cluster, Random random)
         return round.Ended;
     }
 
-    /// <summary>Commits by id a proposal that all replicas have accepted. A replica that misses this finds out by itself.</summary>
+    /// <summary>Commits by id a proposal that all replicas have accepted. A replica that misses the message learns the outcome later itself.</summary>
     public void CommitAccepted(Voters voters, AcceptedProposal proposal)
     {
         var body = proposal.ToBytes();
@@ -208,7 +208,7 @@ internal sealed class PartitionProposer(ClusterContext cluster, Random random)
         return Task.Delay(TimeSpan.FromMilliseconds(longest * share), cluster.Time);
     }
 
-    /// <summary>The index of the replica that is asked for full rows: this node if it is one, else the first live one.</summary>
+    /// <summary>The index of the replica that is asked for full rows: this node if it is a replica, else the first live replica.</summary>
     private int FirstToAsk(Voters voters) =>
         Array.IndexOf(voters.Nodes, cluster.Self) is >= 0 and var own ? own : Math.Max(0, Array.FindIndex(voters.Nodes, cluster.Liveness.IsAlive));
 }

@@ -63,7 +63,7 @@ internal sealed class PaxosReadCoordinator(
             switch (outcome)
             {
                 case PromiseOutcome.Clear when tally.Leftover is { } leftover:
-                    // Acceptors block reads until they learn that the proposal was abandoned.
+                    // Abandon the partly accepted proposal explicitly, because replicas that accepted it block reads until they learn its outcome.
                     if (ballot != Ballot.None)
                     {
                         await proposer.AbandonAsync(voters, ballot, leftover, left);

@@ -94,9 +94,8 @@ public sealed class PaxosWriteCoordinator : IConditionalWriteCoordinator
 
         private TimeSpan Left => _request.Timeout - _owner._cluster.Time.GetElapsedTime(_began);
 
-        /// <summary>
-        /// Whether the prepare phase may be skipped. Never while the range moves: a new replica cannot tell what was accepted without it.
-        /// </summary>
+        /// <summary>Whether the prepare phase may be skipped. False while the range moves, because a new replica cannot tell which proposals the old replicas
+        /// accepted without it.</summary>
         private bool MayUseFastPath =>
             _tried.Count == 0 && _owner._cluster.Maps.For(_request.Keyspace.Name)?.IsMoving(_request.Read.Token) != true
                 && _owner._proposer.CountAlive(_voters) == _voters.Count;
@@ -117,7 +116,7 @@ public sealed class PaxosWriteCoordinator : IConditionalWriteCoordinator
                     await _place.WaitAsync(_voters.Nodes, Left);
                 }
 
-                // The range may have moved since.
+                // Look up the replicas again, because the range may have moved since the last attempt.
                 (_replicas, _voters) = _owner.Find(_request);
                 if (proposer.CountAlive(_voters) < _voters.Majority)
                 {
@@ -194,7 +193,7 @@ public sealed class PaxosWriteCoordinator : IConditionalWriteCoordinator
                 return null;
             }
 
-            // Replicas refuse a fast accept that is older than any of the rows that were read.
+            // Use the slow path unless the write is newer than all rows that were read, because replicas would refuse the fast accept.
             if (await StampAsync(mutation, newest, tally) is not { } stamped || NewestTimestamp.OfMutation(stamped.Span).CompareTo(newest) <= 0)
             {
                 return null;
@@ -206,7 +205,7 @@ public sealed class PaxosWriteCoordinator : IConditionalWriteCoordinator
                 : null;
         }
 
-        /// <summary>Confirms with a majority that there is nothing to write, as one replica suggested. Null if not confirmed.</summary>
+        /// <summary>Asks a majority to confirm one replica's result that there is nothing to write. Returns null if it is not confirmed.</summary>
         private async Task<ConditionalOutcome?> TryConfirmNoWriteAsync()
         {
             var (outcome, tally) = await _owner._proposer.PrepareAsync(_voters, Ballot.None, _read, withRows: true, Left);
@@ -239,7 +238,7 @@ public sealed class PaxosWriteCoordinator : IConditionalWriteCoordinator
 
                 if (fates.Contains(null))
                 {
-                    // So many proposals were committed since that the replicas no longer remember this one's outcome.
+                    // So many later proposals were committed that the replicas no longer remember the outcome of this request's proposal.
                     return _owner.Ended(_replicas, RequestResult.Timeout);
                 }
 
@@ -249,7 +248,7 @@ public sealed class PaxosWriteCoordinator : IConditionalWriteCoordinator
             var (rows, _, newest) = RowsOf(tally);
             if (rows is null && tally.Leftover is { } leftover)
             {
-                // Acceptors block reads until they learn that the proposal was abandoned.
+                // Abandon the partly accepted proposal explicitly, because replicas that accepted it block reads until they learn its outcome.
                 await _owner._proposer.AbandonAsync(_voters, ballot, leftover, Left);
                 return null;
             }
@@ -298,10 +297,8 @@ public sealed class PaxosWriteCoordinator : IConditionalWriteCoordinator
             return proposal;
         }
 
-        /// <summary>
-        /// The fast path's commit, sent without waiting: all replicas have accepted, and they block reads until the commit arrives. Null if
-        /// some replicas are not Paxos participants, and so need the full write.
-        /// </summary>
+        /// <summary>Sends the fast path's commit without waiting for replies. That is safe because all replicas have accepted, and they block reads until the
+        /// commit arrives. Returns null if some replicas are not Paxos participants, and so need the full write.</summary>
         private ConditionalOutcome? TryCommitAccepted(Proposal proposal)
         {
             if (_voters.Count < _replicas.Count)
@@ -315,10 +312,8 @@ public sealed class PaxosWriteCoordinator : IConditionalWriteCoordinator
             return _owner.Ended(_replicas, RequestResult.Success) with { IsApplied = true };
         }
 
-        /// <summary>
-        /// Commits an earlier proposal of this request. The caller relies on the last evaluation of its condition, which may have seen
-        /// other rows, even this proposal's own write. So the condition is evaluated again on the proposal's original rows.
-        /// </summary>
+        /// <summary>Commits an earlier proposal of this request, after evaluating the condition again on that proposal's original rows. The caller relies on
+        /// the most recent evaluation, which may have seen other rows, or even the proposal's own write.</summary>
         private Task<ConditionalOutcome> CommitEarlierAsync(Proposal proposal)
         {
             _request.Decide(_tried.First(one => one.Proposal.Id == proposal.Id).Rows);

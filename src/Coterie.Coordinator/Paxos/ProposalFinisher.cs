@@ -51,8 +51,8 @@ public sealed class ProposalFinisher(ClusterContext cluster, PaxosCoordinators p
 
     private async Task FinishAsync(PendingPartition pending)
     {
-        // Live replicas start at staggered times, in replica order, so that their ballots do not collide. A blocked request skips the
-        // delay.
+        // Live replicas finish a proposal after staggered delays, in replica order, so that their ballots do not collide. There is no delay if a request is
+        // waiting for the outcome.
         if (!Stopping.IsCancellationRequested && ReplicasOf(pending.Key.Span) is { } replicas && pending.Age > PendingAge * (1 + PlaceAmongAlive(replicas)))
         {
             await _paxos.TryFinishAsync(pending.Key, pending.IsLocal, ReplyTimeout);

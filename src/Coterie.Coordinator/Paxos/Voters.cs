@@ -6,7 +6,7 @@ namespace Coterie.Coordinator.Paxos;
 
 /// <summary>The replicas that take part in a partition's Paxos rounds.</summary>
 /// <param name="Majority">The quorum size. Any two quorums must overlap, so it is larger while the range moves.</param>
-/// <param name="Present">How many of the nodes, from the first, currently hold the partition. The rest are its future replicas.</param>
+/// <param name="Present">How many of the first nodes currently hold the partition. The rest are its future replicas.</param>
 /// <param name="Placed">The epoch of the metadata from which the nodes were chosen.</param>
 internal sealed record Voters(NodeId[] Nodes, int Majority, int Present, Epoch Placed)
 {

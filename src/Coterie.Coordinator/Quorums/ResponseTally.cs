@@ -64,7 +64,7 @@ internal sealed class ResponseTally
         }
     }
 
-    /// <summary>Whether enough replicas may still acknowledge.</summary>
+    /// <summary>Whether enough replicas can still acknowledge to meet the consistency level.</summary>
     public bool CanBeMet
     {
         get
@@ -151,7 +151,7 @@ internal sealed class ResponseTally
         return false;
     }
 
-    /// <summary>Selects the replica for a request if its group needs more; <paramref name="chosen"/> counts selections per group.</summary>
+    /// <summary>Selects the replica if its group has fewer selected replicas than required; <paramref name="chosen"/> counts them per group.</summary>
     public bool TrySelect(int slot, Span<int> chosen)
     {
         var group = _groupOf[slot];

@@ -61,8 +61,7 @@ internal sealed class ConditionalWriteCoordinator(
                 continue;
             }
 
-            // If a contending write falsified the condition, the request returned above. Only those that still want to write join the
-            // queue.
+            // Only requests that still want to write join the queue. If a contending write made the condition false, the request returned above.
             if (wasOvertaken)
             {
                 place.NoteContention();

@@ -4,10 +4,8 @@ using Coterie.Model.Messages;
 
 namespace Coterie.Coordinator.RaftGroups;
 
-/// <summary>
-/// Queries the progress of a Raft group's members before and after a read from any replica, for the replica report. The leader's commit
-/// index afterwards, minus a member's applied index before, bounds how stale the read was.
-/// </summary>
+/// <summary>Queries the progress of a Raft group's members before and after a read from any replica, for the replica report. A member's staleness is at most
+/// the leader's commit index after the read, minus the member's applied index before the read.</summary>
 internal sealed class GroupSurvey(IMessenger messenger)
 {
     /// <summary>A member that does not reply within this time is left out.</summary>

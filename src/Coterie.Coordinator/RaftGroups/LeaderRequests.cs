@@ -110,7 +110,7 @@ internal sealed class LeaderRequests(
             hint = null;
             if (isWrite)
             {
-                // Refused attempts were not applied, so the leader's duplicate check need not reach back to them.
+                // If all earlier attempts were refused, none was applied, so the leader need only check for duplicates from this attempt on.
                 firstAsked = mayBeDone ? firstAsked : cluster.Time.GetTimestamp();
                 SetAsked(body, cluster.Time.GetElapsedTime(firstAsked) + left, mayBeDone);
             }
@@ -218,10 +218,8 @@ internal sealed class LeaderRequests(
         return alive;
     }
 
-    /// <summary>
-    /// The next member to try: the hinted leader if it is alive, else the others in turn, unless this node sees elections itself. Null if
-    /// none is left.
-    /// </summary>
+    /// <summary>The next member to try: the hinted leader if it is alive, else the next live member in turn. A node that sees the group's elections tries only
+    /// the hinted leader. Null if no member is left to try.</summary>
     private NodeId? Next(ReplicaSet members, NodeId? hint, int tried)
     {
         if (tried > members.Count)
@@ -275,6 +273,6 @@ public sealed record LeaderOptions
     /// <summary>How often a waiting write checks that its target is still the Raft leader.</summary>
     public TimeSpan LeaderTimeout { get; init; } = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>When an idempotent request is resent: the old Raft leader may be paused and already replaced.</summary>
+    /// <summary>The timeout after which an idempotent request is resent, since the Raft leader may be paused and already replaced.</summary>
     public TimeSpan QuestionTimeout { get; init; } = TimeSpan.FromSeconds(1);
 }

@@ -5,10 +5,8 @@ using Coterie.Model.Consistency;
 
 namespace Coterie.Coordinator.RaftGroups;
 
-/// <summary>
-/// Coordinates writes to leader-based tables. A write goes to its Raft group's leader and succeeds once a majority has it on disk. Members
-/// apply it a moment later. Reads above ONE wait for that, and a write at ALL waits for it on every live member.
-/// </summary>
+/// <summary>Coordinates writes to leader-based tables. A write goes to its Raft group's leader and succeeds once a majority has it on disk. Members apply it a
+/// moment later. A read above ONE waits until the write is applied, and a write at ALL waits until every live member has applied it.</summary>
 internal sealed class LeaderWriteCoordinator(
     ClusterContext cluster, LeaderRequests requests, OwnWrites own, MemberCatchUp catchUp, CoordinatorCounters counters) : IWriteCoordinator
 {

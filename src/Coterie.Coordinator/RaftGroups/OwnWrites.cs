@@ -3,14 +3,10 @@ using Coterie.Cluster.Ring;
 
 namespace Coterie.Coordinator.RaftGroups;
 
-/// <summary>
-/// Provides read-your-writes at ONE for a client that uses a single node. It tracks the partitions written through this node since the
-/// replicas that it reads last caught up. Without a Raft leader, a read at ONE proceeds with the existing data.
-/// </summary>
-/// <remarks>
-/// Partitions are tracked by some bits of their token, so a collision costs a needless query to the leader. One query covers all earlier
-/// writes, so under load few reads need one.
-/// </remarks>
+/// <summary>Provides read-your-writes at ONE for a client that uses a single node. It tracks the partitions that were written through this node and that this
+/// node's preferred replica may not have applied yet. If there is no Raft leader, a read at ONE proceeds with the existing data.</summary>
+/// <remarks>Partitions are tracked by some bits of their token, so a collision costs a needless query to the leader. One query covers all earlier writes, so
+/// under load few reads need to send one.</remarks>
 internal sealed class OwnWrites(MemberCatchUp catchUp, TimeProvider time, NodeId self)
 {
     private const int SlotBits = 14;

@@ -23,10 +23,8 @@ public readonly record struct ReadRequest(
     bool WantReport)
     : IRequest<ReadRequest>
 {
-    /// <summary>
-    /// In a leader-based keyspace, whether any replica may serve the read, as at ONE; otherwise it is linearizable. The requirement cannot
-    /// tell, because QUORUM of a single replica also requires one.
-    /// </summary>
+    /// <summary>In a leader-based keyspace, whether any replica may serve the read, as at ONE; otherwise the read is linearizable. The required reply count
+    /// cannot show this, because QUORUM at replication factor 1 also requires one reply.</summary>
     public bool AnyReplica { get; init; }
 
     /// <summary>Whether this is a leaderless, single-partition read at (LOCAL_)SERIAL. It sees all decided conditional writes.</summary>
@@ -42,7 +40,7 @@ public readonly record struct ReadRequest(
 /// <param name="Exhausted">True if no more rows follow; false if a limit ended the read.</param>
 public readonly record struct ReadOutcome(RequestOutcome Outcome, IReadOnlyList<PartitionRows> Partitions, bool Exhausted, ReplicaReport? Report) : IOutcome
 {
-    /// <summary>Boxed because it is large and rarely set, and every async state machine of a read embeds an outcome.</summary>
+    /// <summary>The resume point. It is boxed because it is large and rarely set, and every async state machine of a read embeds an outcome.</summary>
     private readonly object? _stoppedAfter;
 
     /// <summary>

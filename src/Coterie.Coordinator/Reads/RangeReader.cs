@@ -115,10 +115,9 @@ internal sealed class RangeReader(ReadRoundSender rounds, BackgroundRepairs back
         return outcome.IsSuccess ? new RangeResult(outcome, rows.Partitions, rows.StoppedAfter, Reconciled: true) : RangeResult.Failed(outcome);
     }
 
-    /// <summary>
-    /// Sends the participants' latest horizon to all of them before they are read again. Otherwise rows read under an older horizon would
-    /// be refused until that replica's next exchange. A connection preserves order, so the horizon arrives before the read.
-    /// </summary>
+    /// <summary>Sends the latest horizon of any participating replica to all of them before they are read again. Otherwise repairs with rows read under an
+    /// older horizon would be refused until the lagging replica's next exchange. A connection preserves order, so the horizon arrives before the
+    /// read.</summary>
     private void PushHorizon(ReadCommand command, IReadOnlyList<Participant> participants, ReplicaSet replicas, in ReadContext context, ReconciledRows rows)
     {
         var latest = participants.Select(static one => ReadReply.HorizonOf(one.Rows)).Max();

@@ -16,7 +16,7 @@ internal readonly record struct ReadContext(
     /// <summary>The epoch of the metadata from which the replicas were chosen.</summary>
     public Epoch Placed { get; init; }
 
-    /// <summary>Whether this read is a retry, in which case the caller handles any further range move.</summary>
+    /// <summary>Whether this read is already a retry. If its range moves again, it reports Moved to the caller instead of retrying.</summary>
     public bool IsRetry { get; init; }
 
     /// <summary>See <see cref="ReadRequest.WithDeletions"/>.</summary>

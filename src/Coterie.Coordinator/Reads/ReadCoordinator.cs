@@ -78,7 +78,7 @@ public sealed class ReadCoordinator : IReadCoordinator, IAsyncDisposable
         return ReadPartitionAsync(request.Command, choose is null ? replicas : choose(replicas), context, choose);
     }
 
-    /// <summary>A separate method, because a method that contains a lambda allocates its closure on every call.</summary>
+    /// <summary>Narrows each range to the chosen replicas. It is a separate method so that its caller allocates no closure on every read.</summary>
     private static IReadOnlyList<TokenRange> Chosen(IReadOnlyList<TokenRange> ranges, Func<ReplicaSet, ReplicaSet>? choose) =>
         choose is null ? ranges : [.. ranges.Select(range => range with { Replicas = choose(range.Replicas) })];
 
@@ -87,7 +87,7 @@ public sealed class ReadCoordinator : IReadCoordinator, IAsyncDisposable
     private static ReadOutcome Answer(in RangeResult result, in ReadContext context) =>
         new(result.Outcome, result.Partitions, Exhausted: result.StoppedAfter is null, context.Report?.Build(result.Outcome.Required));
 
-    /// <summary>Hot path: when digests match, a read needs only this pooled state machine. Rare cases continue in tasks.</summary>
+    /// <summary>Reads one partition. Hot path: if the digests match, only this pooled state machine is needed; rare cases allocate tasks.</summary>
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     private async ValueTask<ReadOutcome> ReadPartitionAsync(ReadCommand command, ReplicaSet replicas, ReadContext context, Func<ReplicaSet, ReplicaSet>? choose)
     {

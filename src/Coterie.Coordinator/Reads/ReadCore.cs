@@ -187,7 +187,7 @@ internal sealed class ReadCore
         _asks.Add(new ReplicaQuery(slot, forData));
     }
 
-    /// <summary>Queries the best unused replica in place of <paramref name="instead"/>, or for any unmet group if that is -1.</summary>
+    /// <summary>Queries the best unused replica in place of slot <paramref name="instead"/> or, if that is -1, for any group short of replies.</summary>
     private bool AskNext(int instead)
     {
         foreach (var slot in _ranked)

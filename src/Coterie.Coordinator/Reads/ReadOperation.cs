@@ -149,7 +149,7 @@ internal sealed class ReadOperation : IReplySink, IValueTaskSource<ReadRoundResu
         }
     }
 
-    /// <summary>Returns the live replicas' slots: the known participants first, then the others, best first.</summary>
+    /// <summary>Records which replicas are alive, and returns their slots: the previous round's replicas first, then the others, best first.</summary>
     private ReadOnlySpan<int> SnapshotLiveness(IReadOnlyList<Participant>? known)
     {
         _context.Report?.Begin(_replicas);
@@ -175,7 +175,7 @@ internal sealed class ReadOperation : IReplySink, IValueTaskSource<ReadRoundResu
         return _ranked.AsSpan(0, count);
     }
 
-    /// <summary>Encodes both requests. Replies may be brief (live data only) unless they are merged or feed a replica report.</summary>
+    /// <summary>Encodes the data and digest requests. Replies may omit deleted data, unless they will be merged or used in a replica report.</summary>
     private void Encode(ReadCommand command)
     {
         var withNewest = _context.Report is not null ? ReadRequestHead.WithNewest : 0;
@@ -314,7 +314,7 @@ internal sealed class ReadOperation : IReplySink, IValueTaskSource<ReadRoundResu
         return participants;
     }
 
-    /// <summary>The replica's full rows. Null if it sent a digest or a brief reply, in which case it is queried again.</summary>
+    /// <summary>The replica's full rows. Null if it sent a digest or omitted deleted data, in which case it is queried again.</summary>
     private byte[]? MergeableRowsOf(int slot) => _rows[slot] is { } rows && !ReadReply.IsBrief(rows) ? rows : null;
 
     private void ReleaseReference()

@@ -2,10 +2,8 @@ using Coterie.Model.Threading;
 
 namespace Coterie.Coordinator.Reads;
 
-/// <summary>
-/// Periodically checks all running reads for speculative retry. Its single timer is armed only while there are reads, and costs a read one
-/// increment. Operations are pooled, so the list is as long as the peak number of concurrent reads.
-/// </summary>
+/// <summary>Periodically checks all running reads for speculative retry. Its single timer is armed only while there are reads, and each read costs it only one
+/// increment. The list of operations is as long as the peak number of concurrent reads, because operations are pooled.</summary>
 internal sealed class ReadTicker : IDisposable
 {
     private readonly TimeProvider _time;
@@ -54,7 +52,7 @@ internal sealed class ReadTicker : IDisposable
 
     public void Dispose() => _timer.Dispose();
 
-    /// <summary>Arms the timer. Full fences ensure that a disarming tick sees the new read, or the read sees it disarmed.</summary>
+    /// <summary>Arms the timer. Full fences ensure that a tick that disarms it sees the new read, or else the read sees the timer disarmed.</summary>
     private void ArmIfNeeded()
     {
         if (Volatile.Read(ref _armed) == 0 && Interlocked.Exchange(ref _armed, 1) == 0)

@@ -4,14 +4,10 @@ using Microsoft.Extensions.Logging;
 
 namespace Coterie.Coordinator.Reads;
 
-/// <summary>
-/// Scans a token range in ring order until the limit is reached, reading several ranges in parallel once they prove sparse. Adjacent ranges
-/// with the same replicas are read together: with three nodes and three replicas, the whole ring is one read.
-/// </summary>
-/// <remarks>
-/// After ranges have moved, those with the same replicas can have different horizons. A joined read uses the lowest, so a replica that has
-/// swept one range further always refuses its repair. The ranges are then read separately.
-/// </remarks>
+/// <summary>Scans a token range in ring order until the limit is reached, reading several ranges in parallel once they prove sparse. Adjacent ranges with the
+/// same replicas are read together: with three nodes and three replicas, the whole ring is one read.</summary>
+/// <remarks>After a range move, ranges with the same replicas can have different horizons. A joined read uses the lowest horizon, so a replica that has swept
+/// one of the ranges with a later horizon always refuses the read repair. The ranges are then read separately.</remarks>
 internal sealed class RingScan(RangeReader reader, CoordinatorCounters counters, ILogger logger, ReadCommand command, ReadContext context)
 {
     private readonly ScanProgress _progress = new(command, counters, logger);

@@ -47,7 +47,7 @@ internal sealed class RowAccumulator(ReadCommand command)
             Close();
         }
 
-        // A later step repeats the partition's static row and deletions, so it can replace the earlier one.
+        // Each later step repeats the partition's static row and deletions, so this step's copy of them replaces the earlier copy.
         _open = partition;
         var live = LiveRows.OfRows(partition, command);
         if (_rows.Count == 0 && live == partition.Rows.Count && live <= command.PartitionLimit && live <= command.Limit - _live)
@@ -115,7 +115,7 @@ internal sealed class RowAccumulator(ReadCommand command)
 
     private void Keep(PartitionRows partition)
     {
-        // If the last step hit the per-partition limit, no more rows are due, unless the overall limit cut some off here.
+        // The partition is complete if the last step hit the per-partition limit, unless the overall limit has dropped some of that step's rows.
         var isLimited = (partition.Limited && !WasCut) || _rows.Count >= command.PartitionLimit;
         _partitions.Add(ReferenceEquals(_rows, partition.Rows) && isLimited == partition.Limited ? partition : new PartitionRows
         {

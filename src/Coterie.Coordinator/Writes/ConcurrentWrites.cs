@@ -9,7 +9,7 @@ public static class ConcurrentWrites
         var under = new Task<WriteOutcome>[requests.Count];
         for (var i = 0; i < under.Length; i++)
         {
-            // A whole batch is sent at once. A long IN waits for its earlier writes, or it would fill the replicas' queues.
+            // Limit the writes in flight to the size of a full batch. Without this, a long IN list would fill the replicas' queues.
             if (i >= Limits.BatchStatementsMax)
             {
                 await under[i - Limits.BatchStatementsMax];
@@ -28,6 +28,6 @@ public static class ConcurrentWrites
         return outcomes;
     }
 
-    /// <summary>Avoids <c>AsTask</c>, which would complete on the thread pool if the pooled source continues asynchronously.</summary>
+    /// <summary>Runs one write as a task. <c>AsTask</c> is avoided because its task could complete on the thread pool.</summary>
     private static async Task<WriteOutcome> WriteOneAsync(IWriteCoordinator writes, WriteRequest request) => await writes.WriteAsync(request);
 }

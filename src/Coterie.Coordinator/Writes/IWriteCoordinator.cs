@@ -25,7 +25,7 @@ public readonly record struct WriteRequest(
     bool WantReport)
     : IRequest<WriteRequest>
 {
-    /// <summary>Whether a node's clock assigned all its timestamps. Replicas then report any greater node-assigned timestamp.</summary>
+    /// <summary>Whether a node's clock assigned all the mutation's timestamps. If so, replicas report any greater node-assigned timestamp.</summary>
     public bool IsStampedByClock { get; init; }
 
     /// <summary>For a Paxos commit, the encoded proposal, which replicas record as decided. Empty for other writes.</summary>
@@ -45,10 +45,8 @@ public readonly record struct WriteRequest(
 
 public readonly record struct WriteOutcome(RequestOutcome Outcome, ReplicaReport? Report) : IOutcome
 {
-    /// <summary>
-    /// After a successful write with a node-assigned timestamp: the greatest such timestamp that a replica already had. Null if all were
-    /// less than the write's own.
-    /// </summary>
+    /// <summary>After a successful write with a node-assigned timestamp: the greatest node-assigned timestamp that a replica already had. Null if the write's
+    /// own timestamp was greater than all of those.</summary>
     public WriteTimestamp? NewerStamp { get; init; }
 
     /// <summary>

@@ -7,21 +7,19 @@ using Coterie.Model.Time;
 
 namespace Coterie.Coordinator.Writes;
 
-/// <summary>
-/// Finds the timestamp that a write must exceed. Replicas report only an upper bound, which many rows share. A bound far ahead of the clock
-/// must not spread to other rows, so it is checked by reading the rows that the write overwrites. See
-/// docs/decisions/0014-stamps-of-nodes.md.
-/// </summary>
+/// <summary>Finds the timestamp that a write must exceed. Replicas report only an upper bound, which many rows share. If that bound is far ahead of the clock,
+/// using it would spread a future timestamp to unrelated rows, so the rows that the write overwrites are read to get their real timestamps. See
+/// docs/decisions/0014-stamps-of-nodes.md.</summary>
 public sealed class StoredTimestamps(IReadCoordinator reads, TimeProvider time)
 {
-    /// <summary>With node-assigned timestamps, a lead up to this size is harmless: the next write moves above it.</summary>
+    /// <summary>How far a node-assigned timestamp may harmlessly be ahead of the clock, in microseconds. The next write is stamped above it.</summary>
     private static readonly long HarmlessLead = (long)TimeSpan.FromMinutes(1).TotalMicroseconds;
 
     /// <summary>Whether a timestamp is so far ahead of the clock that it must not spread to other rows.</summary>
-    /// <param name="areByServer">Whether nodes assign later writes' timestamps. If not, any lead would hide a client's write.</param>
+    /// <param name="areByServer">Whether nodes assign the timestamps of later writes. If clients do, any future timestamp would hide their writes.</param>
     public bool IsFarAhead(WriteTimestamp timestamp, bool areByServer = true) => timestamp.Microseconds > time.Microseconds() + (areByServer ? HarmlessLead : 0);
 
-    /// <summary>The newest timestamp in the rows that a write overwrites, up to the bound. Null if they cannot be read.</summary>
+    /// <summary>The newest timestamp in the rows that a write overwrites, capped at the bound. Null if the rows cannot be read.</summary>
     public async Task<WriteTimestamp?> NewestUnderAsync(WriteRequest write, WriteTimestamp bound)
     {
         var (began, command, newest) = (time.GetTimestamp(), ReadOf(write), WriteTimestamp.None);

@@ -49,10 +49,8 @@ public sealed class WriteCoordinator : IWriteCoordinator, IDisposable
     /// <summary>The number of writes whose client is waiting.</summary>
     public int Unanswered => Volatile.Read(ref _unanswered);
 
-    /// <summary>
-    /// The number of writes that still expect replies, even if their client has been answered. They pile up while a replica is stalled but
-    /// not yet marked down. They have a separate limit, so that this does not fail writes that the other replicas acknowledge.
-    /// </summary>
+    /// <summary>The number of writes that still expect replies, even if their client has been answered. Such writes pile up while a replica is stalled but not
+    /// yet marked down. They have a separate limit, so that one stalled replica does not fail writes that the other replicas acknowledge.</summary>
     public int Held => Volatile.Read(ref _held);
 
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]

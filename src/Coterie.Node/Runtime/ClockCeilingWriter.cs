@@ -4,11 +4,9 @@ using Microsoft.Extensions.Logging;
 
 namespace Coterie.Node.Runtime;
 
-/// <summary>
-/// Persists the hybrid clock's ceiling ahead of the timestamps it issues: once a second, or half as often while idle. If the disk refuses
-/// writes, the clock reaches its ceiling and client writes fail, as they would anyway. It then retries often, so that writes resume as soon
-/// as there is space.
-/// </summary>
+/// <summary>Persists the hybrid clock's ceiling, an upper bound on the timestamps that the clock may issue: once a second, or half as often while idle. If the
+/// disk refuses writes, the clock reaches its ceiling and client writes fail, as they would anyway. This class then retries often, so that writes resume as
+/// soon as there is space.</summary>
 internal sealed class ClockCeilingWriter(HybridClock clock, LocalState state, TimeProvider time, ILogger log) : IAsyncDisposable
 {
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(1);
@@ -19,13 +17,13 @@ internal sealed class ClockCeilingWriter(HybridClock clock, LocalState state, Ti
     /// <summary>A ceiling that will be needed within this time is persisted at once, because the next check would be too late.</summary>
     private static readonly TimeSpan Ahead = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>How much later the ceiling may be raised while the clock is idle. A second's worth of timestamps still fits.</summary>
+    /// <summary>How much longer raising the ceiling may wait while the clock is idle. The clock still has room for a second of timestamps.</summary>
     private static readonly TimeSpan IdleAllowance = TimeSpan.FromSeconds(1);
 
-    /// <summary>The largest lead allowed at startup: half of what other nodes adopt, since their wall clocks may be behind.</summary>
+    /// <summary>How far the hybrid clock may be ahead of the wall clock at startup: half of what other nodes adopt, as their clocks may lag.</summary>
     private static readonly TimeSpan LeadMax = HybridClock.MaximumAdoption / 2;
 
-    /// <summary>The longest wait at startup. A crash never needs more; a wall clock that was set back may, and is not waited for.</summary>
+    /// <summary>The longest wait at startup for the wall clock to catch up. This suffices after a crash, but not if the clock was set back.</summary>
     private static readonly TimeSpan StartupWaitMax = HybridClock.CeilingStep;
 
     private readonly CancellationTokenSource _stopping = new();
@@ -33,10 +31,9 @@ internal sealed class ClockCeilingWriter(HybridClock clock, LocalState state, Ti
     private bool _hasStarted;
     private bool _isFailing;
 
-    /// <summary>
-    /// Completes when the clock may issue timestamps. After a crash it restarts at its old ceiling, further ahead than other nodes adopt.
-    /// This waits for that lead to shrink, or this node's writes would beat later ones from other nodes.
-    /// </summary>
+    /// <summary>Completes when the clock may issue timestamps. After a crash, the clock restarts at its old ceiling, which is further ahead of the wall clock
+    /// than other nodes will adopt. This method waits for that lead to shrink; otherwise this node's writes would win over later writes from other
+    /// nodes.</summary>
     /// <exception cref="IOException">The first ceiling could not be made durable.</exception>
     public async Task StartAsync(CancellationToken cancellationToken)
     {
@@ -52,10 +49,8 @@ internal sealed class ClockCeilingWriter(HybridClock clock, LocalState state, Ti
         _keeping = KeepAsync();
     }
 
-    /// <summary>
-    /// Stops, and persists the last timestamp as the ceiling, so that the next start has no lead over the wall clock. If the wall clock is
-    /// later, it is stored instead, to record how long the node ran.
-    /// </summary>
+    /// <summary>Stops, and persists the last timestamp as the ceiling, so that the next start is not ahead of the wall clock. If the wall clock is later than
+    /// that timestamp, the wall clock is stored instead, to record when the node last ran.</summary>
     public async ValueTask DisposeAsync()
     {
         _stopping.Cancel();
@@ -71,7 +66,7 @@ internal sealed class ClockCeilingWriter(HybridClock clock, LocalState state, Ti
         }
     }
 
-    /// <summary>Whether to raise the ceiling at this check; <paramref name="latest"/> is the clock's value at the previous one.</summary>
+    /// <summary>Whether to raise the ceiling at this check; <paramref name="latest"/> is the clock's value at the previous check.</summary>
     internal static bool IsRaiseDue(HybridClock clock, WriteTimestamp latest) =>
         clock.CeilingNeededIn < (clock.Latest == latest ? Ahead - IdleAllowance : Ahead);
 

@@ -20,7 +20,7 @@ namespace Coterie.Node.Runtime;
 /// </summary>
 internal sealed class ClusterRuntime : IAsyncDisposable
 {
-    /// <summary>The longest downtime after which a node serves without its peers. Replacing them all usually takes longer.</summary>
+    /// <summary>The longest downtime after which a node may serve without reaching its peers. Replacing all peers usually takes longer.</summary>
     private static readonly TimeSpan DownAloneMax = TimeSpan.FromHours(3);
 
     private readonly NodeContext _node;
@@ -149,11 +149,9 @@ internal sealed class ClusterRuntime : IAsyncDisposable
         _addresses.Start();
     }
 
-    /// <summary>
-    /// After a long downtime, waits until a majority of the voters is reachable to confirm that this node is still a member. Fewer would
-    /// not do, since several removed nodes may return together. After a short downtime it returns at once: the node may be cut off or the
-    /// last one alive, and serves what it has.
-    /// </summary>
+    /// <summary>After a long downtime, waits until a majority of the voters is reachable to confirm that this node is still a member. Fewer voters would not
+    /// do, since several removed nodes may return together. After a short downtime, returns at once, so that a node that is cut off or is the last one alive
+    /// still serves its data.</summary>
     /// <param name="ceiling">The persisted clock ceiling, which is within seconds of when the node last ran; 0 on the first start.</param>
     public async Task WaitForVotersAsync(long ceiling, CancellationToken cancellationToken)
     {
@@ -237,7 +235,7 @@ internal sealed class ClusterRuntime : IAsyncDisposable
         Formats = _node.Options.Formats,
     });
 
-    /// <summary>Tracks membership changes. A removed node runs a moment longer, to inform peers that do not know yet.</summary>
+    /// <summary>Handles membership changes. If this node was removed, it runs a moment longer to tell the peers that do not know yet.</summary>
     private void OnChanged(ClusterMetadata before, ClusterMetadata after)
     {
         if (before.Nodes.ContainsKey(Self) && !after.Nodes.ContainsKey(Self))

@@ -78,7 +78,7 @@ internal sealed class CoordinatorRuntime : IAsyncDisposable
         return runtime;
     }
 
-    /// <summary>After this node has left the cluster, hands its hints and batches to other members, if they accept them soon.</summary>
+    /// <summary>After this node has left the cluster, hands its hints and batches to other members. Gives up after a few seconds.</summary>
     public Task HandOverAsync() => Task.WhenAll(_hintHandover.DrainAsync(), _batchReplayer.HandOverAsync());
 
     public async ValueTask DisposeAsync()

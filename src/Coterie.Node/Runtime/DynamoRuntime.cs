@@ -67,7 +67,7 @@ internal sealed class DynamoRuntime : IAsyncDisposable
 
     private async Task StartAsync()
     {
-        // Leave the metadata change handler first, because handlers must be quick.
+        // Yield, so that the loops start outside the metadata change handler, which must be quick.
         await Task.Yield();
         Array.ForEach(_loops, _node.Start);
     }

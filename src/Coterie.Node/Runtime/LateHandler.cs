@@ -2,7 +2,7 @@ using Coterie.Cluster.Transport;
 
 namespace Coterie.Node.Runtime;
 
-/// <summary>A placeholder that is registered before the real handler exists. Until that is set, it replies Overloaded.</summary>
+/// <summary>A placeholder that is registered before the real handler exists. It replies Overloaded until the real handler is set.</summary>
 internal sealed class LateHandler : IRequestHandler
 {
     private volatile IRequestHandler? _handler;

@@ -31,7 +31,7 @@ internal sealed class ReplicaRuntime : IAsyncDisposable
     private readonly RangeCleaner _ranges;
     private readonly RaftMembershipSync _raftMembership;
 
-    /// <param name="deletes">The delete state, with any data loss already recorded, so that no incomplete data is ever read.</param>
+    /// <param name="deletes">The tombstone purging state. Any data loss must already be recorded in it, so that incomplete data is never read.</param>
     public ReplicaRuntime(NodeContext node, ClusterRuntime cluster, Horizons deletes)
     {
         _node = node;
@@ -67,7 +67,7 @@ internal sealed class ReplicaRuntime : IAsyncDisposable
         AntiEntropy = new AntiEntropy(node, cluster, _tables, deletes);
     }
 
-    /// <summary>The state for safe tombstone purging (floors, cuts, horizons) and this node's data losses.</summary>
+    /// <summary>This node's state for purging tombstones safely, and its record of lost data.</summary>
     public Horizons Deletes { get; }
 
     /// <summary>

@@ -13,8 +13,8 @@ namespace Coterie.Repair.Exchanges;
 /// <param name="Peer">The other replica.</param>
 /// <param name="Cut">Tombstones created before this time (in milliseconds) are sent at once, however recently they arrived.</param>
 /// <param name="Horizon">The purge horizon with which both sides have swept. Repair messages carry it.</param>
-/// <param name="Incarnations">Each replica's known incarnation. A repair addresses one incarnation of its target.</param>
-/// <param name="WithRecent">Whether to send recent rows without waiting for them to arrive, because one side has lost writes.</param>
+/// <param name="Incarnations">Each replica's incarnation, a number that rises when it loses data. A repair is valid for one incarnation of its target.</param>
+/// <param name="WithRecent">Whether to send recently written rows at once, instead of waiting for in-flight writes, because one side has lost data.</param>
 /// <param name="DryRun">Whether to compare without repairing.</param>
 /// <param name="Form">The form of the digests that are compared.</param>
 internal sealed record ExchangeTopic(
@@ -45,7 +45,7 @@ internal sealed class Exchange
     /// <summary>The maximum number of a leaf's rows that are rechecked individually.</summary>
     private const int OneByOneMax = 32;
 
-    /// <summary>A range is copied instead of compared if one side's row count is at most the other's divided by this.</summary>
+    /// <summary>A range is copied instead of compared if one replica has at least this many times as many rows in it as the other.</summary>
     private const int CopyThresholdDivisor = 8;
 
     /// <summary>The maximum number of ranges in one hash request.</summary>
@@ -145,7 +145,7 @@ internal sealed class Exchange
             }
             else if (ranges.Count > 1 && (_topic.WithRecent ? !mine.IsKnown || !theirs.IsKnown : !mine.IsKnown && !theirs.IsKnown))
             {
-                // The hash may be unknown only because the reply was shared with other ranges, so retry this range alone.
+                // The hash may be unknown only because this range shared one request's limits with other ranges, so retry it in a request of its own.
                 _left.Push(new Item(ranges[i]) { Alone = true });
             }
             else
@@ -161,15 +161,13 @@ internal sealed class Exchange
         : HasLittle(theirs, mine) ? CopyAsync(range, _topic.Peer, theirs, _topic.Driver, mine)
         : DescendAsync(range, mine, theirs);
 
-    /// <summary>
-    /// Whether copying is cheaper than comparing: one side's range is empty or, during a refill, much smaller. Outside a refill, recent
-    /// rows may be in flight and must be compared individually.
-    /// </summary>
+    /// <summary>Whether copying is cheaper than comparing: one side's range is empty or, while a replica recovers lost data, much smaller. At other times,
+    /// recent rows may be in flight and must be compared individually.</summary>
     private bool HasLittle(RangeHash one, RangeHash other) => _topic.WithRecent
         ? one.IsKnown && one.Count <= (other.IsKnown ? other.Count : Limits.TreeRowsMax) / CopyThresholdDivisor
         : one.IsEmpty && other is { IsKnown: true, HasRecent: false };
 
-    /// <summary>Copies the range both ways, the smaller side first: after the other copy, that side would hold all the rows.</summary>
+    /// <summary>Copies the range both ways, from the side with fewer rows first. In the other order, it would send back the rows it just got.</summary>
     private async Task CopyAsync(KeyRange range, NodeId one, RangeHash little, NodeId other, RangeHash much)
     {
         if (!little.IsEmpty)
@@ -184,7 +182,7 @@ internal sealed class Exchange
         }
     }
 
-    /// <summary>Splits the range at this node's bounds or, failing that, the peer's. Compares rows if it is a leaf on both.</summary>
+    /// <summary>Splits the range at this node's leaf boundaries or else the peer's. If neither splits it, compares the range's rows.</summary>
     private async Task DescendAsync(KeyRange range, RangeHash mine, RangeHash theirs)
     {
         var request = RangeRequest(range);
@@ -260,7 +258,7 @@ internal sealed class Exchange
         }
     }
 
-    /// <summary>Rechecks keys after a repair: many together, but a few one by one, to avoid rereading the whole leaf.</summary>
+    /// <summary>Compares keys again after a repair. A few keys are checked one by one, to avoid rereading the whole leaf; many, together.</summary>
     private async Task RecheckAsync(KeyRange range, IReadOnlyList<byte[]> keys)
     {
         if (keys.Count > OneByOneMax)

@@ -8,10 +8,8 @@ using Coterie.Model.Wire;
 
 namespace Coterie.Repair.Exchanges;
 
-/// <summary>
-/// Runs one repair exchange: the two replicas agree on floor, cuts and horizon, then compare their data. Once it is all durable on both,
-/// the pair's cut (the time up to which their deletions match) advances. See docs/decisions/0003-safe-deletes.md.
-/// </summary>
+/// <summary>Runs one repair exchange. Each replica pair has a cut: the time up to which their deletions are known to match. The two replicas agree on floor,
+/// cuts and horizon, then compare their data. Once all of it is durable on both, their cut advances. See docs/decisions/0003-safe-deletes.md.</summary>
 internal sealed class ExchangeSession(
     StorageId table, DeletionRules rules, ReplicaGroup group, NodeId driver, NodeId peer, ReplicaRequests replicas, DigestForm form, ExchangeClock clock)
 {
@@ -29,7 +27,7 @@ internal sealed class ExchangeSession(
     {
         if (driver == peer)
         {
-            // A sole replica has nothing to compare, but must still advance its floor and cut, or no tombstone would ever be swept.
+            // A sole replica has nothing to compare, but must still begin and end an exchange, or its horizon would never advance and no tombstone be swept.
             await BeginAtAsync(driver, peer, begun, null);
             await EndAsync(begun);
             return new ExchangeEnd(Counts: true, IsRefilling: false);
@@ -106,7 +104,7 @@ internal sealed class ExchangeSession(
 
     private async Task EndAsync(CreationTime begun)
     {
-        // A cut takes effect once either replica knows it, so both must make their data durable first.
+        // Both replicas sync their data first, because ending the exchange on either one records that their deletions match, which allows purging.
         foreach (var verb in new[] { Verb.TreeBarrier, Verb.TreeEnd })
         {
             foreach (var (node, other) in driver == peer ? [(driver, driver)] : new[] { (driver, peer), (peer, driver) })
@@ -120,6 +118,7 @@ internal sealed class ExchangeSession(
 }
 
 /// <summary>The outcome of a completed repair exchange.</summary>
-/// <param name="Counts">Whether both replicas know that they have all of the other's data. If false, only rows moved.</param>
-/// <param name="IsRefilling">Whether a replica had lost writes, so the pair is compared often until it is complete.</param>
+/// <param name="Counts">Whether both replicas now know that they have all of the other's data. If false, rows were repaired, but without that
+/// guarantee.</param>
+/// <param name="IsRefilling">Whether a replica had lost writes. If so, the pair is compared often until that replica has them all back.</param>
 internal readonly record struct ExchangeEnd(bool Counts, bool IsRefilling);

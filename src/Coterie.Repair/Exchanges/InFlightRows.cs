@@ -7,14 +7,11 @@ using Coterie.Model.Wire;
 
 namespace Coterie.Repair.Exchanges;
 
-/// <summary>
-/// Tracks differing rows that were written so recently that the write may still be in flight, in which case no repair is needed. Saves each
-/// side's version and checks it against the other side a few times, until any such write must have arrived.
-/// </summary>
-/// <remarks>
-/// The test is not equality, which a constantly written row may never show, but whether merging the saved version into the other side would
-/// change it. Deferring such rows to the next exchange would never repair a row written every few seconds.
-/// </remarks>
+/// <summary>Tracks differing rows that were written so recently that the write may still be in flight, in which case no repair is needed. Saves each side's
+/// version and checks it against the other side a few times, until any such write must have arrived.</summary>
+/// <remarks>A version has arrived if merging it into the other side's row would change nothing. Testing for equality would not work, because a constantly
+/// written row may never be equal on both sides. Nor would deferring to the next exchange, because a row written every few seconds would never be
+/// repaired.</remarks>
 internal sealed class InFlightRows(
     ExchangeTopic topic, ReplicaRequests replicas, ExchangeFigures figures, TreeRequestHead head, ExchangeClock clock)
 {
@@ -24,7 +21,7 @@ internal sealed class InFlightRows(
     /// <summary>Longer than a write can take to reach all replicas. Equals the time for which replicas flag a row as recent.</summary>
     private static readonly TimeSpan InFlightMax = TimeSpan.FromSeconds(5);
 
-    /// <summary>The check times after the last added row. In a healthy cluster, nearly all writes arrive by the first.</summary>
+    /// <summary>When to check the rows, measured from the last row added. In a healthy cluster, nearly all writes arrive by the first check.</summary>
     private static readonly TimeSpan[] CheckDelays = [TimeSpan.FromMilliseconds(100), TimeSpan.FromSeconds(1), InFlightMax];
 
     private readonly SortedDictionary<byte[], Held> _held = new(ByteOrder.Instance);
@@ -34,7 +31,7 @@ internal sealed class InFlightRows(
     /// <summary>Whether the tracked rows must be resolved before more are added.</summary>
     public bool IsFull => _held.Count >= RowsMax || _bytes >= BytesMax;
 
-    /// <summary>Saves both sides' versions of the rows, from the given index until full. Returns the index at which to continue.</summary>
+    /// <summary>Saves both sides' versions of the rows, from the given index until this tracker is full. Returns the index to continue at.</summary>
     public async Task<int> AddAsync(IReadOnlyList<byte[]> keys, int from)
     {
         var pages = Pages(keys, from);
@@ -49,7 +46,7 @@ internal sealed class InFlightRows(
         return pages.Done;
     }
 
-    /// <summary>Waits until the tracked writes arrive or time out, and clears them. Returns each side's missing keys in order.</summary>
+    /// <summary>Waits until the tracked writes arrive or time out, then stops tracking them. Returns the keys that each side lacks, in order.</summary>
     public async Task<(IReadOnlyList<byte[]> PeerLacks, IReadOnlyList<byte[]> LocalLacks)> SettleAsync()
     {
         foreach (var look in CheckDelays)

@@ -49,6 +49,6 @@ internal sealed class ReplicaRequests(IMessenger messenger, NodeId self, TimeSpa
 /// <summary>A repair exchange cannot continue. No data is lost; the next exchange starts from the beginning.</summary>
 public sealed class ExchangeFailedException(string message) : Exception(message)
 {
-    /// <summary>Whether the peer is fetching the rows for both nodes and does not have them all yet.</summary>
+    /// <summary>Whether the peer is a new replica that copies the rows first and then passes them to this node, and is still copying.</summary>
     public bool IsPeerAhead { get; init; }
 }

@@ -3,11 +3,9 @@ using Coterie.Model.Messages;
 namespace Coterie.Repair.Exchanges;
 
 /// <summary>Decides in which direction to send each row that differs between two replicas. Does no I/O.</summary>
-/// <remarks>
-/// A row missing on one side is sent there. If both have it, the newer version is first merged into the older side, which is often enough.
-/// A second pass over those keys sends any that still differ both ways, so both sides end up with all that either had. A recently written
-/// row is probably in flight, so it waits (<see cref="InFlightRows"/>), unless it holds a tombstone from before the cut.
-/// </remarks>
+/// <remarks>A row missing on one side is sent there. If both sides have it, the newer version is first merged into the older side, which is often enough. A
+/// second pass sends the rows that still differ in both directions, so both sides end up with all that either had. A recently written row is probably in
+/// flight, so it waits (<see cref="InFlightRows"/>), unless it holds a tombstone older than <see cref="ExchangeTopic.Cut"/>.</remarks>
 internal static class RowComparison
 {
     /// <param name="local">The driving replica's rows, in key order.</param>

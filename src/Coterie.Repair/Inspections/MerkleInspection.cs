@@ -71,7 +71,7 @@ public sealed class MerkleInspection(
 
     private ReplicaRequests Replicas(CancellationToken cancellationToken) => new(messenger, self, MaxWait, new ExchangeFigures(), cancellationToken);
 
-    /// <summary>Splits the range at the first replica's bounds or, if it is one leaf there, at the second's.</summary>
+    /// <summary>Splits the range at the first replica's leaf boundaries or, if it is a single leaf there, at the second replica's.</summary>
     private async Task<List<KeyRange>> CutAsync(ReplicaRequests replicas, KeyRange range)
     {
         foreach (var node in new[] { left, right })

@@ -17,15 +17,13 @@ internal sealed class AwaitedPairs(NodeId self)
             && (group.Receiving.Contains(target.Peer) || (group.Receiving.Contains(self) && group.Missing(self, exchanged, hasLost: false).Contains(target.Peer)));
     }
 
-    /// <summary>
-    /// The comparison's priority; lowest goes first. The first one copies all rows, so it uses the nearest peer. Then come leaving
-    /// replicas, which are always needed, and then enough others for a majority.
-    /// </summary>
+    /// <summary>The comparison's priority; lowest goes first. A new replica's first comparison copies all rows, so it uses the nearest peer. Then come the
+    /// leaving replicas, which are always needed, and then enough other replicas for a majority.</summary>
     /// <returns>Null if no move is waiting for this comparison.</returns>
     public int? RankOf(RepairTarget target) =>
         IsAwaited(target) ? (IsFirst(target) ? 2 * target.Distance : 0) + (target.Group.Leaving.Contains(target.Peer) ? 0 : 1) : null;
 
-    /// <summary>Whether the target may run. A new replica that relays the rows is the only source at first, and unused after.</summary>
+    /// <summary>Whether the target may be compared now. If another new replica relays the rows, it is compared first, and never again.</summary>
     public bool IsTurnOf(RepairTarget target, Func<NodeId, bool> isAlive) =>
         target.IsRelay == (IsFirst(target) && _forerunners.TryGetValue(KeyOf(target), out var forerunner) && isAlive(forerunner));
 
@@ -38,10 +36,8 @@ internal sealed class AwaitedPairs(NodeId self)
         }
     }
 
-    /// <summary>
-    /// Abandons the node that was to fetch the rows for this one, because it is alive but cannot deliver. This node then fetches them
-    /// itself.
-    /// </summary>
+    /// <summary>Gives up on the relay, the new replica that was to fetch the rows and pass them to this node, because it is alive but cannot deliver. This node
+    /// then fetches the rows itself.</summary>
     public void AbandonRelay(RepairTarget forerunner) => _forerunners.Remove(KeyOf(forerunner));
 
     /// <summary>Discards the state of all targets except these.</summary>

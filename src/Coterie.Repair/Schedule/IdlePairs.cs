@@ -3,15 +3,11 @@ using Coterie.Model.Messages;
 
 namespace Coterie.Repair.Schedule;
 
-/// <summary>
-/// Tracks the replica pairs that need no comparison because neither side was written to since they were found equal. Does no I/O; times are
-/// monotonic.
-/// </summary>
-/// <remarks>
-/// An exchange also shares knowledge of deletions and data loss, and advances the time up to which tombstones are swept. So a pair is
-/// skipped only after several idle exchanges in a row, when all replicas have that knowledge. It is compared again after a tenth of the
-/// table's GC grace period, which bounds the delay of sweeps.
-/// </remarks>
+/// <summary>Tracks the replica pairs that need no comparison because neither side was written to since they were found equal. Does no I/O; times are
+/// monotonic.</summary>
+/// <remarks>An exchange also shares knowledge of deletions and data loss, and advances the time up to which tombstones are swept. So a pair is skipped only
+/// after several idle exchanges in a row, by which time all replicas have that knowledge. The pair is compared again after a tenth of the table's GC grace
+/// period, so that sweeps are not delayed for longer.</remarks>
 internal sealed class IdlePairs
 {
     private const int ExchangesMin = 3;
@@ -58,7 +54,7 @@ internal sealed class IdlePairs
     private sealed record Pair(PairMarks Marks, int Exchanges, TimeSpan At);
 }
 
-/// <summary>Two replicas' change marks for one table.</summary>
+/// <summary>Two replicas' change marks for one table: numbers that change with every write (<see cref="TableMarks"/>).</summary>
 internal sealed record PairMarks(long MyStart, long Mine, long TheirStart, long Theirs)
 {
     /// <summary>Returns null unless both replicas report the table as idle.</summary>

@@ -4,7 +4,7 @@ using Coterie.Model.Metadata.Ring;
 
 namespace Coterie.Repair.Schedule;
 
-/// <summary>Chooses a new replica's first source: the nearest node that has the rows. With the others it then only compares.</summary>
+/// <summary>Chooses the node that a new replica copies its rows from: the nearest one that has them. Other replicas are only compared.</summary>
 /// <param name="nodes">All members.</param>
 internal sealed class Neighbours(NodeId self, IReadOnlyDictionary<NodeId, NodeInfo> nodes)
 {
@@ -15,10 +15,8 @@ internal sealed class Neighbours(NodeId self, IReadOnlyDictionary<NodeId, NodeIn
         ? 2
         : mine.Rack == other.Rack ? 0 : 1;
 
-    /// <summary>
-    /// If a data centre has no copy yet, one of its new replicas fetches the rows remotely and the others copy from it. Returns that node,
-    /// or null if this node need not wait for one.
-    /// </summary>
+    /// <summary>If a data centre has no copy of the rows yet, one of its new replicas, the relay, fetches them from another data centre, and the others copy
+    /// from the relay. Returns the relay, or null if this node is the relay or needs none.</summary>
     public NodeId? RelayOf(ReplicaGroup group)
     {
         if (group.Step != RingStep.Filling || !group.Joining.Contains(self) || group.Nodes.Any(node => !group.Joining.Contains(node) && DistanceTo(node) < 2))
@@ -26,7 +24,7 @@ internal sealed class Neighbours(NodeId self, IReadOnlyDictionary<NodeId, NodeIn
             return null;
         }
 
-        // Vary the choice by group.
+        // Different replica groups pick different relays, to spread the load.
         var here = group.Joining.Where(node => DistanceTo(node) < 2).ToList();
         return here[(int)(group.Name % (uint)here.Count)] is var first && first != self ? first : null;
     }

@@ -1,15 +1,13 @@
 namespace Coterie.Repair.Schedule;
 
-/// <summary>Picks the next due comparison: those that a range move awaits, then the longest overdue. Times are monotonic.</summary>
+/// <summary>Picks the next comparison: first those that a range move is waiting for, then the longest overdue. Times are monotonic.</summary>
 internal sealed class RepairSchedule(NodeId self, RepairOptions options)
 {
     private readonly SortedDictionary<string, Entry> _entries = new(StringComparer.Ordinal);
     private readonly AwaitedPairs _awaited = new(self);
 
-    /// <summary>
-    /// Replaces the set of targets. A new one is due at once, unless its ranges are moving without waiting for it; then it is due an
-    /// interval later, when the move may be over.
-    /// </summary>
+    /// <summary>Replaces the set of targets. A new target is due at once. But if its ranges are moving and the move does not need that comparison,
+    /// <see cref="Next"/> delays it by one interval, by which time the move may be over.</summary>
     public void Update(IReadOnlyList<RepairTarget> targets, TimeSpan now)
     {
         var known = targets.Select(static target => target.Key).ToHashSet(StringComparer.Ordinal);

@@ -16,7 +16,7 @@ internal sealed record RepairTarget(TableSchema Table, ReplicaGroup Group, NodeI
     /// <summary>Whether this node is the group's only replica.</summary>
     public bool IsAlone => Group.Nodes.Length == 1;
 
-    /// <summary>Identifies the target across epochs. A step of a range move changes it, making the target due at once.</summary>
+    /// <summary>Identifies the target across epochs. Each step of a range move changes the key, so the target then counts as new and due.</summary>
     public string Key { get; } = $"{Table.StorageId.Value} {Peer} {Group.Name:x32} {Group.Ranges[0].Start}";
 
     /// <summary>

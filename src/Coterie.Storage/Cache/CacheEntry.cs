@@ -11,7 +11,7 @@ internal readonly unsafe struct CacheEntry(byte* memory)
     /// <summary>Spare room, so that a row that grows with a write can usually be updated in place.</summary>
     private const int SpareBytes = 16;
 
-    /// <summary>The spare room of a long row, which holds later writes instead of merging each into the row.</summary>
+    /// <summary>The spare room after a long row. Later writes are stored there, so that each write need not be merged into the whole row.</summary>
     private const int SpareBytesOfLong = 8 * 1024;
 
     /// <summary>The position of the next entry in the same hash bucket; negative if there is none.</summary>

@@ -3,7 +3,7 @@ using Coterie.Model.Threading;
 
 namespace Coterie.Storage.Cache;
 
-/// <summary>Lets a reader cache the value that it reads after a miss, unless the key's stripe has been written in between.</summary>
+/// <summary>Lets a reader cache the value that it reads after a miss, unless a key in the same hash stripe was written in between.</summary>
 internal readonly record struct CachePermit(bool IsGiven, uint Closings, uint Version);
 
 /// <summary>
@@ -23,7 +23,7 @@ internal sealed class CacheShard
     public const int SegmentBytesMax = Limits.RowBytesMax + (1024 * 1024);
     public const int SegmentsMin = 8;
 
-    /// <summary>The largest cached row for whole-row reads, whose cost is the copy. Rows read in part may fill a segment.</summary>
+    /// <summary>The largest row that is cached for whole-row reads, which must copy it. A row that is read in part may be as large as a segment.</summary>
     private const int WholeBytesMax = 1024 * 1024;
 
     /// <summary>The largest row that a non-blocking (cachedOnly) read may process.</summary>

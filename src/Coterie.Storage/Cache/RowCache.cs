@@ -5,15 +5,11 @@ using Coterie.Storage.Writer;
 
 namespace Coterie.Storage.Cache;
 
-/// <summary>
-/// A cache of recently read, fully merged rows of <see cref="StorageArea.Data"/>, including absent keys. It serves clients' point reads;
-/// scans, sweeps and comparisons bypass it. Acknowledged data is always in the engine.
-/// </summary>
-/// <remarks>
-/// Invariant: the cache returns what the engine would. From <see cref="BeginWrite"/> until the batch ends, its keys are read from the
-/// engine and not cached; <see cref="EndWrite"/> then applies the batch to the cache. A reader caches a value only if no such batch was in
-/// flight when it began and none has begun since; otherwise data that the engine has dropped could stay cached.
-/// </remarks>
+/// <summary>A cache of recently read, fully merged rows of <see cref="StorageArea.Data"/>, including absent keys. It serves clients' point reads; scans, sweeps
+/// and comparisons bypass it. Acknowledged data is always in the engine.</summary>
+/// <remarks>Invariant: the cache returns what the engine would. From <see cref="BeginWrite"/> until a batch ends, the batch's keys are read from the engine and
+/// not cached; <see cref="EndWrite"/> then applies the batch to the cache. A reader caches a value only if no batch that writes its key overlapped the read;
+/// otherwise data that the engine has dropped could stay cached.</remarks>
 public sealed class RowCache : IWriteListener
 {
     private const int ShardsMax = 16;

@@ -14,10 +14,10 @@ public sealed class Leaf
     private const byte DirtyState = 0;
     private const byte CleanState = 1;
 
-    /// <summary>A clean leaf whose record ends with a tombstone count. Used only if there are any, to keep records short.</summary>
+    /// <summary>The state byte of a clean leaf whose record ends with a tombstone count. Leaves without tombstones omit the count.</summary>
     private const byte TombstonesState = 2;
 
-    /// <summary>Added to a clean leaf's state if its hash is of the rows' meaning, not their encoding. Since format level 1.</summary>
+    /// <summary>Added to a clean leaf's state byte if its hash covers the rows' meaning instead of their encoding. Since format level 1.</summary>
     private const byte MeaningStates = 2;
 
     private Leaf(byte[] start)
@@ -56,19 +56,19 @@ public sealed class Leaf
     /// <summary>The number of writes since the leaf was last hashed, as an estimate of its growth.</summary>
     public int WritesSince { get; internal set; }
 
-    /// <summary>True if the leaf's hash is not needed, so that it is queued for hashing only once it is far too large.</summary>
+    /// <summary>True if the leaf's hash is not needed. The leaf is then queued for hashing only when it is so large that it must be split.</summary>
     internal bool IsHashingSkipped { get; set; }
 
     /// <summary>The backoff level: how many times in a row the leaf was written soon after hashing. See <see cref="LeafHashBackoff"/>.</summary>
     internal int BackoffLevel { get; set; }
 
-    /// <summary>The period in which the leaf was last hashed.</summary>
+    /// <summary>The period of <see cref="LeafHashBackoff"/> (a few seconds each) in which the leaf was last hashed.</summary>
     internal long CleanSince { get; set; } = int.MinValue;
 
     /// <summary>True if the batch being written changes the leaf and carries its new hash: see <see cref="LeafUpdates"/>.</summary>
     internal bool IsUpdating { get; set; }
 
-    /// <summary>The token in <see cref="Start"/>. It is compared first, because most leaves differ in it.</summary>
+    /// <summary>The token in <see cref="Start"/>. Lookups compare it before the full key, because most leaves have different tokens.</summary>
     internal ulong Prefix { get; }
 
     /// <param name="writes">The estimated number of entries.</param>

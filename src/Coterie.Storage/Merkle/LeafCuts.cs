@@ -3,10 +3,8 @@ using Coterie.Model.Rows;
 
 namespace Coterie.Storage.Merkle;
 
-/// <summary>
-/// Collects split points for Merkle leaves while rows from another replica are written: each key that starts a leaf. A node that receives
-/// millions of rows can then compare them at once, without rereading one huge leaf to split it. Writer loop only.
-/// </summary>
+/// <summary>Collects split points for Merkle leaves while rows from another replica are written. A key is a split point if its hash marks it as the start of a
+/// leaf. A node that receives millions of rows can then compare them at once, without rereading one huge leaf to split it. Writer loop only.</summary>
 internal sealed class LeafCuts
 {
     private readonly Dictionary<Leaf, SortedSet<byte[]>> _starts = [];

@@ -15,7 +15,7 @@ internal sealed class LeafHashBackoff
 
     private const int BackoffLevelMax = 3;
 
-    // The number of the last batch of each period.
+    // For each recent period, the number of the last batch written in it.
     private readonly long[] _last = new long[2 << BackoffLevelMax];
     private long _period;
 
@@ -27,6 +27,6 @@ internal sealed class LeafHashBackoff
     /// <summary>Updates the backoff level when a clean leaf is written.</summary>
     public void End(Leaf leaf) => leaf.BackoffLevel = _period - leaf.CleanSince < Worthwhile ? Math.Min(leaf.BackoffLevel + 1, BackoffLevelMax) : 0;
 
-    /// <summary>Initializes a leaf that replaces one just hashed. It inherits the backoff level.</summary>
+    /// <summary>Initializes a freshly hashed leaf with the current period and the backoff level of the leaf that it replaces.</summary>
     public void Begin(Leaf leaf, Leaf before) => (leaf.BackoffLevel, leaf.CleanSince) = (before.BackoffLevel, _period);
 }

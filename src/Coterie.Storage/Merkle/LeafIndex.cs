@@ -3,11 +3,9 @@ using System.Runtime.InteropServices;
 
 namespace Coterie.Storage.Merkle;
 
-/// <summary>
-/// The Merkle leaves of one table, sorted by start key. They are held in chunks, so that a lookup is two binary searches and an insertion
-/// moves few. Not thread-safe: the owner holds a lock.
-/// </summary>
-/// <remarks>Invariant: it is never empty, and the first leaf starts at the bare table id, so every key has a leaf.</remarks>
+/// <summary>The Merkle leaves of one table, sorted by start key. They are held in chunks, so that a lookup is two binary searches and an insertion moves only
+/// the leaves of one chunk. Not thread-safe: the owner holds a lock.</summary>
+/// <remarks>Invariant: the index is never empty, and the first leaf starts at the bare table id, so every key has a leaf.</remarks>
 internal sealed class LeafIndex
 {
     private const int ChunkMax = 512;

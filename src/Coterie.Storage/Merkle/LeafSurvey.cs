@@ -61,10 +61,9 @@ public sealed class LeafSurvey
         return described;
     }
 
-    /// <summary>
-    /// Sums the clean leaves that lie wholly within the range, and lists the rest for reading: dirty leaves, those with another hash form,
-    /// and those at the ends. Returns false if the rest has more than an estimated <paramref name="entriesMax"/> entries.
-    /// </summary>
+    /// <summary>Sums the hashes and counts of the clean leaves that lie wholly within the range. Lists the other leaves, which the caller must read: dirty
+    /// leaves, leaves with another hash form, and leaves that the range covers only partly. Returns false if those have more than an estimated
+    /// <paramref name="entriesMax"/> entries.</summary>
     public bool TrySummarize(DigestForm form, byte[] lower, byte[] upper, long entriesMax, out UInt128 hash, out long count, List<LeafView> unread)
     {
         hash = 0;
@@ -133,7 +132,7 @@ public sealed class LeafSurvey
     public List<LeafView> Unswept(byte[] lower, byte[] upper, long horizon, int max) =>
         [.. Walk(_indexOf, lower, upper).Where(view => view.OldestPurgeable < horizon).Take(max)];
 
-    /// <summary>The table's clean leaves from this key on, in order, up to the entry limit; at least one if any exists.</summary>
+    /// <summary>The table's clean leaves from this key on, in order, until their total number of entries reaches the limit.</summary>
     public List<LeafView> CleanFrom(byte[] from, long entriesMax) => From(from, entriesMax, static view => view.IsClean);
 
     /// <summary>Like CleanFrom, but only the clean leaves whose hash has another form.</summary>
@@ -179,7 +178,7 @@ public sealed class LeafSurvey
         }
     }
 
-    /// <summary>Copies one step's leaves under the lock. Returns the key to continue from; null at the end.</summary>
+    /// <summary>Copies the next few leaves under the lock. Returns the key to continue from; null at the end.</summary>
     private byte[]? Take(Func<uint, LeafIndex?> indexOf, byte[] from, byte[] upper, List<LeafView> step)
     {
         using (_lock.Enter())

@@ -7,16 +7,12 @@ using Microsoft.Extensions.Logging;
 
 namespace Coterie.Storage.Merkle;
 
-/// <summary>
-/// The Merkle tree leaves of all tables. It runs in the writer loop, so that each write and its leaf's dirty mark commit atomically. See
-/// docs/decisions/0004-trees.md.
-/// </summary>
-/// <remarks>
-/// Invariant: a leaf that is clean on disk has a hash that matches its entries on disk. A write to a clean leaf marks it dirty in the same
-/// batch. A leaf is marked clean only if no batch, including that one, has written to it since it was hashed, except for writes that the
-/// new hash includes. If a later optimistic write in the same batch (such as a repeated sweep) changes it, its replacements are marked
-/// dirty again. A batch rejected for lack of space undoes its marks, so the next write marks again.
-/// </remarks>
+/// <summary>The Merkle tree leaves of all tables. They are updated in the writer loop, so that each write and its leaf's dirty mark commit atomically. See
+/// docs/decisions/0004-trees.md.</summary>
+/// <remarks>Invariant: a leaf that is clean on disk has a hash that matches its entries on disk. A write to a clean leaf marks it dirty in the same batch. A
+/// leaf is marked clean only if no batch, including the current one, has written to it since it was hashed, except for writes that the new hash includes. If a
+/// later optimistic write in the same batch (such as a repeated sweep) changes the leaf, the leaves that replace it are marked dirty again. If a batch is
+/// rejected for lack of space, its dirty marks are undone in memory, so that the next write stores them again.</remarks>
 public sealed class MerkleLeaves(IStorageEngine engine, TimeProvider time, MerkleLeavesOptions options, ILogger<MerkleLeaves> logger)
 {
     private const int TableBytes = sizeof(uint);
@@ -351,10 +347,8 @@ public sealed class MerkleLeaves(IStorageEngine engine, TimeProvider time, Merkl
         }
     }
 
-    /// <summary>
-    /// Marks replacement leaves dirty if the same batch also writes to the leaf that they replace, which makes their hashes stale. All are
-    /// hashed again, because this is too rare to be worth finding the affected one.
-    /// </summary>
+    /// <summary>Marks replacement leaves dirty if the same batch also writes to the leaf that they replace, which makes their hashes stale. All the
+    /// replacements are marked, because the case is too rare to be worth finding the one that the write affects.</summary>
     private void MarkReplacements(StorageBatch batch)
     {
         for (var i = 0; i < _replaced.Count; i++)
@@ -367,7 +361,7 @@ public sealed class MerkleLeaves(IStorageEngine engine, TimeProvider time, Merkl
 
             if (leaves.Count == 0 || !leaves[0].Start.AsSpan().SequenceEqual(old.Start))
             {
-                // The old leaf was empty, and its range went to the preceding leaf, which is not marked. So a dirty leaf takes its place.
+                // The old leaf was empty, so its range was to pass to the preceding leaf, which may be clean. Put a dirty leaf in its place instead.
                 leaves = [Leaf.Dirty(old.Start, old.OldestPurgeable), .. leaves];
                 _replaced[i] = (index, old, leaves);
             }

@@ -5,10 +5,8 @@ namespace Coterie.Storage.Merkle;
 /// <summary>The read set of an optimistic write: leaves, each with the number of the last batch that had written to it.</summary>
 public readonly record struct LeafBasis(IReadOnlyList<(Leaf Leaf, long LastBatch)> Leaves);
 
-/// <summary>
-/// A write computed from the contents of some leaves, such as a hash or a sweep, that applies only if none has been written since. The
-/// writer loop decides this after all other writes of the same batch.
-/// </summary>
+/// <summary>A write, such as a hash or a sweep, that was computed from the contents of some leaves. It applies only if none of those leaves has been written
+/// since. The writer loop checks that after adding all other writes of the same batch.</summary>
 public abstract class OptimisticWrite(MerkleLeaves leaves, LeafBasis basis) : AwaitedWrite
 {
     /// <summary>Whether the leaves were unchanged. Valid after completion; the write's result says whether it is durable.</summary>
@@ -16,10 +14,8 @@ public abstract class OptimisticWrite(MerkleLeaves leaves, LeafBasis basis) : Aw
 
     internal LeafBasis Basis => basis;
 
-    /// <summary>
-    /// The new state of the single leaf in the basis, which then stays clean. <see cref="AppendUnchanged"/> sets it if the leaf is clean,
-    /// contains all the writes, and has a known new hash. Null if the leaf must be hashed again.
-    /// </summary>
+    /// <summary>The new state of the one leaf that this write was computed from, so that the leaf can stay clean. <see cref="AppendUnchanged"/> sets it if the
+    /// leaf is clean, covers all the written keys, and has a known new hash. Null if the leaf must be hashed again.</summary>
     protected internal Leaf? LeafAfter { get; protected set; }
 
     public sealed override void AppendTo(StorageBatch batch) => leaves.Defer(this);

@@ -2,15 +2,11 @@ using System.Numerics;
 
 namespace Coterie.Storage.Merkle;
 
-/// <summary>
-/// Remembers written keys for one to two time windows. Such writes may still be on their way to other replicas, so a difference in them is
-/// checked again before it is repaired. The owner holds a lock.
-/// </summary>
-/// <remarks>
-/// It keeps one bit per key hash, because every write passes through: a bit costs one memory access, whereas a set costs several and must
-/// grow. At most one key in eight is a false positive; an overfull period counts every key as recent. A false positive only delays the key
-/// until the period has passed.
-/// </remarks>
+/// <summary>Remembers written keys for one to two time windows. Such writes may still be on their way to other replicas, so a difference in these keys is
+/// checked again before it is repaired. The owner holds a lock.</summary>
+/// <remarks>Every write is recorded here, so keys are stored as one bit per hash: a bit costs one memory access, whereas a set costs several and must grow. At
+/// most one key in eight is a false positive; in a window with too many writes, every key counts as recent. A false positive only delays the key's repair until
+/// the window has passed.</remarks>
 internal sealed class RecentWrites
 {
     private const int BitsPerKey = 8;
@@ -22,7 +18,7 @@ internal sealed class RecentWrites
     private Period _previous;
     private long _turned;
 
-    /// <param name="max">The number of keys that one period is sized for.</param>
+    /// <param name="max">The number of keys that one time window is sized for.</param>
     public RecentWrites(TimeProvider time, TimeSpan window, int max)
     {
         _time = time;
@@ -38,7 +34,7 @@ internal sealed class RecentWrites
 
     public bool Contains(ulong keyHash) => _current.Contains(keyHash, _max) || _previous.Contains(keyHash, _max);
 
-    /// <summary>Starts a new period if one is due, and returns true if so. Call it regularly, or lookups are stale.</summary>
+    /// <summary>Starts a new time window if one is due, and returns true if so. Call it regularly, or old writes keep counting as recent.</summary>
     public bool TryRotate()
     {
         var elapsed = _time.GetElapsedTime(_turned);

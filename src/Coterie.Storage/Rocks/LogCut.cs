@@ -4,15 +4,11 @@ using Coterie.Storage.Files;
 
 namespace Coterie.Storage.Rocks;
 
-/// <summary>
-/// Truncates the write-ahead logs at the first unreadable byte, after a power loss with unsynced commits. The disk may hold any subset of
-/// the unsynced data, so everything after the first gap is dropped, leaving a prefix of the writes.
-/// </summary>
-/// <remarks>
-/// RocksDB's point-in-time recovery also stops there, and is enabled for gaps that no single log shows. But it hangs if a torn record
-/// continues in the next block with invalid data (<see cref="StoreCheck"/>), so such data is removed first. Synced data lies before the
-/// first gap, unless it was corrupted later, which cannot be detected here.
-/// </remarks>
+/// <summary>Truncates the write-ahead logs at the first unreadable byte, after a power loss with unsynced commits. The disk may hold any subset of the unsynced
+/// data, so everything after the first gap is dropped, leaving a prefix of the writes.</summary>
+/// <remarks>RocksDB's point-in-time recovery also stops at the first gap, and is enabled for gaps that no single log shows. But that recovery hangs if a torn
+/// record continues in the next block with invalid data (<see cref="StoreCheck"/>), so this class removes such data first. Synced data lies before the first
+/// gap, unless it was corrupted later, which cannot be detected here.</remarks>
 internal static class LogCut
 {
     /// <summary>Truncates the logs, and describes what was dropped; empty if nothing was. Safe to repeat after an interruption.</summary>
@@ -27,7 +23,7 @@ internal static class LogCut
                 continue;
             }
 
-            // Empties the later logs first. In the other order, an interruption would hide the gap.
+            // Empties the later logs before truncating this one. Otherwise a crash in between would leave the later writes with no visible gap before them.
             var said = new StringBuilder();
             foreach (var later in logs.Skip(i + 1).Where(static log => new FileInfo(log).Length > 0).Reverse())
             {

@@ -26,10 +26,8 @@ internal sealed class MergeChains
     // The operand bytes that a large row must receive before it is checked again, because a check folds the whole row.
     private readonly uint[] _least = new uint[Slots];
 
-    /// <summary>
-    /// Counts a merge. Returns true if the key's chain is due for folding; <paramref name="bytes"/> is the operand size since the last
-    /// fold.
-    /// </summary>
+    /// <summary>Counts one merge operand for the key. Returns true if the key's operands should now be folded into one value; <paramref name="bytes"/> is the
+    /// total size of the operands since the last fold.</summary>
     public bool Add(ReadOnlySpan<byte> key, int operandBytes, out uint bytes)
     {
         var hash = XxHash3.HashToUInt64(key);
@@ -62,6 +60,6 @@ internal sealed class MergeChains
         _least[index] = least;
     }
 
-    /// <summary>Records that the row was checked, but is too large to be worth folding for the operands so far.</summary>
+    /// <summary>Postpones folding a large row until it has received the given number of operand bytes, which makes rewriting it worthwhile.</summary>
     public void Postponed(ReadOnlySpan<byte> key, uint least) => _least[(int)(XxHash3.HashToUInt64(key) % Slots)] = least;
 }

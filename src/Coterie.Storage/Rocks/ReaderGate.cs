@@ -6,7 +6,7 @@ namespace Coterie.Storage.Rocks;
 /// </summary>
 internal sealed class ReaderGate
 {
-    // The lowest bit is set when the gate closes; the higher bits count the current users.
+    // The lowest bit is set once CloseAsync is called; the higher bits count the current users.
     private const int Closed = 1;
     private const int One = 2;
 

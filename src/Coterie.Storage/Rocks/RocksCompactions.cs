@@ -18,15 +18,13 @@ internal sealed class RocksCompactions : IAsyncDisposable
     /// <summary>Deletions smaller than this are left to ordinary compactions, unless space is short.</summary>
     private const long ReclaimedBytesMin = 4 * 1024 * 1024;
 
-    /// <summary>
-    /// Added to both sides of RocksDB's space check. It puts the limit far beyond the disk size, because a flush that hit it would stop the
-    /// store.
-    /// </summary>
+    /// <summary>Added to both the space limit and the compaction buffer in RocksDB's space check. It cancels out for compactions, but puts the limit out of
+    /// reach of flushes, because a flush that hit the limit would stop the store.</summary>
     private const long Slack = 1L << 40;
 
     private const int RangesMax = 65_536;
 
-    /// <summary>How long to wait for more deleted ranges. Ranges that a node hands over are deleted one by one, but share files.</summary>
+    /// <summary>How long to wait for more deleted ranges before compacting. Handed-over ranges are deleted one by one, but share files.</summary>
     private static readonly TimeSpan BatchingDelay = TimeSpan.FromSeconds(1);
 
     private readonly nint _db;
@@ -55,7 +53,7 @@ internal sealed class RocksCompactions : IAsyncDisposable
         rocksdb_sst_file_manager_set_compaction_buffer_size(_files, (ulong)(isLimited ? Slack + (2 * _reserve) : 0));
         rocksdb_sst_file_manager_set_max_allowed_space_usage(_files, isLimited ? rocksdb_sst_file_manager_get_total_size(_files) + (ulong)(free + Slack) : 0);
 
-        // Files pile up in level 0 while compactions wait for space. That must not stop the writes that would free it.
+        // Turns write stalls off while space is short: level-0 files pile up as compactions wait, and a stall would block the deletions that free space.
         if (_areStallsOff ? free > 16 * _reserve : free < 8 * _reserve)
         {
             _areStallsOff = !_areStallsOff;
@@ -103,7 +101,7 @@ internal sealed class RocksCompactions : IAsyncDisposable
 
         flush();
 
-        // RocksDB assumes that the output is as large as the input. If most of the input is deleted, that room is not needed.
+        // RocksDB reserves as much space for a compaction's output as for its input. Lift the limit if most of the input is deleted data.
         _isFreeingTable = 2 * removedBytes >= ApproximateSize(_db, family, lower, upper, out _);
         rocksdb_sst_file_manager_set_max_allowed_space_usage(_files, _isFreeingTable ? 0 : rocksdb_sst_file_manager_get_total_size(_files) + (ulong)(Math.Min(_space.Free(), Slack) + Slack));
         fixed (byte* start = lower, end = upper)

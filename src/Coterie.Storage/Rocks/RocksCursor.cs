@@ -30,7 +30,7 @@ internal sealed unsafe class RocksCursor : IStorageCursor
     /// <summary>True after a seek: the iterator is already at the entry that the next MoveNext returns.</summary>
     private bool _isAhead;
 
-    /// <summary>The caller must have entered the gate; the cursor leaves it when disposed.</summary>
+    /// <summary>Opens the iterator. The caller must have entered the <see cref="ReaderGate"/>; the cursor leaves it when disposed.</summary>
     /// <param name="isOnce">If true, disk reads use read-ahead and do not fill the block cache.</param>
     public RocksCursor(
         ReaderGate gate, Func<string, Exception> failure, nint db, nint family, ReadOnlySpan<byte> lower, ReadOnlySpan<byte> upper, bool reverse, bool isOnce = false)
@@ -56,7 +56,7 @@ internal sealed unsafe class RocksCursor : IStorageCursor
         _iterator = rocksdb_create_iterator_cf(db, _options, family);
     }
 
-    // Releases a cursor that was never disposed. Otherwise it would hold the gate, and the store could not close.
+    // Releases a cursor that was never disposed. Otherwise it would count as an active reader forever, and the store could not close.
     ~RocksCursor() => Release();
 
     public ReadOnlySpan<byte> Key

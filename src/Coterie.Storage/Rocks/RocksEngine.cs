@@ -189,15 +189,11 @@ public sealed partial class RocksEngine : IStorageEngine
 
     public ValueTask RaiseFormatAsync(FormatLevel level) => RaiseAsync(level, from: null, before: null);
 
-    /// <summary>
-    /// Like <see cref="RaiseFormatAsync"/>, but first takes a snapshot that the previous program version can run on. It replaces any
-    /// snapshot left by an interrupted or abandoned upgrade to this level.
-    /// </summary>
+    /// <summary>Like <see cref="RaiseFormatAsync"/>, but first takes a snapshot that the previous program version can run on. That snapshot replaces any left
+    /// by an interrupted or abandoned upgrade to this level.</summary>
     /// <param name="level">The new format level.</param>
-    /// <param name="from">
-    /// The level of all data that matters; anything above it is from an abandoned upgrade. A store already at the new level is snapshotted
-    /// again, marked with this level. If null, such a store is left alone.
-    /// </param>
+    /// <param name="from">The level that the data really needs. A store above it, left by an abandoned upgrade, is first lowered to it, and then snapshotted
+    /// and raised again. If null, a store that is already at the new level is left alone.</param>
     /// <exception cref="StorageFullException">The disk is full. The level is unchanged.</exception>
     /// <exception cref="StorageFailedException">The snapshot could not be made, or the disk failed.</exception>
     public ValueTask RaiseFormatAfterSnapshotAsync(FormatLevel level, FormatLevel? from = null) => RaiseAsync(level, from, () =>
@@ -386,7 +382,7 @@ public sealed partial class RocksEngine : IStorageEngine
 
     private void Close()
     {
-        // After a clean stop there is no log to replay, and no data only in a log's tail. If the flush fails, the log has everything.
+        // Flushes, so that the next start replays no log and no data depends on a log's tail. If the flush fails, the log still has everything.
         if (Flush() is { } status)
         {
             LogNotFlushed(_options.Path, status);

@@ -37,10 +37,8 @@ internal static class RocksErrors
 
     internal static bool IsNotCached(ReadOnlySpan<byte> status) => status.StartsWith("Result incomplete: "u8);
 
-    /// <summary>
-    /// Whether the error means corruption. RocksDB also reports a failed merge as such, but ours fails only for lack of memory or by a bug,
-    /// and the store is then intact.
-    /// </summary>
+    /// <summary>Whether the error means corruption. RocksDB also reports a failed merge as corruption, but Coterie's merge operator fails only for lack of
+    /// memory or by a bug, and the store is then intact.</summary>
     private static bool IsDamage(string status) => status.StartsWith(Corruption, StringComparison.Ordinal) && !FailedMerges.Any(merge => status.Contains(merge, StringComparison.Ordinal));
 
     private static bool IsFull(string status) =>

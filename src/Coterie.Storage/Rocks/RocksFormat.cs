@@ -5,10 +5,8 @@ using static Coterie.Storage.Rocks.RocksNative;
 namespace Coterie.Storage.Rocks;
 
 /// <summary>Tracks and raises the format level of the open database.</summary>
-/// <remarks>
-/// Invariant: the disk always has a mark of at least <see cref="Level"/>. The new mark is made durable before the lower one is dropped; if
-/// there are two, the higher counts.
-/// </remarks>
+/// <remarks>Invariant: the disk always has a <see cref="FormatMark"/> of at least <see cref="Level"/>. The new mark is made durable before the lower one is
+/// dropped; if there are two marks, the higher one counts.</remarks>
 internal sealed class RocksFormat : IDisposable
 {
     private readonly TrackedLock _raising = new();
@@ -99,7 +97,7 @@ internal sealed class RocksFormat : IDisposable
         }
     }
 
-    // A mark that cannot be dropped is retried next time. If a disk error is the cause, the next commit reports it.
+    // Drops the lower format marks. A failed drop is retried at the next call; if a disk error is the cause, the next commit reports it.
     private void DropLesser()
     {
         while (_marks.Count > 1 && _space.Problem() is null && Drop(_marks.Count - 1) is null)

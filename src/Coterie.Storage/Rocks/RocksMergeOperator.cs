@@ -47,7 +47,7 @@ internal sealed unsafe partial class RocksMergeOperator : IDisposable
         _scratch.Dispose();
     }
 
-    /// <summary>The native operator is owned by the options it is set on.</summary>
+    /// <summary>Creates the native merge operator. The RocksDB options that it is set on take ownership of it.</summary>
     internal static nint Create(RowMergeFunction merge, ILogger logger, out RocksMergeOperator managed)
     {
         managed = new RocksMergeOperator(merge, logger);
@@ -107,7 +107,7 @@ internal sealed unsafe partial class RocksMergeOperator : IDisposable
         }
         catch (OutOfMemoryException) when (attempt < AttemptsMax)
         {
-            // Waits for finishing requests to release memory, because a failed flush or compaction would stop the store.
+            // Out of memory: waits for running requests to release some, then retries, because a failed flush or compaction would stop the store.
             Thread.Sleep(MemoryPause);
             return Fold(existing, existingLength, operands, success, length, isFull, attempt + 1);
         }
@@ -236,7 +236,7 @@ internal sealed unsafe partial class RocksMergeOperator : IDisposable
             return folded;
         }
 
-        // Of two values that fail to merge, returns the decodable one, found by merging the left with itself.
+        // Returns whichever of two unmergeable values can be decoded. The left value is tested by merging it with itself.
         private ReadOnlySpan<byte> Decodable(RowMergeFunction merge, ReadOnlySpan<byte> left, ReadOnlySpan<byte> right)
         {
             try

@@ -26,7 +26,7 @@ public sealed record RocksOptions
     /// <summary>The log size that forces a flush, and so the most that a restart has to replay.</summary>
     public long LogBytesMax { get; init; } = 128L * 1024 * 1024;
 
-    /// <summary>The free disk space below which writes are rejected: enough to flush the memtables of both areas.</summary>
+    /// <summary>The free disk space below which writes are rejected, so that RocksDB still has room to flush its memtables.</summary>
     public long FreeBytesMin { get; init; } = 64L * 1024 * 1024;
 
     /// <summary>The number of threads for cold reads, which may block on the disk.</summary>

@@ -96,7 +96,7 @@ internal sealed class RocksSettings : IDisposable
         rocksdb_options_set_paranoid_checks(database, 1);
         rocksdb_options_set_verify_sst_unique_id_in_manifest(database, 1);
 
-        // With this manager, RocksDB resumes within seconds once space is free. Without it, "no space" lasts until a reopen.
+        // With the SST file manager, RocksDB resumes within seconds once space is free. Without it, a "no space" error lasts until a reopen.
         rocksdb_options_set_sst_file_manager(database, TableFiles);
 
         // There is only one writer, and concurrent memtable writes would prevent the folding of successive merges.
@@ -122,20 +122,20 @@ internal sealed class RocksSettings : IDisposable
         rocksdb_options_set_max_write_buffer_number(family, 2);
         rocksdb_options_set_compression(family, Lz4);
 
-        // Writes are stopped, never slowed. The engine waits out a stall itself, because RocksDB would also wait on a full disk.
+        // Equal triggers make RocksDB stop writes instead of slowing them. RocksWriter waits out the stall, since RocksDB would wait even on a full disk.
         rocksdb_options_set_level0_slowdown_writes_trigger(family, Level0FilesMax);
         rocksdb_options_set_level0_stop_writes_trigger(family, Level0FilesMax);
         rocksdb_options_set_soft_pending_compaction_bytes_limit(family, 0);
 
-        // A point read looks up a partition header that almost never exists; Bloom filters on memtables and files answer that.
+        // Bloom filters on memtables and files make lookups of absent keys cheap: each point read looks for a partition header that rarely exists.
         rocksdb_options_set_memtable_prefix_bloom_size_ratio(family, 0.02);
         rocksdb_options_set_memtable_whole_key_filtering(family, 1);
         var table = rocksdb_block_based_options_create();
         rocksdb_block_based_options_set_block_cache(table, _cache);
         rocksdb_block_based_options_set_filter_policy(table, rocksdb_filterpolicy_create_bloom_full(BloomBitsPerKey));
 
-        // Flushes and compactions replace cached files with uncached ones, so most rows would otherwise be read from disk again. Blocks
-        // that are never read are evicted first; half of the cache is reserved for blocks that were read twice.
+        // Caches the blocks of new files; otherwise most rows would be read from disk again after each flush or compaction. Blocks that are never read are
+        // evicted first; half of the cache is reserved for blocks that were read twice.
         rocksdb_block_based_options_set_prepopulate_block_cache(table, cached);
         rocksdb_options_set_block_based_table_factory(family, table);
         rocksdb_block_based_options_destroy(table);

@@ -173,7 +173,7 @@ internal sealed class RocksSnapshots(nint db, string store, SpaceGuard space)
         var (bytes, held) = (0L, 0L);
         foreach (var file in directory.EnumerateFiles())
         {
-            // The same name means the same file: RocksDB never reuses a file number, unless the store was restored from a snapshot.
+            // A table file with the same name in the store is shared: RocksDB never reuses a file number, unless the store was restored from a snapshot.
             bytes += file.Length;
             held += file.Extension == ".sst" && File.Exists(Path.Combine(store, file.Name)) ? 0 : file.Length;
         }

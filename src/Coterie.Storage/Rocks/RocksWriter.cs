@@ -12,7 +12,7 @@ namespace Coterie.Storage.Rocks;
 /// </remarks>
 internal sealed class RocksWriter(nint db, nint[] families, TimeSpan stallMax, SpaceGuard space, RocksCompactions compactions) : IDisposable
 {
-    /// <summary>The maximum number of rows queued for folding with the next batch. One batch should not produce more.</summary>
+    /// <summary>The maximum number of rows whose merge operands are folded with the next batch. One batch rarely makes more rows due.</summary>
     private const int HighMax = 256;
 
     /// <summary>A row larger than this is folded only if its merge operands are large enough to justify rewriting it.</summary>
@@ -101,7 +101,7 @@ internal sealed class RocksWriter(nint db, nint[] families, TimeSpan stallMax, S
         return options;
     }
 
-    // Syncs the log without writing a record, so it needs no space. The synced data is sealed at the next idle time.
+    // Syncs the log without writing a record, so it needs no space. Seal appends the proof of this sync at the next idle time.
     private unsafe Exception? Sync()
     {
         byte* error = null;
@@ -127,8 +127,8 @@ internal sealed class RocksWriter(nint db, nint[] families, TimeSpan stallMax, S
         return failure;
     }
 
-    // RocksDB stalls writes until memtables are flushed, and would block as long as the disk is full. So its waiting is disabled, and this
-    // loop polls instead; it gives up as soon as a background error has occurred since the last commit.
+    // Retries a write while RocksDB stalls for a memtable flush. RocksDB's own waiting is disabled, because it would block as long as the disk is full. This
+    // loop gives up as soon as a background error has occurred since the last commit.
     private string? WriteThroughStalls(nint options)
     {
         var waited = TimeSpan.Zero;
@@ -152,8 +152,8 @@ internal sealed class RocksWriter(nint db, nint[] families, TimeSpan stallMax, S
         return TakeError(error);
     }
 
-    // Runs between batches, with no other writer, so it reads the complete row. The next batch starts with the folded row, and its own
-    // merges apply on top.
+    // Rewrites the queued rows whole, replacing their merge operands. It runs between batches, with no other writer, so it reads complete rows. The next batch
+    // starts with the rewritten rows, and its own merges apply on top.
     private unsafe void FoldLongChains()
     {
         foreach (var (row, operandBytes) in _high)

@@ -5,14 +5,10 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Coterie.Storage.Rocks;
 
-/// <summary>
-/// Rejects writes while some disk space remains, so that RocksDB never runs out. If it does while starting a new log, it accepts no writes
-/// until reopened; its background work needs space too.
-/// </summary>
-/// <remarks>
-/// Quotas do not show in a file system's free space. So the reserve is test-allocated and released whenever enough has been written that
-/// part of it may be gone.
-/// </remarks>
+/// <summary>Rejects writes while a reserve of disk space remains, so that RocksDB never runs out. If RocksDB runs out while starting a new log, it accepts no
+/// writes until reopened, and its background work needs space too.</summary>
+/// <remarks>Quotas do not show in a file system's free space. So the reserve is tested, by allocating and releasing it, whenever enough has been written that
+/// part of it may be used up.</remarks>
 /// <param name="unflushedBytes">The size of the memtables, which must still fit on the disk.</param>
 internal sealed partial class SpaceGuard(string path, long freeBytesMin, Func<long> unflushedBytes)
 {

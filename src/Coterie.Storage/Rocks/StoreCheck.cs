@@ -83,7 +83,7 @@ internal static class StoreCheck
                 $"{file} is not readable from byte {damage.Offset} to its end at {stream.Length}, which is more than a write that was cut short leaves. The store stays closed.");
         }
 
-        // The reader also cannot get past a recycled-log record in an ordinary log. One flipped bit in a record's type creates one.
+        // RocksDB's reader also cannot get past a recycled-log record in an ordinary log. One flipped bit in a record's type can create such a record.
         if (LogFormat.IsOfRecycledLog(HeaderAt(stream, damage.Offset)))
         {
             throw new StorageCorruptException(

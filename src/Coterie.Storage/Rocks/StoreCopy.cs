@@ -13,7 +13,7 @@ public sealed class StoreCopy(string? earlier, long freeBytesMin)
 {
     private const string TableFiles = ".sst";
 
-    /// <summary>The length of the tail that identifies a table file: it names the store, session and file number.</summary>
+    /// <summary>How many final bytes of a table file identify it. They name its store, session and file number.</summary>
     private const int EndBytes = 16 * 1024;
 
     private bool _isElsewhere;

@@ -14,7 +14,7 @@ public sealed class TemporarySnapshot(string path) : IDisposable
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
-            // The next temporary snapshot, or the next open of the store, removes it.
+            // Ignored: the directory is removed when the next temporary snapshot is taken or the store is next opened.
         }
     }
 }

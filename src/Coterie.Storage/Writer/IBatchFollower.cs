@@ -5,6 +5,6 @@ public interface IBatchFollower
 {
     void Follow(StorageBatch batch);
 
-    /// <summary>The bytes that it already expects to add to the current batch. They count towards the batch's size limit.</summary>
+    /// <summary>The bytes that this follower already expects to add to the current batch. They count towards the batch's size limit.</summary>
     int Bytes => 0;
 }

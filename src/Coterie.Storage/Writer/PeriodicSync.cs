@@ -1,6 +1,6 @@
 namespace Coterie.Storage.Writer;
 
-/// <summary>Asks the writer to sync at each interval, for <see cref="SyncMode.Periodic"/>. It is free if nothing is unsynced.</summary>
+/// <summary>Asks the writer to sync at each interval, for <see cref="SyncMode.Periodic"/>. The writer does nothing if all is synced.</summary>
 public sealed class PeriodicSync(StorageWriter writer, TimeSpan interval, TimeProvider time) : BackgroundLoop
 {
     protected override async Task RunAsync()

@@ -94,7 +94,7 @@ public sealed partial class StorageWriter : IStorageWriter
 
     public bool TryEnqueue(IPendingWrite write)
     {
-        // An empty queue accepts a write larger than its byte limit: the write is within its own limit, and could never succeed otherwise.
+        // An empty queue accepts a write larger than the queue's byte limit. Such a write is of legal size, and could never succeed otherwise.
         var bytes = write.Bytes;
         var queued = Interlocked.Add(ref _queuedBytes, bytes);
         if ((queued <= _options.QueuedBytesMax || queued == bytes) && _queue.Writer.TryWrite(write))
@@ -114,7 +114,7 @@ public sealed partial class StorageWriter : IStorageWriter
         {
             Volatile.Write(ref _isSyncDue, true);
 
-            // If the queue is full, the next batch of those writes performs the sync.
+            // Wakes the loop. If the queue is full, no wake-up is needed: the next batch of queued writes performs the sync.
             _queue.Writer.TryWrite(Nudge.Instance);
         }
     }

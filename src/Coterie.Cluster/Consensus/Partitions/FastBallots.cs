@@ -2,20 +2,18 @@ using Coterie.Cluster.Consensus.Paxos;
 
 namespace Coterie.Cluster.Consensus.Partitions;
 
-/// <summary>
-/// A fast ballot skips the prepare phase and reads from one replica only. A majority is then not enough: all replicas must accept, each
-/// only if it has the same rows (after Lamport, "Fast Paxos", 2006, §2, where fewer may suffice). Fast ballots have odd round numbers.
-/// </summary>
+/// <summary>A fast ballot skips the prepare phase and reads from one replica only. A majority is then not enough: all replicas must accept, and each does so
+/// only if its rows match those that were read (after Lamport, "Fast Paxos", 2006, §2, where fewer may suffice). Fast ballots have odd round numbers.</summary>
 public static class FastBallots
 {
     public static bool IsFast(Ballot ballot) => (ballot.Round & 1) != 0;
 
-    /// <summary>
-    /// Picks the accepted value that must be proposed again, given the states of a majority. The latest value of an ordinary ballot wins,
-    /// because no other can then have been accepted by all. Otherwise it is the value that each of them accepted, which is safe because a
-    /// majority had the rows it was based on. Any other value was not decided, and its condition may never have been true.
-    /// </summary>
-    /// <param name="asked">The subset that was sent fast ballots, if not all were: a moving range's old replicas.</param>
+    /// <summary>Given the states of a majority, returns the state whose accepted value must be proposed again; null if no value can have been
+    /// decided.</summary>
+    /// <remarks>The value with the highest ordinary ballot wins, because no fast ballot can then have been accepted by all replicas. Otherwise a fast ballot's
+    /// value wins if the whole majority accepted it, which shows that they had the rows it was based on. Any other value was not decided, and its condition may
+    /// never have been true.</remarks>
+    /// <param name="asked">The states of the replicas that were sent fast ballots, if not all were. While a range moves, these are its old replicas.</param>
     public static PartitionState? Pending(IReadOnlyList<PartitionState> majority, IReadOnlyList<PartitionState>? asked = null)
     {
         asked ??= majority;

@@ -11,7 +11,7 @@ public readonly record struct PartitionNames(IReadOnlyList<ReadOnlyMemory<byte>>
     /// <summary>The maximum number of entries scanned for one page.</summary>
     public const int ScannedMax = 4_096;
 
-    /// <summary>A page ends at this size, but still includes all partitions that were accepted in one batch with its last one.</summary>
+    /// <summary>The size at which a page ends. A page may exceed it, so that partitions accepted in one batch are listed together.</summary>
     public const int EnoughBytes = 256 << 10;
 
     public void Write(IBufferWriter<byte> destination)

@@ -27,13 +27,13 @@ public sealed record PartitionState(AcceptorState Next, Proposal? Committed, Imm
 {
     private const byte Version = 2;
 
-    /// <summary>How long proposal ids are retained before the latest commit, in microseconds. Older ones are never queried.</summary>
+    /// <summary>How long a proposal's id is kept, in microseconds counted back from the latest commit. No proposer asks about older ids.</summary>
     private const long RememberedFor = 60_000_000;
 
     /// <summary>The first format level that supports Paxos on partitions.</summary>
     public static FormatLevel Since { get; } = new(5);
 
-    /// <summary>How many requests may overtake a pending proposal before its proposer can no longer learn the outcome.</summary>
+    /// <summary>How many committed proposal ids are kept. After this many later commits, a proposer can no longer learn its outcome.</summary>
     private const int EarlierMax = 32;
 
     public static PartitionState Initial { get; } = new(AcceptorState.Initial, null, []);
@@ -52,7 +52,7 @@ public sealed record PartitionState(AcceptorState Next, Proposal? Committed, Imm
     /// <summary>A copy that retains the promise but has no accepted proposal.</summary>
     public PartitionState WithoutPending => HasPending ? this with { Next = new AcceptorState(Next.Promised, Ballot.None, default) } : this;
 
-    /// <summary>The combined size of the accepted and the committed value.</summary>
+    /// <summary>The combined size, in bytes, of the accepted value and the last committed mutation.</summary>
     public int ValueBytes => Next.Value.Length + (Committed?.Mutation.Length ?? 0);
 
     /// <summary>Phase 1b: promises to reject lower ballots.</summary>
@@ -102,12 +102,10 @@ public sealed record PartitionState(AcceptorState Next, Proposal? Committed, Imm
     public PartitionState WithPending(Ballot accepted, ReadOnlyMemory<byte> proposal) =>
         this with { Next = new AcceptorState(accepted > Next.Promised ? accepted : Next.Promised, accepted, proposal) };
 
-    /// <summary>
-    /// Rebuilds lost Paxos state from the other replicas: the latest commit, the highest promise, and any proposal that this replica may
-    /// have accepted with them. Without that proposal, it could deny a write that all replicas accepted and that was acknowledged.
-    /// </summary>
+    /// <summary>Rebuilds lost Paxos state from the other replicas: the latest commit, the highest promise, and any pending proposal that this replica may also
+    /// have accepted. Without that proposal, this replica could make an acknowledged fast-path write appear undecided.</summary>
     /// <param name="others">The states of the other replicas; empty if none is left.</param>
-    /// <param name="present">How many, from the first, are current replicas. Future ones never get a fast ballot.</param>
+    /// <param name="present">How many of the first states are from current replicas. The rest are future replicas, which get no fast ballots.</param>
     public static PartitionState Recovered(IReadOnlyList<PartitionState> others, int present = int.MaxValue)
     {
         if (others.MaxBy(static state => state.CommittedStamp) is not { } newest)
@@ -120,7 +118,7 @@ public sealed record PartitionState(AcceptorState Next, Proposal? Committed, Imm
             Written = others.Max(static state => state.Written),
         };
 
-        // A proposal accepted by a lagging replica is already resolved.
+        // Ignore the pending proposal of a replica that lacks the latest commit: that Paxos instance is already decided.
         List<PartitionState> current = [.. others.Select(state => state.CommittedStamp == newest.CommittedStamp ? state : state.WithoutPending)];
         return FastBallots.Pending(current, [.. current.Take(present)]) is { } pending
             ? recalled.WithPending(pending.Next.Accepted, pending.Next.Value)
@@ -203,7 +201,7 @@ public sealed record PartitionState(AcceptorState Next, Proposal? Committed, Imm
             place++;
         }
 
-        // Always retain the second-to-last id: its proposer may still ask, however much later the last commit came.
+        // Always keep the two newest ids: the older one's proposer may still ask for its outcome, however long before the newest it was committed.
         var names = Earlier.Insert(place, new ProposalName(proposal.After, proposal.Id));
         var kept = Math.Min(2, names.Length);
         var newest = Math.Max(proposal.Stamp, CommittedStamp);

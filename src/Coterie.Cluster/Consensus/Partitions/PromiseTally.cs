@@ -35,7 +35,7 @@ public sealed class PromiseTally(int voters, int majority)
     {
     }
 
-    /// <summary>How many of the replicas, from the first, currently hold the range. The rest are its future replicas.</summary>
+    /// <summary>The number of current replicas, which come first in slot order. The rest are the range's future replicas.</summary>
     public int Present { get; init; } = int.MaxValue;
 
     /// <summary>The index of the replica that was asked for full rows instead of a digest.</summary>
@@ -50,7 +50,7 @@ public sealed class PromiseTally(int voters, int majority)
     /// <summary>The proposal accepted after the latest commit that may have been decided; null if there is none.</summary>
     public Proposal? Pending { get; private set; }
 
-    /// <summary>An accepted proposal that cannot have been decided; null if there is none, or another may have been.</summary>
+    /// <summary>An accepted proposal that cannot have been decided; null if there is none, or if <see cref="Pending"/> is set.</summary>
     public Proposal? Leftover { get; private set; }
 
     /// <summary>The replicas that promised, with their replies.</summary>

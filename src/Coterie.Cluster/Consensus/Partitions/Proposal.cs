@@ -22,7 +22,7 @@ public sealed record Proposal(long After, long Stamp, Guid Id, ReadOnlyMemory<by
     public static int BytesMax => HeadBytes + Limits.MutationBytesMax;
 
     /// <summary>Creates a no-op proposal. Once it is decided, no other proposal can follow the same predecessor.</summary>
-    /// <param name="competitor">A competing proposal that may be decided unless this one is.</param>
+    /// <param name="competitor">The proposal that the no-op displaces. Both follow the same predecessor, so at most one of them is decided.</param>
     public static Proposal Nothing(long stamp, Guid id, Proposal competitor) => competitor.WithoutEntries() with { Stamp = stamp, Id = id };
 
     /// <summary>The serialized size.</summary>

@@ -3,7 +3,7 @@ using Coterie.Model.Wire;
 
 namespace Coterie.Cluster.Consensus.Partitions;
 
-/// <summary>Partitions in which a replica accepted a proposal long ago and has not learned the outcome. Format: docs/formats.md.</summary>
+/// <summary>Lists the partitions in which a replica has long had a pending proposal with no known outcome. Format: docs/formats.md.</summary>
 public readonly record struct PartitionReview(IReadOnlyList<PendingPartition> Partitions) : IWritable
 {
     public const int PartitionsMax = 1_000;

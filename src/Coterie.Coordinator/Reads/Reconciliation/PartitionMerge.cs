@@ -100,7 +100,7 @@ internal sealed class PartitionMerge(PartitionRows?[] parts, bool reversed, Crea
         return merged;
     }
 
-    /// <summary>Finds the deletions that a replica is missing. Range tombstones need a header flag, or reads would skip them.</summary>
+    /// <summary>Finds the deletions that a replica is missing. A repair with range tombstones also sets the header flag that makes reads apply them.</summary>
     private void CompareDeletions(int response, Deletion deletion, List<RangeDeletion> ranges)
     {
         var own = parts[response];

@@ -5,15 +5,11 @@ using Coterie.Model.Consistency;
 
 namespace Coterie.Coordinator.Reads.Repair;
 
-/// <summary>
-/// The state machine of a blocking read repair. The client is answered once as many replicas as the read requires have the result, so that
-/// later reads at that level cannot go back in time. A replica has it if it was missing nothing, or has acknowledged all its repairs. If
-/// one fails, a reserve that took no part in the read and counts toward the same requirement is sent all repairs. Pure.
-/// </summary>
-/// <remarks>
-/// Invariant: while the repair is undecided, a mutation is in flight. Each gets a reply or times out, so the repair ends. A reserve in
-/// another data centre would break this: its reply would decide nothing, and nothing would be left to wait for.
-/// </remarks>
+/// <summary>The state machine of a blocking read repair. The client is answered once the required number of replicas have the read's result, so that later
+/// reads at that level cannot go back in time. A replica has the result if it was missing nothing, or has acknowledged all its repairs. If a replica fails, all
+/// repairs go to a reserve: a replica that took no part in the read and counts toward the same requirement. Pure.</summary>
+/// <remarks>Invariant: while the repair is undecided, a mutation is in flight. Each mutation gets a reply or times out, so the repair ends. A reserve in
+/// another data centre would break the invariant: its reply would decide nothing, and nothing would be left to wait for.</remarks>
 internal sealed class RepairCore
 {
     private readonly ResponseTally _tally = new();
