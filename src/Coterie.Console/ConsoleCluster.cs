@@ -4,7 +4,7 @@ using Coterie.Host.Admin;
 
 namespace Coterie.WebConsole;
 
-/// <summary>The console's local nodes, through which it reaches the rest. Queries go to the first that replies.</summary>
+/// <summary>The nodes that the console contacts directly, and through which it reaches the others. Queries go to the first node that replies.</summary>
 public sealed record ConsoleCluster(IReadOnlyList<ConsoleNode> Nodes)
 {
     /// <summary>Whether users must log in with a role of the cluster. They then have that role's permissions.</summary>

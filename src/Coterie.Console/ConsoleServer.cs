@@ -39,7 +39,7 @@ public sealed class ConsoleServer : IAsyncDisposable
     private const int ConnectionsMax = 100;
     private const int BodyBytesMax = 64 << 10;
 
-    /// <summary>Larger than the query string limit, so that an overlong query gets an explanation.</summary>
+    /// <summary>The request line limit. It exceeds the query string limit, so that an overlong query reaches the console, which explains the refusal.</summary>
     private const int RequestLineBytesMax = 4 * RequestGuard.QueryLengthMax;
     private const int CircuitMessageBytesMax = 64 << 10;
     private const int CircuitsKeptMax = 20;

@@ -59,7 +59,7 @@ public interface ISystemSchema
 
     bool IsSystemKeyspace(string keyspace) => Keyspaces.ContainsKey(keyspace);
 
-    /// <summary>Whether the keyspace is virtual, meaning that even Cassandra does not store its data.</summary>
+    /// <summary>Whether the keyspace is one of Cassandra's virtual keyspaces, whose tables are computed on demand and never stored.</summary>
     bool IsVirtualKeyspace(string keyspace) => false;
 
     TableSchema? Table(string keyspace, string table) => Keyspaces.GetValueOrDefault(keyspace)?.Tables.GetValueOrDefault(table);

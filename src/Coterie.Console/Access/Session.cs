@@ -4,7 +4,7 @@ using Coterie.Clients.Cql;
 namespace Coterie.WebConsole.Access;
 
 /// <summary>A logged-in user and their credentials. Requests to nodes run as this role, and the nodes authorize them.</summary>
-/// <param name="id">Encrypted, so that it cannot be guessed. Only the browser and this process know it.</param>
+/// <param name="id">The session id, encrypted so that it cannot be guessed. Only the browser and this process know it.</param>
 /// <param name="since">The time of the login.</param>
 internal sealed class Session(string id, CqlCredentials credentials, bool isSuperuser, IPAddress? from, DateTimeOffset since) : IDisposable
 {

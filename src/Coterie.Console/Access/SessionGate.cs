@@ -14,7 +14,7 @@ internal sealed class SessionGate(RequestDelegate next, Sessions sessions)
 {
     public const string Claim = "session";
 
-    /// <summary>Paths for superusers only: they can do more to the nodes than any statement can.</summary>
+    /// <summary>Paths for superusers only, since these endpoints control the nodes in ways that no CQL statement can.</summary>
     private static readonly string[] OperatorPaths = ["/api/lab", "/api/repair/lab"];
 
     private static readonly LoginProblem NoCredentials = new(true, "Send a role's name and password (Authorization: Basic), or log in to the console.");

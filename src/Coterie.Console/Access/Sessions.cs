@@ -75,7 +75,7 @@ internal sealed partial class Sessions(ConsoleCluster cluster, FirstNode first, 
         {
             session.Checked = now;
 
-            // Not cancelled with the request: a client that disconnected in time would never be checked.
+            // The check ignores the request's cancellation. Otherwise a client could avoid every check by disconnecting early.
             var (self, problem) = await AskAsync(session.Credentials, session.From, CancellationToken.None);
             if (problem is { IsRefusal: true })
             {
@@ -83,7 +83,7 @@ internal sealed partial class Sessions(ConsoleCluster cluster, FirstNode first, 
                 return null;
             }
 
-            // If no node replies, keep the session: the console can do nothing with it meanwhile anyway.
+            // If no node replies, keep the session. This is harmless, since the session can do nothing until a node replies.
             session.IsSuperuser = self?.Superuser ?? session.IsSuperuser;
         }
 
@@ -132,7 +132,7 @@ internal sealed partial class Sessions(ConsoleCluster cluster, FirstNode first, 
             }
             catch (IOException e)
             {
-                // A paused node makes callers wait. Skip it, so that only one request is delayed.
+                // Move on from the failed node, so that a paused node delays only this request and not later ones.
                 first.Skip();
                 problem = $"No node can check your login: {e.Message.TrimEnd('.')}.";
             }
@@ -149,7 +149,7 @@ internal sealed partial class Sessions(ConsoleCluster cluster, FirstNode first, 
         }
         catch (IOException)
         {
-            // The node then attributes the login attempt to the console's own address.
+            // Without the operator secret, the node attributes the login attempt to the console's address instead of the user's.
             return null;
         }
     }

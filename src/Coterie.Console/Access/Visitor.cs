@@ -9,7 +9,7 @@ internal sealed class Visitor(ConsoleCluster cluster, CqlCredentials? itself = n
     /// <summary>Null if authentication is off.</summary>
     public Session? Session { get; set; }
 
-    /// <summary>Whether the request carries a name and password. Browsers never add them here, so it is not forged (CSRF).</summary>
+    /// <summary>Whether the request carries a name and password. Browsers never add these on their own here, so such a request cannot be CSRF.</summary>
     public bool ShowsPassword { get; set; }
 
     public CqlCredentials? Credentials => Session?.Credentials ?? itself;

@@ -2,7 +2,7 @@ using Coterie.WebConsole.Http;
 
 namespace Coterie.WebConsole.Api;
 
-/// <summary>An API operation with the user's input. The curl command and the button both use it, so their requests match.</summary>
+/// <summary>An API operation with the user's input. The curl command and the page's button are both built from it, so they send the same request.</summary>
 internal sealed class ApiCall(ApiOperation operation)
 {
     public ApiOperation Operation { get; } = operation;

@@ -18,7 +18,7 @@ internal static class ClusterApi
         routes.MapGet(Path, AnswerAsync);
     }
 
-    /// <summary>Returns a cluster snapshot. Polls twice if there is no recent poll, since rates and latencies need two.</summary>
+    /// <summary>Returns a cluster snapshot. Waits for a second poll if no poll is recent, since rates and latencies need two polls.</summary>
     public static async Task<ClusterSnapshot> LookAsync(HttpContext context)
     {
         var watch = context.RequestServices.GetRequiredService<IClusterWatch>();

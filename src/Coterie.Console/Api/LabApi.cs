@@ -98,7 +98,7 @@ internal static class LabApi
         };
     }
 
-    /// <param name="refusals">The error statuses of this change, with their meanings, besides those that every change has.</param>
+    /// <param name="refusals">This operation's error statuses and their meanings, in addition to 403 and 409.</param>
     private static JsonObject DescribeChange(string id, string summary, (string Status, string Meaning)[] refusals, params JsonNode[] parameters)
     {
         var change = Describe(id, summary, parameters);
@@ -124,7 +124,7 @@ internal static class LabApi
     /// <summary>The reason why a request is refused.</summary>
     private sealed record Refusal(int Status, string Reason);
 
-    /// <summary>A request that needs the page token.</summary>
+    /// <summary>A request that changes the lab, and so needs the page token.</summary>
     private sealed record Change(ILabService Service, Func<HttpContext, ILabService, Task<Refusal?>> Do)
     {
         public Task AnswerAsync(HttpContext context) => ChangeAsync(context, Service, Do);

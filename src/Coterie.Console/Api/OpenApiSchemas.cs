@@ -101,7 +101,7 @@ internal static class OpenApiSchemas
         return new JsonObject { ["$ref"] = Place + name };
     }
 
-    /// <summary>Names object types, and allows null for nullable values, which the exporter omits in anyOf schemas.</summary>
+    /// <summary>Tags an object's schema with its type name. Also adds null to a nullable value's anyOf schema, since the exporter leaves it out.</summary>
     private static JsonNode Finish(JsonSchemaExporterContext context, JsonNode schema)
     {
         var value = Nullable.GetUnderlyingType(context.TypeInfo.Type);
@@ -116,7 +116,7 @@ internal static class OpenApiSchemas
             return schema;
         }
 
-        // The exporter emits a reference for a repeated type; the name alone is enough here.
+        // For a repeated type, the exporter emits only a reference. Such a schema needs just the type name, without the properties.
         var type = new JsonObject { [TypeName] = (value ?? context.TypeInfo.Type).Name };
         if (schema["$ref"] is null)
         {

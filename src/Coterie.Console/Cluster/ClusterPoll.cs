@@ -71,7 +71,7 @@ internal sealed class ClusterPoll(ConsoleCluster cluster, TimeProvider time) : I
         }
     }
 
-    /// <summary>Returns the ring. Fetches it again only if a node has newer metadata, since tokens change only with that.</summary>
+    /// <summary>Returns the cached ring, or fetches it again if a node has a newer epoch. Tokens cannot change within an epoch.</summary>
     private async Task<RingReport?> RingAsync(IReadOnlyList<NodeAnswer> answers, CancellationToken cancellationToken)
     {
         if (answers.Where(static answer => answer.Status is not null).MaxBy(static answer => answer.Status!.Epoch) is not { } newest

@@ -62,10 +62,10 @@ public sealed record ClusterNode(
 {
     public bool Answers => Problem is null;
 
-    /// <summary>member, joining or leaving.</summary>
+    /// <summary>The node's membership state: "member", "joining" or "leaving".</summary>
     public string Membership { get; init; } = Host.Admin.Membership.Member;
 
-    /// <summary>"nearly full" or "full"; null if it has room.</summary>
+    /// <summary>The state of the node's disk: "nearly full" or "full"; null if the disk has room.</summary>
     public string? Disk { get; init; }
 }
 

@@ -2,7 +2,7 @@ using Coterie.Host.Admin;
 
 namespace Coterie.WebConsole.Cluster;
 
-/// <summary>Summarizes cluster health in a few sentences. The text changes only with the state, for screen readers.</summary>
+/// <summary>Summarizes cluster health in a few sentences. The text changes only when the health does, since screen readers announce each change.</summary>
 internal static class ClusterSentence
 {
     private const int NamedMax = 5;

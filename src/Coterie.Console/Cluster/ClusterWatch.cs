@@ -12,7 +12,7 @@ internal sealed class ClusterWatch : IClusterWatch, IAsyncDisposable
     private static readonly TimeSpan Pace = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan RestMin = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>The extra pause per series or table, so that polling a large cluster takes a small share of the time.</summary>
+    /// <summary>The extra pause between polls per metric series or table, so that a large cluster is polled less often.</summary>
     private static readonly TimeSpan RestForEach = TimeSpan.FromMicroseconds(20);
 
     private readonly TimeProvider _time;

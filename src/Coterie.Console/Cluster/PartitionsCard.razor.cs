@@ -3,7 +3,7 @@ using Coterie.Host.Admin.Partitions;
 
 namespace Coterie.WebConsole.Cluster;
 
-/// <summary>Shows problem partitions. Polls with the user's credentials, and slowly, since such problems last a while.</summary>
+/// <summary>Shows hot, huge and tombstone-heavy partitions. Polls with the user's credentials, at long intervals, since such problems change slowly.</summary>
 public sealed partial class PartitionsCard
 {
     private static readonly TimeSpan Pace = TimeSpan.FromSeconds(10);

@@ -21,7 +21,7 @@ public sealed record RingOwner(string Node, IReadOnlyList<string> Tokens, double
 /// </summary>
 internal static class RingLayout
 {
-    /// <summary>More arcs cannot be told apart. Beyond this, each of as many equal slices is drawn as its largest owner's.</summary>
+    /// <summary>The most arcs drawn. A ring with more is cut into this many equal slices, each assigned to the node that owns the largest part of it.</summary>
     public const int ArcsMax = 360;
 
     private const double Length = 18446744073709551616.0;

@@ -14,7 +14,7 @@ namespace Coterie.WebConsole.Http;
 /// </summary>
 internal static class EmbeddedAssets
 {
-    /// <summary>All styles in one response, since a browser renders nothing until it has them.</summary>
+    /// <summary>The combined style sheet. All styles are served in one response, since a browser renders nothing until it has them all.</summary>
     public const string Styles = "console.css";
 
     private const string Prefix = "assets/";
@@ -66,7 +66,7 @@ internal static class EmbeddedAssets
     {
         ".css" => "text/css; charset=utf-8",
         ".js" => "text/javascript; charset=utf-8",
-        // Served as a download: its script is inline, which the console's content security policy forbids.
+        // HTML assets are served as downloads, since they have inline scripts, which the console's content security policy forbids.
         ".html" => "application/octet-stream",
         ".svg" => "image/svg+xml",
         var other => throw new InvalidOperationException($"What is a file of {other}?"),

@@ -40,7 +40,7 @@ internal sealed class WarmUpRequest : IAsyncDisposable
         }
         catch (Exception e) when (e is HttpRequestException or OperationCanceledException)
         {
-            // Harmless: the first user just waits a little longer.
+            // A failed warm-up is harmless: the first user just waits a little longer.
         }
     }
 }

@@ -7,7 +7,7 @@ namespace Coterie.WebConsole.Lab;
 /// <param name="Leads">The number of Raft groups that the node leads in their latest known term.</param>
 public readonly record struct LabHealth(bool IsReady, bool IsAlone, int Leads);
 
-/// <summary>Polls the nodes' admin addresses for readiness and Raft leadership. Both labs use it.</summary>
+/// <summary>Polls the nodes' admin addresses for readiness and Raft leadership, for the console's lab and the command-line lab.</summary>
 /// <param name="timeout">The timeout of one request to a node.</param>
 public sealed class LabLeaders(TimeSpan timeout, TimeProvider time) : IDisposable
 {

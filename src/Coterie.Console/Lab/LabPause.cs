@@ -2,7 +2,7 @@ using Coterie.Tools.Lab;
 
 namespace Coterie.WebConsole.Lab;
 
-/// <summary>The colour of a write gap, by its length. The headline figure, the timeline and the fault table all use it.</summary>
+/// <summary>Chooses the colour of a gap between acknowledged writes by its length, for the headline figure, the timeline and the fault table.</summary>
 internal static class LabPause
 {
     public const string Brief = "good";

@@ -4,10 +4,8 @@ using Coterie.Tools.Workloads;
 
 namespace Coterie.WebConsole.Lab;
 
-/// <summary>
-/// One run of the lab page. It writes until it is stopped, and then verifies every acknowledged write. Its owner starts it outside of any
-/// page, so that it never waits for a page's dispatcher.
-/// </summary>
+/// <summary>One run of the lab page. The run writes until it is stopped, and then verifies every acknowledged write. The lab service starts it outside of any
+/// page, so that the run never waits for a page's Blazor dispatcher.</summary>
 internal sealed class LabRun : IAsyncDisposable
 {
     /// <summary>
@@ -123,7 +121,7 @@ internal sealed class LabRun : IAsyncDisposable
         }
     }
 
-    /// <summary>Drops the tables. Only a run that passed does this, so that a failure can be inspected.</summary>
+    /// <summary>Drops the run's tables. Called only if verification passed, so that the tables of a failed run can be inspected.</summary>
     private async Task DropAsync()
     {
         foreach (var place in _places)

@@ -11,10 +11,10 @@ public static class LabSentence
     /// <summary>A keyspace is described as waiting after this long without an acknowledgement.</summary>
     private const double WaitsMs = 400;
 
-    /// <summary>The window for recent writes. It never reaches back before the last fault.</summary>
+    /// <summary>The length of the window in which writes count as recent. The window never starts before the last fault.</summary>
     private const double LatelySeconds = 10;
 
-    /// <summary>The fewest outcomes from which a share is reported.</summary>
+    /// <summary>The minimum number of write outcomes needed to report the share of unacknowledged writes.</summary>
     private const int OutcomesMin = LabRun.Rate / 2;
 
     /// <summary>The number of writes in flight in a healthy cluster.</summary>
@@ -39,7 +39,7 @@ public static class LabSentence
 
     private static bool ConditionalWaits(LabSnapshot lab) => lab.Phase == LabPhase.Writing && lab.Conditional.CurrentGapMs > WaitsMs;
 
-    /// <summary>Conditional writes are mentioned only when they wait while other writes to their keyspace continue.</summary>
+    /// <summary>Returns a sentence if conditional writes are waiting while other writes to their keyspace continue; otherwise an empty string.</summary>
     private static string Conditional(LabSnapshot lab) => ConditionalWaits(lab) && !Waits(lab).Leaderless ? " Conditional writes to the leaderless keyspace are waiting." : "";
 
     private static string Writing(LabSnapshot lab)
@@ -71,7 +71,7 @@ public static class LabSentence
         return OfOne(lab, waits);
     }
 
-    /// <summary>With more nodes than replicas, only some rows may be writable, so the text reports only what was measured.</summary>
+    /// <summary>Describes faults in a cluster with more nodes than replicas. Some rows may stay writable, so the text reports only what was measured.</summary>
     private static string OfMany(LabSnapshot lab, int away, (bool Leaderless, bool LeaderBased) waits)
     {
         var fault = lab.Faults is [.., var last] ? last.From : 0;
@@ -110,7 +110,7 @@ public static class LabSentence
         return acknowledged + missing < OutcomesMin ? null : (double)missing / (acknowledged + missing);
     }
 
-    /// <summary>The share in words, which change less often than a number.</summary>
+    /// <summary>Describes a fraction in words, such as "about half", so that the text changes less often than a number would.</summary>
     private static string Share(double share) => share switch
     {
         0 => "none",
@@ -149,7 +149,7 @@ public static class LabSentence
         var leaderless = Waited(LabStreamKind.Leaderless);
         var conditional = Waited(LabStreamKind.Conditional);
 
-        // With several Raft groups, only writes to the failed leader's groups waited. Writes to other groups hide that gap.
+        // With several Raft groups, only writes to the failed leader's groups waited, so the measured pause understates their wait.
         return lab.Nodes.Max(static node => node.Groups) > 1
             ? $"The leader, {fault.Node}, {did}. {Leader(lab)}Writes to its groups waited for an election. "
                 + $"Longest pauses: leader-based {leaderBased}, leaderless {leaderless}, conditional {conditional}."

@@ -18,7 +18,7 @@ internal sealed class LabService : ILabService, IAsyncDisposable
     private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(20);
     private static readonly TimeSpan LookTimeout = TimeSpan.FromSeconds(3);
 
-    /// <summary>A node that answers more slowly counts as not ready until the next poll.</summary>
+    /// <summary>The timeout of a status request. A node that exceeds it counts as not ready until the next poll.</summary>
     private static readonly TimeSpan StatusTimeout = TimeSpan.FromSeconds(1);
 
     /// <summary>The writes stop when the state has not been requested for this long.</summary>

@@ -9,7 +9,7 @@ internal static class MetricsView
     public const int FamiliesMax = 200;
     public const int LinesMax = 600;
 
-    /// <summary>The limit per family if several match, so that one with a series per table leaves room for the others.</summary>
+    /// <summary>The most lines shown per metric family if several families match, so that a family with many series does not crowd out the others.</summary>
     public const int LinesOfOneMax = 8;
 
     public static MetricsReport Of(ClusterSnapshot moment, string filter)

@@ -29,8 +29,8 @@ internal static class NodeTracks
         }
         catch (AdminRefusedException refusal) when (refusal.IsOfAccess || refusal.Status == StatusCodes.Status404NotFound)
         {
-            // The status request needs the same rights and succeeded, so the node does not know this path. It restricts unknown paths to
-            // superusers, and does not forward them.
+            // The status request needs the same rights and succeeded, so this refusal means that the node does not know the history path.
+            // A node restricts unknown paths to superusers, and does not forward them.
             return silent with { Gap = $"{answer.Name} runs an earlier version, which keeps no history." };
         }
         catch (IOException)

@@ -8,7 +8,7 @@ namespace Coterie.WebConsole.Pages;
 /// <summary>The metrics page for all nodes. The filter is kept in the URL, so that a link restores it.</summary>
 public sealed partial class MetricsPage
 {
-    // The field's initial value. Later only the browser writes to it: echoing input from the server would overwrite newer typing.
+    // The filter field's initial value. The server never updates the field, since echoing the input back would overwrite newer typing.
     private string _first = "";
     private string _filter = "";
     private string? _problem;

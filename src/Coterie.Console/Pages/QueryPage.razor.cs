@@ -13,7 +13,7 @@ public sealed partial class QueryPage
 {
     private readonly CancellationTokenSource _leaving = new();
 
-    /// <summary>The editor's initial text. Later only the browser writes to it: a server echo would overwrite newer typing.</summary>
+    /// <summary>The editor's initial text. The server never updates the editor, since echoing the input back would overwrite newer typing.</summary>
     private const string FirstStatement = "SELECT * FROM system.local";
 
     private string _statement = FirstStatement;
@@ -29,7 +29,7 @@ public sealed partial class QueryPage
     private int _active = -1;
     private int _caret;
 
-    /// <summary>Incremented by every key that makes earlier suggestions stale, including those still being computed.</summary>
+    /// <summary>Incremented by every keystroke that makes earlier suggestions stale, including suggestions that are still being computed.</summary>
     private int _turn;
 
     public void Dispose()

@@ -12,7 +12,7 @@ public sealed partial class QuorumPage
 {
     private static readonly TimeSpan Rest = TimeSpan.FromMilliseconds(120);
 
-    // URLs that the page navigated to itself, until the browser confirms them. A late confirmation must not undo newer input.
+    // URLs that this page navigated to and the browser has not confirmed yet. Tracked so that a late confirmation does not undo newer input.
     private readonly List<string> _ownMoves = [];
 
     private QuorumState _state = new();

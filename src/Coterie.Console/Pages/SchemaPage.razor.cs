@@ -19,7 +19,7 @@ public sealed partial class SchemaPage
     private readonly Dictionary<(string Keyspace, string Table), SchemaShown> _tables = [];
     private readonly Dictionary<string, int> _numbers = new(StringComparer.Ordinal);
     private SchemaIndex? _index;
-    // The field's initial value. Later only the browser writes to it, since typing outpaces the round trip to the server.
+    // The filter field's initial value. The server never updates the field, since echoing the input back would overwrite newer typing.
     private string _first = "";
     private string _filter = "";
     private string? _problem;
@@ -110,7 +110,7 @@ public sealed partial class SchemaPage
         _open.Clear();
     }
 
-    /// <summary>Whether a keyspace is expanded: as the user set it, or else if it has a small number of filter matches.</summary>
+    /// <summary>Whether a keyspace is expanded. Until the user toggles it, a user keyspace is expanded if a few of its tables match the filter.</summary>
     private bool IsOpen(SchemaViewKeyspace keyspace) => _open.TryGetValue(keyspace.Keyspace.Name, out var open)
         ? open
         : _filter.Trim().Length > 0 && keyspace.Found is > 0 and <= SchemaLimits.ShownStep && !keyspace.Keyspace.IsSystem;

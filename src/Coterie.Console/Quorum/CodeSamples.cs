@@ -133,7 +133,7 @@ internal static class CodeSamples
     /// <summary>A consistency level in the spelling of each language.</summary>
     private readonly struct Need(QuorumSide side)
     {
-        // The payload overrides the level; the level next to it only has to be one that the driver knows.
+        // If there is a payload, it overrides the consistency level, so any level that the driver knows will do.
         public string Level { get; } = ConsistencyLevelNames.Format(side.CqlLevel ?? ConsistencyLevel.Quorum);
 
         public string? Payload { get; } = side.CqlLevel is null ? side.Quorum.Requirement.Count.ToString(CultureInfo.InvariantCulture) : null;

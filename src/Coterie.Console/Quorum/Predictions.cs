@@ -14,7 +14,7 @@ internal sealed class Predictions
     private const int KeptMax = 64;
     private const ulong Seed = 1;
 
-    /// <summary>Larger clusters get fewer trials, so that every prediction takes about equally long.</summary>
+    /// <summary>The limit on trials times replicas. Larger clusters get fewer trials, so that every prediction takes about equally long.</summary>
     private const int TrialsTimesReplicasMax = 900_000;
 
     private readonly TrackedLock _lock = new();
@@ -23,7 +23,7 @@ internal sealed class Predictions
 
     public Prediction Of(QuorumQuestion question)
     {
-        // Dead nodes and node availability do not affect the model. All measured delays share one name, so add their description.
+        // The key omits dead nodes and availability, which do not affect the model. It adds the description, since all measured models share one name.
         var key = (question.ToWords() with { Dead = "", NodeAvailability = "" }) + question.Delays.Description;
         using (_lock.Enter())
         {

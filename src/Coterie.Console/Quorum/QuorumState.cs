@@ -50,7 +50,7 @@ public sealed class QuorumState
             }
             else if (values.ToString() is { Length: > 0 } text)
             {
-                // The parameters so far are valid, so any new problem is caused by this one.
+                // The parameters applied so far are valid, so any new problem is caused by the current parameter.
                 var next = parameter.Set(words, text);
                 state.Change(next, parameter.Key);
                 words = state.Problems.Count == 0 ? next : words;

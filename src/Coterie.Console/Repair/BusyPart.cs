@@ -2,7 +2,7 @@ using Microsoft.AspNetCore.Components;
 
 namespace Coterie.WebConsole.Repair;
 
-/// <summary>A component that runs one action at a time, shows its error, and cancels it when the user leaves.</summary>
+/// <summary>A component that runs one action at a time, shows the action's error, and cancels the action when the user leaves the page.</summary>
 public abstract class BusyPart : ComponentBase, IDisposable
 {
     private readonly CancellationTokenSource _leaving = new();
@@ -48,7 +48,7 @@ public abstract class BusyPart : ComponentBase, IDisposable
             Busy = false;
         }
 
-        // The caller may be another component, and Blazor would re-render only that one.
+        // Re-render explicitly: if another component started the action, Blazor would re-render only that component.
         StateHasChanged();
     }
 }

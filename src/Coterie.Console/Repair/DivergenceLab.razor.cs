@@ -4,7 +4,7 @@ using Microsoft.AspNetCore.Components;
 
 namespace Coterie.WebConsole.Repair;
 
-/// <summary>Shows the last diverged row before and after, and which mechanism repaired it. Refreshes with the overview.</summary>
+/// <summary>Shows the row that the lab last made diverge, before and after its repair, and which mechanism repaired it. Refreshes with the overview.</summary>
 public sealed partial class DivergenceLab
 {
     private RepairLabState _state = new(null, false);

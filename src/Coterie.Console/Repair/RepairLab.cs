@@ -9,8 +9,8 @@ using Coterie.WebConsole.Query;
 
 namespace Coterie.WebConsole.Repair;
 
-/// <summary>Makes the replicas of its own table diverge, to show which mechanism repairs them. It needs a development cluster.</summary>
-/// <remarks>It runs one action at a time, and refuses others meanwhile.</remarks>
+/// <summary>Makes the replicas of a dedicated lab table diverge, to show which mechanism repairs them. Requires a development cluster.</summary>
+/// <remarks>Runs one action at a time, and refuses other actions meanwhile.</remarks>
 internal sealed class RepairLab(ILabNodes nodes, ClusterQueries queries, IReplicaTrees trees, TimeProvider time) : IRepairLab, IDisposable
 {
     public static TableName Table { get; } = new("coterie_lab_repair", "notes");
@@ -19,7 +19,7 @@ internal sealed class RepairLab(ILabNodes nodes, ClusterQueries queries, IReplic
     private const int Rows = 2_000;
     private const int RowsPerBatch = 100;
 
-    /// <summary>The step between the rows that diverge. It spreads them over the table, and visits every row before it repeats.</summary>
+    /// <summary>The stride used to pick the next row to diverge. It spreads the picks over the table, and visits every row before it repeats.</summary>
     private const int RowStep = 797;
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan CutTimeout = TimeSpan.FromSeconds(15);

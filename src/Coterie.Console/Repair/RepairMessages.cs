@@ -22,7 +22,7 @@ public sealed record RepairOverview(IReadOnlyList<RepairNode> Nodes, IReadOnlyLi
 /// <param name="Up">Whether any node sees it as up.</param>
 public sealed record RepairNode(string Id, string Name, bool Answers, bool Up);
 
-/// <param name="Pairs">The number of replica pairs that reachable nodes compare; 0 also if it has no Merkle trees.</param>
+/// <param name="Pairs">The number of replica pairs that reachable nodes compare; 0 for a table without Merkle trees.</param>
 /// <param name="SecondsSinceEqual">The time since all pairs were last known to be equal; null if that is unknown for any pair.</param>
 /// <param name="Failure">The error of the last failed comparison; null if none failed.</param>
 public sealed record RepairTable(string Keyspace, string Name, int Pairs, double? SecondsSinceEqual, string? Failure);

@@ -91,7 +91,7 @@ internal sealed class ReplicaTrees(ConsoleCluster cluster, ReplicaStatuses statu
             }
             catch (IOException)
             {
-                // The next one may answer.
+                // This node is unreachable, so try the next node.
             }
         }
 

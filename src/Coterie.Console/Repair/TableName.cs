@@ -5,7 +5,7 @@ namespace Coterie.WebConsole.Repair;
 /// <summary>A table name in the form keyspace.table, with both parts spelled as in the schema.</summary>
 internal sealed record TableName(string Keyspace, string Table)
 {
-    /// <summary>The input limit. The longest CQL name has two parts of 48 characters and a dot.</summary>
+    /// <summary>The longest input that is parsed. It is well above the longest valid name: two parts of 48 characters and a dot.</summary>
     public const int LengthMax = 200;
 
     /// <summary>The query string that names the table in a node's admin API.</summary>

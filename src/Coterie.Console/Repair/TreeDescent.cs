@@ -4,7 +4,7 @@ namespace Coterie.WebConsole.Repair;
 
 /// <summary>An immutable path down two Merkle trees, from the whole table to a differing row.</summary>
 /// <param name="Levels">The comparison at each level, from the root down.</param>
-/// <param name="Chosen">The index of the part entered at each level. For the last level it is the next part, or -1 if none differs.</param>
+/// <param name="Chosen">The index of the subrange entered at each level. The last index is the subrange to enter next, or -1 if none differs.</param>
 public sealed record TreeDescent(IReadOnlyList<TreeReport> Levels, IReadOnlyList<int> Chosen)
 {
     /// <summary>The depth limit. Each step at least halves the range, so no table is this deep.</summary>
@@ -15,7 +15,7 @@ public sealed record TreeDescent(IReadOnlyList<TreeReport> Levels, IReadOnlyList
     /// <summary>Whether the descent has reached a leaf, which lists the differing rows.</summary>
     public bool IsAtLeaf => Last.Leaf is not null;
 
-    /// <summary>The part to enter next; null at a leaf, or if all parts are equal.</summary>
+    /// <summary>The subrange to enter next; null at a leaf, or if all subranges are equal.</summary>
     public TreePartReport? Next => Levels.Count < LevelsMax && Chosen[^1] >= 0 ? Last.Parts[Chosen[^1]] : null;
 
     /// <summary>Whether the two replicas are equal at the last level.</summary>
@@ -23,10 +23,10 @@ public sealed record TreeDescent(IReadOnlyList<TreeReport> Levels, IReadOnlyList
 
     public static TreeDescent Begin(TreeReport whole) => new([whole], [FirstDifferent(whole)]);
 
-    /// <summary>Descends one level, given the comparison of the next part.</summary>
+    /// <summary>Descends one level, given the comparison of the subrange in <see cref="Next"/>.</summary>
     public TreeDescent Down(TreeReport part) => new([.. Levels, part], [.. Chosen, FirstDifferent(part)]);
 
-    /// <summary>Selects another part of the last level as the next one. Equal parts cannot be selected.</summary>
+    /// <summary>Selects which subrange of the last level to enter next. A subrange in which the replicas are equal cannot be selected.</summary>
     public TreeDescent Choose(int part) => part >= 0 && part < Last.Parts.Count && !Last.Parts[part].Equal
         ? this with { Chosen = [.. Chosen.SkipLast(1), part] }
         : this;

@@ -58,7 +58,7 @@ internal enum SchemaOwner
 {
     Users,
 
-    /// <summary>The ready check, the lab, a trial or the benchmark.</summary>
+    /// <summary>One of Coterie's own tools: the readiness check, the lab, a quorum trial or the benchmark.</summary>
     Tools,
     System,
 }

@@ -5,7 +5,7 @@ using Coterie.Model.Metadata;
 
 namespace Coterie.Cql.Binding;
 
-/// <summary>Binds ALTER TABLE to a metadata change, which is checked against the table when it is applied, in log order.</summary>
+/// <summary>Binds ALTER TABLE to a metadata change. The change is checked against the table later, when the metadata log applies it.</summary>
 internal static class AlterTableBinder
 {
     public static SchemaPlan Bind(AlterTableStatement alter, Scope scope)

@@ -46,7 +46,7 @@ internal static class BatchBinder
 
     private static WriteTimestamp? Timestamp(BoundTerm? term, BoundValues values) => StampTerms.Timestamp(term, new TermContext(values));
 
-    /// <summary>Drivers expect every bind marker to name a table, including the marker of the batch's timestamp.</summary>
+    /// <summary>Returns the marker of the batch's own timestamp with a table filled in, since drivers expect every bind marker to name a table.</summary>
     private static IEnumerable<BindMarker> OwnMarkers(MarkerList own, ImmutableArray<(ModificationPlan Plan, int FirstMarker)> plans)
     {
         var table = plans.IsEmpty ? null : plans[0].Plan.Table;

@@ -41,7 +41,7 @@ public static class CounterRules
         }
     }
 
-    /// <summary>Validates a batch. A logged batch is replayed until it is complete, so it could apply an increment twice.</summary>
+    /// <summary>Validates a batch's use of counters. A logged batch cannot have them, since replaying the batch could apply an increment twice.</summary>
     /// <param name="hasCounters">True if any statement targets a counter table.</param>
     /// <param name="hasOthers">True if any statement targets a non-counter table.</param>
     /// <param name="givesTimestamp">True if the batch has USING TIMESTAMP.</param>

@@ -105,7 +105,7 @@ internal sealed class DescribeBinder
         }
     }
 
-    /// <summary>A table and its indexes. A DynamoDB table's index is omitted: it serves expiry, and CQL cannot create it.</summary>
+    /// <summary>Describes a table and its indexes. A DynamoDB table's index is omitted: it only serves item expiry, and CQL cannot create it.</summary>
     private IEnumerable<Described> WithIndexes(TableSchema table) => table.Options.Items is null
         ? table.Indexes.Values.OrderBy(static index => index.Name, ByName).Select(index => Index(table, index)).Prepend(Table(table))
         : [Table(table)];

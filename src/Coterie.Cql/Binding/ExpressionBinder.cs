@@ -31,7 +31,7 @@ internal sealed class ExpressionBinder(TermBinder terms, IdSource ids)
     /// <summary>Binds the term, preferring an overload that returns the needed type. The result may still have another type.</summary>
     public BoundTerm? TryBind(Term term, CqlType needed) => terms.Selection is null && CallOf(WithinStack(term)) is { } call ? TryBindUnchanged(call) ?? TryBindCall(call, needed) : TryBind(term);
 
-    /// <summary>Guards the stack: the parser's depth limit needs up to 2 MiB here, and some systems give a thread less.</summary>
+    /// <summary>Returns the term, or throws if the stack is nearly full. Binding a deep term can need 2 MiB of stack, more than some threads have.</summary>
     private static Term WithinStack(Term term) =>
         RuntimeHelpers.TryEnsureSufficientExecutionStack() ? term : throw new CqlInvalidException("The value has too many operators for this node's stack");
 
@@ -65,7 +65,8 @@ internal sealed class ExpressionBinder(TermBinder terms, IdSource ids)
         _ => null,
     };
 
-    /// <summary>Skips a conversion to the type the argument already has. In a selection, casts reject constants, as in Cassandra.</summary>
+    /// <summary>If the call converts its argument to the type that the argument already has, returns the bound argument; otherwise null. In a selection, a cast
+    /// of a constant is rejected, as in Cassandra.</summary>
     private BoundTerm? TryBindUnchanged(Call call)
     {
         if (call.Term is CastTerm { Of: var value } && terms.Selection is not null)

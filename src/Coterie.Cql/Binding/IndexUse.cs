@@ -22,7 +22,7 @@ internal static class IndexUse
         table.Indexes.Values.GroupBy(static index => index.Kind == IndexKind.Attached ? "" : index.Name, StringComparer.Ordinal)
             .Any(group => restrictions.All(restriction => restriction.Columns.All(column => group.Any(index => index.Column == column.Name && Answers(index, column, restriction)))));
 
-    /// <summary>Only a storage-attached index can look up several elements of a collection; the others look up one.</summary>
+    /// <summary>Whether the index can serve the restriction. Only a storage-attached index can look up several elements of a collection at once.</summary>
     private static bool Answers(IndexSchema index, ColumnSchema column, Restriction restriction) =>
         restriction.Relations.Any(relation => Answers(index, column, relation))
         && (index.Kind == IndexKind.Attached || restriction.IsRange

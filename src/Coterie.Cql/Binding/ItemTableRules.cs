@@ -5,7 +5,7 @@ using Coterie.Model.Schema;
 
 namespace Coterie.Cql.Binding;
 
-/// <summary>CQL may read and drop DynamoDB tables but not modify them, which would bypass their types, indexes and transactions.</summary>
+/// <summary>Rejects CQL that modifies a DynamoDB table, since that would bypass its types, indexes and transactions. Reads and DROP are allowed.</summary>
 internal static class ItemTableRules
 {
     public static Plan Check(Plan plan, ClusterMetadata metadata) => Changed(plan, metadata).FirstOrDefault(static table => table.Options.Items is not null) is { } items

@@ -39,7 +39,7 @@ internal sealed record KeyspaceOptions(ReplicationStrategy? Replication, bool? D
         return bound;
     }
 
-    /// <summary>A warning if the change lowers a factor, or if existing data centres ignore its replication_factor; else null.</summary>
+    /// <summary>Returns a warning if the statement lowers a replication factor, or if existing data centres ignore its factor; else null.</summary>
     public static string? Warning(AlterKeyspaceStatement alter, ReplicationStrategy before, ReplicationStrategy after)
     {
         if (before is not NetworkTopologyStrategy { ReplicationFactors: var old } || after is not NetworkTopologyStrategy { ReplicationFactors: var factors })

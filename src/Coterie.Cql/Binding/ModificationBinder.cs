@@ -225,7 +225,7 @@ internal sealed class ModificationBinder
         return Plan(where.Partitions, RowsOf(where, writes, "DELETE"), writes, writesMarker: false, delete.Using, isDeletion: true);
     }
 
-    /// <summary>Deleting the whole collection supersedes element deletions with the same timestamp, which must not be written.</summary>
+    /// <summary>Returns a DELETE's operations on one collection. If one deletes the whole collection, the redundant element deletions are dropped.</summary>
     private static ImmutableArray<CollectionOperation> Deleting(List<CollectionOperation> operations) =>
         operations.Find(o => o is ClearCollection) is { } all ? [all] : [.. operations];
 

@@ -4,7 +4,7 @@ using Coterie.Model.Schema;
 
 namespace Coterie.Cql.Binding;
 
-/// <summary>Parses a WITH option's value. As in Cassandra, a wrong kind is a syntax error, a wrong range a configuration error.</summary>
+/// <summary>Parses a WITH option's value. As in Cassandra, a wrong type is a syntax error, and a value out of range is a configuration error.</summary>
 internal static class OptionValues
 {
     public static string Constant(OptionSyntax option) =>

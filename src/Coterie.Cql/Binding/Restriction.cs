@@ -26,7 +26,7 @@ internal sealed record Restriction(ImmutableArray<ColumnSchema> Columns, Immutab
         ];
     }
 
-    /// <summary>A column may be restricted more than once only by the two bounds of a range, or by several elements.</summary>
+    /// <summary>Rejects a column that is restricted more than once, except by the two bounds of a range or by several collection elements.</summary>
     public static void CheckRepeated(ImmutableArray<Relation> relations)
     {
         foreach (var column in relations.Where(static relation => relation.Target != RelationTarget.Token)

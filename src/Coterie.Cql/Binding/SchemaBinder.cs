@@ -38,7 +38,7 @@ internal static class SchemaBinder
         var options = KeyspaceOptions.Bind(alter.Options, scope.Metadata, before);
         if (before is null && !alter.IfExists && options.Replication is not null)
         {
-            // The factors depend on the current ones, which this node may not know yet.
+            // The new replication factors depend on the current ones. This node may not know the keyspace yet, so let the caller refresh its metadata.
             throw CqlInvalidException.UnknownName($"Keyspace '{alter.Name}' does not exist");
         }
 

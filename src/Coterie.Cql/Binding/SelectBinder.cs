@@ -89,7 +89,7 @@ internal sealed class SelectBinder
         };
     }
 
-    /// <summary>GROUP BY must list a prefix of the primary key, in order. Columns restricted to one value may be left out.</summary>
+    /// <summary>Checks that GROUP BY lists a prefix of the primary key, in order. Columns restricted to one value may be left out.</summary>
     private void CheckGroups(SelectRestrictions restrictions)
     {
         if (_select.GroupBy.SkipLast(1).Any(static group => group is FunctionTerm))
@@ -175,10 +175,8 @@ internal sealed class SelectBinder
         }
     }
 
-    /// <summary>
-    /// Whether ORDER BY reverses the clustering order. It must follow that order or its exact reverse; columns restricted to one value may
-    /// be left out.
-    /// </summary>
+    /// <summary>Whether ORDER BY reverses the clustering order. ORDER BY must match the clustering order or its exact reverse, but may leave out columns that
+    /// are restricted to one value.</summary>
     private bool Reversed(SelectRestrictions restrictions, PartitionKeys? partitions)
     {
         if (_select.OrderBy.IsEmpty)

@@ -31,7 +31,7 @@ internal sealed class SelectRestrictions
         var rowsAreFiltered = SkipsRowColumns = !TakeRows(ofRows);
         var partitionsAreFiltered = ofPartition.Count > 0 && !namesPartitions;
 
-        // Follows Cassandra's steps in order: an index that only a later step needs does not turn earlier restrictions into filters.
+        // Keep Cassandra's order of checks: if only a later check finds that an index is needed, the restrictions checked earlier do not become filters.
         var hasIndex = _all.Any(one => IndexUse.HasIndex(table, one));
         var usesIndex = hasIndex && (partitionsAreFiltered || (ofPartition.Count == 0 && !hasTokens));
         List<Restriction> filtered = [.. usesIndex || partitionsAreFiltered ? ofPartition : []];

@@ -46,7 +46,7 @@ internal sealed class SelectionBinder : ISelection
             _projected.AddRange(bound.Select(one => Place(one.Term)));
         }
 
-        // Most aggregates are returned unchanged, and need no further computation.
+        // Aggregates that are selected as they are, such as max(a), need no computation after aggregation. That is the usual case.
         var isComputed = isFolded && !bound.Select(static (one, place) => one.Term is RowValue value && value.Place.Source == place).All(static isSame => isSame);
         ImmutableArray<Projected> groups = [.. select.GroupBy.Select(group => Place(BindGroup(group)))];
 
@@ -210,7 +210,7 @@ internal sealed class SelectionBinder : ISelection
         return Leaf(Projected.Of(column, Slot), column.Type);
     }
 
-    /// <summary>A value of the current row or, in an aggregate query, of the first row.</summary>
+    /// <summary>Returns a term that reads a value of the current row. Outside the aggregates of an aggregate query, it reads the group's first row.</summary>
     private RowValue Leaf(Projected place, CqlType type) => _isOfOutcome ? Aggregated(place, type) : new RowValue(place, type);
 
     private RowValue Aggregated(Projected place, CqlType type)

@@ -46,7 +46,7 @@ internal static class TableOptionsBinder
         _ => throw new CqlSyntaxException($"Unknown property '{option.Name}'"),
     };
 
-    /// <summary>Also stores the option's text for display, if it cannot be derived from the policy.</summary>
+    /// <summary>Sets the speculative retry policy. Also stores the option's text for display, if that text cannot be derived from the policy.</summary>
     private static TableOptions WithSpeculativeRetry(TableOptions bound, (SpeculativeRetry Policy, string Shown) retry) => bound with
     {
         SpeculativeRetry = retry.Policy,

@@ -93,7 +93,7 @@ internal sealed class TermBinder(MarkerList markers, IdSource ids, TypeBinder ty
         return Folded(new FieldsConstructor(type, [.. fields]));
     }
 
-    /// <summary>The key of a field's cell.</summary>
+    /// <summary>Returns the cell key of a field of a non-frozen user-defined type, as a constant.</summary>
     public static ConstantTerm BindField(ColumnSchema column, UserType type, FieldName field) => type.IndexOf(field.Name) is var place && place >= 0
         ? new ConstantTerm(NativeType.SmallInt, CollectionBytes.KeyOfField(place))
         : throw new CqlInvalidException($"UDT column {column.Name} does not have a field named {field.Name}");

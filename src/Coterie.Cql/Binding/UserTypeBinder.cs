@@ -5,7 +5,7 @@ using Coterie.Model.Types;
 
 namespace Coterie.Cql.Binding;
 
-/// <summary>Binds CREATE, ALTER and DROP TYPE to metadata changes. Existence and usage are checked when they are applied.</summary>
+/// <summary>Binds CREATE, ALTER and DROP TYPE to metadata changes. Whether the type exists or is in use is checked when the change is applied.</summary>
 internal static class UserTypeBinder
 {
     public static SchemaPlan Bind(CreateTypeStatement create, Scope scope)

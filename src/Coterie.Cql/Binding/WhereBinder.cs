@@ -84,7 +84,7 @@ internal sealed class WhereBinder
     {
         if (relation.Key is not null || relation.Operator is ComparisonOperator.Contains or ComparisonOperator.ContainsKey)
         {
-            // Binds it anyway, so that its own errors are reported first and its markers get their types.
+            // Bind the relation although the result is unused, so that its errors are reported first and its markers get their types.
             _ = FilterBinder.Bind(_table, _terms, relation);
             OtherColumns.Add(column.Name);
             return;

@@ -21,10 +21,8 @@ internal static class CreateTableText
     public static string OfVirtual(TableSchema table, bool withId) =>
         CreateText.NotToBeCreated("table", CqlText.Name(table.Keyspace, table.Name), Definition(table, withId, [Comment(table.Options)]));
 
-    /// <summary>
-    /// The structure of a DynamoDB table, as a comment: running CREATE TABLE would take the name for a mere look-alike. Uses line comments,
-    /// because a key attribute's name can contain anything.
-    /// </summary>
+    /// <summary>Describes a DynamoDB table as a CQL comment, since running CREATE TABLE would create a plain CQL table under its name. Uses line comments,
+    /// because a key attribute's name could contain the end of a block comment.</summary>
     public static string OfItems(TableSchema table, bool withId)
     {
         var what = ItemSchema.IsInternal(table) ? "belongs to Coterie itself" : $"is {CqlText.Text(ItemSchema.NameOf(table))} in DynamoDB's API";
@@ -47,7 +45,7 @@ internal static class CreateTableText
 
         foreach (var column in dropped)
         {
-            // Its user-defined types may have been dropped since.
+            // Show a dropped column as a blob if it used a user-defined type, since that type may no longer exist.
             yield return $"    {Column(column.Name, column.Type.UserTypes.Any() ? NativeType.Blob : column.Type, column.Kind)}";
         }
 

@@ -156,7 +156,7 @@ internal static class JsonText
 
     private static void WriteString(StringBuilder json, string text)
     {
-        // A key that is a map is escaped again, so each level can double the text.
+        // Limit the size: a map used as a map key is escaped again, so each level of nesting can double the text.
         if ((long)json.Length + text.Length > Limits.ComputedBytesMax + Limits.StatementBytesMax)
         {
             throw new CqlInvalidException($"A value has over {Limits.ComputedBytesMax} characters as JSON");

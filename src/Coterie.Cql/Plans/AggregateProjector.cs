@@ -91,7 +91,7 @@ internal sealed class AggregateProjector(
         return true;
     }
 
-    /// <summary>The resume point after this row. It skips the rest of a DISTINCT or static-only partition.</summary>
+    /// <summary>Returns the resume point after the given row. For DISTINCT, or a partition with only a static row, the point is after the partition.</summary>
     private ResumePoint? EndOf((PartitionRows Partition, int Row)? last) => last is not var (partition, row) ? null
         : new ResumePoint(partition.Token, partition.PartitionKey, row < partition.Rows.Count && !OnePerPartition ? partition.Rows[row].EntryKey : default);
 

@@ -18,7 +18,7 @@ internal readonly struct CellStamp(WriteTimestamp timestamp, CreationTime create
 
     public Deletion Deletion => new(Timestamp, Created);
 
-    /// <summary>A partition or range deletion. As in Cassandra, in a conditional write it spares the other statements' cells.</summary>
+    /// <summary>A partition or range deletion. In a conditional write, it does not cover cells written by the same batch, as in Cassandra.</summary>
     public Deletion RangeDeletion => IsConditional ? DeletionBefore : Deletion;
 
     /// <summary>A deletion one microsecond earlier, as in Cassandra: it covers older data, but not this statement's writes.</summary>

@@ -41,7 +41,7 @@ internal static class CellStamps
     public static byte[]? OfElement(CollectionType type, ReadOnlySpan<byte> stamps, ReadOnlySpan<byte> collection, byte[]? key) =>
         OfSlice(type, stamps, collection, key, key) is { } only ? At(only, 0) : null;
 
-    /// <summary>The entries for the elements between two keys, inclusive. A null key is unbounded. Returns null if none match.</summary>
+    /// <summary>Returns the write times or TTLs of the elements between two inclusive keys, or null if there are none. A null key is unbounded.</summary>
     /// <param name="type">A map or a set.</param>
     public static byte[]? OfSlice(CollectionType type, ReadOnlySpan<byte> stamps, ReadOnlySpan<byte> collection, byte[]? from, byte[]? to)
     {

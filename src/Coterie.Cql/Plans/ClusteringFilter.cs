@@ -143,10 +143,8 @@ internal sealed class ClusteringFilter
     public List<RowSlice> SlicesToRead(scoped in TermContext context) =>
         RowSlices.Shortened(NeedsScan ? RowSlices.Checked(RowSlice.Union([.. Slices(context), .. OtherSpellings(context)])) : Slices(context));
 
-    /// <summary>
-    /// The slices that hold rows with equal values in another encoding, before the last restricted column: d = 1.00 AND e = 5 when d = 1.0
-    /// was given. They are usually empty, and so cheap to read.
-    /// </summary>
+    /// <summary>Returns the slices for rows that spell a value differently in a restricted column other than the last. For d = 1.0 AND e = 5, they cover the
+    /// row d = 1.00, e = 5. The slices are usually empty, and so cheap to read.</summary>
     public List<RowSlice> OtherSpellings(scoped in TermContext context)
     {
         var slices = new List<RowSlice>();
@@ -208,7 +206,7 @@ internal sealed class ClusteringFilter
         return values;
     }
 
-    /// <summary>The sorted slices under a prefix that satisfy a bound; the whole prefix if there is no bound.</summary>
+    /// <summary>Returns the sorted slices of the keys that start with the prefix and satisfy the bound. Every key satisfies a null bound.</summary>
     private List<RowSlice> Beyond(byte[] prefix, ClusteringBound? bound, bool isLower, scoped in TermContext context)
     {
         if (bound is null)

@@ -8,7 +8,7 @@ internal static class CollectionBytes
     /// <summary>The number of values per element: 2 for a map, otherwise 1.</summary>
     public static int Width(CqlType type) => type is MapType ? 2 : 1;
 
-    /// <summary>Whether values need normalizing: elements become cell keys, so frozen sets and maps must be canonical.</summary>
+    /// <summary>Whether the type's values need normalizing. Frozen sets and maps can become cell keys, so equal ones must have the same encoding.</summary>
     public static bool MustBeNormalized(CqlType type) => type switch
     {
         ListType { Frozen: false } list => list.Element.HasNormalForm,
@@ -17,7 +17,7 @@ internal static class CollectionBytes
         _ => type.HasNormalForm,
     };
 
-    /// <summary>Whether a value has no elements, or only null fields. In a multi-cell column, that equals null.</summary>
+    /// <summary>Whether a value has no elements, or only null fields. A multi-cell column treats such a value as null.</summary>
     public static bool IsEmpty(CqlType type, ReadOnlySpan<byte> value)
     {
         if (type is not FieldsType fields)

@@ -2,11 +2,9 @@ using Coterie.Model.Rows;
 
 namespace Coterie.Cql.Plans;
 
-/// <summary>
-/// Iterates over a collection's stored elements merged with the statement's writes so far, both in key order. So <c>DELETE l[0], l[0]</c>
-/// removes two elements, as in Cassandra.
-/// </summary>
-/// <remarks>Elements written during the iteration are not seen by it.</remarks>
+/// <summary>Iterates in key order over a collection's stored elements, merged with the statement's earlier writes. Because of the merge, <c>DELETE l[0],
+/// l[0]</c> removes two elements, as in Cassandra.</summary>
+/// <remarks>The iteration does not see elements that are written after it began.</remarks>
 internal ref struct CollectionElements
 {
     private readonly long _nowSeconds;

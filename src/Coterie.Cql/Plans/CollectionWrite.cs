@@ -5,7 +5,7 @@ using Coterie.Model.Types;
 
 namespace Coterie.Cql.Plans;
 
-/// <summary>Writes a multi-cell column: applies the statement's operations in order, giving one deletion and elements by key.</summary>
+/// <summary>Writes a multi-cell column. Applies the statement's operations in order, and writes at most one collection tombstone plus the elements.</summary>
 internal sealed class CollectionWrite(ColumnSchema column, ImmutableArray<CollectionOperation> operations) : ColumnWrite(column)
 {
     /// <summary>The set or map key type, if equal keys can have several encodings (1.0 and 1.00); otherwise null.</summary>

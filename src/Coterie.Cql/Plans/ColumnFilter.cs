@@ -5,7 +5,7 @@ using Coterie.Model.Types;
 namespace Coterie.Cql.Plans;
 
 /// <summary>A restriction that the key cannot serve: rows are read and merged, then dropped if they do not match.</summary>
-/// <param name="Values">The value to compare with, or the values of IN. Its column has the compared type.</param>
+/// <param name="Values">The value to compare with, or the values of IN. <c>Values.Column</c> has the type of the compared values.</param>
 /// <param name="Key">The key in <c>m[key] = value</c>; null to compare the whole column.</param>
 internal sealed record ColumnFilter(ColumnSchema Column, ComparisonOperator Operator, KeyPart Values, KeyPart? Key)
 {

@@ -76,13 +76,10 @@ public sealed class ConditionalWrite
     /// <summary>The read that fetches the rows needed to evaluate the conditions.</summary>
     public ReadCommand Read { get; }
 
-    /// <summary>
-    /// An extra read, used only for the "not applied" result. As in Cassandra, it fetches the partition's first row if no condition tests a
-    /// row; otherwise it is null.
-    /// </summary>
+    /// <summary>An extra read of the partition's first row, shown in a "not applied" result as in Cassandra. Null if a condition names a row.</summary>
     public ReadCommand? ReadForResult { get; }
 
-    /// <summary>True if every condition is IF NOT EXISTS and no statement needs a prior read, so it can be tried without reading.</summary>
+    /// <summary>True if every condition is IF NOT EXISTS and no statement needs a prior read, so that the write can be attempted without reading.</summary>
     public bool ExpectsNothing { get; }
 
     /// <summary>The result columns if the write was not applied and rows exist: [applied], then the current values.</summary>

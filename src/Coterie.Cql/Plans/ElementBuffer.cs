@@ -2,10 +2,8 @@ using System.Buffers;
 
 namespace Coterie.Cql.Plans;
 
-/// <summary>
-/// A reusable buffer for one statement's writes to the elements of one collection. They are added in statement order, then sorted by key
-/// and deduplicated. All share one timestamp, so a deletion wins, or else the greatest value (<see cref="Model.Rows.CellOrder"/>).
-/// </summary>
+/// <summary>A reusable buffer for one statement's writes to the elements of one collection. The writes are sorted by key and deduplicated. They share one
+/// timestamp, so among writes to one key a deletion wins, or else the greatest value (<see cref="Model.Rows.CellOrder"/>).</summary>
 internal sealed class ElementBuffer : IComparer<ElementBuffer.Element>
 {
     private ArrayBufferWriter<byte> _bytes = new(512);

@@ -3,7 +3,7 @@ using Coterie.Model.Types;
 
 namespace Coterie.Cql.Plans;
 
-/// <summary>A function with a random result, which is fixed for a whole execution and its retries, unless evaluated per row.</summary>
+/// <summary>A function with a random result. The result is computed once per execution and reused by retries, unless the term is evaluated per row.</summary>
 internal abstract class RandomFunction(NativeType type) : BoundTerm(type)
 {
     public sealed override ValueState Evaluate(scoped in TermContext context, out ReadOnlySpan<byte> bytes)

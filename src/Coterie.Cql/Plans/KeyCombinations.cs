@@ -27,7 +27,7 @@ internal static class KeyCombinations
         return combinations;
     }
 
-    /// <summary>Checks the total key size before the keys are built, because each key repeats values that the request has once.</summary>
+    /// <summary>Checks the total size of an IN's keys before they are built, since each value in the request is copied into many keys.</summary>
     public static void CheckBytes(long bytes)
     {
         if (bytes > Limits.InKeyBytesMax)

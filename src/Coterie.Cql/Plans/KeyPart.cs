@@ -20,13 +20,13 @@ internal sealed class KeyPart
 
     public ColumnSchema Column { get; }
 
-    /// <summary>The tuples of a multi-column IN on this column, or null. Only the first part that shares them is used.</summary>
+    /// <summary>The tuples of a multi-column IN on this column, or null. The IN's columns share them, and only its first column enumerates them.</summary>
     public KeyTuples? Tuples { get; private init; }
 
     /// <summary>True for <c>=</c>.</summary>
     public bool IsSingle { get; }
 
-    /// <summary>Skips null and unset values in a list of several. Used for filters, where they match nothing.</summary>
+    /// <summary>Whether null and unset values in a list of several values are skipped. True for filters, in which such values match nothing.</summary>
     private bool SkipsAbsent { get; init; }
 
     public static KeyPart Equal(ColumnSchema column, BoundTerm value) => new(column, [value], null, isSingle: true);

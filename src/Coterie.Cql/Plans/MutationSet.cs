@@ -16,7 +16,7 @@ namespace Coterie.Cql.Plans;
 /// <param name="charge">Charges memory before the buffers grow large, and may throw.</param>
 public sealed class MutationSet(Action<long> charge)
 {
-    /// <summary>The bytes that the memory charge for the request frame already covers. IN can expand a request far beyond this.</summary>
+    /// <summary>Mutations up to this size are not charged, since the request frame's memory charge covers them. IN can produce far larger mutations.</summary>
     private const long UnchargedBytes = 1024 * 1024;
 
     // Up to this many partitions, a linear search is faster than hashing.
@@ -40,16 +40,12 @@ public sealed class MutationSet(Action<long> charge)
 
     internal ElementBuffer Elements { get; private set; } = new();
 
-    /// <summary>
-    /// Numbers list elements and counter increments since <see cref="Clear"/>, to distinguish elements with the same timestamp
-    /// (<see cref="Model.Rows.ListElementKey"/>).
-    /// </summary>
+    /// <summary>The next sequence number for a list element or counter increment, reset by <see cref="Clear"/>. It distinguishes elements with the same
+    /// timestamp (<see cref="Model.Rows.ListElementKey"/>).</summary>
     internal int NextElement { get; set; }
 
-    /// <summary>
-    /// The timestamp from this node's clock that all mutations use. Null if any has a client's timestamp, or is for a table that uses
-    /// client timestamps.
-    /// </summary>
+    /// <summary>The timestamp that all mutations took from this node's clock. Null if any mutation has a client's timestamp, or is for a table that uses client
+    /// timestamps.</summary>
     public WriteTimestamp? ClockStamp { get; private set; }
 
     public TableSchema Table(int index) => Used(index).Table;
@@ -131,7 +127,7 @@ public sealed class MutationSet(Action<long> charge)
             return FindFrom(0, table, token, partitionKey, isIncrement);
         }
 
-        // Keys with the same token are found by scanning on from the first of them.
+        // The map gives the first mutation with this token. Different keys can share a token, so search linearly from there.
         return _byPartition.TryGetValue((table.StorageId, token), out var first) ? FindFrom(first, table, token, partitionKey, isIncrement) : -1;
     }
 

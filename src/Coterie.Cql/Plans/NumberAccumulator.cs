@@ -83,7 +83,7 @@ internal abstract class NumberAccumulator(bool isAverage) : Accumulator
     /// <summary>Sums floats and doubles with Kahan compensation, as Cassandra does.</summary>
     private sealed class FloatingAccumulator(bool isFloat, bool isAverage) : NumberAccumulator(isAverage)
     {
-        /// <summary>Scales down the running sum of an average if it would overflow. The average itself cannot.</summary>
+        /// <summary>The factor by which an average's running sum is scaled down if it would overflow, since the average itself is always in range.</summary>
         private const double Part = 1.0 / (1L << 40);
 
         private double _total;

@@ -14,7 +14,7 @@ public abstract class Plan
     /// <summary>The bind markers, in order.</summary>
     public required ImmutableArray<BindMarker> Markers { get; init; }
 
-    /// <summary>Each partition key column's last marker index, for routing by drivers. Empty if a column has none.</summary>
+    /// <summary>For each partition key column, the index of its last bind marker. Drivers route by these. Empty if any such column has no marker.</summary>
     public required ImmutableArray<ushort> PartitionKeyMarkers { get; init; }
 
     /// <summary>Whether the statement's meaning depends on the session's keyspace.</summary>
@@ -34,7 +34,7 @@ public abstract class Plan
 /// <summary>One <c>?</c> or <c>:name</c>: its column specification in the Prepared response.</summary>
 public sealed record BindMarker(string Keyspace, string Table, string Name, CqlType Type)
 {
-    /// <summary>The value's target: a column, or e.g. <c>value(l)</c>. It differs from <see cref="Name"/> for a named marker.</summary>
+    /// <summary>The column or part, such as <c>value(l)</c>, that receives the value. Equals <see cref="Name"/> unless the marker is named.</summary>
     public string Receiver { get; init; } = Name;
 }
 
@@ -116,7 +116,7 @@ public abstract class SelectPlan : Plan
 /// <summary>Turns reconciled partitions into result rows in wire format ([bytes] per value: length, then bytes; −1 for null).</summary>
 public interface IRowProjector
 {
-    /// <summary>True if rows are filtered by their values, so that any number of the rows read may match.</summary>
+    /// <summary>True if rows are filtered by their values, so that a read may yield fewer result rows than it returned, or none.</summary>
     bool IsFiltering { get; }
 
     /// <summary>The number of rows of the last partition that were examined before the limit was reached.</summary>

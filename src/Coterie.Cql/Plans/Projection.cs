@@ -100,7 +100,7 @@ internal sealed class Projection
 
     public ImmutableArray<BoundTerm> Functions { get; }
 
-    /// <summary>The columns to read; null for all, if no other column can be large or the table has dropped columns.</summary>
+    /// <summary>The columns to read. Null means all columns, and is used if no unneeded column can be large, or if the table has dropped columns.</summary>
     public IReadOnlyList<ColumnId>? ColumnsToRead { get; }
 
     public bool NeedsClustering { get; init; }

@@ -3,7 +3,7 @@ using Coterie.Model.Types;
 
 namespace Coterie.Cql.Plans;
 
-/// <summary>Collects the row filters for replicas. Filters on one value are merged, so that an index scan has both bounds.</summary>
+/// <summary>Collects the row filters to send to replicas. Filters on the same column or element are merged, so that an index scan gets both bounds.</summary>
 internal sealed class RowFilters
 {
     private readonly List<RowFilter> _tests = [];

@@ -24,7 +24,7 @@ internal class RowProjector(Projection projection, bool staticAlone, bool onePer
     /// <summary>The row for terms that are evaluated per row. Created lazily, because most statements have none.</summary>
     private CurrentRow? _current;
 
-    /// <summary>Filters out rows that were read but do not match the clustering restrictions; null if there can be none.</summary>
+    /// <summary>Drops rows that were read but do not match the clustering restrictions; null if every row read is known to match.</summary>
     public ClusteringCheck? Check { get; init; }
 
     /// <summary>The statement's bound values, for terms that are evaluated per row.</summary>

@@ -80,7 +80,8 @@ internal sealed class RowWritePlan : KeyedPlan
         }
     }
 
-    /// <summary>Writes to the exact keys named, which may exist by the time of the write, and to existing rows with equal keys.</summary>
+    /// <summary>Writes to the existing rows whose keys are other spellings of the named keys. Also writes to the named keys themselves, since those rows may
+    /// have been created after the prior read.</summary>
     private void AppendSpellings(MutationSet mutations, ReadOnlySpan<byte> partitionKey, in TermContext context, in CellStamp cells, PartitionRows? prior)
     {
         var named = Rows!.RowKeys(context);

@@ -49,10 +49,8 @@ internal sealed class StampTerms(BoundTerm? timestamp, BoundTerm? timeToLive, in
         }
     }
 
-    /// <summary>
-    /// The expiry time, which must not precede the write. An expired cell is a deletion created at that time, and replicas must not receive
-    /// a deletion older than their horizon.
-    /// </summary>
+    /// <summary>Returns the expiry time, or throws if it precedes the write. An expired cell counts as a deletion created at its expiry time, and replicas must
+    /// not receive a deletion that is older than their horizon.</summary>
     private static long ExpiresAt(int timeToLiveSeconds, in StampContext stamp)
     {
         var created = stamp.Created.Milliseconds / 1000;

@@ -94,10 +94,8 @@ internal sealed class TableSelectPlan : SelectPlan
             : new RowProjector(Projection, StaticAlone, Distinct, nowSeconds) { Check = check, Filters = filters, Bound = values };
     }
 
-    /// <summary>
-    /// The fast path for a single-row read: one buffer holds the partition key and both slice bounds. At most one row can match, so a limit
-    /// of two never truncates, and is below any page size, so paging need not copy the command.
-    /// </summary>
+    /// <summary>The fast path for a single-row read: one buffer holds the partition key and both slice bounds. The row limit is capped at two, which one row
+    /// never reaches and which is below the page size, so that paging need not copy the command to lower the limit.</summary>
     /// <returns>Null if the key is too long to be stored.</returns>
     private ReadCommand? ReadOneRow(in TermContext context, long nowSeconds, int limit)
     {
@@ -192,10 +190,8 @@ internal sealed class TableSelectPlan : SelectPlan
         ];
     }
 
-    /// <summary>
-    /// The per-partition row limit for replicas. There is none if rows are filtered, or if the table has dropped columns, because replicas
-    /// also count rows that have only dropped columns left.
-    /// </summary>
+    /// <summary>The per-partition row limit for replicas. It is unlimited if rows are filtered. It is also unlimited if the table has dropped columns, because
+    /// replicas would count rows whose only cells are in those columns.</summary>
     private int RowsOfPartition(in TermContext context) => !Table.Dropped.IsEmpty && !(Distinct && IsFolded) ? int.MaxValue
         : Distinct ? 1
         : IsFolded || !Filters.IsEmpty ? int.MaxValue

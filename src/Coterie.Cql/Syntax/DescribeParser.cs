@@ -90,7 +90,7 @@ internal sealed class DescribeParser(Cursor cursor)
         return new DescribeStatement(kind ?? DescribedKind.Any, cursor.TakeTableName());
     }
 
-    /// <summary>Whether a name follows. If not, the current word, which is not reserved, is itself the name.</summary>
+    /// <summary>Whether a name follows the current word, such as TYPE. If not, that word is itself the name of the object to describe.</summary>
     private bool HasName() => cursor.Peek(1).Kind is LexemeKind.Identifier or LexemeKind.QuotedIdentifier && !cursor.Peek(1).IsKeyword("with");
 }
 

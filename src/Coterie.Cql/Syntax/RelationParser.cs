@@ -3,7 +3,7 @@ using Coterie.Cql.Plans;
 
 namespace Coterie.Cql.Syntax;
 
-/// <summary>Parses a WHERE clause: relations joined by AND. Unsupported operators that would need an index are rejected by name.</summary>
+/// <summary>Parses a WHERE clause: relations joined by AND. An unsupported operator is rejected with an error that names it.</summary>
 internal sealed class RelationParser(Cursor cursor, TermParser terms)
 {
     private readonly ComparisonParser _comparisons = new(cursor, terms);

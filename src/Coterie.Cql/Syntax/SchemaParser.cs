@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 
 namespace Coterie.Cql.Syntax;
 
-/// <summary>Parses CREATE, ALTER, DROP, TRUNCATE and USE. Unsupported kinds of objects are rejected by name.</summary>
+/// <summary>Parses CREATE, ALTER, DROP, TRUNCATE and USE. An unsupported kind of object is rejected with an error that names it.</summary>
 internal sealed class SchemaParser(Cursor cursor, TermParser terms)
 {
     public Statement ParseCreate()
@@ -19,7 +19,7 @@ internal sealed class SchemaParser(Cursor cursor, TermParser terms)
             : new AccessParser(cursor, this).TryParseCreate() ?? throw Refused("CREATE");
     }
 
-    /// <summary>Parses ALTER KEYSPACE, TABLE, TYPE and ROLE. Other ALTER statements are rejected by name.</summary>
+    /// <summary>Parses ALTER KEYSPACE, TABLE, TYPE and ROLE. Any other ALTER statement is rejected with an error that names it.</summary>
     public Statement ParseAlter()
     {
         cursor.ExpectKeyword("alter");

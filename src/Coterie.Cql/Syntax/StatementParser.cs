@@ -1,9 +1,7 @@
 namespace Coterie.Cql.Syntax;
 
-/// <summary>
-/// A depth-limited recursive descent parser for CQL. Valid but unsupported statements are recognised by their first words and rejected by
-/// name, so that the client sees the missing feature rather than a syntax error.
-/// </summary>
+/// <summary>A depth-limited recursive descent parser for CQL. Valid but unsupported statements are recognised by their first words, so that the client gets an
+/// error that names the missing feature rather than a syntax error.</summary>
 internal static class StatementParser
 {
     /// <exception cref="CqlSyntaxException"/>

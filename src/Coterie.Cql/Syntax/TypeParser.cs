@@ -35,7 +35,7 @@ internal sealed class TypeParser(Cursor cursor)
         return ProblemOf(type) is { } problem ? throw cursor.Error(problem) : type;
     }
 
-    /// <summary>An error message if the type has the wrong parameters; otherwise null. A name without parameters may be a UDT.</summary>
+    /// <summary>Returns an error if the type has the wrong parameters; else null. An unknown name without parameters is accepted as a UDT.</summary>
     private static string? ProblemOf(TypeSyntax type) => (type.Name, type.Parameters) switch
     {
         ("vector", var parameters) => parameters.Length == 2 && parameters[1].Name.TrimStart('-').All(char.IsAsciiDigit)

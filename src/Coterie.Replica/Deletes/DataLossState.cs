@@ -7,17 +7,15 @@ internal sealed class DataLossState(NodeId self, HorizonStore store)
 {
     private Loss _loss = store.Loss();
 
-    /// <summary>The incarnation that this node took at its last data loss; 0 if it has had none.</summary>
+    /// <summary>The incarnation number that this node took at its last data loss; 0 if it has never lost data.</summary>
     public long Last => _loss.Incarnation;
 
     /// <summary>True if data was lost and a table that is new to this node may have existed before the loss.</summary>
     public bool MayConcernNewTables => _loss is { Incarnation: > 0, Below: 0 };
 
-    /// <summary>
-    /// Exempts tables from this storage id on from the loss. If this write is lost, the next startup picks a later id, which only costs
-    /// exchanges.
-    /// </summary>
-    /// <param name="nextStorageId">The storage id of the first exempt table.</param>
+    /// <summary>Records that the data loss does not affect tables with this storage id or a higher one. The write is not awaited: if it is lost, the next
+    /// startup picks a higher id, which only causes unnecessary exchanges.</summary>
+    /// <param name="nextStorageId">The storage id of the first unaffected table.</param>
     public void SpareFrom(uint nextStorageId)
     {
         _loss = _loss with { Below = nextStorageId };

@@ -12,19 +12,15 @@ using Microsoft.Extensions.Logging;
 
 namespace Coterie.Replica.Deletes;
 
-/// <summary>
-/// Frees the space of dropped columns by writing tombstones over their cells, which are then swept as usual. Each replica does this for its
-/// own rows. Column ids are never reused, so no readable data is affected.
-/// </summary>
-/// <remarks>
-/// It runs soon after the drop, and again a day later for cells that came from hints or from clients unaware of the drop. It skips
-/// leader-based tables, whose rows change only through their log.
-/// </remarks>
+/// <summary>Frees the space of dropped columns by writing tombstones over their cells, which are then swept as usual. Each replica does this for its own rows.
+/// Column ids are never reused, so no readable data is affected.</summary>
+/// <remarks>One pass runs soon after the drop. A second pass, a day later, catches cells from hints or from clients unaware of the drop. Leader-based tables
+/// are skipped, since their rows change only through the Raft log.</remarks>
 public sealed class DroppedColumns(IStorageEngine engine, IStorageWriter writer, LiveTables tables, TimeProvider time, ILogger<DroppedColumns> logger) : BackgroundLoop
 {
     private const int RowsPerStep = 1_024;
 
-    /// <summary>The delay after a drop, by which time every node knows of it.</summary>
+    /// <summary>The delay between dropping a column and the first pass, long enough for every node to learn of the drop.</summary>
     private static readonly TimeSpan Grace = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan Again = TimeSpan.FromDays(1);
 
@@ -68,7 +64,7 @@ public sealed class DroppedColumns(IStorageEngine engine, IStorageWriter writer,
             }
             catch (Exception exception) when (exception is not OperationCanceledException)
             {
-                // Whatever the disk error, the remaining cells only take space, and the pass is retried.
+                // No disk error ends the loop: the remaining cells only take up space, and the pass is retried.
                 ReplicaLog.DroppedColumnsLeft(logger, exception);
             }
         }

@@ -4,10 +4,8 @@ using Coterie.Model.Time;
 
 namespace Coterie.Replica.Deletes;
 
-/// <summary>
-/// Records the start and end of each anti-entropy exchange, on both sides, and the cuts and horizons learned from peers. A change is
-/// durable before its caller continues.
-/// </summary>
+/// <summary>Records each anti-entropy exchange's start and end, on both replicas. Also records what peers report: horizons, and the time up to which each pair
+/// of replicas has the same deletions (the pair's cut). A change is durable before its caller continues.</summary>
 public sealed class ExchangeLedger
 {
     private readonly NodeId _self;
@@ -27,23 +25,17 @@ public sealed class ExchangeLedger
         _started = time.GetTimestamp();
     }
 
-    /// <summary>
-    /// True once every write that this node acknowledged before it started has completed or timed out at its coordinator. Only an exchange
-    /// begun after that can make the node complete, except in ranges new to it, where it acknowledged nothing.
-    /// </summary>
+    /// <summary>True once every write that this node acknowledged before its restart has completed or timed out at its coordinator. Only exchanges begun after
+    /// that count as recovering lost writes. Ranges new to this node are exempt, since it acknowledged no writes in them.</summary>
     public bool WriteTimeoutElapsed => _time.GetElapsedTime(_started) >= _writesWaitedFor;
 
     /// <summary>Returns the creation time of the table's oldest pending Paxos proposal (<see cref="Paxos.PendingProposals"/>), or null.</summary>
     public Func<StorageId, CreationTime?> OldestPendingProposal { get; set; } = static _ => null;
 
-    /// <summary>
-    /// Begins an exchange at a time taken from the driving node's clock: raises the floor and merges the peer's cuts and horizon. On
-    /// completion these and all earlier writes are durable. Returns this node's group state, to be sent to the peer.
-    /// </summary>
+    /// <summary>Begins an exchange, timed by the initiator's clock: raises the floor, and merges the peer's <see cref="PairCuts"/> and horizon. Completes once
+    /// these changes and all earlier writes are durable. Returns this node's group state, to be sent to the peer.</summary>
     /// <exception cref="IOException">The state could not be made durable, so no data may be compared.</exception>
-    /// <exception cref="MalformedDataException">
-    /// This node does not have the table or group, or the cuts belong to another group.
-    /// </exception>
+    /// <exception cref="MalformedDataException">This node does not have the table or group, or the peer's cuts belong to another group.</exception>
     public async Task<GroupState> BeginAsync(StorageId table, ReplicaGroup group, NodeId peer, CreationTime begun, PairCuts? theirCuts, CreationTime theirHorizon)
     {
         var (entry, deletes) = _index.Member(table, group);
@@ -74,10 +66,8 @@ public sealed class ExchangeLedger
         return state;
     }
 
-    /// <summary>
-    /// Whether the latest exchange with the peer may repair data but must not be recorded as complete: this node lost writes and began it
-    /// before <see cref="WriteTimeoutElapsed"/>, or a pending proposal holds the floor back (<see cref="OldestPendingProposal"/>).
-    /// </summary>
+    /// <summary>Whether the latest exchange with the peer may repair data but must not be recorded as finished. True if this node lost writes and began the
+    /// exchange before <see cref="WriteTimeoutElapsed"/>, or if a pending Paxos proposal kept the floor from rising.</summary>
     public bool IsTooSoon(StorageId table, ReplicaGroup group, NodeId peer)
     {
         var (entry, _) = _index.Member(table, group);
@@ -87,15 +77,11 @@ public sealed class ExchangeLedger
         }
     }
 
-    /// <summary>
-    /// Ends the exchange begun at the given time, whose data is durable on both nodes, and raises the pair's cut. Returns false if it does
-    /// not count: this node has since begun another, a group member has since lost writes, or this node lost writes and began it before
-    /// <see cref="WriteTimeoutElapsed"/> (the cut would wrongly claim that this incarnation has all of the peer's data).
-    /// </summary>
-    /// <remarks>
-    /// If writes are acknowledged before they are synced, <see cref="BarrierAsync"/> must complete on both nodes after the last row is sent
-    /// and before either calls this, because a cut counts as soon as one node knows it.
-    /// </remarks>
+    /// <summary>Ends the exchange begun at the given time, once its data is durable on both nodes, and raises the pair's cut (<see cref="PairCuts"/>). Returns
+    /// false if the exchange does not count: this node has since begun another with the peer, a group member has since lost writes, or <see cref="IsTooSoon"/>
+    /// holds, so that the cut would wrongly claim that this node has all of the peer's data.</summary>
+    /// <remarks>If writes are acknowledged before they are synced, <see cref="BarrierAsync"/> must complete on both nodes after the last row is sent and before
+    /// either node calls this method, because a cut takes effect as soon as one node records it.</remarks>
     /// <exception cref="IOException">The new cut could not be made durable.</exception>
     public async Task<bool> EndAsync(StorageId table, ReplicaGroup group, NodeId peer, CreationTime begun)
     {
@@ -131,7 +117,7 @@ public sealed class ExchangeLedger
         return true;
     }
 
-    /// <summary>Adopts another replica's horizon for the token. Using it early is harmless, so the write is not awaited.</summary>
+    /// <summary>Adopts another replica's horizon for the token. The write is not awaited, since using a horizon before it is durable is harmless.</summary>
     public void Learn(StorageId table, Token token, CreationTime horizon)
     {
         if (_index.Of(table, token) is not { IsMember: true } entry)
@@ -153,10 +139,8 @@ public sealed class ExchangeLedger
     /// <summary>Completes when every write that this node has acknowledged so far is durable, in any sync mode.</summary>
     public Task BarrierAsync() => _store.BarrierAsync();
 
-    /// <summary>
-    /// Gives up, on the operator's order, the data that only this peer had: no group waits for an exchange with it. Returns the table of
-    /// each group that was waiting.
-    /// </summary>
+    /// <summary>Accepts, on the operator's order, the loss of the data that only this peer had: replica groups stop waiting for an exchange with the peer.
+    /// Returns the table of each group that was waiting.</summary>
     /// <exception cref="IOException">The change could not be made durable.</exception>
     public async Task<IReadOnlyList<StorageId>> AcceptLossAsync(NodeId gone)
     {

@@ -8,19 +8,17 @@ using Coterie.Model.Wire;
 namespace Coterie.Replica.Deletes;
 
 /// <summary>A node's durable tombstone-purging state for one table and replica group. Immutable; part of the disk format.</summary>
-/// <param name="Nodes">The group's replicas, ordered by id. Cuts are indexed by position in this array.</param>
-/// <param name="Floor">Mutations created before this time are refused. A table's floor is the highest of its groups'.</param>
-/// <param name="Exchanged">The peers exchanged with since this node lost writes or a range move last advanced. Otherwise unused.</param>
+/// <param name="Nodes">The group's replicas, ordered by id. <see cref="PairCuts"/> identifies replicas by their position in this array.</param>
+/// <param name="Floor">Mutations created before this time are refused. A table's floor is the highest floor of its groups.</param>
+/// <param name="Exchanged">The peers exchanged with since this node lost writes or a range move last advanced. Used only during recovery or a move.</param>
 public sealed record GroupState(ImmutableArray<NodeId> Nodes, GroupDeletes Deletes, CreationTime Floor, ImmutableArray<NodeId> Exchanged) : IWritable
 {
     private const byte Format = 1;
 
     public static GroupState Fresh(ImmutableArray<NodeId> nodes) => new(nodes, GroupDeletes.Of(nodes.Length), default, []);
 
-    /// <summary>
-    /// Carries this state over to a new group for ranges that this node has held throughout. The horizon, the swept mark and the floor
-    /// stay. Cuts are reset, because they belong to pairs of replicas that compared these ranges.
-    /// </summary>
+    /// <summary>Carries this state over to a new replica group, for ranges that this node has held throughout. Keeps the horizon, the swept horizon and the
+    /// floor. Resets the <see cref="PairCuts"/>, because they describe exchanges between the old group's replicas.</summary>
     public GroupState In(ReplicaGroup group)
     {
         var incarnations = Deletes.Cuts.Incarnations();
@@ -31,17 +29,15 @@ public sealed record GroupState(ImmutableArray<NodeId> Nodes, GroupDeletes Delet
 
     public int IndexOf(NodeId node) => Nodes.IndexOf(node);
 
-    /// <summary>The peers that this node must still exchange with before it may serve reads. Empty if it is complete.</summary>
+    /// <summary>The peers that this node must still exchange with before it may serve reads. Empty if it has no lost writes to recover.</summary>
     public ImmutableArray<NodeId> Missing(ReplicaGroup group, NodeId self) => Deletes.IsIncomplete ? group.Missing(self, Exchanged) : [];
 
-    /// <summary>
-    /// Whether this node lets a range move continue: if it receives the ranges, it is complete and has exchanged with the other replicas
-    /// since the move's last step.
-    /// </summary>
+    /// <summary>Whether this node is ready for a range move's next step. A node that receives the ranges is ready once it has all their data and has exchanged
+    /// with the other replicas since the last step. Any other node is always ready.</summary>
     public bool IsReady(ReplicaGroup group, NodeId self) =>
         !group.Receiving.Contains(self) || (!Deletes.IsIncomplete && group.Missing(self, Exchanged, hasLost: false).IsEmpty);
 
-    /// <summary>Records that an exchange with a peer has ended or is waived. The last one makes this node complete.</summary>
+    /// <summary>Records that an exchange with a peer has ended or is waived. After the last required exchange, this node may serve reads again.</summary>
     public GroupState WithExchanged(ReplicaGroup group, NodeId self, NodeId other)
     {
         if (!Deletes.IsIncomplete && !group.IsMoving)
@@ -53,17 +49,15 @@ public sealed record GroupState(ImmutableArray<NodeId> Nodes, GroupDeletes Delet
         return state.Deletes.IsIncomplete && state.Missing(group, self).IsEmpty ? state with { Deletes = Deletes.Completed(), Exchanged = group.IsMoving ? state.Exchanged : [] } : state;
     }
 
-    /// <summary>Records that this node has lost writes. A sole replica stays complete: it has no peer to recover from.</summary>
+    /// <summary>Records that this node has lost writes. A sole replica keeps serving reads, since it has no peer to recover the writes from.</summary>
     public GroupState WithLoss(NodeId self, long incarnation)
     {
         var lost = this with { Deletes = Deletes.Lost(IndexOf(self), incarnation), Exchanged = [] };
         return Nodes.Length == 1 ? lost with { Deletes = lost.Deletes.Completed() } : lost;
     }
 
-    /// <summary>
-    /// Whether, as far as this node knows, the other replicas together have every acknowledged write: there is at least one, and each that
-    /// has lost writes has since exchanged with all replicas.
-    /// </summary>
+    /// <summary>Whether, as far as this node knows, the other replicas together have every acknowledged write. True if there are other replicas, and each of
+    /// them that has lost writes has since exchanged with all replicas.</summary>
     public bool OthersHaveAll(NodeId self)
     {
         var incarnations = Deletes.Cuts.Incarnations();

@@ -10,14 +10,10 @@ using Coterie.Model.Time;
 
 namespace Coterie.Replica.Deletes;
 
-/// <summary>
-/// Looks up floors, horizons and completeness by table and token for every read and write, without locking or allocating. It follows
-/// changes of the cluster metadata.
-/// </summary>
-/// <remarks>
-/// All changes here, in <see cref="HorizonStore.States"/> and in <see cref="DataLossState"/> are made under <see cref="Gate"/>. The request
-/// path takes that lock once after each metadata change.
-/// </remarks>
+/// <summary>Looks up a table's floor, a token's horizon and whether this node may serve reads, without locking or allocating. Every read and write uses this
+/// index, which is rebuilt when the cluster metadata changes.</summary>
+/// <remarks>All changes here, in <see cref="HorizonStore.States"/> and in <see cref="DataLossState"/> are made under the lock <see cref="Gate"/>. The request
+/// path takes that lock once after each metadata change.</remarks>
 public sealed class HorizonIndex
 {
     private readonly NodeId _self;
@@ -81,11 +77,11 @@ public sealed class HorizonIndex
     /// <summary>Whether the mutation was created before the table's floor. This node's clock is not consulted.</summary>
     public bool IsBelowFloor(StorageId table, CreationTime created) => Of(table) is { } deletes && created.CompareTo(deletes.Floor) < 0;
 
-    /// <summary>Whether to refuse a read repair made under this horizon, since its row may hold data swept or lost here.</summary>
+    /// <summary>Whether to refuse a read repair read under this horizon. True if this node has swept past the horizon, or is recovering lost writes.</summary>
     public bool RefusesReadRepair(StorageId table, Token token, CreationTime horizon) =>
         Of(table, token)?.State.Deletes.RefusesReadRepair(horizon) ?? false;
 
-    /// <summary>Whether to refuse a row from an exchange that ran under this horizon and this incarnation of the node.</summary>
+    /// <summary>Whether to refuse a row from an exchange: its horizon or its incarnation of this node is outdated, or the range is not held here.</summary>
     public bool RefusesRepair(StorageId table, Token token, CreationTime horizon, long incarnation) =>
         Of(table, token) is { } entry
         && (!entry.IsMember || !entry.IsOpen || entry.State.Deletes.RefusesRepair(horizon) || entry.State.Deletes.Cuts.Incarnations()[entry.State.IndexOf(_self)] != incarnation);
@@ -119,7 +115,7 @@ public sealed class HorizonIndex
     /// <summary>Whether, as far as this node knows, it could lose its store and recover everything from the other replicas.</summary>
     public bool OthersHaveAll => Members().TrueForAll(entry => entry.State.OthersHaveAll(_self));
 
-    /// <summary>The number of (table, replica group) pairs for which this node is incomplete and serves no reads.</summary>
+    /// <summary>The number of (table, replica group) pairs for which this node is missing writes, and so serves no reads.</summary>
     public int Incomplete => Members().Count(entry => entry.State.Deletes.IsIncomplete);
 
     /// <summary>For each table, this node's lowest horizon and the pair of replicas whose exchange holds it back.</summary>
@@ -142,7 +138,7 @@ public sealed class HorizonIndex
         }
     }
 
-    /// <summary>Opens a newly joined group for writes and filling, once this node's old data in its ranges is deleted.</summary>
+    /// <summary>Lets a newly joined group accept writes and streamed rows. Called once this node's old data in the group's ranges is deleted.</summary>
     /// <exception cref="IOException">The state could not be made durable.</exception>
     internal async Task OpenAsync(GroupEntry entry)
     {
@@ -229,7 +225,7 @@ public sealed class HorizonIndex
         {
             if (keyspace.IsLeaderBased)
             {
-                // Leader-based replicas are never compared: the Raft log tracks what each has and restores what it loses.
+                // Skip leader-based tables. Their replicas are never compared, since Raft tracks each replica's progress and restores lost data.
                 continue;
             }
 
@@ -257,10 +253,8 @@ public sealed class HorizonIndex
         return entries;
     }
 
-    /// <summary>
-    /// Builds the entry of a group that includes this node. Without a stored state, no exchange is known, the store was lost, or this node
-    /// is new to the group.
-    /// </summary>
+    /// <summary>Builds the entry of a group that includes this node. If no state is stored for the group, then it has had no exchange yet, the store was lost,
+    /// or this node is new to the group.</summary>
     private GroupEntry OwnEntry(StorageId table, ReplicaGroup group, IReadOnlyList<ReplicaGroup> groups)
     {
         if (_store.States.TryGetValue(HorizonStore.KeyOf(table, group), out var state))
@@ -284,13 +278,13 @@ public sealed class HorizonIndex
             return new GroupEntry(table, group, _losses.StateOfNew(group, _time.GetUtcNow().ToUnixTimeMilliseconds()), isMember: true, isOpen: false);
         }
 
-        // After so long an absence, this node's state is stored under a group name that is forgotten. Treat that as lost writes.
+        // This node may have been down for so many range moves that the metadata has forgotten its group's old name. Treat that as lost writes.
         var isForgotten = tenure.Before.Length == Tenure.BeforeMax && table.Value < tenure.Table && HasStateOfUnknownGroup(table, groups);
         var first = _losses.FirstStateOf(table, group);
         return new GroupEntry(table, group, isForgotten ? first.WithLoss(_self, _time.GetUtcNow().ToUnixTimeMilliseconds()) : first, isMember: true);
     }
 
-    /// <summary>Whether a state is stored under an unknown group name. A table without exchanges has no state to lose.</summary>
+    /// <summary>Whether the table has a state stored under a group name that the metadata has forgotten.</summary>
     private bool HasStateOfUnknownGroup(StorageId table, IReadOnlyList<ReplicaGroup> groups)
     {
         var known = groups.SelectMany(static group => group.Tenure.Before.Select(static past => past.Name).Append(group.Name)).Select(name => HorizonStore.KeyOf(table, name));
@@ -308,10 +302,8 @@ public sealed class HorizonIndex
         }
     }
 
-    /// <summary>
-    /// Whether this node is complete for all tables of the snapshot. Its peers then know the same tables, since both sides of an exchange
-    /// have the same epoch. Until then, a table that is new to this node may have existed before its data loss.
-    /// </summary>
+    /// <summary>Whether this node has recovered its lost writes in all tables of the snapshot. If so, its peers know the same tables, since both sides of an
+    /// exchange have the same epoch. Until then, a table that is new to this node may have existed before its data loss.</summary>
     private static bool IsComplete(Snapshot snapshot) =>
         snapshot.Tables.Values.Any(static table => table.Entries.Any(static entry => entry.IsMember && entry.Group.Nodes.Length > 1))
         && snapshot.Tables.Values.All(static table => table.Entries.All(static entry => !entry.State.Deletes.IsIncomplete));

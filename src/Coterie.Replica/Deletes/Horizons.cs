@@ -6,15 +6,11 @@ using Coterie.Storage.Writer;
 
 namespace Coterie.Replica.Deletes;
 
-/// <summary>
-/// The state that makes purging tombstones safe on this node: floors, cuts, horizons, and the groups for which it is incomplete. Every read
-/// and write consults it (<see cref="Index"/>). Exchanges (<see cref="Exchanges"/>), sweeps and losses change it, durably before the caller
-/// continues. See docs/decisions/0003-safe-deletes.md.
-/// </summary>
-/// <remarks>
-/// Invariant: published states become durable in the order of publication. Floors and horizons only rise, so seeing one early is harmless.
-/// A caller that needs it to be durable awaits the task.
-/// </remarks>
+/// <summary>The state that makes purging tombstones safe on this node: floors, horizons, each replica pair's repair progress, and the groups in which this node
+/// is missing writes. Every read and write consults the state (<see cref="Index"/>). Exchanges (<see cref="Exchanges"/>), sweeps and data losses change it,
+/// durably before the caller continues. See docs/decisions/0003-safe-deletes.md.</summary>
+/// <remarks>Invariant: published states become durable in the order of publication. Floors and horizons only rise, so using a value before it is durable is
+/// harmless. A caller that needs durability awaits the returned task.</remarks>
 public sealed class Horizons
 {
     private readonly NodeId _self;
@@ -40,7 +36,7 @@ public sealed class Horizons
     /// <summary>The incarnation that this node took when it last lost writes (and any other local-only state); 0 if never.</summary>
     public long LastLoss => _losses.Last;
 
-    /// <summary>Starts refusing repairs that were read under an older horizon. Returns the horizon once that is durable.</summary>
+    /// <summary>Starts refusing repairs read under a horizon older than the current one. Returns the current horizon once this is durable.</summary>
     public async Task<CreationTime> BeginSweepAsync(StorageId table, ReplicaGroup group)
     {
         var (entry, _) = Index.Member(table, group);
@@ -71,7 +67,7 @@ public sealed class Horizons
             Index.Reload();
         }
 
-        // Await one by one: waiting for all at once would leave the node's scheduler.
+        // Await the tasks one by one, since Task.WhenAll would leave the node's scheduler.
         foreach (var one in durable)
         {
             await one;
@@ -95,7 +91,7 @@ public sealed class Horizons
             durable.AddRange(present.Where(pair => pair.Value is { IsMember: true, IsOpen: true, Group.Tenure.Name: var tenure } && tenure != 0 && !_store.States.ContainsKey(pair.Key))
                 .Select(pair => Index.Publish(pair.Value, pair.Value.State)).ToList());
 
-            // If all previous replicas are gone, there is no peer to exchange with, so nothing else would complete a new replica.
+            // If all previous replicas are gone, a new replica has no peer to exchange with. Mark it as filled here, since no exchange ever will.
             durable.AddRange(present.Values.Where(entry =>
                 entry is { IsMember: true, IsOpen: true, Group.IsMoving: true, State.Deletes.IsIncomplete: true }
                 && entry.State.Missing(entry.Group, _self).IsEmpty)
@@ -137,9 +133,7 @@ public sealed record HorizonsOptions
     /// <summary>The maximum clock difference between two connected nodes, as enforced by handshakes.</summary>
     public TimeSpan ClockSkewMax { get; init; } = TimeSpan.FromMinutes(10);
 
-    /// <summary>
-    /// The longest that a coordinator waits for a write. An exchange that begins sooner than this after startup cannot make the node
-    /// complete: a write that it acknowledged and then lost may still reach a quorum at a peer after that peer was compared.
-    /// </summary>
+    /// <summary>The longest that a coordinator waits for a write. An exchange that begins within this time after startup does not count as recovering lost
+    /// writes: a write that this node acknowledged and then lost could still reach a peer, and so a quorum, after the exchange.</summary>
     public TimeSpan WritesWaitedFor { get; init; } = TimeSpan.FromSeconds(30);
 }

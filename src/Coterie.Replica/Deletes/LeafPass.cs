@@ -14,13 +14,11 @@ namespace Coterie.Replica.Deletes;
 /// <param name="Remainder">The leaf's hash after the sweep; null unless the leaf is clean.</param>
 internal sealed record PassedLeaf(LeafView View, KeyRange Part, bool IsWhole, bool IsVisible, SweepReading? Reading, LeafRemainder? Remainder);
 
-/// <summary>
-/// Reads consecutive Merkle tree leaves and finds what to sweep from each. It uses one cursor, since most rows stay. It may block on the
-/// disk.
-/// </summary>
+/// <summary>Reads consecutive Merkle tree leaves and finds what to sweep in each. Uses one cursor for all the leaves, since most rows are not swept. May block
+/// on the disk.</summary>
 internal sealed class LeafPass(IStorageEngine engine, MerkleLeaves leaves, PurgeLimit limit)
 {
-    /// <summary>A pass ends with the leaf that reaches a limit. A leaf that reaches one by itself is too large for a pass.</summary>
+    /// <summary>A pass ends after the leaf in which it reaches this limit or BytesMax. A leaf that reaches a limit by itself is too large for a pass.</summary>
     private const int RowsMax = 16_384;
     private const int BytesMax = 1024 * 1024;
 
@@ -36,7 +34,7 @@ internal sealed class LeafPass(IStorageEngine engine, MerkleLeaves leaves, Purge
     /// <exception cref="Model.MalformedDataException">A stored entry is malformed.</exception>
     public List<PassedLeaf> Read(KeyRange range, IReadOnlyList<LeafView> views)
     {
-        // Do this before reading: the last write to a leaf must be visible to the read that dates the leaf.
+        // Check before reading: the read can compute a leaf's oldest purgeable time only if the leaf's last write is visible to the read.
         var areVisible = views.Select(view => leaves.TryBeginAgeScan(view.Leaf)).ToArray();
         var all = range.Within(views[0].Start, views[^1].End);
         using var cursor = engine.ScanOnce(StorageArea.Data, all.Lower, all.Upper);

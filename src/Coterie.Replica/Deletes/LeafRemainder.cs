@@ -39,7 +39,7 @@ internal sealed class LeafRemainder(Leaf leaf)
         }
     }
 
-    /// <summary>Returns the swept leaf, on the writer loop. Null if it must be read again, or is empty and must be merged.</summary>
+    /// <summary>Returns the leaf after the sweep. Null if the leaf must be read again, or is empty and must be merged. Runs on the writer loop.</summary>
     public Leaf? ToLeaf() => leaf.IsClean && leaf.Count + _count > 0
         ? Leaf.Clean(leaf.Start, _form, leaf.Hash + _hash, leaf.Count + _count, OldestLeft ?? leaf.OldestPurgeable, Math.Max(0, leaf.Tombstones - _settled))
         : null;

@@ -34,7 +34,7 @@ public sealed class LeafSweep(Sweeper sweeper, MerkleLeaves leaves, MerkleCounte
                     break;
                 }
 
-                // Keep the limit that the sweep began with, since repairs are refused by it. The rule may allow more by now.
+                // The rule may allow a later limit by now. Keep the limit that the sweep began with, since only repairs older than that one are refused.
                 var limit = rule.HasBegun ? await rule.BeginAsync() : known;
                 var passed = sweeper.TryPass(limit, range, views) is { } passing ? await passing : null;
                 isDone &= passed is not null;
@@ -62,7 +62,7 @@ public sealed class LeafSweep(Sweeper sweeper, MerkleLeaves leaves, MerkleCounte
             scope = new SweepScope(rule, await rule.BeginAsync());
         }
 
-        // If the sweep began with a different limit than the pass used, read again: it must not go beyond its own limit.
+        // If the sweep began with a different limit than the pass used, discard the pass and read again, so that nothing beyond that limit is purged.
         var isAsRead = scope is null || scope.Limit == limit;
         var writes = passed.ConvertAll(leaf => isAsRead && leaf.Reading is { Entries.Count: > 0 } ? sweeper.TryWrite(leaf, scope!) : null);
         var isDone = true;

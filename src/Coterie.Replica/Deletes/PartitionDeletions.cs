@@ -5,10 +5,8 @@ using Coterie.Storage;
 
 namespace Coterie.Replica.Deletes;
 
-/// <summary>
-/// Loads the partition deletion and range tombstones that shadow a key, for code that reads rows in isolation (a leaf or a list of keys).
-/// Shadowed data, like swept data, must not leave the replica. They are cached across rows of one partition.
-/// </summary>
+/// <summary>Loads the partition deletion and range tombstones that shadow a key, for code that reads rows in isolation (a leaf or a list of keys). Shadowed
+/// data, like swept data, must not leave the replica. The deletions are cached across the rows of one partition.</summary>
 internal sealed class PartitionDeletions(IStorageEngine engine, PurgeLimit limit)
 {
     /// <summary>The most range tombstones of one partition that a sweep handles. The rest wait for the next sweep.</summary>

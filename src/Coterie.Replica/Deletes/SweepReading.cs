@@ -64,7 +64,7 @@ internal sealed class SweepReading(PartitionDeletions deletions, PurgeLimit limi
             _partitions.Add(deletions.Prefix.ToArray());
         }
 
-        // Skip purgeable deletions: they are older than the remaining data, and the partition's sweep removes them or reports failure.
+        // Leave purgeable deletions out of OldestLeft: the sweep of the whole partition either removes them or reports a failure.
         OldestLeft = RowPurge.IsPurgeable(new RowReader(row).RowDeletion, limit) ? OldestLeft : Math.Min(OldestLeft, RowPurge.OldestPurgeable(row));
     }
 }

@@ -14,7 +14,7 @@ public abstract class SweepRule
     /// <summary>The purge limit as known before the sweep begins; null if nothing may be purged.</summary>
     public abstract PurgeLimit? Limit { get; }
 
-    /// <summary>True once <see cref="BeginAsync"/> has succeeded, so later ranges need no preliminary scan.</summary>
+    /// <summary>True once <see cref="BeginAsync"/> has succeeded. Ranges are then swept without first scanning them for anything to purge.</summary>
     public bool HasBegun => Volatile.Read(ref _begun) is { IsCompletedSuccessfully: true };
 
     /// <summary>Returns the purge limit once the state that makes it safe is durable. Concurrent leaf sweeps share the result.</summary>
@@ -34,12 +34,12 @@ public abstract class SweepRule
     public virtual bool Holds => true;
 }
 
-/// <summary>Sweeps a leaderless group to its horizon: no replica accepts older mutations (docs/decisions/0003-safe-deletes.md).</summary>
+/// <summary>Sweeps a leaderless group up to its horizon, since no replica accepts older mutations. See docs/decisions/0003-safe-deletes.md.</summary>
 internal sealed class HorizonRule(Horizons horizons, StorageId table, ReplicaGroup group) : SweepRule
 {
     public override PurgeLimit? Limit => horizons.Index.StateOf(table, group)?.Deletes.Horizon is { Milliseconds: > 0 } horizon ? PurgeLimit.FromCreationTime(horizon) : null;
 
-    /// <summary>Makes the writer loop refuse repairs from before the horizon. Those already accepted are stored before the sweep.</summary>
+    /// <summary>Makes the writer loop refuse repairs read under an older horizon. Repairs already accepted are stored before the sweep starts.</summary>
     protected override async Task<PurgeLimit> SecureAsync()
     {
         CreationTime horizon = await horizons.BeginSweepAsync(table, group);

@@ -18,28 +18,25 @@ internal readonly record struct SweptEntry(byte[] Key, byte[]? Left)
 }
 
 /// <summary>A partition header or range tombstone, which is swept after all the rows that it shadows.</summary>
-/// <param name="Seen">The value as read. If it has changed since, the rows that it shadows have not been swept.</param>
-/// <param name="LeftAmongWrites">
-/// The value to leave if there were concurrent writes: a header keeps its range tombstone flag, since one may be new. Null to remove it.
-/// </param>
+/// <param name="Seen">The value as read. If the stored value has changed since, the rows that the new value shadows have not been swept.</param>
+/// <param name="LeftAmongWrites">The value to leave if there were concurrent writes; null to remove the entry. A header then keeps its range tombstone flag,
+/// since one of those writes may have added a range tombstone.</param>
 internal sealed record LastEntry(byte[] Seen, byte[]? LeftAmongWrites);
 
 /// <summary>The rule and the purge limit of one sweep.</summary>
 internal sealed record SweepScope(SweepRule Rule, PurgeLimit Limit);
 
-/// <summary>
-/// Replaces entries with their swept values. Writes are blind merges, which a put could overwrite. So if the entries' leaves were written
-/// to since the read, each entry is checked again on the writer loop, where no write can intervene.
-/// </summary>
-/// <remarks>Retrying until the leaves are idle fails: a small table written in every batch is one leaf that is never idle.</remarks>
+/// <summary>Replaces entries with their swept values. Such a put could overwrite a client's concurrent write. So if the entries' leaves were written to since
+/// the read, each entry is checked again on the writer loop, where no write can intervene.</summary>
+/// <remarks>Retrying until the leaves are idle would not work: a small, busy table is a single leaf that is never idle.</remarks>
 internal sealed class SweepWrite(
     IStorageEngine engine, MerkleLeaves leaves, LeafBasis basis, bool isVisible, SweepScope scope, IReadOnlyList<SweptEntry> entries, LeafRemainder? remainder = null)
     : OptimisticWrite(leaves, basis)
 {
-    /// <summary>The most entries to check again on the writer loop, which blocks all writes. The rest wait for the next try.</summary>
+    /// <summary>The most entries to check again on the writer loop, since checking blocks all writes. The other entries wait for the next attempt.</summary>
     private const int RecheckedMax = 64;
 
-    /// <summary>The byte limit for checking entries again. The entry that reaches it is the last.</summary>
+    /// <summary>Checking entries again on the writer loop stops once this many bytes have been read.</summary>
     private const int RecheckedBytesMax = 1024 * 1024;
 
     public override int Bytes { get; } = entries.Sum(static entry => entry.Key.Length + (entry.Left?.Length ?? 0));
@@ -224,7 +221,7 @@ internal sealed class SweepWrite(
         }
     }
 
-    /// <summary>The index of the first of the leading entries whose key is at or after the given key.</summary>
+    /// <summary>Returns the index of the first entry at or after the key, searching only the first <paramref name="count"/> entries.</summary>
     private int LowerBound(ReadOnlySpan<byte> key, int count)
     {
         int low = 0, high = count;

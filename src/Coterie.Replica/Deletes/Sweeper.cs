@@ -30,7 +30,7 @@ public sealed class Sweeper(IStorageEngine engine, IStorageWriter writer, Merkle
     private const int EntriesPerStep = 512;
     private const int BytesPerStep = 1024 * 1024;
 
-    /// <summary>The most attempts per step. Under concurrent writes, each sweeps only as much as the writer loop rechecks.</summary>
+    /// <summary>The most attempts per step. Under concurrent writes, an attempt sweeps only the few entries that the writer loop checks again.</summary>
     private const int TriesMax = 8;
 
     /// <summary>Sweeps from <paramref name="lower"/> to <paramref name="upper"/> (exclusive), up to the group's horizon.</summary>
@@ -55,7 +55,7 @@ public sealed class Sweeper(IStorageEngine engine, IStorageWriter writer, Merkle
 
         if (!rule.HasBegun && await IsCleanAsync(known, lower, upper, cancellationToken) is { } clean)
         {
-            // There is nothing to sweep, so no repair has to be refused.
+            // There is nothing to sweep, so return without beginning the rule, which would start refusing older repairs.
             return clean;
         }
 
@@ -158,7 +158,7 @@ public sealed class Sweeper(IStorageEngine engine, IStorageWriter writer, Merkle
         byte[]? next = null;
         for (var tries = 1; ; tries++)
         {
-            // Retries end at the same key as the first attempt, even though removed entries would leave room for more.
+            // A retry ends at the same key as the first attempt, although the entries removed since would let the step reach further.
             var end = next ?? upper;
             if (StorageWork<Work>.TryRun(engine, () => Prepare(lower, end, scope, last, shown)) is not { } preparing)
             {
@@ -191,7 +191,7 @@ public sealed class Sweeper(IStorageEngine engine, IStorageWriter writer, Merkle
         }
     }
 
-    /// <summary>Reads once to find any work and the end of the step, then again with a basis for the optimistic write.</summary>
+    /// <summary>Reads a step's entries. If any can be swept, records the leaves' state and reads the entries again, for an optimistic write.</summary>
     private Work Prepare(byte[] lower, byte[] upper, SweepScope scope, bool last, PartitionDeletions? shown)
     {
         var first = Read(lower, upper, scope, last, shown);
@@ -206,7 +206,7 @@ public sealed class Sweeper(IStorageEngine engine, IStorageWriter writer, Merkle
 
     private Work Judge(byte[] lower, byte[] upper, SweepScope scope, bool last, PartitionDeletions? shown)
     {
-        // Capture the leaves' state before the read, since their last writes must be visible to it.
+        // Capture the leaves' state before the read, to tell whether each leaf's last write was visible to the read.
         var basis = leaves.Survey.BasisOf(lower, upper);
         var committed = leaves.CommittedBatch;
         var remainder = basis.Leaves is [{ Leaf.IsClean: true } only] ? new LeafRemainder(only.Leaf) : null;

@@ -6,11 +6,9 @@ using Microsoft.Extensions.Logging;
 
 namespace Coterie.Replica.Deletes;
 
-/// <summary>
-/// Sweeps each leaderless replica group once per horizon. A sweep starts when an exchange begins, because only exchanges raise horizons,
-/// and the replicas cannot be compared until it is done.
-/// </summary>
-/// <remarks>A group stays swept to a horizon: the node accepts no data that is purgeable under it, from any source.</remarks>
+/// <summary>Sweeps each leaderless replica group once per horizon. A sweep starts when an exchange begins, because only exchanges raise horizons, and the
+/// replicas cannot be compared until the sweep is done.</summary>
+/// <remarks>One sweep per horizon suffices: afterwards the node accepts no data, from any source, that is purgeable under that horizon.</remarks>
 public sealed class Sweeps(LeafSweep sweep, TimeProvider time, ILogger<Sweeps> logger) : IAsyncDisposable
 {
     /// <summary>How long an exchange waits for a sweep. After that the exchange is retried later, while the sweep continues.</summary>
@@ -24,10 +22,8 @@ public sealed class Sweeps(LeafSweep sweep, TimeProvider time, ILogger<Sweeps> l
 
     public bool IsHeld => time.GetTimestamp() < Volatile.Read(ref _heldUntil);
 
-    /// <summary>
-    /// Keeps sweeps from starting for the given time, which also delays exchanges. While all replicas do so, copies of their stores are
-    /// consistent even if taken at different times: any tombstone that one has swept had already reached the others.
-    /// </summary>
+    /// <summary>Keeps sweeps from starting for the given time, which also delays exchanges. While sweeps are held on all replicas, backups of their stores are
+    /// consistent even if taken at different times: any tombstone that one replica has swept had already reached the others.</summary>
     public void Hold(TimeSpan maxWait) => Volatile.Write(ref _heldUntil, time.GetTimestamp() + time.UnitsOf(maxWait));
 
     public void Release() => Volatile.Write(ref _heldUntil, long.MinValue);
@@ -81,7 +77,7 @@ public sealed class Sweeps(LeafSweep sweep, TimeProvider time, ILogger<Sweeps> l
 
     private async Task<bool> RunAsync(string key, StorageId table, ReplicaGroup group, CreationTime horizon)
     {
-        // Leave the caller's lock.
+        // Yield, so that the sweep does not run under the caller's lock.
         await Task.Yield();
         var isDone = false;
         try

@@ -4,7 +4,7 @@ using Coterie.Model.Time;
 
 namespace Coterie.Replica.Deletes;
 
-/// <summary>The state of one table's replica group. Requests read it without a lock; it changes under its owner's lock.</summary>
+/// <summary>The state of one table's replica group. Requests read it without a lock; it changes under the lock of <see cref="HorizonIndex"/>.</summary>
 internal sealed class GroupEntry(StorageId table, ReplicaGroup group, GroupState state, bool isMember, bool isOpen = true)
 {
     private volatile GroupState _state = state;
@@ -36,7 +36,7 @@ internal sealed class GroupEntry(StorageId table, ReplicaGroup group, GroupState
     public Dictionary<NodeId, BegunExchange> Begun { get; } = [];
 }
 
-/// <summary>A running exchange: its incarnations, whether it can make this node complete, and whether the floor was held back.</summary>
+/// <summary>A running exchange. <c>Counts</c>: it can recover lost writes. <c>IsHeld</c>: a pending Paxos proposal kept the floor from rising.</summary>
 internal sealed record BegunExchange(CreationTime At, PairCuts Cuts, bool Counts, bool IsHeld);
 
 /// <summary>One table's replica groups, indexed by token for the request path. Immutable except for the entries' states.</summary>

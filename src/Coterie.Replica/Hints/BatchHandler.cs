@@ -10,14 +10,10 @@ using Microsoft.Extensions.Logging;
 
 namespace Coterie.Replica.Hints;
 
-/// <summary>
-/// The batch log: stores logged batches of this and other nodes until they are deleted, and replies once a batch is durable. It also gives
-/// this node's coordinator the batches so old that their coordinator must have been interrupted.
-/// </summary>
-/// <remarks>
-/// Age is measured on this node's clock, from the record's arrival or the node's start, so no two clocks are compared. Invariant: every
-/// batch in the table of ages is on disk or being written.
-/// </remarks>
+/// <summary>The batch log: stores logged batches of this and other nodes until they are deleted, and replies once a batch is durable. It also hands old batches
+/// to this node's coordinator for replay, since their own coordinator must have been interrupted.</summary>
+/// <remarks>A batch's age is measured on this node's clock, from its arrival or the node's start, so no two clocks are compared. Invariant: every batch whose
+/// age is tracked is on disk or being written.</remarks>
 public sealed class BatchHandler : IRequestHandler
 {
     private readonly IStorageEngine _engine;
@@ -127,7 +123,7 @@ public sealed class BatchHandler : IRequestHandler
         });
     }
 
-    /// <summary>Tracks a batch again once it is durable, in case a replay missed and dropped it while the write was slow.</summary>
+    /// <summary>Tracks a batch again once it is durable. During a slow write, a replay may have found no batch on disk and stopped tracking it.</summary>
     private void HoldAgain(Guid id, int bytes)
     {
         using (_lock.Enter())
@@ -193,7 +189,7 @@ public sealed class BatchHandler : IRequestHandler
                 due.Add(id);
             }
 
-            // Move them to the back, so that a batch that cannot be replayed yet does not block others.
+            // Move the due batches to the back of the queue, so that a batch that cannot be replayed yet does not block others.
             foreach (var id in due)
             {
                 _held.Remove(id, out var entry);
@@ -246,7 +242,7 @@ public sealed class BatchHandler : IRequestHandler
         HintKey.Batch(key, id);
         var write = _pool.Rent();
 
-        // Sync a stored batch: it promises that the whole batch is applied, and no repair covers it. A deletion may safely be lost.
+        // Always sync a stored batch, since it guarantees that the whole batch is applied, and repair cannot restore it. Losing a deletion is safe.
         write.Begin(operation, key, value, reply, then, isSynced: operation == BatchOperation.Put);
         if (!_writer.TryEnqueue(write))
         {

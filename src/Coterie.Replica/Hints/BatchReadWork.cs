@@ -8,7 +8,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Coterie.Replica.Hints;
 
-/// <summary>Reads logged batches on the I/O pool. Missing or unreadable ones are reported to the owner; read errors are logged.</summary>
+/// <summary>Reads logged batches on the I/O pool. Calls <c>missing</c> for each batch that is absent or unreadable, and logs read errors.</summary>
 internal sealed class BatchReadWork(IStorageEngine engine, List<Guid> ids, ReplyTo reply, Action<Guid> missing, ILogger logger) : IStorageWork
 {
     public void Run()
@@ -23,7 +23,7 @@ internal sealed class BatchReadWork(IStorageEngine engine, List<Guid> ids, Reply
             {
                 if (bytes >= Limits.BatchRecordBytesMax)
                 {
-                    // The rest have already moved to the back of the queue, and are read when they are due again.
+                    // The remaining batches have already moved to the back of the queue, and are read when they are due again.
                     break;
                 }
 

@@ -12,7 +12,7 @@ namespace Coterie.Replica.Indexes;
 /// <summary>Computes the secondary index entries for a row or a write to it. Not thread-safe.</summary>
 internal sealed class EntryWriter
 {
-    /// <summary>A time at which no cell has expired. Used because clocks differ, and each reader applies its own.</summary>
+    /// <summary>A time at which no cell has expired. Used to index all cells, since clocks differ and each reader decides expiry by its own clock.</summary>
     public const long Always = 0;
 
     private readonly PooledBuffer _entry = new();
@@ -86,7 +86,7 @@ internal sealed class EntryWriter
     private void AddElement(IndexedColumn index, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, ReadOnlySpan<byte> place, StorageBatch destination) =>
         Add(index, key, index.Target == IndexTarget.Keys || index.Column.Type is SetType ? key : value, place, destination);
 
-    /// <summary>Adds entries for key columns, even of empty partitions and deleted rows, which another replica may still have.</summary>
+    /// <summary>Adds index entries for key columns, even for empty partitions and deleted rows, since another replica may still have their data.</summary>
     private void AddKeys(TableIndexes indexes, ReadOnlySpan<byte> entryKey, EntryKind kind, ReadOnlySpan<byte> place, StorageBatch destination)
     {
         if (_keys is not var (table, keys) || !ReferenceEquals(table, indexes.Table))

@@ -23,7 +23,7 @@ internal sealed class IndexEntriesWrite : AwaitedWrite
 
     public override void AppendTo(StorageBatch batch)
     {
-        // Entries for rows in the same batch are added after these operations, so they override the deletions.
+        // Index entries for rows written in the same batch are added after these deletions, and so are not lost.
         foreach (var entry in Stale)
         {
             if (Watch?.MayContain(entry) == false)

@@ -8,14 +8,10 @@ using Coterie.Storage.Writer;
 
 namespace Coterie.Replica.Indexes;
 
-/// <summary>
-/// Removes stale index entries, which point to values that their rows do not have any more. They are usually few and clustered, since the
-/// entries of one value are adjacent. So it samples each block of entries, and checks the whole block if a sample is stale.
-/// </summary>
-/// <remarks>
-/// An entry may be written again between the check of its row and its removal, and the row could then never be found. So writes are watched
-/// from before the check, and the writer loop, which orders all writes, keeps any entry written since.
-/// </remarks>
+/// <summary>Removes stale index entries, which point to values that their rows do not have any more. Stale entries are usually few and clustered, since the
+/// entries of one value are adjacent. So the sweep samples each block of entries, and checks the whole block if a sample is stale.</summary>
+/// <remarks>An entry may be written again between the check of its row and its removal, and the row could then never be found. So writes are watched from
+/// before the check, and the writer loop, which orders all writes, keeps any entry written since.</remarks>
 internal sealed class IndexSweep(IStorageEngine engine, IStorageWriter writer, IndexWrites writes, TimeProvider time)
 {
     private const int EntriesPerStep = 4_096;

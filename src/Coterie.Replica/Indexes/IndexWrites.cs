@@ -39,7 +39,7 @@ public sealed class IndexWrites(IStorageEngine engine, LiveTables tables) : IBat
         }
     }
 
-    /// <summary>Starts recording entries from the next batch on. Earlier writes are visible once a later write completes.</summary>
+    /// <summary>Starts recording index entries from the next batch on. To see all earlier writes, the caller must await a write of its own.</summary>
     internal EntryWatch Watch() => _watch = new EntryWatch();
 
     internal void EndWatch() => _watch = null;

@@ -37,7 +37,7 @@ internal sealed class CleanLeaves(LeafSurvey survey, TreeOptions options, TimePr
             return false;
         }
 
-        // Delay the first pass by one interval (an hour by default): a starting node has enough to do.
+        // Delay the first pass by one interval (an hour by default), since a node is busy after it starts.
         var isFirst = _passBegan == 0;
         _passBegan = time.GetTimestamp();
         if (!isFirst)

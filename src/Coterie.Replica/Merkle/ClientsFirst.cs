@@ -18,7 +18,7 @@ public sealed class ClientsFirst(TimeProvider time, Func<long> served)
     /// <summary>The shortest delay that timers support. Shorter pauses accumulate.</summary>
     private static readonly TimeSpan RestMin = TimeSpan.FromMilliseconds(1);
 
-    /// <summary>The longest pause, far below the peers' timeouts. It also bounds the replies that wait in memory.</summary>
+    /// <summary>The longest pause. It is far below the peers' timeouts, and limits how many delayed replies are held in memory.</summary>
     private static readonly TimeSpan RestMax = TimeSpan.FromSeconds(1);
 
     private readonly long _started = time.GetTimestamp();
@@ -29,7 +29,7 @@ public sealed class ClientsFirst(TimeProvider time, Func<long> served)
 
     public Work Begin() => new(Now, served());
 
-    /// <summary>Ends a piece of work, and returns how long to delay its reply.</summary>
+    /// <summary>Records that a read for repair or streaming has finished, and returns how long to delay its reply.</summary>
     public TimeSpan End(Work work)
     {
         if (served() == work.Served)

@@ -80,6 +80,6 @@ public sealed class ExchangeHandler(
         return new ExchangeReply(isSwept, state.Deletes.IsIncomplete, isTooSoon, state.Deletes.Cuts, state.Deletes.Horizon).ToBytes();
     }
 
-    /// <summary>Finds the exchange's replica group; null if its ranges moved, a move advanced, or they are not open here yet.</summary>
+    /// <summary>Finds the exchange's replica group. Null if a range move has changed the group, or this node does not accept its data yet.</summary>
     private ReplicaGroup? GroupOf(ExchangeRequest exchange) => horizons.Index.StatesOf(exchange.Table).FirstOrDefault(state => state.Group.Name == exchange.Group).Group;
 }

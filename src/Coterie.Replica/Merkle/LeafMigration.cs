@@ -32,7 +32,7 @@ internal sealed class LeafMigration(LeafSurvey survey, LiveTables tables)
                 return views;
             }
 
-            // Start over until a pass finds none, since some leaves may have been written to while they were read.
+            // Go on to the next table. Repeat until a pass finds no leaf to rehash, since a leaf written to while it was read keeps its old form.
             _next = survey.Tables().Any(later => later > table) ? MerkleLeaves.EndOfTable(table)
                 : _hasFound ? MerkleLeaves.EndOfTable(0)
                 : null;

@@ -17,7 +17,7 @@ internal sealed class LeafReading
     {
     }
 
-    /// <summary>The resulting leaves. The first starts at the requested key, even if no entry has it; only it may be empty.</summary>
+    /// <summary>The resulting leaves. The first leaf starts at the requested key, even if no entry has that key. No other leaf can be empty.</summary>
     public IReadOnlyList<LeafContent> Contents => _contents;
 
     /// <summary>The start of the first unread leaf, if the row limit was reached; null if everything was read.</summary>

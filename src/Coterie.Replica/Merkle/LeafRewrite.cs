@@ -3,10 +3,8 @@ using Coterie.Storage.Merkle;
 
 namespace Coterie.Replica.Merkle;
 
-/// <summary>
-/// Replaces a Merkle tree leaf with the result of reading it. The result is clean only if the leaf was not written to since. It is split
-/// either way, since leaf boundaries do not depend on the values written.
-/// </summary>
+/// <summary>Replaces a Merkle tree leaf with the leaves that a read of its rows produced. They are clean only if the leaf was not written to since the read.
+/// The leaf is split either way, since leaf boundaries do not depend on the values written.</summary>
 internal sealed class LeafRewrite : OptimisticWrite
 {
     private readonly MerkleLeaves _leaves;
@@ -60,7 +58,7 @@ internal sealed class LeafRewrite : OptimisticWrite
 
         if (_reading.ResumeAt is { } rest)
         {
-            // The rest may still be too large, and must then be read without waiting for writes to stop.
+            // Give the unread remainder an estimated size. If it is still too large, it is then read again without waiting for writes to stop.
             leaves.Add(Leaf.Dirty(rest, _view.Leaf.OldestPurgeable, _view.Count + _view.WritesSince - _reading.RowsRead));
         }
 

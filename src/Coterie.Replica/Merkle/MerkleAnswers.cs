@@ -10,7 +10,7 @@ using Coterie.Storage.Merkle;
 namespace Coterie.Replica.Merkle;
 
 /// <summary>Computes replies to Merkle tree requests: range hashes, split points, row digests and rows. May block on the disk.</summary>
-/// <remarks>Recent writes are flagged, since two replicas may differ in them while they are in flight. A clean leaf has none.</remarks>
+/// <remarks>Recent writes are flagged, since they may not have reached the other replica yet. A clean leaf has no recent writes.</remarks>
 internal sealed class MerkleAnswers(IStorageEngine engine, MerkleLeaves leaves)
 {
     /// <summary>The most entries that one reply may read to compute hashes: a few leaves' worth.</summary>
@@ -42,7 +42,7 @@ internal sealed class MerkleAnswers(IStorageEngine engine, MerkleLeaves leaves)
         return new RangeHashes(hashes, rowsRead);
     }
 
-    /// <summary>Hashes the unread leaves' rows. Returns false if they are more than expected and exceed one reply's limit.</summary>
+    /// <summary>Hashes the rows of leaves that have no usable stored hash. Returns false if the rows exceed the limit for one reply.</summary>
     private bool TryRead(
         in TreeRequestHead head, KeyRange range, List<LeafView> unread, ref UInt128 hash, ref long count, ref bool hasRecent, ref long rowsRead)
     {
@@ -84,7 +84,7 @@ internal sealed class MerkleAnswers(IStorageEngine engine, MerkleLeaves leaves)
             }
         }
 
-        // Check after reading, so that every write seen that is still in flight to other replicas is flagged as recent.
+        // Check after reading, so that any write that the read saw, and that other replicas may not have yet, is flagged as recent.
         var recent = new bool[keyHashes.Count];
         leaves.AreRecent(System.Runtime.InteropServices.CollectionsMarshal.AsSpan(keyHashes), recent);
         hasRecent |= recent.AsSpan().Contains(true);
@@ -215,7 +215,7 @@ internal sealed class MerkleAnswers(IStorageEngine engine, MerkleLeaves leaves)
             keyHashes.Add(EntryHash.OfKey(cursor.Key));
         }
 
-        // Check after reading, so that every write seen that is still in flight to other replicas is flagged as recent.
+        // Check after reading, so that any write that the read saw, and that other replicas may not have yet, is flagged as recent.
         if (head.WithRecent)
         {
             return rows;

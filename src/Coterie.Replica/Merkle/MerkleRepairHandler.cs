@@ -59,7 +59,7 @@ public sealed class MerkleRepairHandler(
         }
     }
 
-    /// <summary>Validates the entries and builds their write. Null if the source's horizon or incarnation is out of date for one.</summary>
+    /// <summary>Validates the entries and builds their write. Returns null if the source's horizon or incarnation is out of date for any entry.</summary>
     private TreeRepairWrite? Validated(in Request request, StorageId table, RepairSource source, ref ByteReader reader)
     {
         var partitionKey = new PooledBuffer();
@@ -106,7 +106,7 @@ public sealed class MerkleRepairHandler(
 
         public void AppendTo(StorageBatch batch)
         {
-            // Check again on the writer loop: a sweep that began while this write was queued must find it written or refused.
+            // Check again on the writer loop. If a sweep began while this write was queued, the write must precede the sweep or be refused.
             var reader = new ByteReader(entries);
             while (!_isRefused && EntryList.TryRead(ref reader, out var key, out _))
             {
@@ -127,10 +127,8 @@ public sealed class MerkleRepairHandler(
             }
         }
 
-        /// <summary>
-        /// Flags a repaired range tombstone in the partition's header, since reads look for range tombstones only then. The flag is local,
-        /// and is never compared or sent; without it, deleted rows would reappear.
-        /// </summary>
+        /// <summary>If the entry is a range tombstone, sets the flag in the partition's header without which reads ignore range tombstones. The flag is local
+        /// and is never compared or sent, so repair must set it, or deleted rows would reappear.</summary>
         private static void MarkRanges(StorageBatch batch, ReadOnlySpan<byte> key)
         {
             var partitionKey = new PooledBuffer();

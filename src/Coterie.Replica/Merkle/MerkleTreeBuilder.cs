@@ -117,7 +117,7 @@ public sealed class MerkleTreeBuilder(
                 return;
             }
 
-            // The leaf may have been written to meanwhile. If not, store what was read, and the next exchange finds the difference.
+            // The hash differs. Unless a write explains that, the stored hash is wrong: replace it, so that the next exchange finds any difference.
             var rewrite = new LeafRewrite(leaves, view, reading, readAll: true);
             if (writer.TryEnqueue(rewrite) && await rewrite.Done == WriteResult.Durable && rewrite.WasUnchanged)
             {
@@ -213,7 +213,7 @@ public sealed class MerkleTreeBuilder(
         }
         catch (IOException)
         {
-            // The store reports the failure again on the next write. The leftover state is small, and goes with the next dropped table.
+            // The store reports the failure again on the next write. The leftover state is small, and is deleted when the next table is dropped.
         }
     }
 }

@@ -8,22 +8,17 @@ using Coterie.Storage;
 
 namespace Coterie.Replica.Mutations;
 
-/// <summary>
-/// Tracks the highest node-assigned timestamps written to this replica. A later write from a node whose clock is behind gets them in the
-/// reply, and is restamped above them before it is acknowledged. So of two QUORUM writes the later wins, whatever the clocks say.
-/// </summary>
-/// <remarks>
-/// Rows share the slots of a fixed-size hash table. A value is never too low; if too high, a write is only sent twice. This holds across
-/// restarts: every slot starts from a ceiling that was durable before any timestamp below it was acknowledged. Client timestamps, hints and
-/// repairs are not recorded. A conditional write can inherit a client's timestamp, so coordinators check a reply that is far ahead against
-/// the stored rows (<c>StoredTimestamps</c>). Rows are tracked singly; a wider deletion counts for its whole partition. Used only by the
-/// writer loop, unless noted.
-/// </remarks>
+/// <summary>Tracks the highest node-assigned timestamps written to this replica. If a later write comes from a node whose clock is behind, the reply reports
+/// the higher timestamp, and the coordinator restamps the write before acknowledging it. So of two QUORUM writes the later wins.</summary>
+/// <remarks>Rows share the slots of a fixed-size hash table; a partition or range deletion counts for its whole partition. A slot is never too low, and one
+/// that is too high only causes a write to be sent twice. After a restart, every slot starts from a ceiling that was durable before any timestamp below it was
+/// acknowledged. Client timestamps, hints and repairs are not recorded. But a conditional write can inherit a client's timestamp, so coordinators check a reply
+/// that is far ahead against the stored rows (<c>StoredTimestamps</c>). Used only by the writer loop, unless noted.</remarks>
 public sealed class ClockStamps(LocalState state)
 {
     private const int Places = 1 << 16;
 
-    /// <summary>How far above a timestamp the ceiling is set, so that it need not be written to disk for each one.</summary>
+    /// <summary>The margin by which the ceiling is set above a timestamp, so that the ceiling need not be written to disk for every write.</summary>
     private static readonly long Step = (long)TimeSpan.FromSeconds(3).TotalMicroseconds;
 
     private long[] _greatest = [];
@@ -49,7 +44,7 @@ public sealed class ClockStamps(LocalState state)
         }
     }
 
-    /// <summary>Adopts the other nodes' ceiling, which bounds any timestamps lost here. Called once, before the first write.</summary>
+    /// <summary>Adopts the other nodes' ceiling, which is above any timestamp in this node's lost store. Called once, before the first write.</summary>
     public void Learn(WriteTimestamp ceiling)
     {
         if (!_isKnown)

@@ -54,7 +54,7 @@ public sealed class MutationHandler : IRequestHandler
         }
         else if (request.Verb == Verb.MutateStamped && !_stamps.AreKnown)
         {
-            // This lasts only briefly, after a node starts without its store. A hint delivers the write later.
+            // A node that started without its store briefly does not know the timestamp ceiling. A hint delivers the write later.
             _counters.Overloaded.Increment();
             request.Reply.Send(ReplyStatus.Overloaded, []);
         }
@@ -79,7 +79,7 @@ public sealed class MutationHandler : IRequestHandler
     /// <param name="placed">The epoch by which the coordinator chose the replicas.</param>
     internal ReplyStatus? Refusal(in MutationReader mutation, CreationTime? repairedFrom, Epoch placed)
     {
-        // A replayed write may have been acknowledged before the table was dropped.
+        // Accept a replayed write for a dropped table that can still be restored, since the write may have been acknowledged before the drop.
         if (!(placed == Replayed ? _tables.Keeps(mutation.Table) : _tables.Contains(mutation.Table)))
         {
             _counters.Stale.Increment();

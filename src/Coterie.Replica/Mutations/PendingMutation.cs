@@ -41,7 +41,7 @@ internal sealed class PendingMutation(MutationHandler owner) : IPendingWrite
         var mutation = new MutationReader(_body.Span);
 
         // Check again on the writer loop. While the mutation was queued, a floor may have risen, or a sweep or an exchange for a range move
-        // may have begun. Each of those must find it either written or refused.
+        // may have begun. The mutation must either be written before such an event or be refused.
         _refusal = owner.Refusal(mutation, _repairedFrom, _placed);
         if (_refusal is null)
         {

@@ -8,7 +8,7 @@ internal sealed class HotPartitions(OutlierOptions options, TimeProvider time, P
     /// <summary>One in this many requests is sampled. A prime, so that it does not align with clients' periodic patterns.</summary>
     public const int OneIn = 61;
 
-    /// <summary>A partition with less than a tenth of the requests is not what makes a node slow.</summary>
+    /// <summary>A hot partition must get at least one in this many of the node's requests. A smaller share does not slow the node down.</summary>
     private const int ShareMin = 10;
 
     public static readonly TimeSpan Window = TimeSpan.FromSeconds(10);

@@ -7,17 +7,15 @@ using Microsoft.Extensions.Logging;
 
 namespace Coterie.Replica.Outliers;
 
-/// <summary>
-/// Finds huge partitions without reading rows, by splitting key ranges at Merkle tree leaves and asking the store for size estimates. A
-/// range below the limit is skipped. In any other, it measures the partitions at the split points, then searches the ranges between.
-/// </summary>
+/// <summary>Finds huge partitions without reading rows, by splitting key ranges at Merkle tree leaves and asking the store for size estimates. A range below
+/// the size limit is skipped. In a larger range, the partitions at the split points are measured, and the subranges between them are searched.</summary>
 public sealed class PartitionSizes(
     IStorageEngine engine, MerkleLeaves leaves, LiveTables tables, PartitionOutliers outliers, OutlierOptions options,
     TimeProvider time, ILogger<PartitionSizes> log) : BackgroundLoop
 {
     private const int Cuts = 16;
 
-    /// <summary>Sorts after every entry of a partition, whose first byte is a kind.</summary>
+    /// <summary>Appended to a partition's key prefix, this byte sorts after all of its entries, whose keys start with a smaller kind byte.</summary>
     private const byte AfterPartition = 0xFF;
 
     /// <summary>The delay before the first scan, since a starting node has more urgent reads.</summary>
@@ -95,7 +93,7 @@ public sealed class PartitionSizes(
         return left;
     }
 
-    /// <summary>Measures every partition of a range within a single leaf: a few hundred rows, some of them large.</summary>
+    /// <summary>Measures every partition in a range that lies within one Merkle tree leaf, and so has at most a few hundred rows.</summary>
     private void MeasureEach(KeyRange range)
     {
         using var cursor = engine.Scan(StorageArea.Data, range.Lower, range.Upper, reverse: false);

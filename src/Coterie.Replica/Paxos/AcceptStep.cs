@@ -24,8 +24,8 @@ internal sealed class AcceptStep(PaxosHandler owner, byte[] key, PartitionAccept
             return base.TryRun(cachedOnly);
         }
 
-        // Read the rows only once the previous proposal is known to be applied here. The accept detects proposals that arrive meanwhile,
-        // but not plain writes.
+        // Read the rows only once the previous proposal is known to be applied here. The accept step then detects any proposal that arrives
+        // after the read, but it does not detect unconditional writes.
         if (Partition.AppliedStamp != accept.Proposal.After)
         {
             End(ReplyStatus.Ok, Refusal());
@@ -56,7 +56,7 @@ internal sealed class AcceptStep(PaxosHandler owner, byte[] key, PartitionAccept
         var (next, isGranted) = state.Accept(accept.Ballot, accept.Proposal);
         if (isGranted && Owner.Parts.Tables.Find(new MutationReader(accept.Proposal.Mutation.Span).Table)?.Timestamps != TimestampSource.Client)
         {
-            // Make later plain writes get a higher timestamp. Tables with client timestamps do not ask replicas for one.
+            // Record the timestamp, so that later unconditional writes get a higher one. Tables with client timestamps do not need this.
             Owner.Parts.Stamps.Take(accept.Proposal.Mutation.Span, batch, out _stampCeiling);
         }
 
@@ -74,7 +74,7 @@ internal sealed class AcceptStep(PaxosHandler owner, byte[] key, PartitionAccept
         return new PartitionReply(true, PartitionState.Initial, default).ToBytes();
     }
 
-    /// <summary>Whether the rows match the expected digest and are older than the new write, which they would otherwise shadow.</summary>
+    /// <summary>Whether the rows match the expected digest and are older than the proposed write. Newer rows would shadow that write.</summary>
     private bool IsAsExpected(ReadDigest digest, in ExpectedRows expected) =>
         digest.Hash == expected.Hash && digest.Newest.Microseconds < NewestTimestamp.OfMutation(accept.Proposal.Mutation.Span).Microseconds;
 

@@ -8,11 +8,9 @@ using Coterie.Storage.Writer;
 
 namespace Coterie.Replica.Paxos;
 
-/// <summary>
-/// Stores this replica's pending (accepted, uncommitted) Paxos proposals. All proposals of one writer batch share a record, which is
-/// deleted when none of them is pending. This saves records, and lets startup find pending proposals quickly.
-/// </summary>
-/// <remarks>Used only by the writer loop and at startup. A record may hold finished proposals; the partition's state tells.</remarks>
+/// <summary>Stores this replica's pending (accepted, uncommitted) Paxos proposals. All proposals of one writer batch share a record, which is deleted when none
+/// of them is pending. This reduces the number of records, and lets startup find pending proposals quickly.</summary>
+/// <remarks>Used only by the writer loop and at startup. A record may hold finished proposals: the partition's state shows which are still pending.</remarks>
 internal sealed class AcceptedRecords : IBatchFollower
 {
     public static readonly byte[] Prefix = "d"u8.ToArray();
@@ -54,7 +52,7 @@ internal sealed class AcceptedRecords : IBatchFollower
             _isWritten = true;
         }
 
-        // If the disk is full, these records remain, and the next startup finds nothing pending in them.
+        // If the disk is full, these deletions are lost. That is harmless: the next startup finds no pending proposal in the records.
         foreach (var record in _ended)
         {
             batch.Delete(StorageArea.Agreements, KeyOf(record));

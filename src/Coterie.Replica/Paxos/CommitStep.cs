@@ -12,7 +12,7 @@ internal sealed class CommitStep(PaxosHandler owner, byte[] key, Guid id, Propos
 
     public override int Bytes => (given?.Mutation.Length ?? 0) + Partition.Key.Length;
 
-    /// <summary>Writes the rows anyway, without recording the commit. Paxos will find the commit again.</summary>
+    /// <summary>Writes the rows although the Paxos state could not be recovered. The commit is not recorded; a later Paxos round will rediscover it.</summary>
     public override void NotRecalled()
     {
         _isRemembered = false;

@@ -76,8 +76,8 @@ internal sealed class Partition(UInt128 name, byte[] key)
         }
     }
 
-    /// <summary>Completes a step, in order, on the writer loop. A failed write rolls the state back, as its rows are missing.</summary>
-    /// <param name="record">The record that stores the proposal, if this step accepted one.</param>
+    /// <summary>Records the outcome of a state write, in write order, on the writer loop. A failed write rolls back to the last durable state.</summary>
+    /// <param name="record">The record that stores the proposal, if this write accepted one.</param>
     public void CompleteWrite(PartitionState state, bool isDurable, long record)
     {
         if (isDurable)

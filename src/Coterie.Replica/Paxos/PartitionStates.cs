@@ -87,7 +87,7 @@ internal sealed class PartitionStates(IStorageEngine engine, PendingProposals pe
                 return;
             }
 
-            // A partition that is rented and returned again is queued twice. Only its last entry counts.
+            // A partition that is rented and returned again is queued twice. Only its newest queue entry can evict it.
             _idle.Enqueue((partition, partition.Uses, partition.Bytes));
             _idleBytes += partition.Bytes;
             while (_idleBytes > IdleBytesMax && _idle.TryDequeue(out var oldest))
@@ -114,7 +114,7 @@ internal sealed class PartitionStates(IStorageEngine engine, PendingProposals pe
             return;
         }
 
-        // A commit needs no sync: if it is lost together with its rows, Paxos finds it again.
+        // A commit needs no sync: if a crash loses the commit and its rows, a later Paxos round rediscovers the commit.
         if (state.HasPending || ReferenceEquals(state.Committed, before.Committed))
         {
             batch.RequireSync();
@@ -126,7 +126,7 @@ internal sealed class PartitionStates(IStorageEngine engine, PendingProposals pe
             pendingProposals.Add(partition.Key.AsMemory(Prefix.Length), state.Next.Value);
         }
 
-        // An accepted proposal also records the promise of its ballot.
+        // Skip the state write if the only change is an accepted proposal, since the proposal's record also implies the promise of its ballot.
         if (!state.HasPending || state.Next.Promised != state.Next.Accepted || !ReferenceEquals(state.Committed, before.Committed))
         {
             _value.Clear();
@@ -189,10 +189,8 @@ internal sealed class PartitionStates(IStorageEngine engine, PendingProposals pe
         }
     }
 
-    /// <summary>
-    /// Lists a page of the partitions that have Paxos state, in storage order. Pending proposals come first, so that one that finishes
-    /// during the listing is not missed.
-    /// </summary>
+    /// <summary>Lists a page of the partitions that have Paxos state, in storage order. Pending proposals are listed first, so that a proposal that finishes
+    /// during the listing is not missed.</summary>
     /// <param name="after">The key to continue after; empty for the first page.</param>
     /// <exception cref="MalformedDataException">The stored state is corrupt.</exception>
     public PartitionNames NamesAfter(ReadOnlySpan<byte> after, Func<ReadOnlyMemory<byte>, bool> isWanted)

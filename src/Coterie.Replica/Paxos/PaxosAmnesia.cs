@@ -5,10 +5,8 @@ using Coterie.Storage.Writer;
 
 namespace Coterie.Replica.Paxos;
 
-/// <summary>
-/// Tracks whether this replica's Paxos state is complete. It is not after the store is lost, until <see cref="PaxosRecovery"/> has
-/// recovered it. Losing only the latest writes does no harm: promises and accepts are synced in every mode.
-/// </summary>
+/// <summary>Tracks whether this replica has lost its Paxos state. The state is lost with the store, until <see cref="PaxosRecovery"/> recovers it. Losing only
+/// the latest writes does not affect the state, since promises and accepts are synced in every mode.</summary>
 public sealed class PaxosAmnesia
 {
     private static readonly byte[] Key = "r"u8.ToArray();

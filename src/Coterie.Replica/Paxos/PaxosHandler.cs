@@ -11,15 +11,11 @@ using Coterie.Storage.Writer;
 
 namespace Coterie.Replica.Paxos;
 
-/// <summary>
-/// The Paxos acceptor for conditional writes to leaderless tables. Each prepare, accept or commit is an <see cref="PaxosStep"/>. It
-/// replies only when the step is durable, in every sync mode.
-/// </summary>
-/// <remarks>
-/// A replica that loses its store loses its promises. It stays out of Paxos until it has recovered its rows from all other replicas
-/// (docs/decisions/0007-complete-or-incomplete.md), which begins only when no proposer can still rely on those promises. It then fetches a
-/// partition's Paxos state from all other replicas before using it (<see cref="RecallAsync"/>).
-/// </remarks>
+/// <summary>The Paxos acceptor for conditional writes to leaderless tables. Each prepare, accept or commit is a <see cref="PaxosStep"/>. The acceptor replies
+/// only when the step is durable, in every sync mode.</summary>
+/// <remarks>A replica that loses its store loses its promises. It stays out of Paxos until it has recovered its rows from all other replicas
+/// (docs/decisions/0007-complete-or-incomplete.md). That recovery begins only when no proposer can still rely on the lost promises. Afterwards, the replica
+/// fetches a partition's Paxos state from all other replicas before its first use (<see cref="RecallAsync"/>).</remarks>
 public sealed class PaxosHandler : IRequestHandler
 {
     private static readonly TimeSpan RecallTimeout = TimeSpan.FromSeconds(1);
@@ -65,10 +61,8 @@ public sealed class PaxosHandler : IRequestHandler
     internal bool MustRecall(Partition partition) => partition.IsUnknown && Parts.Memory.IsLost;
 
     /// <summary>Adds a proposal's mutation to the batch, unless later tombstones may have been purged. Runs on the writer loop.</summary>
-    /// <param name="wasAccepted">
-    /// True if this replica accepted the proposal. No later tombstone was purged while it was pending
-    /// (<see cref="ExchangeLedger.OldestPendingProposal"/>), however long that took: the cluster may have been off meanwhile.
-    /// </param>
+    /// <param name="wasAccepted">True if this replica accepted the proposal. Its age is then ignored, even if the cluster was off for a long time, because no
+    /// later tombstone is purged while a proposal is pending (<see cref="ExchangeLedger.OldestPendingProposal"/>).</param>
     internal void AddRows(StorageBatch batch, Proposal proposal, bool wasAccepted)
     {
         var mutation = new MutationReader(proposal.Mutation.Span);
@@ -104,10 +98,8 @@ public sealed class PaxosHandler : IRequestHandler
         return replicas.Count(Parts.Liveness.IsAlive) >= ReplicaCounts.Majority(replicas.Count);
     }
 
-    /// <summary>
-    /// Recovers the partition's Paxos state. Returns false unless all other replicas replied. State that only a removed node had is given
-    /// up.
-    /// </summary>
+    /// <summary>Recovers the partition's Paxos state. Returns false unless all other replicas replied. Removed nodes are not asked, so any state that only they
+    /// had is lost.</summary>
     internal async Task<bool> TryRecallAsync(Partition partition)
     {
         var body = partition.Key.AsMemory(PartitionStates.PrefixBytes);

@@ -4,11 +4,9 @@ using Coterie.Storage;
 
 namespace Coterie.Replica.Paxos;
 
-/// <summary>
-/// Recovers the Paxos state of a replica that lost its store. It lists the partitions for which any other node has state, and fetches each
-/// one's state from all other replicas. Afterwards the replica knows all that it may have promised or accepted together with another, and
-/// takes part without their help. It begins once the rows are recovered, which also needs all other replicas.
-/// </summary>
+/// <summary>Recovers the Paxos state of a replica that lost its store, once its rows are recovered, which also needs all other replicas. Lists the partitions
+/// for which any other node has state, and fetches each partition's state from all other replicas. Afterwards the replica knows every promise and accept that
+/// it may have shared with another replica, and takes part in Paxos without further fetches.</summary>
 /// <param name="others">Returns all other members, except those that were permanently removed.</param>
 /// <param name="lastLoss">The incarnation that this node took when it last lost writes.</param>
 public sealed class PaxosRecovery(PaxosHandler handler, PaxosParts parts, Func<IEnumerable<NodeId>> others, long lastLoss) : BackgroundLoop
@@ -40,7 +38,7 @@ public sealed class PaxosRecovery(PaxosHandler handler, PaxosParts parts, Func<I
         }
         catch (Exception exception) when (exception is not OperationCanceledException)
         {
-            // Local or received data may be corrupt. It may have been repaired by the next attempt.
+            // Local or received data may be corrupt. Retry later, since the data may have been repaired by then.
             ReplicaLog.PaxosFailed(parts.Logger, exception);
         }
     }

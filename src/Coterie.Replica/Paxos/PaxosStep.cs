@@ -21,7 +21,7 @@ internal abstract class PaxosStep(PaxosHandler owner, byte[] key, ReplyTo reply)
 
     protected PaxosHandler Owner => owner;
 
-    /// <summary>Whether the step should wait briefly for a pending proposal, which blocks it but usually commits soon.</summary>
+    /// <summary>Whether the step should wait briefly for a pending proposal to end. Such a proposal would block the step, but usually commits soon.</summary>
     protected virtual bool WaitsForProposal => false;
 
     /// <summary>The partition's Paxos state. Valid from the first <see cref="TryRun"/> until the reply.</summary>

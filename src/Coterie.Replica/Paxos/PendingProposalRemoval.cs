@@ -3,7 +3,7 @@ using Coterie.Storage.Writer;
 
 namespace Coterie.Replica.Paxos;
 
-/// <summary>Discards the pending proposals of dropped tables. It is not awaited: the next startup finds any that remain.</summary>
+/// <summary>Discards the pending proposals of dropped tables. The write is not awaited, since the next startup finds any proposals that remain.</summary>
 internal sealed class PendingProposalRemoval(PartitionStates states, List<Partition> partitions) : IPendingWrite
 {
     public int Bytes => 0;

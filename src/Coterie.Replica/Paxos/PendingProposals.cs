@@ -7,11 +7,9 @@ using Coterie.Model.Time;
 
 namespace Coterie.Replica.Paxos;
 
-/// <summary>
-/// Tracks partitions with a pending Paxos proposal: one that this replica accepted without learning the outcome. It may be committed and
-/// acknowledged to a client, so reads of the partition wait for the outcome. That is brief, unless the proposer is gone and another node
-/// must finish the proposal (<see cref="Awaited"/>).
-/// </summary>
+/// <summary>Tracks partitions with a pending Paxos proposal: one that this replica accepted without learning the outcome. Such a proposal may already be
+/// committed and acknowledged to a client, so reads of the partition wait for the outcome. The wait is brief, unless the proposer is gone and another node must
+/// finish the proposal (<see cref="Awaited"/>).</summary>
 public sealed class PendingProposals : IDisposable
 {
     private static readonly TimeSpan MaxWait = TimeSpan.FromMilliseconds(20);
@@ -34,10 +32,8 @@ public sealed class PendingProposals : IDisposable
     /// <summary>Raised when a read has waited unusually long for the outcome of a pending proposal.</summary>
     public event Action? Awaited;
 
-    /// <summary>
-    /// Whether enough of a partition's replicas are up to resolve a pending proposal. If not, reads return the local data: a read that must
-    /// see every write would not have enough replicas either.
-    /// </summary>
+    /// <summary>Whether enough of a partition's replicas are up to resolve a pending proposal. If not, reads return the local data without waiting. That is
+    /// safe, since a read that must see every write would fail for lack of replicas anyway.</summary>
     public Func<ReadOnlyMemory<byte>, bool> HasMajority { get; set; } = static _ => true;
 
     /// <summary>True if no proposal is pending. Checked on every read.</summary>
@@ -124,10 +120,8 @@ public sealed class PendingProposals : IDisposable
         return forgotten;
     }
 
-    /// <summary>
-    /// The creation time of the table's oldest pending proposal; null if there is none. A proposal that stays pending although a majority
-    /// is up is ignored after a while: that majority may have lost writes and need an exchange first.
-    /// </summary>
+    /// <summary>The creation time of the table's oldest pending proposal; null if there is none. A proposal that stays pending for long although a majority is
+    /// up is ignored, since those replicas may have lost writes and need an exchange, which the proposal would otherwise hold up.</summary>
     public CreationTime? OldestOf(StorageId table)
     {
         if (_isEmpty)
@@ -143,10 +137,8 @@ public sealed class PendingProposals : IDisposable
         }
     }
 
-    /// <summary>
-    /// Returns the tokens whose proposals were pending at the given time (<see cref="TimeProvider.GetTimestamp"/>) and still are. An
-    /// acknowledged write may be missing there.
-    /// </summary>
+    /// <summary>Returns the tokens whose proposals were pending at the given time (<see cref="TimeProvider.GetTimestamp"/>) and still are. This replica's rows
+    /// at those tokens may lack an acknowledged write.</summary>
     public IReadOnlyList<(StorageId Table, Token Token)> PendingSince(long moment)
     {
         if (_isEmpty)
@@ -200,7 +192,7 @@ public sealed class PendingProposals : IDisposable
         return true;
     }
 
-    /// <returns>The parked work that was waiting for no other proposal.</returns>
+    /// <returns>The parked reads and Paxos steps that can resume, because they wait for no other proposal.</returns>
     private List<Held> End((StorageId Table, Token Token) name)
     {
         _pendingProposals.Remove(name, out var pending);
@@ -208,7 +200,7 @@ public sealed class PendingProposals : IDisposable
         return [.. pending!.Waiting.Where(held => --held.Left == 0 && End(held))];
     }
 
-    /// <summary>Marks parked work as released. Returns false if it already was.</summary>
+    /// <summary>Marks a parked read or Paxos step as released. Returns false if it was already released.</summary>
     private bool End(Held held)
     {
         if (held.HasEnded)
@@ -263,7 +255,7 @@ public sealed class PendingProposals : IDisposable
 
         public bool IsAwaited { get; set; }
 
-        /// <summary>Since when <see cref="OldestOf"/> has seen a majority up; null if it was not up at the last check.</summary>
+        /// <summary>The time since which a majority of the replicas has been up, as checked by <see cref="OldestOf"/>; null if no majority was up.</summary>
         public long? CanEndSince { get; set; }
     }
 

@@ -39,7 +39,7 @@ internal sealed class PrepareStep(PaxosHandler owner, byte[] key, PartitionPrepa
             return true;
         }
 
-        // Nothing is promised, so do not wait for the disk. Changes not yet durable are reported too, as pending or as committed.
+        // No ballot is promised, so reply without waiting for the disk. The reply includes accepts and commits that are not yet durable.
         var now = Partition.State;
         End(ReplyStatus.Ok, new PartitionReply(now.CommittedStamp == _settled, now, _rows).ToBytes());
         return true;

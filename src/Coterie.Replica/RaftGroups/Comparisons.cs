@@ -6,11 +6,9 @@ using Coterie.Model.Rows;
 
 namespace Coterie.Replica.RaftGroups;
 
-/// <summary>
-/// A Raft leader's compare-and-sets in progress, and the writes to the same partitions that wait for them. Each one waits until the log is
-/// applied, then reads, compares and proposes, so no write comes between its read and its log entry. The entry is a plain mutation, which
-/// members need not check again. Guarded by the member's lock, except <see cref="Read"/>.
-/// </summary>
+/// <summary>A Raft leader's compare-and-sets in progress, and the writes queued behind them on the same partitions. A compare-and-set waits until the log is
+/// applied, then reads, compares and proposes, so no write comes between its read and its log entry. The entry is a plain mutation, which members need not
+/// check again. Guarded by the member's lock, except <see cref="Read"/>.</summary>
 /// <param name="runLocked">Runs an action under the member's lock, then processes the resulting work.</param>
 internal sealed class Comparisons(MemberContext member, Proposals proposals, Action<Action> runLocked)
 {
@@ -22,7 +20,7 @@ internal sealed class Comparisons(MemberContext member, Proposals proposals, Act
     /// <summary>The number of requests that have been neither answered nor proposed.</summary>
     public int Count { get; private set; }
 
-    /// <summary>The total size of those waiting requests.</summary>
+    /// <summary>The total size of the requests that have been neither answered nor proposed.</summary>
     public long Bytes { get; private set; }
 
     /// <summary>Queues a write behind a compare-and-set on its partition. Returns false if there is none.</summary>
@@ -65,7 +63,7 @@ internal sealed class Comparisons(MemberContext member, Proposals proposals, Act
         Begin(partition, held);
     }
 
-    /// <summary>Releases the comparisons whose log prefix is applied. Refuses all if this member is not leading in their term.</summary>
+    /// <summary>Schedules the reads of compare-and-sets whose preceding log entries are applied. Refuses all requests if their leader term has ended.</summary>
     public void Advance(long? leadsInTerm, long applied)
     {
         if (_partitions.Count > 0 && leadsInTerm != _term)
@@ -122,7 +120,7 @@ internal sealed class Comparisons(MemberContext member, Proposals proposals, Act
         Ended(held);
         if (proposals.TryFind(held.Once, held.Deadline, held.Reply))
         {
-            // This is a retry whose own write has already changed the rows.
+            // This is a retry of a write that is already in the log. Skip the comparison, since that write may itself have changed the rows.
             Next(partition);
             return;
         }

@@ -10,7 +10,7 @@ namespace Coterie.Replica.RaftGroups;
 
 internal enum ApplyState : byte
 {
-    /// <summary>Must be queued for the writer again: its queue or the disk was full, or a table is not known yet.</summary>
+    /// <summary>The write must be queued again, because the writer's queue or the disk was full, or a table was not known yet.</summary>
     Waiting,
     Sent,
     Done,
@@ -35,10 +35,8 @@ internal sealed class EntriesWrite(
 
     public ApplyState State { get; set; }
 
-    /// <summary>
-    /// Skips these entries' writes, because the rows are fetched from a member that has applied them. Writing them later could resurrect
-    /// data that was deleted and swept there. A split is still applied, once the rows have arrived.
-    /// </summary>
+    /// <summary>Skips these entries' writes, because the rows are being fetched from a member that has already applied the entries. Applying them later could
+    /// resurrect data that the other member has deleted and swept. A group split is still applied, once the rows have arrived.</summary>
     public void TakeAsFetched()
     {
         _isFetched = true;

@@ -12,7 +12,7 @@ namespace Coterie.Replica.RaftGroups;
 /// </summary>
 internal static class GroupCommand
 {
-    /// <summary>The gap between timestamps: a statement that replaces a collection deletes the old one just before its own.</summary>
+    /// <summary>The minimum gap between two entries' timestamps. A statement that replaces a collection also uses the timestamp just before its own.</summary>
     public const long StampStep = 2;
 
     private const int StampBytes = sizeof(long);

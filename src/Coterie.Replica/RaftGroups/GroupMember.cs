@@ -13,7 +13,7 @@ namespace Coterie.Replica.RaftGroups;
 /// </summary>
 internal sealed class GroupMember : IAsyncDisposable
 {
-    /// <summary>Ten seconds: long enough for all members to learn the leader, and for the preferred leader to take over.</summary>
+    /// <summary>The ticks without requests (10 s) before a group is idle: time for members to learn the leader, and for a leadership transfer.</summary>
     private const int QuietTicksMin = 200;
 
     private readonly MemberContext _context;
@@ -119,7 +119,8 @@ internal sealed class GroupMember : IAsyncDisposable
         }
     }
 
-    /// <summary>The member ids, if this member leads and has reached a target membership not yet in the metadata; else null.</summary>
+    /// <summary>The bit mask of member ids, if this member leads and the group has reached a target membership that the metadata does not record yet; otherwise
+    /// null.</summary>
     public ulong? Arrived
     {
         get
@@ -159,7 +160,7 @@ internal sealed class GroupMember : IAsyncDisposable
             _context.WriteIds.Follow();
             if (!_context.NeedsRows)
             {
-                // The log may be the only copy here of what is missing.
+                // Compact only if no rows are missing, since the log may hold this node's only copy of the missing rows.
                 _driver.ShortenLog();
             }
 
@@ -287,7 +288,7 @@ internal sealed class GroupMember : IAsyncDisposable
 
     private void WakeUp()
     {
-        // A full fence: either the tick loop sees this reset before it pauses, or this thread sees that it has paused.
+        // The exchange is a full fence: either the tick loop sees the reset counter before it pauses, or this thread sees that the loop has paused.
         Interlocked.Exchange(ref _quietTicks, 0);
         _wakeUp();
     }

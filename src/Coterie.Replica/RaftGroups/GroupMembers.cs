@@ -8,15 +8,11 @@ using Coterie.Model.Threading;
 
 namespace Coterie.Replica.RaftGroups;
 
-/// <summary>
-/// This node's Raft group members: one for each set of nodes that replicates a leader-based keyspace. Follows the metadata, and ticks all
-/// members while any has work. An unused group stays until ranges first move, because the next keyspace with the same replicas continues
-/// its log.
-/// </summary>
-/// <remarks>
-/// An idle leader sends no heartbeats, and its followers do not time out. A broken connection or the failure detector reveals its loss, and
-/// wakes the groups of that node. A client's request or another member's request also wakes a group.
-/// </remarks>
+/// <summary>This node's Raft group members: one for each set of nodes that replicates a leader-based keyspace. Follows the metadata, and ticks all members
+/// while any has work. A group without keyspaces is kept until the next range move, because a new keyspace with the same replicas continues the group's
+/// log.</summary>
+/// <remarks>An idle leader sends no heartbeats, and its followers do not time out. Instead, a broken connection or the failure detector reveals that a node is
+/// down, and wakes that node's groups. A request from a client or from another member also wakes a group.</remarks>
 public sealed class GroupMembers : ILeaderView, IAsyncDisposable
 {
     private static readonly TimeSpan MessageTimeout = TimeSpan.FromSeconds(1);
@@ -98,15 +94,13 @@ public sealed class GroupMembers : ILeaderView, IAsyncDisposable
 
     internal GroupMember? Find(GroupId group) => _members.GetValueOrDefault(group);
 
-    /// <summary>
-    /// Whether the stored state, if any, belongs to this node's current member id. A founding member never stores an id; in a group that
-    /// split off, it starts only when the parent's log reaches the split.
-    /// </summary>
+    /// <summary>Whether this node has joined the group under its current member id. A founding member stores no id and counts as joined from the start, except
+    /// in a split-off group, which it joins when the parent's log reaches the split.</summary>
     internal bool HasJoined(ReplicaGroup group) =>
         group.Roster.MemberIdOf(_parts.Self) is var memberId && new GroupStore(group.Id) is var store
         && (store.StoredMemberId(_parts.Engine) ?? (group.Roster.IsFounder(memberId) && (group.Roster.Parent is null || store.Exists(_parts.Engine)) ? memberId : -1)) == memberId;
 
-    /// <summary>Runs a member for exactly those groups in which this node has taken its member id.</summary>
+    /// <summary>Starts and stops members to match the metadata, so that a member runs for exactly those groups that this node has joined.</summary>
     internal void Follow() => Follow(_metadata.Current, _metadata.Current);
 
     /// <summary>Resumes the ticks, because a member has work.</summary>
@@ -144,7 +138,7 @@ public sealed class GroupMembers : ILeaderView, IAsyncDisposable
         }
     }
 
-    /// <summary>Pauses the ticks if all members are idle. Never at format level 0: 0.1.0 members take a silent leader for dead.</summary>
+    /// <summary>Pauses the ticks if all members are idle. Never pauses at format level 0, since version 0.1.0 nodes consider a silent leader dead.</summary>
     private bool TryPauseTicks()
     {
         if (_metadata.Current.FormatLevel == FormatLevel.Zero)
@@ -228,7 +222,7 @@ public sealed class GroupMembers : ILeaderView, IAsyncDisposable
             return;
         }
 
-        // The node may be missing entries, or may be the preferred leader.
+        // Wake the groups of the node that came up: it may be missing entries, or may be the preferred leader.
         foreach (var member in _members.Values)
         {
             member.WakeUp(node);

@@ -12,6 +12,6 @@ public sealed record GroupOptions
     /// <summary>How often to check for tombstones to sweep.</summary>
     public TimeSpan SweepInterval { get; init; } = TimeSpan.FromMinutes(1);
 
-    /// <summary>The log size from which the older half of the log is dropped, as far as it has been applied.</summary>
+    /// <summary>The log size above which the log is compacted. Compaction drops the applied entries in the log's older half.</summary>
     public long LogBytesMax { get; init; } = 64 * 1024 * 1024;
 }

@@ -52,10 +52,8 @@ internal sealed class GroupStateMachine(MemberContext member, GroupRequests requ
         }
     }
 
-    /// <summary>
-    /// Removes all rows, to be fetched from a member that has applied every entry handed out here. Returns false if the writer's queue is
-    /// full or a split is being written.
-    /// </summary>
+    /// <summary>Queues the removal of all rows. They must then be fetched from a member that has applied every entry that this state machine has received.
+    /// Returns false if the writer's queue is full or a group split is being written.</summary>
     public bool TryRemove(RowsRemoval removal)
     {
         if (_writes.Any(static write => write is { IsDivision: true, State: ApplyState.Sent }))
@@ -88,7 +86,7 @@ internal sealed class GroupStateMachine(MemberContext member, GroupRequests requ
         {
             member.Core.Restored(restored);
 
-            // End the gap in the write ids here. If noticed later, it would also cover the writes in between.
+            // Let WriteIds notice the log restart now. Noticed later, the period of unknown write ids would also cover the writes in between.
             member.WriteIds.Follow();
             SweepPermits.Restored(restored.Index);
             requests.Applied(Applied);
@@ -102,11 +100,10 @@ internal sealed class GroupStateMachine(MemberContext member, GroupRequests requ
     private bool BelongsToOtherGroup(TableSchema table, Token token) => !member.Parts.GroupTables.Owns(member.Store.Group, table, token)
         && member.Parts.GroupTables.ChildWith(member.Store.Group, table, token) is { } part && (part.Roster.HasBegun || new GroupStore(part.Id).Exists(member.Parts.Engine));
 
-    /// <summary>
-    /// Creates the split-off groups on the writer loop, atomically with all earlier entries, so that they start from exactly that state.
-    /// Existing groups are skipped, since a restart replays entries. So are groups that started elsewhere: their rows may be missing, and
-    /// are fetched. A member that lost its disk applies all commits before it counts again, so a group created while it counts is new here.
-    /// </summary>
+    /// <summary>Creates the split-off groups on the writer loop, atomically with all earlier entries, so that they start from exactly that state. Skips a group
+    /// that already exists here, since a restart replays entries. Also skips a group that has started on other nodes, whose rows are fetched instead. A new
+    /// group starts passive only if this member is passive: a member that lost its disk applies all commits before it votes again, so a group that it creates
+    /// later cannot have existed here before the loss.</summary>
     private void Divide(StorageBatch batch, Epoch epoch, long stamp)
     {
         foreach (var part in member.Parts.GroupTables.PendingChildren(member.Store.Group)
@@ -137,7 +134,7 @@ internal sealed class GroupStateMachine(MemberContext member, GroupRequests requ
         }
     }
 
-    /// <summary>Queues a write. A split waits for all earlier entries and fetched rows, or the new group would never get them.</summary>
+    /// <summary>Queues a write. A group split waits until all earlier entries and fetched rows are stored, or the new group would miss them.</summary>
     private void Send(EntriesWrite write)
     {
         var mayGo = !write.IsDivision || (!member.NeedsRows && _writes.TryPeek(out var first) && ReferenceEquals(first, write));

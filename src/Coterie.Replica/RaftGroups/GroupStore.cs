@@ -43,11 +43,9 @@ internal sealed class GroupStore(GroupId group)
         return cursor.MoveNext();
     }
 
-    /// <summary>Creates a split-off group from the parent's rows. No log leads to that state, so later members fetch the rows.</summary>
+    /// <summary>Creates a split-off group that starts from the parent's rows. Those rows are in no log, so members that join later must fetch them.</summary>
     /// <param name="stamp">The parent group's highest timestamp.</param>
-    /// <param name="lastLoss">
-    /// The incarnation up to which all losses are recovered; null if the node may have been a member before its last loss.
-    /// </param>
+    /// <param name="lastLoss">The incarnation up to which all losses are recovered; null if the node may have been a member before its last loss.</param>
     public void Begin(StorageBatch batch, long stamp, long? lastLoss)
     {
         Put(batch, new HardState(First.Term, HardState.Nobody));
@@ -103,7 +101,7 @@ internal sealed class GroupStore(GroupId group)
                     Require(entry.Term >= 0 && entry.Term <= state.Term, key);
                     if (entry.Index > before.Index)
                     {
-                        // Entries at or before the log's start arrived while its snapshot was being fetched, and are skipped.
+                        // Only entries after the log's start are loaded. Any earlier ones arrived while a snapshot was being fetched.
                         Require(entry.Index == before.Index + entries.Count + 1 && entry.Term >= (entries.Count == 0 ? before : entries[^1].Position).Term, key);
                         entries.Add(entry);
                         stamp = entry.Kind == RaftEntryKind.Command ? Math.Max(stamp, GroupCommand.StampOf(entry.Payload.Span)) : stamp;
@@ -170,10 +168,8 @@ internal sealed class GroupStore(GroupId group)
         _lastOnDisk = write.Entries[^1].Index;
     }
 
-    /// <summary>
-    /// Records the applied index, so that a restart does not apply those entries again and their tombstones may be swept. Their writes
-    /// precede this record in the store, which can lose only its latest writes.
-    /// </summary>
+    /// <summary>Records the applied index, so that a restart does not apply those entries again and their tombstones may be swept. If this record survives a
+    /// crash, so do the entries' writes, since they precede it and the store can lose only its latest writes.</summary>
     /// <param name="stamp">The highest timestamp of those entries.</param>
     public void MarkApplied(StorageBatch batch, long index, long stamp)
     {
@@ -204,7 +200,7 @@ internal sealed class GroupStore(GroupId group)
         }
     }
 
-    /// <summary>Ends the passive state, atomically with a term and vote that break no forgotten promise.</summary>
+    /// <summary>Lets the member count toward quorums again. Atomically stores a term and vote that cannot conflict with votes lost with the disk.</summary>
     /// <param name="lastLoss">The node's incarnation up to which all losses are recovered.</param>
     public void EndPassive(StorageBatch batch, HardState state, long lastLoss)
     {
@@ -216,7 +212,7 @@ internal sealed class GroupStore(GroupId group)
     /// <param name="stamp">The timestamp of the last command up to that position.</param>
     public void Shorten(StorageBatch batch, LogPosition before, Membership membership, long stamp)
     {
-        // This record needs format level 7, so it is omitted for a group whose membership has never changed.
+        // The membership record needs format level 7, so it is omitted for a group whose membership has never changed.
         if (_hasMembership || (_first is { } first && !membership.Equals(first)))
         {
             _hasMembership = true;
@@ -321,7 +317,7 @@ internal sealed class GroupStore(GroupId group)
 }
 
 /// <param name="Stamp">The highest timestamp of any command up to the end of the log.</param>
-/// <param name="IsPassive">True if the node has lost writes since this member last counted, so it may have forgotten promises.</param>
+/// <param name="IsPassive">True if the node has lost writes since this member last counted toward quorums, so it may have forgotten votes.</param>
 /// <param name="IsFetching">True if rows of the group are missing.</param>
 /// <param name="AppliedStamp">The highest timestamp known among the applied entries.</param>
 internal readonly record struct StoredGroup(HardState State, RaftLog Log, long Stamp, bool IsPassive, bool IsFetching, long AppliedStamp);

@@ -39,7 +39,7 @@ public sealed class GroupSweeps(GroupMembers members, LeafSweep sweep, GroupSwee
         }
     }
 
-    /// <summary>The horizon by this node's clock alone. It decides when a tombstone is purged, not whether that is safe.</summary>
+    /// <summary>The table's horizon by this node's clock alone. It only sets how long tombstones are kept; safety comes from the sweep permit.</summary>
     private CreationTime HorizonOf(TableSchema table) =>
         new DeletionRules(table.Options.GcGrace, parts.ClockSkewMax).FloorOf(new CreationTime(parts.Time.GetUtcNow().ToUnixTimeMilliseconds()));
 

@@ -7,10 +7,8 @@ using Coterie.Model.Schema;
 
 namespace Coterie.Replica.RaftGroups;
 
-/// <summary>
-/// Maps rows to Raft groups by the current metadata: a group owns the rows of all leader-based tables in its token ranges. Mostly too slow
-/// to call for every request.
-/// </summary>
+/// <summary>Maps rows to Raft groups by the current metadata: a group owns the rows of all leader-based tables in its token ranges. Unless noted otherwise, the
+/// methods are too slow to call for every request.</summary>
 public sealed class GroupTables(IMetadataView metadata, ReplicaMaps maps)
 {
     /// <summary>All Raft groups of leader-based keyspaces. A group is listed once for each keyspace.</summary>
@@ -24,7 +22,7 @@ public sealed class GroupTables(IMetadataView metadata, ReplicaMaps maps)
     /// <summary>Whether the group currently owns the partition. A direct lookup, fast enough for every write.</summary>
     public bool Owns(GroupId group, TableSchema table, Token token) => maps.For(table.Keyspace)?.Lookup(token).Group == group;
 
-    /// <summary>The group that split off from this one with the partition, even if it has split again since; null if none.</summary>
+    /// <summary>Returns the group that split off from the given group with this partition, even if it has split again since; null if none did.</summary>
     public (GroupId Id, RaftRoster Roster)? ChildWith(GroupId group, TableSchema table, Token token)
     {
         var groups = metadata.Current.Ring.Leaders?.Groups;
@@ -49,7 +47,7 @@ public sealed class GroupTables(IMetadataView metadata, ReplicaMaps maps)
     /// <summary>The epoch since which this group has split-off groups that have not started; null if it has none.</summary>
     public Epoch? DividedSince(GroupId group) => metadata.Current.Ring.Leaders?.DividedSince(group);
 
-    /// <summary>Whether this node sees the same split-off groups, started or not, as a node at the given epoch.</summary>
+    /// <summary>Whether this node has reached the given epoch, and no group has split off from the given group or started since that epoch.</summary>
     public bool HasPartsAsOf(GroupId group, Epoch epoch) => metadata.Current is var current && current.Epoch >= epoch && (current.Ring.Leaders?.PartsChangedAt(group) ?? Epoch.Zero) <= epoch;
 
     /// <summary>The key ranges for which a member of the group has all rows, as of one epoch.</summary>

@@ -2,11 +2,9 @@ using System.Collections.Immutable;
 
 namespace Coterie.Replica.RaftGroups;
 
-/// <summary>
-/// Balances Raft leaders over the nodes: the group's id selects a preferred leader, to which the leader transfers once it has caught up. A
-/// leader that cannot work (its disk takes no writes, or rows are missing) transfers to any caught-up member.
-/// </summary>
-/// <remarks>Attempts are rare, because nothing is appended during a transfer: a failed one blocks writes for an election timeout.</remarks>
+/// <summary>Balances Raft leaders over the nodes. The group's id selects a preferred member, which is handed the leadership once it has caught up. A leader
+/// that cannot work (its disk takes no writes, or rows are missing) hands the leadership to any caught-up member.</summary>
+/// <remarks>Transfers are attempted rarely, because nothing is appended during one: a failed transfer blocks writes for an election timeout.</remarks>
 internal sealed class LeaderPlacement(GroupId group, int self)
 {
     /// <summary>How long a member must have led, or been unable to work, before it considers a transfer.</summary>

@@ -30,7 +30,7 @@ internal sealed class LogShortening(GroupStore store, LogPosition before, Member
     /// <summary>Compacts the log if it is too large. A small log is kept, so that a member can catch up after an absence.</summary>
     public static void IfLong(RaftLog log, SweepPermit applied, long stamp, GroupStore store, GroupParts parts)
     {
-        // Do not mark entries as applied before they are in the log on disk. And keep a pending split's entry for lagging members.
+        // Do not compact while applied entries are not yet in the log on disk, or while a split is pending: lagging members need its entry.
         if (log.Bytes <= parts.Options.LogBytesMax || applied.Index > log.Stable || parts.GroupTables.DividedSince(store.Group) is not null)
         {
             return;

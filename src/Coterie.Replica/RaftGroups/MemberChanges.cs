@@ -25,7 +25,7 @@ internal sealed class MemberChanges(MemberContext member, TimestampProposer stam
     {
         if (member.Core.Role == RaftRole.Leader && DividedAt is { } epoch && _divided != (epoch, member.Core.Term))
         {
-            // All later proposals are for the remaining ranges only.
+            // After the split entry, this group proposes writes only for the ranges that it keeps.
             if (stamps.TryPropose(stamp => GroupCommand.Division(stamp, epoch)))
             {
                 _divided = (epoch, member.Core.Term);

@@ -5,11 +5,9 @@ using Coterie.Raft;
 namespace Coterie.Replica.RaftGroups;
 
 /// <summary>The state shared by the components of one Raft group member, and the lock that guards them all.</summary>
-/// <remarks>
-/// The components change only under <see cref="Gate"/>, unless a method says otherwise. After a change, call <see cref="RaftDriver.Run"/>
-/// before releasing the lock. Never wait, reply or read under the lock, since replies and reads may call back on the same thread:
-/// <see cref="GroupRequests.Answer"/> sends both afterwards.
-/// </remarks>
+/// <remarks>The components change only under the lock <see cref="Gate"/>, unless a method says otherwise. After a change, call <see cref="RaftDriver.Run"/>
+/// before releasing the lock. Never wait, reply or read under the lock, since replies and reads may call back on the same thread.
+/// <see cref="GroupRequests.Answer"/> sends the replies and starts the reads after the lock is released.</remarks>
 internal sealed class MemberContext(GroupParts parts, ReplicaGroup group, GroupStore store, RaftCore core, LogStamps stamps)
 {
     private volatile ReplicaGroup _group = group;

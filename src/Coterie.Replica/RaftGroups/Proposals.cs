@@ -71,10 +71,8 @@ internal sealed class Proposals(MemberContext member, Waiters waiters)
         }
     }
 
-    /// <summary>
-    /// Whether another group owns the partition or is about to. No write to it is proposed from then on, so all of its writes precede the
-    /// split entry in the log.
-    /// </summary>
+    /// <summary>Whether another group owns the mutation's partition or is about to. If so, the write is not proposed, so that all writes to the partition
+    /// precede the split entry in the log.</summary>
     public bool HasMoved(ReadOnlySpan<byte> mutation)
     {
         var reader = new MutationReader(mutation);

@@ -27,10 +27,8 @@ internal sealed class RaftDriver(
 
     /// <summary>Decodes and validates a Raft message from a node. Called outside the lock.</summary>
     /// <param name="stamp">The highest timestamp of the message's entries; 0 if there is none.</param>
-    /// <returns>
-    /// Null if it holds a split from an epoch that this node has not reached; it is accepted when resent. So a member with a split in its
-    /// log never proposes later writes for the ranges that were split off.
-    /// </returns>
+    /// <returns>Null if the message has a split entry from an epoch that this node has not reached; the leader resends it later. So a member with a split in
+    /// its log always knows the split-off ranges, and never proposes later writes for them.</returns>
     /// <exception cref="MalformedDataException">The message is not one that the sender may send to this member.</exception>
     public static RaftMessage? Read(MemberContext member, NodeId from, ReadOnlySpan<byte> body, out long stamp)
     {

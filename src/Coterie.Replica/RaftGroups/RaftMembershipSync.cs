@@ -18,13 +18,13 @@ public sealed class RaftMembershipSync(GroupMembers members, GroupParts parts, I
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>Longer than any read can take that was sent while this node still held the rows.</summary>
+    /// <summary>The delay before a former member deletes a group's rows. It outlasts any read that was sent while this node was still a member.</summary>
     private static readonly TimeSpan ReadsAreOver = TimeSpan.FromMinutes(1);
 
-    /// <summary>For each group without this node, when that was first seen; null once none of its data is left here.</summary>
+    /// <summary>For each group that this node is not in, when the node first noticed that; null once the group's local data is deleted.</summary>
     private readonly Dictionary<GroupId, long?> _left = [];
 
-    /// <summary>The metadata and live nodes for which no move was needed. Planning runs again when either changes.</summary>
+    /// <summary>The metadata and live node count for which the last planning found nothing to move. Planning runs again when either changes.</summary>
     private (ClusterMetadata? Metadata, int Alive) _settled;
 
     protected override async Task RunAsync()

@@ -5,14 +5,12 @@ namespace Coterie.Replica.RaftGroups;
 
 /// <summary>A snapshot of how far tombstones may be swept from a Raft group's rows on this node.</summary>
 /// <param name="Index">All entries up to this index are applied to the tables.</param>
-/// <param name="Stamp">Their highest timestamp. All future writes have higher ones, once a restart resumes after the index.</param>
-/// <param name="Removals">The number of times that all rows had been removed.</param>
+/// <param name="Stamp">Those entries' highest timestamp. Once the index is stored, so that a restart cannot replay them, every future write is newer.</param>
+/// <param name="Removals">How often all of the group's rows had been removed for a fetch. Another removal invalidates the permit.</param>
 internal readonly record struct SweepPermit(long Index, long Stamp, int Removals);
 
-/// <summary>
-/// Tracks how far a Raft member may sweep on its own. That is safe because a tombstone shadows only earlier log entries, which are applied
-/// only once. Guarded by the member's lock unless noted. See docs/decisions/0009-leader-based.md.
-/// </summary>
+/// <summary>Tracks how far a Raft member may sweep without asking other members. That is safe because a tombstone shadows only earlier log entries, which are
+/// applied only once. Guarded by the member's lock unless noted. See docs/decisions/0009-leader-based.md.</summary>
 /// <param name="index">The applied index recorded on disk.</param>
 /// <param name="stamp">The highest timestamp of the applied entries.</param>
 internal sealed class SweepPermits(MemberContext member, long index, long stamp)
@@ -37,10 +35,8 @@ internal sealed class SweepPermits(MemberContext member, long index, long stamp)
 
     public SweepPermit Permit() => new(Index, _stamp, _removals);
 
-    /// <summary>
-    /// Takes the lock and returns a permit. Null if rows are missing, or if the log on disk is behind the applied index: a mark beyond the
-    /// log's end would refer to entries that a restart cannot find.
-    /// </summary>
+    /// <summary>Takes the lock and returns a permit. Null if rows are missing, or if the log on disk is behind the applied index, since storing that index
+    /// would refer to entries that a restart cannot find.</summary>
     public SweepPermit? TryGetPermit()
     {
         using (member.Gate.Enter())

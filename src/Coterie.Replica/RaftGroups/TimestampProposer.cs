@@ -3,11 +3,8 @@ using Coterie.Raft;
 
 namespace Coterie.Replica.RaftGroups;
 
-/// <summary>
-/// Appends a timestamp-only entry when a leader is elected and when a member has fetched its rows. Tombstones are swept only up to the last
-/// applied timestamp (<see cref="SweepPermits"/>), so without it an idle group could never sweep fetched rows. Guarded by the member's
-/// lock.
-/// </summary>
+/// <summary>Appends a timestamp-only entry when a leader is elected and when a member has fetched its rows. Tombstones are swept only up to the last applied
+/// timestamp (<see cref="SweepPermits"/>), so without such an entry an idle group could never sweep fetched rows. Guarded by the member's lock.</summary>
 internal sealed class TimestampProposer(MemberContext member)
 {
     private ulong _fetching;

@@ -52,7 +52,7 @@ internal sealed class Waiters(TimeProvider time)
 
     public void Decide(ReplyTo reply, LeaderReply answer) => _decided.Enqueue((reply, answer));
 
-    /// <summary>Replies to a committed write, in log order. It cannot be lost, and later barriers wait until it is applied.</summary>
+    /// <summary>Replies to a write when it commits; called in log order. The reply need not wait for the write to be applied, since read barriers do.</summary>
     public void Committed(LogPosition position)
     {
         if (_writes.Remove(position, out var write))
@@ -114,7 +114,7 @@ internal sealed class Waiters(TimeProvider time)
         }
     }
 
-    /// <summary>Fails writes whose index was committed with another entry. They are few, and occur only after a leader change.</summary>
+    /// <summary>Fails the writes whose log index was committed with a different entry. That is rare, and happens only after a leader change.</summary>
     private void Displace(LogPosition position)
     {
         foreach (var displaced in _writes.Keys.Where(other => other.Index == position.Index).ToList())

@@ -3,16 +3,14 @@ using Coterie.Raft;
 namespace Coterie.Replica.RaftGroups;
 
 /// <summary>A retryable write that must be applied at most once, although several leaders may receive it.</summary>
-/// <param name="Since">When it was first sent to a member that may have applied it, or else to this one, as a local timestamp.</param>
+/// <param name="Since">The earliest time at which any member may have appended the write, as a timestamp of this node's clock.</param>
 /// <param name="IsAskedAgain">True if this is a retry, and an earlier recipient may have applied the write.</param>
 internal readonly record struct OnceWrite(Guid Id, long Since, bool IsAskedAgain);
 
 /// <summary>The ids of recent writes in a member's log, kept to deduplicate retries. Guarded by the member's lock.</summary>
-/// <remarks>
-/// A leader's log has every earlier commit, and an entry that it is missing will never be committed. So an unknown write was not applied,
-/// if this member has followed the log since the write was first sent; ids outlive compaction. If it has not (after a restart or a fetch),
-/// it replies that it does not know. Ids therefore need not be stored on disk or sent with rows.
-/// </remarks>
+/// <remarks>A leader's log has every committed entry, and an entry that the leader lacks will never commit. So a write with an unknown id was not applied,
+/// provided that this member has followed the log since the write was first sent. (Compaction keeps the ids.) Otherwise, after a restart or a fetch, the member
+/// replies that the outcome is unknown. Ids therefore need not be stored on disk or sent with rows.</remarks>
 internal sealed class WriteIds(RaftLog log, TimeProvider time)
 {
     private const int CountMax = 100_000;
@@ -25,10 +23,10 @@ internal sealed class WriteIds(RaftLog log, TimeProvider time)
     private readonly long _started = time.GetTimestamp();
     private LogPosition _last = log.Before;
 
-    /// <summary>Entries up to this index are never replaced.</summary>
+    /// <summary>The highest index known to be committed. No other leader can replace the entries up to it.</summary>
     private long _committed = log.Before.Index;
 
-    /// <summary>The ids of entries appended up to this time may be missing.</summary>
+    /// <summary>The ids of entries appended up to this time may be missing, because they were evicted or a fetch restarted the log.</summary>
     private long _gap = long.MinValue;
 
     /// <summary>Returns the write's log position, even if that entry was compacted; null if the id is unknown.</summary>
@@ -70,7 +68,7 @@ internal sealed class WriteIds(RaftLog log, TimeProvider time)
         }
     }
 
-    /// <summary>Forgets entries that another leader replaced, and notes the gap if the log was restarted after a fetch.</summary>
+    /// <summary>Forgets the ids of entries that another leader replaced. If a fetch restarted the log, records that earlier ids may be missing.</summary>
     private void ForgetDisplaced()
     {
         foreach (var (id, position) in _positions)

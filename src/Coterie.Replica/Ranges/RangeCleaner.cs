@@ -24,7 +24,7 @@ public sealed class RangeCleaner(
         var followed = ClusterMetadata.Empty;
         while (true)
         {
-            // Also compare the nodes: adding one during a cleanup rebuilds the ranges' entries in the horizon index.
+            // A change of the nodes also triggers a cleanup, since adding a node during a cleanup rebuilds the ranges' entries in the horizon index.
             var current = metadata.Current;
             var isFollowed = ReferenceEquals(current.Ring, followed.Ring) && ReferenceEquals(current.Nodes, followed.Nodes);
             if (!isFollowed && current.Ring.Epoch > Epoch.Zero && await TryFollowAsync())
@@ -63,7 +63,7 @@ public sealed class RangeCleaner(
         }
         catch (Exception exception) when (exception is IOException or StorageCorruptException or StorageFailedException)
         {
-            // Usually a full disk. Until the retry, ranges that are not open accept no writes.
+            // Usually a full disk. Until the retry succeeds, new ranges that have not been cleared accept no writes.
             ReplicaLog.RangesNotFollowed(logger, exception);
             return false;
         }

@@ -10,19 +10,19 @@ namespace Coterie.Replica.Reads;
 /// <param name="Dead">The dead rows that a reply must still report. If there are none, the range is called silent.</param>
 internal sealed record DeadRange(byte[] From, byte[] To, CreationTime Horizon, int Rows, DeadRows Dead)
 {
-    /// <summary>The most rows in a range that is not silent, since one write into it makes them all be read again.</summary>
+    /// <summary>The most rows in a range that has dead rows to report. One write into such a range forces all of its rows to be read again.</summary>
     public const int RowsMax = 1_024;
 
     public bool IsSilent => Dead.Count == 0;
 
-    /// <summary>Whether the range is valid under at least its own horizon.</summary>
+    /// <summary>Whether the range is valid under its own horizon, meaning that this horizon purges none of the dead rows that the range reports.</summary>
     private bool IsCurrent => IsSilent || Horizon.Milliseconds <= Dead.SweptFrom;
 
-    /// <summary>Whether a read with this view would find the same as the cached range.</summary>
+    /// <summary>Whether a read with this horizon, time and reply form may use the cached range, because scanning the rows would give the same result.</summary>
     public bool HoldsFor(in DeadRangeView view) => Horizon.Milliseconds <= view.Horizon.Milliseconds
         && (IsSilent || (view.IsBrief && view.Horizon.Milliseconds <= Dead.SweptFrom && Dead.DeadFrom <= view.NowSeconds));
 
-    /// <summary>Whether a write of this entry may change the range. A range or partition deletion cannot change a silent one.</summary>
+    /// <summary>Whether a write of this entry may change the range. A range or partition deletion cannot change a range with no dead rows to report.</summary>
     public bool IsChangedBy(ReadOnlySpan<byte> entryKey)
     {
         switch ((EntryKind)entryKey[0])
@@ -41,7 +41,7 @@ internal sealed record DeadRange(byte[] From, byte[] To, CreationTime Horizon, i
 
     public bool Overlaps(DeadRange other) => From.AsSpan().SequenceCompareTo(other.To) < 0 && other.From.AsSpan().SequenceCompareTo(To) < 0;
 
-    /// <summary>Whether to keep this range over an overlapping one: it has a later horizon, or covers all of the other.</summary>
+    /// <summary>Whether to keep this range instead of an overlapping one: true if this range has a later horizon, or covers the whole other range.</summary>
     public bool IsBetterThan(DeadRange other) => Horizon.Milliseconds > other.Horizon.Milliseconds
         || (From.AsSpan().SequenceCompareTo(other.From) <= 0 && other.To.AsSpan().SequenceCompareTo(To) <= 0 && (IsSilent || other.Horizon.Milliseconds <= Dead.SweptFrom));
 

@@ -4,7 +4,7 @@ using Coterie.Storage;
 namespace Coterie.Replica.Reads;
 
 /// <summary>Tracks ranges of dead rows during one scan of a partition: skips the cached ones, and caches new ones.</summary>
-/// <remarks>Create it before the cursor and open it afterwards, so that skipped ranges are valid in the cursor's snapshot.</remarks>
+/// <remarks>Construct this before creating the cursor, and call Open afterwards, so that skipped ranges are valid in the cursor's snapshot.</remarks>
 internal ref struct DeadRangeScan : IDisposable
 {
     /// <summary>The fewest dead rows that are worth caching.</summary>
@@ -65,7 +65,7 @@ internal ref struct DeadRangeScan : IDisposable
     }
 
     /// <summary>Records a scanned row.</summary>
-    /// <param name="leftOut">What the reply omitted of the row as dead; null if the row is not known to be dead.</param>
+    /// <param name="leftOut">The summary of the row if the reply omitted it as dead; null if the row is not known to be dead.</param>
     public void Row(ReadOnlySpan<byte> entryKey, in DeadRows? leftOut)
     {
         if (leftOut is not { } dead)
@@ -74,7 +74,7 @@ internal ref struct DeadRangeScan : IDisposable
             return;
         }
 
-        // End a long silent run here, so that it stays a silent range, which a write only splits.
+        // Cache a long run with nothing to report as a range of its own, since a write only splits such a range instead of invalidating it.
         if (dead.Count > 0 && _dead.Count == 0 && _rows >= RowsMin)
         {
             EndAt(Bound(entryKey, after: _isReversed));
@@ -102,7 +102,7 @@ internal ref struct DeadRangeScan : IDisposable
 
     private static byte[] Bound(ReadOnlySpan<byte> entryKey, bool after) => after ? [.. entryKey, 0] : entryKey.ToArray();
 
-    /// <summary>Whether a cached range is valid for this scan. Unless silent, it must not include rows outside the scan.</summary>
+    /// <summary>Whether a cached range is valid for this scan. A range with dead rows to report must also lie entirely within the scan's bounds.</summary>
     private readonly bool IsUsable(int at) => _known[at].HoldsFor(_view)
         && (_known[at].IsSilent || (_known[at].From.AsSpan().SequenceCompareTo(_lower) >= 0 && _known[at].To.AsSpan().SequenceCompareTo(_upper) <= 0));
 

@@ -11,7 +11,7 @@ namespace Coterie.Replica.Reads;
 /// <summary>Searches an index for the rows that may pass a filter, and returns their data keys without the table id, in order.</summary>
 internal sealed class IndexSearch(IStorageEngine engine)
 {
-    /// <summary>The most matches for several values, which must all be read and sorted. Beyond that, a full scan is faster.</summary>
+    /// <summary>The most index matches for a filter on several values, since these must all be read and sorted. With more, a full scan is faster.</summary>
     private const int UnorderedMax = 16_384;
 
     /// <summary>Sorts after every row key.</summary>

@@ -56,9 +56,8 @@ internal sealed class Page : IRowSelector
     /// <summary>The horizon, time and reply form under which this page is built. Purgeable data is left out.</summary>
     public DeadRangeView View => new(_horizon, _nowSeconds, _isBrief);
 
-    /// <summary>
-    /// The last row, if it was left out as dead; zero if it was shadowed or purgeable. Null if it is in the reply, or only filtered out.
-    /// </summary>
+    /// <summary>The summary of the last row, if the reply omitted the row as dead; an empty summary if the row was shadowed or purgeable. Null if the row is in
+    /// the reply, or was omitted only because it failed the filter.</summary>
     public DeadRows? LastLeftOut { get; private set; }
 
     /// <summary>Selects the requested columns of rows that no deletion covers; null if whole rows are needed.</summary>
@@ -195,7 +194,7 @@ internal sealed class Page : IRowSelector
             return false;
         }
 
-        // If the row has grown since, its length does not show whether columns were left out.
+        // If the row has unmerged writes, comparing lengths cannot show whether columns were left out, so assume that they were.
         _isCut |= !since.IsEmpty || destination.Length - before < row.Length;
         return true;
     }
@@ -298,7 +297,7 @@ internal sealed class Page : IRowSelector
         return _purged.Span;
     }
 
-    /// <summary>The deletion as reported in the reply: none if it is purgeable. It shadows rows either way.</summary>
+    /// <summary>Returns the deletion to report in the reply: none if the deletion is purgeable. An unreported deletion still shadows rows.</summary>
     private Deletion ReportedDeletion(Deletion deletion) => RowPurge.IsPurgeable(deletion, _horizon) ? Deletion.None : deletion;
 
     private void Append(ReadOnlySpan<byte> entryKey, ReadOnlySpan<byte> whole)

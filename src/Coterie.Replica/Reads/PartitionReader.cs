@@ -157,7 +157,7 @@ internal sealed class PartitionReader(IStorageEngine engine, RowCache rows, Tomb
                     return false;
                 }
 
-                // This is the last requested row, so a limit would cut nothing off.
+                // This is the last requested row, so the reply is complete even if the row reached a limit.
                 if (i == slices.Count - 1)
                 {
                     break;

@@ -98,7 +98,7 @@ public sealed class ReadHandler : IRequestHandler
         return status;
     }
 
-    /// <summary>The horizon for a read. It is taken before reading, so it is never newer than the data found.</summary>
+    /// <summary>Returns the horizon for a read. Call it before reading, so that the rows read include every deletion created before the horizon.</summary>
     internal CreationTime HorizonOf(in ReadCommandReader command) => command.IsSingle
         ? _horizons.HorizonOf(command.Table, command.Token)
         : _horizons.HorizonOf(command.Table, command.Token, command.EndToken);
@@ -143,7 +143,7 @@ public sealed class ReadHandler : IRequestHandler
         return ReplyStatus.Failed;
     }
 
-    /// <summary>Whether the flags are valid. A brief reply omits rows, so it has no newest timestamp or digest of the encoding.</summary>
+    /// <summary>Whether the flags can be combined. A brief reply omits dead rows, so it cannot give the newest timestamp or a digest of raw bytes.</summary>
     private static bool IsKnown(ReadRequestHead head) => head <= (ReadRequestHead.Digest | ReadRequestHead.WithNewest | ReadRequestHead.ByMeaning)
         || head is ReadRequestHead.Brief or (ReadRequestHead.Brief | ReadRequestHead.Digest | ReadRequestHead.ByMeaning);
 

@@ -5,10 +5,8 @@ using Coterie.Model.Types;
 
 namespace Coterie.Replica.Reads;
 
-/// <summary>
-/// Applies a read's row filters on a replica. A filter that it cannot evaluate, as on a just-dropped column, passes: the coordinator
-/// filters again.
-/// </summary>
+/// <summary>Applies a read's row filters on a replica. If a filter cannot be evaluated, for example on a just-dropped column, the row passes. That is safe
+/// because the coordinator filters again.</summary>
 internal sealed class RowFilterEvaluator(TableSchema table, IReadOnlyList<RowFilter> tests, long nowSeconds)
 {
     private readonly KeyParts _keys = new(table);
@@ -16,7 +14,7 @@ internal sealed class RowFilterEvaluator(TableSchema table, IReadOnlyList<RowFil
 
     public int Found { get; private set; }
 
-    /// <summary>Whether a partition without rows passes. It can only if all filters are on the partition key.</summary>
+    /// <summary>Whether a partition without rows passes the filters. That is possible only if all filters are on the partition key.</summary>
     public bool HoldsWithoutRows(ReadOnlySpan<byte> partitionKey) => tests.All(static test => test.Kind == ColumnKind.PartitionKey) && Holds(partitionKey, [], []);
 
     public bool Holds(ReadOnlySpan<byte> partitionKey, ReadOnlySpan<byte> entryKey, ReadOnlySpan<byte> row)

@@ -9,7 +9,7 @@ namespace Coterie.Replica.Reads;
 /// <summary>Reads a token range into a page with one table scan. A partition resumed from an earlier page is read separately.</summary>
 internal sealed class TokenRangeReader(IStorageEngine engine, Page page, SliceSet slices, PartitionReader partitions)
 {
-    /// <summary>Sorts after every entry of a partition, whose first byte is a kind.</summary>
+    /// <summary>Appended to a partition's key prefix, this byte sorts after all of its entries, whose keys start with a smaller kind byte.</summary>
     private const byte AfterPartition = 0xFF;
 
     private readonly PooledBuffer _key = new();

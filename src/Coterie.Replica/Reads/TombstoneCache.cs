@@ -8,15 +8,11 @@ using Coterie.Storage.Writer;
 
 namespace Coterie.Replica.Reads;
 
-/// <summary>
-/// A cache of each partition's ranges of dead rows and, if there are many, its range tombstones. Without it, every read of a queue's head,
-/// or of a row among many deletions, would scan all the tombstones until they are swept.
-/// </summary>
-/// <remarks>
-/// Invariants: a cached range of dead rows always matches the engine, because a write invalidates it before the engine has the write. A
-/// sweep changes no range that is valid under a later horizon. Range tombstones are hidden while one is being added, and dropped before one
-/// is removed. A read caches only data that was not being written when it began, or since. Entries are evicted when the cache is full.
-/// </remarks>
+/// <summary>A cache of each partition's ranges of dead rows and, if there are many, its range tombstones. Without the cache, every read of a queue's head, or
+/// of a row among many deletions, would scan all the tombstones until they are swept.</summary>
+/// <remarks>Invariants: a cached range of dead rows always matches the engine, because a write invalidates the range before reaching the engine. A sweep does
+/// not change a range that is valid under a later horizon. A partition's cached range tombstones are not served while one is being added, and are dropped
+/// before one is removed. A read caches only data that no write touched during the read. A full cache evicts entries.</remarks>
 public sealed class TombstoneCache : IWriteListener
 {
     private const int StripeCount = 1024;
@@ -188,7 +184,7 @@ public sealed class TombstoneCache : IWriteListener
         }
     }
 
-    /// <summary>Returns the ranges that survive a write of this entry. One with nothing to report is split around the row.</summary>
+    /// <summary>Returns the ranges that stay valid after a write of this entry. A range with no dead rows to report is split around the written row.</summary>
     internal static DeadRange[] Without(DeadRange[] deadRanges, ReadOnlySpan<byte> entryKey)
     {
         if (entryKey[0] != (byte)EntryKind.Row)
@@ -247,10 +243,10 @@ public sealed class TombstoneCache : IWriteListener
     private static UInt128 PlaceOf(ReadOnlySpan<byte> key) =>
         new(BinaryPrimitives.ReadUInt32BigEndian(key), BinaryPrimitives.ReadUInt64BigEndian(key[sizeof(uint)..]));
 
-    // Tokens are hashes already.
+    // A token is already a hash, so it selects the stripe directly.
     private static int StripeOf(ReadOnlySpan<byte> key) => (int)(BinaryPrimitives.ReadUInt64BigEndian(key[sizeof(uint)..]) % StripeCount);
 
-    /// <summary>Merges adjacent ranges when there are too many to walk. If too many remain, drops all; reads find them again.</summary>
+    /// <summary>Merges adjacent ranges when a partition has too many. If too many remain, drops them all; later reads will find them again.</summary>
     private static DeadRange[] Fold(DeadRange[] deadRanges)
     {
         var folded = new List<DeadRange>(deadRanges.Length);
@@ -343,10 +339,8 @@ public sealed class TombstoneCache : IWriteListener
         Set(partition with { Ranges = ranges, Coming = ranges is null ? 0 : partition.Coming - 1 });
     }
 
-    /// <summary>
-    /// Whether a write can invalidate cached data. A sweep's removals cannot: they drop only unreported data, and a deletion only after all
-    /// that it shadows. Nor can a header that only flags range tombstones.
-    /// </summary>
+    /// <summary>Whether a write can invalidate cached data. A sweep's removal of a row or header cannot, since a sweep removes only data that replies omit, and
+    /// removes a deletion only after all that it shadows. A header that only flags range tombstones cannot either.</summary>
     private static bool MayInvalidate(in StorageBatch.Item item, int prefix) => (EntryKind)item.Key[prefix] switch
     {
         EntryKind.RangeTombstone => true,

@@ -81,14 +81,14 @@ internal sealed class AccessControl(IMetadataView metadata)
             case UsePlan or DescribePlan or DescribeClusterPlan or NothingPlan:
                 break;
             case AccessPlan:
-                // The executor checks these, because the required permissions depend on the existing roles.
+                // AccessExecutor checks role and permission statements itself, because the permissions that they require depend on the existing roles.
                 break;
             default:
                 throw new BrokenRequestException($"nobody has said what a {plan.GetType().Name} needs");
         }
     }
 
-    /// <summary>A conditional write also needs SELECT, because its result reveals the existing data.</summary>
+    /// <summary>Checks that the role may modify the table. A conditional write also needs SELECT, because its result reveals the existing data.</summary>
     private static void CheckModification(RoleAuthority authority, ModificationPlan plan)
     {
         var table = Resource.OfTable(plan.Table.Keyspace, plan.Table.Name);

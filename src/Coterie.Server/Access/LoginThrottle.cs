@@ -3,10 +3,8 @@ using Coterie.Model.Threading;
 
 namespace Coterie.Server.Access;
 
-/// <summary>
-/// Throttles password guessing: each failure doubles the delay between checks, however many connections are used and whether or not they
-/// wait for replies. Tracked by address, so that an attacker cannot lock out other users by name.
-/// </summary>
+/// <summary>Throttles password guessing: each failure doubles the delay between password checks, however many connections the client uses and whether or not it
+/// waits for replies. Failures are counted per address, not per role, so that an attacker cannot lock a role out.</summary>
 internal sealed class LoginThrottle(TimeProvider time)
 {
     private const int AddressesMax = 10_000;

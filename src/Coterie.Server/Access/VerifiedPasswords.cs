@@ -14,7 +14,7 @@ namespace Coterie.Server.Access;
 /// <param name="throttledCheck">Runs a password check when the login throttle allows it.</param>
 internal sealed class VerifiedPasswords(IPasswordHasher hasher, IdSource ids, Func<IPAddress, Func<Task<bool>>, Task<bool>> throttledCheck)
 {
-    /// <summary>The most distinct passwords in progress per address, so that one guesser cannot delay others for long.</summary>
+    /// <summary>The most distinct passwords being checked at once per address, so that a client that guesses passwords cannot delay others for long.</summary>
     private const int AtOnceMax = 64;
 
     private readonly byte[] _key = [.. ids.NextGuid().ToByteArray(), .. ids.NextGuid().ToByteArray()];
@@ -31,7 +31,7 @@ internal sealed class VerifiedPasswords(IPasswordHasher hasher, IdSource ids, Fu
 
     private bool IsKnown(Role role, (string Hash, UInt128 Code) one) => _right.TryGetValue(role.Name, out var known) && known == one;
 
-    /// <summary>Caches a correct password before removing its pending check, so a concurrent login always finds one of them.</summary>
+    /// <summary>Checks a password. A correct one is cached before the pending check is removed, so a concurrent login never repeats the check.</summary>
     private async Task<bool> CheckAsync(IPAddress from, Role role, (string Hash, UInt128 Code) one, string password)
     {
         var ofAddress = _checksByAddress.AddOrUpdate(from, 1, static (_, count) => count + 1);

@@ -83,7 +83,7 @@ public sealed class DynamoFrontend
         }
     }
 
-    /// <summary>A not-found error if a table was deleted, else null. Replicas may know of a deletion before this node does.</summary>
+    /// <summary>Refreshes the metadata, which may lag the replicas'. Returns a not-found error if the request's table is deleted; else null.</summary>
     private async Task<DynamoException?> DeletedTableAsync(DynamoRequest request)
     {
         try

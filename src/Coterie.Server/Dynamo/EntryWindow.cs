@@ -4,10 +4,8 @@ using Coterie.Model.Reads;
 
 namespace Coterie.Server.Dynamo;
 
-/// <summary>
-/// The range of a local index covered by one read of its entries. Items that have moved within the range since that read are sorted into
-/// their current position.
-/// </summary>
+/// <summary>The range of a local index covered by one read of its entries. Items that have moved within the range since that read are sorted into their current
+/// position.</summary>
 /// <param name="after">The window starts after this point. Null if it starts where <paramref name="read"/> does.</param>
 /// <param name="last">The window's last entry. Null if it ends where <paramref name="read"/> does.</param>
 internal sealed class EntryWindow(DynamoIndex index, ReadCommand read, ResumePoint? after, RowKey? last)
@@ -22,7 +20,7 @@ internal sealed class EntryWindow(DynamoIndex index, ReadCommand read, ResumePoi
         && (after is not { } start || !start.PartitionKey.Span.SequenceEqual(first.Partition.Span) || Compare(LastOf(item)!.Entry, start.EntryKey) > 0)
         && (last is null || !last.IsInPartitionOf(first) || Compare(first.Entry, last.Entry) <= 0);
 
-    /// <summary>The first, in read order, of the item's possible index entries, which differ only in their basis.</summary>
+    /// <summary>Returns the first key, in read order, that the item's index entry can have. The possible keys differ only in their basis timestamp.</summary>
     private RowKey? FirstOf(Item item) => index.EntryOf(item, read.Reversed ? long.MaxValue : long.MinValue);
 
     private RowKey? LastOf(Item item) => index.EntryOf(item, read.Reversed ? long.MinValue : long.MaxValue);

@@ -4,7 +4,7 @@ using Coterie.Model.Items;
 
 namespace Coterie.Server.Dynamo;
 
-/// <summary>Runs a batch's parts in parallel. As in DynamoDB, transient failures are left unprocessed unless all parts fail.</summary>
+/// <summary>Runs a batch's requests in parallel. As in DynamoDB, one that fails transiently is reported as unprocessed; if all do, the batch fails.</summary>
 internal static class ItemBatch
 {
     public static async Task<BatchPart[]> RunAsync<T>(IEnumerable<T> parts, Func<T, Task<Item?>> run)

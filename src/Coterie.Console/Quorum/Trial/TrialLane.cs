@@ -3,7 +3,7 @@ using Coterie.WebConsole.Query;
 
 namespace Coterie.WebConsole.Quorum.Trial;
 
-/// <summary>One write and the read that follows it.</summary>
+/// <summary>A trial step: one write, and the read of the same row that follows it.</summary>
 internal readonly record struct TrialStep(TrialNode Writer, TrialNode Reader, string Insert, string Select, TrialSide Write, TrialSide Read, TimeSpan Wait);
 
 /// <summary>

@@ -15,7 +15,7 @@ internal static class TrialLimits
     /// <summary>The minimum number of successful pairs for a valid delay model.</summary>
     public const int MeasurementsLeast = 50;
 
-    /// <summary>The number of concurrent steps. More would measure how the steps queue behind each other.</summary>
+    /// <summary>The number of steps that run concurrently. It is small, so that queueing between steps does not distort the measured latencies.</summary>
     public const int Lanes = 2;
 
     /// <summary>The maximum rate of write-read pairs.</summary>

@@ -9,10 +9,8 @@ namespace Coterie.WebConsole.Quorum.Trial;
 /// <param name="Replicas">The latency of each replica that replied, in milliseconds, as the coordinator measured it.</param>
 internal readonly record struct TrialAnswer(double Milliseconds, IReadOnlyList<double> Replicas, bool HasRow)
 {
-    /// <summary>
-    /// The latency at the coordinator, which the model predicts: that of the slowest replica it waited for. If no replica replied (a hint
-    /// sufficed), it is the whole latency.
-    /// </summary>
+    /// <summary>The latency at the coordinator, which is what the model predicts: the latency of the slowest replica that the coordinator waited for. If no
+    /// replica replied, because a hint sufficed, this is the latency that the console measured.</summary>
     public double AtCoordinator => Replicas.Count == 0 ? Milliseconds : Math.Min(Replicas.Max(), Milliseconds);
 
     /// <summary>The one-way delay between the console and the coordinator, assuming that both directions are equal.</summary>

@@ -81,10 +81,8 @@ internal sealed record TrialPlan(
 
     public string SelectOf(int id) => string.Create(CultureInfo.InvariantCulture, $"SELECT v FROM {Keyspace}.t WHERE id = {id}");
 
-    /// <summary>
-    /// Returns how long a read waits after its write's acknowledgement, in milliseconds. Every third read does not wait, since most changes
-    /// happen at once. The other waits are denser near zero.
-    /// </summary>
+    /// <summary>Returns how long a read waits after its write's acknowledgement, in milliseconds. Every third read does not wait, and the other waits are
+    /// mostly short, since the chance of a stale read changes fastest right after the write.</summary>
     /// <param name="end">The longest wait of interest.</param>
     public static double WaitOf(int trial, double end)
     {
@@ -103,7 +101,8 @@ internal sealed record TrialPlan(
     private static List<TrialNode> Coordinators(IReadOnlyList<TrialNode> nodes, string datacenter) =>
         [.. nodes.Where(node => node.Up && node.Datacenter == datacenter).Take(TrialLimits.CoordinatorsMax)];
 
-    /// <summary>Maps each data centre of the setting to the cluster's by name, or directly if both have only one.</summary>
+    /// <summary>Returns the cluster's data centres that match the setting's by name; null if they cannot hold the replicas. If the setting and the cluster each
+    /// have one data centre, the names need not match.</summary>
     private static List<string>? NamesOf(ReplicaLayout layout, IReadOnlyList<TrialNode> nodes, out string? problem)
     {
         var sizes = nodes.GroupBy(static node => node.Datacenter, StringComparer.Ordinal).ToDictionary(static one => one.Key, static one => one.Count(), StringComparer.Ordinal);

@@ -46,7 +46,7 @@ public sealed record TrialSnapshot(TrialPhase Phase, string Sentence, string? Pr
 public sealed record TrialDelays(DateTimeOffset MeasuredAt, int Samples, IReadOnlyList<PercentileReport> Write, IReadOnlyList<PercentileReport> Read);
 
 /// <summary>The results of a trial's real writes and reads, together with the prediction.</summary>
-/// <param name="N">The replicas in the syntax of a link to the page, like W and R.</param>
+/// <param name="N">The replica counts, in the syntax of the quorum page's query string. W and R use that syntax too.</param>
 /// <param name="Trials">The number of pairs in which both the write and the read succeeded.</param>
 /// <param name="FailedWrites">The number of writes that were refused or whose outcome is unknown.</param>
 /// <param name="SeenShare">The fraction of the successful pairs whose read saw the write.</param>

@@ -57,7 +57,7 @@ internal sealed class TrialRun : IDisposable
 
     public async Task WorkAsync()
     {
-        // The caller may be a page; leave its dispatcher so that the trial never waits for it.
+        // The caller may be a page. Yield to the thread pool, so that the trial never waits for the page's Blazor dispatcher.
         await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
         var lanes = Enumerable.Range(0, TrialLimits.Lanes).Select(_ => new TrialLane(_queries, _time, _roster.Lose)).ToList();
         try
@@ -217,7 +217,7 @@ internal sealed class TrialRun : IDisposable
         }
     }
 
-    /// <returns>False if too many steps in a row have failed to continue.</returns>
+    /// <returns>False if the trial must end because too many consecutive steps have failed.</returns>
     private bool Add(TrialOutcome outcome)
     {
         using (_gate.Enter())

@@ -66,7 +66,7 @@ internal sealed class OverloadChoice(TermBinder terms)
 
     private static Term WithoutParentheses(Term term) => term is TupleTerm { Items: [var only] } ? WithoutParentheses(only) : term;
 
-    /// <summary>True for an expression of numeric literals, whose type is flexible. Never in a selection: it has no target type.</summary>
+    /// <summary>Whether the term is an expression of numeric literals, computed in the target type. False in a selection, which has no target type.</summary>
     private bool IsComputedOfNumbers(Term term) => terms.Selection is null && WithoutParentheses(term) is not LiteralTerm && IsOfNumbers(term);
 
     private bool IsOfNumbers(Term term)

@@ -113,7 +113,7 @@ internal static class TimeFunctions
         return Numbers.FromInteger(NativeType.BigInt, nanoseconds == 0 ? ofDay : ofDay - (ofDay % nanoseconds));
     }
 
-    /// <summary>Months have no fixed length, so periods that include months are counted from the origin.</summary>
+    /// <summary>Returns the start of the period that contains the time. Months vary in length, so periods with months are found by a search.</summary>
     private static long Floor(long time, long from, long months, long step, Func<long, int, long> addMonths)
     {
         if (time < from)

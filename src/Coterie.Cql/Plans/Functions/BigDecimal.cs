@@ -10,7 +10,7 @@ internal readonly record struct BigDecimal(BigInteger Unscaled, int Scale)
     /// <summary>The largest scale difference that arithmetic accepts; clients may send scales up to 2^31.</summary>
     private const int PlacesMax = 10_000;
 
-    /// <summary>The number of digits computed for a non-terminating quotient. QuotientScaleMax caps its scale.</summary>
+    /// <summary>The minimum number of significant digits and of decimal places of a quotient, unless that exceeds QuotientScaleMax.</summary>
     private const int QuotientDigits = 32;
     private const int QuotientScaleMax = 1_000;
 

@@ -11,7 +11,7 @@ internal static class DecimalMath
     /// <summary>Extra digits computed beyond the requested precision.</summary>
     private const int GuardDigits = 30;
 
-    /// <summary>The largest argument of exp. Results become uselessly large well below it.</summary>
+    /// <summary>The largest argument that exp accepts. Even much smaller arguments give results that are too large to be useful.</summary>
     private const int ExponentMax = 1_000_000_000;
 
     /// <exception cref="OverflowException"/>
@@ -93,7 +93,7 @@ internal static class DecimalMath
         return (sum / BigInteger.Pow(10, GuardDigits), (int)exponent);
     }
 
-    /// <summary>10 = 2^3 × 5/4.</summary>
+    /// <summary>Returns ln(10) in fixed point, computed as 3 ln(2) + ln(5/4).</summary>
     private static BigInteger LogOfTen(BigInteger one) => (3 * LogNearOne(2 * one, one)) + LogNearOne(5 * one / 4, one);
 
     /// <summary>log(x) = 2 artanh((x - 1) / (x + 1)). The series converges faster as x approaches one.</summary>

@@ -15,7 +15,7 @@ internal static class Numbers
     /// <summary>The numeric types, largest first, so that the first matching overload loses the least precision.</summary>
     public static ImmutableArray<CqlType> All { get; } = [NativeType.Decimal, NativeType.Double, NativeType.Float, .. Enumerable.Reverse(Whole)];
 
-    /// <summary>The argument types of numeric functions. They include counter, to which no function converts.</summary>
+    /// <summary>The argument types of numeric functions: the numeric types, plus counter, which is never the target of a conversion.</summary>
     public static ImmutableArray<CqlType> Operands { get; } = [.. All, NativeType.Counter];
 
     public static bool IsNumber(CqlType type) => IsWhole(type) || IsFloating(type) || type.Equals(NativeType.Decimal);

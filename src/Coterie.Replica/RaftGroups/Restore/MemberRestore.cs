@@ -4,14 +4,10 @@ using Coterie.Storage.Writer;
 
 namespace Coterie.Replica.RaftGroups.Restore;
 
-/// <summary>
-/// Restores a Raft member that is missing rows or has lost its disk: fetches all of the group's rows, and finds out when it may count
-/// toward quorums again. Reads are refused until both are done. Guarded by the member's lock; network waits run outside it.
-/// </summary>
-/// <remarks>
-/// A marker on disk says that rows are missing, from before the first is removed until the last has arrived. The source must have applied
-/// every entry that was handed out here before the removal; later entries are applied here too.
-/// </remarks>
+/// <summary>Restores a Raft member that is missing rows or has lost its disk: fetches all of the group's rows, and finds out when the member may count toward
+/// quorums again. Reads are refused until both are done. Guarded by the member's lock; network waits run outside the lock.</summary>
+/// <remarks>A marker on disk says that rows are missing, from before the first row is removed until the last has arrived. The source member must have applied
+/// every entry that this member's state machine received before the removal. Later entries are applied here as usual.</remarks>
 internal sealed class MemberRestore : IAsyncDisposable
 {
     /// <summary>The ticks to wait before retrying a failed fetch, or asking unresponsive members again.</summary>
@@ -57,7 +53,7 @@ internal sealed class MemberRestore : IAsyncDisposable
     /// <summary>True while the log is being restarted, on disk and then in memory. No other log write may start meanwhile.</summary>
     public bool IsRestarting { get; private set; }
 
-    /// <summary>Schedules a fetch of all rows as of the snapshot's position or later, as the leader's log is compacted.</summary>
+    /// <summary>Schedules a fetch of all rows as of the snapshot's position or later, because the leader has compacted entries needed here.</summary>
     public void RequestFetch(RaftFetch fetch)
     {
         (_member.NeedsRows, _source, _position, _membership, _ticksToFetch) = (true, _member.NodeAt(fetch.From) ?? _parts.Self, fetch.Position, fetch.Membership, 0);

@@ -4,11 +4,9 @@ using Coterie.Cluster.Transport;
 
 namespace Coterie.Replica.RaftGroups.Restore;
 
-/// <summary>
-/// Finds out when a Raft member that lost its disk may count toward quorums again. It asks all other members for their terms: any vote that
-/// it forgot was in a term that one of them knows, since a candidate stores its term before it requests votes. Its lost acknowledgements
-/// may have committed entries, so it then waits until it has all that the leader committed before discarding them.
-/// </summary>
+/// <summary>Finds out when a Raft member that lost its disk may count toward quorums again. First the member asks all others for their terms. Any vote that it
+/// forgot was in one of those terms or earlier, since a candidate stores its term before it requests votes. Then it asks the leader to discard its old
+/// acknowledgements, and waits until it has every entry committed so far, since those acknowledgements may have counted.</summary>
 /// <param name="group">Returns the current group, whose members may change meanwhile.</param>
 internal sealed class PassiveReturn(GroupParts parts, Func<ReplicaGroup> group)
 {
@@ -22,10 +20,10 @@ internal sealed class PassiveReturn(GroupParts parts, Func<ReplicaGroup> group)
     /// <summary>The index up to which entries must be applied; null if not known yet.</summary>
     public long? Committed { get; private set; }
 
-    /// <summary>True if no member has ever led, so that no promise can have been made.</summary>
+    /// <summary>True if all other members report term 0. No election has then been held, so this member cannot have forgotten a vote.</summary>
     public bool HasNeverHadLeader => HasAskedAll && HighestTerm == 0;
 
-    /// <summary>The members to ask. A node that is gone for good cannot use a promise, so it is left out.</summary>
+    /// <summary>The members to ask. A permanently removed node is left out, since it cannot make use of a forgotten vote.</summary>
     private IEnumerable<NodeId> Others => group().Nodes.Where(node => node != parts.Self && !group().Gone.Contains(node));
 
     /// <summary>Runs one round of requests: to the members that have not replied yet or, once all have, to the leader.</summary>

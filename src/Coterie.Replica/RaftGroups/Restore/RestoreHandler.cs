@@ -89,7 +89,7 @@ public sealed class RestoreHandler(GroupMembers members, GroupTables tables, Clo
         reply.Send(ReplyStatus.Ok, body.WrittenSpan);
     }
 
-    /// <summary>The rows' highest timestamp; null unless they are all here and the requester means the same ranges.</summary>
+    /// <summary>The highest timestamp of the group's rows. Null if rows are missing here, or if the requester sees other ranges due to a split.</summary>
     private long? StampFor(in RowsRequest asked, Epoch placed) =>
         tables.HasPartsAsOf(asked.Group, placed) && !tables.PendingChildren(asked.Group).Exists(part => closed.Contains(part.Id))
             ? members.Find(asked.Group)?.Source.StampIfApplied(asked.Least) : null;

@@ -28,7 +28,7 @@ internal readonly record struct RowsRequest(GroupId Group, long Least, byte[] Fr
 }
 
 /// <summary>A Raft member's reply to a member that has lost its disk.</summary>
-/// <param name="Committed">The commit index, if the sender leads, knows all commits and has seen the requester passive; else -1.</param>
+/// <param name="Committed">The commit index, if the sender leads, knows all commits, and has heard that the requester is passive; otherwise -1.</param>
 internal readonly record struct TermReply(long Term, long Committed)
 {
     public const long NotLeading = -1;

@@ -22,7 +22,7 @@ internal sealed class RestoreSource(MemberContext member, GroupStateMachine stat
                 core.Forget(index);
             }
 
-            // Only a leader that has seen the requester passive commits without its acknowledgements, even if old ones arrive late.
+            // Report the commit index only after hearing that the requester is passive. Until then, a delayed old acknowledgement could still count.
             var leads = index >= 0 && _heardPassive[index] && core is { Role: RaftRole.Leader, KnowsCommitted: true };
             return new TermReply(core.Term, leads ? core.Log.Committed : TermReply.NotLeading);
         }

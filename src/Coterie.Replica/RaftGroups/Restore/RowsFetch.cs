@@ -66,7 +66,7 @@ internal sealed class RowsFetch(GroupParts parts, GroupId group, NodeId source, 
         return stamp;
     }
 
-    /// <summary>Returns false if a split-off group has started, since its fetched rows would be older than its own.</summary>
+    /// <summary>Whether fetched rows may still be stored. False once a split-off group has started, since they could be older than that group's rows.</summary>
     private bool IsWanted(GroupScope scope) => parts.GroupTables.HasPartsAsOf(group, scope.Epoch);
 
     private (long Stamp, byte[] Next, RestoreWrite? Rows) Read(GroupScope scope, byte[] body)
@@ -92,7 +92,7 @@ internal sealed class RowsFetch(GroupParts parts, GroupId group, NodeId source, 
 
             if (parts.GroupTables.GroupOf(table, token) is not { } owner || !scope.Groups.Contains(owner))
             {
-                // The table was dropped meanwhile or is not known here yet. The next attempt will tell.
+                // The table was dropped meanwhile, or is not known here yet. Fail this fetch; the retry uses newer metadata.
                 throw new MalformedDataException($"a row of table {table}, which is none of the group's as far as is known here");
             }
 

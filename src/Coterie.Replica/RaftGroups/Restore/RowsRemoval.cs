@@ -14,7 +14,8 @@ internal sealed class RowsRemoval(GroupParts parts, GroupStore store, Func<Stora
 
     public override bool MayUseReserve => true;
 
-    /// <summary>The removed ranges, once durable. Null if a split-off group has started here but not yet in the metadata.</summary>
+    /// <summary>The removed ranges, valid once the write is durable. Null if nothing was removed, because the removal was no longer needed, or a split-off
+    /// group has started on this node but not yet in the metadata.</summary>
     public GroupScope? Removed { get; private set; }
 
     /// <summary>Removes the rows before a fetch, and records the fetch, so that it restarts after a crash.</summary>

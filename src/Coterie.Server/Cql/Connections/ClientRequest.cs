@@ -28,7 +28,7 @@ public sealed class ClientRequest
         _continuation = Finish;
         Mutations = new MutationSet(Charge);
 
-        // Rows are copied into the response.
+        // Charge twice the size, because the rows are later copied into the response.
         Rows = new FrameWriter { Growing = bytes => Charge(2 * bytes) };
     }
 
@@ -81,7 +81,7 @@ public sealed class ClientRequest
     /// <summary>The kind of request. Set once its statement is known.</summary>
     public RequestKind Kind { get; set; }
 
-    /// <summary>The <c>TimeProvider</c> timestamp at which the frame was complete or, if throttled, the request was admitted.</summary>
+    /// <summary>The <c>TimeProvider</c> timestamp at which the frame had fully arrived. For a throttled request, the time at which it was admitted.</summary>
     public long ArrivedAt { get; set; }
 
     internal CqlConnection Connection => _connection!;

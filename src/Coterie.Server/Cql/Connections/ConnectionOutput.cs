@@ -5,16 +5,11 @@ using Coterie.Model.Threading;
 
 namespace Coterie.Server.Cql.Connections;
 
-/// <summary>
-/// A connection's output buffer and its single flusher. Any thread can append responses. The flusher takes the whole buffer at once, so
-/// everything that arrived during the previous flush costs one system call.
-/// </summary>
-/// <remarks>
-/// Invariant: only whole frames are appended, under the lock. Unsent output is bounded: above <see cref="Limits.CqlUnreadBytesPause"/> the
-/// connection stops reading requests; above <see cref="Limits.CqlUnreadBytesMax"/>, or if a flush stalls too long
-/// (<see cref="StalledFor"/>), it is dropped. An idle connection holds no buffer. Flushing on the appending thread would cost one system
-/// call per response under concurrency.
-/// </remarks>
+/// <summary>A connection's output buffer and its single flusher. Any thread can append responses. The flusher takes the whole buffer at once, so everything
+/// that arrived during the previous flush costs one system call.</summary>
+/// <remarks>Invariant: only whole frames are appended, under the lock. Above <see cref="Limits.CqlUnreadBytesPause"/> of unsent output, the connection stops
+/// reading requests. Above <see cref="Limits.CqlUnreadBytesMax"/>, or if a flush stalls too long (<see cref="StalledFor"/>), the connection is dropped. An idle
+/// connection holds no buffer. Flushing on the appending thread would cost one system call per response under concurrency.</remarks>
 internal sealed class ConnectionOutput : IValueTaskSource<bool>
 {
     private readonly TrackedLock _gate = new();
@@ -191,7 +186,7 @@ internal sealed class ConnectionOutput : IValueTaskSource<bool>
         }
     }
 
-    /// <summary>Null until segments are on, which happens just before STARTUP's response is queued. Call between frames.</summary>
+    /// <summary>The v5 segment writer; null until the session enables segments, just before STARTUP's response is queued. Call between frames.</summary>
     private SegmentWriter? CurrentSegmentWriter() => _session.UsesSegments ? _segments ??= new SegmentWriter(_session.Compresses) : null;
 
     /// <summary>Writes at most one flush's worth of bytes to the pipe, and returns the count.</summary>

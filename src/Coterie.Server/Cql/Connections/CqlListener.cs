@@ -141,7 +141,7 @@ internal sealed class CqlListener(ConnectionServices services, ListenerOptions o
         empty?.TrySetResult();
     }
 
-    /// <summary>Wraps the task, because <c>WaitAsync</c> on a source with asynchronous continuations runs on the thread pool.</summary>
+    /// <summary>Wraps the task in an async method, because calling <c>WaitAsync</c> on the task directly would continue on the thread pool.</summary>
     private async Task StoppedAsync() => await StopConnections();
 
     private Task StopConnections()

@@ -14,10 +14,10 @@ public sealed partial class RefusalLog(TimeProvider time, ILogger log)
 {
     private static readonly TimeSpan LogInterval = TimeSpan.FromMinutes(1);
 
-    /// <summary>The most addresses logged per reason, each once. Resets when the reason has not occurred for a minute.</summary>
+    /// <summary>The most distinct addresses logged for one refusal reason. The count resets when the reason has not occurred for a minute.</summary>
     private const int NamedMax = 5;
 
-    /// <summary>The most distinct reasons tracked. A reason may quote untrusted input, so their number is unbounded.</summary>
+    /// <summary>The most distinct reasons tracked. A limit is needed because a reason may quote untrusted input, so clients could create any number.</summary>
     private const int ReasonsMax = 20;
 
     private const string OtherReasons = "for other reasons than these";

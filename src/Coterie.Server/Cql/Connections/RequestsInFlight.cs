@@ -3,12 +3,10 @@ using Coterie.Model.Threading;
 namespace Coterie.Server.Cql.Connections;
 
 /// <summary>Tracks a connection's requests in flight and their stream ids, and decides if more may start. Thread-safe.</summary>
-/// <remarks>
-/// This provides backpressure: a client that pipelines requests and does not read could otherwise fill memory with responses before the
-/// unsent-output limit notices. Requests start only while their expected responses, estimated from recent ones, fit in
-/// <see cref="Limits.CqlAnswerBytesAhead"/>. Initially a few hundred may start, and one always may. The others wait in the socket, so the
-/// client just sees a slow node.
-/// </remarks>
+/// <remarks>This provides backpressure: a client that pipelines requests and does not read could otherwise fill memory with responses before the unsent-output
+/// limit notices. Requests start only while their expected responses, estimated from recent ones, fit in <see cref="Limits.CqlAnswerBytesAhead"/>. The initial
+/// estimate allows a few hundred requests, and a request can always start if none is in flight. Further requests wait in the socket, so the client just sees a
+/// slow node.</remarks>
 internal sealed class RequestsInFlight
 {
     private const int FirstMax = 256;

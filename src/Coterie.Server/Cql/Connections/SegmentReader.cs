@@ -69,7 +69,7 @@ internal sealed class SegmentReader(PipeReader source, bool compresses) : PipeRe
         var read = consumed.GetInteger();
         if (read == 0 && _length > 0)
         {
-            // A large frame that is still arriving.
+            // Nothing was consumed, because a large frame is still arriving. Keep the buffer as it is.
             return;
         }
 

@@ -5,7 +5,7 @@ using Coterie.Server.Cql.Messages;
 
 namespace Coterie.Server.Cql.Connections;
 
-/// <summary>A connection's negotiated settings and state. Concurrent requests may write it, so each field is independent.</summary>
+/// <summary>A connection's negotiated settings and state. Concurrent requests may change the session, so no field relies on changing with another.</summary>
 public sealed class Session
 {
     private volatile string? _keyspace;

@@ -10,15 +10,11 @@ using Coterie.Server.Cql.Messages;
 
 namespace Coterie.Server.Cql.Events;
 
-/// <summary>
-/// Pushes status, topology and schema change events to clients. Each node notifies its own clients, based on its own metadata and failure
-/// detector. A peer is reported up only once it accepts CQL connections: it answers heartbeats earlier, and a driver that connected too
-/// soon would mark it down again. A joining node is not announced until it has tokens, because it serves no clients before that.
-/// </summary>
-/// <remarks>
-/// Nodes that join together are announced one at a time, as in Cassandra. If the Python driver finds a node while it is still connecting to
-/// another, it opens a second pool, closes the first and resends its requests in flight, so a counter increment is applied twice.
-/// </remarks>
+/// <summary>Pushes status, topology and schema change events to clients. Each node notifies its own clients, based on its own metadata and failure detector. A
+/// peer is reported up only once it accepts CQL connections: it answers heartbeats earlier, and a driver that connected too soon would mark it down again. A
+/// joining node is not announced until it has tokens, because it serves no clients before that.</summary>
+/// <remarks>Nodes that join together are announced one at a time, as in Cassandra. If the Python driver learns of a node while connecting to another, it opens
+/// a second connection pool, closes the first and resends its requests in flight, which can apply a counter increment twice.</remarks>
 internal sealed class EventPublisher(
     CqlListener listener, AnnouncedNodes announced, IMetadataView metadata, ILiveness liveness, INetwork network, TimeProvider time, NodeInfo self)
     : IAsyncDisposable
@@ -26,7 +22,7 @@ internal sealed class EventPublisher(
     private static readonly TimeSpan ProbePause = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(5);
 
-    /// <summary>The Python driver takes up to two seconds to refresh its peers, then prepares statements and connects.</summary>
+    /// <summary>The pause between announcing two nodes. The Python driver takes up to 2 s to refresh its peers, then prepares and connects.</summary>
     private static readonly TimeSpan AnnouncementPause = TimeSpan.FromSeconds(5);
 
     private readonly IMetadataView _metadata = metadata;
@@ -100,7 +96,8 @@ internal sealed class EventPublisher(
 
     private List<NodeInfo> Unannounced() => [.. _metadata.Current.Nodes.Values.Where(node => node.Id != self.Id && !node.Tokens.IsEmpty && !announced.Contains(node.Id))];
 
-    /// <summary>Announces a removal; hold the lock. If drivers would know no node in its data centre, announces new ones first.</summary>
+    /// <summary>Announces a node's removal. If drivers would be left with no known node in that data centre, first announces the data centre's new nodes. The
+    /// caller must hold the lock.</summary>
     private void OnGone(NodeInfo gone, ClusterMetadata after)
     {
         var left = after.Nodes.Values.Where(node => !node.Tokens.IsEmpty && string.Equals(node.Datacenter, gone.Datacenter, StringComparison.Ordinal)).ToList();
@@ -129,7 +126,7 @@ internal sealed class EventPublisher(
     {
         try
         {
-            // Leave the metadata callback and the lock first.
+            // Yield, so that the rest runs outside the metadata callback and the lock.
             await Task.Yield();
             while (NextToAnnounce() is { } next)
             {
@@ -194,7 +191,7 @@ internal sealed class EventPublisher(
     {
         try
         {
-            // Leave the failure detector's callback and the lock first.
+            // Yield, so that the rest runs outside the failure detector's callback and the lock.
             await Task.Yield();
             // A peer that changed its address answers heartbeats before the metadata has the new address.
             while (Serving(_metadata.Current, node) is { CqlAddress: var address } && liveness.IsAlive(node))

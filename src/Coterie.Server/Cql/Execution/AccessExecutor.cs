@@ -101,7 +101,8 @@ internal sealed class AccessExecutor(CqlServices services, IPasswordHasher? hash
         return new AlterRole(alter.Name, await SettingsAsync(alter.Options), alter.IfExists);
     }
 
-    /// <summary>Superusers may alter all but their own status; others only their own password and roles they have ALTER on.</summary>
+    /// <summary>Authorizes ALTER ROLE. Only a superuser may change superuser status, and never its own. A role may change its own password; changing another
+    /// role requires the ALTER permission on that role.</summary>
     private static void CheckAlter(RoleAuthority authority, AlterRoleRequest alter)
     {
         if (alter.Options.IsSuperuser is not null && authority.Roles.Any(role => role.Name == alter.Name))
@@ -138,7 +139,7 @@ internal sealed class AccessExecutor(CqlServices services, IPasswordHasher? hash
         }
     }
 
-    /// <summary>A role can grant or revoke only permissions that it has itself.</summary>
+    /// <summary>Checks that the role has the permissions that it is granting or revoking.</summary>
     private static void CheckHas(RoleAuthority authority, PermissionRequest request)
     {
         for (var permission = Permissions.Create; permission < Permissions.All; permission = (Permissions)((int)permission << 1))

@@ -113,7 +113,7 @@ internal sealed class BatchExecutor(CqlServices services, ModificationExecutor m
         return compiled;
     }
 
-    /// <summary>Statements without their own timestamp share one, so that all are newer or all are older than another write.</summary>
+    /// <summary>Returns a statement's timestamp. Statements that give none share one, so that they are all newer or all older than any other write.</summary>
     private StampContext StampOf(ClientRequest request, ModificationPlan plan, BoundValues values, ref WriteTimestamp? shared)
     {
         var givesTimestamp = plan.GivesTimestamp(values);
@@ -156,7 +156,7 @@ internal sealed class BatchExecutor(CqlServices services, ModificationExecutor m
 
     private async Task WriteLeaderBasedAsync(ClientRequest request, CompiledStatement compiled)
     {
-        // Rejects a consistency level that is invalid for writes. Any valid level means a majority here.
+        // Only validates the consistency level, since a leader-based write needs a majority at any level.
         Consistencies.OfWrite(request, Requirements.Of(ModificationExecutor.KeyspaceOf(services.Metadata.Current, request.Mutations.Table(0).Keyspace), services.LocalDatacenter));
         if (await leaderBatches.WriteAsync(request.Mutations) is { } type)
         {

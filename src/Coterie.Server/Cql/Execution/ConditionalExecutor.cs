@@ -73,7 +73,7 @@ internal sealed class ConditionalExecutor(CqlServices services)
         AnswerRows(request, write, outcome, beside);
     }
 
-    /// <summary>Cassandra refuses this level for conditional writes, though not for other writes.</summary>
+    /// <summary>Rejects EACH_QUORUM with SimpleStrategy. Cassandra refuses that for conditional writes, though not for other writes.</summary>
     private static void CheckLeaderless(KeyspaceSchema keyspace, ConsistencyLevel level)
     {
         if (level == ConsistencyLevel.EachQuorum && keyspace.Replication is SimpleStrategy)

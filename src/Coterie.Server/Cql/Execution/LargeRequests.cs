@@ -5,11 +5,9 @@ using Coterie.Server.Cql.Prepared;
 
 namespace Coterie.Server.Cql.Execution;
 
-/// <summary>
-/// Admits requests that transfer megabytes in FIFO order, since twenty of them in parallel would all time out. A request's timeout starts
-/// only when it is admitted. A read's size is estimated from the last response to the same statement.
-/// </summary>
-/// <remarks>Invariant: the admitted requests total at most the byte limit, unless there is only one.</remarks>
+/// <summary>Limits how many multi-megabyte requests run at once, since twenty in parallel would all time out. They are admitted in FIFO order, and a request's
+/// timeout starts only when it is admitted. A read's size is estimated from the last response to the same statement.</summary>
+/// <remarks>Invariant: the admitted requests total at most the byte limit, unless only one request is admitted.</remarks>
 internal sealed class LargeRequests(long bytesAtOnceMax)
 {
     /// <summary>Smaller requests never wait.</summary>
@@ -52,7 +50,7 @@ internal sealed class LargeRequests(long bytesAtOnceMax)
         return AfterAsync(turn.Task, bytes);
     }
 
-    /// <summary>Takes a permit for a read's expected response. A large request already has one and would wait for itself.</summary>
+    /// <summary>Takes a permit for a read's expected response, unless the request is large itself and would wait for its own permit.</summary>
     public ValueTask<Permit> TakeForAnswerAsync(ClientRequest request, in StatementContext statement) => request.Body.Length >= BytesMin ? default : TakeAsync(ExpectedOf(statement));
 
     /// <summary>The statement's expected response size in bytes. 0 if it is small or not yet known.</summary>

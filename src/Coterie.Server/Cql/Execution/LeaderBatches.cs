@@ -9,17 +9,15 @@ using Coterie.Server.Dynamo.Transactions;
 
 namespace Coterie.Server.Cql.Execution;
 
-/// <summary>
-/// Writes a logged batch across leader-based partitions with the item transaction protocol: write a record, take write intents, verify
-/// them, commit, apply. CQL has no conflict error, so a batch waits for a conflicting one. To avoid deadlock, it waits only while it has no
-/// intent on a later key.
-/// </summary>
+/// <summary>Writes a logged batch across leader-based partitions with the DynamoDB transaction protocol: write a record, take write intents, verify them,
+/// commit, apply. CQL has no conflict error, so a batch waits for a conflicting batch. To avoid deadlock, a batch first releases its intents on keys that sort
+/// after the one that it waits for.</summary>
 internal sealed class LeaderBatches(ExecutionServices services, ItemParts items)
 {
     private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(1);
     private static readonly TimeSpan PauseMax = TimeSpan.FromMilliseconds(32);
 
-    /// <returns>Null on success, <c>Batch</c> if committed but unfinished, <c>BatchLog</c> if not known to have committed.</returns>
+    /// <returns>Null on success; <c>Batch</c> if the batch committed but is not fully applied; <c>BatchLog</c> if it is not known to have committed.</returns>
     public async Task<WriteType?> WriteAsync(MutationSet mutations)
     {
         var (began, attempt, failure) = (services.Time.GetTimestamp(), services.Cluster.Ids.NextGuid(), WriteType.BatchLog);
@@ -70,7 +68,7 @@ internal sealed class LeaderBatches(ExecutionServices services, ItemParts items)
         return parts;
     }
 
-    /// <summary>Takes all intents; true if all were held at once. Retakes any that a plain partition DELETE has removed.</summary>
+    /// <summary>Takes all partitions' write intents; returns true once all are held at once. Retakes any intent that a partition DELETE removed.</summary>
     private async Task<bool> TryHoldAsync(List<Part> parts, Func<bool> hasTime)
     {
         try
@@ -104,7 +102,7 @@ internal sealed class LeaderBatches(ExecutionServices services, ItemParts items)
         bool IsOwn(PartitionIntent? holder) => holder?.Attempt == parts[0].Intent.Attempt;
     }
 
-    /// <summary>Takes a partition's intent once its holder has finished, is decided or is overdue. Returns false on timeout.</summary>
+    /// <summary>Takes a partition's write intent, waiting until the batch that holds it is decided or overdue. Returns false on timeout.</summary>
     private async Task<bool> WaitForAsync(Part part, Func<bool> hasTime)
     {
         for (var pause = FirstPause; hasTime(); pause = pause < PauseMax ? 2 * pause : pause)

@@ -9,11 +9,9 @@ using Coterie.Server.Cql.Prepared;
 
 namespace Coterie.Server.Cql.Execution;
 
-/// <summary>
-/// Sends a request's mutations to the replicas and answers the client. If this node assigned the timestamp and a replica has a newer
-/// node-assigned one, the write is repeated above that before the response is sent. So of two QUORUM writes the later one wins, regardless
-/// of clock skew.
-/// </summary>
+/// <summary>Sends a request's mutations to the replicas and answers the client. If this node assigned the timestamp and a replica has a newer node-assigned
+/// timestamp, the write is repeated with a higher timestamp before the response is sent. So of two QUORUM writes the later one wins, regardless of clock
+/// skew.</summary>
 internal sealed class MutationSender(CqlServices services)
 {
     private const int ReadsAtOnce = 128;
@@ -92,10 +90,8 @@ internal sealed class MutationSender(CqlServices services)
         WriteOutcome first, ClientRequest request, CompiledStatement compiled, Func<MutationSender, ClientRequest, CompiledStatement, ValueTask<WriteOutcome>> write) =>
         first.NewerStamp is not { } newer ? first : await StampAboveAsync(newer, first, request, compiled) ?? (await write(this, request, compiled)).AsPossiblyApplied;
 
-    /// <summary>
-    /// Raises all mutations' timestamps by the same amount, so that the request as a whole stays newer or older than any other write. The
-    /// exception is a far-future timestamp, which affects only the partitions that have it.
-    /// </summary>
+    /// <summary>Raises all mutations' timestamps by the same amount, so that the request as a whole stays newer or older than any other write. As an exception,
+    /// a stored timestamp far in the future raises only the mutation of the partition that has it.</summary>
     /// <param name="first">The outcome of the first attempt, which has been applied with its original timestamp.</param>
     /// <returns>Null if the mutations must be written again, otherwise the request's outcome.</returns>
     private async Task<WriteOutcome?> StampAboveAsync(WriteTimestamp bound, WriteOutcome first, ClientRequest request, CompiledStatement compiled)
@@ -113,7 +109,7 @@ internal sealed class MutationSender(CqlServices services)
             }
         }
 
-        // The timestamps that were read include this write's own.
+        // The reads also saw the first attempt's own timestamp, so keep only timestamps that are newer.
         var newer = newest.ConvertAll(one => one == bound || one!.Value.CompareTo(stamp) > 0 ? one : null);
         var common = newer.Where(one => one is { } near && !stored.IsFarAhead(near)).Max();
         for (var i = 0; i < writes.Length; i++)

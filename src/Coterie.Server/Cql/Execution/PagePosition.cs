@@ -16,10 +16,8 @@ internal readonly record struct PagePosition(int Command, int Left, ResumePoint?
     /// <summary>Whether the position came from another statement on the same table, or from other bound values.</summary>
     public bool IsForeign { get; init; }
 
-    /// <summary>
-    /// Maps this position onto a statement's reads. It only chooses where they resume, so no row outside the statement's restrictions is
-    /// returned. Even one statement's reads can differ between pages, if its keys depend on the time.
-    /// </summary>
+    /// <summary>Finds this position in a statement's reads. The position only chooses where the reads resume, so no row outside the statement's restrictions is
+    /// returned. Even the same statement's reads can differ between pages, if its keys depend on the time.</summary>
     /// <exception cref="ClientErrorException">The position is in none of the reads, or might be inside a GROUP BY group.</exception>
     public PagePosition Within(SelectPlan plan, BoundValues values, IReadOnlyList<ReadCommand> reads)
     {

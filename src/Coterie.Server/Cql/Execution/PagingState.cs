@@ -8,17 +8,15 @@ using Coterie.Server.Cql.Prepared;
 
 namespace Coterie.Server.Cql.Execution;
 
-/// <summary>
-/// Encodes the paging state, which is opaque to clients and valid on any node. A MAC keyed by the cluster id covers it and the table id, so
-/// a state that is forged, truncated, or from a dropped table or another cluster is rejected before use. Layout (big endian): version (1),
-/// read index (4), rows left (4), has resume point (1), token (8), partition and entry key lengths (2 + 4), both keys, rows taken (4), a
-/// MAC that also covers the statement and its values (16), the MAC (16).
-/// </summary>
+/// <summary>Encodes the paging state, which is opaque to clients and valid on any node. A MAC keyed by the cluster id covers the state and the table id, so a
+/// state that is forged, truncated, or from a dropped table or another cluster is rejected before use. Layout (big endian): version (1), read index (4), rows
+/// left (4), has resume point (1), token (8), partition and entry key lengths (2 + 4), both keys, rows taken (4), a statement MAC, which also covers the
+/// statement and its values (16), and the table MAC described above (16).</summary>
 internal sealed class PagingState
 {
     private const byte Version = 4;
 
-    /// <summary>The version written below format level 9. It has only the first MAC, so no other statement can use it.</summary>
+    /// <summary>The version written below format level 9. It has only the MAC that covers the statement, so no other statement can resume from it.</summary>
     private const byte VersionOfOneStatement = 3;
 
     /// <summary>Like version 3, but without the rows-taken field. Written when that count is 0.</summary>

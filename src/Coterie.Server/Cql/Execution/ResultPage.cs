@@ -13,7 +13,7 @@ namespace Coterie.Server.Cql.Execution;
 /// </remarks>
 internal sealed class ResultPage
 {
-    /// <summary>How often replicas may stop early per page, after many non-matching rows or a batch of index matches.</summary>
+    /// <summary>A page ends after this many reads that replicas stopped early, as they do after many non-matching rows or a batch of index matches.</summary>
     private const int StopsOfPage = 16;
 
     private IReadOnlyList<ReadCommand> _reads = [];
@@ -36,7 +36,7 @@ internal sealed class ResultPage
 
     public ReplicaReport? Report { get; set; }
 
-    /// <summary>The next page's start, or null. As in Cassandra, a full page below the LIMIT always has one, maybe empty.</summary>
+    /// <summary>Where the next page starts, or null. As in Cassandra, a full page below the LIMIT always has a next page, which may be empty.</summary>
     public PagePosition? Rest => _restOfGroups ?? (IsFull && _limitLeft > 0 ? new PagePosition(_command, _limitLeft, _after) { Taken = _taken } : null);
 
     private bool IsFull => _pageLeft == 0;
@@ -121,7 +121,7 @@ internal sealed class ResultPage
         Advance(outcome, isRest);
     }
 
-    /// <summary>The position after the last complete group, or null at the LIMIT. The last partition read may be unused.</summary>
+    /// <summary>Returns the position after the last complete group, or null at the LIMIT. The next page may have to repeat the current read.</summary>
     private PagePosition? RestAfter(in GroupPosition end)
     {
         var isOfThis = _reads[_command].PartitionKey is not { } key || key.Span.SequenceEqual(end.After.GetValueOrDefault().PartitionKey.Span);
@@ -147,7 +147,7 @@ internal sealed class ResultPage
         }
         else if (isOver && (!IsFull || outcome.Partitions.Count == 0))
         {
-            // A full page keeps its last row as the position, so that another statement can continue there.
+            // Move on to the next read. A full page does not, but keeps its last row as the position, so that another statement can resume there.
             _command++;
             (_after, _taken) = (null, 0);
         }

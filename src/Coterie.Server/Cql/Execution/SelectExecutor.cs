@@ -34,7 +34,7 @@ internal sealed class SelectExecutor(CqlServices services)
                 var outcome = await ReadAsync(request, statement, command, requirement);
                 if (outcome.Outcome.Result == RequestResult.Timeout && turn.IsNone && services.Large.ExpectedOf(statement) > 0)
                 {
-                    // Many such reads started before any response showed that they are large. Retry with a permit.
+                    // The read started without a permit, before its response was known to be large, and so competed with many others. Retry with a permit.
                     turn = await services.Large.TakeForAnswerAsync(request, statement);
                     outcome = await ReadAsync(request, statement, command, requirement);
                 }

@@ -9,7 +9,7 @@ internal readonly record struct StatementContext(CompiledStatement Compiled, Pre
 {
     public PreparedId Id => Prepared?.Id ?? PreparedId.Of(Keyspace, Text);
 
-    /// <summary>Whether the response omits column metadata. A v5 client says which columns it knows; a v4 client cannot.</summary>
+    /// <summary>Whether the response omits column metadata. A v5 client says which metadata it has; a v4 client always gets it after a change.</summary>
     public bool SkipsMetadata(QueryParameters asked) =>
         asked.SkipMetadata && (asked.KnownColumns is null ? Prepared is { AlwaysSendsMetadata: false } : !HasOtherColumns(asked));
 

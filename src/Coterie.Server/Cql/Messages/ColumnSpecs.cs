@@ -57,6 +57,6 @@ internal sealed class ColumnSpecs
 
     public static ColumnSpecs Of(IReadOnlyList<BindMarker> markers) => new([.. markers.Select(m => (m.Keyspace, m.Table, m.Name, m.Type))]);
 
-    /// <summary>Whether both encode identically, so that a client that knows one handles the other's values correctly.</summary>
+    /// <summary>Whether both specifications have the same encoding, so that a client that received either one can keep using it for the other.</summary>
     public bool SameAs(ColumnSpecs other) => Count == other.Count && _encoded.AsSpan().SequenceEqual(other._encoded);
 }

@@ -25,7 +25,7 @@ internal sealed class CompiledStatement
     /// <summary>The replica requirements, indexed by consistency level. Empty if <see cref="Keyspace"/> is null.</summary>
     public required ReplicaRequirement[] Requirements { get; init; }
 
-    /// <summary>An upper bound on the plan's size beyond an ordinary plan's, measured by what compiling it allocated.</summary>
+    /// <summary>An upper bound on how much larger this plan is than an ordinary plan, derived from the bytes allocated while compiling it.</summary>
     public long ExtraBytes { get; init; }
 
     /// <summary>The table that the statement reads or writes, or null if there is no single one.</summary>

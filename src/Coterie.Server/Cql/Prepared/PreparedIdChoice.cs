@@ -4,19 +4,15 @@ using Coterie.Model.Formats;
 
 namespace Coterie.Server.Cql.Prepared;
 
-/// <summary>
-/// Chooses a prepared statement's id. Below format level 9 the id always covers the session's keyspace; from level 9, only if the statement
-/// depends on it. A driver that prepares again after an Unprepared error fails unless it gets the id that it holds, so a client that just
-/// asked for either id gets that one.
-/// </summary>
+/// <summary>Chooses a prepared statement's id. Below format level 9 the id always covers the session's keyspace; from level 9, only if the statement depends on
+/// that keyspace. A driver that prepares again after an Unprepared error fails unless it gets the same id as before. So a client that just got that error for
+/// one of the two possible ids gets that id.</summary>
 internal sealed class PreparedIdChoice
 {
     private static readonly FormatLevel Since = new(9);
 
-    /// <summary>
-    /// Unknown ids that clients asked for, each with a sequence number. Port 0 stands for all of a host's connections, because a driver may
-    /// prepare on another one.
-    /// </summary>
+    /// <summary>Unknown ids that clients asked for, each with a sequence number. Port 0 stands for all of a host's connections, because a driver may prepare
+    /// the statement again on a different connection.</summary>
     private readonly ConcurrentDictionary<(IPAddress Client, int Port, PreparedId Id), long> _missed = [];
     private long _misses;
 

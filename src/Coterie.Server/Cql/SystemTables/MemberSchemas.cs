@@ -5,11 +5,9 @@ using Coterie.Model.Metadata;
 
 namespace Coterie.Server.Cql.SystemTables;
 
-/// <summary>
-/// Tracks each member's last known schema version, which drivers poll for schema agreement. A member's messages carry its metadata epoch,
-/// and this node remembers the schema at recent epochs. A member that is down counts as agreeing: when it is back, it refreshes its
-/// metadata before it reports a table as unknown.
-/// </summary>
+/// <summary>Tracks each member's last known schema version, which drivers poll for schema agreement. A member's messages carry its metadata epoch, and this
+/// node remembers the schema at recent epochs. A member that is down counts as agreeing. That is safe because, after it returns, the member refreshes its
+/// metadata before reporting any table as unknown.</summary>
 internal sealed class MemberSchemas : IDisposable
 {
     private const int RememberedMax = 32;
@@ -18,7 +16,7 @@ internal sealed class MemberSchemas : IDisposable
     private readonly ILiveness _liveness;
     private readonly Func<NodeId, Epoch?> _epochOf;
 
-    // Oldest first; each applies from its epoch on. Copy-on-write, and updated by one metadata change at a time.
+    // Recent schemas, oldest first; each applies from its epoch on. Copy-on-write, and updated by one metadata change at a time.
     private volatile ClusterMetadata[] _schemas;
 
     /// <param name="epochOf">Returns a member's last reported epoch, or null if it has not reported one.</param>

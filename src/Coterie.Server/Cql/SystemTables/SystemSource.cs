@@ -8,7 +8,7 @@ namespace Coterie.Server.Cql.SystemTables;
 /// <summary>The inputs from which system tables are computed: the metadata at query time and this node's state.</summary>
 internal readonly record struct SystemSource(ClusterMetadata Metadata, NodeId Self, long StartedAtSeconds, MemberSchemas Schemas, NodeTables Tables, Func<IReadOnlyList<CqlConnection>> Connections)
 {
-    /// <summary>Drivers enable features by version: 4.0 adds peers_v2 and virtual schema; 5.0 implies vectors, SAI, masking.</summary>
+    /// <summary>The Cassandra version reported to drivers: 4.0 enables peers_v2 and virtual tables; 5.0 would promise vectors, SAI and masking.</summary>
     public const string ReleaseVersion = "4.1.4";
 
     public const string CqlVersion = "3.4.6";

@@ -83,7 +83,8 @@ internal sealed class SystemTableReader(
         return new ReadOutcome(Success, found, Exhausted: true, null);
     }
 
-    /// <summary>Adds this node if it has just left the cluster: it still serves briefly, and drivers first ask for its info.</summary>
+    /// <summary>Adds this node to the metadata if it has just left the cluster. It still serves briefly, and connecting drivers query
+    /// <c>system.local</c>.</summary>
     private ClusterMetadata WithOwn(ClusterMetadata metadata) =>
         metadata.Nodes.ContainsKey(own.Id) ? metadata : metadata with { Nodes = metadata.Nodes.Add(own.Id, own) };
 

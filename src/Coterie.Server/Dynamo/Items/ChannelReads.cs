@@ -2,7 +2,7 @@ using System.Threading.Channels;
 
 namespace Coterie.Server.Dynamo.Items;
 
-/// <summary>Reads a channel on the caller's scheduler. Passing it a token would make it cancel through the thread pool.</summary>
+/// <summary>Reads a channel on the caller's scheduler. The cancellation token is not passed to the channel, which would cancel on the thread pool.</summary>
 internal static class ChannelReads
 {
     /// <summary>Reads the next element. After a cancellation the channel must not be used, as an element may be lost.</summary>

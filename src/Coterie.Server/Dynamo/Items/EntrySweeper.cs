@@ -16,7 +16,8 @@ internal sealed class EntrySweeper(ItemRows rows, ItemWriter writer, TimeProvide
     private readonly Channel<(DynamoTable Table, IndexEntry Entry)> _waiting =
         Channel.CreateBounded<(DynamoTable, IndexEntry)>(new BoundedChannelOptions(WaitingMax) { FullMode = BoundedChannelFullMode.DropWrite });
 
-    /// <summary>Queues an entry without blocking. If the queue is full it is dropped, and the next reader offers it again.</summary>
+    /// <summary>Queues an entry for removal without blocking. If the queue is full, the entry is skipped, and the next reader that meets it offers it
+    /// again.</summary>
     /// <param name="row">The row of the entry's item, for which the entry is not valid.</param>
     public void Offer(DynamoTable table, IndexEntry entry, ItemRow row)
     {
@@ -40,22 +41,20 @@ internal sealed class EntrySweeper(ItemRows rows, ItemWriter writer, TimeProvide
             }
             catch (DynamoException)
             {
-                // The next reader offers it again.
+                // The entry stays, and the next reader that meets it offers it for removal again.
             }
         }
     }
 
-    /// <summary>If the entry's write could still arrive, rewrites the item unchanged so that its compare-and-set fails.</summary>
+    /// <summary>If the write that added the index entry could still arrive, rewrites the item unchanged, so that write's compare-and-set fails.</summary>
     private async Task<ItemRow> FenceAsync(DynamoTable table, IndexEntry entry)
     {
         await writer.ChangeAsync(table, [entry.Key], found => [found[0].Version < entry.Mark.Basis ? found[0].Stored : null]);
         return (await rows.ReadLinearizableAsync(table, [entry.Key]))[0];
     }
 
-    /// <summary>
-    /// Fences off the entry's put if no replica has it or a later one: rewrites the item unchanged just above the put's timestamp, so that
-    /// the put loses. It reads all replicas, since a single one may have acknowledged a put.
-    /// </summary>
+    /// <summary>Keeps the put that added the index entry from taking effect later. If no replica has that put or a later one, rewrites the item unchanged just
+    /// above the put's timestamp. Reads all replicas, since a put may have been acknowledged by only one.</summary>
     private async Task<ItemRow> FenceEventualAsync(DynamoTable table, IndexEntry entry)
     {
         var row = await rows.ReadAsync(table, entry.Key, isConsistent: true);

@@ -4,14 +4,12 @@ using Coterie.Model.Reads;
 
 namespace Coterie.Server.Dynamo.Items;
 
-/// <summary>
-/// Backfills existing items when their table gains an index or a TTL. The first live node scans the table twice: immediately, after which
-/// the index is readable, and again once all nodes know of the change, to cover writes made without it.
-/// </summary>
+/// <summary>Backfills existing items when their table gains an index or a TTL. The first live node scans the table twice. The first scan starts at once, and
+/// makes the index readable. The second starts when all nodes know of the change, and covers writes by nodes that did not know yet.</summary>
 /// <param name="longestWrite">The time after which any write that started before its node knew of the change has ended.</param>
 internal sealed class ItemBackfiller(LoopParts parts, TimeSpan longestWrite) : TableLoop(parts, TimeSpan.FromMilliseconds(500))
 {
-    /// <summary>Concurrent writes share fsyncs, so pages are read until this many items, or the bytes below, are pending.</summary>
+    /// <summary>Pages are read until this many items, or BytesAtOnce, are outdated. These are then rewritten concurrently, to share fsyncs.</summary>
     private const int WritesAtOnce = 256;
     private const int BytesAtOnce = 1024 * 1024;
 
@@ -67,7 +65,7 @@ internal sealed class ItemBackfiller(LoopParts parts, TimeSpan longestWrite) : T
         while (!cursor.IsAtEnd);
     }
 
-    /// <summary>Rewrites the items; any write brings an item up to date. Updated ones are skipped, so retries make progress.</summary>
+    /// <summary>Rewrites the items unchanged, which updates their index entries and expiry. Skips up-to-date items, so retries make progress.</summary>
     private Task UpdateAsync(DynamoTable table, List<ItemRow> seen) => table.Mode == TableMode.Eventual
         ? Task.WhenAll(seen.Select(row => UpdateEventualAsync(table, row.Key)))
         : new ItemRewriter(Parts.Items.Writer, table, row => row.IsUpToDate(Parts.Items.Tables.Current(table)) ? null : row.Stored).ChangeAsync(seen);
@@ -89,7 +87,7 @@ internal sealed class ItemBackfiller(LoopParts parts, TimeSpan longestWrite) : T
         while (await Parts.Items.Tables.TryChangeAsync(table, note(table.Definition)) is null);
     }
 
-    /// <param name="Epoch">An epoch by which the generation had started.</param>
+    /// <param name="Epoch">A metadata epoch at which this generation of the table's definition was already in effect.</param>
     private sealed record Progress(int Generation, Epoch Epoch)
     {
         public long? KnownToAllAt { get; set; }

@@ -65,7 +65,7 @@ internal sealed class ItemExpiry(LoopParts parts, TimeProvider expiryTime) : Tab
         await new ItemRewriter(items.Writer, table, row => row.Stored.Intent is null && IsExpired(current, row, now) ? StoredItem.Nothing : null).ChangeAsync(seen);
     }
 
-    /// <summary>Starts only a few writes per partition at once: its compare-and-sets are serialized and can time out queued.</summary>
+    /// <summary>Writes the rows, a few per partition at a time. A partition's compare-and-sets run one by one, and could time out in a long queue.</summary>
     private static Task WriteAllAsync(IEnumerable<ItemRow> rows, Func<ItemRow, Task> write) => Task.WhenAll(rows.GroupBy(static row => row.Key.Row, RowKey.ByPartition).Select(async partition =>
     {
         foreach (var some in partition.Chunk(RowsOfPartitionAtOnce))

@@ -17,7 +17,7 @@ internal sealed class ItemQueues(Func<DynamoTable, IReadOnlyList<ItemKey>, Func<
     /// <summary>The items with a write in progress, and the changes queued behind it.</summary>
     private readonly Dictionary<ItemKey, List<Waiter>> _waiting = [];
 
-    /// <exception cref="DynamoException">The write failed, or the last call of <paramref name="change"/> threw this.</exception>
+    /// <exception cref="DynamoException">The write failed, or the last call of <paramref name="change"/> threw the exception.</exception>
     public Task ChangeAsync(DynamoTable table, ItemKey key, Func<ItemRow, StoredItem?> change, bool expectsNothing)
     {
         var waiter = new Waiter(change);
@@ -96,7 +96,7 @@ internal sealed class ItemQueues(Func<DynamoTable, IReadOnlyList<ItemKey>, Func<
             }
         }
 
-        /// <param name="failure">The write's error, if any. It overrides a refusal, which may rest on unwritten changes.</param>
+        /// <param name="failure">The write's error, if any. It replaces the change's own error, which may be due to changes that were never written.</param>
         public void Finish(Exception? failure)
         {
             if ((failure ?? _refusal) is { } error)

@@ -35,7 +35,7 @@ internal sealed class ItemRows(ExecutionServices services)
     public async Task<ItemRow> ReadEverywhereAsync(DynamoTable table, ItemKey key) =>
         ItemRow.In((await ReadAsync(table, table.Schema, ItemRow.ReadOf([key], NowSeconds), ConsistencyLevel.All)).Partitions, key);
 
-    /// <summary>Reads rows of one partition through a compare-and-set: linearizable, and with deletion timestamps.</summary>
+    /// <summary>Reads rows of one partition through a compare-and-set, which is linearizable and also returns the timestamps of deleted rows.</summary>
     public async Task<ItemRow[]> ReadLinearizableAsync(DynamoTable table, IReadOnlyList<ItemKey> keys)
     {
         ItemRow[] seen = [];

@@ -18,7 +18,7 @@ internal sealed class ItemTables(ExecutionServices services)
     /// <summary>The table's current definition, which may have gained an index since the request was compiled.</summary>
     public DynamoTable Current(DynamoTable table) => Catalog.Find(table.Schema.StorageId) ?? throw DynamoException.NotFound(table.Name);
 
-    /// <summary>Null if the table was dropped or is a CQL table. Throws instead if this node does not know of the table yet.</summary>
+    /// <summary>Finds a DynamoDB table. Null if the table was dropped or is a CQL table. Throws if this node does not know of the table yet.</summary>
     public async ValueTask<DynamoTable?> FindAsync(StorageId table)
     {
         if (services.Metadata.Current.NextStorageId <= table.Value)

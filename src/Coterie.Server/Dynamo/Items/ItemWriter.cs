@@ -63,10 +63,10 @@ internal sealed class ItemWriter
     /// <summary>Writes an eventual table's item just above the version that was read, so any later put or delete wins.</summary>
     public Task AmendEventualAsync(DynamoTable table, ItemRow row, StoredItem next) => WriteBlindAsync(table, row, next, AmendmentOf(row.Version));
 
-    /// <summary>The timestamp at which a version is expired or amended. A put that replaces the version uses a greater one.</summary>
+    /// <summary>The timestamp for expiring or rewriting an item in place: just above its version, so that any later put of the item still wins.</summary>
     private static WriteTimestamp AmendmentOf(long version) => new(version + 1);
 
-    /// <summary>Puts with this node's timestamp. As in CQL, if a replica has a greater one, the put is repeated above it.</summary>
+    /// <summary>Writes the item with this node's timestamp. As in CQL, if a replica has a newer timestamp, the write is repeated with a higher one.</summary>
     private async Task PutEventualAsync(DynamoTable table, ItemKey key, StoredItem next)
     {
         var before = table.Indexes.IsEmpty ? ItemRow.Unread(key) : await _rows.ReadAsync(table, key, isConsistent: false);

@@ -16,7 +16,7 @@ internal sealed record LoopParts(ItemParts Items, IMetadataView Metadata, ILiven
     public List<NodeId> Alive() => [.. Metadata.Current.Nodes.Keys.Where(node => node == Self || Liveness.IsAlive(node))];
 }
 
-/// <summary>Periodically visits the DynamoDB tables that need work. With none, it sleeps until the metadata changes.</summary>
+/// <summary>Periodically visits the DynamoDB tables that need work. If no table needs work, the loop sleeps until the metadata changes.</summary>
 internal abstract class TableLoop(LoopParts parts, TimeSpan period) : BackgroundLoop
 {
     protected const int RowsAtOnce = 64;

@@ -40,10 +40,8 @@ internal sealed class ItemIntents(ExecutionServices services, ItemTables tables,
             : (await DecideAsync(records, record, TransactionState.Aborted))?.HasCommitted == true;
     }
 
-    /// <summary>
-    /// Returns the item for a consistent read, waiting for the transaction's decision. A transaction takes effect at the moment when it has
-    /// intents on all its items, so the old item may already be out of date.
-    /// </summary>
+    /// <summary>Returns the item for a consistent read, waiting for the decision of the transaction that has a write intent on it. A committed transaction
+    /// takes effect at the moment when it first had intents on all its items, so the stored item may already be out of date.</summary>
     public async Task<Item?> ResolveAsync(DynamoTable table, ItemRow row)
     {
         var (began, pause, records) = (services.Time.GetTimestamp(), FirstPause, await tables.RecordsOfAsync(table.Keyspace.Name));
@@ -120,7 +118,7 @@ internal sealed class ItemIntents(ExecutionServices services, ItemTables tables,
             }
         }));
 
-        // Close the record last: without it, any remaining intents would count as aborted.
+        // Close the record last: once the record is gone, any remaining intents would count as aborted.
         var kept = record is { State: TransactionState.Committed, Request.IsEmpty: false } ? record with { State = TransactionState.Finished, Due = rows.NowSeconds + TokenSeconds, Items = [] } : null;
         await writer.ChangeAsync(records, TransactionRecord.KeyOf(records, record.Name), row =>
             Of(row, record.Attempt) is not { } found ? null
@@ -129,7 +127,7 @@ internal sealed class ItemIntents(ExecutionServices services, ItemTables tables,
             : null);
     }
 
-    /// <summary>Removes an intent written after its transaction aborted. No record lists it, so it is found only on access.</summary>
+    /// <summary>Removes a write intent written after its transaction aborted. No record lists it, so only a request for its item finds it.</summary>
     private async Task TryFreeAsync(DynamoTable table, ItemKey key, ItemIntent intent)
     {
         try
@@ -141,7 +139,7 @@ internal sealed class ItemIntents(ExecutionServices services, ItemTables tables,
         }
     }
 
-    /// <summary>Resolves write intents, in halves if intents or later puts made the items too large for one compare-and-set.</summary>
+    /// <summary>Applies or discards a transaction's write intents. If the items are too large for one compare-and-set, handles each half separately.</summary>
     private async Task ReleaseAsync(DynamoTable table, ItemKey[] keys, Guid attempt, bool hasCommitted)
     {
         try

@@ -6,11 +6,9 @@ using Coterie.Server.Dynamo.Items;
 
 namespace Coterie.Server.Dynamo.Transactions;
 
-/// <summary>
-/// Executes TransactWriteItems and TransactGetItems. A single-partition write without a client token is one compare-and-set. Any other
-/// writes a transaction record, places write intents, verifies them, commits in the record, then writes the items. See
-/// docs/decisions/0026-dynamodb.md.
-/// </summary>
+/// <summary>Executes TransactWriteItems and TransactGetItems. A single-partition write without a client token is one compare-and-set. Any other write
+/// transaction stores a record, places write intents, verifies them, commits in the record, then writes the items. See
+/// docs/decisions/0026-dynamodb.md.</summary>
 internal sealed class ItemTransactions(ExecutionServices services, ItemTables tables, ItemRows rows, ItemWriter writer, ItemIntents intents)
 {
     public async Task WriteAsync(TransactWritePlan plan)
@@ -43,7 +41,7 @@ internal sealed class ItemTransactions(ExecutionServices services, ItemTables ta
             throw;
         }
 
-        // Other nodes finish a record as committed only after this call commits it, so a missing record means an abort.
+        // Only this call can commit the transaction, so if the record is missing, another node has aborted the transaction.
         if (await intents.DecideAsync(records, record, TransactionState.Committed) is not { HasCommitted: true })
         {
             await AbortAsync(records, record);
@@ -144,10 +142,8 @@ internal sealed class ItemTransactions(ExecutionServices services, ItemTables ta
         }
     }
 
-    /// <summary>
-    /// Verifies that no write intent was lost. An unconditional put or delete overwrites an intent without checking. That orders it after
-    /// the transaction, which is valid only if the transaction had all its intents by then.
-    /// </summary>
+    /// <summary>Verifies that the transaction still has all its write intents. An unconditional put or delete overwrites an intent without checking. Such a
+    /// write counts as later than the transaction, which is valid only if the transaction held all its intents before the write.</summary>
     private async Task CheckStillHeldAsync(List<Partition> partitions, Guid attempt, int count)
     {
         if (partitions.Count > 1)

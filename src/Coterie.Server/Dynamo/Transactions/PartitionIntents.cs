@@ -25,7 +25,7 @@ internal sealed class PartitionIntents(ExecutionServices services)
     public Task ReleaseAsync(HeldPartition partition, Guid attempt, bool hasCommitted) =>
         ChangeAsync(partition, 0, expectsNothing: false, found => found?.Attempt == attempt ? found.Release(hasCommitted, Now) : default);
 
-    /// <summary>Releases the intents that a record lists. If the table was dropped or truncated, its part of the batch is too.</summary>
+    /// <summary>Releases the intents that a transaction record lists for one table. Does nothing if the table was dropped or truncated.</summary>
     public Task ReleaseAsync(StorageId table, IEnumerable<ReadOnlyMemory<byte>> keys, Guid attempt, bool hasCommitted) => Task.WhenAll(
         from keyspace in services.Metadata.Current.Keyspaces.Values
         from schema in keyspace.Tables.Values
