@@ -5,10 +5,8 @@ using Coterie.Tools.LoadGenerator;
 
 namespace Coterie.Bench;
 
-/// <summary>
-/// Checks the allocations per operation, from the client's socket to the disks of three nodes and back. It divides all that this process
-/// allocates under load by the number of operations. The load generator allocates almost nothing.
-/// </summary>
+/// <summary>Checks the bytes allocated per operation, from the client's socket to the disks of three nodes and back. Divides this process's total allocations
+/// under load by the number of operations. The load generator itself allocates almost nothing.</summary>
 internal static class AllocationCase
 {
     private const int BytesPerOperationMax = 2 * 1024;
@@ -29,10 +27,8 @@ internal static class AllocationCase
         return Math.Max(perWrite, perRead) <= BytesPerOperationMax ? 0 : 1;
     }
 
-    /// <summary>
-    /// Returns the lowest result of several runs, stopping at the first within the limit. Timer-driven work only adds to a result, and adds
-    /// more on a busy machine, where it is divided by fewer operations.
-    /// </summary>
+    /// <summary>Returns the fewest bytes allocated per operation in several runs, stopping at the first run within the limit. Background timers also allocate,
+    /// and inflate a run's result most on a busy machine, which completes fewer operations.</summary>
     private static double Measure(LoadOptions load)
     {
         // Warm-up run for one-time allocations: pools, compiled methods, state machines.

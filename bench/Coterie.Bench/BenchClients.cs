@@ -7,10 +7,8 @@ using Coterie.Model.Consistency;
 
 namespace Coterie.Bench;
 
-/// <summary>
-/// Sends QUORUM requests round-robin to all nodes, with no limit on concurrency. Also runs looping clients, each of which does 100
-/// sequential operations a second.
-/// </summary>
+/// <summary>Sends QUORUM requests round-robin to all nodes, with no limit on concurrency, and records their latencies. Can also run clients that each repeat an
+/// operation sequentially, by default 100 times a second.</summary>
 internal sealed class BenchClients : IAsyncDisposable
 {
     private static readonly TimeSpan Pace = TimeSpan.FromMilliseconds(10);

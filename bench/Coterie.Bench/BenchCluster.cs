@@ -217,7 +217,7 @@ internal sealed class BenchCluster : IAsyncDisposable
         return (double.Parse(fields[11], CultureInfo.InvariantCulture) + double.Parse(fields[12], CultureInfo.InvariantCulture)) / 100;
     });
 
-    /// <summary>The private memory of the largest node process, in bytes.</summary>
+    /// <summary>Returns the private memory of the node process that uses the most, in bytes.</summary>
     public long MemoryOfLargest() => _processes.Where(static process => process is not null).Max(static process => ProcessFigures.Memory(process!.Id));
 
     /// <summary>The bytes that the nodes have read from disk, excluding page cache hits.</summary>

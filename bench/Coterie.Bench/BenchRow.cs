@@ -18,7 +18,7 @@ internal sealed class BenchRow : IPendingWrite
     private readonly SemaphoreSlim _free;
 
     /// <param name="expiry">Null if the row does not expire.</param>
-    /// <param name="free">Released when the write has ended.</param>
+    /// <param name="free">The semaphore to release when the write has ended.</param>
     public BenchRow(Random random, DateTimeOffset? expiry, SemaphoreSlim free)
     {
         (_expiry, _free) = (expiry, free);

@@ -17,7 +17,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Coterie.Bench;
 
-/// <summary>A standalone store in a temporary directory: RocksDB, one table's Merkle leaves, and a writer that marks them.</summary>
+/// <summary>A standalone store in a temporary directory: RocksDB, one table's Merkle tree leaves, and a writer that marks those leaves dirty.</summary>
 internal sealed class BenchStore : IAsyncDisposable
 {
     private const int InFlight = 256;

@@ -6,10 +6,9 @@ using Coterie.Tools.LoadGenerator;
 
 namespace Coterie.Bench;
 
-/// <summary>
-/// Measures write throughput at QUORUM: leaderless, leader-based, and conditional writes in both kinds of keyspace. The conditions hold, on
-/// new rows, existing rows or a single row. The kinds alternate in one run, and each is compared with that round's leaderless rate.
-/// </summary>
+/// <summary>Measures write throughput at QUORUM for plain and conditional writes, in a leaderless and a leader-based keyspace. Conditional writes go to new
+/// rows, existing rows or a single row, and their conditions are always true. Each round runs every kind of write, and compares its rate with the rate of plain
+/// leaderless writes in that round.</summary>
 internal static class ConditionalCase
 {
     private const int Rounds = 5;
@@ -22,7 +21,7 @@ internal static class ConditionalCase
     /// <summary>The number of existing rows, which the load overwrites.</summary>
     private const long RowsThere = 10_000;
 
-    /// <summary>A key space so large that random keys hardly ever repeat: IF NOT EXISTS would not write an existing row.</summary>
+    /// <summary>The number of possible keys for IF NOT EXISTS inserts. It is so large that a random key almost never hits an existing row.</summary>
     private const long RowsNew = 1L << 50;
 
     private static readonly Kind[] All =
@@ -146,7 +145,7 @@ internal static class ConditionalCase
         }
     }
 
-    /// <summary>Checks on sample rows that the conditions hold: a failed condition costs less and raises no error.</summary>
+    /// <summary>Checks on sample rows that the conditions are true. A false condition is cheaper and raises no error, which would skew results.</summary>
     private static async Task<bool> ConditionsHoldAsync(BenchCluster cluster)
     {
         await using var client = await cluster.ConnectAsync(0);

@@ -10,7 +10,7 @@ internal static class CountCase
 {
     private const int Rounds = 3;
 
-    /// <summary>The allowed growth of the cost per row: data in files costs more to read than freshly written data.</summary>
+    /// <summary>The factor by which the cost per row may grow, since data in files costs more to read than freshly written data.</summary>
     private const double GrowthMax = 2;
 
     /// <returns>1 if the cost per row grows too much with the table.</returns>

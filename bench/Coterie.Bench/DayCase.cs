@@ -19,10 +19,10 @@ internal static class DayCase
     /// <summary>The length of each queue.</summary>
     private const int JobsWaiting = 1_000;
 
-    /// <summary>The time by which sweeping removes data as fast as it arrives.</summary>
+    /// <summary>The minutes after which the steady state begins: sweeps then remove data as fast as it is written.</summary>
     private const int SettledAfterMinutes = 40;
 
-    /// <summary>The allowed growth between the halves of the steady period: compactions and GCs are irregular.</summary>
+    /// <summary>The allowed growth factor from the first half of the steady state to the second, as compactions and GCs are irregular.</summary>
     private const double GrowthMax = 1.2;
 
     /// <returns>1 if disk use, memory or median latency keeps growing.</returns>

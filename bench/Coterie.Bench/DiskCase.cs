@@ -16,10 +16,10 @@ internal static partial class DiskCase
     private const int InFlight = 64;
     private const int Reads = 2_000;
 
-    /// <summary>The allowed growth of the cost of a write: data in deeper levels is compacted more often.</summary>
+    /// <summary>The factor by which the cost of a write may grow, since a larger store has more levels and compacts its data more often.</summary>
     private const double GrowthMax = 3;
 
-    /// <summary>Two replicas each read one block, with the row and the start of the next, in 4 KB pages.</summary>
+    /// <summary>The most disk bytes allowed per read: two replicas each read one block (the row and the start of the next row) in whole 4 KB pages.</summary>
     private const long BytesReadMax = 2 * 20 * 1024;
 
     private const int DontNeed = 4;

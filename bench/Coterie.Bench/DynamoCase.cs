@@ -155,7 +155,7 @@ internal static class DynamoCase
     private static string Update(long id) =>
         $$$$"""{"TableName":"plain","Key":{{{{Key(id)}}}},"UpdateExpression":"SET payload = :p","ConditionExpression":"v = :v","ExpressionAttributeValues":{":p":{{{{Value}}}},":v":{"N":"1"}}}""";
 
-    /// <summary>A transaction with a client token, as SDKs send. Each client has its own items, so none is cancelled.</summary>
+    /// <summary>Builds a transaction request with a client token, as SDKs send. Each client has its own items, so transactions never conflict.</summary>
     private static string Transaction(int client)
     {
         var first = Rows + (2 * (client + (Clients * Random.Shared.Next(Rows / Clients))));

@@ -6,7 +6,7 @@ using System.Text;
 
 namespace Coterie.Bench;
 
-/// <summary>Cheap DynamoDB clients, since they share cores with the nodes. Each has one socket and one request in flight.</summary>
+/// <summary>DynamoDB load clients that use little CPU, since they share cores with the nodes. Each has one socket and one request in flight.</summary>
 internal static class DynamoLoad
 {
     private static readonly TimeSpan Warmup = TimeSpan.FromSeconds(1);
@@ -18,8 +18,8 @@ internal static class DynamoLoad
         return Encoding.UTF8.GetString((await client.AskAsync(operation, body)).Span);
     }
 
-    /// <param name="body">Makes the next request of a client, given its number.</param>
-    /// <returns>Requests per second, the median latency in milliseconds, and the total of responses including the warm-up.</returns>
+    /// <param name="body">Returns the body of a client's next request, given the client's number.</param>
+    /// <returns>Requests per second, the median latency in milliseconds, and the number of all responses, including those during warm-up.</returns>
     public static async Task<(double Rate, double Median, long All)> RunAsync(IReadOnlyList<IPEndPoint> servers, int clients, TimeSpan duration, string operation, Func<int, string> body)
     {
         var (watch, all) = (Stopwatch.StartNew(), 0L);

@@ -5,7 +5,7 @@ using Coterie.Model.Consistency;
 
 namespace Coterie.Bench;
 
-/// <summary>Compares client latency before and while three nodes join three at once and leave again, at 70 % of peak load.</summary>
+/// <summary>Measures client latency at 70 % of peak load: on three nodes, while three more join at once, on all six, and while those three leave.</summary>
 internal static class GrowCase
 {
     private const double Load = 0.7;

@@ -5,7 +5,7 @@ using Coterie.Processes.Fixtures;
 
 namespace Coterie.Bench;
 
-/// <summary>Measures hint replay to a node that was down: its duration, and client latency with and without it.</summary>
+/// <summary>Measures how long hint replay to a node that was down takes, and client latency with and without a replay running.</summary>
 internal static class HandoffCase
 {
     private const int Pairs = 5;

@@ -3,10 +3,8 @@ using Coterie.Processes.Fixtures;
 
 namespace Coterie.Bench;
 
-/// <summary>
-/// Measures the idle CPU cost of leader-based keyspaces, in three clusters with none, one and a hundred. The clusters are measured in the
-/// same windows, so that other load on the machine affects all equally.
-/// </summary>
+/// <summary>Measures the idle CPU cost of leader-based keyspaces, in three clusters that have zero, one and a hundred such keyspaces. The clusters are measured
+/// at the same time, so that other load on the machine affects all three equally.</summary>
 internal static class IdleCase
 {
     private const int Windows = 5;

@@ -4,7 +4,7 @@ using Coterie.Model.Consistency;
 
 namespace Coterie.Bench;
 
-/// <summary>Measures a fourth node's join: streaming time against <c>cp</c>, and client latency before and during it.</summary>
+/// <summary>Measures a fourth node's join: the streaming time compared with a file copy (<c>cp</c>), and client latency before and during the join.</summary>
 internal static class JoinCase
 {
     private const int Clients = 8;

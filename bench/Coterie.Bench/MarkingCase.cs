@@ -5,10 +5,8 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Coterie.Bench;
 
-/// <summary>
-/// Measures what marking Merkle tree leaves dirty adds to a write to RocksDB. Runs with and without marking alternate. The table is first
-/// filled and split into leaves, as on a long-running node.
-/// </summary>
+/// <summary>Measures how much time marking Merkle tree leaves dirty adds to a RocksDB write, by alternating runs with and without marking. The table is first
+/// filled and split into leaves, as on a long-running node.</summary>
 internal static class MarkingCase
 {
     private const int RowsBefore = 200_000;
@@ -29,7 +27,7 @@ internal static class MarkingCase
         Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"median x {ratios[ratios.Count / 2]:F3}"));
     }
 
-    /// <summary>Two writer loops alternate on one store, so that disk and compaction noise affects both equally.</summary>
+    /// <summary>Returns the ratio of write times with and without marking. Both writers take turns on one store, so they see the same noise.</summary>
     private static async Task<double> CompareAsync(int seed)
     {
         await using var store = new BenchStore();
@@ -40,7 +38,7 @@ internal static class MarkingCase
         var ratios = new List<double>();
         for (var turn = 0; turn < Turns; turn++)
         {
-            // The order alternates, and the first turns only warm up. The median ratio counts, as other load disturbs only some turns.
+            // Alternate which writer goes first. The first turns are warm-up. Use the median ratio, as other load disturbs only some turns.
             var times = new double[2];
             for (var half = 0; half < 2; half++)
             {

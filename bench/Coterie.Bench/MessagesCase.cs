@@ -4,7 +4,7 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Coterie.Bench;
 
-/// <summary>Checks that messages allocate almost nothing of a client operation's 2 KB budget (summed over three nodes).</summary>
+/// <summary>Checks that messages between nodes use almost none of the 2 KB that one client operation may allocate on three nodes in total.</summary>
 internal static class MessagesCase
 {
     private const int InFlight = 64;
@@ -37,7 +37,7 @@ internal static class MessagesCase
         return (GC.GetTotalAllocatedBytes(precise: true) - before) / (double)Requests;
     }
 
-    /// <summary>Sends a fixed number of requests, each when the previous one in its slot has a reply.</summary>
+    /// <summary>Sends a fixed number of requests, several at a time: each reply triggers the next request.</summary>
     private sealed class Loop(Messenger messenger, int target, int requests) : IReplySink
     {
         private static readonly byte[] Body = new byte[100];

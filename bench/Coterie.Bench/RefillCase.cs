@@ -4,7 +4,7 @@ using Coterie.Model.Consistency;
 
 namespace Coterie.Bench;
 
-/// <summary>Deletes one of three nodes' data directory, and compares the time to refill it with the time to write the rows.</summary>
+/// <summary>Deletes the data directory of one of three nodes, and compares that node's time to recover its rows with the time it took to write them.</summary>
 internal static class RefillCase
 {
     public static async Task RunAsync(int rows)

@@ -20,7 +20,7 @@ internal static class RestCase
     /// <returns>1 if the nodes do not become idle.</returns>
     public static async Task<int> RunAsync()
     {
-        // Comparing each table every second equals comparing sixty times as many tables at the default interval.
+        // Repairing every second instead of every minute creates the repair load of sixty times as many tables.
         await using var cluster = await DevCluster.StartAsync(new Dictionary<string, string> { ["COTERIE__Repair__Interval"] = "1s" });
         await using (var client = await cluster.ConnectAsync())
         {

@@ -5,10 +5,8 @@ using Coterie.Tools.Workloads;
 
 namespace Coterie.Bench;
 
-/// <summary>
-/// Measures the CPU time of a small request, on three nodes, next to much other data and next to ten times as much. A large row or nearby
-/// deletions must not slow down a small request.
-/// </summary>
+/// <summary>Measures the CPU time of a small request on three nodes, when its row or partition holds a lot of other data, and again with ten times as much. A
+/// large row or nearby deletions must not slow down a small request.</summary>
 internal static class SizeCase
 {
     private const int Times = 200;

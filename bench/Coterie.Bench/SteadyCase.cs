@@ -5,7 +5,7 @@ using Coterie.Processes.Fixtures;
 
 namespace Coterie.Bench;
 
-/// <summary>Measures anti-entropy's CPU cost at 2,000 writes a second to healthy replicas, and that it sends no rows.</summary>
+/// <summary>Measures anti-entropy's CPU cost at 2,000 writes a second to healthy replicas, and checks that anti-entropy sends no rows.</summary>
 internal static class SteadyCase
 {
     private const int Rate = 2_000;

@@ -5,10 +5,8 @@ using Coterie.Testing;
 
 namespace Coterie.Bench;
 
-/// <summary>
-/// Measures a node's shutdown time when its telemetry collector hangs or is down. A running node waits 10 s for a reply; a stopping one
-/// must not.
-/// </summary>
+/// <summary>Measures a node's shutdown time when its telemetry collector hangs or is down. A running node waits 10 s for the collector's reply, but a stopping
+/// node must not wait that long.</summary>
 internal static class StopCase
 {
     private const double SecondsMax = 8;

@@ -10,7 +10,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Coterie.Bench;
 
-/// <summary>Times summarizing, splitting and counting many Merkle tree leaves, and how long each blocks the writer loop.</summary>
+/// <summary>Times three operations on many Merkle tree leaves (summarize, split, count), and measures how long each blocks the writer loop.</summary>
 internal static class SurveyCase
 {
     private const uint Table = 1;

@@ -10,11 +10,9 @@ using Coterie.Storage.Writer;
 
 namespace Coterie.Bench;
 
-/// <summary>
-/// Compares the CPU time that one store needs to sweep an expired row with the time to write it. Each row is a partition, and one in five
-/// has expired, as between two sweeps under steady writes. One third of the table is swept while idle, and another under writes. Finally
-/// all remaining rows are swept, as if they were stored in order of expiry.
-/// </summary>
+/// <summary>Compares the CPU time that one store needs to sweep an expired row with the time to write that row. Each row is its own partition, and one row in
+/// five has expired, as is typical under steady writes. One third of the table is swept with no writes running, and another third during writes. Finally all
+/// remaining rows are swept, to measure the case in which every row that is read has expired.</summary>
 internal static class SweepCase
 {
     private const int RowsPerExpired = 5;

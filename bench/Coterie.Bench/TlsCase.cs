@@ -7,7 +7,7 @@ using Coterie.Model.Consistency;
 
 namespace Coterie.Bench;
 
-/// <summary>Compares throughput with TLS everywhere and without, alternately. The client encrypts on the same CPUs.</summary>
+/// <summary>Compares throughput with TLS on all connections and with no TLS, in alternating runs. The client's encryption shares the nodes' CPUs.</summary>
 internal static class TlsCase
 {
     private const int Rounds = 5;

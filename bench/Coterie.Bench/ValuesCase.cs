@@ -40,7 +40,7 @@ internal static class ValuesCase
         return refused > 0 || left > MemoryAtRestMax ? 1 : 0;
     }
 
-    /// <returns>How many were refused.</returns>
+    /// <returns>The number of requests that were refused.</returns>
     private static async Task<int> AtOnceAsync(string what, int count, Func<int, Task> ask)
     {
         var watch = Stopwatch.StartNew();

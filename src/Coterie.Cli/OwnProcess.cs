@@ -6,7 +6,7 @@ namespace Coterie.Cli;
 /// <summary>Starts a child process of this same program.</summary>
 internal static class OwnProcess
 {
-    /// <summary>Redirects all three streams. The end of its input tells the child to stop, or that its parent has died.</summary>
+    /// <summary>Starts the child with all three standard streams redirected. When its input ends, it stops: on request, or because its parent died.</summary>
     public static Process Start(IEnumerable<string> arguments)
     {
         var start = new ProcessStartInfo

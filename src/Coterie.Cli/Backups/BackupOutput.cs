@@ -12,7 +12,7 @@ internal static class BackupOutput
 {
     private static readonly (string Name, bool RightAligned)[] Columns = [("node", false), ("linked", true), ("copied", true)];
 
-    /// <returns>The exit code: success only if the backup cannot be missing any write made at QUORUM.</returns>
+    /// <returns>The exit code: success only if the backup is certain to contain every earlier QUORUM write.</returns>
     public static int Show(BackupProgress backup, bool json)
     {
         if (json)

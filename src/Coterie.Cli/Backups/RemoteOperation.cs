@@ -5,7 +5,7 @@ using Coterie.Host.Backups;
 
 namespace Coterie.Cli.Backups;
 
-/// <summary>Starts an operation on a node and polls it until it ends. A busy node may miss a poll; after several, it is gone.</summary>
+/// <summary>Starts an operation on a node and polls until the operation ends. The node counts as down only after several unanswered polls in a row.</summary>
 internal sealed class RemoteOperation(AdminClient client, IPEndPoint contact)
 {
     private const int MissedPollsMax = 5;

@@ -69,7 +69,7 @@ internal sealed record BenchReport
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public double? FramesPerFlush { get; init; }
 
-    /// <summary><c>--limit</c> only: frames per second (both ways) of a raw loopback echo with the same frames per flush.</summary>
+    /// <summary><c>--limit</c> only: the baseline, in frames sent and received per second, of a raw loopback echo with equally many frames per flush.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public double? EchoFramesPerSecond { get; init; }
 }

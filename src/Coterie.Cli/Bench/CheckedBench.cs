@@ -48,7 +48,7 @@ internal static class CheckedBench
         }
     }
 
-    /// <summary>Times count from the load's start. At a fixed rate, a write counts by its due time, however late it ends.</summary>
+    /// <summary>Summarizes the writes that ended in the measured period or, at a fixed rate, were due in it. Times are relative to the load's start.</summary>
     internal static LoadReport Report(BenchSettings settings, IReadOnlyList<LabWrite> writes)
     {
         var to = settings.Warmup + settings.Duration;

@@ -7,11 +7,9 @@ using Coterie.Tools.LoadGenerator;
 
 namespace Coterie.Cli.Bench;
 
-/// <summary>
-/// Measures the upper limit set by processes, connections, frames and flushes alone. Runs the load on three nodes that do not parse, merge
-/// or store, then on three raw echo processes with the same number of frames per system call, since system calls dominate the cost. It
-/// needs no cluster: it starts its own processes.
-/// </summary>
+/// <summary>Measures the highest throughput that networking alone would allow. Runs the load on three nodes that do not parse, merge or store. Then runs it on
+/// three raw echo processes with the same number of frames per system call, since system calls dominate the cost. The benchmark needs no cluster: it starts its
+/// own processes.</summary>
 internal static class LimitBench
 {
     private const int Nodes = 3;
@@ -27,7 +25,7 @@ internal static class LimitBench
             output.Progress(string.Create(CultureInfo.InvariantCulture, $"a raw echo of {framesPerFlush:N1} frames at a time"));
             var echo = await MeasureEchoAsync(settings with { InFlight = Math.Max(1, (int)Math.Round(framesPerFlush)) }, addresses[(2 * Nodes)..], cancellationToken);
 
-            // Add one request frame per response: the load generator sent those, so the nodes did not count them.
+            // The nodes count only the frames that they send, so add the load generator's request frames: one per response.
             var framesPerOperation = (double)(counts.Frames + counts.Answers) / Math.Max(1, counts.Answers);
             output.Show(BenchOutput.Describe(settings, report) with
             {

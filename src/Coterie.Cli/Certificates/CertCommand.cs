@@ -127,7 +127,7 @@ internal static class CertCommand
         Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{file}.pem and {file}.key, valid until {certificate.NotAfter:yyyy-MM-dd}"));
     }
 
-    /// <summary>Never overwrites a file: losing an authority would make all its certificates useless.</summary>
+    /// <summary>Writes a new file and never overwrites one, since losing a certificate authority would make all its certificates useless.</summary>
     private static void WriteNew(string path, string text, bool isSecret)
     {
         using var writer = new StreamWriter(isSecret ? PrivateFile.Create(path) : new FileStream(path, FileMode.CreateNew, FileAccess.Write));

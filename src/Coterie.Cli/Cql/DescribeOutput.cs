@@ -3,7 +3,7 @@ using Coterie.Clients.Cql;
 
 namespace Coterie.Cli.Cql;
 
-/// <summary>Prints the result of DESCRIBE: CREATE statements verbatim, for copying or piping, or else names by keyspace.</summary>
+/// <summary>Prints the result of DESCRIBE: either CREATE statements, verbatim so that they can be copied or piped, or names grouped by keyspace.</summary>
 internal static class DescribeOutput
 {
     /// <summary>Returns false if the rows hold neither statements nor names; the caller then prints them as a table.</summary>

@@ -70,7 +70,7 @@ internal static class ShellCommand
 
     private static bool IsSwitch(string argument) => argument.ToUpperInvariant() is "" or "ON" or "OFF";
 
-    /// <summary>Whether the line is a complete command without a semicolon. COPY needs one, since its options can span lines.</summary>
+    /// <summary>Whether the line is a shell command that needs no semicolon. COPY does need a semicolon, since its options can span lines.</summary>
     public static bool IsLine(string line) =>
         TryParse(line, out var command, out var argument) && command != ShellCommandKind.Copy && !argument.Contains(';', StringComparison.Ordinal);
 }

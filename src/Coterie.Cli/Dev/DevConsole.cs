@@ -5,10 +5,8 @@ using Microsoft.Extensions.Logging;
 
 namespace Coterie.Cli.Dev;
 
-/// <summary>
-/// The web console of a development cluster. It runs in the supervisor's process, so it survives when nodes are killed. It starts after the
-/// cluster is ready, so as not to delay it, and the cluster keeps running if the console cannot start.
-/// </summary>
+/// <summary>The web console of a development cluster. It runs in the supervisor's process, so it survives when nodes are killed. The console starts only after
+/// the cluster is ready, so that it does not delay the cluster, which keeps running if the console cannot start.</summary>
 /// <param name="address">The address to listen on, or null for no console.</param>
 internal sealed class DevConsole(IPEndPoint? address) : IAsyncDisposable
 {

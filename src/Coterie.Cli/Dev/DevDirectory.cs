@@ -38,7 +38,7 @@ internal static class DevDirectory
         return File.Exists(path) ? JsonNode.Parse(File.ReadAllText(path))?["Datacenter"]?.GetValue<string>() : null;
     }
 
-    /// <summary>Removes the nodes' directories, and only those: a directory that no node has written to is left alone.</summary>
+    /// <summary>Deletes the nodes' directories: those named <c>node*</c> that contain a <c>coterie.json</c>. Everything else is left alone.</summary>
     /// <remarks>Call <see cref="EnsureUnused"/> first.</remarks>
     public static void Clear(string directory)
     {

@@ -8,13 +8,13 @@ using Coterie.WebConsole.Lab;
 
 namespace Coterie.Cli.Dev;
 
-/// <summary>Gives the console's lab control of the nodes of a development cluster.</summary>
+/// <summary>Lets the web console's lab inject faults into the nodes of a development cluster.</summary>
 /// <param name="credentials">Null if the cluster does not require authentication.</param>
 internal sealed class DevLab(DevSupervisor supervisor, ImmutableArray<DevNode> plan, CqlCredentials? credentials) : ILabNodes, IDisposable
 {
     private readonly AdminClient _admin = new(TimeSpan.FromSeconds(5), credentials);
 
-    /// <summary>The id of the process that was cut off, by node index. A restarted node has a new id, so it is not cut off.</summary>
+    /// <summary>The process id of each node that is cut off from its peers, by node index. A restart changes the process id, which ends the cut-off.</summary>
     private readonly ConcurrentDictionary<int, int> _cutOff = [];
 
     public IReadOnlyList<ConsoleNode> Places { get; } = [.. plan.Select(node =>

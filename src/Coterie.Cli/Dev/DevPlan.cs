@@ -46,7 +46,7 @@ internal static class DevPlan
             var address = oneAddress ? first : Following(first, i);
             var shift = oneAddress ? i : 0;
 
-            // Data centres get consecutive nodes, rounding up: with six nodes in two, the first has 127.0.0.1 to .3.
+            // Each data centre gets consecutive nodes: with six nodes in two data centres, the first has 127.0.0.1 to 127.0.0.3.
             var datacenter = i * datacenters / nodes;
             plan.Add(new DevNode(
                 i + 1,

@@ -30,7 +30,7 @@ internal static class DevPorts
         return problems;
     }
 
-    /// <summary>Returns why a DynamoDB port is unavailable, or null. Clashes are common, so they only disable that API.</summary>
+    /// <summary>Returns why a DynamoDB port is unavailable, or null if all are free. A port clash is common, so it only disables the DynamoDB API.</summary>
     public static string? DynamoProblem(ImmutableArray<DevNode> plan) =>
         plan.Select(static node => node.Dynamo is { } address && PortCheck.ProblemWith(address) is { } problem ? $"{address}: {problem}" : null).FirstOrDefault(static problem => problem is not null);
 

@@ -8,11 +8,9 @@ using Coterie.WebConsole.Lab;
 
 namespace Coterie.Cli.Dev;
 
-/// <summary>
-/// Runs the processes of a development cluster until it is stopped: starts them, reports when the cluster is ready, and reports and
-/// optionally restarts nodes that die. A node killed from the lab stays dead until the lab starts it, and does not end the cluster even if
-/// it was the last. A node started manually in place of a dead one counts as part of the cluster.
-/// </summary>
+/// <summary>Runs the processes of a development cluster until it is stopped: starts them, reports when the cluster is ready, and reports and optionally
+/// restarts nodes that die. A node that the lab kills stays down until the lab starts it again, and the supervisor keeps running even if no other node is left.
+/// A node started manually in place of a dead one counts as part of the cluster.</summary>
 internal sealed class DevSupervisor(ImmutableArray<DevNode> plan, bool restart, CqlCredentials? credentials, DevConsole console, TextWriter output) : IAsyncDisposable
 {
     /// <summary>How long a node gets to stop before it is killed. Longer than the node's own drain timeout.</summary>
@@ -48,7 +46,7 @@ internal sealed class DevSupervisor(ImmutableArray<DevNode> plan, bool restart, 
         var stopped = WaitForCancellationAsync(stop);
         while (!stop.IsCancellationRequested && !(_running.IsEmpty && _killed.IsEmpty && ByHand().Count == 0))
         {
-            // Read the signal before listing the running nodes, so that a node started in between is not missed.
+            // Read _started before listing the running nodes, so that a node started in between is not missed.
             var started = Volatile.Read(ref _started).Task;
             var waitingFor = _running.Values.Select(process => process.Ended).Append(stopped).Append(started);
             if (_running.IsEmpty)
@@ -224,7 +222,7 @@ internal sealed class DevSupervisor(ImmutableArray<DevNode> plan, bool restart, 
                 continue;
             }
 
-            // The cluster continues without a node that has left, even if that node only learns of it at this startup.
+            // A node that has left is not a failure of the cluster, even if that node refused to start because it just learned that it has left.
             var hasLeft = DevDirectory.HasLeft(process.Node.Directory);
             var hasRefused = process.HasRefused;
             if (!stop.IsCancellationRequested)

@@ -9,7 +9,7 @@ namespace Coterie.Cli.Dev;
 /// </summary>
 internal static class HandStarted
 {
-    /// <summary>Allows for the coarse clock that gives a process's start time.</summary>
+    /// <summary>The margin for comparing a process's start time, which comes from a coarse clock, with the time of its pid file.</summary>
     private static readonly TimeSpan Tolerance = TimeSpan.FromSeconds(1);
 
     /// <summary>Returns the id of the process that runs on the node's data directory, or null if there is none.</summary>

@@ -126,7 +126,7 @@ internal sealed class NodeProcess : IAsyncDisposable
         }
     }
 
-    /// <summary>Drops the line if the disk is full: reading of the node's output must continue, or the node would block.</summary>
+    /// <summary>Writes a line to the log, or drops the line if the disk is full: the node would block if its output were no longer read.</summary>
     private void WriteLog(string line)
     {
         try
@@ -135,7 +135,7 @@ internal sealed class NodeProcess : IAsyncDisposable
         }
         catch (IOException)
         {
-            // The line is still kept in memory, among the last lines.
+            // The line is still among the most recent lines that are kept in memory.
         }
     }
 }

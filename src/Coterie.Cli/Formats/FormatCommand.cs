@@ -8,7 +8,7 @@ using Coterie.Host.Start;
 
 namespace Coterie.Cli.Formats;
 
-/// <summary><c>coterie format</c> shows the format level; <c>format raise</c> raises it without waiting for a quiet period.</summary>
+/// <summary><c>coterie format</c> shows the format level; <c>format raise</c> raises it now, instead of waiting for it to rise automatically.</summary>
 internal static class FormatCommand
 {
     private const string NoWayBack = "After that, the only way back is the snapshots that are taken first";

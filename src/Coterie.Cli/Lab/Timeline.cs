@@ -8,7 +8,7 @@ namespace Coterie.Cli.Lab;
 /// <param name="NotAcked">Writes in each second that failed or are unknown.</param>
 internal sealed record TimelineRow(string Name, IReadOnlyList<int> Acked, IReadOnlyList<int> NotAcked);
 
-/// <summary>Marks the second in which a node went down or came back.</summary>
+/// <summary>A mark on the timeline for the second in which a node went down or came back.</summary>
 internal readonly record struct TimelineMark(int Second, char Sign);
 
 /// <summary>

@@ -6,7 +6,7 @@ using Coterie.Host.Start;
 
 namespace Coterie.Cli.Members;
 
-/// <summary>Waits for a node that is leaving or being removed, and prints the progress whenever it changes.</summary>
+/// <summary>Waits until a node that is leaving or being removed is no longer a member, and prints each change in progress.</summary>
 /// <param name="contact">The node to poll.</param>
 /// <param name="node">The id of the departing node.</param>
 internal sealed class Departure(AdminClient client, IPEndPoint contact, string node)

@@ -53,7 +53,7 @@ internal static class LeaveCommand
             waits, "The node is leaving", "The node has left, and its process is exiting. Its data directory can be removed", cancellationToken);
     }
 
-    /// <param name="named">The id or an address of the node, or null for the contact node.</param>
+    /// <param name="named">The id or address of the node whose departure to cancel, or null for the contact node.</param>
     private static async Task<int> StayAsync(AdminClient client, IPEndPoint contact, string? named, CancellationToken cancellationToken)
     {
         string? id = null;

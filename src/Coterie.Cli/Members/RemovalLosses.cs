@@ -3,7 +3,7 @@ using Coterie.Host.Admin;
 
 namespace Coterie.Cli.Members;
 
-/// <summary>Describes the data that may be lost by removing a node: everything of which it may hold the only copy.</summary>
+/// <summary>Describes the data that may be lost by removing a node: any data that might exist only on that node.</summary>
 internal static class RemovalLosses
 {
     /// <summary>Returns one line for each kind of possible loss.</summary>

@@ -73,7 +73,7 @@ internal sealed class Migration(MigrateSettings settings, MigrationLinks links, 
         return new TableCopy(shape, any.Columns ?? [], known);
     }
 
-    /// <summary>Whether the source gives the write time of a column, if the table has one of its kind. Older versions refuse it for collections.</summary>
+    /// <summary>Whether the source accepts <c>writetime</c> on the column; true if the column is null. Older versions reject it for collections.</summary>
     private async Task<bool> ReportsWriteTimeAsync(TableDefinition table, ValueColumn? column, CancellationToken cancellationToken)
     {
         try
@@ -93,10 +93,10 @@ internal sealed class Migration(MigrateSettings settings, MigrationLinks links, 
 
     private async Task<bool> CopyAsync(List<TableCopy> tables, MigrationProgress progress, CancellationToken cancellationToken)
     {
-        // Persist which target tables already had rows before the first row is written.
+        // Before writing any row, save which target tables were not empty.
         progress.Save();
 
-        // Ranges that an interrupted run has already copied come last. They may have changed since; if not, they are only compared.
+        // Copy the unfinished ranges first. Ranges that an interrupted run finished are compared again last, since they may have changed.
         var left = tables.SelectMany(static table => table.Progress.Left.Select(range => (table, range)));
         var done = tables.SelectMany(static table => table.Progress.Done.Select(range => (table, range)));
         List<(TableCopy Table, int Range)> ranges = [.. left, .. done];
@@ -111,7 +111,7 @@ internal sealed class Migration(MigrateSettings settings, MigrationLinks links, 
                 progress.Finish(table.Progress, range);
             }, cancellationToken));
 
-            // Set this even if a table failed, which must not keep the next run from copying the changes of the other tables.
+            // Mark the run complete even if one table failed, so that the next run still copies all changes to the other tables.
             progress.State.IsComplete = true;
         }
         finally

@@ -101,7 +101,7 @@ internal static class QuorumOutput
             $"a write is seen at once by {AtOnce(report.Promise, delays.SeenAtOnce)}{(later.Count > 0 ? ", by " : "")}{string.Join(", by ", later)} ({delays.Model}, {delays.Trials} trials)\n")));
     }
 
-    /// <summary>Describes the share of reads that see a write at once. Without a guarantee, 100 % holds only for the simulation.</summary>
+    /// <summary>Describes the share of reads that see a write immediately. Without strong consistency, 100 % is qualified as only a simulated result.</summary>
     private static string AtOnce(QuorumPromise promise, double seen) =>
         seen < 1 ? $"{Percentages.Of(seen)} of reads" : promise == QuorumPromise.Strong ? "every read" : "every read that was simulated";
 

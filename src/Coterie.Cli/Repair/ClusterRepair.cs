@@ -4,10 +4,8 @@ using Coterie.Host.Admin;
 
 namespace Coterie.Cli.Repair;
 
-/// <summary>
-/// Runs repair on every node. Each pair of replicas is compared by the one with the lower id. The nodes run one at a time: otherwise two
-/// could find the same row missing on a third, and both send it.
-/// </summary>
+/// <summary>Runs repair on every node. Each pair of replicas is compared by the node with the lower id. The nodes run one at a time: otherwise two nodes could
+/// find the same row missing on a third node, and both send that row.</summary>
 internal sealed class ClusterRepair(AdminClient client, IPEndPoint contact, IReadOnlyList<PeerReport> nodes, RepairRequest request)
 {
     private readonly Dictionary<string, PeerReport> _byId = nodes.ToDictionary(static node => node.Id, StringComparer.Ordinal);

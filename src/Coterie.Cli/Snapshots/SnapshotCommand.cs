@@ -10,7 +10,7 @@ namespace Coterie.Cli.Snapshots;
 /// <summary><c>coterie snapshot</c>: takes a snapshot of every node's data, so that the whole cluster can be rolled back to it.</summary>
 internal static class SnapshotCommand
 {
-    // Long, because a node first flushes its in-memory data to disk.
+    // The timeout is long because a node first flushes its in-memory data to disk.
     private static readonly TimeSpan MaxWait = TimeSpan.FromMinutes(5);
 
     public static Command Create()
@@ -59,7 +59,7 @@ internal static class SnapshotCommand
             nodes = [only];
         }
 
-        // Ask all nodes at once: the closer in time the snapshots are, the fewer writes are on only some replicas after a rollback.
+        // Ask all nodes at once, so that as few writes as possible are in some replicas' snapshots but not in the others.
         var before = await EpochsAsync(client, contact, nodes, cancellationToken);
         var answers = await Task.WhenAll(nodes.Select(node => task.AskAsync(client, contact, node, cancellationToken)));
         SnapshotOutput.Show(task, answers, json);

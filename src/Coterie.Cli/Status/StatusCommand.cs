@@ -67,7 +67,7 @@ internal static class StatusCommand
         var rows = new List<string[]>();
         foreach (var (node, report) in views)
         {
-            // One letter per node, in row order, for whether that node sees this one as up.
+            // One letter per node, in the order of the table's rows, shows whether that node sees this row's node as up.
             var seen = string.Concat(views.Select(view => Opinion(view.Report, node.Id)));
             rows.Add(
             [

@@ -3,7 +3,7 @@ using Coterie.Host.Admin;
 namespace Coterie.Cli.Status;
 
 /// <summary>How long ago all replicas of a table were last known to be equal, combined from the nodes' repair reports.</summary>
-/// <param name="SecondsSinceEqual">The maximum over all pairs; null if one is unconfirmed since its comparing node started.</param>
+/// <param name="SecondsSinceEqual">The maximum over all pairs. Null if any pair has not been found equal since the node that compares it started.</param>
 /// <param name="Pairs">How many pairs of replicas the responding nodes compare. Zero if each row has only one replica.</param>
 /// <param name="PairsNeverEqual">How many of those pairs are not known to have been equal.</param>
 /// <param name="Failures">Pairs whose last comparison failed.</param>

@@ -6,10 +6,8 @@ using Coterie.Server.Access;
 
 namespace Coterie.Host.Access;
 
-/// <summary>
-/// Hashes passwords with bcrypt as Cassandra does, so that its hashes can be imported. Hashing uses only some of the processors, however
-/// many logins wait, so that other requests continue.
-/// </summary>
+/// <summary>Hashes passwords with bcrypt as Cassandra does, so that Cassandra's hashes can be imported. Hashing is limited to some of the processors, so that a
+/// burst of logins cannot starve other requests.</summary>
 internal sealed partial class BcryptHasher : IPasswordHasher, IDisposable
 {
     /// <summary>The bcrypt cost (log2 of the rounds): about 50 ms per hash, as in Cassandra.</summary>

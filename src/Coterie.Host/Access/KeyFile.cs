@@ -5,7 +5,7 @@ using Coterie.Model.Metadata.Access;
 
 namespace Coterie.Host.Access;
 
-/// <summary>The AES-256-GCM key for access key secrets. All nodes read the same one from a file, and never store or send it.</summary>
+/// <summary>The AES-256-GCM key that encrypts access key secrets. Every node reads the same key from a file, and never stores or sends that key.</summary>
 public sealed class KeyFile
 {
     /// <summary>The setting that names the file.</summary>
@@ -48,7 +48,7 @@ public sealed class KeyFile
             : throw new FormatException($"must hold {2 * KeyBytes} hexadecimal digits and nothing else");
     }
 
-    /// <summary>Encrypts a secret. The id is authenticated with it, so the secret cannot be moved to another access key.</summary>
+    /// <summary>Encrypts a secret. The access key's id is authenticated with the secret, so the ciphertext cannot be moved to another access key.</summary>
     internal AccessKey Seal(string id, string secret, DateTimeOffset now)
     {
         var plain = Encoding.UTF8.GetBytes(secret);

@@ -10,7 +10,7 @@ namespace Coterie.Host.Admin;
 /// </summary>
 internal static class AdminBody
 {
-    /// <summary>Enough to name every node of a large cluster.</summary>
+    /// <summary>The maximum size of a request body. It is large enough to name every node of a large cluster.</summary>
     public const int BytesMax = 64 * 1024;
 
     /// <summary>The maximum bytes of a rejected body that are read and discarded. A client that sends more is disconnected.</summary>

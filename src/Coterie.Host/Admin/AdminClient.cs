@@ -8,17 +8,15 @@ using Coterie.Host.Admin.Peers;
 
 namespace Coterie.Host.Admin;
 
-/// <summary>
-/// The HTTP client for a node's admin address, which also forwards requests to the other nodes. A node of an earlier version that does not
-/// support forwarding is contacted at its own admin address.
-/// </summary>
+/// <summary>The HTTP client for a node's admin address. That node, the contact node, forwards requests that are meant for other nodes. If an earlier version
+/// does not support forwarding, the target node is contacted at its own admin address.</summary>
 /// <param name="patience">The timeout for a response, including the time to connect.</param>
 /// <param name="credentials">A role's credentials for paths that need a login, or null to send none.</param>
 /// <param name="trust">Validates the node's TLS certificate. Null for unencrypted HTTP.</param>
 /// <param name="askedFor">The client on whose behalf requests are made, or null if there is none.</param>
 public sealed class AdminClient(TimeSpan patience, CqlCredentials? credentials = null, CertificateTrust? trust = null, AskedFor? askedFor = null) : IDisposable
 {
-    /// <summary>The query parameter for the forwarding timeout (ms), so that the contact node is the one to report a silent peer.</summary>
+    /// <summary>The query parameter for the forwarding timeout in ms. It is below the client's own, so the contact node can name a silent peer.</summary>
     internal const string TimeoutName = "patience_ms";
 
     public static TimeSpan UsualPatience { get; } = TimeSpan.FromSeconds(5);

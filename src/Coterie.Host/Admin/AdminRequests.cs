@@ -10,10 +10,10 @@ using Microsoft.AspNetCore.Http;
 
 namespace Coterie.Host.Admin;
 
-/// <summary>Dispatches HTTP requests that the gate admits to the admin endpoints, whichever server received them.</summary>
+/// <summary>Authorizes HTTP requests with <see cref="AdminGate"/> and dispatches them to the admin endpoints, whichever server received them.</summary>
 /// <param name="service">This node's GET and POST endpoints.</param>
 /// <param name="peers">Forwards requests to other nodes' endpoints. Null if this address does not forward.</param>
-/// <param name="allowsAnyHost">Whether <c>Host</c> may be any name. Without a login, that lets web pages in through DNS rebinding.</param>
+/// <param name="allowsAnyHost">Whether the <c>Host</c> header may be any name. Without a login, web pages could then get in by DNS rebinding.</param>
 /// <param name="audit">Records which role started which job. Null if this address starts no jobs.</param>
 internal sealed class AdminRequests(AdminEndpoints service, PeerAdminProxy? peers, AdminGate gate, bool allowsAnyHost, IAuditLog? audit)
 {

@@ -81,7 +81,7 @@ internal static class AdminRoutes
         };
     }
 
-    /// <summary>Queries this node's ring change progress as it would a peer's. Null if nothing is moving or it is still starting.</summary>
+    /// <summary>Asks this node, by a message to itself, for its range movement progress. Null if no ranges are moving or the node is still starting.</summary>
     private static async Task<RingProgress?> ProgressAsync(CoterieNode node, CancellationToken gone)
     {
         if (!Membership.IsChanging(node.Metadata) || node.Messenger is not { } messenger)

@@ -10,7 +10,7 @@ using Microsoft.Extensions.Options;
 namespace Coterie.Host.Admin;
 
 /// <summary>The HTTP/1.1 server for the local admin address.</summary>
-/// <remarks>Kestrel is used without the ASP.NET Core host around it: a few fixed routes need no container, and the node starts sooner.</remarks>
+/// <remarks>Kestrel is used without the ASP.NET Core host: a few fixed routes need no dependency injection, and the node starts sooner.</remarks>
 internal sealed class AdminServer : IAsyncDisposable
 {
     private readonly KestrelServer _server;

@@ -4,10 +4,9 @@ using Coterie.Model.Schema;
 
 namespace Coterie.Host.Backups;
 
-/// <summary>
-/// Finds the ranges for which a backup may be missing data. A backup contains every earlier QUORUM write if it covers a majority of the
-/// replicas at its start. For a leader-based keyspace one replica suffices, as it had all that its Raft group had committed.
-/// </summary>
+/// <summary>Finds the ranges for which a backup may be missing data. A backup contains every earlier QUORUM write to a range if it includes a majority of the
+/// replicas that the range had when the backup began. For a leader-based keyspace one replica suffices, because each replica applies all committed Raft entries
+/// before its store is copied.</summary>
 internal static class BackupCoverage
 {
     /// <param name="moments">The replica placements seen during the backup, in time order.</param>

@@ -3,11 +3,9 @@ using Coterie.Storage.Files;
 
 namespace Coterie.Host.Backups;
 
-/// <summary>
-/// The directory that stores backups: <c>NAME/NODE</c> is one node's part of one backup. Nodes may share the directory, and each touches
-/// only the paths with its own id.
-/// </summary>
-/// <remarks>Invariant: a visible part is complete. Parts are hidden while built or deleted; the next backup removes leftovers.</remarks>
+/// <summary>The directory that stores backups. <c>NAME/NODE</c> holds one node's "part" of a backup: a copy of that node's store. Nodes may share the
+/// directory, and each touches only the paths with its own id.</summary>
+/// <remarks>Invariant: a visible part is complete. A part is hidden while it is built or deleted; the next backup removes hidden leftovers.</remarks>
 /// <param name="root">The root directory. It must exist, so that an unmounted disk is not mistaken for an empty one.</param>
 /// <param name="node">The id of the node that writes the parts.</param>
 internal sealed class BackupDirectory(string root, string node)
@@ -22,10 +20,10 @@ internal sealed class BackupDirectory(string root, string node)
         : Directory.Exists(PathOf(name)) ? $"backup {name} already exists in {root}"
         : null;
 
-    /// <summary>Returns the path of this node's latest part, whose files the next part can reuse, or null if there is none.</summary>
+    /// <summary>Returns the path of this node's part of its latest backup, whose files the next backup can reuse, or null if there is none.</summary>
     public string? Latest() => Parts().Select(static part => part.Path).FirstOrDefault();
 
-    /// <summary>Removes leftovers of interrupted work, and creates the hidden directory for a new part.</summary>
+    /// <summary>Removes leftovers of interrupted backups, and creates a hidden directory for this node's part of the named backup.</summary>
     /// <returns>The directory in which to build the part.</returns>
     public string Begin(string name)
     {
@@ -43,7 +41,7 @@ internal sealed class BackupDirectory(string root, string node)
         return path;
     }
 
-    /// <summary>Durably renames the completed part to its final name.</summary>
+    /// <summary>Durably renames this node's completed part of the backup from its hidden name to its final name.</summary>
     public void Finish(string name)
     {
         var backup = Path.Combine(root, name);
@@ -53,15 +51,15 @@ internal sealed class BackupDirectory(string root, string node)
         DurableFile.Sync(root);
     }
 
-    /// <summary>Abandons an unfinished part and deletes its files.</summary>
+    /// <summary>Deletes the files of this node's unfinished part of the backup.</summary>
     public void Abandon(string name)
     {
         Remove(Path.Combine(root, name, Hidden(Coming)));
         RemoveIfEmpty(Path.Combine(root, name));
     }
 
-    /// <summary>Removes the node's older parts.</summary>
-    /// <param name="keep">The number of most recent parts to keep.</param>
+    /// <summary>Deletes this node's parts of older backups.</summary>
+    /// <param name="keep">The number of most recent backups to keep.</param>
     public void Keep(int keep)
     {
         foreach (var (path, _) in Parts().Skip(keep).ToList())
@@ -107,14 +105,14 @@ internal sealed class BackupDirectory(string root, string node)
         .Where(static part => Path.GetFileName(part)[0] != '.' && File.Exists(Path.Combine(part, BackupPart.DescriptionName)))
         .Order(StringComparer.Ordinal);
 
-    /// <summary>Lists this node's parts, newest first.</summary>
+    /// <summary>Lists this node's part of each backup, newest first.</summary>
     private IEnumerable<(string Path, DateTimeOffset Taken)> Parts() => Directory.EnumerateDirectories(root)
         .Select(backup => Path.Combine(backup, node))
         .Where(static part => File.Exists(Path.Combine(part, BackupPart.DescriptionName)))
         .Select(static part => (part, TakenAt(part)))
         .OrderByDescending(static part => part.Item2);
 
-    /// <summary>Returns when a part was taken. A damaged part counts as oldest, so it is never linked to and is deleted first.</summary>
+    /// <summary>Returns when a node's part of a backup was taken. A damaged part counts as oldest, so it is deleted first and never reused.</summary>
     private static DateTimeOffset TakenAt(string part)
     {
         try
@@ -147,7 +145,7 @@ internal sealed class BackupDirectory(string root, string node)
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
-            // Other nodes still have parts in the directory, have just removed it, or own it.
+            // The directory still holds other nodes' parts of the backup, or another node has just removed it, or another account owns it.
         }
     }
 }

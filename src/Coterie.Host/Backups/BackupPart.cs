@@ -60,10 +60,8 @@ internal sealed record BackupPart(string Path, NodeId Node, PartDescription Desc
 
     public static string StoreIn(string path) => System.IO.Path.Combine(path, StoreName);
 
-    /// <summary>
-    /// Whether the node was a replica of the token and had every write reported to it as complete. Its other rows may have been deleted
-    /// long ago.
-    /// </summary>
+    /// <summary>Whether this part has the table's complete data at the token: its node was a replica of the token, and did not list the range as lacking. Rows
+    /// that the part has at other tokens may be stale, or deleted long ago.</summary>
     public bool IsWhole(string keyspace, string table, Token token) =>
         Kept.Has(Node, keyspace, token) && !Description.Lacks.Any(lacking => lacking.Has(keyspace, table, token));
 

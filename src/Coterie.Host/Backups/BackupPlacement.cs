@@ -3,7 +3,7 @@ using Coterie.Model.Metadata.Ring;
 
 namespace Coterie.Host.Backups;
 
-/// <summary>The replica placement at one moment of a backup. Ranges may move meanwhile; a part has what its node held then.</summary>
+/// <summary>The replica placement at one moment of a backup. Ranges may move during a backup, so each node's part can have a different placement.</summary>
 internal sealed class BackupPlacement(ClusterMetadata metadata)
 {
     private readonly Dictionary<string, PlacedRange[]> _ranges = new(StringComparer.Ordinal);
@@ -38,7 +38,7 @@ internal sealed class BackupPlacement(ClusterMetadata metadata)
         return ranges;
     }
 
-    /// <summary>Returns the range that contains the token. One always does, because the last range ends at the maximum token.</summary>
+    /// <summary>Returns the range that contains the token. Such a range always exists, because the last range ends at the maximum token.</summary>
     private static PlacedRange At(PlacedRange[] ranges, Token token) => ranges[token.FindRange<PlacedRange>(ranges, static range => range.End)];
 }
 

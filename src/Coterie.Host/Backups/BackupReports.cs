@@ -7,10 +7,10 @@ namespace Coterie.Host.Backups;
 /// <param name="Keep">How many backups each node keeps if this one is complete. Null keeps all.</param>
 public sealed record BackupRequest(string To, string Name, int? Keep = null);
 
-/// <summary>The id with which to poll a run that has started.</summary>
+/// <summary>The id with which to poll a backup or restore that has started.</summary>
 public sealed record RunBegun(string Id);
 
-/// <param name="Gaps">The ranges for which too few replicas have a part. Known only when the backup has ended.</param>
+/// <param name="Gaps">The ranges for which the backup includes too few replicas. Known only when the backup has ended.</param>
 public sealed record BackupProgress(string Name, bool Done, IReadOnlyList<NodeBackup> Nodes, IReadOnlyList<RangeGap> Gaps);
 
 /// <param name="Node">The node's CQL address.</param>

@@ -17,7 +17,7 @@ internal sealed class BackupRoutes : IAsyncDisposable
     private readonly CancellationTokenSource _stopping = new();
     private readonly TrackedLock _lock = new();
 
-    // Oldest first.
+    // The most recent backups and restores, oldest first.
     private readonly List<(string Id, Func<AdminAnswer> Progress, Task Running)> _runs = [];
     private readonly PartJobs _parts;
     private readonly CoterieNode _node;
@@ -43,7 +43,7 @@ internal sealed class BackupRoutes : IAsyncDisposable
         _parts.AddTo(jobs);
     }
 
-    /// <summary>Aborts running work. An incomplete part is deleted, and a restore can be started again.</summary>
+    /// <summary>Aborts any running backup or restore. This node's unfinished part of a backup is deleted; a restore can be resumed later.</summary>
     public async ValueTask DisposeAsync()
     {
         await _stopping.CancelAsync();
@@ -81,7 +81,7 @@ internal sealed class BackupRoutes : IAsyncDisposable
         return Begin(() => Json(run.Progress, BackupJson.Default.RestoreProgress), run.RunAsync);
     }
 
-    /// <summary>Starts a run. Only one runs at a time, because two would only slow each other down.</summary>
+    /// <summary>Starts a backup or restore. Only one runs at a time, because two would only slow each other down.</summary>
     private AdminAnswer Begin(Func<AdminAnswer> progress, Func<CancellationToken, Task> run)
     {
         using (_lock.Enter())

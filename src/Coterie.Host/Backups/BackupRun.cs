@@ -42,7 +42,7 @@ internal sealed class BackupRun(BackupRequest request, Func<ClusterMetadata> met
 
     public async Task RunAsync(CancellationToken cancellationToken)
     {
-        // The caller holds a lock, and no message may be sent under one.
+        // Yield first: the caller holds a lock, and messages must not be sent while a lock is held.
         await Task.Yield();
         try
         {
@@ -53,7 +53,7 @@ internal sealed class BackupRun(BackupRequest request, Func<ClusterMetadata> met
                 Set(node, new PartProgress(false, null, 0, 0, []));
             }
 
-            // All members pause their sweeps before any starts its part: see Sweeps.Hold.
+            // All members pause their sweeps before any member copies its store, so that the copies are consistent: see Sweeps.Hold.
             await Task.WhenAll(members.Values.Select(HoldAsync));
             await Task.WhenAll(members.Values.Where(IsUnderWay).Select(node => TakeAsync(node, cancellationToken)));
             var after = metadata();

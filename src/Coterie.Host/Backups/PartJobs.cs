@@ -5,10 +5,8 @@ using Coterie.Storage.Rocks;
 
 namespace Coterie.Host.Backups;
 
-/// <summary>
-/// A node's steps in a backup, run at the coordinator's request: all nodes pause their sweeps, each writes its part, and once all have a
-/// part, older parts are deleted.
-/// </summary>
+/// <summary>A node's steps in a backup, run at the coordinator's request. First all nodes pause their sweeps. Then each node writes its part, a copy of its
+/// store. Once all parts are written, older backups are deleted.</summary>
 internal sealed class PartJobs(CoterieNode node, RocksEngine engine, string datacenter, TimeProvider time, CancellationToken stopping)
 {
     public const string HoldPath = "/backup-hold";
@@ -23,7 +21,7 @@ internal sealed class PartJobs(CoterieNode node, RocksEngine engine, string data
     private string _lastId = "";
     private Task _running = Task.CompletedTask;
 
-    /// <summary>Completes when no part is being written.</summary>
+    /// <summary>Completes when this node is not writing its part of any backup.</summary>
     public Task Running
     {
         get

@@ -10,7 +10,7 @@ namespace Coterie.Host.Backups;
 /// <param name="name">The backup's name.</param>
 internal sealed class PartWriter(CoterieNode node, RocksEngine engine, string datacenter, TimeProvider time, BackupDirectory directory, string name)
 {
-    /// <summary>The disk space that a backup leaves free. The node's own store rejects writes below a quarter of this.</summary>
+    /// <summary>The disk space that a backup leaves free. The node's store rejects writes when less than a quarter of this is free.</summary>
     private const long FreeBytesMin = 256L * 1024 * 1024;
 
     private static readonly TimeSpan CatchUpTimeout = TimeSpan.FromSeconds(10);
@@ -22,11 +22,11 @@ internal sealed class PartWriter(CoterieNode node, RocksEngine engine, string da
 
     public async Task RunAsync(CancellationToken cancellationToken)
     {
-        // The caller holds a lock, and no message may be sent under one.
+        // Yield first: the caller holds a lock, and messages must not be sent while a lock is held.
         await Task.Yield();
         try
         {
-            // Find the missing ranges before the checkpoint: a complete range may then be listed as missing, but never the reverse.
+            // Find the incomplete ranges before the checkpoint: a complete range might then be listed as incomplete, but never the reverse.
             var before = node.Metadata;
             var (undecided, behind) = (UndecidedAsync(node.Metadata, cancellationToken), BehindAsync(node.Metadata));
             var lacks = Incomplete(node.Metadata).Concat(await undecided).Concat(await behind).ToList();
@@ -42,7 +42,7 @@ internal sealed class PartWriter(CoterieNode node, RocksEngine engine, string da
         }
         catch (Exception exception)
         {
-            // On any failure, there is no part and the coordinator gets the reason.
+            // On any failure, this node's part of the backup is not written, and the coordinator gets the reason.
             node.Sweeps?.Release();
             _progress = _progress with { Done = true, Problem = exception.Message };
         }
@@ -77,10 +77,8 @@ internal sealed class PartWriter(CoterieNode node, RocksEngine engine, string da
         from span in kept.Group.Ranges
         select new LackingRange(keyspace.Name, table.Name, span.Start.Value, span.End.Value);
 
-    /// <summary>
-    /// Waits for pending Paxos proposals to commit, and returns the ranges where some have not. A conditional write is acknowledged once
-    /// all replicas have accepted it, a moment before it reaches their tables.
-    /// </summary>
+    /// <summary>Waits for pending Paxos proposals to commit, and returns the ranges in which a proposal is still pending at the timeout. The wait is needed
+    /// because a conditional write is acknowledged once all replicas have accepted it, just before it is written to their tables.</summary>
     private async Task<IEnumerable<LackingRange>> UndecidedAsync(ClusterMetadata metadata, CancellationToken cancellationToken)
     {
         var began = time.GetTimestamp();
@@ -100,10 +98,8 @@ internal sealed class PartWriter(CoterieNode node, RocksEngine engine, string da
             select new LackingRange(keyspace.Name, table.Name, range.Start.Value, range.End.Value)).Distinct();
     }
 
-    /// <summary>
-    /// Waits to apply all committed Raft entries, and returns the ranges where this node cannot catch up. A write is acknowledged before it
-    /// reaches the tables.
-    /// </summary>
+    /// <summary>Waits until this node has applied all committed Raft entries, and returns the ranges in which it cannot catch up. The wait is needed because a
+    /// write is acknowledged before it is applied to the tables.</summary>
     private async Task<IEnumerable<LackingRange>> BehindAsync(ClusterMetadata metadata)
     {
         var closed = node.Groups.Where(static group => group.IsClosed).Select(static group => group.Group.Id).ToHashSet();

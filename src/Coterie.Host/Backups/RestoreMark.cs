@@ -6,9 +6,9 @@ using Coterie.Model.Schema;
 
 namespace Coterie.Host.Backups;
 
-/// <summary>The marker in a table's comment while it is being restored. With the table's id, it lets any node resume the restore.</summary>
+/// <summary>The marker in a table's comment while the table is being restored. The marker and the table's id let any node resume the restore.</summary>
 /// <param name="Backup">The backup's name.</param>
-/// <param name="Replaces">The name of the table that it will replace, or null if it already has its final name.</param>
+/// <param name="Replaces">The name of the table that the marked table will replace, or null if the marked table already has its final name.</param>
 internal sealed record RestoreMark(string Backup, string? Replaces)
 {
     private const string Before = "being restored from the backup ";
@@ -26,10 +26,10 @@ internal sealed record RestoreMark(string Backup, string? Replaces)
             ? new RestoreMark(words[0], words.ElementAtOrDefault(1))
             : null;
 
-    /// <summary>Whether the table is still missing rows. Once it has replaced its target it is complete, though still marked.</summary>
+    /// <summary>Whether a restore is still writing rows to the table. A table that has replaced the old table is complete, even if still marked.</summary>
     public static bool IsFilling(TableSchema table) => Of(table) is { } mark && !(mark.Replaces == table.Name && table.Id.Version == IdVersion);
 
-    /// <summary>Whether the table was created by a restore that had not finished it as of the given earlier metadata.</summary>
+    /// <summary>Whether a restore created the table, and had not finished restoring it in the earlier metadata <paramref name="then"/>.</summary>
     public static bool WasUnfinished(TableSchema table, ClusterMetadata then) =>
         table.Id.Version == IdVersion && (then.Table(table.Keyspace, table.Name) is not { } earlier || earlier.Id != table.Id || IsFilling(earlier));
 
@@ -37,10 +37,8 @@ internal sealed record RestoreMark(string Backup, string? Replaces)
     public static IEnumerable<TableSchema> TablesOf(ClusterMetadata metadata) =>
         metadata.Keyspaces.Values.SelectMany(static keyspace => keyspace.Tables.Values).Where(static table => !ItemSchema.IsInternal(table));
 
-    /// <summary>
-    /// Derives a restored table's id, which outlives the marker. The first bytes are shared by all tables of one restore, and the rest
-    /// identify the source rows.
-    /// </summary>
+    /// <summary>Derives a restored table's id, which still identifies the table as restored after the marker is removed. The first bytes are shared by all
+    /// tables of one restore, and the rest identify the source rows.</summary>
     /// <param name="run">The id of another table of the same restore, or a random id for the first table.</param>
     /// <param name="source">Identifies the source rows and their target table.</param>
     public static Guid IdOf(Guid run, string source)

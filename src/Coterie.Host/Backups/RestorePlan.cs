@@ -3,7 +3,7 @@ using Coterie.Model.Schema;
 
 namespace Coterie.Host.Backups;
 
-/// <summary>Decides which tables of a backup to restore, under which names, and from which parts. It changes nothing.</summary>
+/// <summary>Decides which tables of a backup to restore, under which names, and from which nodes' parts of the backup. It changes nothing.</summary>
 /// <param name="metadata">The newest metadata among the parts.</param>
 internal sealed class RestorePlan(RestoreRequest request, IReadOnlyList<BackupPart> parts, ClusterMetadata metadata)
 {
@@ -29,7 +29,7 @@ internal sealed class RestorePlan(RestoreRequest request, IReadOnlyList<BackupPa
         where (isChosen || request.Tables.Count == 0) && IsPartlyRestored(parts, table)
         select $"{WasHalf(table)}: {(isChosen ? "rows may be missing" : "it is left out")}";
 
-    /// <summary>Checks that no table that was itself only partly restored is taken for complete or replaces another.</summary>
+    /// <summary>Rejects a table that was backed up while it was only partly restored, unless the request allows incomplete data and replaces nothing.</summary>
     /// <exception cref="BackupException">The check failed; the message says what to do.</exception>
     public void CheckTables()
     {
@@ -65,10 +65,8 @@ internal sealed class RestorePlan(RestoreRequest request, IReadOnlyList<BackupPa
             + "; restore what is here with --incomplete");
     }
 
-    /// <summary>
-    /// Returns the nodes whose rows are merged, each with its ranges. A leader-based range uses only one replica: the Raft log keeps them
-    /// equal, and another may still have data that this one has swept.
-    /// </summary>
+    /// <summary>Returns the nodes whose rows are merged, each with its ranges. A leader-based range is read from only one replica: the Raft log keeps the
+    /// replicas equal, and a second replica could bring back data that the first has swept.</summary>
     public IEnumerable<(NodeId Node, IEnumerable<(Token After, Token End)> Ranges)> SourcesOf(TableSchema table)
     {
         var chosen = _parts.Keys.ToDictionary(static node => node, static _ => new List<(Token After, Token End)>());
@@ -101,7 +99,7 @@ internal sealed class RestorePlan(RestoreRequest request, IReadOnlyList<BackupPa
 
     private string WasHalf(TableSchema table) => $"{table.Keyspace}.{table.Name} was still being restored when the backup {Backup} was taken";
 
-    /// <summary>Whether the table was partly restored when any one of the parts, which differ in time, was written.</summary>
+    /// <summary>Whether the table was only partly restored when any node wrote its part of the backup. Nodes write their parts at different times.</summary>
     private static bool IsPartlyRestored(IReadOnlyList<BackupPart> parts, TableSchema table) => RestoreMark.IsFilling(table) || parts.Any(part => part.IsBeforeRestored(table));
 
     private static List<RestoredTable> Chosen(RestoreRequest request, IReadOnlyList<BackupPart> parts, ClusterMetadata metadata)
@@ -113,7 +111,7 @@ internal sealed class RestorePlan(RestoreRequest request, IReadOnlyList<BackupPa
             ? chosen.ConvertAll(table => new RestoredTable(table, request.As ?? table.Name, CommentOf(table)))
             : throw new BackupException("only one table can be renamed: choose it with --table");
 
-        // A partly restored replacement can safely be skipped, because the backup has the table it was to replace.
+        // A partly restored table that was meant to replace another can safely be skipped, because the backup has that other table.
         bool IsLeftOut(TableSchema table) => IsPartlyRestored(parts, table) && (request.Incomplete || (RestoreMark.IsFilling(table) && RestoreMark.Of(table)!.Replaces is not null));
 
         string CommentOf(TableSchema table) => IsPartlyRestored(parts, table) ? $"restored in part from the backup {parts[0].Description.Backup}"

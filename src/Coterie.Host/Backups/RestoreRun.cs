@@ -46,7 +46,7 @@ internal sealed class RestoreRun(RestoreRequest request, CoterieNode node, strin
 
     public async Task RunAsync(CancellationToken cancellationToken)
     {
-        // The caller holds a lock, and no message may be sent under one.
+        // Yield first: the caller holds a lock, and messages must not be sent while a lock is held.
         await Task.Yield();
         string? failure = null;
         try

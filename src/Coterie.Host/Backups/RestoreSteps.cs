@@ -7,11 +7,9 @@ using Coterie.Model.Schema;
 namespace Coterie.Host.Backups;
 
 /// <summary>The remaining steps of a restore plan in the current cluster: all of them, or the rest of an interrupted restore.</summary>
-/// <remarks>
-/// Invariant: from its first table until it ends, a restore always has a table with a <see cref="RestoreMark"/>, because the next table is
-/// created before the previous one is unmarked. That table's id identifies the finished tables, which are never touched again because
-/// clients may have written to them.
-/// </remarks>
+/// <remarks>Invariant: from the creation of its first table until it ends, a restore always has a table with a <see cref="RestoreMark"/>, because the next
+/// table is created before the previous one is unmarked. The ids of the restore's finished tables can be derived from the marked table's id. Finished tables
+/// are never touched again, because clients may have written to them.</remarks>
 internal sealed class RestoreSteps
 {
     private const int NamedMax = 10;
@@ -81,7 +79,7 @@ internal sealed class RestoreSteps
             }
             catch (BackupException)
             {
-                // The marker may belong to another restore. If it belongs to this one, Check refuses to mix two backups.
+                // Skip this backup: the marker may belong to another restore. If it belongs to this restore, Check refuses to mix two backups.
             }
         }
 
@@ -166,7 +164,7 @@ internal sealed class RestoreSteps
 
     private RestoreMark MarkOf(RestoredTable table) => new(_plan.Backup, _plan.Replaces ? table.Name : null);
 
-    /// <summary>Returns the tables that a similar command has started restoring for this name, from any backup.</summary>
+    /// <summary>Returns the tables that an earlier restore, of any backup, has marked as being restored under this table's final name.</summary>
     private IEnumerable<TableSchema> MarkedFor(RestoredTable table) => (_cluster.Keyspaces.GetValueOrDefault(table.Schema.Keyspace)?.Tables.Values ?? [])
         .Where(there => RestoreMark.Of(there) is { } mark && (_plan.Replaces ? mark.Replaces == table.Name : mark.Replaces is null && there.Name == table.Name));
 

@@ -12,11 +12,9 @@ using Coterie.Node;
 
 namespace Coterie.Host.Backups;
 
-/// <summary>
-/// Writes restored rows concurrently through the normal write path. Writes go to all replicas, so that no repair is needed afterwards. If
-/// one is down, a majority suffices, and it catches up automatically when it returns.
-/// </summary>
-/// <remarks>Failed writes are retried, which is safe because writing a row again does not change it.</remarks>
+/// <summary>Writes restored rows concurrently through the normal write path. Writes wait for all replicas, so that no repair is needed afterwards. If a replica
+/// is down, a majority suffices, and that replica catches up automatically when it returns.</summary>
+/// <remarks>Failed writes are retried, which is safe because writing a row is idempotent.</remarks>
 /// <param name="written">Called after each written mutation, to report the row count and approximate token progress.</param>
 internal sealed class RestoreWriter(CoterieNode node, string datacenter, KeyspaceSchema keyspace, TableSchema table, TimeProvider time, Action<RestoredRows> written)
 {
@@ -106,7 +104,7 @@ internal sealed class RestoreWriter(CoterieNode node, string datacenter, Keyspac
         _ => "the replicas refuse them; their logs say why",
     };
 
-    /// <summary>Requires all replicas if all are alive, else a majority. Raft needs only a majority: the rest follow its log.</summary>
+    /// <summary>Returns how many replicas must acknowledge: all if the keyspace is leaderless and all are alive, otherwise a majority.</summary>
     private ReplicaRequirement RequirementOf(RestoredRows rows)
     {
         var replicas = MapOf(node.Metadata).Lookup(rows.Token);

@@ -19,12 +19,12 @@ internal sealed class RestoredSchema(IMetadataChanger changer, Func<ClusterMetad
         var options = table.Options with { Comment = CanMark ? step.Mark.Comment : step.Table.Comment };
         await ChangeAsync(new CreateTable(new TableSchema(table.Keyspace, name, step.Id, default, table.Columns, options), IfNotExists: true), cancellationToken);
 
-        // Check again: if other tables were restored first, the plan was validated long ago.
+        // Check the table's id and types again: restoring earlier tables may have taken a long time since the plan was validated.
         Current(step);
         RestoreSteps.CheckTypes(metadata().Keyspaces[table.Keyspace], table);
         foreach (var index in table.Indexes.Values)
         {
-            // Index names are unique per keyspace, so the old table may still own this name.
+            // Index names are unique per keyspace, and the table being replaced may still use this name. The index then gets a default name.
             var keyspace = metadata().Keyspaces[table.Keyspace];
             var there = keyspace.Tables[name].Indexes.Values.Any(one => one.Column == index.Column && one.Target == index.Target && one.Kind == index.Kind);
             if (!there)

@@ -7,14 +7,10 @@ using Coterie.Model.Time;
 
 namespace Coterie.Host.Backups;
 
-/// <summary>
-/// Transforms a row that cannot be restored as it is. Cells of dropped columns are removed, and a counter becomes a single sum under a
-/// counting identity that no replica uses. A replica may use its old identity in the new table, where it would restart from zero.
-/// </summary>
-/// <remarks>
-/// A Raft leader assigns its own timestamp to each write and derives list positions from it, so a retried write would duplicate list
-/// elements. In a leader-based keyspace, a row therefore gets a single timestamp, and each list is deleted just before it is written.
-/// </remarks>
+/// <summary>Transforms a row that cannot be restored as it is. Cells of dropped columns are removed, and a counter becomes a single sum under a counting
+/// identity that no replica uses. The old identities are unsafe: a replica might use its own in the new table, and restart that sum from zero.</summary>
+/// <remarks>A Raft leader assigns its own timestamp to each write and derives list positions from it, so a retried write would duplicate list elements. In a
+/// leader-based keyspace, a row therefore gets a single timestamp, and each list is deleted just before it is written.</remarks>
 /// <param name="table">The table's schema in the backup.</param>
 /// <param name="counted">The counting identity. It is fixed per backup, so that a sum written twice counts once.</param>
 /// <param name="written">The placeholder time for all cells, which a leader will replace. Null keeps each cell's timestamp.</param>

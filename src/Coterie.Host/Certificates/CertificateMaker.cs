@@ -5,10 +5,8 @@ using Coterie.Clients.Cql;
 
 namespace Coterie.Host.Certificates;
 
-/// <summary>
-/// Creates a cluster's own certificate authority and the certificates of its nodes and users. The extended key usage tells them apart: a
-/// node's allows server and client authentication, a user's only client authentication.
-/// </summary>
+/// <summary>Creates a cluster's own certificate authority and the certificates of its nodes and users. The extended key usage distinguishes the two kinds: a
+/// node certificate allows server and client authentication, and a user certificate allows only client authentication.</summary>
 public sealed class CertificateMaker(TimeProvider time)
 {
     private static readonly TimeSpan ClockSkewAllowance = TimeSpan.FromHours(1);
@@ -64,7 +62,7 @@ public sealed class CertificateMaker(TimeProvider time)
             request.CertificateExtensions.Add(names.Build());
         }
 
-        // Limit the validity to that of the authority, outside which the certificate would not be trusted.
+        // Limit the certificate's validity period to the authority's, outside which the certificate would not be trusted.
         var now = time.GetUtcNow();
         var (from, until) = (now - ClockSkewAllowance, now + lasts);
         using var made = request.Create(

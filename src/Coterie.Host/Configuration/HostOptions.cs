@@ -67,7 +67,7 @@ public sealed record HostOptions
     /// <summary>True if the cluster has other nodes, which may hold replicas of this node's data.</summary>
     public bool HasOthers => Joins || InitialNodes.Length > 1;
 
-    /// <summary>Allows bootstrapping a new cluster although this node was a member of one, whose data is given up.</summary>
+    /// <summary>Allows bootstrapping a new cluster although this node was a member of another cluster. The old cluster's data is given up.</summary>
     public bool FormNewCluster { get; init; }
 
     /// <summary>Lets the node serve clients even if it was down for a long time and can reach no other member.</summary>
@@ -96,7 +96,7 @@ public sealed record HostOptions
 
     public TlsOptions Tls { get; init; } = TlsOptions.None;
 
-    /// <summary>Lets the node listen where others can reach it without authentication and TLS.</summary>
+    /// <summary>Lets the node listen on non-loopback addresses without authentication and TLS.</summary>
     public required bool InsecureNoAuthNoTls { get; init; }
 
     public required TimeSpan WriteTimeout { get; init; }

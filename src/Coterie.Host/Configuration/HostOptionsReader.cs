@@ -354,7 +354,7 @@ public static class HostOptionsReader
         }
     }
 
-    /// <summary>Checks that the audit file is writable without creating it, as this may run under another account.</summary>
+    /// <summary>Checks that the audit file is writable. The file is not created, since the check may run under another account than the node.</summary>
     private static void CheckAuditFile(SettingReader settings, string file)
     {
         if (file.Length == 0)
@@ -389,8 +389,8 @@ public static class HostOptionsReader
         }
     }
 
-    /// <param name="missing">The security settings still needed for a non-loopback address. Null or empty if none are.</param>
-    /// <param name="mayBeOpen">Whether the insecure flag can waive them. Operator addresses always need a login.</param>
+    /// <param name="missing">The security settings still needed for a non-loopback address. Null or empty if none are needed.</param>
+    /// <param name="mayBeOpen">Whether the insecure flag can waive the missing settings. False for operators' addresses, which always need a login.</param>
     private static void CheckReach(SettingReader settings, string key, IPEndPoint? address, string? missing, bool mayBeOpen = true)
     {
         if (address is null)

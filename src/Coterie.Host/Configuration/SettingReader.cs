@@ -162,7 +162,7 @@ internal sealed class SettingReader(IReadOnlyDictionary<string, Setting> setting
     /// <summary>Reads an optional address. Returns null if it is absent or invalid.</summary>
     public IPEndPoint? Address(string key) => Find(key, out var setting) ? Address(key, setting) : null;
 
-    /// <summary>Reads addresses from a JSON list or, as the environment and command line need, a comma-separated string.</summary>
+    /// <summary>Reads addresses from a JSON list or from a comma-separated string, the form used in the environment and on the command line.</summary>
     public ImmutableArray<AddressName> Addresses(string key, bool isRequired)
     {
         var found = new List<(string Key, Setting Setting)>();

@@ -27,7 +27,7 @@ internal sealed class SettingSources
     /// <summary>The OTLP headers. They may be secrets, so they are kept out of <see cref="All"/>, whose values are displayed.</summary>
     public string? TelemetryHeaders { get; private set; }
 
-    /// <summary>Adds the OpenTelemetry variables. Call this first, so that node settings override these machine-wide ones.</summary>
+    /// <summary>Adds the OpenTelemetry variables. Call this first, so that the node's own settings override these machine-wide variables.</summary>
     public void AddTelemetryEnvironment(IDictionary variables)
     {
         foreach (var (variable, key) in TelemetryVariables)

@@ -7,12 +7,12 @@ using Coterie.Host.Network.Tls;
 
 namespace Coterie.Host.Configuration;
 
-/// <summary>Reads the TLS keys and loads the files that they name, so that unusable files are found before startup.</summary>
+/// <summary>Reads the TLS settings and loads the files that they name, so that unusable files are found before startup.</summary>
 internal static class TlsSettings
 {
     private const string AnyUsage = "2.5.29.37.0";
 
-    /// <param name="isAlone">True if there are no other nodes that need to trust this one.</param>
+    /// <param name="isAlone">True if there are no other nodes that need to trust this node.</param>
     public static TlsOptions Read(SettingReader settings, IPEndPoint? cql, IPEndPoint? peer, bool isAlone)
     {
         var clients = settings.Choice("Cql:Tls", ClientTls.Off);
@@ -70,11 +70,9 @@ internal static class TlsSettings
         }
     }
 
-    /// <summary>
-    /// Checks whether others will trust this node's certificate. Only one that no peer could ever accept is an error. Other problems are
-    /// warnings: clocks may be wrong during boot, new files load without a restart, clients may skip name checks, peers may trust other
-    /// authorities, and peers connect without TLS unless it is required.
-    /// </summary>
+    /// <summary>Checks whether peers and clients will trust this node's certificate. It is an error only if no peer could ever accept the certificate. Other
+    /// problems are warnings, because they may be harmless: clocks may be wrong during boot, new files load without a restart, clients may skip name checks,
+    /// peers may trust other authorities, and peers can connect without TLS unless it is required.</summary>
     private static void Check(SettingReader settings, TlsOptions options, NodeCertificates.Loaded loaded, IPEndPoint? cql, IPEndPoint? peer, bool isAlone)
     {
         const string Key = "Tls:Certificate";
@@ -95,7 +93,7 @@ internal static class TlsSettings
         }
         else if ((options.Peers != PeerTls.Off || settings.IsGiven("Console:Address")) && loaded.Trust.Problem(own, loaded.Own.IntermediateCertificates, usages) is { } problem)
         {
-            // Not checked for clients, which choose their own trust: a public authority need not be one that issues user certificates.
+            // Skipped if only clients use TLS. Clients choose their own authorities, which need not be among the node's Tls:Authorities.
             settings.Doubt(Key, $"will not be trusted by nodes with the same Tls:Authorities and Tls:Revoked: {problem}");
         }
 
@@ -118,7 +116,7 @@ internal static class TlsSettings
         }
     }
 
-    /// <summary>Whether the certificate allows this usage. One without an extended key usage extension allows all.</summary>
+    /// <summary>Whether the certificate allows this usage. A certificate without the extended key usage extension allows every usage.</summary>
     private static bool IsFor(X509Certificate2 certificate, string usage) =>
         certificate.Extensions.OfType<X509EnhancedKeyUsageExtension>().FirstOrDefault() is not { } named || named.EnhancedKeyUsages.Cast<Oid>().Any(one => one.Value == usage || one.Value == AnyUsage);
 }

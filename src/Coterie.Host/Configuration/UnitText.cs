@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Coterie.Host.Configuration;
 
-/// <summary>A non-negative decimal number followed by a unit, the one form of every quantity in the configuration.</summary>
+/// <summary>Parses a non-negative decimal number followed by a unit. Every size and duration in the configuration has this form.</summary>
 internal static class UnitText
 {
     public static bool TrySplit(string text, out decimal number, out string unit)

@@ -19,7 +19,7 @@ internal sealed class DynamoRequests(CoterieNode node, SignatureGate? gate)
     private const string TargetPrefix = "DynamoDB_20120810.";
     private const string JsonType = "application/x-amz-json-1.0";
 
-    /// <summary>Memory budgets for request bodies and for the objects parsed from them. Each fits the largest request.</summary>
+    /// <summary>Memory budgets for request bodies and for the objects parsed from them. Each budget is large enough for the largest request.</summary>
     private readonly RequestBudget _budget = new(4L * DynamoLimits.RequestBytesMax);
     private readonly RequestBudget _objects = new((long)DynamoLimits.RequestTokensMax * DynamoCompiler.TokenBytes);
     private readonly string _run = Guid.NewGuid().ToString("N")[..16];
@@ -86,10 +86,8 @@ internal sealed class DynamoRequests(CoterieNode node, SignatureGate? gate)
         }
     }
 
-    /// <summary>
-    /// Detects requests from non-local web pages when authentication is off. The Host header proves nothing, because of DNS rebinding and
-    /// because SDKs may send any. Only browsers send Origin or Referer, and a page cannot forge them.
-    /// </summary>
+    /// <summary>Detects requests from non-local web pages when authentication is off. The Host header proves nothing, because of DNS rebinding and because SDKs
+    /// may send any host name. Only browsers send Origin or Referer, and a page cannot forge those headers.</summary>
     private bool IsFromForeignPage(HttpRequest request) =>
         gate is null && (request.Headers.Origin.FirstOrDefault() ?? request.Headers.Referer.FirstOrDefault()) is { } page
             && !(Uri.TryCreate(page, UriKind.Absolute, out var origin) && origin.IsLoopback);

@@ -5,10 +5,10 @@ using Microsoft.AspNetCore.Http;
 
 namespace Coterie.Host.Dynamo;
 
-/// <summary>A request body. Only received bytes count against the node's budget, so announcing a large body blocks no others.</summary>
+/// <summary>A request body. Only received bytes count against the node's memory budget, so a large Content-Length alone blocks no other request.</summary>
 internal sealed class RequestBody(RequestBudget budget)
 {
-    /// <summary>Requests up to this size are outside the budget, so large ones cannot crowd them out. The limit on connections bounds them.</summary>
+    /// <summary>Bodies up to this size bypass the memory budget, so large bodies cannot block them. The connection limit bounds their total size.</summary>
     private const int FreeBytes = 16 * 1024;
 
     private readonly ArrayBufferWriter<byte> _bytes = new();

@@ -15,7 +15,7 @@ internal sealed class SignatureGate(Func<ClusterMetadata> metadata, KeyFile keyF
 {
     private volatile Known? _known;
 
-    /// <summary>Checks all that does not need the body, so that bodies from unknown callers use no memory.</summary>
+    /// <summary>Runs all checks that do not need the body, so that bodies from unknown callers use no memory.</summary>
     /// <exception cref="DynamoException">The request is rejected.</exception>
     public SignatureClaim CheckHeaders(HttpRequest request, IPEndPoint from)
     {
@@ -74,7 +74,7 @@ internal sealed class SignatureGate(Func<ClusterMetadata> metadata, KeyFile keyF
         }
     }
 
-    /// <summary>A server error, because the fault is this node's: the client may retry and reach another node.</summary>
+    /// <summary>Creates the error for a wrong key file. It is a server error, so that the client can retry and reach another node.</summary>
     private static DynamoException CannotOpen() => DynamoException.Internal($"This node cannot check the signature: its {KeyFile.Setting} is not the one that sealed the access key");
 
     private DynamoException Refused(IPEndPoint from, Signer? signer, DynamoException refusal)

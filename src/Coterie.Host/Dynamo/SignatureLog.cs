@@ -7,7 +7,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Coterie.Host.Dynamo;
 
-/// <summary>Logs and audits signature checks. Every request is signed, so all rejections are counted but only a few are logged.</summary>
+/// <summary>Logs and audits signature checks. Rejections can be as frequent as requests, so all are counted but only a few are logged.</summary>
 internal sealed partial class SignatureLog(ServerCounters counters, IAuditLog audit, TimeProvider time, ILogger log)
 {
     private const int RefusalsPerMinuteMax = 60;

@@ -8,7 +8,7 @@ namespace Coterie.Host.Dynamo;
 /// <summary>An access key with its role, and a cache of the signing keys most recently derived from it.</summary>
 internal sealed class Signer(Role role, AccessKey key)
 {
-    /// <summary>The cache size. Clients choose the region, so scopes are unbounded; this covers a few regions across midnight.</summary>
+    /// <summary>The most signing keys to cache. Each date and client-chosen region needs its own key; this covers a few regions on two dates.</summary>
     private const int DerivedMax = 8;
 
     private volatile SigningKey[] _derived = [];
@@ -25,6 +25,6 @@ internal sealed class Signer(Role role, AccessKey key)
 
     public SigningKey? DerivedFor(string scope) => Array.Find(_derived, derived => derived.Scope == scope);
 
-    /// <summary>Caches a signing key. Call it only after verification, so that callers without the secret cannot evict others.</summary>
+    /// <summary>Caches a signing key. Call this only after verifying the signature, so that callers without the secret cannot evict cached keys.</summary>
     public void Keep(SigningKey derived) => _derived = [derived, .. _derived.Where(other => other.Scope != derived.Scope).Take(DerivedMax - 1)];
 }

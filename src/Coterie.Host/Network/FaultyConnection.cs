@@ -5,7 +5,7 @@ using Coterie.Cluster.Transport;
 
 namespace Coterie.Host.Network;
 
-/// <summary>A connection whose data and close are held back while the network is disconnected, unless it is aborted locally.</summary>
+/// <summary>A connection that holds back its data, and its closing, while the network is disconnected. A local abort takes effect at once.</summary>
 internal sealed class FaultyConnection : INetworkConnection
 {
     private readonly INetworkConnection _connection;

@@ -5,10 +5,10 @@ using Microsoft.Extensions.Logging;
 
 namespace Coterie.Host.Network;
 
-/// <summary>Accepts connections until it is disposed, and owns the tasks that serve them: disposing waits for every one.</summary>
+/// <summary>Accepts connections until it is disposed, and owns the tasks that serve them. Disposing waits for all those tasks.</summary>
 internal sealed partial class SocketListener : IAsyncDisposable
 {
-    /// <summary>The pause after accept fails for lack of descriptors or memory, which only closing something can fix.</summary>
+    /// <summary>The pause after accept fails for lack of file descriptors or memory. A retry cannot succeed until some are freed.</summary>
     private static readonly TimeSpan AcceptPause = TimeSpan.FromMilliseconds(50);
 
     private readonly Socket _socket;
@@ -21,7 +21,7 @@ internal sealed partial class SocketListener : IAsyncDisposable
     private readonly CancellationTokenSource _stopping = new();
     private readonly Task _accepting;
 
-    // Used only by the accept loop, to log the start and the end of a lasting failure once each.
+    // True while accept keeps failing, so that the start and the end of the failure are each logged once. Used only by the accept loop.
     private bool _inTrouble;
 
     public SocketListener(
@@ -115,7 +115,7 @@ internal sealed partial class SocketListener : IAsyncDisposable
         }
         catch (OperationCanceledException)
         {
-            // Stopping: the caller's loop sees it.
+            // The listener is stopping. The accept loop checks for that and exits.
         }
     }
 

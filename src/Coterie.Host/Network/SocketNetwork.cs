@@ -36,7 +36,7 @@ public sealed class SocketNetwork : INetwork, IDisposable
         _connections = new SocketConnectionContextFactory(
             new SocketConnectionFactoryOptions
             {
-                // One receive system call for each wake-up rather than two; it costs an idle connection one 4 KiB block.
+                // Saves one of two receive system calls per wake-up, at the cost of a 4 KiB buffer for each idle connection.
                 WaitForDataBeforeAllocatingBuffer = false,
                 MaxReadBufferSize = 1024 * 1024,
                 MaxWriteBufferSize = 256 * 1024,
@@ -49,7 +49,7 @@ public sealed class SocketNetwork : INetwork, IDisposable
         var socket = new Socket(remote.AddressFamily, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
         try
         {
-            // Bound to this node's own address, so that a partition between addresses (firewall rule, blackhole route) cuts it too.
+            // Bind to this node's own address, so that a firewall rule or blackhole route between two addresses also blocks this connection.
             BindOutgoing(socket, local);
             await socket.ConnectAsync(remote, cancellationToken);
             return Open(socket);
@@ -112,7 +112,7 @@ public sealed class SocketNetwork : INetwork, IDisposable
     {
         if (OperatingSystem.IsLinux())
         {
-            // The port is then chosen at connect, where only the whole four-tuple must be free.
+            // Defer choosing the local port until connect, when only the four-tuple must be unique, not the port itself.
             socket.SetRawSocketOption(IpProtocolLevel, BindAddressNoPort, [1, 0, 0, 0]);
         }
 

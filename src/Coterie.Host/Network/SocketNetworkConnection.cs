@@ -8,10 +8,8 @@ namespace Coterie.Host.Network;
 
 /// <summary>One TCP connection.</summary>
 /// <param name="ended">Called when the connection is disposed.</param>
-/// <remarks>
-/// <see cref="Abort"/> shuts the socket down rather than calling Kestrel's <c>Abort</c>: that one fails pending reads with an
-/// <see cref="OperationCanceledException"/>, while the contract is that they end, or throw <see cref="IOException"/>.
-/// </remarks>
+/// <remarks><see cref="Abort"/> shuts the socket down rather than calling Kestrel's <c>Abort</c>, which fails pending reads with an
+/// <see cref="OperationCanceledException"/>. The interface requires pending reads to reach the end of the stream or throw <see cref="IOException"/>.</remarks>
 internal sealed class SocketNetworkConnection(ConnectionContext context, Socket socket, Action<SocketNetworkConnection> ended) : INetworkConnection
 {
     public IPEndPoint LocalEndPoint { get; } = (IPEndPoint)context.LocalEndPoint!;

@@ -26,10 +26,8 @@ public sealed record ConsolePlace(IPEndPoint Address, IPEndPoint Cql, IPEndPoint
     public Func<CqlServer, CqlServer> Secured { get; init; } = static server => server;
 }
 
-/// <summary>
-/// Runs the web console in a node process, if enabled. It starts once clients are served, so that it does not delay them, and stays up when
-/// a store is set aside. If it cannot start, the error is logged and the node keeps running.
-/// </summary>
+/// <summary>Runs the web console in a node process, if enabled. The console starts only once the node serves clients, so as not to delay that, and stays up
+/// while the node replaces a damaged store. If the console cannot start, the error is logged and the node keeps running.</summary>
 internal sealed partial class ConsoleBeside(StartConsole start, HostOptions options, ILoggerFactory logging) : IAsyncDisposable
 {
     private readonly ILogger _log = logging.CreateLogger<ConsoleBeside>();

@@ -26,10 +26,10 @@ internal sealed class DataDirectory : IDisposable
     private const string SecondClusterInfix = ".second-cluster-";
     private const string AsideTime = "yyyyMMdd'T'HHmmss'Z'";
 
-    /// <summary>The minimum time between setting aside damaged stores. Damage that recurs sooner indicates a failing disk.</summary>
+    /// <summary>The minimum time between two replacements of a damaged store by an empty one. Damage that recurs sooner indicates a failing disk.</summary>
     public static readonly TimeSpan BetweenSetAsides = TimeSpan.FromMinutes(10);
 
-    /// <summary>The names allowed in a directory in which no node has started yet.</summary>
+    /// <summary>The file names that may already exist in a data directory in which no node has started yet.</summary>
     private static readonly string[] HarmlessNames = [LockName, PidName, OwnerName, "coterie.json", "coterie.log", "lost+found"];
 
     private readonly string _path;
@@ -117,14 +117,14 @@ internal sealed class DataDirectory : IDisposable
     /// <summary>True if a node with this directory has ever been a cluster member, even if its store is gone.</summary>
     public bool HasBeenMember => File.Exists(Path.Combine(_path, MemberName)) || Directory.EnumerateDirectories(_path, StoreName + AsideInfix + "*").Any();
 
-    /// <summary>Records that this node is a member of the cluster. The record is outside the store, in case that is lost.</summary>
+    /// <summary>Records that this node is a member of the cluster. The record is kept outside the store, so that it survives the store's loss.</summary>
     /// <exception cref="IOException">The file could not be written.</exception>
     public void NoteMember(string clusterId) => WriteIfChanged(Path.Combine(_path, MemberName), System.Text.Encoding.UTF8.GetBytes(clusterId + "\n"));
 
     /// <summary>Records that this node left its cluster, so that it never serves again, even if no member is reachable.</summary>
     public void NoteLeft() => File.WriteAllBytes(Path.Combine(_path, LeftName), []);
 
-    /// <summary>Writes a file only if its content differs, so that a restart needs no free disk space for it.</summary>
+    /// <summary>Writes a file only if its content differs, so that a node can restart on a full disk.</summary>
     private static void WriteIfChanged(string path, byte[] content)
     {
         if (!File.Exists(path) || !File.ReadAllBytes(path).AsSpan().SequenceEqual(content))
@@ -181,7 +181,7 @@ internal sealed class DataDirectory : IDisposable
         return aside;
     }
 
-    // A time in the future also counts as recent, because either it or the clock may be wrong.
+    // A time slightly in the future also counts as recent, because the clock may have been wrong then, or may be wrong now.
     private static bool IsRecent(string aside, DateTimeOffset now)
     {
         var time = aside[(aside.LastIndexOf(AsideInfix, StringComparison.Ordinal) + AsideInfix.Length)..];

@@ -4,10 +4,8 @@ using Coterie.Storage.Rocks;
 
 namespace Coterie.Host.Start;
 
-/// <summary>
-/// Returns memory to the system after a burst of large values. The garbage collector keeps it while nothing is allocated, and an idle node
-/// allocates almost nothing. The native allocator that RocksDB uses also keeps the free gaps between live blocks.
-/// </summary>
+/// <summary>Returns memory to the system after a burst of large values. The garbage collector holds on to memory while nothing is allocated, and an idle node
+/// allocates almost nothing. RocksDB's native allocator also holds on to the free gaps between live blocks.</summary>
 internal sealed class IdleMemory : IDisposable
 {
     private const long KeptBytes = 128L << 20;
@@ -30,7 +28,7 @@ internal sealed class IdleMemory : IDisposable
         var collections = GC.CollectionCount(GC.MaxGeneration);
         if (collections != _collections)
         {
-            // Full collections are already running as needed.
+            // A full collection has run since the last check, so there is no need to force one.
             (_collections, _tries) = (collections, 0);
         }
         else if (_tries < TriesMax && GC.GetGCMemoryInfo(GCKind.Any).TotalCommittedBytes > KeptBytes)

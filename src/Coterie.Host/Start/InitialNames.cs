@@ -3,10 +3,9 @@ using Microsoft.Extensions.Logging;
 
 namespace Coterie.Host.Start;
 
-/// <summary>
-/// Waits for the host names of the other initial nodes to resolve, which some may do only once those nodes run. A new cluster needs all of
-/// them, or it would bootstrap without the rest. An existing member or a joining node needs only one, through which it finds the others.
-/// </summary>
+/// <summary>Waits for the host names of the other initial nodes to resolve; some names resolve only once their nodes are running. A new cluster needs every
+/// name, or it would bootstrap without some nodes. An existing member or a joining node needs only one name, since that node tells it about the
+/// others.</summary>
 internal static partial class InitialNames
 {
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);

@@ -7,13 +7,11 @@ using Microsoft.Extensions.Logging;
 
 namespace Coterie.Host.Start;
 
-/// <summary>
-/// Saves the other members' addresses in a file next to the store, for a node whose <c>InitialNodes</c> lists only itself. If that node
-/// loses its store, it rejoins them instead of bootstrapping a new cluster.
-/// </summary>
+/// <summary>Saves the other members' addresses in a file next to the store, for a node whose <c>InitialNodes</c> lists only itself. If that node loses its
+/// store, it rejoins those members instead of bootstrapping a new cluster.</summary>
 internal sealed partial class KnownPeers(string path, HostOptions options, ILogger log)
 {
-    /// <summary>Enough to find a member that is up.</summary>
+    /// <summary>The most addresses to save. This many are enough to find a member that is up.</summary>
     private const int PeersMax = 16;
 
     private readonly TrackedLock _lock = new();

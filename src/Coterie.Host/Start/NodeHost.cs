@@ -62,7 +62,7 @@ public static partial class NodeHost
             (exitCode, last) = await RunAsync(options, directory, logging, beside, signals.Token);
         }
 
-        // After the log has been written out, so that these are the last lines.
+        // Print these lines only after the log has been flushed, so that they come last.
         foreach (var line in last)
         {
             await Console.Error.WriteLineAsync($"coterie: {line}");
@@ -144,7 +144,7 @@ public static partial class NodeHost
             await console.StartAsync(stop);
             var failure = await node.UntilStoppedAsync(stop);
             
-            // Corruption found by a read is reported only once the other nodes have all the data.
+            // UntilStoppedAsync returns a corruption error only once the other nodes have all of this node's data.
             var isReplaceable = failure is StorageCorruptException || node.OthersHaveAll;
             LogStopping(log);
             ServiceManager.Stopping();
@@ -162,19 +162,19 @@ public static partial class NodeHost
         }
         catch (LeftClusterException left)
         {
-            // The node was removed while it was down and never started, so this is reported as a failure.
+            // The node was removed from the cluster while it was down. It did not start, so report a failure.
             directory.NoteLeft();
             return (new BootstrapException([left.Message]), false);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or StorageFailedException or StorageCorruptException or StorageFullException
             or StorageTooNewException or UnreadableFormatException or BootstrapException or SecondClusterException or MalformedDataException or BrokenInvariantException)
         {
-            // The node never started, so it serves nothing anyway, and its store cannot tell whether other nodes exist.
+            // The node did not start, so replacing its store interrupts nothing. The store is unavailable, so ask KnownPeers if other nodes exist.
             return (e, new KnownPeers(directory.PeersPath, options, log).Options().HasOthers);
         }
     }
 
-    /// <summary>Runs no exit handlers, because they could block on whatever is stuck. For the store, this is a crash.</summary>
+    /// <summary>Ends a stuck process at once, without exit handlers, which could block too. The store recovers as after a crash.</summary>
     private static void ExitStuck(string problem)
     {
         Console.Error.WriteLine($"coterie: the node is stuck, and exits so that it can be restarted: {problem}");

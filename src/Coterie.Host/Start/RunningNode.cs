@@ -29,7 +29,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Coterie.Host.Start;
 
-/// <summary>The only place that builds a node from real components (clock, randomness, sockets, RocksDB) and its admin server.</summary>
+/// <summary>Builds and runs a node and its admin server. This is the only place that wires in the real clock, randomness, sockets and RocksDB.</summary>
 internal sealed partial class RunningNode : IAsyncDisposable
 {
     private static readonly TimeSpan ReplaceablePoll = TimeSpan.FromSeconds(1);
@@ -289,15 +289,15 @@ internal sealed partial class RunningNode : IAsyncDisposable
         _watchdog.Dispose();
         if (_node.Failed is { IsCompletedSuccessfully: true, Result: SecondClusterException second })
         {
-            // In this order, a crash in between leaves a node that waits for an operator, not one that serves the second cluster.
+            // Move the store first. A crash between these steps then leaves a node that waits for an operator, not one that serves the wrong cluster.
             var aside = _directory.SetSecondClusterAside(_time.GetUtcNow());
             _peers.Write([second.Member]);
             LogSecondCluster(aside, second.Member);
         }
     }
 
-    // If a clean stop cannot be recorded, the next boot assumes lost writes, which costs an exchange. If a store failure cannot be
-    // recorded, the store may be trusted for too long, but its disk is already rejecting writes.
+    // Records how the node stopped, and only logs a failure to do so. An unrecorded clean stop just costs a repair exchange after the next boot. After an
+    // unrecorded store failure the store may be trusted for too long, but its disk is already rejecting writes.
     private void NoteStop()
     {
         try

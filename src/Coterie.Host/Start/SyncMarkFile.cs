@@ -73,7 +73,7 @@ internal sealed class SyncMarkFile(string path, string bootIdFile)
         }
     }
 
-    /// <summary>Stands in for an unreadable mark, whose existence shows only that some writes were unsynced.</summary>
+    /// <summary>The mark to assume if the file exists but is unreadable. Some writes were unsynced, so this treats them as lost.</summary>
     private static SyncMark Unknown { get; } = new("", HasLost: true);
 
     private void Note()

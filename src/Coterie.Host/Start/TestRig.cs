@@ -2,7 +2,7 @@ using Coterie.Storage.Memory;
 
 namespace Coterie.Host.Start;
 
-/// <summary>Test-only parts that survive a node's restarts: fault-injecting networks, a TTL clock, an optional in-memory disk.</summary>
+/// <summary>Test-only components that survive a node's restarts: fault-injecting networks, a clock for TTLs, and optionally an in-memory disk.</summary>
 /// <param name="isInMemory">False to use the production store.</param>
 /// <param name="expiry">The clock by which values expire.</param>
 internal sealed class TestRig(bool isInMemory, TimeProvider expiry)

@@ -5,7 +5,7 @@ using OpenTelemetry;
 namespace Coterie.Host.Telemetry;
 
 /// <summary>Logs when telemetry exports start failing and when they recover: one line per change, not per attempt.</summary>
-/// <param name="what">"Metrics" or "Traces". They are tracked separately, because some collectors accept only one.</param>
+/// <param name="what">"Metrics" or "Traces". The two are tracked separately, because some collectors accept only one of them.</param>
 internal sealed partial class Delivery(string what, Uri endpoint, ILogger log)
 {
     private bool _isFailing;

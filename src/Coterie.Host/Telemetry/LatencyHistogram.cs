@@ -6,11 +6,9 @@ using OpenTelemetry.Metrics;
 
 namespace Coterie.Host.Telemetry;
 
-/// <summary>
-/// Copies the node's own latency counts into an OpenTelemetry histogram. That histogram takes one value at a time, so new requests are
-/// replayed into it every second and before each export. Requests are thus counted only once on the hot path, at no extra cost.
-/// </summary>
-/// <remarks>Uses the node's buckets, recording at the same relative position in each, chosen so that the sum is correct.</remarks>
+/// <summary>Copies the node's own latency counts into an OpenTelemetry histogram. That histogram takes one value at a time, so new requests are replayed into
+/// it every second and before each export. Requests are thus counted only once on the hot path, at no extra cost.</summary>
+/// <remarks>Each request is replayed as a value inside its bucket. All use the same fraction of the bucket's width, chosen to give the true sum.</remarks>
 internal sealed class LatencyHistogram : IDisposable
 {
     private static readonly double[] Bounds = [.. RequestLatencies.Bounds.Select(static bound => bound.TotalSeconds)];
@@ -29,7 +27,7 @@ internal sealed class LatencyHistogram : IDisposable
         _series = [new Series("read", counters.Latencies(RequestKind.Read)), new Series("write", counters.Latencies(RequestKind.Write))];
     }
 
-    /// <summary>Starts the updates. Call this once OpenTelemetry is listening, because earlier values would be lost.</summary>
+    /// <summary>Starts the updates. Call this only after OpenTelemetry is listening, because values recorded earlier would be lost.</summary>
     public void Start()
     {
         using (_gate.Enter())

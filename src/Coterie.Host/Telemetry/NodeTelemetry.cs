@@ -11,7 +11,7 @@ using OpenTelemetry.Trace;
 
 namespace Coterie.Host.Telemetry;
 
-/// <summary>Exports a node's metrics and traces over OTLP. Without an endpoint, it is not created and the library is not loaded.</summary>
+/// <summary>Exports a node's metrics and traces over OTLP. Without an endpoint, no instance is created and OpenTelemetry is never loaded.</summary>
 internal sealed partial class NodeTelemetry : IAsyncDisposable
 {
     /// <summary>The timeout for an export request.</summary>

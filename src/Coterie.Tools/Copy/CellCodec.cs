@@ -90,7 +90,7 @@ internal sealed class CellCodec(ValueFormat format, string nullText, EmptyCell e
         return !isText || empty == EmptyCell.Null || (empty == EmptyCell.ByQuotes && !isQuoted);
     }
 
-    /// <summary>Whether text looks like a formula, ignoring leading apostrophes so that those survive a round trip.</summary>
+    /// <summary>Whether text looks like a spreadsheet formula after any leading apostrophes, which must be escaped too to survive a round trip.</summary>
     private static bool IsFormula(ReadOnlySpan<byte> text) => text.TrimStart((byte)'\'') is [(byte)'=' or (byte)'+' or (byte)'-' or (byte)'@', ..];
 
     private static void WriteLength(IBufferWriter<byte> destination, int length)

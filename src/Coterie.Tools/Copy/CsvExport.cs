@@ -72,7 +72,7 @@ public sealed class CsvExport(CqlServer server, ConsistencyLevel level, CopyTabl
         await file.FlushAsync(cancellationToken);
     }
 
-    /// <summary>Converts a record to the file's encoding.</summary>
+    /// <summary>Converts a CSV record from UTF-8 to the file's encoding.</summary>
     private void Move(ArrayBufferWriter<byte> record, ArrayBufferWriter<byte> text)
     {
         try

@@ -13,7 +13,7 @@ internal static partial class DateTimeText
 {
     private const int LengthMax = 64;
 
-    /// <summary>If a format is given, a number with fewer digits is more likely a date than milliseconds before 1973.</summary>
+    /// <summary>With DATETIMEFORMAT set, the fewest digits that are read as milliseconds. A shorter number (before 1973) is more likely a date.</summary>
     private const int MillisecondDigits = 12;
     private const long EpochDay = 1L << 31;
 
@@ -80,7 +80,7 @@ internal static partial class DateTimeText
         ? nanoseconds
         : NanosecondsOf(Match(TimeForm(), text, "a time of day such as 17:05:00.000000000"));
 
-    /// <summary>Matches the built-in forms; with a format set, only ISO 8601, which COPY TO always uses for dates.</summary>
+    /// <summary>Matches the built-in date and time forms. With DATETIMEFORMAT set, accepts only ISO 8601, which COPY TO always uses for dates.</summary>
     private static Match Unformatted(string text, DateTimePattern? pattern, string wanted) =>
         pattern is null || (text is [_, _, _, _, '-', ..] && !pattern.HasDayAfterYear) ? Match(DateTimeForm(), text, wanted) : throw Misfit();
 

@@ -28,7 +28,7 @@ internal sealed record FileLayout(CsvDialect Dialect, int RecordsBefore, IReadOn
                 throw new FormatException($"{lacking}. To skip it: SKIPCOLS='{Quoted.Of(unknown)}', or name the columns to import: COPY table (a, b, c) FROM ...");
             }
 
-            // As in cqlsh, the statement's column list takes precedence, unless the header contradicts it.
+            // As in cqlsh, the statement's column list takes precedence, unless the header contradicts that list.
             if (named.Except(columns).FirstOrDefault() is { } missing)
             {
                 return options.HasHeader == true && named.Count == columns.Count && named.Zip(columns).All(static pair => pair.Second is null || pair.Second == pair.First)

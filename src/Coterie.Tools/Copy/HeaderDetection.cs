@@ -30,7 +30,7 @@ internal sealed class HeaderDetection(IReadOnlyList<CsvRecord> records, FileLayo
             return false;
         }
 
-        // A title fills one cell. An earlier record that fills more and fits the table is a row, which must not be skipped on a guess.
+        // A title line fills only one cell. An earlier record that fills more cells and fits the table is data, so do not skip it on a guess.
         if (records.Take(index).FirstOrDefault(above => fit.Of(above, byPosition) == 1 && above.Filled.Count() >= Math.Min(2, byPosition.FieldNames.Count)) is { } row)
         {
             return hasOnlyNames && record.Filled.Count() > 1
@@ -45,10 +45,8 @@ internal sealed class HeaderDetection(IReadOnlyList<CsvRecord> records, FileLayo
         return !fit.CellsOf(record, byPosition, static type => type is not (WireTypeId.Varchar or WireTypeId.Ascii)).Any() && (options.HasHeader ?? throw Ambiguous(record));
     }
 
-    /// <summary>
-    /// Whether the quotes mark the record as data. COPY TO quotes a value that equals a key column's name, whereas programs that quote a
-    /// header needlessly also quote other text.
-    /// </summary>
+    /// <summary>Whether quoting shows that the record is data and not a header. COPY TO quotes a value that equals a key column's name, and quotes nothing else
+    /// without need. A program that quotes its header would also quote other ordinary text.</summary>
     private bool IsQuotedAsValue(CsvRecord record) =>
         record.Cells.Any(cell => cell.IsQuoted && table.IsKeyCalled(cell.Text))
         && records.SelectMany(static one => one.Cells).All(cell =>

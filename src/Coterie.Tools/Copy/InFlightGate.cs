@@ -1,6 +1,6 @@
 namespace Coterie.Tools.Copy;
 
-/// <summary>Backpressure for a single producer: limits the count and bytes in flight. An item that is alone may be of any size.</summary>
+/// <summary>Backpressure for a single producer: limits the items and bytes in flight. An oversized item is admitted when nothing else is in flight.</summary>
 internal sealed class InFlightGate(int countMax, long bytesMax)
 {
     private readonly Lock _gate = new();
@@ -48,7 +48,7 @@ internal sealed class InFlightGate(int countMax, long bytesMax)
             await waiting;
         }
 
-        // No need to check again: there is only one producer, and Leave only frees capacity.
+        // The capacity need not be checked again after the wait: there is only one producer, and Leave only frees capacity.
         lock (_gate)
         {
             _count += count;

@@ -4,10 +4,8 @@ using Coterie.Tools.Csv;
 
 namespace Coterie.Tools.Copy;
 
-/// <summary>
-/// Detects the delimiter, header and decimal separator if the options do not set them. It parses the start of the file with each delimiter,
-/// and picks the reading that best fits the table.
-/// </summary>
+/// <summary>Detects the delimiter, header and decimal separator if the options do not set them. It parses the start of the file once per candidate delimiter,
+/// and picks the result (a "reading") that best fits the table.</summary>
 /// <param name="types">The types of all the table's columns, by name.</param>
 internal sealed class LayoutDetection(CopyTable table, IReadOnlyDictionary<string, WireType> types, ImportOptions options)
 {
@@ -21,7 +19,7 @@ internal sealed class LayoutDetection(CopyTable table, IReadOnlyDictionary<strin
     /// <exception cref="FormatException">The file does not fit the table; the message says what to do.</exception>
     public FileLayout Find(ReadOnlyMemory<byte> sample)
     {
-        // The first of equally good readings wins, so the comma wins a tie.
+        // Parse with each candidate delimiter. The first of equally good results wins, so the comma wins a tie.
         List<Reading> readings = [.. (options.Delimiter is { } given ? [given] : CsvDialect.Delimiters.ToArray()).Select(delimiter => Read(sample, delimiter))
             .Where(static (reading, place) => place == 0 || reading.Records.Exists(static record => record.Cells.Count > 1))];
         var best = readings.MaxBy(static reading => (reading.Fit, reading.Fit > 0 ? 0 : reading.Records.Count(static record => record.Cells.Count > 1)))!;
@@ -67,24 +65,22 @@ internal sealed class LayoutDetection(CopyTable table, IReadOnlyDictionary<strin
         }
         catch (FormatException e)
         {
-            // The key column's name was found with this delimiter, so count the reading as a full fit.
+            // This delimiter revealed a key column's name, so it is the right one: score it as a perfect fit, and keep the error to report.
             return new Reading(layout, records, 1, e);
         }
     }
 
-    /// <param name="hasNames">Whether there is a header with the columns' names. It counts as one record that fits.</param>
+    /// <param name="hasNames">Whether the file has a header with the columns' names. The header is scored as one perfectly fitting record.</param>
     private Reading Fitted(FileLayout layout, List<CsvRecord> records, bool hasNames) =>
         new(layout, records, records.Skip(layout.RecordsBefore).Select(record => _fit.Of(record, layout)).Concat(hasNames ? [1] : []).DefaultIfEmpty().Average(), null);
 
-    /// <summary>Whether this reading has numbers with commas, and no mid-cell quote that shows a wrongly split field.</summary>
+    /// <summary>Whether this parse finds commas in numeric cells, and no unquoted cell with a comma before a quote, which signals a wrong delimiter.</summary>
     private bool HasDecimalCommas(Reading reading) =>
         reading.Records.Any(record => _fit.CellsOf(record, reading.Layout, IsNumber).Any(static text => text.Contains(',', StringComparison.Ordinal)))
         && !reading.Records.SelectMany(static record => record.Cells).Any(cell => !cell.IsQuoted && cell.Text.Contains($",{(char)options.Quote}", StringComparison.Ordinal));
 
-    /// <summary>
-    /// Detects the decimal separator. <c>1,250</c> and <c>1.250</c> are no evidence, since either may contain a thousands separator. A
-    /// value that does not fit the result is rejected, never read as another number.
-    /// </summary>
+    /// <summary>Detects the decimal separator. <c>1,250</c> and <c>1.250</c> are not evidence, since their separator may mark thousands. A value that
+    /// contradicts the detected separator is later rejected, never read as a different number.</summary>
     private ValueFormat FormatOf(IEnumerable<CsvRecord> rows, FileLayout layout)
     {
         if ((options.DecimalSeparator ?? options.Values.ThousandsSeparator switch { null => null, '.' => ',', _ => '.' }) is { } given)
@@ -103,7 +99,7 @@ internal sealed class LayoutDetection(CopyTable table, IReadOnlyDictionary<strin
         };
     }
 
-    /// <summary>Whether a separator must be decimal: it occurs once, after the other if any, and cannot mark thousands.</summary>
+    /// <summary>Whether the separator must be the number's decimal separator: it occurs once, after any other separator, and cannot mark thousands.</summary>
     private static bool IsDecimal(string text, char separator, char other) =>
         text.IndexOf(separator) is var at and >= 0 && at == text.LastIndexOf(separator) && text.LastIndexOf(other) < at && !NumberText.MayBeThousands(text);
 
@@ -111,7 +107,7 @@ internal sealed class LayoutDetection(CopyTable table, IReadOnlyDictionary<strin
 
     private static bool IsInteger(WireTypeId type) => type is WireTypeId.Tinyint or WireTypeId.Smallint or WireTypeId.Int or WireTypeId.Bigint or WireTypeId.Varint;
 
-    /// <param name="Fit">The mean <see cref="RecordFit"/> of the rows.</param>
-    /// <param name="Error">Why the file is refused if this is the best reading.</param>
+    /// <param name="Fit">The mean <see cref="RecordFit"/> score of the rows.</param>
+    /// <param name="Error">Why the file is refused if this parse turns out to fit best. Null if there is no error.</param>
     private sealed record Reading(FileLayout Layout, List<CsvRecord> Records, double Fit, FormatException? Error);
 }

@@ -5,7 +5,7 @@ using Coterie.Tools.Csv;
 
 namespace Coterie.Tools.Copy;
 
-/// <summary>Measures how well a record fits a table's columns. Both decimal separators fit, because the file's is detected later.</summary>
+/// <summary>Scores how well a record fits a table's columns. Numbers may use either decimal separator, since the separator is detected later.</summary>
 internal sealed class RecordFit(IReadOnlyDictionary<string, WireType> types, ImportOptions options)
 {
     private readonly CellCodec[] _codecs = [.. ".,".Select(point => new CellCodec(options.Values with { DecimalSeparator = point }, options.Null, options.Empty))];

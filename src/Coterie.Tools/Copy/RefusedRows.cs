@@ -5,10 +5,8 @@ using Coterie.Tools.Csv;
 
 namespace Coterie.Tools.Copy;
 
-/// <summary>
-/// Writes the file of rejected rows: each row verbatim, after a field with the reason. The file is created at the first rejection, under an
-/// unused name, since the user may still be correcting an earlier one.
-/// </summary>
+/// <summary>Writes the file of rejected rows: each row verbatim, after a field with the reason. The file is created at the first rejection, under an unused
+/// name, since the user may still be correcting the file from an earlier import.</summary>
 internal sealed class RefusedRows(string path, CsvDialect dialect, IReadOnlyList<string> fieldNames) : IDisposable
 {
     private readonly Lock _gate = new();

@@ -2,15 +2,13 @@ using Coterie.Model.Ids;
 
 namespace Coterie.Tools.Copy;
 
-/// <summary>
-/// Rows that are sent in one request, which is much cheaper for the cluster and the client than one request each. They share a timestamp,
-/// yet the later of two values for a cell must win. So no two rows may have the same key, and the rows of a partition, which are
-/// consecutive, must have the same static values.
-/// </summary>
+/// <summary>Rows that are sent in one request, which is much cheaper for the cluster and the client than one request per row. The rows share a timestamp, so a
+/// later value for a cell could not override an earlier one. Therefore no two rows may have the same key, and the rows of a partition, which are consecutive,
+/// must have the same static values.</summary>
 /// <param name="isOfOnePartition">True to accept only rows of a single partition.</param>
 internal sealed class RowBatch(int countMax, bool isOfOnePartition)
 {
-    /// <summary>Cassandra rejects batches of 50 KiB or more.</summary>
+    /// <summary>The most bytes of values in a batch. It stays well below 50 KiB, at which Cassandra rejects a batch.</summary>
     private const int ValueBytesMax = 32 * 1024;
 
     private readonly List<OutgoingRow> _rows = new(countMax);

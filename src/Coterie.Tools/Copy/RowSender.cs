@@ -39,10 +39,8 @@ internal sealed class RowSender(IRowWriter writer, ImportOptions options, CopyTa
     /// <summary>The error that has stopped all further writes, or null.</summary>
     public string? Failure { get; private set; }
 
-    /// <summary>
-    /// Adds a row, and completes when there is room for the next. Of two rows with the same key the later wins, provided that no other rows
-    /// come between them or that all earlier rows have been answered.
-    /// </summary>
+    /// <summary>Adds a row, and completes when there is room for the next. Of two rows with the same key, the later one wins if the two are added
+    /// consecutively, or if all earlier rows were answered before the later one is added.</summary>
     public async Task SendAsync(OutgoingRow row)
     {
         if (_batch is { } before && !before.TryAdd(row))
@@ -89,7 +87,7 @@ internal sealed class RowSender(IRowWriter writer, ImportOptions options, CopyTa
         await _gate.EnterAsync(batch.Rows.Count, batch.Bytes);
         var before = (table.IsLeaderBased || table.HasServerTimestamps) && batch.Token == _last.Token ? _last.Written : Task.CompletedTask;
 
-        // Not awaited here: the write always leaves the gate when it ends, so draining the gate waits for it.
+        // The write is not awaited here. It always calls _gate.Leave when it ends, so _gate.DrainAsync waits for it.
         _last = (batch.Rows[^1].Place.Token, WriteAfterAsync(before, batch, _timestamp++));
     }
 

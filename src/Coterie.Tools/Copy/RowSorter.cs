@@ -1,9 +1,7 @@
 namespace Coterie.Tools.Copy;
 
-/// <summary>
-/// Sorts rows by token in large chunks, and sends one chunk while the next is collected. Consecutive writes are then adjacent in the nodes'
-/// memory and files, which halves their work, and the rows of a partition share a batch.
-/// </summary>
+/// <summary>Sorts rows by token in large chunks, and sends one chunk while the next is collected. Consecutive writes are then adjacent in the nodes' memory and
+/// files, which halves the nodes' work, and the rows of a partition share a batch.</summary>
 /// <param name="shouldContinue">Checked before each row. Once it returns false, the remaining rows are not sent.</param>
 internal sealed class RowSorter(RowSender sender, Func<bool> shouldContinue)
 {

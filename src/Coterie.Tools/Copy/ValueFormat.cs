@@ -5,7 +5,7 @@ public sealed record ValueFormat
 {
     public char DecimalSeparator { get; init; } = '.';
 
-    /// <summary>True if the file may use points as thousands separators, so that <c>1.250</c> is rejected.</summary>
+    /// <summary>True if the file might use points as thousands separators. A number such as <c>1.250</c> is then rejected as ambiguous.</summary>
     public bool IsPointAmbiguous { get; init; }
 
     /// <summary>Null if numbers have no thousands separators.</summary>

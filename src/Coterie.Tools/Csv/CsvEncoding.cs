@@ -7,7 +7,7 @@ namespace Coterie.Tools.Csv;
 /// <summary>Transcodes a file to UTF-8. By default it assumes UTF-8, or UTF-16 if a byte-order mark or zero bytes show it.</summary>
 public static class CsvEncoding
 {
-    /// <summary>Looks up an encoding by name. It throws on data that it cannot convert, instead of replacing it.</summary>
+    /// <summary>Looks up an encoding by name. The returned encoding throws on data that it cannot convert, instead of substituting characters.</summary>
     /// <exception cref="FormatException">There is no such encoding.</exception>
     public static Encoding Named(string name)
     {

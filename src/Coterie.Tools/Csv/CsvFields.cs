@@ -87,7 +87,7 @@ internal sealed class CsvFields(CsvDialect dialect)
         return field.IsEscaped ? Unescape(text, isQuoted) : text;
     }
 
-    /// <summary>Reads one field. Spaces around its quotes, as people type them after a comma, are not part of it.</summary>
+    /// <summary>Reads one field. Spaces outside the field's quotes, such as people type after a comma, are dropped.</summary>
     private CsvOutcome ReadField(ReadOnlySpan<byte> text, ref int at, bool isLast)
     {
         var quote = AfterSpaces(text, at);

@@ -38,7 +38,7 @@ internal static class LinearizableRegister
                 found[finder.Value] = finder.Returned;
                 if (open.TryGetValue(finder.Value, out var write) && write.Expected is { } expected)
                 {
-                    // The unanswered write was observed, so it was applied, and so it observed its expected value.
+                    // The unanswered compare-and-set's value was observed, so it was applied, which means that it observed its own expected value.
                     finders.Enqueue((expected, finder.Returned));
                 }
             }

@@ -25,7 +25,7 @@ public sealed record LabFigures
     /// <summary>Writes that may or may not have been applied.</summary>
     public long Unknown { get; init; }
 
-    /// <summary>Acknowledged writes that were lost. <see cref="LabFindings"/> describes this count and the next four.</summary>
+    /// <summary>The number of acknowledged writes that were lost. <see cref="LabFindings"/> explains this property and the next four.</summary>
     public long Lost { get; init; }
 
     public long Returned { get; init; }
@@ -106,7 +106,7 @@ public sealed record LabFigures
         };
     }
 
-    /// <summary>The longest gap between acknowledgements that overlaps the interval. Open-ended gaps are clipped to it.</summary>
+    /// <summary>Returns the longest gap between acknowledgements that overlaps the interval. An open-ended gap is clipped to the interval.</summary>
     /// <param name="answers">The times of the acknowledgements, sorted.</param>
     public static TimeSpan LongestGap(List<TimeSpan> answers, TimeSpan from, TimeSpan to) => LabTimeline.Gaps(answers, from, from, to)
         .TakeWhile(gap => gap.Begin < to).Select(static gap => gap.End - gap.Begin).DefaultIfEmpty().Max();

@@ -13,7 +13,7 @@ public sealed record LabLoad(IReadOnlyList<IPEndPoint> Servers, double? Rate)
 
     public ConsistencyLevel Level { get; init; } = ConsistencyLevel.Quorum;
 
-    /// <summary>The level for reading writes back: QUORUM if a majority acknowledged them, so that both overlap, otherwise ALL.</summary>
+    /// <summary>The level for reading writes back: QUORUM if a majority acknowledged the writes, otherwise ALL, so that reads and writes overlap.</summary>
     public ConsistencyLevel ReadLevel => Level is ConsistencyLevel.Quorum or ConsistencyLevel.EachQuorum or ConsistencyLevel.All ? ConsistencyLevel.Quorum : ConsistencyLevel.All;
 
     public int ConnectionsPerNode { get; init; } = 2;

@@ -17,7 +17,7 @@ public sealed class LabSession : IAsyncDisposable
     private const int Overloaded = 0x1001;
     private const int IsBootstrapping = 0x1002;
 
-    /// <summary>Longer than a node's own request timeout, so that the node's error arrives first.</summary>
+    /// <summary>The client's timeout for a response. It exceeds a node's own request timeout, so that the node's error arrives first.</summary>
     private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(5);
 
     private readonly LabNode[] _nodes;
@@ -59,7 +59,7 @@ public sealed class LabSession : IAsyncDisposable
             }
             catch (CqlErrorException e)
             {
-                // Unavailable proves failure only if no earlier attempt went unanswered: another node may have applied it.
+                // Unavailable proves failure only if every earlier attempt was answered. Otherwise another node may have applied the write.
                 return new LabAnswer(e.Code == Unavailable && lost.Length == 0 ? LabOutcome.Failed : LabOutcome.Unknown, e.CodeName, null, lost.Length > 0);
             }
             catch (IOException)

@@ -18,9 +18,8 @@ public sealed class LabTimeline
 
     private static readonly TimeSpan Bar = TimeSpan.FromSeconds(1) / BarsPerSecond;
 
-    /// <summary>
-    /// A gap that begins later than this after a fault is not charged to it. By then a new leader is elected, and clients avoid the node.
-    /// </summary>
+    /// <summary>How long after a fault a gap in acknowledgements can begin and still be attributed to that fault. By then a new leader is elected, and clients
+    /// avoid the faulty node.</summary>
     private static readonly TimeSpan FaultCounted = TimeSpan.FromSeconds(10);
 
     private readonly TrackedLock _gate = new();
@@ -65,7 +64,7 @@ public sealed class LabTimeline
     {
         using (_gate.Enter())
         {
-            // Writes in flight may be acknowledged after the end. They must not shorten the gap that lasted until the end.
+            // Ignore acknowledgements that arrived after the end of the run, so that they do not hide a gap that lasted until the end.
             var until = CountUntil(_acknowledged, now);
             var last = until == 0 ? TimeSpan.Zero : _acknowledged[until - 1];
             var current = now - last;
@@ -124,7 +123,7 @@ public sealed class LabTimeline
         }
     }
 
-    /// <summary>The latest start of a gap that is charged to this fault. The node's return or the next fault makes it earlier.</summary>
+    /// <summary>Returns the latest start of a gap attributed to this fault. That is never after the node's return or the next fault.</summary>
     private static TimeSpan CountedUntil(IReadOnlyList<LabFault> faults, int place, TimeSpan now)
     {
         var fault = faults[place];
@@ -213,6 +212,6 @@ public sealed class LabFault(string node, string what, bool led, TimeSpan from)
     /// <summary>When the node served clients again or had another fault; null until then.</summary>
     public TimeSpan? To { get; set; }
 
-    /// <summary>The node's next fault, if that came before it served clients again; otherwise null.</summary>
+    /// <summary>The node's next fault, if that fault began before the node served clients again; otherwise null.</summary>
     public string? Next { get; set; }
 }

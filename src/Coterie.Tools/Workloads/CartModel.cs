@@ -20,7 +20,7 @@ internal sealed class CartItem(int user, string name)
     /// <summary>The expected quantity, or null if the item must be absent.</summary>
     public int? Count { get; set; }
 
-    /// <summary>If the last change was not acknowledged: its outcome, and the quantity if it was applied anyway.</summary>
+    /// <summary>If the last change was not acknowledged: that change's outcome, and the quantity that it would have set. Otherwise null.</summary>
     public (LabOutcome Outcome, int? Count)? Other { get; set; }
 }
 
@@ -33,7 +33,7 @@ internal sealed class CartModel
 {
     public const int Users = 100;
 
-    /// <summary>The minimum pool of idle items. Fewer would repeat the same items; more would be added but never removed.</summary>
+    /// <summary>How many idle items to keep for choosing the next change. With fewer, the same items would repeat; with more, few would be removed.</summary>
     private const int IdleLeast = 200;
 
     private readonly Lock _gate = new();
@@ -46,7 +46,7 @@ internal sealed class CartModel
     {
         lock (_gate)
         {
-            // Knuth's multiplicative hash: any even spread would do, and this one is the same in every run.
+            // Knuth's multiplicative hash spreads the choices evenly, and gives the same choices in every run.
             var chosen = unchecked((uint)number * 2_654_435_769u);
             var item = _idle.Count < IdleLeast ? Create() : Take((int)(chosen % (uint)_idle.Count));
             item.Steps++;

@@ -3,14 +3,10 @@ using Coterie.Tools.Lab;
 
 namespace Coterie.Tools.Workloads;
 
-/// <summary>
-/// Tracks registers that are written only by compare-and-set, one write at a time each. Afterwards it checks that every write directly
-/// followed the one that it expected. Thread-safe.
-/// </summary>
-/// <remarks>
-/// Each write has a unique value and names its predecessor, so a register's final value leads back through all applied writes. A write that
-/// is not on this chain was either not applied, or overwritten by a write that did not see it.
-/// </remarks>
+/// <summary>Tracks registers that are written only by compare-and-set, with at most one write in flight per register. Afterwards it checks that each applied
+/// write directly followed the write whose value it expected. Thread-safe.</summary>
+/// <remarks>Each write has a unique value and names its predecessor, so a register's final value leads back through all applied writes. A write that is not on
+/// this chain was either not applied, or overwritten by a write that did not see it.</remarks>
 internal sealed class RegisterModel
 {
     private readonly Lock _gate = new();
@@ -28,7 +24,7 @@ internal sealed class RegisterModel
         }
     }
 
-    /// <summary>Creates the next write, to a register with no write in flight, or to a new register if there is none.</summary>
+    /// <summary>Creates the next write. It goes to a register with no write in flight, or to a new register if no such register exists.</summary>
     public RegisterWrite Next(long number)
     {
         lock (_gate)
@@ -82,7 +78,7 @@ internal sealed class RegisterModel
         }
     }
 
-    /// <summary>Counts the acknowledged writes of a register that could not be read as unverified.</summary>
+    /// <summary>Handles a register that could not be read back: counts all its acknowledged writes as unverified.</summary>
     public void CheckUnread(int register, LabFindings findings)
     {
         lock (_gate)

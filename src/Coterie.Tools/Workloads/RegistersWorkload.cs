@@ -28,7 +28,7 @@ internal sealed class RegistersWorkload(string table) : IWorkload
             : new CqlStatement(_swap, WireValue.Bigint(write.Value), WireValue.Int(write.Register), WireValue.Bigint(write.Expected)));
     }
 
-    /// <summary>A failed condition means failure, unless it found the write's own value: then an earlier attempt was applied.</summary>
+    /// <summary>Counts a write whose condition was false as failed, unless the register holds the write's own value, set by an earlier attempt.</summary>
     public LabAnswer Interpret(long number, LabAnswer answer) =>
         ConditionalAnswer.Read(answer) is { IsApplied: false } refused && refused.There != _writes[number].Value
             ? answer with { Outcome = LabOutcome.Failed, Reason = "another value was there" }

@@ -3,7 +3,7 @@ using System.Globalization;
 
 namespace Coterie.Cli.Cql.Copy;
 
-/// <summary>Shows the row count and rate: every second on one line of a terminal, otherwise only at the end.</summary>
+/// <summary>Shows the row count and rate. On a terminal, one line is updated every second; otherwise they are printed only at the end.</summary>
 internal sealed class CopyProgress : IDisposable
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);

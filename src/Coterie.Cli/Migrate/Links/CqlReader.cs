@@ -49,7 +49,7 @@ internal sealed class CqlReader(CqlServer server, Retries retries) : IAsyncDispo
     {
         if (failures > 0)
         {
-            // Reconnect, or a late response could be taken for that of the next request. Halve the page size: small pages return sooner.
+            // Reconnect, so that a late response is not mistaken for the next one. Also halve the page size, since small pages return sooner.
             await DisposeAsync();
             _connection = null;
             _pageRows = Math.Max(1, _pageRows / 2);

@@ -3,7 +3,7 @@ using Coterie.Model.Consistency;
 
 namespace Coterie.Cli.Migrate.Links;
 
-/// <summary>Writes over one connection shared by all token ranges, with bounded statements in flight. Reconnects if it breaks.</summary>
+/// <summary>Sends writes over one connection that all token ranges share, with a limit on statements in flight. Reopens a broken connection.</summary>
 internal sealed class CqlWriter(CqlServer server, Retries retries) : IAsyncDisposable
 {
     private const int InFlightMax = 512;

@@ -2,16 +2,12 @@ using System.Buffers.Binary;
 
 namespace Coterie.Cli.Migrate.Progress;
 
-/// <summary>
-/// Records the copied rows of one token range that cannot be recognized as copies by their write times: rows newer than the first run, and
-/// all rows of a target table that was not empty. They are kept in a file next to the state file, so that the migration never deletes a row
-/// that an application wrote only to the target.
-/// </summary>
-/// <remarks>
-/// It is unsafe to treat everything older than the end of the last run as copied: an application that switched over during that run would
-/// lose rows. A row is recorded before it is written, so every written row has a record, and a truncated last record belongs to a row that
-/// was not written.
-/// </remarks>
+/// <summary>Records which rows of one token range the migration has copied, where write times cannot show that: rows written after the first run began, and all
+/// rows of a target table that was not empty. The records are kept in a file next to the state file, so that the migration never deletes a row that an
+/// application wrote only to the target.</summary>
+/// <remarks>It is unsafe to treat everything older than the end of the last run as copied: an application that switched to the target during that run would
+/// lose rows. A row is recorded before it is written, so every written row has a record, and a truncated last record belongs to a row that was not
+/// written.</remarks>
 internal sealed class CopiedRows
 {
     private const int RecordSize = 16 + sizeof(long);

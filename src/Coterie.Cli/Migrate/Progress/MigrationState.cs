@@ -4,23 +4,23 @@ namespace Coterie.Cli.Migrate.Progress;
 
 /// <summary>The state that a migration keeps between runs.</summary>
 /// <param name="Source">The source cluster's name. With the target's name, it ties the state to one pair of clusters.</param>
-/// <param name="Began">Microseconds, shortly before the first run. Older target data was copied or was already there.</param>
+/// <param name="Began">A time shortly before the first run, in Unix microseconds. Older data in the target is a copy or predates the migration.</param>
 internal sealed record MigrationState(int Version, string Source, string Target, long Began)
 {
     public const int CurrentVersion = 1;
 
-    /// <summary>How far an application's clock may lag behind this one before its writes to the target are mistaken for copies.</summary>
+    /// <summary>How far an application's clock may lag behind this machine's before the application's writes to the target are mistaken for copies.</summary>
     private static readonly TimeSpan ClockSkewMax = TimeSpan.FromMinutes(10);
 
-    /// <summary>The run number. It gives values without a write time a later timestamp in each run.</summary>
+    /// <summary>The run number. It is added to the timestamp for values whose write time is unknown, so that each run overwrites the previous copy.</summary>
     public int Run { get; set; }
 
-    /// <summary>Whether the last run finished. If so, the next starts with the first range; otherwise with the unfinished ones.</summary>
+    /// <summary>Whether the last run finished. If so, the next run starts again at the first token range; otherwise at the unfinished ranges.</summary>
     public bool IsComplete { get; set; }
 
     public SortedDictionary<string, TableProgress> Tables { get; init; } = new(StringComparer.Ordinal);
 
-    /// <summary>In a target table that started empty, all data with a write time up to this one was copied.</summary>
+    /// <summary>The write time up to which all data in a target table came from this migration, provided that the table started empty.</summary>
     [JsonIgnore]
     public long CopiedUpTo => Began + Run;
 
@@ -39,9 +39,9 @@ internal sealed record MigrationState(int Version, string Source, string Target,
     }
 }
 
-/// <param name="SourceId">With <paramref name="TargetId"/>, detects a dropped and recreated table, whose copy starts over.</param>
+/// <param name="SourceId">The source table's id. If it or <paramref name="TargetId"/> changes, the table was recreated and its copy starts over.</param>
 /// <param name="HadRows">True if the target table was not empty at first. Each copied row is then recorded explicitly.</param>
-/// <param name="Ranges">How many equal token ranges the table is copied in. It is fixed, since progress is kept by range index.</param>
+/// <param name="Ranges">How many equal token ranges the table is copied in. The number is fixed, since progress is kept by range index.</param>
 internal sealed record TableProgress(Guid SourceId, Guid TargetId, bool HadRows, int Ranges)
 {
     /// <summary>The indexes of the ranges that have been copied since the last complete run.</summary>

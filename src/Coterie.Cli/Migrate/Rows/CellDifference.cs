@@ -5,7 +5,7 @@ namespace Coterie.Cli.Migrate.Rows;
 /// <summary>The part of <see cref="RowDifference"/> that computes the changes for one column.</summary>
 internal static class CellDifference
 {
-    /// <param name="life">The TTL to use if the source does not report one for the value.</param>
+    /// <param name="life">The TTL to use if the source reports no TTL for the value.</param>
     public static void Add(List<(Stamp Stamp, CellChange Change)> changes, int column, StoredCell? source, StoredCell? target, CopyTimes times, int life)
     {
         if ((source ?? target)?.Elements is not null)
@@ -25,7 +25,7 @@ internal static class CellDifference
         }
     }
 
-    /// <summary>Returns the write time and TTL with which to copy the source's value, or null to keep the target's.</summary>
+    /// <summary>Returns the write time and TTL with which to copy the source's value, or null to keep the target's value.</summary>
     private static Stamp? StampFor(StoredCell source, StoredCell? target, CopyTimes times, int life)
     {
         var own = source.Stamp.Time is null ? new Stamp(times.Fresh, life) : source.Stamp;
@@ -40,8 +40,8 @@ internal static class CellDifference
             return own;
         }
 
-        // A value can differ without being newer, if a list lost elements or the source reports no write time. Then overwrite the earlier
-        // copy, with a slightly later timestamp.
+        // The source's value can differ without being newer: a list lost elements, or the source reports no write time. If the target's value is an earlier
+        // copy, overwrite it with a slightly later timestamp.
         return isSame || !(target.Stamp.Time <= times.CopiedUpTo) ? null : own with { Time = Math.Max(times.Fresh, target.Stamp.Time.Value + 1) };
     }
 

@@ -3,7 +3,7 @@ using Coterie.Model;
 
 namespace Coterie.Cli.Migrate.Rows;
 
-/// <summary>Builds a cell from a value and its <c>writetime</c> and <c>ttl</c>, which may be lists with one per element.</summary>
+/// <summary>Builds a cell from a value and its <c>writetime</c> and <c>ttl</c>. For a multi-cell column, both are lists with an entry per element.</summary>
 internal static class CellReader
 {
     /// <exception cref="MalformedDataException">The numbers of elements and of write times differ.</exception>

@@ -2,7 +2,7 @@ namespace Coterie.Cli.Migrate.Rows;
 
 internal enum RowChangeKind
 {
-    /// <summary>Also writes a row marker, so that the row exists even without values.</summary>
+    /// <summary>An INSERT. It also writes a row marker, so that the row exists even without values.</summary>
     Insert,
     Update,
     DeleteCells,

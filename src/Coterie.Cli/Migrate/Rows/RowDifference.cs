@@ -1,17 +1,15 @@
 namespace Coterie.Cli.Migrate.Rows;
 
-/// <summary>The timestamps for copying one row: the bound of earlier copies, and the one for values without a write time.</summary>
-/// <param name="CopiedUpTo">The row's data in the target with a write time up to this one was copied. Null if nothing was.</param>
-/// <param name="Fresh">Later than everything copied so far, but earlier than the applications' writes to the target.</param>
+/// <summary>The two timestamps that are needed to copy one row.</summary>
+/// <param name="CopiedUpTo">The write time up to which the target row's data came from this migration. Null if none of it did.</param>
+/// <param name="Fresh">The timestamp for values with no known write time: after all earlier copies, but before applications' writes to the target.</param>
 internal readonly record struct CopyTimes(long? CopiedUpTo, long Fresh);
 
-/// <summary>
-/// Computes the writes that make a target row match the source. Values keep their source write times, so later writes by applications to
-/// the target win. Data that is gone from the source is deleted only if it was copied, with its write time in the target.
-/// </summary>
+/// <summary>Computes the writes that make a target row match the source. Values keep their source write times, so later writes by applications to the target
+/// win. Data that is gone from the source is deleted only if the migration copied it, and the delete uses the write time of that copy.</summary>
 internal static class RowDifference
 {
-    /// <summary>Whether both rows have the same values. Write times are ignored, since a list is copied with a single one.</summary>
+    /// <summary>Whether both rows have the same values. Write times are ignored, since all elements of a list are copied with one write time.</summary>
     public static bool AreAlike(StoredRow source, StoredRow target) =>
         source.Cells.Zip(target.Cells).All(static pair => pair.First is null ? pair.Second is null : pair.Second is not null && pair.First.Value.Span.SequenceEqual(pair.Second.Value.Span));
 
@@ -33,7 +31,7 @@ internal static class RowDifference
             return [];
         }
 
-        // A row without values exposes no write time. Its row marker is no newer than the copy, so use that time.
+        // A row without values exposes no write time. Delete it at copiedUpTo, since a copied row marker is never newer than that.
         var written = target.Cells.OfType<StoredCell>().SelectMany(Times).ToList();
         var copied = written.Where(time => time <= copiedUpTo).ToList();
         return copied.Count == 0 && written.Count > 0 ? [] : [new RowChange(RowChangeKind.DeleteRow, target, copied.Count > 0 ? copied.Max() : copiedUpTo, 0, [])];
@@ -77,10 +75,8 @@ internal static class RowDifference
             : group.Single()),
     ];
 
-    /// <summary>
-    /// Writes the oldest values with an INSERT. An inserted row has a row marker and outlives its values, but CQL does not reveal whether
-    /// or when a row was inserted. Most rows are, and usually by their first write.
-    /// </summary>
+    /// <summary>Turns the row's oldest change into an INSERT, which writes a row marker that keeps the row alive without values. CQL does not reveal whether
+    /// the source row has a marker, so this assumes the common case: the row's first write was an INSERT.</summary>
     private static IReadOnlyList<RowChange> WithInsert(StoredRow row, IReadOnlyList<RowChange> changes, long fresh) => changes.Count == 0
         ? [new RowChange(RowChangeKind.Insert, row, fresh, 0, [])]
         : [changes[0] with { Kind = RowChangeKind.Insert }, .. changes.Skip(1)];

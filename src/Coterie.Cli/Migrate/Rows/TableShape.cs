@@ -13,7 +13,7 @@ internal enum CellKind
     /// <summary>A non-frozen set or map, handled element by element.</summary>
     Elements,
 
-    /// <summary>Cells written as one value, at their highest write time: lists, UDTs, and columns without write times.</summary>
+    /// <summary>A column that is copied as one value, with its cells' highest write time: a list, a UDT, or a column without write times.</summary>
     Whole,
 }
 
@@ -46,7 +46,7 @@ internal sealed class TableShape
         _tokenOfKey = $"token({string.Join(", ", PartitionKey.Select(CqlText.QuotedName))})";
     }
 
-    /// <summary>Whether the source gives write time and TTL of frozen collections. Cassandra 3 did not until CASSANDRA-17628.</summary>
+    /// <summary>Whether the source reports the write time and TTL of frozen collections. Cassandra 3 without the fix for CASSANDRA-17628 does not.</summary>
     public bool SourceReportsFrozen { get; init; } = true;
 
     public string FullName { get; }
@@ -109,7 +109,7 @@ internal sealed class TableShape
         return new ValueColumn(column.Name, column.Role == ColumnRole.Static, kind, isMap) { IsFrozenCollection = column.Type.Split('<') is ["frozen", "list" or "set" or "map", ..] };
     }
 
-    /// <summary>Whether a type is stored as one cell. False for non-frozen lists and user-defined types (which are bare names).</summary>
+    /// <summary>Whether a type is stored as one cell. False for non-frozen collections and non-frozen user-defined types (written as bare names).</summary>
     private static bool IsOneCell(string type) =>
         CqlTypeParser.FindNative(type) is not null || type.StartsWith("frozen<", StringComparison.Ordinal) || type.StartsWith("tuple<", StringComparison.Ordinal) ||
         type.StartsWith("vector<", StringComparison.Ordinal) || type.StartsWith('\'');

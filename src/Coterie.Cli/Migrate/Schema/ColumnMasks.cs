@@ -4,10 +4,8 @@ using Coterie.Model.Schema;
 
 namespace Coterie.Cli.Migrate.Schema;
 
-/// <summary>
-/// Guards against copying masked values. Cassandra 5.0 returns them to roles without the UNMASK permission. They look like real values, so
-/// a copy of them would even pass verification.
-/// </summary>
+/// <summary>Guards against copying masked values, which Cassandra 5.0 returns to roles without the UNMASK permission. Masked values look like real ones, so a
+/// copy of them would even pass verification.</summary>
 internal static class ColumnMasks
 {
     private const int InvalidCode = 0x2200;

@@ -18,7 +18,7 @@ internal sealed class ReplicationFit(IReadOnlyDictionary<string, int> datacenter
             throw new FormatException($"there is no data centre {unknown} in the target, only {Known}");
         }
 
-        // Cap each factor at the number of nodes: more replicas could never all be written.
+        // Cap each factor at the data centre's node count, since there can be no more replicas than nodes.
         var result = new Dictionary<string, string>(StringComparer.Ordinal) { ["class"] = "NetworkTopologyStrategy" };
         foreach (var (name, factor) in factors)
         {
@@ -32,7 +32,7 @@ internal sealed class ReplicationFit(IReadOnlyDictionary<string, int> datacenter
 
     private Dictionary<string, int> Fitted(KeyspaceDefinition keyspace)
     {
-        // Transient replicas are written 3/1: three copies, of which one is transient.
+        // A factor with transient replicas has the form 3/1: three replicas, of which one is transient.
         var factors = keyspace.Replication.Where(static pair => pair.Key != "class")
             .ToDictionary(static pair => pair.Key, static pair => int.Parse(pair.Value.Split('/')[0], CultureInfo.InvariantCulture), StringComparer.Ordinal);
         var most = factors.Values.DefaultIfEmpty(1).Max();

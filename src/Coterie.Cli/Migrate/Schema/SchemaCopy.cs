@@ -4,7 +4,7 @@ using Coterie.Model.Items;
 
 namespace Coterie.Cli.Migrate.Schema;
 
-/// <summary>Copies the schema. Objects that the target rejects are skipped with its error, as are those that depend on them.</summary>
+/// <summary>Copies the schema. An object that the target rejects is skipped and reported with the error, as are objects that depend on it.</summary>
 internal sealed class SchemaCopy(CqlReader target, ReplicationFit replication)
 {
     private readonly List<SkippedItem> _skipped = [];
@@ -19,7 +19,7 @@ internal sealed class SchemaCopy(CqlReader target, ReplicationFit replication)
         _skipped.AddRange(schema.Others);
         foreach (var keyspace in schema.Keyspaces)
         {
-            // Keep DynamoDB's keyspace leader-based: a leaderless one of this name would stop its clients from creating tables.
+            // Keep the DynamoDB API's keyspace leader-based: if it were leaderless, DynamoDB clients could not create tables.
             var consistency = keyspace is { Name: ItemSchema.Keyspace, IsLeaderBased: true } ? " AND consistency = 'global'" : "";
             await TryAsync("keyspace", keyspace.Name, SchemaStatements.Create(keyspace with { Replication = replication.Of(keyspace) }) + consistency, cancellationToken);
         }
@@ -55,7 +55,7 @@ internal sealed class SchemaCopy(CqlReader target, ReplicationFit replication)
         {
             if (table.Obstacle is not null || !there.TryGetValue(table.FullName, out var copy))
             {
-                // If its CREATE was just rejected, keep that as the reason.
+                // If the target just rejected this table's CREATE, keep that error as the reason for skipping the table.
                 if (!_skipped.Any(item => item.Name == table.FullName))
                 {
                     _skipped.Add(new SkippedItem("table", table.FullName, table.Obstacle ?? "the target does not have it"));
@@ -119,7 +119,7 @@ internal sealed class SchemaCopy(CqlReader target, ReplicationFit replication)
             : null;
     }
 
-    /// <summary>Normalizes a type name for comparison: servers differ in inner <c>frozen</c> and in quoting names.</summary>
+    /// <summary>Normalizes a type name for comparison, since servers differ in whether they print a nested <c>frozen</c> and how they quote names.</summary>
     private static string NormalizeType(string type) =>
         (type.StartsWith("frozen<", StringComparison.Ordinal) ? "frozen " : "") +
         type.Replace("frozen<", "", StringComparison.Ordinal).Replace(">", "", StringComparison.Ordinal).Replace("\"", "", StringComparison.Ordinal).Replace(" ", "", StringComparison.Ordinal);

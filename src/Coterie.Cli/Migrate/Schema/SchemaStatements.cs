@@ -53,7 +53,7 @@ internal static partial class SchemaStatements
         var left = types.OrderBy(static type => type.Keyspace, StringComparer.Ordinal).ThenBy(static type => type.Name, StringComparer.Ordinal).ToList();
         while (left.Count > 0)
         {
-            // Types cannot be cyclic, so one is always ready. If none were, the server would report the error.
+            // Types cannot be cyclic, so some remaining type always uses none of the others. Otherwise take the first, and let the server reject it.
             var next = left.FirstOrDefault(type => !left.Any(other => other != type && other.Keyspace == type.Keyspace && Uses(type, other))) ?? left[0];
             left.Remove(next);
             yield return next;

@@ -73,10 +73,8 @@ internal sealed class AdminGate(Func<Logins?> logins, Func<ClusterMetadata> meta
 
     private static (RoleAuthority? By, AdminAnswer? Refusal) Refused(int status, string reason) => (null, AdminAnswer.Text(status, reason));
 
-    /// <summary>
-    /// Whether the caller may read metrics: it has the token or a client certificate (the connection accepts only user certificates). If no
-    /// token is configured and login is off, every caller may.
-    /// </summary>
+    /// <summary>Whether the caller may read metrics without a login: it has the metrics token or a client certificate (the connection accepts only user
+    /// certificates). If no token is configured and login is off, every caller is allowed.</summary>
     private bool MayReadMetrics(HttpContext context) =>
         context.Connection.ClientCertificate is not null
         || (_bearer is null ? !needsLogin : CryptographicOperations.FixedTimeEquals(Encoding.UTF8.GetBytes(context.Request.Headers.Authorization.ToString()), _bearer));

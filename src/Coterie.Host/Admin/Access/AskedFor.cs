@@ -4,10 +4,9 @@ using Microsoft.AspNetCore.Http;
 
 namespace Coterie.Host.Admin.Access;
 
-/// <summary>
-/// The client address that a console forwards, so that login attempts are throttled and logged per client, not per console. It is trusted
-/// only with the secret from the node's data directory; otherwise any local program could guess passwords under any number of addresses.
-/// </summary>
+/// <summary>The browser's address, which a web console forwards so that login attempts are throttled and logged per browser, not per console. A node trusts the
+/// address only if it comes with the secret from the node's data directory; otherwise any local program could evade throttling by claiming many
+/// addresses.</summary>
 /// <param name="From">The browser's address.</param>
 /// <param name="Secret">The secret from the target node's data directory.</param>
 public sealed record AskedFor(IPAddress From, string Secret)

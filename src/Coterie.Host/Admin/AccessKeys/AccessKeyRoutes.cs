@@ -127,7 +127,7 @@ internal sealed class AccessKeyRoutes(CoterieNode node, OperatorFile file, KeyFi
         : keyFile.Open(key) is null ? $"sealed with another {KeyFile.Setting} than this node's"
         : null;
 
-    /// <summary>Checks the permission before the role's existence, so that callers cannot discover which roles exist.</summary>
+    /// <summary>Returns the error response, or null if there is none. Permission is checked first, so callers cannot discover which roles exist.</summary>
     private AdminAnswer? RoleProblem(ClusterMetadata metadata, AdminCaller caller, string role) =>
         !MayAlter(caller, role) ? Refuse(caller, $"{caller.By!.Name} has no ALTER permission on {Resource.OfRole(Quoted.Of(role))} or any of its parents")
         : !metadata.Roles.ContainsKey(role) ? AdminAnswer.Text(404, $"there is no role {Quoted.Of(role)}")

@@ -5,11 +5,11 @@ namespace Coterie.Host.Admin.Drops;
 /// <summary>The dropped or truncated data that can still be restored, newest first.</summary>
 public sealed record DropsReport(IReadOnlyList<DropReport> Dropped);
 
-/// <param name="Name">A name that distinguishes it from earlier drops of the same name: <c>shop.orders@17</c>.</param>
-/// <param name="What">Whether it is a table, a table's truncated rows or a keyspace.</param>
-/// <param name="Goes">When its retention period ends.</param>
-/// <param name="Tables">The number of tables it contains.</param>
-/// <param name="Bytes">Its approximate size on the responding node.</param>
+/// <param name="Name">A name that distinguishes this drop from earlier drops of the same name: <c>shop.orders@17</c>.</param>
+/// <param name="What">Whether the dropped data is a table, a table's truncated rows or a keyspace.</param>
+/// <param name="Goes">When the data's retention period ends.</param>
+/// <param name="Tables">The number of tables that were dropped.</param>
+/// <param name="Bytes">The data's approximate size on the responding node.</param>
 public sealed record DropReport(string Name, DroppedKind What, DateTimeOffset Dropped, DateTimeOffset Goes, int Tables, long Bytes);
 
 [JsonConverter(typeof(JsonStringEnumConverter<DroppedKind>))]
@@ -28,8 +28,8 @@ public enum DroppedKind
 /// <param name="Forget">True to delete it permanently instead of restoring it.</param>
 public sealed record UndropRequest(string Name, string? As = null, bool Forget = false);
 
-/// <param name="Name">The name under which it was listed.</param>
-/// <param name="As">Its name after restoring, or null if it was permanently deleted.</param>
+/// <param name="Name">The name under which the dropped data was listed.</param>
+/// <param name="As">The name under which the data was restored, or null if it was permanently deleted.</param>
 public sealed record UndropAnswer(string Name, string? As);
 
 /// <summary>The JSON context for dropped data. Parsing is strict, so that no option is silently ignored.</summary>

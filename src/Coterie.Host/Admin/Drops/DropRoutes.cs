@@ -67,7 +67,7 @@ internal sealed class DropRoutes(CoterieNode node, IStorageEngine engine, TimeSp
         return (new UndropTable(dropped, toKeyspace, name, id), $"{toKeyspace}.{name}");
     }
 
-    /// <summary>Suggests commands for similar names instead of guessing one, because --forget is irreversible.</summary>
+    /// <summary>Suggests a command for each similar name instead of guessing which name was meant, because --forget is irreversible.</summary>
     private static string WhatToType(UndropRequest request, IReadOnlyList<DroppedName> like)
     {
         var commands = like.Take(NamedMax).Select(name => $"coterie undrop {name}{(request.Forget ? " --forget" : "")}");

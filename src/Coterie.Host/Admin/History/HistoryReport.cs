@@ -35,7 +35,7 @@ public sealed record HistorySample
 
     public long DiskBytes { get; init; }
 
-    /// <summary>The longest time since one of this node's replica pairs was last found equal. Null if none has been.</summary>
+    /// <summary>The longest time since any of this node's replica pairs was last found equal. Null if no pair has been found equal.</summary>
     public double? SecondsSinceEqual { get; init; }
 
     /// <summary>The number of replica pairs that this node has not found equal since it started.</summary>

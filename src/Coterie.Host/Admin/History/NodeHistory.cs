@@ -30,7 +30,7 @@ internal sealed class NodeHistory(Func<NodeReading> read, TimeProvider time) : B
         }
     }
 
-    /// <summary>Records a sample. The first reading produces none; it is only the baseline for the next.</summary>
+    /// <summary>Records a sample. The first call records nothing: it only reads the counters as a baseline for the next call.</summary>
     internal void Sample()
     {
         var now = (At: time.GetTimestamp(), Reading: read());

@@ -7,7 +7,7 @@ namespace Coterie.Host.Admin.History;
 /// <summary>Reads the node counters from which its history is built.</summary>
 internal sealed class NodeReader(CoterieNode node, IStorageEngine engine, TimeProvider time)
 {
-    /// <summary>Listing replica pairs gets slower as the schema grows, so the list is reused once more per this many pairs.</summary>
+    /// <summary>One sample skips listing the replica pairs for every this many pairs, because listing them gets slower as the schema grows.</summary>
     private const int PairsPerReading = 200;
     private const int RepeatsMax = 5;
 

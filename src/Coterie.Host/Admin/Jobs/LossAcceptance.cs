@@ -5,10 +5,8 @@ using Coterie.Node;
 
 namespace Coterie.Host.Admin;
 
-/// <summary>
-/// Handles an operator's declaration that a node is permanently gone: if this node has lost data, it stops waiting to recover it from that
-/// node. Rejected if that node is alive, since the data can still be recovered.
-/// </summary>
+/// <summary>Handles an operator's declaration that a peer is permanently gone. If this node has lost data, it stops waiting to recover the data from that peer.
+/// The request is rejected if the peer is alive, since the data can still be recovered.</summary>
 internal sealed class LossAcceptance(CoterieNode node)
 {
     public async ValueTask<AdminAnswer> AcceptAsync(ReadOnlyMemory<byte> body)

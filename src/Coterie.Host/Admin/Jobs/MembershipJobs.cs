@@ -9,10 +9,8 @@ using Coterie.Node;
 
 namespace Coterie.Host.Admin;
 
-/// <summary>
-/// Handles requests to decommission this node, cancel a decommission, or remove a dead node. The change is committed before the response,
-/// and complete once other nodes have the data.
-/// </summary>
+/// <summary>Handles requests to decommission this node, cancel a decommission, or remove a dead node. The response is sent once the metadata change is
+/// committed. The decommission or removal itself finishes later, when other nodes have the data.</summary>
 internal sealed class MembershipJobs(CoterieNode node)
 {
     public async ValueTask<AdminAnswer> LeaveAsync(ReadOnlyMemory<byte> body)
@@ -79,7 +77,7 @@ internal sealed class MembershipJobs(CoterieNode node)
         ];
     }
 
-    /// <summary>Returns leaderless tables with a range that lost several replicas, but not all, before any could be replaced.</summary>
+    /// <summary>Returns the leaderless tables in which a range, once this node is removed, has lost more than one replica but not all of them.</summary>
     internal static IReadOnlyList<FewerCopies> FewerCopies(ClusterMetadata metadata, NodeId gone)
     {
         var all = metadata.Ring.Gone.Add(gone);
@@ -100,7 +98,7 @@ internal sealed class MembershipJobs(CoterieNode node)
     private static bool IsLost(IReadOnlyCollection<NodeId> replicas, bool isLeaderBased, ImmutableSortedSet<NodeId> gone) =>
         replicas.Count(node => !gone.Contains(node)) < (isLeaderBased ? ReplicaCounts.Majority(replicas.Count) : 1);
 
-    /// <returns>The error response, or null if the change was committed; and whether it changed anything.</returns>
+    /// <returns>The error response (null if the change was committed), and whether the metadata changed.</returns>
     private async Task<(AdminAnswer? Refusal, bool Changed)> ChangeAsync(MembershipChange change)
     {
         if (node.MetadataChanger is not { } changer || !node.Metadata.IsBootstrapped)

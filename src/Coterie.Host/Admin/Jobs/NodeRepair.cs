@@ -1,6 +1,6 @@
 namespace Coterie.Host.Admin;
 
-/// <summary>Starts a repair on one node and polls it to completion. A busy node may miss a poll; several misses mean it is down.</summary>
+/// <summary>Starts a repair on one node and polls until the repair ends. The node counts as down only after several unanswered polls.</summary>
 public sealed class NodeRepair(AdminClient client, TimeProvider time)
 {
     private const int FailedPollsMax = 5;

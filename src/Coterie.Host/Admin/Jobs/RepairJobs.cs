@@ -8,14 +8,14 @@ namespace Coterie.Host.Admin;
 /// <summary>Starts repairs requested over HTTP, and remembers the most recent ones so that clients can poll them.</summary>
 internal sealed class RepairJobs(Func<RepairService?> service, Func<ClusterMetadata> metadata)
 {
-    /// <summary>The limit on concurrent repairs. Each reads at full speed, so more would only slow each other down.</summary>
+    /// <summary>The limit on concurrent repairs. Each repair reads at full speed, so additional repairs would only slow the others down.</summary>
     public const int RunsMax = 2;
 
     public const int RememberedMax = 32;
 
     private readonly TrackedLock _lock = new();
 
-    // Oldest first.
+    // The most recent repair runs, oldest first.
     private readonly List<(string Id, RepairRun Run)> _runs = [];
 
     public AdminAnswer Begin(ReadOnlyMemory<byte> body)

@@ -10,7 +10,7 @@ using Coterie.Server.Access;
 
 namespace Coterie.Host.Admin;
 
-/// <summary>Creates roles and resets passwords for readers of the data directory, since no login exists before the first role.</summary>
+/// <summary>Creates roles and resets passwords for callers with the data directory's secret, since nobody can log in before the first role exists.</summary>
 internal sealed class RoleSetting(CoterieNode node, OperatorFile file, IPasswordHasher hasher, IAuditLog audit, TimeProvider time)
 {
     public async ValueTask<AdminAnswer> SetAsync(ReadOnlyMemory<byte> body)
@@ -35,7 +35,7 @@ internal sealed class RoleSetting(CoterieNode node, OperatorFile file, IPassword
         return Problem(node.Metadata, request) is { } problem ? problem : await SetAsync(changer, request, name, password);
     }
 
-    /// <returns>Null if the role was created or one exists by now; otherwise the reason for the failure.</returns>
+    /// <returns>Null if the role was created or the cluster already has a role; otherwise the reason for the failure.</returns>
     public async Task<string?> MakeFirstAsync(string name, string password)
     {
         var request = new SetRoleRequest(Name: name, Create: true);

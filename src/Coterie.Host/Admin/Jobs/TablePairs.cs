@@ -10,7 +10,7 @@ public sealed record TablePairs(string Keyspace, string Table, IReadOnlyList<(st
     /// <summary>Pairs that are not known to have been equal since the node that compares them started.</summary>
     public int NeverEqual => Pairs.Count(static one => one.Pair.SecondsSinceEqual is null);
 
-    /// <summary>The pair that was last equal longest ago, or null if there are no pairs.</summary>
+    /// <summary>The pair that has gone longest without being found equal, or null if there are no pairs.</summary>
     public (string By, PairReport Pair)? Worst => Pairs.Count == 0 ? null : Pairs.MaxBy(static one => one.Pair.SecondsSinceEqual ?? double.MaxValue);
 
     /// <summary>The time since all replicas were last known to be equal. Null if unknown for any pair, or there are no pairs.</summary>

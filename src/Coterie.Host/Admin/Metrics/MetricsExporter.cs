@@ -5,10 +5,8 @@ using Coterie.Model.Threading;
 namespace Coterie.Host.Admin;
 
 /// <summary>Listens to instruments and exports their values on demand in the Prometheus text format.</summary>
-/// <remarks>
-/// Invariant: only one export runs at a time, so that all observable instruments are sampled at the same moment. An instrument that cannot
-/// be read is skipped and counted in a separate metric, because the others matter most then.
-/// </remarks>
+/// <remarks>Invariant: only one export runs at a time, so that all observable instruments are sampled at the same moment. An instrument that cannot be read is
+/// skipped and counted in a separate metric, so that the other metrics stay available during a failure.</remarks>
 internal sealed class MetricsExporter : IDisposable
 {
     private readonly TrackedLock _gate = new();

@@ -7,7 +7,7 @@ using Microsoft.AspNetCore.Http;
 namespace Coterie.Host.Admin.Peers;
 
 /// <summary>Handles admin requests forwarded by peers, using the same endpoints as the local admin address.</summary>
-/// <remarks>Created before the node, which routes requests to it, and opened afterwards, as the endpoints need the node.</remarks>
+/// <remarks>The node needs this handler, and the endpoints need the node. So the handler is created first and given its endpoints later.</remarks>
 internal sealed class PeerAdminHandler : IRequestHandler, IAsyncDisposable
 {
     private const int AtOnceMax = 16;
@@ -41,7 +41,7 @@ internal sealed class PeerAdminHandler : IRequestHandler, IAsyncDisposable
             return;
         }
 
-        // Run on the thread pool: some handlers are slow, and this thread must keep receiving. Disposal waits for them.
+        // Run on the thread pool: some handlers are slow, and this thread must keep receiving. DisposeAsync waits for running handlers.
         var reply = request.Reply;
         _ = Task.Run(() => AnswerAsync(service, question, reply));
     }
@@ -66,7 +66,7 @@ internal sealed class PeerAdminHandler : IRequestHandler, IAsyncDisposable
         }
         catch (Exception)
         {
-            // Request boundary: report the failure to the sender and keep serving.
+            // Whatever the handler threw, report the failure to the sender and keep serving.
             status = ReplyStatus.Overloaded;
             answer.ResetWrittenCount();
         }

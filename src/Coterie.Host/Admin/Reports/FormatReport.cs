@@ -3,10 +3,10 @@ namespace Coterie.Host.Admin;
 /// <summary>The response of <c>/api/format</c>: the cluster's current and possible format levels, as one node sees them.</summary>
 /// <param name="Level">The format level at which the members store and send data.</param>
 /// <param name="Version">The first released version that supports this level.</param>
-/// <param name="Next">The highest level that all reachable members support. Equals <paramref name="Level"/> if it cannot rise.</param>
-/// <param name="RisesByItself">True if all members are reachable and support the next level, and none holds it back.</param>
+/// <param name="Next">The highest level that all reachable members support. Equals <paramref name="Level"/> if the level cannot rise.</param>
+/// <param name="RisesByItself">True if all members are reachable and support the next level, and no member is configured to hold the level.</param>
 /// <param name="StoreLevel">The format level of the responding node's store.</param>
-/// <param name="LeavesLeft">The node's Merkle tree leaves still hashed at the previous level. 0 once its migration is done.</param>
+/// <param name="LeavesLeft">How many of the node's Merkle tree leaves are still hashed in the previous level's format. 0 once all are rehashed.</param>
 /// <param name="Leaves">The total number of Merkle tree leaves.</param>
 public sealed record FormatReport(
     int Level, string? Version, int Next, bool RisesByItself, int StoreLevel, long LeavesLeft, long Leaves, IReadOnlyList<MemberFormatReport> Members);

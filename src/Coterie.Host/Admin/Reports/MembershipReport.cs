@@ -2,7 +2,7 @@ namespace Coterie.Host.Admin;
 
 /// <summary>The body of a POST to <c>/leave</c>, which decommissions the receiving node or cancels a decommission.</summary>
 /// <param name="Cancel">True to cancel an earlier request to leave.</param>
-/// <param name="Node">The node whose leave to cancel (it may be down), or null for the receiver. Only the receiver can leave.</param>
+/// <param name="Node">When cancelling: the node that should stay, which may be down. Null means the receiving node, the only one that can leave.</param>
 public sealed record LeaveRequest(bool Cancel = false, string? Node = null);
 
 /// <param name="Node">The id of the node that is leaving or staying.</param>

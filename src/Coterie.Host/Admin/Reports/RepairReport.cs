@@ -1,6 +1,6 @@
 namespace Coterie.Host.Admin;
 
-/// <summary>The body of a POST to <c>/repair</c>: the node immediately repairs the replica pairs that it drives.</summary>
+/// <summary>The body of a POST to <c>/repair</c>: the node immediately repairs the replica pairs that it is responsible for comparing.</summary>
 /// <param name="Keyspace">The keyspace to repair, or null for all.</param>
 /// <param name="Table">The table to repair, or null for all tables of the keyspace.</param>
 /// <param name="DryRun">True to compare without repairing.</param>

@@ -18,7 +18,7 @@ public sealed record StatusReport(
     /// <summary>The progress of current or imminent range movement. Null if there is none.</summary>
     public MovingReport? Moving { get; init; }
 
-    /// <summary>Why the reporting node cannot join its cluster yet. Null if it is a member or nothing blocks it so far.</summary>
+    /// <summary>Why the reporting node cannot join its cluster yet. Null if the node is already a member, or if nothing has blocked its join.</summary>
     public string? JoinObstacle { get; init; }
 
     /// <summary>How far the reporting node's clock is ahead of the other nodes' clocks; negative if it is behind.</summary>
@@ -41,7 +41,7 @@ public sealed record StatusReport(
 /// <param name="Hints">The hints that the reporting node stores for that node, or null if there are none.</param>
 public sealed record PeerReport(string Id, string Datacenter, string Rack, string PeerAddress, string CqlAddress, string AdminAddress, bool Up, HintsReport? Hints)
 {
-    /// <summary>One of <see cref="Membership"/>.</summary>
+    /// <summary>The node's membership state: one of the constants of <see cref="Admin.Membership"/>.</summary>
     public string Membership { get; init; } = Admin.Membership.Member;
 
     /// <summary>True if the node was permanently removed and remains a member only until its data is re-replicated.</summary>
@@ -65,7 +65,7 @@ public sealed record HintsReport(long Count, long Bytes, double OldestSeconds);
 public sealed record TableReport(string Keyspace, string Table, IReadOnlyList<PairReport> Pairs);
 
 /// <param name="Peer">The other replica's id.</param>
-/// <param name="SecondsSinceEqual">The time since all shared ranges were last known equal. Null if never since the node started.</param>
+/// <param name="SecondsSinceEqual">The time since all shared ranges were last found equal. Null if that has not happened since the node started.</param>
 /// <param name="Failure">Why the last comparison failed, or null if it did not.</param>
 public sealed record PairReport(string Peer, double? SecondsSinceEqual, string? Failure);
 
@@ -86,6 +86,6 @@ public sealed record RingReport(string Cluster, long Epoch, IReadOnlyList<RingNo
 /// <param name="Tokens">The node's tokens as strings, because many JSON parsers lose the last digits of 64-bit integers.</param>
 public sealed record RingNode(string Id, string Datacenter, string Rack, string CqlAddress, bool Up, double Ownership, IReadOnlyList<string> Tokens)
 {
-    /// <summary>One of <see cref="Membership"/>.</summary>
+    /// <summary>The node's membership state: one of the constants of <see cref="Admin.Membership"/>.</summary>
     public string Membership { get; init; } = Admin.Membership.Member;
 }

@@ -4,7 +4,7 @@ using Coterie.Storage.Rocks;
 
 namespace Coterie.Host.Admin.Snapshots;
 
-/// <summary>Lists, takes and clears snapshots. They need only the store, so they also work on a node that is not serving.</summary>
+/// <summary>Lists, takes and clears snapshots. These operations need only the store, so they also work on a node that is not serving.</summary>
 internal sealed class SnapshotRoutes(RocksEngine engine)
 {
     public void AddTo(IDictionary<string, AdminRoute> routes, IDictionary<string, AdminJob> jobs)

@@ -53,7 +53,7 @@ internal sealed record TreeQuery(TableSchema Table, ImmutableArray<ReplicaGroup>
            select new TreePairReport(pair.Key.left.ToString(), pair.Key.right.ToString(), pair.Sum(static one => one.Ranges.Length)),
     ];
 
-    /// <summary>Returns the query's two nodes and their shared ranges, or null unless it names two nodes that share some.</summary>
+    /// <summary>Returns the two nodes that the query names, and their shared ranges. Null unless the query names two nodes that share a range.</summary>
     public (NodeId Left, NodeId Right, IReadOnlyList<TokenSpan> Shared)? Pair(IQueryCollection query)
     {
         if (!Guid.TryParse(query["left"], out var one) || !Guid.TryParse(query["right"], out var other) || one == other)

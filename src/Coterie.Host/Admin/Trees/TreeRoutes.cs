@@ -9,10 +9,8 @@ using Microsoft.AspNetCore.Http;
 
 namespace Coterie.Host.Admin.Trees;
 
-/// <summary>
-/// Serves <c>/api/trees</c>, which shows what a repair exchange between two replicas would find, one range at a time. Any node can inspect
-/// any pair: it queries both by message, like the node that drives an exchange.
-/// </summary>
+/// <summary>Serves <c>/api/trees</c>, which shows what a repair exchange between two replicas would find, one range at a time. Any node can inspect any pair of
+/// replicas, because it asks both by message, as the node that runs an exchange does.</summary>
 internal sealed class TreeRoutes(CoterieNode node, string datacenter)
 {
     public void AddTo(IDictionary<string, AdminRoute> routes)

@@ -1,9 +1,7 @@
 namespace Coterie.Host.Network.Tls;
 
-/// <summary>
-/// One TLS handshake's permit for the CPU share that all handshakes may use. It is held while computing and released while waiting for the
-/// other side, so that a slow or stalled client cannot block others.
-/// </summary>
+/// <summary>One TLS handshake's hold on the semaphore that limits the CPU used by all handshakes. The permit is held while computing and released while waiting
+/// for the other side, so that a slow or stalled client cannot block other handshakes.</summary>
 /// <remarks>Not thread-safe: it is used by one handshake, which runs sequentially.</remarks>
 internal sealed class HandshakePermit(SemaphoreSlim places)
 {

@@ -15,7 +15,7 @@ internal static class HttpsListening
         ClientCertificateMode = acceptsUserCertificates ? ClientCertificateMode.AllowCertificate : ClientCertificateMode.NoCertificate,
         ClientCertificateValidation = (certificate, chain, errors) => certificates.Current.Trust.Problem(certificate, chain, errors, CertificateTrust.ClientAuthOid) is null,
 
-        // Evaluated per connection, so that a renewed certificate applies to the next one.
+        // Evaluated per connection, so that new connections use a renewed certificate.
         ServerCertificateSelector = (_, _) => certificates.Current.Own.TargetCertificate,
         OnAuthenticate = (_, tls) =>
         {

@@ -59,7 +59,7 @@ internal sealed partial class NodeCertificates
         }
     }
 
-    /// <summary>Closes a connection if its chain is later revoked. Returns null if there is no chain or no revocation list.</summary>
+    /// <summary>Starts a watch that closes a connection if a certificate in its chain is revoked. Null if there is no chain or no revocation list.</summary>
     public RevocationWatch? Watch(IReadOnlyList<byte[]> chain, Action close) => _files.Revoked is null || chain.Count == 0 ? null : new(this, chain, close, _time);
 
     /// <exception cref="IOException">The files cannot be read, or do not match each other.</exception>

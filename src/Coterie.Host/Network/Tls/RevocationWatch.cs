@@ -3,7 +3,7 @@ using Coterie.Clients.Cql;
 
 namespace Coterie.Host.Network.Tls;
 
-/// <summary>Closes one connection as soon as a certificate that it was opened with is revoked.</summary>
+/// <summary>Closes one connection as soon as a certificate in the other side's chain is revoked.</summary>
 internal sealed class RevocationWatch : IDisposable
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);

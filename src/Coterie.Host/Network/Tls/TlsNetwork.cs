@@ -61,7 +61,7 @@ internal sealed class TlsNetwork(INetwork network, TlsOptions options, NodeCerti
             using var end = new CancellationTokenSource(MaxWait, time);
             if (await FirstByteAsync(connection, end.Token) is not { } first)
             {
-                // Closed without sending anything: just a probe of whether this node is up.
+                // The other side closed without sending anything: it was only probing whether this node is up.
                 return;
             }
 
