@@ -8,9 +8,8 @@ using Coterie.Testing;
 namespace Coterie.Answers;
 
 /// <summary>
-/// Checks that each statement in the answer files gets the same answer as from Apache Cassandra 5.0.9. Known differences are marked in the
-/// files. A stale mark fails the test too, so marks can only decrease. If COTERIE_ANSWERS names the files' directory, stale marks are
-/// removed instead.
+/// Checks that each statement in the answer files gets the same answer as from Apache Cassandra 5.0.9, unless the statement is marked as a known difference.
+/// A marked statement that no longer differs also fails the test. If COTERIE_ANSWERS names the files' directory, such marks are removed instead.
 /// </summary>
 public sealed class AnswersTests(ClusterOfThree cluster, ClusterWithPasswords guarded)
 {
@@ -77,8 +76,8 @@ public sealed class AnswersTests(ClusterOfThree cluster, ClusterWithPasswords gu
     private static string Lines(IReadOnlyList<string> answer) => string.Join("\n             ", answer.Take(12));
 
     /// <summary>
-    /// Runs a statement. Retries on Unavailable or Overloaded (nothing was executed; the machine may be busy), or until the answer matches
-    /// if the file has an <c>until</c> option.
+    /// Runs a statement and retries on Unavailable or Overloaded, which mean that nothing was executed. A statement with an <c>until</c> option is
+    /// retried for that many seconds, until its answer matches.
     /// </summary>
     private static async Task<IReadOnlyList<string>> AskAsync(AnswerClient client, OtherUsers others, Exchange exchange)
     {

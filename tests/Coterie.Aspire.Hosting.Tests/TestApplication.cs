@@ -84,7 +84,7 @@ internal sealed class TestApplication(DistributedApplication application) : IAsy
     public async Task<CustomResourceSnapshot> UntilAsync(string name, Func<CustomResourceSnapshot, bool> isSo) =>
         (await application.ResourceNotifications.WaitForResourceAsync(name, change => isSo(change.Snapshot), _maxWait.Token)).Snapshot;
 
-    /// <summary>Runs the registered check now, whatever the dashboard shows.</summary>
+    /// <summary>Runs the resource's health check now, instead of returning the status that Aspire last recorded.</summary>
     public async Task<HealthStatus> CheckAsync(string name)
     {
         var key = Resource(name).Annotations.OfType<HealthCheckAnnotation>().Single().Key;

@@ -45,7 +45,7 @@ public sealed class ConsoleInBrowser : IAsyncLifetime
 
     public async ValueTask InitializeAsync()
     {
-        // Tests repair their own differences; background repair could get there first.
+        // Turn off background repair, which could fix the replica differences that tests create before the tests look at them.
         Environment.SetEnvironmentVariable("COTERIE__Repair__Enabled", "false");
         string[] arguments = ["dev", "--exit-with-parent", "--address", _first.ToString(), "--data", _directory.Path];
         var start = CoterieCommand.StartInfo(CoterieCommand.Path, NeedsLogin ? [.. arguments, "--auth"] : arguments);

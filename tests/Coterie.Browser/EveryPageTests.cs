@@ -7,7 +7,7 @@ namespace Coterie.Browser;
 [Collection(ConsoleInBrowser.Shared)]
 public sealed class EveryPageTests(ConsoleInBrowser console)
 {
-    /// <summary>A link to a document, such as the description of the API, is not a page.</summary>
+    /// <summary>A script that lists the pages in the menu. It skips links to JSON documents, such as the description of the API.</summary>
     private const string Pages = """
         () => [...document.querySelectorAll("header nav a")].map(a => a.getAttribute("href")).filter(href => !href.endsWith(".json"))
         """;

@@ -7,7 +7,7 @@ namespace Coterie.Browser;
 /// <summary>End-to-end tests of the lab page. Each test has its own cluster, since it takes nodes down.</summary>
 public sealed class LabPageTests : IAsyncLifetime
 {
-    /// <summary>Waits until a timeline shades a write gap that starts at most a second after the last fault and has ended.</summary>
+    /// <summary>A script that waits until the timeline shades a finished pause in writes that overlaps the second after the last fault.</summary>
     private const string GroundAtFaultEnds = """
         (svg, patience) => new Promise((done, failed) => {
           const end = performance.now() + patience;
@@ -45,7 +45,7 @@ public sealed class LabPageTests : IAsyncLifetime
         await using var page = await OpenWritingAsync();
         await Expect(page.Page.Locator(".stream.r .gap.counting")).ToHaveCountAsync(0);
 
-        // The pause may end between two page updates, so check the timeline, where it stays visible.
+        // The pause in writes may end between two page updates, so look for it in the timeline, which keeps showing it.
         var leader = await TakeLeaderAsync(page, take, taken, bringBack);
         await page.Page.Locator(".stream.r .bars").EvaluateAsync(GroundAtFaultEnds, ConsoleInBrowser.TimeoutMs);
         await ExpectProgressAsync(page, "w");
@@ -157,12 +157,12 @@ public sealed class LabPageTests : IAsyncLifetime
     private static ILocator LastAway(ConsolePage page) => page.Page.Locator(".faults tbody tr:first-child td:last-child");
 
     /// <summary>
-    /// Takes the leader down by keyboard and returns its name. A new Raft group transfers leadership once to balance the leaders, so if the
-    /// node had just lost it, the node is brought back and the attempt repeats.
+    /// Takes the leader down by keyboard and returns its name. A new Raft group transfers leadership once, to balance the leaders. If the chosen node
+    /// turns out to have just lost leadership, brings it back and tries again.
     /// </summary>
     private static async Task<string> TakeLeaderAsync(ConsolePage page, string take, string taken, string bringBack)
     {
-        // After 300 writes (six seconds) the transfer is usually done. During it the page may show the previous leader.
+        // After 300 writes (six seconds) the leadership transfer is usually done. Until then the page may show the previous leader.
         await Expect(page.Page.Locator(".stream.r dd").First).ToHaveTextAsync(new Regex("^([3-9][0-9]{2}|[0-9]+,[0-9]{3})$"));
         for (var tries = 0; tries < 5; tries++)
         {

@@ -39,7 +39,7 @@ public sealed class LoginTests : IAsyncLifetime
         await Expect(other.Page.Locator("#problem")).ToContainTextAsync("User ben has no SELECT permission");
         await PageChecks.AreRightAsync(other);
 
-        // An open page ends with its session, even if another page logged out.
+        // Logging out in one page also sends the session's other open page to the login form.
         var second = await other.Page.Context.NewPageAsync();
         await second.GotoAsync(_console.Address);
         await second.GetByRole(AriaRole.Button, new() { Name = "Log out" }).ClickAsync();

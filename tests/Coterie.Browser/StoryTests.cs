@@ -4,13 +4,13 @@ using static Microsoft.Playwright.Assertions;
 
 namespace Coterie.Browser;
 
-/// <summary>Tests the player of recorded runs, on the Quorum page and as a file. Reduced motion is on by default.</summary>
+/// <summary>Tests the player of recorded runs, on the Quorum page and as a standalone file. By default the browser asks for reduced motion.</summary>
 [Collection(ConsoleInBrowser.Shared)]
 public sealed class StoryTests(ConsoleInBrowser console)
 {
     private const int TabletWidth = 768;
 
-    /// <summary>A script that steps through all runs of all settings, and lists mismatches with the recording and overflows.</summary>
+    /// <summary>A script that steps through every run of every setting, and lists where the display overflows or differs from the recording.</summary>
     private const string PlayAll = """
         () => {
           const player = document.querySelector("quorum-story"), wrong = [], tops = new Set();

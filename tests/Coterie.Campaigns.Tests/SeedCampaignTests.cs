@@ -30,7 +30,7 @@ public sealed class SeedCampaignTests
         Assert.Equal(1, status);
         var failure = summary.GetProperty("failures").EnumerateArray().First();
 
-        // The canary's disk acknowledges too early, so a read or a replica misses a write. Which shows first depends on the product.
+        // The canary's disk acknowledges too early, so a read or a replica misses a write. Which is detected first may change with the product code.
         var what = failure.GetProperty("what").GetString()!;
         Assert.True(what.Contains("which had taken effect before", StringComparison.Ordinal) || what.Contains("replicas differ", StringComparison.Ordinal), what);
         var again = failure.GetProperty("again").GetString()!.Split(' ');

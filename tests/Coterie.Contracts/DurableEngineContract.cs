@@ -3,7 +3,7 @@ using Xunit;
 
 namespace Coterie.Contracts;
 
-/// <summary>Extends the engine contract with what must survive a killed process or a power loss, synced or not.</summary>
+/// <summary>Extends the engine contract with tests of which commits, synced and unsynced, survive a killed process or a power loss.</summary>
 public abstract class DurableEngineContract : EngineContract
 {
     [Fact]

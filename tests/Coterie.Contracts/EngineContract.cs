@@ -296,7 +296,7 @@ public abstract class EngineContract : IAsyncLifetime
             await CommitAsync(batch => batch.Put(StorageArea.Data, key, value));
         }
 
-        // Eight entries: RocksDB counts up to nine in its memtable, and estimates more from a random sample.
+        // The range has only eight entries, because RocksDB counts up to nine memtable entries exactly, but estimates larger counts by sampling.
         Assert.InRange(Engine.ApproximateBytes(StorageArea.Data, [10], [18]), 40_000, 120_000);
         Assert.Equal(0, Engine.ApproximateBytes(StorageArea.Data, [60], [70]));
     }

@@ -14,7 +14,7 @@ public interface IEngineHome : IAsyncDisposable
     void NoteSynced();
 
     /// <summary>
-    /// Returns the storage as a new process finds it after a kill. May return this home; its open engine is then detached from it.
+    /// Returns the storage as a new process would find it after a kill. The result may be this same object, which the open engine then no longer writes to.
     /// </summary>
     IEngineHome AfterKill();
 

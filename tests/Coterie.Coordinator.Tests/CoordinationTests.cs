@@ -22,7 +22,7 @@ public sealed class CoordinationTests
         cluster.Troubles.Clear();
         Assert.Null(cluster.Look(2, "a"));
 
-        // Two of three replicas have the write. Force the read to use one of them and the stale one.
+        // Two of three replicas have the write. Force the read to use one of those two and the stale replica.
         cluster.Troubles[1] = Trouble.Dead;
         var read = await cluster.ReadAsync(ConsistencyLevel.Quorum, "a", wantReport: true);
         cluster.Troubles.Clear();

@@ -58,7 +58,7 @@ public sealed class LeftReplicaTests
         Assert.Equal(RequestResult.Success, Assert.Single(batch.Outcomes).Outcome.Result);
     }
 
-    /// <summary>The counter's leader has given up the range since it read the current value.</summary>
+    /// <summary>The node that coordinates the increment gave up the token range after it read the counter's current value.</summary>
     [Fact]
     public async Task A_counter_write_skips_the_local_store_if_it_no_longer_replicates_the_row()
     {

@@ -98,7 +98,7 @@ internal sealed class TestCluster : IMetadataView, ILiveness, IMessenger
     /// <summary>Limits the injected faults to this verb; null for all verbs.</summary>
     public Verb? TroubledVerb { get; set; }
 
-    /// <summary>This node leaves the cluster when its liveness is checked, which simulates a race with another thread.</summary>
+    /// <summary>The number of a node that leaves the cluster when its liveness is checked, to simulate a race with another thread.</summary>
     public int? LeavesWhenAskedFor { get; set; }
 
     public ClusterMetadata Current { get; private set; }

@@ -7,7 +7,7 @@ public enum Trouble
     /// <summary>Known to be down.</summary>
     Dead,
 
-    /// <summary>Considered up; handles the request and replies only when the test releases it.</summary>
+    /// <summary>Considered up; handles the request, but its reply is held back until the test releases it.</summary>
     Slow,
 
     /// <summary>Considered up; never replies.</summary>

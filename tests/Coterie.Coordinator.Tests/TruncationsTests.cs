@@ -29,7 +29,7 @@ public sealed class TruncationsTests
     }
 
     /// <summary>Returns the storage id of the table that the request is retried on; null if it is not retried.</summary>
-    /// <param name="now">The table of that name after the node has caught up with a peer's metadata.</param>
+    /// <param name="now">The table that has the original table's name once the node has caught up with a peer's metadata.</param>
     private static async Task<uint?> MetAsync(RequestResult result, TableSchema? now)
     {
         var view = new View();

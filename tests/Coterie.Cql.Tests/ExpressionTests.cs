@@ -2,7 +2,7 @@ using Coterie.Cql.Tests.Support;
 
 namespace Coterie.Cql.Tests;
 
-/// <summary>Tests expressions. If the arguments are ambiguous, the type of the receiver selects the function overload.</summary>
+/// <summary>Tests expressions. If the argument types are ambiguous, the type that the result is assigned to selects the function overload.</summary>
 public sealed class ExpressionTests
 {
     private readonly Database _db = new();

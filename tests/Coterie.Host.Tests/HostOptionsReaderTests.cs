@@ -113,7 +113,7 @@ public sealed class HostOptionsReaderTests : IDisposable
     }
 
     /// <summary>
-    /// If a name has several addresses, every node picks the same one. Another node's name may resolve later, so it is kept.
+    /// If a name has several addresses, every node picks the same one. Another node's name that does not resolve yet is kept for a later lookup.
     /// </summary>
     [Fact]
     public void Host_names_are_resolved()

@@ -58,7 +58,7 @@ public sealed class SyncMarkFileTests : IDisposable
         Assert.True(RunOn("first", SyncMode.Periodic));
     }
 
-    /// <summary>The store records the loss only once the node has started, so the mark must survive an interrupted start.</summary>
+    /// <summary>The store records lost writes only once the node has started, so the marker file must still show the loss after an interrupted start.</summary>
     [Fact]
     public void A_loss_is_remembered_until_the_node_has_started()
     {

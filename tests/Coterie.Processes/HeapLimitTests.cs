@@ -6,7 +6,8 @@ using K4os.Compression.LZ4;
 
 namespace Coterie.Processes;
 
-/// <summary>Requests within the limits that cost far more than their size, against a node with the heap of a container of 1 GB. Each is answered or refused as overloaded or too large.</summary>
+/// <summary>Sends valid requests that need far more memory than their size to a node with the heap limit of a 1 GB container. Each must be answered, or refused
+/// as overloaded or too large.</summary>
 public sealed class HeapLimitTests
 {
     private const int Overloaded = 0x1001;

@@ -72,7 +72,7 @@ public sealed class QuorumVerdictTests
         Assert.Equal(new DeadVerdict(reads, writes, lost), verdict.WithDead());
     }
 
-    /// <summary>Compares with every write quorum, and every read quorum among the live replicas.</summary>
+    /// <summary>Checks the reported worst-case overlap against every pair of a write quorum and a read quorum of live replicas.</summary>
     [Theory]
     [InlineData("5", "3", "3")]
     [InlineData("5", "2", "4")]

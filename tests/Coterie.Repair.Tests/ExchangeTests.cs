@@ -283,7 +283,7 @@ public sealed class ExchangeTests : IAsyncDisposable
 
         Assert.Contains(Convert.ToHexString("a"u8), Convert.ToHexString(_pair.Peer.Row(Key(7))!), StringComparison.Ordinal);
 
-        // Now the peer misses only the write in flight, which repair leaves to arrive by itself.
+        // Now the peer lacks only the write in flight. Repair does not send it, because it will arrive anyway.
         var before = _pair.Figures.RowsSent;
         await _pair.CompareAsync();
         Assert.Equal(before, _pair.Figures.RowsSent);

@@ -126,7 +126,7 @@ public sealed class RepairScheduleTests
         Assert.Equal([Node(2), Node(3), Node(4)], ComparedAt(At(60)));
     }
 
-    /// <summary>The first peer sends all rows, the others only differences.</summary>
+    /// <summary>The peer that is compared first sends all rows; later peers send only differences.</summary>
     [Fact]
     public void A_joining_node_copies_from_the_nearest_peer()
     {

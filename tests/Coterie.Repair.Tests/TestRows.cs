@@ -43,7 +43,7 @@ internal static class TestRows
         return destination.WrittenSpan.ToArray();
     }
 
-    /// <param name="deletedAt">Milliseconds since 1970. An exchange compares this time with its cut.</param>
+    /// <param name="deletedAt">Milliseconds since 1970. A deletion older than the exchange's <c>cut</c> is compared even in a recently written row.</param>
     public static byte[] Deletion(long timestamp, long deletedAt)
     {
         var destination = new ArrayBufferWriter<byte>();

@@ -6,7 +6,7 @@ using static Coterie.Replica.Tests.TestData;
 
 namespace Coterie.Replica.Tests;
 
-/// <summary>Tests how a replica reports newer timestamps that nodes' clocks have already issued.</summary>
+/// <summary>Tests how a replica tells a coordinator that it already has a newer clock-assigned timestamp than the write's.</summary>
 public sealed class ClockStampsTests
 {
     private const long Step = 3_000_000;

@@ -69,7 +69,7 @@ public sealed class LargeRowTests
         Assert.True(_replica.Rows.Lookups.Hits > 1_000, $"{_replica.Rows.Lookups}");
     }
 
-    /// <summary>Other messages on the same connection, including heartbeats, would have to wait.</summary>
+    /// <summary>Otherwise other messages on the same connection, including heartbeats, would wait for the read.</summary>
     [Fact]
     public void A_large_row_is_not_read_on_the_receiving_thread()
     {

@@ -6,7 +6,7 @@ using static Coterie.Replica.Tests.TestData;
 
 namespace Coterie.Replica.Tests;
 
-/// <summary>Partition notes, which reads record for later reads. The fixture compares each answer with that of a reader without notes.</summary>
+/// <summary>Tests the range tombstones and dead ranges that reads cache per partition. The fixture compares each answer with an uncached read.</summary>
 public sealed class PartitionNoteTests
 {
     private readonly ReplicaFixture _replica = new() { IsBootstrapped = true };

@@ -297,7 +297,7 @@ public sealed class ReadHandlerTests
         }
     }
 
-    /// <summary>Partitions of every sort: rows, statics, deletions, ranges, dead rows, nothing but a header.</summary>
+    /// <summary>Writes partitions of every kind: with rows, static rows, deletions, range tombstones, dead rows, or only a header.</summary>
     private void FillMany()
     {
         for (var i = 0; i < 12; i++)

@@ -127,7 +127,7 @@ internal sealed class ReplicaFixture : IMetadataView, IReplyChannel, IStorageWri
         }
     }
 
-    /// <summary>The writer's batch follower.</summary>
+    /// <summary>A hook that adds derived operations, such as index entries, to each batch before the batch commits.</summary>
     public IBatchFollower? Follower { get; set; }
 
     public ReplicaGroup Group => new ReplicaMaps(this, "dc1").For("ks")!.Groups.Single();
@@ -230,10 +230,10 @@ internal sealed class ReplicaFixture : IMetadataView, IReplyChannel, IStorageWri
         return _reply!.Value.Body;
     }
 
-    /// <summary>Asserts that the brief reply has the live rows and the same digest as the full reply.</summary>
+    /// <summary>Asserts that a brief reply, which omits dead rows, has the same live rows and the same digest as the full reply.</summary>
     private void AssertBrief(ReadCommand command, ReadResponse whole, UInt128 digest)
     {
-        // A brief reply continues past the point where dead rows alone ended the full reply.
+        // Skip the check if the full reply stopped early because of dead rows: the brief reply would read further.
         if (whole.StoppedAfter is not null && whole.Partitions.Sum(partition => Math.Max(1, partition.Rows.Count(IsLive))) < command.Limit)
         {
             return;

@@ -3,7 +3,7 @@ using Coterie.Storage.Rocks;
 
 namespace Coterie.Storage.Tests;
 
-/// <summary>A manifest truncated by power loss is missing only records that had no effect yet. A corrupt manifest is damage.</summary>
+/// <summary>A manifest truncated by power loss lacks only records that had no effect yet, so the store opens. Other corruption is reported.</summary>
 public sealed class CutManifestTests
 {
     private static readonly byte[] Key = [1];
@@ -49,8 +49,8 @@ public sealed class CutManifestTests
         }
     }
 
-    /// <summary>RocksDB's reader loops forever on the record types of recycled logs. One flipped bit in a type is enough, and listing the column families reads
-    /// the manifest before anything else.</summary>
+    /// <summary>RocksDB's reader loops forever on a record type that is meant for recycled logs, and one flipped bit can produce such a type.
+    /// Even listing the column families, the first step in opening a store, reads the manifest.</summary>
     [Theory]
     [InlineData(5)]
     [InlineData(6)]

@@ -42,8 +42,8 @@ public sealed class LogCutTests : IAsyncDisposable
     [Fact]
     public async Task A_log_that_ends_before_its_flushed_data_is_refused()
     {
-        // The write to the other area keeps the first log alive while its data is flushed. With more than two write buffers of data, writes stall until the
-        // first is flushed.
+        // A write to another storage area keeps the first log from being deleted after the flush. Writing more than two write buffers of data forces that
+        // flush, because writes stall until the first buffer is flushed.
         await using var image = await KilledAsync(10_000);
         var first = Directory.GetFiles(image.Path, "*.log").Order(StringComparer.Ordinal).First();
         Assert.NotEmpty(Directory.GetFiles(image.Path, "*.sst"));

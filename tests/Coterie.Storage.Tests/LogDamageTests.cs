@@ -2,7 +2,7 @@ using Coterie.Storage.Rocks;
 
 namespace Coterie.Storage.Tests;
 
-/// <summary>A flipped byte anywhere in the log of a killed store: refused with the file named, or nothing is missing. Never a silent loss.</summary>
+/// <summary>After a byte anywhere in a killed store's log is flipped, opening must either fail and name the file, or lose nothing.</summary>
 public sealed class LogDamageTests
 {
     private const int Writes = 1_000;

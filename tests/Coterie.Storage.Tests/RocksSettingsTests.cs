@@ -31,7 +31,7 @@ public sealed class RocksSettingsTests
         var data = options["CFOptions \"default\""];
         Assert.Contains("coterie.row.1", data["merge_operator"], StringComparison.Ordinal);
 
-        // The engine folds hot rows itself, because RocksDB's mechanism looks up the key on every merge.
+        // The engine itself collapses the merge operands of hot rows, because this RocksDB option would look up the key on every merge.
         Assert.Equal("0", data["max_successive_merges"]);
         Assert.Equal("nullptr", options["CFOptions \"local\""]["merge_operator"]);
     }

@@ -1,4 +1,4 @@
-// Takes the place of the last line of samples/Aspire/AppHost.cs: waits for the cluster, fetches its console, and has the shell at args[0] read the script's row.
+// Replaces the last line of samples/Aspire/AppHost.cs. Waits for the cluster, fetches its console, and reads the init script's row with the shell at args[0].
 await using var application = builder.Build();
 await application.StartAsync();
 var ready = await application.ResourceNotifications.WaitForResourceHealthyAsync("db", WaitBehavior.StopOnResourceUnavailable);

@@ -21,7 +21,7 @@ internal sealed class CrashCampaign(CampaignOptions options, TextWriter output, 
     /// <summary>An in-memory file system, used if it exists.</summary>
     private const string Memory = "/dev/shm";
 
-    /// <summary>Faster than any disk.</summary>
+    /// <summary>The scrub's rate limit, set so high that it never slows the scrub.</summary>
     private const long ScrubBytesPerSecond = 1L << 40;
 
     private static readonly TimeSpan ProgressEvery = TimeSpan.FromSeconds(10);

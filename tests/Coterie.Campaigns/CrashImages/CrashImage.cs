@@ -63,7 +63,7 @@ internal sealed partial class CrashImage(KilledStore original, string directory,
         }
     }
 
-    /// <summary>Reads the whole store. The scrub must detect any corruption that a read does, so that it can find it first.</summary>
+    /// <summary>Checks the whole store against the model. If a read finds corruption, the scrub must find corruption too.</summary>
     /// <returns>A description of the violation, or null if there is none.</returns>
     /// <exception cref="StorageCorruptException">A read found corruption, and so did the scrub.</exception>
     private string? CheckOpen(RocksEngine engine, int acknowledged)
@@ -79,7 +79,7 @@ internal sealed partial class CrashImage(KilledStore original, string directory,
         }
     }
 
-    /// <summary>True if the message names the changed file or one that depends on it, such as a table in a manifest.</summary>
+    /// <summary>True if the error message names the changed file or any other store file: damage to a manifest may be reported for a table file.</summary>
     private static bool IsNamed(string message, string file) =>
         message.Contains(file, StringComparison.Ordinal) || message.Contains(".sst", StringComparison.Ordinal) || message.Contains("MANIFEST", StringComparison.Ordinal)
         || message.Contains("CURRENT", StringComparison.Ordinal) || message.Contains(".log", StringComparison.Ordinal);
@@ -106,7 +106,7 @@ internal sealed partial class CrashImage(KilledStore original, string directory,
         var newest = Directory.EnumerateFiles(_store, "*.log").Max(StringComparer.Ordinal)!;
         var name = Path.GetFileName(newest);
 
-        // Treat any batch acknowledged in this log as the last one. If there is none, the whole log may be lost.
+        // Pick a random batch in this log as the last one acknowledged before the power loss. If the log has no such batch, all of it may be lost.
         var inLog = original.Acknowledged.Where(one => one.Log == name).ToList();
         var last = inLog.Count == 0 ? null : inLog[random.Next(inLog.Count)];
         var acknowledged = last?.Number ?? original.Acknowledged[^1].Number;

@@ -127,7 +127,7 @@ internal sealed class CrashModel(int seed)
         return value;
     }
 
-    // Seeded anew for each value, because the writer and the checker are different processes.
+    // Each value has its own seed, so that the writer and the checker, which are different processes, generate the same bytes.
     private Random Draws(int number, int row) => new(HashOf(seed, number, row));
 
     private static int HashOf(int seed, int number, int row) => unchecked((((seed * 1_000_003) + number) * 31) + row);

@@ -14,7 +14,7 @@ internal static class CrashWriter
 {
     public const string Argument = "--crash-writer";
 
-    /// <summary>Printed once the last batch is sealed. From then on, any damage to the batches is detectable.</summary>
+    /// <summary>Printed once the log has a record (the seal) that proves the last batch was synced. From then on, damage to any batch is detectable.</summary>
     public const string Sealed = "sealed";
 
     /// <summary>Uses small buffers, so that flushes and compactions happen every few dozen batches.</summary>

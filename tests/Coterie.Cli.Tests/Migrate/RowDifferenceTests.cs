@@ -32,14 +32,14 @@ public sealed class RowDifferenceTests
     [InlineData("{x@5,y@9}", "{x@5,z@6,n@500}", "Remove@6 0-z; Update@9 0+y")]
     [InlineData("{x@9}", "{x@5}", "Update@9 0+x")]
 
-    // Removing elements from a list does not raise its write time, so it is no newer than its copy.
+    // Removing list elements does not raise the list's write time, so the source's list can differ from the target's without being newer.
     [InlineData("l@5*", "lm@5*", "Update@101 0=l")]
     [InlineData("l@5*", "lm@500*", "")]
     [InlineData("l@?*", "lm@100*", "Update@101 0=l")]
     [InlineData("l@?*", "l@100*", "")]
     [InlineData("l@?*", "lm@500*", "")]
 
-    // Rows only in the target: deleted at the timestamp of the copy, unless none of their cells was copied.
+    // Rows only in the target: deleted at the newest timestamp of their copied cells, and kept if all their cells were written after the copy.
     [InlineData(null, "a@5 b@7", "DeleteRow@7")]
     [InlineData(null, "a@5 b@500", "DeleteRow@5")]
     [InlineData(null, "a@500 b@500", "")]

@@ -10,7 +10,7 @@ public sealed class AdminContactTests
 {
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
-    /// <summary>The password would cross the network unencrypted, to a TLS-only node that could never use it.</summary>
+    /// <summary>Falling back to plain HTTP would expose the password on the network, and a TLS-only node would not accept the request anyway.</summary>
     [Fact]
     public async Task A_password_is_not_sent_in_the_clear_to_a_TLS_server()
     {

@@ -7,7 +7,7 @@ namespace Coterie.Cluster.Tests.Consensus;
 /// <summary>Tests fast-ballot proposals (which skip the prepare phase) against contending proposals that have promises.</summary>
 public sealed class FastBallotTests
 {
-    /// <summary>A contender with promises for an earlier ballot reaches the replicas that have not accepted the fast proposal.</summary>
+    /// <summary>All replicas but one accept a fast proposal. Then a proposer with promises for an earlier ballot sends its proposal to all.</summary>
     [Theory]
     [InlineData(3)]
     [InlineData(4)]

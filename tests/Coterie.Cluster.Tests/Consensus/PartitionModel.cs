@@ -24,7 +24,7 @@ internal sealed class PartitionModel(int replicas, params long[] attempts)
     private const char Accepting = '\u0001';
     private const char Over = '\u0002';
 
-    /// <summary>The attempt has ended: its decided and applied write remains, and none of its messages is in flight.</summary>
+    /// <summary>The phase of an attempt that has ended: its write stays if it was decided and applied, and none of its messages is in flight.</summary>
     private const char Ended = '\u0003';
 
     private readonly Numbered<PartitionState> _states = new(PartitionState.Initial);
@@ -107,8 +107,8 @@ internal sealed class PartitionModel(int replicas, params long[] attempts)
     }
 
     /// <summary>
-    /// The offset of an attempt in the state: phase, proposal, acceptors, writes read; then the replies, and the writes in the rows of each
-    /// reply.
+    /// The offset of an attempt's fields in the state string. They are: phase, proposal, acceptors and writes read; then each replica's reply; then
+    /// the writes that each reply's rows contain.
     /// </summary>
     private int At(int attempt) => Lost + 1 + (attempt * (4 + (2 * replicas)));
 
@@ -181,7 +181,7 @@ internal sealed class PartitionModel(int replicas, params long[] attempts)
         return (new string(next), _isTracing ? $"replica {slot} is asked for ballot {ballot.Round}, and {(isGranted ? "answers" : "refuses")}" : "", mistake);
     }
 
-    /// <summary>A fast ballot skips the prepare phase and reads from a single replica.</summary>
+    /// <summary>Starts an attempt with a fast ballot, which reads from a single replica instead of running the prepare phase.</summary>
     private (string, string, string?) Look(string state, int attempt, int slot)
     {
         var (at, seen) = (At(attempt), _states[state[slot]]);
@@ -267,7 +267,7 @@ internal sealed class PartitionModel(int replicas, params long[] attempts)
             _steps.Add(key, result = (_states.NumberOf(_states[state[slot]].Commit(proposal, isAcceptedByAll: isFast)), true));
         }
 
-        // A proposal accepted by all is committed by id only. A replica that has since lost it learns the decision but not the mutation.
+        // The commit of a proposal that all replicas accepted carries only its id. A replica that no longer holds the proposal cannot apply its write.
         var rows = replicas + slot;
         var learned = isFast && _states[state[slot]].Pending?.Id != proposal.Id ? 0 : BitOf(proposal);
         return (With(state, (slot, result.State), (rows, (char)(state[rows] | learned))), _isTracing ? $"replica {slot} learns that {Name(proposal)} is decided" : "", null);

@@ -83,7 +83,7 @@ public sealed class PartitionStateTests
     }
 
     /// <summary>
-    /// Its condition may never have held, so a proposer that finds it must not re-propose it, and must prevent others from doing so.
+    /// The fast proposal's condition may never have held. A proposer that finds it must not re-propose it, and must prevent others from doing so.
     /// </summary>
     [Fact]
     public void A_fast_proposal_accepted_by_only_some_replicas_is_a_leftover()

@@ -64,7 +64,7 @@ public sealed class MetadataLogTests
         Assert.Equal((One, One), (_store.Level, log.Current.FormatLevel));
     }
 
-    /// <summary>Otherwise members would roll back to copies from different epochs, and could decide the next epoch differently.</summary>
+    /// <summary>Otherwise members would roll back to backups from different epochs, and could decide the next epoch differently.</summary>
     [Fact]
     public async Task The_store_is_backed_up_once_for_each_epoch_in_which_the_level_might_rise()
     {
@@ -79,7 +79,7 @@ public sealed class MetadataLogTests
         await log.PrepareFor(raise);
         Assert.Equal(2, _store.Kept);
 
-        // A vote cast before a restart may be the deciding one. The store has changed since, so it must not be copied again.
+        // A vote cast before a restart may have decided the raise. The store has changed since that vote, so it must not be backed up again.
         await _store.PutAsync("paxos/3", new AcceptorState(Ballot, Ballot, Entry(raise)).ToBytes());
         using var again = Log();
         await again.PrepareFor(raise);
@@ -139,7 +139,7 @@ public sealed class MetadataLogTests
     }
 
     /// <summary>
-    /// The node that took over may not serve pulls: it has lost its votes, and does not yet know until which epoch it must abstain.
+    /// The node that took over may be unable to serve log entries: it has lost its votes, and does not yet know until which epoch it must abstain.
     /// </summary>
     [Fact]
     public async Task A_takeover_by_other_nodes_is_learned_at_its_resulting_epoch()

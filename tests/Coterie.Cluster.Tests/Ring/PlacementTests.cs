@@ -80,7 +80,7 @@ public sealed class PlacementTests
             TestNodes.Node(4, rack: "b", tokens: 40),
         ];
 
-        // Three copies on two racks allow one repeat. The second node of rack a is used but not the third, so that rack b gets a copy.
+        // With three replicas on two racks, one rack holds two. Rack a's second node is used but not its third, so that rack b gets a replica.
         Assert.Equal("1 2 4", Replicas(nodes, TestStrategies.Topology(("dc1", 3)), 5));
         Assert.Equal("3 4 1", Replicas(nodes, TestStrategies.Topology(("dc1", 3)), 25));
         Assert.Equal("1 4", Replicas(nodes, TestStrategies.Topology(("dc1", 2)), 5));

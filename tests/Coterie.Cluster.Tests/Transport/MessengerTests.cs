@@ -327,7 +327,7 @@ public sealed class MessengerTests : IAsyncLifetime
         var waiter = new Waiter();
         _one.Messenger.Send(TestNode.IdOf(target), Verb.Mutate, "x"u8, Second, waiter, 0);
 
-        // Reply from outside the handler, as the disk read pool does. Nothing would catch an exception there.
+        // Reply from outside the handler, as the disk read pool does. Sending must not throw, because nothing would catch the exception there.
         (await kept.Task).Send(ReplyStatus.Ok, new byte[PeerFrame.BodyBytesMax + 1]);
         var (status, body) = await waiter.ReplyAsync();
         Assert.Equal((ReplyStatus.Failed, 0), (status, body.Length));

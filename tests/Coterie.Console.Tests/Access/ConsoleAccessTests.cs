@@ -133,7 +133,7 @@ public sealed class ConsoleAccessTests(GuardedNode guarded) : IClassFixture<Guar
         Assert.Equal((HttpStatusCode.Redirect, "/login"), (status, headers.Location?.OriginalString));
     }
 
-    /// <summary>The credentials may be right, so the user must not be led to try others.</summary>
+    /// <summary>The password may be right, so the error must not suggest trying another one.</summary>
     [Fact]
     public async Task An_unreachable_cluster_is_not_reported_as_a_wrong_password()
     {

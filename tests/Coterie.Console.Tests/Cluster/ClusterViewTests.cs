@@ -166,7 +166,7 @@ public sealed class ClusterViewTests
         Assert.Equal(25, node.RequestsPerSecond);
         Assert.Equal(10, node.Reads!.PerSecond);
 
-        // All twenty took from one to two milliseconds.
+        // All twenty reads took between one and two milliseconds.
         Assert.Equal(1.5, node.Reads.P50Ms!.Value, 6);
         Assert.Equal(1.99, node.Reads.P99Ms!.Value, 6);
         Assert.Null(node.Writes);

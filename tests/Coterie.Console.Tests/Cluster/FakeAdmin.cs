@@ -22,7 +22,7 @@ internal sealed class FakeAdmin : IAsyncDisposable
 
     public StatusReport Status { get; set; } = FakeSnapshots.Status(1, 1);
 
-    /// <summary>The peers that it forwards requests to, by id. If empty, it acts like a node of an earlier version.</summary>
+    /// <summary>The status of each peer that this node can forward requests to, by id. If empty, the node acts like one of an earlier version.</summary>
     public Dictionary<string, StatusReport> Peers { get; } = [];
 
     public string Metrics { get; set; } = Counted(1);

@@ -39,7 +39,7 @@ internal static class FakeSnapshots
     private static string Admin(int number) => $"127.0.0.{number}:9180";
 }
 
-/// <summary>A watch that the test publishes snapshots to. Like the real one, it keeps the last for the next caller.</summary>
+/// <summary>A cluster watch to which the test publishes snapshots. Like the real watch, it keeps the last snapshot for the next caller.</summary>
 internal sealed class FakeWatch : IClusterWatch
 {
     private readonly Lock _gate = new();

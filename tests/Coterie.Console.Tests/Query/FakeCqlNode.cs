@@ -65,13 +65,13 @@ internal sealed class FakeCqlNode : IAsyncDisposable
             {
                 await stream.WriteAsync(Frame(query, Result, result), _ending.Token);
 
-                // Until the client closes.
+                // Discard input until the client closes the connection.
                 await stream.CopyToAsync(Stream.Null, _ending.Token);
             }
         }
         catch (IOException)
         {
-            // The client has closed; there may be another.
+            // The client has closed the connection; accept the next client.
         }
     }
 

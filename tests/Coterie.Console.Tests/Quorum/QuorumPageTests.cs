@@ -11,7 +11,7 @@ namespace Coterie.WebConsole.Tests.Quorum;
 
 public sealed class QuorumPageTests : BunitContext
 {
-    /// <summary>Controls the debounce timer, since a prediction that starts by itself would delay the test's input.</summary>
+    /// <summary>A fake clock that controls the debounce timer. With a real clock, a prediction could start by itself and delay the test's input.</summary>
     private readonly FakeTimeProvider _time = new();
 
     public QuorumPageTests()

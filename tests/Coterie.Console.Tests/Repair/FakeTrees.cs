@@ -90,7 +90,7 @@ internal sealed class FakeRepairLab : IRepairLab
 
     public List<string> Asked { get; } = [];
 
-    /// <summary>A task that must complete before a difference is created.</summary>
+    /// <summary>The fake lab awaits this task before it makes the replicas differ.</summary>
     public Task Before { get; set; } = Task.CompletedTask;
 
     public RepairLabState Look() => State;

@@ -95,7 +95,7 @@ public sealed class LeaderRequestsTests : IMessenger, ILiveness, ILeaderView
         Expect(3, ReplyStatus.Ok, new LeaderReply(LeaderVerdict.Unknown));
         Assert.Equal(RequestResult.Timeout, (await EndAsync(WriteAsync())).Result);
 
-        // No leader follows, but the write may still have been applied.
+        // No new leader is elected. The result is a timeout, because the write may still have been applied.
         _heardOf = Node(2);
         Expect(2, ReplyStatus.Lost, before: () => _heardOf = null);
         Assert.Equal(RequestResult.Timeout, (await EndAsync(WriteAsync())).Result);
@@ -150,7 +150,7 @@ public sealed class LeaderRequestsTests : IMessenger, ILiveness, ILeaderView
         Assert.Equal(new LeaderAnswer(RequestResult.Success, Node(2)), await EndAsync(WriteAsync()));
     }
 
-    /// <summary>The next leader may have just installed a snapshot and know nothing of earlier writes. It does not need to.</summary>
+    /// <summary>A new leader that has just installed a snapshot cannot tell whether a retry was already applied. A redirected write never was.</summary>
     [Fact]
     public async Task A_write_that_was_only_redirected_is_not_marked_as_a_retry()
     {

@@ -12,7 +12,7 @@ using Coterie.Model.Time;
 
 namespace Coterie.Cql.Tests.Support;
 
-/// <summary>Compiles and executes statements against <see cref="MiniStore"/>, under a clock that tests set: seconds and microseconds agree.</summary>
+/// <summary>Compiles and executes statements against <see cref="MiniStore"/>. Tests set the current time and the next write timestamp.</summary>
 internal sealed class Database
 {
     private readonly MiniStore _store = new();

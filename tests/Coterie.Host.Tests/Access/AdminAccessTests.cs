@@ -13,7 +13,7 @@ public sealed class AdminAccessTests(GuardedNode guarded) : IClassFixture<Guarde
     private const string Table = "?keyspace=shop&table=cart";
 
     /// <summary>
-    /// The last column lists the local callers that get access: anonymous ("nobody"), any role, table readers, superusers.
+    /// The last column lists the local callers that get access: "nobody" is anonymous, ann has no permissions, ben reads a table, root is a superuser.
     /// </summary>
     private static readonly (string Method, string Path, AdminNeed Need, string Answered)[] Lines =
     [
@@ -102,7 +102,7 @@ public sealed class AdminAccessTests(GuardedNode guarded) : IClassFixture<Guarde
         await guarded.AuditAsync("POST /repair");
     }
 
-    /// <summary>The console forwards logins this way, so password guessing is throttled and audited by the browser's address.</summary>
+    /// <summary>The console forwards the browser's address with each login, so that password guessing is throttled and audited by that address.</summary>
     [Theory]
     [InlineData(true, "10.0.0.7:0")]
     [InlineData(false, "127.0.0.1:")]

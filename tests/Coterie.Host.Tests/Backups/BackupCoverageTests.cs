@@ -30,8 +30,8 @@ public sealed class BackupCoverageTests
     }
 
     /// <summary>
-    /// Node 4 takes over ranges during the backup. Its part may predate the arrival of its data, and the other nodes' parts may be from
-    /// after they gave the ranges away.
+    /// Node 4 takes over ranges during the backup. Its part of the backup may be made before its data arrives, and the other nodes' parts after they
+    /// have given the ranges away.
     /// </summary>
     [Theory]
     [InlineData(2, "2000..3000 without 127.0.0.1:1, 3000..4000 without 127.0.0.1:2")]

@@ -72,7 +72,7 @@ public sealed class ItemTablesTests : IAsyncLifetime
         }
     }
 
-    /// <summary>If the dump had statements for them, running it on another cluster would create CQL tables with their names.</summary>
+    /// <summary>If the dump had CREATE statements for DynamoDB tables, running it on another cluster would create CQL tables with those names.</summary>
     [Fact]
     public async Task A_schema_dump_has_only_comments_for_DynamoDB_tables()
     {

@@ -6,7 +6,7 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Coterie.Host.Tests.Tls;
 
-/// <summary>Certificates that will not be trusted cause a warning before startup, and an error only if they can never work.</summary>
+/// <summary>Before startup, a certificate that would not be trusted causes a warning. It causes an error only if it can never work.</summary>
 public sealed class TlsSettingsTests : IDisposable
 {
     private static readonly TimeSpan Year = TimeSpan.FromDays(365);

@@ -53,7 +53,7 @@ public sealed class RoleTransitionTests
         Assert.Empty(_metadata.Roles["ann"].Grants);
     }
 
-    /// <summary>Otherwise a node could not decode the metadata that it has written.</summary>
+    /// <summary>Creating a resource adds a grant, and a node could not decode metadata in which a role exceeds the grant limit.</summary>
     [Fact]
     public void A_role_at_the_grant_limit_cannot_create_resources_unless_it_is_a_superuser()
     {

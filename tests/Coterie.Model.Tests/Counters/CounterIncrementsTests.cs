@@ -224,7 +224,7 @@ public sealed class CounterIncrementsTests
         return row.WrittenSpan.ToArray();
     }
 
-    /// <summary>The row that a fold writes; empty if none is due.</summary>
+    /// <summary>Returns the row that folds old increment ids into one sum, or an empty array if no fold is due.</summary>
     private static byte[] Folded(IdFold fold, byte[] row)
     {
         var written = new ArrayBufferWriter<byte>();
@@ -238,7 +238,7 @@ public sealed class CounterIncrementsTests
         return merged.WrittenSpan.ToArray();
     }
 
-    /// <summary>Ids other than <see cref="Id"/>, in key order, that the first of three replicas folds.</summary>
+    /// <summary>Returns increment ids other than <see cref="Id"/>, in key order, that the first of three replicas is responsible for folding.</summary>
     private static List<byte[]> OwnedByFirst(int count) =>
         [.. Enumerable.Range(100, 1_000).Select(static id => CounterElement.KeyOf(new Guid(id, 0, 0, new byte[8]))).Where(static key => IdFold.OwnerOf(key, 3) == 0).Take(count)];
 

@@ -30,7 +30,7 @@ public sealed class RowPurgeTests
             },
             Iterations);
 
-    /// <summary>Where a log orders writes, a write that is not yet applied must still find all newer tombstones.</summary>
+    /// <summary>In a leader-based keyspace, tombstones that are newer than a write not yet applied from the log must stay, to shadow that write.</summary>
     [Fact]
     public void Data_newer_than_the_timestamp_limit_is_not_purged() =>
         Gen.Select(RowGen.Rows, Horizons, Gen.OneOf(long.MinValue, -1L, 0, 1, 2, 3, 5, long.MaxValue)).ForAll(

@@ -151,7 +151,7 @@ public sealed class UndropTests
         Assert.Equal(Noon.AddSeconds(5), things[0].DroppedAt);
     }
 
-    /// <summary>A keyspace without tables can be altered in ways that the dropped tables' rows could not follow.</summary>
+    /// <summary>The dropped tables could not be restored under the new settings, so they keep the keyspace's old ones.</summary>
     [Fact]
     public void A_keyspace_whose_tables_were_dropped_can_be_altered_as_if_it_never_had_any()
     {

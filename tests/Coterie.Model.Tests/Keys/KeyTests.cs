@@ -238,7 +238,7 @@ public sealed class KeyTests
         }
         catch (MalformedDataException)
         {
-            // The only exception that a decoder may throw.
+            // Expected: this is the only exception that a decoder may throw.
         }
     }
 }

@@ -111,7 +111,7 @@ public sealed class HintCodecTests
         }
         catch (MalformedDataException)
         {
-            // The only exception that a decoder may throw.
+            // Expected: this is the only exception that a decoder may throw.
         }
     }
 

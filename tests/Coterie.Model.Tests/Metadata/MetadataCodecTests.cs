@@ -187,7 +187,7 @@ public sealed class MetadataCodecTests
         Assert.NotEqual(created.SchemaVersion, TestSchema.After(created, new DropTable("shop", "carts", false)).SchemaVersion);
     }
 
-    /// <summary>Nodes of different releases compute it independently, and drivers wait for schema agreement.</summary>
+    /// <summary>Nodes of different releases must compute the same schema version, because drivers wait until all nodes report the same one.</summary>
     [Fact]
     public void The_schema_version_of_a_level_never_changes()
     {

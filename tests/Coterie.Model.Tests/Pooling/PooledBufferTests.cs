@@ -26,7 +26,7 @@ public sealed class PooledBufferTests
         Assert.Equal(1, buffer.LargerArrays);
     }
 
-    /// <summary>Counts how often the buffer grows into a new array that is larger than the large value.</summary>
+    /// <summary>A buffer writer that counts how often its pooled buffer grows to a new capacity above <c>Large</c> bytes.</summary>
     private sealed class CountingBuffer : IBufferWriter<byte>
     {
         private int _capacity;

@@ -101,7 +101,7 @@ public sealed class MembershipTransitionTests
         Assert.Equal((new SimpleStrategy(2), null), (altered.Keyspaces["shop"].Replication, altered.Keyspaces["shop"].PendingReplication));
     }
 
-    /// <summary>With the absent node there will be more replicas than before, and without it just as many.</summary>
+    /// <summary>Even without the absent node, each range has at least as many replicas as before.</summary>
     [Fact]
     public void Raising_the_replication_factor_does_not_wait_for_an_absent_new_replica()
     {
@@ -135,7 +135,7 @@ public sealed class MembershipTransitionTests
         Assert.Equal(["1 2 4", "2 3 4", "1 2 3", "1 3 4"], Keepers(Step(Step(later, RingMove.Join), RingMove.Finish)));
     }
 
-    /// <summary>Only the log entries for ring steps change a range's replicas. Removing or keeping a node does not.</summary>
+    /// <summary>Only the log entries that advance a range movement change a range's replicas. An entry that removes or keeps a node does not.</summary>
     [Fact]
     public void Deferred_ranges_stay_deferred_when_the_absent_node_is_removed()
     {
@@ -247,7 +247,7 @@ public sealed class MembershipTransitionTests
         Assert.Equal((new SimpleStrategy(1), null), (finished.Keyspaces["shop"].Replication, finished.Keyspaces["shop"].PendingReplication));
     }
 
-    /// <summary>Two operators give opposite orders. The last one wins, and the movement that the first began does not block it.</summary>
+    /// <summary>Two operators make opposite changes. The later change wins, and is not blocked by the range movement that the earlier one began.</summary>
     [Fact]
     public void Reverting_a_replication_change_cancels_the_move()
     {
@@ -314,7 +314,7 @@ public sealed class MembershipTransitionTests
         Assert.Equal(MetadataCodec.Encode(taken), MetadataCodec.Encode(MetadataCodec.DecodeMetadata(MetadataCodec.Encode(taken))));
     }
 
-    /// <summary>The Raft log may already have removed the old member, and needs the new one to undo that.</summary>
+    /// <summary>The Raft group may already have removed the old member, and then needs the new member's vote to add the old one back.</summary>
     [Fact]
     public void A_node_whose_move_into_a_group_is_reverted_stays_until_the_Raft_log_confirms_it()
     {
@@ -434,7 +434,7 @@ public sealed class MembershipTransitionTests
     [Fact]
     public void Ranges_that_reach_the_same_replicas_from_different_ones_keep_separate_tenures()
     {
-        // Nodes 2, 3 and 4 take over a range from 1, 2 and 3, and have held another range for longer.
+        // The replica set {2, 3, 4} takes over one range from the set {1, 2, 3}, and already held another range.
         var four = Joined(4, 150);
         var before = four.Ring.TenuresOf("shop").Of(new Token(0)).Name;
         var joined = TestSchema.After(four, new AddNode(Node(5)));

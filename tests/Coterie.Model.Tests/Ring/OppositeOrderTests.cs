@@ -6,7 +6,7 @@ using static Coterie.Model.Tests.Ring.TestRing;
 
 namespace Coterie.Model.Tests.Ring;
 
-/// <summary>Two operators give opposite orders. Each gets a clear answer, and the cluster is never stuck.</summary>
+/// <summary>Two operators give conflicting membership commands. Each gets a clear answer, and the cluster is never stuck.</summary>
 public sealed class OppositeOrderTests
 {
     /// <summary>A ring in which node 4 has joined the first three and holds its ranges.</summary>

@@ -3,7 +3,7 @@ using Coterie.Model.Time;
 
 namespace Coterie.Model.Tests.Rows;
 
-/// <summary>A slow reference model of a cell, compared by a list of numbers and a string, unlike the code under test.</summary>
+/// <summary>A slow reference model of a cell. It orders cells by a list of numbers and a hex string, independently of the code under test.</summary>
 internal sealed record CellState(CellKind Kind, long Timestamp, long ExpiresAt, int Ttl, long Created, string ValueHex)
 {
     public static CellState Greater(CellState left, CellState right) => left.IsLess(right) ? right : left;

@@ -219,7 +219,7 @@ public sealed class RowMalformedTests
         }
     }
 
-    /// <summary>True if it throws the one exception that decoders may throw; any other fails the test.</summary>
+    /// <summary>True if the action throws MalformedDataException, the only exception that decoders may throw. Any other fails the test.</summary>
     private static bool IsRefused(Action reading)
     {
         try

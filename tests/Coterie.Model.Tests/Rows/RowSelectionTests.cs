@@ -33,7 +33,7 @@ public sealed class RowSelectionTests
             },
             Iterations);
 
-    /// <summary>Replicas are compared by their replies. If those are equal, merging the full rows must give the same result.</summary>
+    /// <summary>Replicas are compared only on the selected columns. If those are equal, merging the full rows must not change them.</summary>
     [Fact]
     public void Rows_with_equal_selections_give_the_same_result_when_merged()
     {

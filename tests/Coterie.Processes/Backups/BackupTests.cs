@@ -177,7 +177,7 @@ public sealed class BackupTests : IDisposable
         Assert.Equal(3, (await client.AskAsync("SELECT line FROM shop.found WHERE id = 1")).Rows.Count);
         Assert.Empty((await client.AskAsync("SELECT line FROM shop.orders WHERE id = 1")).Rows);
 
-        // Simulate an interrupted restore: the same command resumes it, and rows that are written twice are not duplicated.
+        // Run the restore twice, as an operator would after an interruption. Rows that are written twice must not be duplicated.
         for (var i = 0; i < 2; i++)
         {
             var ledger = await RunAsync("restore", node, "--from", Backups, "--table", "ledger.items", "--as", "twice");

@@ -73,7 +73,7 @@ public sealed class PeerPortTests : IAsyncLifetime
         }
         catch (System.Net.Sockets.SocketException)
         {
-            // Closed before all was sent.
+            // The node closed the connection before all bytes were sent.
         }
     }
 }

@@ -145,7 +145,7 @@ public sealed class ClusterLifeTests
             Assert.Equal(0, await cluster.Supervisor.ExitAsync());
         }
 
-        // Both the original node count and the current one are accepted.
+        // --nodes may be either the original node count or the current one.
         foreach (var nodes in new[] { "3", "2" })
         {
             await using var cluster = await DevCluster.StartAsync(first, directory.Path, "--nodes", nodes);

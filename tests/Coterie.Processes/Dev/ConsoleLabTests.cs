@@ -47,7 +47,7 @@ public sealed class ConsoleLabTests : IAsyncLifetime
         }
     }
 
-    /// <summary>Leadership is rebalanced in a keyspace's first seconds. A node that leads before and after 100 writes is stable.</summary>
+    /// <summary>Returns the leader once it has led for 100 writes. Leadership is rebalanced in a keyspace's first seconds.</summary>
     private async Task<string> SettledLeaderAsync()
     {
         while (true)

@@ -114,8 +114,7 @@ public sealed class DamageTests : IDisposable
             Assert.Contains(Path.GetFileName(table), said, StringComparison.Ordinal);
             Assert.Contains("offset", said, StringComparison.Ordinal);
 
-            // The replica that is down might hold the only other copy of a row, so this node keeps serving intact data and accepting
-            // writes.
+            // The replica that is down might hold the only other copy of a row, so the damaged node keeps its store and goes on serving reads and writes.
             await through.AskAsync("INSERT INTO shop.cart (id, v) VALUES (-2, 'tea')");
             Assert.Single((await through.AskAsync("SELECT v FROM shop.cart WHERE id = -2")).Rows);
             Assert.False(damaged.HasExited);

@@ -72,7 +72,7 @@ public sealed class UnsyncedTests : IDisposable
             await Until.TrueAsync("the node is complete", async () => await NodeMetrics.OfAsync(node, NodeMetrics.IncompleteGroups) == 0);
         }
 
-        // No log was torn, so nothing is lost. Writes that a real power failure took from all replicas at once would be gone.
+        // No log was torn, so nothing is lost here. A real power failure on all replicas at once could lose writes.
         await using (var client = await Client.ConnectAsync(nodes[0].Cql))
         {
             await writes.VerifyAsync(client, ConsistencyLevel.All);

@@ -17,9 +17,7 @@ internal static class Client
         return await CqlClientConnection.ConnectAsync(node, maxWait.Token);
     }
 
-    /// <remarks>
-    /// A node that has waited a second for its disk runs out of timestamps. The request then has no effect, so it is retried.
-    /// </remarks>
+    /// <remarks>Retries if the node is out of timestamps, which happens after it has waited a second for its disk. Such a request has no effect.</remarks>
     public static async Task<CqlResult> AskAsync(this CqlClientConnection client, string statement, ConsistencyLevel level = ConsistencyLevel.Quorum)
     {
         using var maxWait = new CancellationTokenSource(MaxWait);

@@ -16,7 +16,7 @@ internal sealed class NodeConfiguration
 
     public IPAddress Address { get; }
 
-    /// <summary>Holds the configuration file, beside the data.</summary>
+    /// <summary>The directory that contains the node's configuration file and its data directory.</summary>
     public string Directory { get; }
 
     public string DataDirectory => Path.Combine(Directory, "data");
@@ -63,7 +63,7 @@ internal sealed class NodeConfiguration
         return Create(address, Directory, [.. peers.Select(peer => peer.Equals(Peer) ? new IPEndPoint(address, Addresses.PeerPort) : peer)]);
     }
 
-    /// <summary>Writes the file and returns its path.</summary>
+    /// <summary>Writes the configuration file and returns its path.</summary>
     public string Write()
     {
         System.IO.Directory.CreateDirectory(Directory);
@@ -72,7 +72,7 @@ internal sealed class NodeConfiguration
         return path;
     }
 
-    /// <summary>Starts the node; it is not up yet.</summary>
+    /// <summary>Starts the node without waiting until it serves clients.</summary>
     public CoterieProcess Start(params string[] settings) => CoterieProcess.Start(["start", "--exit-with-parent", "--config", Write(), .. settings]);
 
     /// <summary>Starts the node and waits until it serves clients.</summary>

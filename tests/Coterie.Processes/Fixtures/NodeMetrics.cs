@@ -9,7 +9,7 @@ internal static class NodeMetrics
     /// <summary>The number of (table, replica group) pairs for which the node refuses reads because it is still recovering their data.</summary>
     public const string IncompleteGroups = "coterie_replica_incomplete_groups";
 
-    /// <summary>The number of Merkle tree leaves written to since they were last read.</summary>
+    /// <summary>The number of Merkle tree leaves written to since they were last hashed.</summary>
     public const string DirtyLeaves = "coterie_tree_leaves_dirty";
 
     /// <returns>Null if the node is not serving yet.</returns>

@@ -13,7 +13,7 @@ internal static class NumberedNodes
 
     public static Task<CqlClientConnection> ConnectAsync(this CoterieCluster cluster, int node = 1) => Client.ConnectAsync(cluster.Cql(node));
 
-    /// <summary>The shell, talking to a node of this cluster.</summary>
+    /// <summary>Runs the CQL shell against the first node of this cluster.</summary>
     public static Task<CommandResult> ShellAsync(this CoterieCluster cluster, params string[] arguments) =>
         CoterieCommand.RunAsync(["cql", "--contact", cluster.Cql(1).ToString(), .. arguments]);
 }

@@ -5,10 +5,10 @@ using System.Text.Json.Nodes;
 
 namespace Coterie.Processes.Fixtures;
 
-/// <summary>A client of DynamoDB's API that signs its requests with code of its own, not with the node's.</summary>
+/// <summary>A DynamoDB API client that signs its requests independently of the node's signature code.</summary>
 internal sealed record SigningClient(HttpClient Http, string Endpoint, string KeyId, string Secret)
 {
-    /// <summary>What <see cref="OutcomeAsync"/> gives for a request that succeeds.</summary>
+    /// <summary>The value that <see cref="OutcomeAsync"/> returns for a successful request.</summary>
     public const string Done = "200";
 
     /// <summary>The headers of a signed POST to <c>/</c>.</summary>

@@ -3,15 +3,15 @@ using System.Globalization;
 namespace Coterie.Processes.Fixtures;
 
 /// <summary>
-/// A node whose data directory is a small file system of its own, or a large one with a small quota, in a mount namespace that only the node sees.
-/// When the node ends, it is started once more on the same file system.
+/// A node whose data directory is a small file system, or a large one with a small quota, mounted in a namespace that only the node sees.
+/// The first time the node exits, it is restarted on the same file system.
 /// </summary>
 internal sealed class SmallDisk : IAsyncDisposable
 {
     private const string Node = " && shift 2 && { \"$@\"; \"$@\"; }";
     private const string Small = "mount -t tmpfs -o size=\"$1\" coterie \"$2\"" + Node;
 
-    // This file system's free space does not reflect the quota.
+    // Mounts a btrfs file system with a quota. The free space that it reports does not reflect the quota.
     private const string Quota = """
         truncate -s 1G "$2.image" && mkfs.btrfs -q "$2.image" && mount -o loop "$2.image" "$2" && btrfs quota enable "$2" && btrfs qgroup limit "$1" "$2"
         """ + Node;
@@ -65,7 +65,7 @@ internal sealed class SmallDisk : IAsyncDisposable
         }
         catch (IOException)
         {
-            // Full.
+            // The disk is full.
         }
     }
 

@@ -46,7 +46,7 @@ public sealed class CheckedBenchTests(SharedCluster shared)
             {
                 var table = (await TablesAsync()).Except(before).SingleOrDefault();
 
-                // Wait for more rows than can be in flight: a write that races with the TRUNCATE is retried after it.
+                // Wait for more rows than writes can be in flight, so that some are lost: a write that races with the TRUNCATE is retried and survives.
                 await Until.TrueAsync("much is there", async () => !IsWriting(bench) || (await client.AskAsync($"SELECT * FROM coterie_bench.{table}")).Rows.Count > 20);
                 await client.AskAsync($"TRUNCATE coterie_bench.{table}");
             }

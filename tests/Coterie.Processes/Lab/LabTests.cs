@@ -4,8 +4,8 @@ using Coterie.Processes.Fixtures;
 
 namespace Coterie.Processes.Lab;
 
-/// <summary><c>coterie lab</c>, with real processes that are really killed. The benchmark <c>failover</c> bounds the gaps, with the default timeouts.</summary>
-/// <remarks>Its writes come at a fixed rate. Nodes that get too little CPU while one of them restarts let writes time out, so it does not share the cores with this project's other clusters.</remarks>
+/// <summary>Tests <c>coterie lab</c> with real processes that are killed. The <c>failover</c> benchmark checks how long writes pause.</summary>
+/// <remarks>Runs alone: the lab writes at a fixed rate, so writes time out if the nodes get too little CPU while one of them restarts.</remarks>
 [Collection(nameof(Alone))]
 public sealed class LabTests
 {

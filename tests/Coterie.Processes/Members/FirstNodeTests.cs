@@ -37,7 +37,7 @@ public sealed class FirstNodeTests : IDisposable
         await ExpectRejoinedAsync(nodes[0]);
         Assert.Single(Directory.GetDirectories(nodes[0].DataDirectory, "store.second-cluster-*"));
 
-        // A cluster that the operator has asked for stays, also after a restart, although the old members keep connecting to it.
+        // A new cluster formed with FormNewCluster is kept, even after a restart, although the old members keep connecting to the node.
         await KillAsync(withoutDisk, nodes[0].DataDirectory);
         foreach (var settings in new string[][] { ["--FormNewCluster=true"], [] })
         {

@@ -13,7 +13,7 @@ public sealed class RackTests : IDisposable
 
     public void Dispose() => _directory.Dispose();
 
-    /// <summary>Two nodes split a rack's replicas. After the move one holds them all, and the other shares the replicas of its new rack.</summary>
+    /// <summary>Two nodes share a rack's replicas, and one moves. The node that stays gets them all; the other shares those of its new rack.</summary>
     [Fact]
     public async Task Rows_move_when_a_node_is_started_in_another_rack_and_no_read_misses_any()
     {

@@ -109,7 +109,7 @@ public sealed class StartRefusalTests : IDisposable
         Assert.Contains("Tls:Certificate is missing", wrong.Error, StringComparison.Ordinal);
     }
 
-    /// <summary>A node would start with this certificate and only warn.</summary>
+    /// <summary><c>check-config</c> fails on this certificate, although a node would start with it and only log a warning.</summary>
     [Fact]
     public async Task A_certificate_for_another_address_is_found_by_the_check()
     {

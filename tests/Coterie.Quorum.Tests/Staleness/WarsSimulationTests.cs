@@ -8,9 +8,7 @@ public sealed class WarsSimulationTests
 {
     private const int Trials = 400_000;
 
-    /// <summary>
-    /// Figures for N = 3 from Bailis et al., VLDB 2012, §5.3 and §5.4. Its tails were fitted, so ours differ by up to 20 %.
-    /// </summary>
+    /// <summary>Expected values for N = 3 from Bailis et al., VLDB 2012, §5.3 and §5.4. The paper fitted its tails, so ours differ by up to 20 %.</summary>
     [Theory]
     [InlineData("lnkd-ssd", "1", "1", null, 1.85)]
     [InlineData("lnkd-disk", "1", "1", 0.439, 45.5)]
@@ -27,10 +25,10 @@ public sealed class WarsSimulationTests
     }
 
     /// <summary>
-    /// Figures from another implementation of the model, with as many trials: the chance of seeing a write at once, the time until 99.9 %
-    /// of reads see it, and the 99.9th percentile read and write latencies. Both sides are estimates, so the test compares the share of our
-    /// trials below the other's percentile. For any distribution, its standard error is √(0.999 · 0.001 / 400,000) on each side. Five
-    /// combined standard errors are 0.00035.
+    /// The expected values come from another implementation, with as many trials: the chance of seeing a write at once, the time until 99.9 % of reads see it,
+    /// and the 99.9th percentile read and write latencies. Both implementations only estimate a percentile, so the test checks the share of our trials
+    /// below the expected percentile. Whatever the distribution, each implementation adds a standard error of √(0.999 · 0.001 / 400,000) to that share.
+    /// The tolerance, 0.00035, is five combined standard errors.
     /// </summary>
     [Theory]
     [InlineData("lnkd-ssd", "1", "1", 0.9731, 1.9399, 0.6621, 0.6513)]
@@ -139,7 +137,7 @@ public sealed class WarsSimulationTests
     [Fact]
     public void The_model_reproduces_the_measured_round_trips()
     {
-        // Reads usually take 2 ms, so an acknowledgement takes 1 and the write's delivery the rest: 3, 9, or half of 1.
+        // Reads usually take 2 ms, so an acknowledgement takes 1 ms. Delivery is the rest of a write's round trip (3 or 9 ms), but at least half of it.
         var model = DelayModel.OfRoundTrips([1, 4, 4, 10], [2, 2, 2, 6], "measured");
         var layout = ReplicaLayout.Of(1);
         var one = new RequestQuorum(layout, new ReplicaRequirement(RequirementScope.Anywhere, 1));
@@ -183,7 +181,7 @@ public sealed class WarsSimulationTests
         Assert.Equal(report.Curve.Select(static point => point.Seen).Order(), report.Curve.Select(static point => point.Seen));
     }
 
-    /// <summary>The chance that a read of R replicas misses a write that W have, and each other is missing with the given chance.</summary>
+    /// <summary>The chance that a read of R replicas misses a write that W have, if each other replica lacks it with the given chance.</summary>
     private static double ExpectedMiss(int replicas, int read, int write, double lacks) =>
         QuorumMath.MissesBlindly(replicas, read, write) * Math.Pow(lacks, read);
 

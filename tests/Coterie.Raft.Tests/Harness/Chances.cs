@@ -59,8 +59,8 @@ internal sealed record Chances
     ];
 
     /// <summary>
-    /// Enables membership changes and disables disk loss. A member that loses its disk would be replaced instead, because the owner knows which members to ask
-    /// for the lost state only while the membership is stable.
+    /// Enables membership changes and disables disk loss. A member that lost its disk can tell which members to ask for its lost state only while the
+    /// membership is stable; during a change it would be replaced instead.
     /// </summary>
     public static Func<Chances, Chances> MembersChange(int seed) => chances => ProfileOf(seed)(chances) with { Changes = 100, Faults = seed % 2 == 0 ? 10 : chances.Faults, LostDisks = 0 };
 

@@ -1,6 +1,6 @@
 namespace Coterie.Raft.Tests.Harness;
 
-/// <summary>The rules that the owner of a Raft core must follow. Tests disable one at a time and expect a violation.</summary>
+/// <summary>The rules for the code that drives a Raft core and does its I/O. Tests disable one at a time and expect a violation.</summary>
 internal sealed record HarnessRules
 {
     public static HarnessRules All { get; } = new();

@@ -3,8 +3,8 @@ using Coterie.Model;
 namespace Coterie.Raft.Tests.Harness;
 
 /// <summary>
-/// Checks the group's invariants after each step: those of Raft figure 3, and their consequences for reads and disks. Unlike any member, it has the full
-/// history of every promise made.
+/// Checks the group's invariants after each step: those of Raft figure 3, and their consequences for reads and disks. Unlike a member, this checker
+/// remembers every vote and commit of the run.
 /// </summary>
 internal sealed class Invariants(SimulatedMember[] members, Membership first, int electionTicks)
 {
@@ -45,7 +45,7 @@ internal sealed class Invariants(SimulatedMember[] members, Membership first, in
         }
     }
 
-    /// <summary>Checks that an outgoing message is true and would remain true if its sender crashed now.</summary>
+    /// <summary>Checks that the term, vote or entries that an outgoing message reports are already durable on its sender.</summary>
     public void Said(SimulatedMember member, RaftMessage message)
     {
         var disk = member.Disk;

@@ -147,7 +147,7 @@ internal sealed class RandomRun
 
         if (Group.Members[message.To].IsPaused)
         {
-            // Set aside messages for a paused member, so that they do not hold up others.
+            // Set aside messages for a paused member, so that they do not delay messages to other members.
             messages.Remove(message);
             if (_waiting[message.To].Count < WaitingMax)
             {

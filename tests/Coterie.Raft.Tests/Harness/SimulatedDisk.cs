@@ -16,7 +16,7 @@ internal sealed class SimulatedDisk(Membership first)
 
     public Machine Machine { get; private set; }
 
-    /// <summary>Whether the disk was lost, so that the member may have made promises that it no longer knows.</summary>
+    /// <summary>Whether the disk was lost, so that the member may have forgotten votes and acknowledgements that it sent.</summary>
     public bool IsPassive { get; set; }
 
     public long LastIndex => Before.Index + _entries.Count;
@@ -52,7 +52,7 @@ internal sealed class SimulatedDisk(Membership first)
         }
     }
 
-    /// <summary>Installs a snapshot. The log restarts after its position, unless the log already holds that entry.</summary>
+    /// <summary>Installs a snapshot. Clears the log and restarts it after the snapshot's last entry, unless the log already holds that entry.</summary>
     public void Restore(RaftFetch fetch, Machine machine)
     {
         var position = fetch.Position;

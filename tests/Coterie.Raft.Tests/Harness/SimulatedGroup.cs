@@ -164,7 +164,7 @@ internal sealed class SimulatedGroup
         return result;
     }
 
-    /// <summary>Proposes a change of role. Returns null if the change is not a valid request.</summary>
+    /// <summary>Proposes a new role for a member. Returns null, without proposing, if the role is unchanged or the change is not allowed.</summary>
     public ProposeResult? ChangeMember(SimulatedMember leader, int member, MemberRole role)
     {
         var membership = leader.Core!.Log.Membership;
@@ -243,8 +243,7 @@ internal sealed class SimulatedGroup
         Settle(member);
     }
 
-    /// <summary>A member that lost its disk asks all others what it may have promised. It counts again once it has the entries committed at that
-    /// time.</summary>
+    /// <summary>Lets a member that lost its disk count towards quorums again, once it has all entries that the other members reported as committed.</summary>
     public void TryEndPassive(SimulatedMember member)
     {
         var core = member.Core!;

@@ -30,7 +30,7 @@ public sealed class HorizonsTests
         await ExchangeAsync(Third);
         Assert.Equal(0, _replica.Horizons.Index.HorizonOf(Table, new Token(5)).Milliseconds);
 
-        // This node learns the cut between the other two replicas.
+        // This node learns the other two replicas' cut: the time before which both have all deletions.
         var others = PairCuts.None(3).Raise(1, 2, Cut);
         await _replica.Horizons.Exchanges.BeginAsync(Table, Group, Second, Now, others, default);
         Assert.Equal(Cut, _replica.Horizons.Index.HorizonOf(Table, new Token(5)));
@@ -142,7 +142,7 @@ public sealed class HorizonsTests
         Assert.Equal(ReplyStatus.Ok, _replica.Apply("a", (RowKey(2), Value(1, "y"))));
         Assert.Equal(ReplyStatus.Stale, _replica.Repair(Now, Mutation("a", (RowKey(1), Value(1, "x")))));
 
-        // A coordinator may still be waiting on a lost write, so these exchanges produce no cut. A cut would make this node look complete.
+        // A coordinator may still be waiting on a write that this node lost, so these exchanges must not count towards making the node complete.
         foreach (var peer in new[] { Second, Third })
         {
             await _replica.Horizons.Exchanges.BeginAsync(Table, Group, peer, Now, null, default);

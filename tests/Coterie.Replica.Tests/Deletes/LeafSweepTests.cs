@@ -64,7 +64,7 @@ public sealed class LeafSweepTests : IAsyncLifetime, IStorageWriter
     {
         await FillAsync(static id => id % 2 == 0);
 
-        // Repairs are refused only up to the earlier horizon, so the sweep must ignore the later one that the rule has since learned.
+        // The replica refuses stale repairs only up to the horizon at which the sweep began, so the sweep must not use the later horizon.
         Assert.True(await SweepAsync(new FixedRule(Horizon) { Begun = Old }));
         Assert.Equal(Rows, Keys().Count);
     }
@@ -112,7 +112,7 @@ public sealed class LeafSweepTests : IAsyncLifetime, IStorageWriter
         return _replica.Writer.TryEnqueue(write);
     }
 
-    /// <summary>Whether the row is an old tombstone. One row in four is, in half of the ring.</summary>
+    /// <summary>Whether the row is an old tombstone: true for every fourth row in one half of the token ring, and for no other row.</summary>
     private static bool IsOld(int id) => id % 4 == 0 && (TreeFixture.Key(id)[4] & 0x20) == 0;
 
     private static List<string> KeysWhere(Func<int, bool> isThere) =>

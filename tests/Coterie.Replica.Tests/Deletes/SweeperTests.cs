@@ -214,7 +214,7 @@ public sealed class SweeperTests : IAsyncLifetime, IStorageWriter
         }
         while (swept[^1] > 0 && swept.Count < 5);
 
-        // The header's flag is removed with the last range tombstone.
+        // The header's range tombstone flag is removed together with the last range tombstone.
         Assert.Equal(0, swept[^1]);
         Assert.Equal(Ranges + (Ranges / 10) + 1, swept.Sum());
         Assert.Empty(Keys("r"));

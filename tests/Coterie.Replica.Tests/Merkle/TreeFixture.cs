@@ -72,7 +72,7 @@ internal sealed class TreeFixture : IMetadataView, IAsyncDisposable
         }
     }
 
-    /// <summary>The cluster's format level. Requests compare rows by meaning at every level.</summary>
+    /// <summary>The cluster's format level. At every level, requests use digests of the rows' meaning, not of their encoding.</summary>
     public FormatLevel Level
     {
         get;
@@ -100,7 +100,7 @@ internal sealed class TreeFixture : IMetadataView, IAsyncDisposable
 
     public MerkleCounters Counters { get; } = new();
 
-    /// <summary>Returns the number of client requests served. It is called before and after each unit of work for a peer.</summary>
+    /// <summary>Returns the number of client requests served. The replica calls it before and after each step of repair work for a peer.</summary>
     public Func<long> Served { get; set; } = static () => 0;
 
     public static byte[] Key(int id, uint table = 7)

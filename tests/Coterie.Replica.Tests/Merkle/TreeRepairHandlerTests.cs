@@ -41,7 +41,7 @@ public sealed class TreeRepairHandlerTests : IAsyncDisposable
         var firstEnds = Repair((Key(1), Value(1, "a"))).Length;
         for (var length = 0; length < whole.Length; length++)
         {
-            // A cut before or right after the first entry leaves a valid request.
+            // Truncating just before or just after the first entry leaves a valid request.
             if (length != 20 && length != firstEnds)
             {
                 Assert.Equal(ReplyStatus.Failed, _replica.Ask(Verb.TreeRepair, whole[..length]).Status);

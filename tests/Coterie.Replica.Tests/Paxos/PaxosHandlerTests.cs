@@ -121,7 +121,7 @@ public sealed class PaxosHandlerTests : IReplyChannel, IMessenger, ILiveness, ID
         Assert.True(Accept(Proposal(1, "new"), new ExpectedRows(some.Hash, Command())).IsGranted);
     }
 
-    /// <summary>Otherwise the next proposal would follow one whose rows are missing.</summary>
+    /// <summary>Otherwise the next proposal would be based on a committed proposal whose rows were never written.</summary>
     [Fact]
     public void A_commit_that_hit_a_full_disk_is_not_recorded_as_applied()
     {
@@ -165,7 +165,7 @@ public sealed class PaxosHandlerTests : IReplyChannel, IMessenger, ILiveness, ID
         _replica.Time.Advance(TimeSpan.FromDays(11));
         Start();
 
-        // No later tombstone is purged until the proposal is committed.
+        // Tombstones created after the proposal are not purged until the proposal is committed.
         _replica.Horizons.Exchanges.OldestPendingProposal = _pendingProposals.OldestOf;
         Assert.True(await IsTooSoonAsync());
         Assert.Equal(ReplyStatus.Ok, Answer(Settle(proposal))!.Value.Status);

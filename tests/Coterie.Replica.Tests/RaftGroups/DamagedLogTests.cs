@@ -9,8 +9,8 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Coterie.Replica.Tests.RaftGroups;
 
-/// <summary>A Raft log in a real store whose newest file is damaged or truncated after a kill. Damage is either refused with the file's name or loses nothing.
-/// A torn tail is an unacknowledged write and is dropped whole, the vote together with the entries.</summary>
+/// <summary>Tests a Raft log in a real store whose newest file is damaged or truncated after a kill. Loading must fail and name the file, or lose nothing.
+/// The exception is a torn last write, which was never acknowledged and is dropped whole: its vote together with its entries.</summary>
 public sealed class DamagedLogTests : IDisposable
 {
     private const int Entries = 60;
@@ -99,7 +99,7 @@ public sealed class DamagedLogTests : IDisposable
             await engine.CommitAsync(batch);
         }
 
-        // The continuation runs on the commit thread. Free that thread so it can seal the commit, which grows the file once more.
+        // This continuation runs on the commit thread. Free that thread, so that it can append the record that seals the commit to the log.
         await Task.Yield();
         var written = Bytes(store);
         Assert.True(SpinWait.SpinUntil(() => Bytes(store) > written, TimeSpan.FromSeconds(30)), "the last commit was not sealed within 30 s");

@@ -37,7 +37,7 @@ public sealed class GroupMemberTests
         Assert.Equal(alone.Status.Committed, alone.Status.Applied);
     }
 
-    /// <summary>The applied mark must not be ahead of the durable log, or after a restart it would refer to missing entries.</summary>
+    /// <summary>The stored applied index must not be ahead of the durable log, or after a restart it would refer to missing entries.</summary>
     [Fact]
     public void Entries_applied_before_they_are_durable_in_the_log_allow_no_sweep()
     {
@@ -75,7 +75,7 @@ public sealed class GroupMemberTests
         Assert.Equal(1, group[0].Status.Term);
     }
 
-    /// <summary>There is no peer to ask, and none that remembers the lost state.</summary>
+    /// <summary>The member has no peer to ask for its lost state, and no peer relies on its earlier votes.</summary>
     [Fact]
     public void A_group_of_one_that_lost_its_disk_is_active_at_once()
     {

@@ -4,7 +4,7 @@ using Coterie.Replica.RaftGroups.Restore;
 
 namespace Coterie.Replica.Tests.RaftGroups;
 
-/// <summary>When a Raft member may sweep tombstones, and how far: over entries that were applied in order and will not be applied again.</summary>
+/// <summary>Tests when a Raft member may sweep tombstones: only those of entries that were applied in order and will not be applied again.</summary>
 public sealed class SweepPermitTests
 {
     private static readonly byte[] First = ReplicaFixture.Mutation("first", (TestData.RowKey(1), TestData.Value(1, "v")));
@@ -102,8 +102,8 @@ public sealed class SweepPermitTests
         Assert.Null(Alone.Member.State.SweepPermits.TryGetPermit());
     }
 
-    /// <summary>The entry was in flight when the rows were removed, and the disk was full. The fetched rows already reflect it, and perhaps a later deletion
-    /// that the source has swept.</summary>
+    /// <summary>Applying the entry failed on a full disk while the member's rows were being removed for a snapshot. The fetched rows already include the entry,
+    /// so applying it again could undo a later deletion whose tombstone the source has swept.</summary>
     [Fact]
     public void An_entry_that_failed_before_the_rows_were_removed_is_not_applied_to_fetched_rows()
     {

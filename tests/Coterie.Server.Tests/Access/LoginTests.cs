@@ -47,7 +47,7 @@ public sealed class LoginTests
         Assert.Equal(5, cluster.Cluster.Audit.All.Count());
     }
 
-    /// <summary>Each hash costs as much as a thousand requests.</summary>
+    /// <summary>Hashing a password costs as much as serving a thousand requests.</summary>
     [Fact]
     public async Task Concurrent_logins_with_one_password_cost_one_hash()
     {
@@ -106,7 +106,7 @@ public sealed class LoginTests
         }
     }
 
-    /// <summary>The node may only be partitioned, and may still honour the old permissions.</summary>
+    /// <summary>A node that seems down may only be partitioned, and then still honours the old permissions.</summary>
     [Theory]
     [InlineData("REVOKE SELECT ON ALL KEYSPACES FROM ann")]
     [InlineData("DROP ROLE ann")]
@@ -127,7 +127,7 @@ public sealed class LoginTests
         Assert.Contains(TestCluster.PeerAddress(2).ToString(), Assert.Single(warnings), StringComparison.Ordinal);
     }
 
-    /// <summary>CREATE ROLE does not check for the role first, because its coordinator may not know yet that the previous role was dropped.</summary>
+    /// <summary>The coordinator of CREATE ROLE must not first check whether the role exists, because it may not have seen the DROP yet.</summary>
     [Fact]
     public async Task A_role_recreated_right_after_a_drop_has_the_new_password()
     {

@@ -62,7 +62,7 @@ public sealed class InFlightTests
         await using var client = await server.ConnectAsync();
         const short Last = Limits.CqlRequestsPerConnectionMax;
 
-        // Establish that responses are short, so that later requests are not held back.
+        // First let the server learn that responses are short. Otherwise it would hold back later requests to limit the size of their responses.
         for (short i = 0; i < 50; i++)
         {
             await client.SendAsync(Opcode.Query, i, []);

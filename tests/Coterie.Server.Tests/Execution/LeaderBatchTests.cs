@@ -117,7 +117,7 @@ public sealed class LeaderBatchTests
         return cluster;
     }
 
-    /// <summary>Writes an orphaned write intent, as left by a batch whose node died after its record was removed.</summary>
+    /// <summary>Writes a write intent whose batch has no transaction record, as if the coordinator had died after the record was removed.</summary>
     private static async Task HoldAsync(CoterieNode node, string table, int partition)
     {
         var (schema, key, now) = (node.Metadata.Table("g", table)!, Int(partition), new CreationTime(TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds()));

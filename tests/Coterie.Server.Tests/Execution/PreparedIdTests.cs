@@ -24,7 +24,7 @@ public sealed class PreparedIdTests
         Assert.Equal(IdOf(includesKeyspace ? "k" : null, text), await client.PrepareAsync(text));
     }
 
-    /// <summary>The node has restarted, and the client holds an id from before or after the upgrade.</summary>
+    /// <summary>The node has restarted after an upgrade. The client's statement id was computed either with or without the keyspace name.</summary>
     [Theory]
     [InlineData("k")]
     [InlineData(null)]

@@ -23,7 +23,7 @@ internal sealed class MemoryNetwork : INetwork
         }
     }
 
-    /// <summary>Also delays the replies to this node's own requests, which would carry the current epoch, until <see cref="LetRepliesGo"/>.</summary>
+    /// <summary>Like <see cref="Hold"/>, but also delays replies to the node's own requests until <see cref="LetRepliesGo"/>. They carry the epoch.</summary>
     public void Isolate(IPEndPoint listener)
     {
         Hold(listener);

@@ -85,7 +85,7 @@ public sealed class Lz4BodyTests
             }
             catch (MalformedDataException)
             {
-                // The only exception allowed.
+                // Expected: this is the only exception that the decoder may throw.
             }
         }
     }

@@ -13,7 +13,7 @@ internal sealed record ModelCell(long Timestamp, ModelKind Kind, byte[] Value, l
 {
     public bool IsLive(long now) => Kind == ModelKind.Plain || (Kind == ModelKind.Expiring && now < ExpiresAt);
 
-    /// <summary>docs/formats.md, "the order of cells".</summary>
+    /// <summary>Compares by "the order of cells" in docs/formats.md.</summary>
     public int CompareTo(ModelCell? other)
     {
         var order = Timestamp.CompareTo(other!.Timestamp);

@@ -6,7 +6,7 @@ internal sealed class WhereMaker(ModelSchema schema, Random random, Func<Shape, 
     /// <summary>The number of leading clustering columns that the last restriction fixes to a single value.</summary>
     public int Fixed { get; private set; }
 
-    /// <summary>Whether the last restriction leaves a column open.</summary>
+    /// <summary>Whether the last restriction selects a range of rows instead of full clustering keys.</summary>
     public bool IsRange { get; private set; }
 
     public void AddPartition(StatementText statement, byte[][] key) =>

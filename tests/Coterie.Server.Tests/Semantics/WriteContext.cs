@@ -17,7 +17,7 @@ internal sealed record WriteContext(MadeWrite Made, long Timestamp, long? InText
 {
     public StatementText Statement => Made.Statement;
 
-    /// <summary>Whether the statement gets a condition, if it is about one row.</summary>
+    /// <summary>Whether to add an IF condition. Only a statement that writes a single row gets one.</summary>
     public bool IsConditional { get; init; }
 
     public void Add(ModelPartition partition, ModelWrite write) => Made.Writes.Add((partition, write));

@@ -97,7 +97,7 @@ internal sealed class WriteMaker(ModelTable table, Random random)
         return made.Holds is null ? made : made with { Writes = [.. made.Writes.Select(static one => (one.Partition, UnderCondition(one.Write)))] };
     }
 
-    /// <summary>As in Cassandra, deleting a partition or a range spares the other writes of a conditional batch.</summary>
+    /// <summary>Lowers the timestamp of a partition or range deletion by one, so that it spares a conditional batch's other writes, as in Cassandra.</summary>
     private static ModelWrite UnderCondition(ModelWrite write) => write switch
     {
         PartitionDeletion whole => whole with { Timestamp = whole.Timestamp - 1 },
@@ -105,7 +105,7 @@ internal sealed class WriteMaker(ModelTable table, Random random)
         _ => write,
     };
 
-    /// <summary>Chooses the operation first, because the timestamp depends on whether it touches a list.</summary>
+    /// <summary>Picks an operation and returns an action that writes it. Picking comes first because writes to lists need unique timestamps.</summary>
     private Action<WriteContext> Plan(long now)
     {
         var values = Schema.Values.Where(_ => random.Next(2) == 0).ToList();

@@ -30,7 +30,7 @@ public sealed class SizeRowsTests
         Assert.InRange(sum, Rows * 0.9, Rows * 1.1);
     }
 
-    /// <summary>Each data centre has all rows, counted once across its local primary ranges.</summary>
+    /// <summary>A data centre's local primary ranges cover the whole ring exactly once.</summary>
     [Fact]
     public void With_one_data_centre_local_primary_ranges_equal_primary_ranges()
     {

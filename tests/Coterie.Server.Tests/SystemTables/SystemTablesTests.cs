@@ -232,7 +232,7 @@ public sealed class SystemTablesTests
         Assert.Contains("CQL_VERSION", rows.Text(0, "client_options")!, StringComparison.Ordinal);
         Assert.Equal(["ready", "ready"], [rows.Text(0, "connection_stage"), rows.Text(1, "connection_stage")]);
 
-        // STARTUP and USE. The querying client is not checked, because each query raises its count.
+        // The two requests are STARTUP and USE. The count of the querying client is not checked, because each query raises it.
         Assert.Equal(2, System.Buffers.Binary.BinaryPrimitives.ReadInt64BigEndian(rows[inSystem, "request_count"]));
     }
 

@@ -74,7 +74,7 @@ public sealed class AddressTests
             static IPAddress Further(int number) => new([10, 0, 0, (byte)(number + 1)]);
         });
 
-    /// <summary>Neither node can move first. Both are accepted again at their old addresses.</summary>
+    /// <summary>Each node's new address still belongs to the other, so neither can move first. Both are accepted again at their old addresses.</summary>
     [Fact]
     public void Two_nodes_that_swapped_addresses_are_refused() =>
         Seeds.Run(4, static seed =>
@@ -137,7 +137,7 @@ public sealed class AddressTests
             return run.End();
         });
 
-    /// <summary>Too few voters are up to commit a member's move. An empty node at its old address must not take its identity.</summary>
+    /// <summary>Too few voters are up to commit a member's address change. An empty node at the member's old address must not take its identity.</summary>
     [Fact]
     public void An_empty_node_is_refused_at_the_old_address_of_a_live_member() =>
         Seeds.Run(6, static seed =>

@@ -23,7 +23,7 @@ public sealed class OracleTests
         Assert.InRange(histories.Count(history => !Holds(history, rule)), Histories / 20, Histories * 19 / 20);
     }
 
-    /// <summary>Each read returns nothing or a write that began in time, and no later write had taken effect when the read started.</summary>
+    /// <summary>True if each read returned nothing or a write that began before the read ended, and no newer write had taken effect at its start.</summary>
     private static bool Holds(List<RegisterOperation> history, RegisterRule rule) => history.Where(static read => read.Kind == OperationKind.Read).All(read =>
     {
         var sources = history.FindAll(write => write.Kind == OperationKind.Write && write.Order == read.Order && write.Invoked <= read.Ended);

@@ -47,7 +47,7 @@ public sealed class CounterTests
     [Fact]
     public void Ids_count_once_while_the_replication_changes() => MemberRuns.CounterIds.MustHold(8);
 
-    /// <summary>A folded increment id counts twice only on a replica that missed its tombstone, so this cuts links often.</summary>
+    /// <summary>An increment whose id was folded away counts twice only on a replica that missed the id's tombstone, so the test cuts links often.</summary>
     [Fact]
     public void Ids_forgotten_while_clients_still_retry_are_found()
     {

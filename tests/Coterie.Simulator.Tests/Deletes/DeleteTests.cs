@@ -9,7 +9,7 @@ public sealed class DeleteTests
 {
     private const string Back = "brings back";
 
-    /// <summary>A resurrected value may be older than the deleted one. The checker then reports a missed insert first.</summary>
+    /// <summary>The checker's message if the value that comes back is older than the deleted one: it then first reports a missed insert.</summary>
     private const string OlderBack = "misses insert";
 
     [Fact]

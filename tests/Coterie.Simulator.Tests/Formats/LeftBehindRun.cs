@@ -5,7 +5,7 @@ using Coterie.Simulator.Runs;
 
 namespace Coterie.Simulator.Tests.Formats;
 
-/// <summary>The format level is raised while a member is down. It must stop on its old version and catch up on a newer one.</summary>
+/// <summary>The format level is raised while a member is down. The member must stop if restarted on its old version, and catch up on a newer one.</summary>
 internal sealed record LeftBehindRun : ClusterRun
 {
     public LeftBehindRun() => Cluster = new() { Program = FormatLevel.Newest.LeastWritten };

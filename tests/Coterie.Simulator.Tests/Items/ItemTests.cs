@@ -27,7 +27,7 @@ public sealed class ItemTests
     [Fact]
     public void Paxos_transactions_are_serializable() => ItemRuns.AgreedTransactions.MustHold(2, Repeated);
 
-    /// <summary>A node with a fast clock sees pending transactions as overdue, but they finish before it tries to end them.</summary>
+    /// <summary>A node with a fast clock finds pending transactions overdue, but they finish normally before that node tries to end them.</summary>
     [Fact]
     public void A_transaction_that_is_ended_twice_keeps_its_token() => WithDelays(static (node, own) => new DelayedExpiryScans(node, own).All)
         .MustHold(2);

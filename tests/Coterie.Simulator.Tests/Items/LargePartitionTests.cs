@@ -73,7 +73,7 @@ public sealed class LargePartitionTests
         return table;
     }
 
-    /// <summary>Updates the table's first item between the decision and the write of every multi-item compare-and-set.</summary>
+    /// <summary>Updates the table's first item during every multi-item compare-and-set, after the condition is evaluated and before the write.</summary>
     private sealed class BusyItem(SimulatedNode node, Coordinators own) : WrappedCoordinators(node, own)
     {
         private const string Update = "'Key': {'p': {'S': 'one'}, 'c': {'N': '0'} }, 'UpdateExpression': 'ADD n :one', 'ExpressionAttributeValues': {':one': {'N': '1'} }";

@@ -13,10 +13,10 @@ public sealed class LeaderMistakeTests
     private const string Gone = "is gone";
     private const string Differ = "replicas differ";
 
-    /// <summary>A conditional write followed a value other than the one it expected.</summary>
+    /// <summary>The checker's message if a conditional write was applied over a value other than the one it expected.</summary>
     private const string Displaced = "was to be written where";
 
-    /// <summary>A value that was read is missing at the end, so its timestamp could not be read back.</summary>
+    /// <summary>The checker's message if a value that was read is missing at the end, so that its timestamp cannot be read back.</summary>
     private const string Unlearnt = "tells another timestamp";
 
     /// <summary>Frequent kills, which cause elections and make nodes lose any state that they did not persist.</summary>

@@ -21,7 +21,7 @@ public sealed class AnnouncementTests
         _client = new SimulatedMachine(_cluster.Simulation, "c1", 101, IPAddress.Parse("10.0.1.1"), new SimulatedClock()).Start();
     }
 
-    /// <summary>If Python's driver finds a node while connecting to another, it replaces its pool and resends in-flight requests.</summary>
+    /// <summary>If the Python driver discovers a new node while still connecting to another, it replaces its pool and resends in-flight requests.</summary>
     [Fact]
     public void Nodes_that_join_at_once_are_listed_one_after_the_other_and_when_they_serve()
     {

@@ -12,7 +12,7 @@ public sealed class NewTableTests
     private static readonly SimulatedClusterOptions Options =
         new() { Nodes = 4, Configure = static options => options with { Ring = options.Ring with { CheckInterval = Moment, GatherFor = Moment } } };
 
-    /// <summary>A new table has no stored deletion state yet. Replicas must not mistake that for a state too old to be found.</summary>
+    /// <summary>A new table has no stored deletion state. Replicas must not conclude that its state belongs to a tenure too old to be remembered.</summary>
     [Fact]
     public void A_new_table_stays_readable_when_ranges_move_that_have_often_moved() => Script.Run(Options, static script =>
     {

@@ -5,7 +5,7 @@ using Coterie.Simulator.Workloads;
 
 namespace Coterie.Simulator.Tests.Registers;
 
-/// <summary>A conditional write's timestamp exceeds its row's, which may be far in the future. It must not leak to other rows.</summary>
+/// <summary>A conditional write gets a timestamp above its row's, which may be far in the future. Writes to other rows must not inherit it.</summary>
 [Quick]
 public sealed class InheritedTimestampTests
 {

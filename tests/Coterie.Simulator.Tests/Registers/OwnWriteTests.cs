@@ -14,7 +14,7 @@ public sealed class OwnWriteTests
     private const string LeaderBased = " AND consistency = 'global'";
     private const int Rows = 60;
 
-    /// <summary>Spreads out the replicas' writes. Two syncs and the commit heartbeat still fit in the 100 ms that a read waits.</summary>
+    /// <summary>A sync latency that makes replicas apply a write at different times. Two syncs and a heartbeat still fit in a read's 100 ms wait.</summary>
     private static readonly TimeSpan SlowSync = TimeSpan.FromMilliseconds(20);
 
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(30);

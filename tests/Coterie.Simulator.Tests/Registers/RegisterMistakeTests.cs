@@ -79,7 +79,7 @@ public sealed class RegisterMistakeTests
         (RegisterRuns.ServerTimestamps with { Cluster = new() { Engine = static engine => new ForgetfulEngine(engine, "node/stamp-ceiling") } })
             .MustBeFound(RegisterRuns.ServerTimestamps, 40, "stamped");
 
-    /// <summary>A timeout permits a late mutation to apply, so no checker fails. The mistake shows as a probe that is never hit.</summary>
+    /// <summary>A write that timed out is allowed to apply late, so no checker fails. Instead, the probe for expired requests is never hit.</summary>
     [Fact]
     public void Requests_that_never_expire_are_found()
     {

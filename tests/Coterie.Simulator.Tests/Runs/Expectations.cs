@@ -9,7 +9,7 @@ internal static class Expectations
     /// <summary>Asserts that no seed finds a violation, and that the seeds together hit every listed probe.</summary>
     /// <param name="run">The simulation to run for each seed.</param>
     /// <param name="seeds">The number of seeds in the long tier.</param>
-    /// <param name="situations">Probe names. They are checked only if all seeds ran, which the long tier requires.</param>
+    /// <param name="situations">The names of the probes. They are checked only if all seeds ran. In the long tier, all seeds must run.</param>
     public static void MustHold(this ClusterRun run, int seeds, params string[] situations)
     {
         var campaign = new Campaign();
@@ -37,7 +37,7 @@ internal static class Expectations
         return report.Simulation;
     });
 
-    /// <summary>Asserts that a seed finds the mistake and passes without it. In the long tier, all earlier seeds must pass too.</summary>
+    /// <summary>Asserts that some seed fails with the mistake and passes without it. The long tier also runs all earlier seeds without it.</summary>
     /// <param name="mistaken">The run with the mistake.</param>
     /// <param name="asItShouldBe">The same run without the mistake.</param>
     /// <param name="seedsMax">The number of seeds within which the mistake must be found.</param>

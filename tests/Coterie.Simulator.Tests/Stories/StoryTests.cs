@@ -69,7 +69,7 @@ public sealed class StoryTests
         Assert.True(story.Has(up < r ? ReadRefused : story.Has(AskedCoffee) ? ReturnedCoffee : ReturnedTea));
         Assert.Equal(story.Copies(AskedTea).Where(_ => story.Has(AskedCoffee)).Order(), story.Copies(Repaired).Order());
 
-        // Each replica ends up changing to "coffee" exactly once; the killed one through its hint.
+        // Each replica gets the value "coffee" exactly once. The killed replica gets it from a hint.
         Assert.Equal(Enumerable.Range(1, n), story.Copies(Written, Repaired, Hinted).Order());
         Assert.Equal(story.Copies(Killed), story.Copies(Hinted));
         Assert.Equal(story.Copies(Repaired).Order(), story.Copies(WrittenAgain).Order());

@@ -7,7 +7,7 @@ using Coterie.Storage;
 
 namespace Coterie.Simulator.Checkers;
 
-/// <summary>Finds leftover records and write intents of leader-based logged batches. Skips handed-over ranges, removed later.</summary>
+/// <summary>Finds leftover records and write intents of leader-based logged batches. Ignores data in ranges that a node no longer replicates.</summary>
 public static class BatchLeftovers
 {
     /// <returns>A description of one leftover, or null if there is none.</returns>

@@ -6,8 +6,8 @@ using Coterie.Simulator.Kernel;
 namespace Coterie.Simulator.Checkers;
 
 /// <summary>
-/// Samples the nodes' purge horizons. A horizon must never fall, and one held for a while must survive a crash unless the store is lost.
-/// Use it only where disks accept writes: a node with a full disk may harmlessly forget a horizon.
+/// Samples the nodes' purge horizons. A horizon must never fall, not even across a crash once it has had time to reach the disk, unless the store is lost.
+/// Use this checker only where disks accept writes: a node with a full disk may harmlessly forget a horizon.
 /// </summary>
 public sealed class HorizonWatch(Simulation simulation, Probes probes)
 {

@@ -1,13 +1,13 @@
 namespace Coterie.Simulator.Checkers;
 
 /// <summary>
-/// Checks that a history on a few items is strictly serializable (linearizable, for single-item operations). It keeps every state that the
-/// history so far allows, and lets an operation take effect only when it or another one ends. (Just-in-time linearization: Lowe, Testing
+/// Checks that a history on a few items is strictly serializable (linearizable, for single-item operations). The checker keeps every state that the
+/// history so far allows, and applies operations only at the moments when some operation ends. (Just-in-time linearization: Lowe, Testing
 /// for linearizability, 2017.)
 /// </summary>
 /// <remarks>
-/// A write with an unknown outcome ends when it is first observed. If it is never observed it is left out, which changes no read. A
-/// deletion is the exception: it leaves no id, so it stays possible for ever.
+/// A write with an unknown outcome ends when a read first sees its id. If no read does, the write is left out. A deletion leaves no id to see, so
+/// one with an unknown outcome may take effect at any later time.
 /// </remarks>
 public sealed class ItemChecker
 {
@@ -96,7 +96,7 @@ public sealed class ItemChecker
         return after.ToList();
     }
 
-    /// <summary>Returns the successor states. Unknown-outcome single deletes of one item are interchangeable, so tries only one.</summary>
+    /// <summary>Returns the successor states. Unconditional deletes of one item with unknown outcomes are interchangeable, so only one is tried.</summary>
     private List<State> Next(State state) =>
     [
         .. _open.Where(place => !state.Done.Contains(place) && !state.Spent.Contains(place) && Fits(place, state))
@@ -121,7 +121,7 @@ public sealed class ItemChecker
     /// <param name="Spent">Operations with unknown outcomes, which never end, that have taken effect.</param>
     private sealed record State(string[] Trails, int[] Done, int[] Spent);
 
-    /// <summary>A set of states that drops a state if an equal one has used only a subset of its unknown-outcome operations.</summary>
+    /// <summary>A set of states. Of two that differ only in <c>Spent</c>, it keeps just one if that one's <c>Spent</c> is a subset of the other's.</summary>
     private sealed class StateSet
     {
         private readonly Dictionary<string, List<State>> _alike = [];

@@ -9,11 +9,11 @@ using Coterie.Simulator.Workloads;
 
 namespace Coterie.Simulator.Checkers;
 
-/// <summary>Inspects a healed cluster: indexes through DynamoDB's API, and write intents, records and entries as raw rows.</summary>
+/// <summary>Inspects a healed cluster. It reads indexes through DynamoDB's API, and write intents, transaction records and index entries as raw rows.</summary>
 /// <param name="limit">The timeout for one request.</param>
 internal sealed class ItemLeftovers(SimulatedCluster cluster, DynamoClients clients, TimeSpan limit)
 {
-    /// <summary>Odd, so that pages end within partitions.</summary>
+    /// <summary>The page size of scans. It is odd, so that pages end within partitions.</summary>
     private const int PageItems = 7;
 
     private static readonly TimeSpan LookedEvery = TimeSpan.FromSeconds(5);

@@ -1,14 +1,14 @@
 namespace Coterie.Simulator.Checkers;
 
 /// <summary>
-/// Checks a history of one last-write-wins cell in O(n log n). A write has taken effect once it is acknowledged or (except for
-/// <see cref="RegisterRule.Recency"/>) once a read that saw it has returned; a read may not be older than anything that took effect before
-/// the read's start. For <see cref="RegisterRule.Full"/> the start of a read is not before the invocation of the write that it saw: that
-/// makes the rule equal to linearizability of a register whose writes are ordered by their timestamps.
+/// Checks a history of one last-write-wins cell in O(n log n): a read must not return a value older than any write that took effect before the read began.
+/// A write takes effect when it is acknowledged or, except under <see cref="RegisterRule.Recency"/>, when a read returns its value.
+/// Under <see cref="RegisterRule.Full"/>, a read counts as beginning no earlier than the write that it saw. That makes the rule equivalent to
+/// linearizability of a register whose writes are ordered by their timestamps.
 /// </summary>
 public static class RegisterChecker
 {
-    /// <summary>The first violation in the order of the reads' starts, or null if the history holds.</summary>
+    /// <summary>Returns the violation of the read that began first, or null if no read violates the rule.</summary>
     public static RegisterViolation? Check(IReadOnlyList<RegisterOperation> history, RegisterRule rule)
     {
         var invoked = new Dictionary<long, long> { [0] = long.MinValue };

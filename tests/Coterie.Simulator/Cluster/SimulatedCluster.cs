@@ -56,7 +56,7 @@ public sealed class SimulatedCluster
 
     public IReadOnlyList<SimulatedNode> Nodes => _nodes;
 
-    /// <summary>Nodes that have been abandoned for removal and whose machines have not come back yet.</summary>
+    /// <summary>The dead or hung nodes that were chosen for permanent removal and whose machines have not come back yet.</summary>
     public IReadOnlyList<SimulatedNode> GivenUp => _givenUp;
 
     /// <summary>The latest metadata that any node has, or had when it went down.</summary>
@@ -103,7 +103,7 @@ public sealed class SimulatedCluster
         return isTold;
     }
 
-    /// <summary>Removes or replaces a dead or hung member, retrying as an operator would. Later its machine comes back anyway.</summary>
+    /// <summary>Removes or replaces a dead or hung member, retrying as an operator would. The removed member's machine later starts running again.</summary>
     /// <param name="noticedAfter">The delay before the operator starts.</param>
     /// <param name="comesBackAfter">The delay between the removal and the machine's return.</param>
     public void GiveUp(SimulatedNode gone, bool isReplaced, TimeSpan noticedAfter, TimeSpan comesBackAfter)
@@ -147,7 +147,7 @@ public sealed class SimulatedCluster
     /// <summary>Cancels a node's departure. Returns false if no running node can take the request.</summary>
     public bool Keep(SimulatedNode node) => node.Node?.Id is { } id && id != default && TryChange(_nodes.Find(static other => other.IsServing), new KeepNode(id));
 
-    /// <summary>Asks a node to force the cluster to continue without the lost nodes. Returns false if it is not running.</summary>
+    /// <summary>Asks node <paramref name="by"/> to force the cluster to continue without the lost nodes. Returns false if that node is not running.</summary>
     public bool TakeOver(SimulatedNode by, IEnumerable<SimulatedNode> gone) =>
         by.Node?.Metadata is { IsBootstrapped: true } known && TryChange(by, new TakeOver([.. gone.Select(node => known.MemberAt(node.Peer)).OfType<NodeId>()], []));
 
@@ -177,7 +177,7 @@ public sealed class SimulatedCluster
         }
         catch (MetadataUnavailableException)
         {
-            // The metadata stays unchanged.
+            // The change could not be decided, which faults may cause. It is not retried.
         }
     }
 
@@ -206,13 +206,13 @@ public sealed class SimulatedCluster
         _givenUp.Remove(gone);
         if (gone.StoresLost > 0)
         {
-            // It lost its store, so it would not know that it was a member.
+            // Do not restart a node that lost its store: it would not know that it was a member.
             return;
         }
 
         if (gone.Replaces is not null)
         {
-            // A node that missed its own admission would ask again to replace a node that is already gone.
+            // Stop it from replacing anyone: if it never learned that it was admitted, it would ask again to replace a node that is already gone.
             (gone.Replaces, gone.MayBeRefused) = (null, false);
             if (!gone.LastMetadata.IsBootstrapped && gone.Machine.Process is not null)
             {

@@ -50,7 +50,7 @@ public sealed record SimulatedClusterOptions
     /// <summary>Tampers with each new peer connection to the given node, to plant a protocol mistake. Null for no tampering.</summary>
     public Func<SimulatedNode, IStreamTampering>? Tampering { get; init; }
 
-    /// <summary>Wraps the coordinators that a node's items use, to plant a mistake of indexes or transactions.</summary>
+    /// <summary>Wraps the coordinators that serve a node's DynamoDB requests, to plant a mistake in indexes or transactions.</summary>
     public Func<SimulatedNode, Coordinators, Coordinators> ItemCoordinators { get; init; } = static (_, own) => own;
 
     /// <summary>Whether a starting node learns that its machine went down with unsynced writes. False is a planted mistake.</summary>

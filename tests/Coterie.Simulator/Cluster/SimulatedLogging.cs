@@ -31,7 +31,7 @@ internal sealed class SimulatedLogging(Simulation simulation, SimulatedLog log, 
                 owner.Add($"{logLevel} {category}: {formatter(state, exception)} {exception}");
             }
 
-            // A node whose disk has failed stops anyway.
+            // A failed background loop fails the run, unless the cause is a disk failure, which stops the node anyway.
             if (eventId.Name == "LoopFailed" && exception is not StorageFailedException)
             {
                 owner.Fail($"{formatter(state, exception)} {exception}");

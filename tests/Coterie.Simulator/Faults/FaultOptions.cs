@@ -43,7 +43,7 @@ public sealed record FaultOptions
     /// <summary>The weight of setting a wall clock an hour ahead for up to three seconds.</summary>
     public int ClockAhead { get; init; }
 
-    /// <summary>The weight of an outage of <see cref="AwayMin"/> to <see cref="AwayMax"/>, which repairs do not shorten.</summary>
+    /// <summary>The weight of taking a node down for <see cref="AwayMin"/> to <see cref="AwayMax"/>. Random healing does not restart it sooner.</summary>
     public int Away { get; init; }
 
     /// <summary>The weight of wiping a node's store. This happens only while every node has all its data.</summary>
@@ -63,7 +63,7 @@ public sealed record FaultOptions
 
     /// <summary>
     /// The weight of killing or hanging a node and then removing or replacing it. Data that only this node has is lost, so
-    /// <see cref="LossRule"/> must allow it. Later its machine comes back anyway.
+    /// <see cref="LossRule"/> must allow the removal. The removed node's machine later starts running again.
     /// </summary>
     public int Remove { get; init; }
 

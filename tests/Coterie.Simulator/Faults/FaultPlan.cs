@@ -294,7 +294,7 @@ public sealed class FaultPlan
 
     private void RemoveOne()
     {
-        // Joining nodes rely on finding node 1, so spare it. A node without data can nearly always be lost, so mostly spare those.
+        // Never remove node 1, which joining nodes contact. Usually skip nodes without tokens too, or they would be picked nearly every time.
         var metadata = _cluster.Newest;
         var sparesNew = _random.Chance(0.75);
         var dispensable = _cluster.Nodes
@@ -321,7 +321,7 @@ public sealed class FaultPlan
             Crash(node, silent: _random.Chance(0.5));
         }
 
-        // A minimal cluster replaces the node: with two members, both would have to agree to a removal.
+        // A cluster of minimum size replaces the node instead of shrinking: in a cluster of two, a removal would need both members to agree.
         var isReplaced = _cluster.Nodes.Count <= _options.NodesMin || _random.Chance(0.5);
         var noticedAfter = _random.Chance(0.5) ? TimeSpan.Zero : _random.Between(TimeSpan.Zero, _options.UnnoticedMax);
         _cluster.GiveUp(node, isReplaced, noticedAfter, _random.Between(TimeSpan.Zero, _options.AwayMax));

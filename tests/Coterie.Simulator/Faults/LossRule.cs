@@ -10,25 +10,25 @@ namespace Coterie.Simulator.Faults;
 
 /// <summary>Decides which nodes can be lost permanently at this moment without breaking the guarantees of QUORUM.</summary>
 /// <remarks>
-/// <para>A member is <i>lost</i> from when it is given up until the ring drops it, and from when its disk is wiped until it has recovered.
-/// A member that may have missed a replication factor increase also counts as lost until it is seen complete. A node that is only down,
-/// partitioned or slow is not lost, since it returns with its data. Counting the candidate as lost, all of this must hold:</para>
+/// <para>A member is <i>lost</i> from when it is chosen for removal until the ring drops it, and from when its disk is wiped until it has recovered.
+/// A member that may have missed a replication factor increase also counts as lost until it is seen to have all its data. A node that is only down,
+/// partitioned or slow is not lost, since it returns with its data. With the node in question counted as lost, all of this must hold:</para>
 /// <list type="bullet">
-/// <item>Fewer than a majority of a leaderless range's replicas are lost: one of two or three, two of four or five. An acknowledged write
-/// is on a majority, so a copy remains.</item>
+/// <item>Fewer than a majority of a leaderless range's replicas are lost: at most one if there are two or three, at most two if there are four or five.
+/// An acknowledged write is on a majority, so a copy remains.</item>
 /// <item>A majority of each Raft group remains: one of three or four may be lost, two of five. Only a majority can replace members.</item>
 /// <item>Both rules hold for current and future replicas, since the next metadata entry may make the future ones current.</item>
 /// <item>The voters that are neither lost nor leaving outnumber the lost nodes that may still vote or become voters. Otherwise no majority
 /// could decide the removal.</item>
 /// </list>
-/// <para>A logged batch promises more than a quorum stores, and depends on the nodes that hold it or its hints. If batches are checked, a
+/// <para>A logged batch completes only if the nodes that hold its log record or its hints survive. If batches are checked, a
 /// node may be lost only while it holds no hint for a surviving member and no sole copy of a batch.</para>
 /// </remarks>
 internal sealed class LossRule(SimulatedCluster cluster)
 {
     private readonly HashSet<SimulatedNode> _emptied = [];
 
-    // The nodes that may be missing newly added replicas, each with the epoch that added them.
+    // The nodes that may still lack data after a replication factor increase, each with the epoch of that increase.
     private readonly Dictionary<SimulatedNode, Epoch> _late = [];
     private int _copies;
 
@@ -91,7 +91,7 @@ internal sealed class LossRule(SimulatedCluster cluster)
             && !BatchesOf(node).Except(others.SelectMany(BatchesOf)).Any();
     }
 
-    /// <summary>Returns the probe names of the situations that giving up this member now would cover.</summary>
+    /// <summary>Returns the probe names of the rare situations that removing this member now would test.</summary>
     public IEnumerable<string> SituationsOf(SimulatedNode node)
     {
         var metadata = cluster.Newest;

@@ -128,7 +128,7 @@ internal sealed class SimulatedConnection
             }
 
             _inbound.Writer.Write(bytes);
-            // Never waits: the pipe has no threshold.
+            // The flush completes at once, because the pipe has no backpressure threshold.
             _ = _inbound.Writer.FlushAsync().AsTask();
         }
 

@@ -18,7 +18,7 @@ public sealed class SimulatedNetwork
     private readonly Dictionary<(IPAddress From, IPAddress To), TimeSpan> _slow = [];
     private readonly List<SimulatedConnection> _connections = [];
 
-    // Resets that a cut has blocked, with the action that delivers each once the link is healed.
+    // Connection resets that are held back by a cut link, each with the action that delivers it once the link is healed.
     private readonly List<(IPAddress From, IPAddress To, Action Arrive)> _heldBack = [];
     private int _portNext = FirstPort;
 

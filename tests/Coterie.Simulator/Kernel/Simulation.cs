@@ -106,8 +106,8 @@ public sealed class Simulation
             limit);
 
     /// <summary>
-    /// Runs a simulation and throws if work escaped its thread. The test runner also uses the process-wide thread pool at times, whereas a
-    /// real escape happens in every run. So pool activity counts only if a second run shows it too.
+    /// Runs a simulation and throws if work escaped to the thread pool. The test runner also uses the pool at times, whereas a real escape happens in
+    /// every run. So if the pool was active, the simulation runs again, and fails only if the pool is active again.
     /// </summary>
     /// <param name="run">Creates a simulation and runs it to its end, identically each time.</param>
     /// <exception cref="SimulationViolationException">Work escaped.</exception>

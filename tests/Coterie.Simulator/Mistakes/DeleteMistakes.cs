@@ -20,7 +20,7 @@ public static class HorizonMistakes
         : header.Code == (byte)ReplyStatus.Ok ? (header, Raised(ReplyOf(body)).ToBytes())
         : (header, body));
 
-    /// <summary>Two replicas apply one range's horizon to all ranges that they share, however recently they began to share them.</summary>
+    /// <summary>Two replicas apply one range's horizon to every range that they share, even a range that they only just began to share.</summary>
     public static FrameTampering HorizonsAreOfNodes()
     {
         var furthest = new Dictionary<StorageId, CreationTime>();

@@ -10,7 +10,7 @@ namespace Coterie.Simulator.Mistakes;
 /// <summary>Planted mistakes that are simulated by tampering with frames between nodes.</summary>
 public static class FrameMistakes
 {
-    // The size of a digest reply: a format, a hash and a timestamp. A data reply is longer with a partition and shorter without.
+    // The size of a digest reply: a format, a hash and a timestamp. No data reply has this size: it is longer if it has a partition, else shorter.
     private const int ReadDigestBytes = 25;
 
     /// <summary>A replica that refused a mutation is counted as having acknowledged it.</summary>
@@ -56,7 +56,7 @@ public static class FrameMistakes
             ? (header, Rewritten(body, stoppedAfter: null))
             : (header, body));
 
-    /// <summary>Brief replies are merged like full ones, so a replica appears not to have the rows that it left out.</summary>
+    /// <summary>Brief replies, which omit dead rows, are merged like full ones, so a replica appears not to have the rows that it omitted.</summary>
     public static FrameTampering BriefAnswersAreMerged() => new(static (verb, header, body) =>
     {
         if (verb == Verb.Read && header.Kind == PeerFrameKind.Request && body[0] == (byte)ReadRequestHead.Data)

@@ -2,7 +2,7 @@ using Coterie.Storage;
 
 namespace Coterie.Simulator.Mistakes;
 
-/// <summary>Planted mistake: stale index entries are deleted late, without a recheck, so rewritten entries are lost too.</summary>
+/// <summary>Planted mistake: stale index entries are deleted late and without a recheck, so an entry that was rewritten meanwhile is deleted too.</summary>
 public sealed class LateRemovals(IStorageEngine inner) : WrappedEngine(inner)
 {
     private const int BatchesLate = 8;

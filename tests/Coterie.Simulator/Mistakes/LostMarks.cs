@@ -2,7 +2,7 @@ using Coterie.Storage;
 
 namespace Coterie.Simulator.Mistakes;
 
-/// <summary>Planted mistake: does not persist a Merkle leaf's dirty mark, so after a restart it seems clean with a stale hash.</summary>
+/// <summary>Planted mistake: does not persist a Merkle leaf's dirty mark, so after a restart the leaf seems clean but has a stale hash.</summary>
 public sealed class LostMarks(IStorageEngine inner) : WrappedEngine(inner)
 {
     // A dirty leaf's record is a single byte. A clean leaf's record has its hash and count.

@@ -39,7 +39,7 @@ public static class MemberMistakes
     /// <summary>A new replica always reports that it has all data, so the old replicas leave too early.</summary>
     public static FrameTampering EveryoneIsReady() => Progress(static progress => progress with { Unready = 0 });
 
-    /// <summary>A replica that was ready for one step counts as ready for the next, and skips its final comparison.</summary>
+    /// <summary>A replica that was ready for one step of a range move counts as ready for the next, and so skips its final repair exchange.</summary>
     public static FrameTampering OnceReadyIsReady()
     {
         var last = Epoch.Zero;

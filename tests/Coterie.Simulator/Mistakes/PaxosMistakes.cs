@@ -24,7 +24,7 @@ public static class PaxosMistakes
     public static FrameTampering ProposalsLoseTheirNames() =>
         Replies(Verb.PartitionPrepare, static reply => reply with { State = reply.State with { Earlier = [.. reply.State.Earlier.Select(static name => name with { Id = Guid.Empty })] } });
 
-    /// <summary>Replicas accept a proposal without checking that they have the rows on which it was decided.</summary>
+    /// <summary>Replicas accept a proposal without checking that their rows match those on which its condition was evaluated.</summary>
     public static FrameTampering RowsAreNotCompared() => new(static (verb, header, body) =>
         verb == Verb.PartitionAccept && header.Kind == PeerFrameKind.Request ? (header, (PartitionAccept.Decode(body) with { Expected = null }).ToBytes()) : (header, body));
 

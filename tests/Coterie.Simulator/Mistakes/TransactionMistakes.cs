@@ -8,7 +8,7 @@ using Coterie.Simulator.Cluster;
 
 namespace Coterie.Simulator.Mistakes;
 
-/// <summary>Planted mistakes about transactions' write intents and records. For leader-based tables without indexes.</summary>
+/// <summary>Planted mistakes about transactions' write intents and records. They work only on leader-based tables without indexes.</summary>
 public static class TransactionMistakes
 {
     /// <summary>A transaction assumes that its write intents are still in place, without rereading the items.</summary>
@@ -17,14 +17,14 @@ public static class TransactionMistakes
     /// <summary>A consistent read ignores a write intent and returns the old item at once.</summary>
     public static Coordinators IgnoredHolds(SimulatedNode node, Coordinators own) => new HiddenIntents(node, own).All;
 
-    /// <summary>A transaction record without a token is removed at commit, before its items are written.</summary>
+    /// <summary>The record of a transaction without an idempotency token is removed at commit, before the transaction's items are written.</summary>
     public static Coordinators RecordRemovedEarly(SimulatedNode node, Coordinators own) =>
         new RemovedRecords(node, own, static record => record is { State: TransactionState.Committed, Request.IsEmpty: true }).All;
 
-    /// <summary>A transaction record is removed once its items are written, even if it has a token.</summary>
+    /// <summary>A transaction's record is removed once its items are written, even if it must be kept for the idempotency token.</summary>
     public static Coordinators ForgottenTokens(SimulatedNode node, Coordinators own) => new RemovedRecords(node, own, static record => record.State == TransactionState.Finished).All;
 
-    /// <summary>Serves the next request for rows with a fresh write intent from a local copy, if that request writes nothing.</summary>
+    /// <summary>Caches rows after writing an intent to them. The next conditional request for those rows uses the cache, unless it writes.</summary>
     private sealed class RememberedIntents(SimulatedNode node, Coordinators own) : WrappedCoordinators(node, own)
     {
         private readonly Dictionary<string, PartitionRows> _held = [];

@@ -18,13 +18,13 @@ public abstract record ClusterRun
     /// <summary>Whether hints are on. Without them, only read repair and anti-entropy deliver missed writes.</summary>
     public bool HasHints { get; init; } = true;
 
-    /// <summary>Whether to add an idle leader-based keyspace, whose splits and moves make replicas refuse older requests.</summary>
+    /// <summary>Whether to add an idle leader-based keyspace. Its Raft group splits and moves make replicas refuse requests from older epochs.</summary>
     public bool HasLeadersBeside { get; init; }
 
     /// <summary>How long faults are injected.</summary>
     public TimeSpan Span { get; init; } = TimeSpan.FromSeconds(30);
 
-    /// <summary>How long a healed cluster may take until every node serves, and again until every request is answered.</summary>
+    /// <summary>The time limit for each of two steps after healing: for every node to serve, and for every request to be answered.</summary>
     public TimeSpan HealLimit { get; init; } = TimeSpan.FromSeconds(20);
 
     public RunReport Run(ulong seed)

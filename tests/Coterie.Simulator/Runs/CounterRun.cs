@@ -6,7 +6,7 @@ using Coterie.Storage.Writer;
 
 namespace Coterie.Simulator.Runs;
 
-/// <summary>Clients update and read counters under faults. Checks acknowledged ≤ value ≤ acknowledged + unknown, finally at ALL.</summary>
+/// <summary>Clients update and read counters under faults. Each read, and a last one at ALL, needs acknowledged ≤ value ≤ acknowledged + unknown.</summary>
 public sealed record CounterRun : ClusterRun
 {
     /// <summary>One of three nodes occasionally loses its store, and then counts under a new counting identity.</summary>

@@ -29,8 +29,8 @@ public static class DeleteRuns
     };
 
     /// <summary>
-    /// Tombstones are swept under client load. Clocks agree within seconds, so a tombstone can be purged after 90 seconds instead of half
-    /// an hour. No clock step or client wait exceeds that bound, since the guarantees would not apply.
+    /// Tombstones are swept under client load. Nodes assume that clocks agree within seconds, so a tombstone can be purged after 90 seconds instead of half
+    /// an hour. Clock steps and client waits stay within the assumed skew, because the guarantees do not hold beyond it.
     /// </summary>
     public static RowRun SweptRows { get; } = Rows with
     {

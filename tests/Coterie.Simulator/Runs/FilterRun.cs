@@ -9,7 +9,7 @@ using Coterie.Simulator.Workloads;
 
 namespace Coterie.Simulator.Runs;
 
-/// <summary>Queries by a changing job state must be exact although nodes crash and nothing repairs their stale replicas.</summary>
+/// <summary>Clients change jobs' states and query jobs by state. Results must be exact, although nodes crash and stale replicas are never repaired.</summary>
 public sealed record FilterRun : ClusterRun
 {
     private const int Jobs = 20;

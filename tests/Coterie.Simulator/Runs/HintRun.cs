@@ -59,7 +59,7 @@ public sealed record HintRun : ClusterRun
         cluster.Simulation.RunFor(TimeSpan.FromSeconds(3));
         workload.Stop(TimeSpan.FromSeconds(30));
 
-        // The last replies time out, and their hints become durable.
+        // Wait until the last writes to replicas have timed out and their hints are durable.
         cluster.Simulation.RunFor(TimeSpan.FromSeconds(10));
         others.ForEach(static node => node.Crash(silent: true));
         others.ForEach(static node => node.Start());

@@ -6,7 +6,7 @@ using Coterie.Simulator.Workloads;
 
 namespace Coterie.Simulator.Runs;
 
-/// <summary>64 clients increment one item through all nodes, without faults. None may fail, and each count is returned once.</summary>
+/// <summary>64 clients increment one item through all nodes, without faults. No request may fail, and no two may return the same count.</summary>
 public sealed record HotItemRun : ClusterRun
 {
     private const string Key = $"{ItemRequests.Named},'Key':{{'p':{{'N':'0'}},'s':{{'N':'0'}}}}";

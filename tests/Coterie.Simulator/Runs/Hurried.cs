@@ -2,7 +2,7 @@ using Coterie.Node;
 
 namespace Coterie.Simulator.Runs;
 
-/// <summary>Node options with short intervals, so that processes that take an hour take minutes.</summary>
+/// <summary>Node options with short intervals, so that background work that normally takes an hour takes minutes.</summary>
 public static class Hurried
 {
     /// <summary>Runs anti-entropy every few seconds and assumes clocks agree within seconds, so tombstones are swept soon.</summary>

@@ -12,7 +12,7 @@ namespace Coterie.Simulator.Runs;
 /// </summary>
 public sealed record LostStoreRun : ClusterRun
 {
-    /// <summary>Turns hints off. They would update the absent node, and then nothing would depend on the witness.</summary>
+    /// <summary>Turns hints off. They would update the stale third node, and then the witness would not have the only copy of the writes.</summary>
     public LostStoreRun()
     {
         HasHints = false;
@@ -55,7 +55,7 @@ public sealed record LostStoreRun : ClusterRun
     {
         for (var round = 0; round < 2; round++)
         {
-            // Wait long enough for several anti-entropy exchanges between the two.
+            // Wait long enough for several anti-entropy exchanges between the wiped node and the stale node.
             cluster.Simulation.RunFor(random.Between(TimeSpan.FromSeconds(10), TimeSpan.FromSeconds(25)));
             rows.Ask(random.Chance(0.5) ? lost : absent, new CqlRequest($"CREATE TABLE s.undecided{round} (k int PRIMARY KEY)", RegisterWorkloadOptions.One));
             if (rows.FirstOld(random.Chance(0.5) ? lost : absent, mustAnswer: false) is { } wrong)

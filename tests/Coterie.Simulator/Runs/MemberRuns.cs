@@ -73,7 +73,7 @@ public static class MemberRuns
 
     public static ItemRun AgreedItems { get; } = Of(ItemRuns.AgreedIndexes);
 
-    /// <summary>Two data centres. A range that moves to one without a copy is fetched once for all its replicas there.</summary>
+    /// <summary>Two data centres. A range that moves to a data centre without a copy is fetched only once for all its new replicas there.</summary>
     public static RowRun Rows { get; } = InTwoDatacenters(Of(new RowRun()));
 
     public static BatchRun Batches { get; } = Of(new BatchRun());
@@ -88,7 +88,7 @@ public static class MemberRuns
     /// <summary>Dropped tables must move with the live ones, and are then restored.</summary>
     public static UndropRun Undrops { get; } = Of(new UndropRun());
 
-    /// <summary>Tombstones are swept meanwhile, so ranges move to nodes whose other ranges have later horizons.</summary>
+    /// <summary>Tombstones are swept during membership changes, so ranges move to nodes whose other ranges have later horizons.</summary>
     public static RowRun DeletedRows { get; } = InTwoDatacenters(Of(DeleteRuns.SweptRows)) with
     {
         Faults = DeleteRuns.SweptRows.Faults with { Join = 3, Leave = 3, Keep = 1, Alter = 1 },
@@ -119,12 +119,12 @@ public static class MemberRuns
 
     public static RowRun DeletedRowRemovals { get; } = Removing(DeletedRows);
 
-    /// <summary>A node is removed while it coordinates or stores batches. The other node that stores them must finish them.</summary>
+    /// <summary>A node is removed while it coordinates batches or stores their log records. The node with the other copy must finish those batches.</summary>
     public static BatchRun BatchRemovals { get; } = Removing(Batches with { Cluster = Batches.Cluster with { Nodes = 5 }, Faults = Batches.Faults with { SparesBatches = true } });
 
     private static RowRun InTwoDatacenters(RowRun run) => run with { Cluster = run.Cluster with { Datacenters = 2 } };
 
-    /// <summary>Adds disk losses. Needs three replicas so that a majority survives; with two, both are needed.</summary>
+    /// <summary>Adds disk losses, and keeps the replication factor at three or more so that a majority survives each loss.</summary>
     private static T WithLostDisks<T>(T run)
         where T : ClusterRun => (T)(run with { Faults = run.Faults with { LoseStore = 4, CopiesMin = 3 } });
 

@@ -67,7 +67,7 @@ public sealed record MissedWritesRun : ClusterRun
         report.Succeeded++;
         cluster.Simulation.RunFor(TimeSpan.FromMinutes(2));
         cluster.Probes.Hit("rows sent by anti-entropy", Sent(cluster));
-        // Both other replicas may compare with it at the same time, and each may send the missed rows.
+        // Both other replicas may repair the returned node at the same time, and each may send the missed rows.
         if (Sent(cluster) < Missed || Sent(cluster) > 2 * Missed)
         {
             report.Wrong = $"{Sent(cluster)} rows were sent where {Missed} were missed";

@@ -4,7 +4,7 @@ using Coterie.Simulator.Workloads;
 
 namespace Coterie.Simulator.Runs;
 
-/// <summary>Mixes plain and conditional writes under faults. A condition must see acknowledged writes, even from one replica.</summary>
+/// <summary>Mixes plain and conditional writes under faults. A condition must see all acknowledged writes, even if only one replica is read.</summary>
 public sealed record MixedWriteRun : ClusterRun
 {
     public Replication Replication { get; init; } = Replication.Three;

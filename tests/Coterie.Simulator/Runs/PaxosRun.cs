@@ -24,7 +24,7 @@ public sealed record PaxosRun : ClusterRun
     /// <summary>Five nodes with three replicas per partition, so coordinators often are not replicas.</summary>
     public static PaxosRun FiveNodes { get; } = Of(nodes: 5);
 
-    /// <summary>Four replicas, three of which must accept a proposal that skips the prepare phase. One hot register, many delays.</summary>
+    /// <summary>Four replicas, three of which must accept a proposal that skips the prepare phase. Clients share one register; delays are common.</summary>
     public static PaxosRun FourReplicas { get; } = Crowded();
 
     /// <summary>Paxos runs in one data centre. The other only stores the decided writes and is often partitioned away.</summary>

@@ -6,8 +6,8 @@ using Coterie.Simulator.Workloads;
 namespace Coterie.Simulator.Runs;
 
 /// <summary>
-/// One of three nodes hangs and is replaced. A second hangs while the rest write rows and change the schema. The two then resume alone:
-/// they were once a majority, but must not act as a quorum. Finally the others return.
+/// One of three nodes hangs and is replaced. A second hangs while the rest write rows and change the schema. The two hung nodes then resume, cut off
+/// from the others: they were once a majority, but must not act as a quorum. Finally the others return.
 /// </summary>
 public sealed record RemovedNodeRun : ClusterRun
 {

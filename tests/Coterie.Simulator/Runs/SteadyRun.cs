@@ -38,7 +38,7 @@ public sealed record SteadyRun : ClusterRun
     /// <summary>A whole day with default node options, under which a tombstone can be purged after half an hour.</summary>
     public static SteadyRun Day { get; } = new() { Cluster = new(), Span = TimeSpan.FromDays(1), Pace = TimeSpan.FromSeconds(5) };
 
-    /// <summary>The time between two customers.</summary>
+    /// <summary>The interval between two simulated customers, which sets the rate of the load.</summary>
     public TimeSpan Pace { get; init; } = TimeSpan.FromMilliseconds(250);
 
     protected override void Run(SimulatedCluster cluster, FaultPlan faults, RunReport report)

@@ -149,7 +149,7 @@ public sealed record UndropRun : ClusterRun
         }
         catch (MetadataUnavailableException)
         {
-            // The caller retries.
+            // The change could not be decided; the caller retries.
         }
     }
 

@@ -71,7 +71,7 @@ internal sealed class WitnessedRows
         return answer;
     }
 
-    /// <summary>Checks that all nodes serve, agree on the metadata, and have and return all data. Call it once all are back.</summary>
+    /// <summary>Checks that all nodes serve, agree on the metadata, have recovered, and return the latest rows. Call it once all nodes are back.</summary>
     public string? WrongInTheEnd(TimeSpan limit)
     {
         _cluster.AwaitServing(limit);

@@ -98,7 +98,7 @@ public sealed class StoryRecorder
         }
     }
 
-    /// <summary>Retries until a run is wanted and playable: the player shows write, read and late events without interleaving.</summary>
+    /// <summary>Repeats the run until it meets the predicate and no write reaches a replica during the read, which the player could not show.</summary>
     private Story Find(Func<Story> run, Func<Story, bool> isWanted)
     {
         for (var attempt = 0; attempt < AttemptsMax; attempt++)

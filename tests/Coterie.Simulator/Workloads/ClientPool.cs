@@ -69,7 +69,7 @@ public sealed class ClientPool
         return answer;
     }
 
-    /// <summary>Returns a microsecond timestamp unique to this client. The value just below it is also free for its use.</summary>
+    /// <summary>Returns a microsecond timestamp unique to this client. The timestamp one below it is also reserved for this client.</summary>
     public long Stamp(int number)
     {
         var microseconds = _clients[number].Time.Microseconds();

@@ -152,7 +152,7 @@ public sealed class CollectionWorkload
             _history.Begin(null, stamp, _simulation.NowTicks, [new RowKey(key, element)]));
     }
 
-    /// <summary>Overwrites the map with one entry, which deletes all entries at the timestamp just before.</summary>
+    /// <summary>Overwrites the map with one entry. This also deletes all earlier entries, with a timestamp one below the write's.</summary>
     private Task OverwriteAsync(CqlClient connection, int number, int key, int element)
     {
         var value = $"v{_sequence++:x5}";

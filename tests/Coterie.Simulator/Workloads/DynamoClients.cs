@@ -13,7 +13,7 @@ internal sealed class DynamoClients
 
     private const byte Network = 21;
 
-    /// <summary>Shorter than a transaction may take, so that a retry can overlap its first attempt.</summary>
+    /// <summary>The request timeout. It is shorter than a transaction can take, so that a retry can overlap the first attempt.</summary>
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(200);
 

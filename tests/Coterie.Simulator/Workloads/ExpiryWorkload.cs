@@ -62,7 +62,7 @@ internal sealed class ExpiryWorkload
         }
     }
 
-    /// <summary>Extends an item's TTL. In an eventual table, only the same node is sure to give the second put a later timestamp.</summary>
+    /// <summary>Extends an item's TTL. In an eventual table, uses the first put's coordinator, so that the new put gets a later timestamp.</summary>
     private async Task MoveAsync(DynamoClient client)
     {
         var place = _random.Next(_movable.Count);

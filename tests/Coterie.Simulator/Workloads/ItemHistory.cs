@@ -16,7 +16,7 @@ internal sealed class ItemHistory
 
     public IReadOnlyList<int> Rounds => [.. _rounds.Keys];
 
-    /// <summary>The id that the item's trail most likely ends with.</summary>
+    /// <summary>The id of the item's latest write, as far as clients have seen.</summary>
     public int LastOf(int round, int key) => _lastSeen.GetValueOrDefault((round, key));
 
     public void Add(int round, ItemOperation operation)

@@ -188,7 +188,7 @@ internal sealed class ItemWorkload
         }
     }
 
-    /// <summary>Queries an index. The local index has every item, so a consistent Query also reads those that it omits.</summary>
+    /// <summary>Queries an index. Every item is in the local index, so an item missing from a consistent Query is recorded as read and absent.</summary>
     private async Task QueryAsync(DynamoClient client, int round, int key)
     {
         var (index, hash, range, value) = _random.Next(HasGlobalIndexes ? 8 : 1) switch
@@ -226,7 +226,7 @@ internal sealed class ItemWorkload
     {
         _addIndexAt = TimeSpan.MaxValue;
 
-        // An attempt with an unknown outcome may have added it.
+        // Accept a validation error: an earlier attempt with an unknown outcome may already have added the index.
         var reply = await Clients.AskAsync(client, "UpdateTable", ItemRequests.AddIndex(), allowed: DynamoException.ValidationType);
         _addIndexAt = reply.IsOk || reply.Error == DynamoException.ValidationType ? TimeSpan.MaxValue : Now + RetryPauseMax;
         _cluster.Probes.Hit("index added", reply.IsOk ? 1 : 0);

@@ -18,7 +18,7 @@ public sealed record ItemWorkloadOptions
     /// <summary>The fraction of requests that are transactions.</summary>
     public double TransactionShare { get; init; }
 
-    /// <summary>Whether the table has a local index. A global table also gets a global index, and another during the run.</summary>
+    /// <summary>Whether the table has a local index. A leader-based table also starts with a global index, and gets a second one during the run.</summary>
     public bool HasIndexes { get; init; }
 
     /// <summary>The fraction of local index queries that are consistent.</summary>

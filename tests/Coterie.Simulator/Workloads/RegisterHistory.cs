@@ -30,7 +30,7 @@ public sealed class RegisterHistory
 
     public RegisterWrite? Find(string value) => _writes.GetValueOrDefault(value);
 
-    /// <summary>Returns the strong reads made in this data centre, and those that count in all.</summary>
+    /// <summary>Returns the strong reads made in this data centre, and those recorded for <see cref="Everywhere"/>.</summary>
     public List<RegisterRead> ReadsIn(int datacenter) => _reads.FindAll(read => !read.IsEventual && IsIn(read.Datacenter, datacenter));
 
     /// <summary>
@@ -68,7 +68,7 @@ public sealed class RegisterHistory
         return operations;
     }
 
-    /// <summary>Finds reads of a write's first timestamp, before the server retried it with a later one to beat another write.</summary>
+    /// <summary>Finds reads that saw a write with its first timestamp, before the server retried that write with a later one.</summary>
     private IEnumerable<(string Value, long Timestamp)> EarlierStamps() =>
         from read in _reads
         where read is { Value: not null, Timestamp: not null } && read.Timestamp < Find(read.Value)?.Timestamp
@@ -104,7 +104,7 @@ public sealed class RegisterHistory
     }
 
     /// <summary>
-    /// Describes a conditional write that followed a value it did not expect, or returns null. Needs one timestamp source.
+    /// Describes a conditional write that was applied over a value it did not expect, or returns null. All writes must have the same timestamp source.
     /// </summary>
     public string? FirstWriteAfterAnotherThanExpected()
     {

@@ -62,7 +62,7 @@ public sealed class LeafIndexTests
             starts.Add(old.Start);
         }
 
-        // Split the leaf at random keys before the next leaf. With no start keys, it merges into the previous leaf.
+        // Split the leaf at random keys within its range. If that leaves no start key at all, the leaf is merged into the previous one.
         var from = at == 0 ? 0 : BinaryPrimitives.ReadInt64BigEndian(old.Start.AsSpan(4));
         var to = at + 1 < model.Count ? BinaryPrimitives.ReadInt64BigEndian(model.Keys[at + 1].AsSpan(4)) : 200_000;
         for (var cuts = random.Next(4) == 0 ? random.Next(1_500) : random.Next(3); cuts > 0 && to - from > 1; cuts--)

@@ -5,7 +5,7 @@ using Coterie.Storage.Merkle;
 
 namespace Coterie.Storage.Tests.Merkle;
 
-/// <summary>Walks over many leaves while leaves are added and removed between steps.</summary>
+/// <summary>Tests iterating over many Merkle leaves while leaves are added and removed between the steps.</summary>
 public sealed class LeafSurveyTests
 {
     private static readonly byte[] First = Start()[..sizeof(uint)];

@@ -44,7 +44,7 @@ public sealed class MerkleLeavesTests
         await store.WriteAsync(15, value: 9);
         var read = store.Read(store.View(15));
 
-        // The write is enqueued first, whether or not both land in one batch.
+        // The row write is enqueued before the write that marks the leaf clean, so the leaf stays dirty even if both land in one batch.
         var write = store.WriteAsync(16, value: 9);
         Assert.False(await store.CleanAsync(read));
         Assert.Equal(WriteResult.Durable, await write);

@@ -29,7 +29,7 @@ public sealed class OneBatchTests
         Assert.Equal(WriteResult.Durable, await removal.Done.WaitAsync(MaxWait));
         Assert.Equal(readFirst, read.WasUnchanged);
 
-        // If the removal comes first, the leaf is not replaced and so is not split.
+        // If the rows are removed before the rehashed leaf is written, the rehash is discarded, so the leaf is not split.
         var leaves = readFirst ? cuts.Length + 1 : 1;
         Assert.Equal((leaves, leaves), (store.Described.Leaves, store.Described.Dirty));
         await AssertTrueAsync(store);
@@ -205,7 +205,7 @@ public sealed class OneBatchTests
         await gate.Done.WaitAsync(MaxWait);
     }
 
-    /// <summary>Asserts that the leaves are correct now and after all are rehashed: on disk, and in memory as after a restart.</summary>
+    /// <summary>Asserts that the leaf hashes on disk are correct, then rehashes dirty leaves and checks again, on disk and after reloading.</summary>
     private async Task AssertTrueAsync(TreeStore store)
     {
         TreeStore.AssertRecordsAreTrue(store.Engine);
@@ -224,7 +224,7 @@ public sealed class OneBatchTests
         Assert.Equal(store.Described, new TreeStore(_disk).Described);
     }
 
-    /// <summary>Enqueues other writes while it is appended. They join its batch, because the writer drains the queue before it commits.</summary>
+    /// <summary>An empty write that runs a callback when it is added to a batch. Writes that the callback enqueues join the same batch.</summary>
     private sealed class Gate(Action open) : IPendingWrite
     {
         private readonly TaskCompletionSource _done = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -244,7 +244,7 @@ public sealed class OneBatchTests
     {
         public bool IsRange { get; init; }
 
-        /// <summary>Whether the removal supplies the new hash. Requires that all rows are unmodified and in one leaf.</summary>
+        /// <summary>Whether the removal supplies the leaf's new hash. The removed rows must all be in one leaf and have their initial value.</summary>
         public bool KnowsHash { get; init; }
 
         public override int Bytes => 64;

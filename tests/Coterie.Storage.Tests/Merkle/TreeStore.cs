@@ -44,7 +44,7 @@ internal sealed class TreeStore
         return key;
     }
 
-    /// <summary>The first numbers whose keys are leaf boundaries.</summary>
+    /// <summary>The five smallest row numbers whose keys start a Merkle leaf.</summary>
     public static IReadOnlyList<int> Starts { get; } = [.. Enumerable.Range(0, int.MaxValue).Where(static number => EntryHash.StartsLeaf(EntryHash.OfKey(Key(number)))).Take(5)];
 
     /// <param name="isSettled">True for an old row that comes from another replica.</param>
@@ -160,7 +160,7 @@ internal sealed class TreeStore
     }
 }
 
-/// <summary>Replaces a leaf with rehashed leaves, unless it has been written to since.</summary>
+/// <summary>Replaces a leaf with rehashed leaves, unless the leaf has been written to since it was read.</summary>
 internal sealed class CleanWrite(MerkleLeaves leaves, LeafView view, IReadOnlyList<Leaf> read)
     : OptimisticWrite(leaves, new LeafBasis([(view.Leaf, view.LastBatch)]))
 {

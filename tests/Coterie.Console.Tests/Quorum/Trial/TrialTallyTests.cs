@@ -7,7 +7,7 @@ public sealed class TrialTallyTests
     [Fact]
     public void Time_is_counted_between_the_coordinators()
     {
-        // The write takes 2 ms at the coordinator and 3 at the console, so 0.5 ms each way. The read takes 1 and 2 ms.
+        // The write takes 2 ms at the coordinator and 3 ms at the console, so 0.5 ms each way. The read takes 1 ms and 2 ms respectively.
         var outcome = Trials.Outcome(gap: 4, seen: true);
         Assert.Equal(5, outcome.After);
     }

@@ -20,7 +20,7 @@ public sealed class DeleteSearchTests(ITestOutputHelper output)
         new("a loss, a read repair") { Losses = 1, ReadRepairs = 1, Hours = [0, 5, 6] },
     ];
 
-    /// <summary>The exhaustive searches take minutes. Only the first, and those that disable a rule, run outside the long tier.</summary>
+    /// <summary>The scenes to search exhaustively. All of them take minutes, so outside the long tier only the first is used.</summary>
     public static TheoryData<string> SceneNames => [.. Scenes.Select(scene => scene.Name).Take(Tier.Count(1, Scenes.Count))];
 
     /// <summary>Every rule, with a scene that fails if the rule is disabled.</summary>

@@ -1,6 +1,6 @@
 namespace Coterie.Model.Tests.Deletes.Search;
 
-/// <summary>The rules that keep deletes safe. A search can disable one to show that it is needed.</summary>
+/// <summary>The safe-delete rules; a search can disable one to show it is needed. A cut is a time before which two replicas share all deletions.</summary>
 public enum Rule
 {
     /// <summary>No rule is disabled.</summary>
@@ -15,10 +15,10 @@ public enum Rule
     /// <summary>A mutation that is too old by the receiver's clock is refused.</summary>
     Age,
 
-    /// <summary>A cut lies two clock skews behind the floor, not one.</summary>
+    /// <summary>A pair's cut (the time before which both replicas have all deletions) is earlier than the floor by twice the clock skew, not once.</summary>
     SecondSkew,
 
-    /// <summary>The horizon is the least cut of all pairs.</summary>
+    /// <summary>The horizon is the earliest cut of all pairs of replicas. A pair's cut is the time before which both have all deletions.</summary>
     AllPairs,
 
     /// <summary>A cut is valid only after both sides have received the data that they were missing.</summary>
@@ -27,10 +27,10 @@ public enum Rule
     /// <summary>A row with a tombstone from before the cut is compared, however recently it was written.</summary>
     OldTombstones,
 
-    /// <summary>A replica refuses a read repair that was read at an earlier horizon than the replica has swept at.</summary>
+    /// <summary>A replica refuses a read repair whose data was read at a horizon earlier than that of the replica's last sweep.</summary>
     RepairHorizon,
 
-    /// <summary>A replica refuses a row from an exchange that was read at an earlier horizon than the replica has swept at.</summary>
+    /// <summary>A replica refuses a row from an exchange if the row was read at a horizon earlier than that of the replica's last sweep.</summary>
     ExchangeHorizon,
 
     /// <summary>A read repair carries the lowest horizon of its sources.</summary>
@@ -48,7 +48,7 @@ public enum Rule
     /// <summary>Data that is purgeable at the horizon is neither compared nor sent.</summary>
     PurgeBeforeSending,
 
-    /// <summary>A replica's cuts are void once it has lost its store.</summary>
+    /// <summary>When a replica loses its store, the cuts (the times before which two replicas share all deletions) become invalid.</summary>
     CutsOfLostStores,
 
     /// <summary>A replica that has lost writes counts as having swept at every horizon that it learns of.</summary>

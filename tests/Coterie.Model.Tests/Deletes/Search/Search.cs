@@ -41,7 +41,7 @@ internal sealed class Search(Scene scene, Rule leftOut, int statesMax)
         return null;
     }
 
-    /// <summary>Checks convergence in every tenth state: it costs as much as 100 states, and its failures show in many.</summary>
+    /// <summary>Checks convergence in every tenth state only: one check costs as much as visiting 100 states, and a failure shows in many states.</summary>
     private string? HealNowAndThen(State state) => _healed++ % 10 == 0 ? Heal.Wrong(_world, state, scene) : null;
 
     private string Tell(State state, string wrong)

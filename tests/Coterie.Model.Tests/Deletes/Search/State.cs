@@ -5,18 +5,18 @@ namespace Coterie.Model.Tests.Deletes.Search;
 
 /// <param name="Floor">The replica's floor, in hours.</param>
 /// <param name="Exchanged">Bitmask of the peers with which the replica has finished an exchange since it last lost its store.</param>
-/// <param name="Waits">The store was lost this hour, so a coordinator may still be waiting on a write it acknowledged.</param>
+/// <param name="Waits">The store was lost this hour, so a coordinator may still be waiting on a write that the replica acknowledged.</param>
 internal sealed record Replica(Data Data, GroupDeletes Group, long Floor, int Exchanged, bool Waits);
 
 /// <summary>Repair data in flight to a replica, with the horizon at which its source read it.</summary>
-/// <param name="Target">The receiver. For a read repair: the replica read first, or -1 once both are read and any may receive it.</param>
+/// <param name="Target">The receiver. A read repair instead has its first source here, then -1 (any receiver) once it has read both sources.</param>
 internal sealed record Carried(Data Data, CreationTime Horizon, int Target, long Incarnation);
 
 /// <summary>An exchange in progress. The data of each side is null until it has been read.</summary>
-/// <param name="Cuts">The cuts when the exchange began. The exchange belongs to their incarnations.</param>
+/// <param name="Cuts">The cuts when the exchange began. They record each replica's incarnation, which changes when it loses its store.</param>
 internal sealed record Session(int Driver, int Peer, CreationTime Begun, CreationTime Horizon, PairCuts Cuts)
 {
-    /// <summary>The exchange began after the driver's waiting period, so it counts towards making the driver complete.</summary>
+    /// <summary>True if the driver had not lost its store in the hour in which the exchange began. Only then does the exchange help make it complete.</summary>
     public bool CountsForDriver { get; init; }
 
     public bool CountsForPeer { get; init; }

@@ -47,7 +47,7 @@ internal sealed class World(Scene scene, Rule leftOut)
                 yield return ($"{replica} sweeps", swept);
             }
 
-            // With equal clocks the replicas are symmetric, so one suffices. It must also have something to lose.
+            // Only one replica loses its store, since the replicas are symmetric. The loss matters only if it has the delete or the delete has been swept.
             if (state.Losses > 0 && replica == DeleteCoordinator && (state[replica].Data.HasDelete || state.Swept))
             {
                 yield return ($"{replica} loses its store", Lose(state, replica));
@@ -232,7 +232,7 @@ internal sealed class World(Scene scene, Rule leftOut)
         }
     }
 
-    /// <summary>Whether the exchange can do more than a message could. Skipping the others keeps the search small.</summary>
+    /// <summary>Whether the exchange could raise the pair's cut or refill a replica that lost writes. Other exchanges are skipped to save states.</summary>
     private bool IsOfUse(State state, int driver, int peer) =>
         CutOf(Time(Clock(state, driver))).CompareTo(state[driver].Group.Cuts.Of(driver, peer)) > 0
         || state[driver].Group.IsIncomplete || state[peer].Group.IsIncomplete;
