@@ -43,7 +43,7 @@ public sealed class RegisterTests
         RegisterRuns.ServerTimestamps.MustHold(20, "repair failed");
 
     [Fact]
-    public void A_nodes_timestamps_rise_even_before_replicas_track_them() =>
+    public void A_nodes_timestamps_rise_without_help_from_replicas() =>
         RegisterRuns.ServerTimestampsAlone.MustHold(5);
 
     [Fact]

@@ -1,5 +1,4 @@
 using Coterie.Simulator.Checkers;
-using Coterie.Simulator.Mistakes;
 using Coterie.Simulator.Workloads;
 using Coterie.Storage.Writer;
 
@@ -28,10 +27,9 @@ public static class RegisterRuns
         Faults = new() { ClockStep = 8, KillAll = 2, ClockStepMax = TimeSpan.FromSeconds(30) },
     };
 
-    /// <summary>Server timestamps at format level 1, where replicas do not report newer timestamps.</summary>
+    /// <summary>Clients send no timestamps to an ordinary table, so each coordinator's clock alone stamps their writes.</summary>
     public static RegisterRun ServerTimestampsAlone { get; } = ServerTimestamps with
     {
-        Cluster = new() { Tampering = static _ => FrameMistakes.NewerTimestampsAreNotReported() },
         Workload = ServerTimestamps.Workload with { Timestamps = TimestampSource.ServerAlone },
     };
 

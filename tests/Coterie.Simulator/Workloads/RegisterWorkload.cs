@@ -55,7 +55,7 @@ public sealed class RegisterWorkload
     public void CreateTable(Replication replication, string readRepair, TimeSpan limit)
     {
         var kind = _options.Timestamps == TimestampSource.Leader ? " AND consistency = 'global'" : "";
-        var timestamps = _options.Timestamps is TimestampSource.Server or TimestampSource.ServerAlone ? " AND timestamps = 'server'" : "";
+        var timestamps = _options.Timestamps == TimestampSource.Server ? " AND timestamps = 'server'" : "";
         string[] statements =
         [
             $"CREATE KEYSPACE IF NOT EXISTS sim WITH replication = {replication}{kind}",

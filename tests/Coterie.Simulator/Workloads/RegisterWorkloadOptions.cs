@@ -9,7 +9,7 @@ public enum TimestampSource : byte
     /// <summary>The table has <c>timestamps = 'server'</c>: later writes get greater timestamps, through any node.</summary>
     Server,
 
-    /// <summary>Server timestamps below format level 2, where they are ordered only among the writes of one node.</summary>
+    /// <summary>The coordinator's clock, in a table whose replicas do not report newer timestamps.</summary>
     ServerAlone,
 
     /// <summary>The keyspace is leader-based, and the Raft leader assigns every timestamp.</summary>
