@@ -64,7 +64,7 @@ internal static class AllocationCase
         ReadOnlyMemory<byte> id = default;
         foreach (var server in cluster.ContactPoints)
         {
-            await using var client = await CqlClientConnection.ConnectAsync(server, CancellationToken.None);
+            await using var client = await NodeClient.ConnectAsync(server, CancellationToken.None);
             foreach (var schema in new[]
             {
                 "CREATE KEYSPACE IF NOT EXISTS k WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 3}",

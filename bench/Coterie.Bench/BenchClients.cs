@@ -4,6 +4,7 @@ using System.Net;
 using System.Runtime.CompilerServices;
 using Coterie.Clients.Cql;
 using Coterie.Model.Consistency;
+using Coterie.Protocol;
 
 namespace Coterie.Bench;
 
@@ -13,7 +14,7 @@ internal sealed class BenchClients : IAsyncDisposable
 {
     private static readonly TimeSpan Pace = TimeSpan.FromMilliseconds(10);
 
-    private readonly List<PipelinedConnection> _connections = [];
+    private readonly List<NodeClient> _connections = [];
     private readonly List<Task> _clients = [];
     private readonly CancellationTokenSource _ending = new();
     private ConcurrentQueue<double> _times = new();
@@ -24,7 +25,7 @@ internal sealed class BenchClients : IAsyncDisposable
         var clients = new BenchClients();
         foreach (var server in servers)
         {
-            clients._connections.Add(await PipelinedConnection.ConnectAsync(server, CancellationToken.None));
+            clients._connections.Add(await NodeClient.ConnectAsync(server, CancellationToken.None));
         }
 
         return clients;
@@ -44,7 +45,7 @@ internal sealed class BenchClients : IAsyncDisposable
         var began = Stopwatch.GetTimestamp();
         var connection = _connections[(int)((uint)Interlocked.Increment(ref _next) % _connections.Count)];
         var answer = await connection.ExecuteAsync(
-            new CqlStatement(statement, values), ConsistencyLevel.Quorum,
+            new WireStatement(statement, values), ConsistencyLevel.Quorum,
             (DateTimeOffset.UtcNow - DateTimeOffset.UnixEpoch).Ticks / TimeSpan.TicksPerMicrosecond);
         _times.Enqueue(Stopwatch.GetElapsedTime(began).TotalMilliseconds);
         return answer;

@@ -60,7 +60,7 @@ internal sealed class BenchCluster : IAsyncDisposable
         return cluster;
     }
 
-    public Task<CqlClientConnection> ConnectAsync(int node) => Client.ConnectAsync(_nodes[node].Cql);
+    public Task<NodeClient> ConnectAsync(int node) => Client.ConnectAsync(_nodes[node].Cql);
 
     public IReadOnlyList<IPEndPoint> Servers => [.. _nodes.Select(static node => node.Cql)];
 

@@ -2,6 +2,7 @@ using System.Globalization;
 using Coterie.Clients.Cql;
 using Coterie.Model.Consistency;
 using Coterie.Processes.Fixtures;
+using Coterie.Protocol;
 using Coterie.Tools.LoadGenerator;
 
 namespace Coterie.Bench;

@@ -21,7 +21,7 @@ internal static class ConnectionsCase
         await LatencyAsync(client);
         var before = await LatencyAsync(client);
         var memory = ProcessFigures.Memory(process.Id);
-        var idle = new List<CqlClientConnection>(Idle);
+        var idle = new List<NodeClient>(Idle);
         for (var i = 0; i < Idle; i += 50)
         {
             idle.AddRange(await Task.WhenAll(Enumerable.Range(0, 50).Select(_ => Client.ConnectAsync(node.Cql))));
@@ -39,7 +39,7 @@ internal static class ConnectionsCase
     }
 
     /// <summary>The p99 latency of sequential reads, in milliseconds.</summary>
-    private static async Task<double> LatencyAsync(CqlClientConnection client)
+    private static async Task<double> LatencyAsync(NodeClient client)
     {
         var times = new List<double>();
         for (var i = 0; i < 1_000; i++)

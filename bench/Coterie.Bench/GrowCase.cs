@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Globalization;
 using Coterie.Clients.Cql;
 using Coterie.Model.Consistency;
+using Coterie.Protocol;
 
 namespace Coterie.Bench;
 

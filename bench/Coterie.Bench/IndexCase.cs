@@ -122,7 +122,7 @@ internal static class IndexCase
     }
 
     /// <summary>Returns the nodes' CPU time per query, in microseconds.</summary>
-    private static async Task<double> CostAsync(BenchCluster cluster, CqlClientConnection client, Func<int, FormattableString> statement, int values, int found)
+    private static async Task<double> CostAsync(BenchCluster cluster, NodeClient client, Func<int, FormattableString> statement, int values, int found)
     {
         var random = new Random(values);
         var before = cluster.CpuSeconds();

@@ -1,6 +1,7 @@
 using System.Globalization;
 using Coterie.Clients.Cql;
 using Coterie.Processes.Fixtures;
+using Coterie.Protocol;
 using Coterie.Tools.Workloads;
 
 namespace Coterie.Bench;
@@ -65,7 +66,7 @@ internal static class SizeCase
         return failed;
     }
 
-    private static async Task<double> MeasureAsync(BenchCluster cluster, CqlClientConnection client, Kind kind, int size)
+    private static async Task<double> MeasureAsync(BenchCluster cluster, NodeClient client, Kind kind, int size)
     {
         await kind.FillAsync(client, size);
         await cluster.SettleAsync();
@@ -89,32 +90,32 @@ internal static class SizeCase
         return (cluster.CpuSeconds() - before) * 1000 / Times;
     }
 
-    private static Task FillMapAsync(CqlClientConnection client, int size) => InBatchesAsync(size, (first, count) =>
+    private static Task FillMapAsync(NodeClient client, int size) => InBatchesAsync(size, (first, count) =>
         client.AskAsync($"UPDATE k.m SET i = 1, m = m + {{{string.Join(", ", Enumerable.Range(first, count).Select(static i => $"{i}: 'value{i}'"))}}} WHERE id = {size}"));
 
-    private static async Task FillDeletedAsync(CqlClientConnection client, int size)
+    private static async Task FillDeletedAsync(NodeClient client, int size)
     {
         await InsertAsync(client, "r", size);
         await client.AskAsync($"DELETE FROM k.r WHERE id = {size} AND c < {size}");
     }
 
-    private static async Task FillRangesAsync(CqlClientConnection client, int size)
+    private static async Task FillRangesAsync(NodeClient client, int size)
     {
         await client.AskAsync($"INSERT INTO k.d (id, c, v) VALUES ({size}, -1, 'v')");
         await InBatchesAsync(size, (first, count) => BatchAsync(client, Enumerable.Range(first, count).Select(i => $"DELETE FROM k.d WHERE id = {size} AND c > {3 * i} AND c < {(3 * i) + 2}")));
     }
 
-    private static async Task FillQueueAsync(CqlClientConnection client, int size)
+    private static async Task FillQueueAsync(NodeClient client, int size)
     {
         await InsertAsync(client, "q", size);
         await InBatchesAsync(size, (first, count) => BatchAsync(client, Enumerable.Range(first, count).Select(i => $"DELETE FROM k.q WHERE id = {size} AND c = {i}")));
     }
 
     /// <summary>Inserts <paramref name="size"/> + 1 rows.</summary>
-    private static Task InsertAsync(CqlClientConnection client, string table, int size) => InBatchesAsync(size + 1, (first, count) =>
+    private static Task InsertAsync(NodeClient client, string table, int size) => InBatchesAsync(size + 1, (first, count) =>
         BatchAsync(client, Enumerable.Range(first, count).Select(i => $"INSERT INTO k.{table} (id, c, v) VALUES ({size}, {i}, 'v')")));
 
-    private static Task<CqlResult> BatchAsync(CqlClientConnection client, IEnumerable<string> statements) =>
+    private static Task<CqlResult> BatchAsync(NodeClient client, IEnumerable<string> statements) =>
         client.AskAsync($"BEGIN UNLOGGED BATCH {string.Join("; ", statements)}; APPLY BATCH");
 
     private static async Task InBatchesAsync(int count, Func<int, int, Task> write)
@@ -126,5 +127,5 @@ internal static class SizeCase
         }
     }
 
-    private sealed record Kind(string Name, int Size, Func<CqlClientConnection, int, Task> FillAsync, Func<int, int, string> Statement);
+    private sealed record Kind(string Name, int Size, Func<NodeClient, int, Task> FillAsync, Func<int, int, string> Statement);
 }

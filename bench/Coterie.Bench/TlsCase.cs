@@ -57,14 +57,14 @@ internal static class TlsCase
     /// <summary>Connections to all nodes, with many requests in flight.</summary>
     private sealed class Clients : IAsyncDisposable
     {
-        private readonly List<PipelinedConnection> _connections = [];
+        private readonly List<NodeClient> _connections = [];
 
         public static async Task<Clients> OpenAsync(IReadOnlyList<CqlServer> servers)
         {
             var clients = new Clients();
             for (var i = 0; i < Connections; i++)
             {
-                clients._connections.Add(await PipelinedConnection.ConnectAsync(servers[i % servers.Count], CancellationToken.None));
+                clients._connections.Add(await NodeClient.ConnectAsync(servers[i % servers.Count], CancellationToken.None));
             }
 
             return clients;

@@ -51,6 +51,9 @@ public readonly record struct RequestOutcome(RequestResult Result, int Required,
         init => _failed = Count(value);
     }
 
+    /// <summary>The refusal of an increment whose row has no room for its id. No replica was written to, so none was required.</summary>
+    public static RequestOutcome NoRoomForId => new(RequestResult.Overloaded, 0, 0, 0, DataPresent: false);
+
     public bool IsSuccess => Result == RequestResult.Success;
 
     /// <summary>The replicas whose failures made the request fail; null for other results, or if they are unknown.</summary>

@@ -27,6 +27,11 @@ public ref struct BodyReader
 
     public readonly int Position => _position;
 
+    /// <summary>The bytes that have not been read.</summary>
+    public readonly ReadOnlySpan<byte> Rest => _span[_position..];
+
+    public void Skip(int length) => Take(length);
+
     public byte ReadByte() => Take(1)[0];
 
     public ushort ReadShort() => BinaryPrimitives.ReadUInt16BigEndian(Take(2));

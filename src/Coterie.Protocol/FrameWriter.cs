@@ -9,7 +9,7 @@ using Coterie.Model.Pooling;
 namespace Coterie.Protocol;
 
 /// <summary>
-/// Writes the frames of one response into a reusable buffer, using the notations of native protocol v4 §3. Each frame reserves space for
+/// Writes the frames of one request or response into a reusable buffer, using the notations of native protocol v4 §3. Each frame reserves space for
 /// its header, which <see cref="EndFrame"/> fills in. One request owns it at a time. A large buffer is returned to the pool.
 /// </summary>
 public sealed class FrameWriter : IBufferWriter<byte>
@@ -62,6 +62,13 @@ public sealed class FrameWriter : IBufferWriter<byte>
         _flags = FrameFlags.None;
     }
 
+    /// <summary>Discards the written bytes, and returns the buffer to the pool.</summary>
+    public void Release()
+    {
+        PooledArray.Release(ref _buffer);
+        Clear();
+    }
+
     public void BeginFrame(FrameFlags flags)
     {
         _frameStart = _written;
@@ -77,6 +84,13 @@ public sealed class FrameWriter : IBufferWriter<byte>
     {
         var length = _written - _frameStart - FrameHeader.Size;
         new FrameHeader((byte)(version | ProtocolVersions.ResponseBit), _flags, stream, opcode, length).Write(_buffer.AsSpan(_frameStart));
+    }
+
+    /// <summary>Ends a request frame of protocol v4, on stream 0.</summary>
+    public void EndRequest(Opcode opcode)
+    {
+        EndFrame(opcode, stream: 0);
+        _buffer[_frameStart] = ProtocolVersions.V4;
     }
 
     /// <summary>Replaces the frame's body with its compressed form.</summary>
@@ -113,6 +127,12 @@ public sealed class FrameWriter : IBufferWriter<byte>
         Reserve(4);
         BinaryPrimitives.WriteInt32BigEndian(_buffer.AsSpan(_written), value);
         _written += 4;
+    }
+
+    public void WriteLong(long value)
+    {
+        BinaryPrimitives.WriteInt64BigEndian(GetSpan(sizeof(long)), value);
+        _written += sizeof(long);
     }
 
     /// <summary>Reserves space for an [int] that <see cref="PatchInt"/> fills in later. Returns its offset.</summary>

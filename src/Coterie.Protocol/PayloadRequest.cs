@@ -19,6 +19,9 @@ public readonly record struct PayloadRequest(int Required, bool WantsReport)
     public const string RequiredKey = "coterie.required";
     public const string IdKey = "coterie.id";
 
+    /// <summary>The message of the Overloaded error for an increment whose row has no room for its id. Clients match this text.</summary>
+    public const string NoRoomForId = $"The row has no room for another {IdKey}. Nothing was applied; the increment can be sent without an id";
+
     /// <summary>A traceparent has 55 bytes; later versions of the standard may make it longer.</summary>
     private const int TraceParentBytesMax = 100;
 
@@ -61,6 +64,30 @@ public readonly record struct PayloadRequest(int Required, bool WantsReport)
         }
 
         return new PayloadRequest(required, wantsReport) { Id = id, TraceParent = traceParent };
+    }
+
+    /// <summary>Begins a request frame with these options as its custom payload, or without a payload if none is set.</summary>
+    public void BeginFrame(FrameWriter frame, FrameFlags flags)
+    {
+        var keys = (WantsReport ? 1 : 0) + (Required > 0 ? 1 : 0) + (Id is null ? 0 : 1) + (TraceParent is null ? 0 : 1);
+        frame.BeginFrame(keys > 0 ? flags | FrameFlags.CustomPayload : flags);
+        if (keys > 0)
+        {
+            frame.WriteShort(keys);
+            Write(ReportKey, WantsReport ? [] : null);
+            Write(RequiredKey, Required > 0 ? Encoding.ASCII.GetBytes(Required.ToString(CultureInfo.InvariantCulture)) : null);
+            Write(IdKey, Id?.ToByteArray(bigEndian: true));
+            Write("traceparent", TraceParent is null ? null : Encoding.ASCII.GetBytes(TraceParent));
+        }
+
+        void Write(string key, byte[]? value)
+        {
+            if (value is not null)
+            {
+                frame.WriteString(key);
+                frame.WriteBytes(value);
+            }
+        }
     }
 
     private static int ReadRequired(ReadOnlySpan<byte> value)

@@ -102,7 +102,7 @@ public sealed class CoterieCluster : IAsyncDisposable
     public async Task ExecuteAsync(string statement, CancellationToken cancellationToken = default)
     {
         var node = Nodes.FirstOrDefault(node => node.Reachable is not null) ?? throw new InvalidOperationException("No node of the cluster runs, or all that do are paused or cut off");
-        await CqlClientConnection.ExecuteAsync(node.ContactPoint, statement, cancellationToken);
+        await NodeClient.ExecuteAsync(node.ContactPoint, statement, cancellationToken);
     }
 
     /// <summary>Runs repairs until all replicas have the same rows. Stopped, paused and cut-off nodes are ignored.</summary>

@@ -66,7 +66,7 @@ internal sealed class TestApplication(DistributedApplication application) : IAsy
     /// <returns>The first column of each row, which is text.</returns>
     public static async Task<string[]> QueryAsync(IPEndPoint node, string statement, ConsistencyLevel level = ConsistencyLevel.Quorum)
     {
-        await using var connection = await CqlClientConnection.ConnectAsync(node, CancellationToken.None);
+        await using var connection = await NodeClient.ConnectAsync(node, CancellationToken.None);
         return [.. (await connection.QueryAsync(statement, level, CancellationToken.None)).Rows.Select(static row => Encoding.UTF8.GetString(row[0]!.Value.Span))];
     }
 

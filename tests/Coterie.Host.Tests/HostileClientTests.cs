@@ -92,7 +92,7 @@ public sealed class HostileClientTests(HostileClientTests.OneNode one) : IClassF
         silent.ForEach(connection => connection.Dispose());
     }
 
-    private static async Task<IPEndPoint> PeerAddressAsync(CqlClientConnection client, IPEndPoint node)
+    private static async Task<IPEndPoint> PeerAddressAsync(NodeClient client, IPEndPoint node)
     {
         var row = (await client.AskAsync($"SELECT peer_port FROM system.peers_v2 WHERE peer = '{node.Address}'", ConsistencyLevel.One)).Rows.Single();
         return new IPEndPoint(node.Address, Client.Int(row[0]));

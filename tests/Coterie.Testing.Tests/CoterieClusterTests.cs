@@ -42,13 +42,13 @@ public sealed class CoterieClusterTests : IDisposable
     {
         await using var cluster = await CoterieCluster.StartAsync(3, Cancel);
         await FillAsync(cluster);
-        await using var client = await CqlClientConnection.ConnectAsync(cluster.ContactPoints[1], Cancel);
+        await using var client = await NodeClient.ConnectAsync(cluster.ContactPoints[1], Cancel);
 
         await cluster.Nodes[1].KillAsync();
 
         Assert.False(cluster.Nodes[1].IsRunning);
         await Assert.ThrowsAsync<IOException>(() => client.QueryAsync(Select, ConsistencyLevel.One, Cancel));
-        await Assert.ThrowsAsync<IOException>(() => CqlClientConnection.ConnectAsync(cluster.ContactPoints[1], Cancel));
+        await Assert.ThrowsAsync<IOException>(() => NodeClient.ConnectAsync(cluster.ContactPoints[1], Cancel));
         Assert.Equal("tea", await ReadAsync(cluster.Nodes[0], ConsistencyLevel.Quorum));
 
         await cluster.Nodes[1].StartAsync(Cancel);
@@ -111,7 +111,7 @@ public sealed class CoterieClusterTests : IDisposable
     public async Task Data_centres_and_settings_are_as_asked_for()
     {
         await using var cluster = await CoterieCluster.StartAsync(new CoterieClusterOptions { Nodes = 1, Datacenters = 2, Settings = new Dictionary<string, string> { ["Rack"] = "left" } }, Cancel);
-        await using var client = await CqlClientConnection.ConnectAsync(cluster.ContactPoints[1], Cancel);
+        await using var client = await NodeClient.ConnectAsync(cluster.ContactPoints[1], Cancel);
         var place = (await client.QueryAsync("SELECT data_center, rack FROM system.local", ConsistencyLevel.One, Cancel)).Rows.Single();
         Assert.Equal(["dc2", "left"], place.Select(Text));
     }

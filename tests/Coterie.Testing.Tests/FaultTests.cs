@@ -14,7 +14,7 @@ public sealed class FaultTests
     public async Task A_paused_node_does_not_respond_until_it_is_resumed()
     {
         await using var cluster = await StartFilledAsync();
-        await using var client = await CqlClientConnection.ConnectAsync(cluster.ContactPoints[0], Cancel);
+        await using var client = await NodeClient.ConnectAsync(cluster.ContactPoints[0], Cancel);
 
         await cluster.Nodes[0].PauseAsync();
         var asked = client.QueryAsync("SELECT rack FROM system.local", ConsistencyLevel.One, Cancel);

@@ -29,7 +29,7 @@ internal static class TestCluster
     /// <summary>Returns the first column of the single row, or null if there is no row.</summary>
     public static async Task<string?> ReadAsync(CoterieClusterNode node, ConsistencyLevel level, string select = Select)
     {
-        await using var client = await CqlClientConnection.ConnectAsync(node.ContactPoint, Cancel);
+        await using var client = await NodeClient.ConnectAsync(node.ContactPoint, Cancel);
         return (await client.QueryAsync(select, level, Cancel)).Rows.SingleOrDefault() is { } row ? Text(row[0]) : null;
     }
 

@@ -1,6 +1,7 @@
 using System.Net;
 using Coterie.Clients.Cql;
 using Coterie.Model.Consistency;
+using Coterie.Protocol;
 
 namespace Coterie.AspireHosting.Running;
 
@@ -17,7 +18,7 @@ internal static class InitScript
             statements.Add(last);
         }
 
-        await using var connection = await CqlClientConnection.ConnectAsync(node, cancellationToken);
+        await using var connection = await NodeClient.ConnectAsync(node, cancellationToken);
         foreach (var statement in statements)
         {
             try

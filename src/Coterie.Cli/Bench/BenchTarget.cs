@@ -16,7 +16,7 @@ internal sealed record BenchTarget(IReadOnlyList<IPEndPoint> Servers, CqlCredent
     public static async Task<BenchTarget> FindAsync(BenchSettings settings, CancellationToken cancellationToken)
     {
         var contact = await Contact.ResolveAsync(settings.Contact, DevPlan.CqlPort, cancellationToken);
-        await using var client = await CqlClientConnection.ConnectAsync(new CqlServer(contact) { Credentials = settings.Credentials }, cancellationToken);
+        await using var client = await NodeClient.ConnectAsync(new CqlServer(contact) { Credentials = settings.Credentials }, cancellationToken);
         var servers = await ServersAsync(client, contact, settings.Credentials, cancellationToken);
         var keyspace = settings.LeaderBased ? "coterie_bench_leader_based" : "coterie_bench";
         await client.QueryAsync(
@@ -27,8 +27,8 @@ internal sealed record BenchTarget(IReadOnlyList<IPEndPoint> Servers, CqlCredent
         return new BenchTarget(servers, settings.Credentials, keyspace);
     }
 
-    public Task<CqlClientConnection> ConnectAsync(IPEndPoint server, CancellationToken cancellationToken) =>
-        CqlClientConnection.ConnectAsync(new CqlServer(server) { Credentials = Credentials }, cancellationToken);
+    public Task<NodeClient> ConnectAsync(IPEndPoint server, CancellationToken cancellationToken) =>
+        NodeClient.ConnectAsync(new CqlServer(server) { Credentials = Credentials }, cancellationToken);
 
     /// <summary>Runs one unprepared statement, such as DDL, at QUORUM on a new connection.</summary>
     public async Task ExecuteAsync(string statement, CancellationToken cancellationToken)
@@ -38,7 +38,7 @@ internal sealed record BenchTarget(IReadOnlyList<IPEndPoint> Servers, CqlCredent
     }
 
     /// <summary>Returns the contact node and those of its peers that accept a connection.</summary>
-    private static async Task<List<IPEndPoint>> ServersAsync(CqlClientConnection client, IPEndPoint contact, CqlCredentials? credentials, CancellationToken cancellationToken)
+    private static async Task<List<IPEndPoint>> ServersAsync(NodeClient client, IPEndPoint contact, CqlCredentials? credentials, CancellationToken cancellationToken)
     {
         var servers = new List<IPEndPoint> { contact };
         var peers = await client.QueryAsync("SELECT native_address, native_port FROM system.peers_v2", ConsistencyLevel.One, cancellationToken);
@@ -61,7 +61,7 @@ internal sealed record BenchTarget(IReadOnlyList<IPEndPoint> Servers, CqlCredent
     {
         try
         {
-            await using var connection = await CqlClientConnection.ConnectAsync(server, cancellationToken);
+            await using var connection = await NodeClient.ConnectAsync(server, cancellationToken);
             return true;
         }
         catch (IOException)

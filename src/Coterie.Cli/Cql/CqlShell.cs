@@ -3,6 +3,7 @@ using Coterie.Cli.Cql.Copy;
 using Coterie.Clients.Cql;
 using Coterie.Model.Consistency;
 using Coterie.Model.Schema;
+using Coterie.Protocol;
 using Spectre.Console;
 
 namespace Coterie.Cli.Cql;
@@ -21,7 +22,7 @@ internal sealed class CqlShell(CqlServer server, ConsistencyLevel level, bool te
     private static readonly Style Dim = new(foreground: Color.Grey);
 
     private readonly IAnsiConsole _console = ResultTable.CreateConsole(terminal);
-    private CqlClientConnection? _connection;
+    private NodeClient? _connection;
     private ConsistencyLevel _level = level;
     private ConsistencyLevel _serialLevel = ConsistencyLevel.Serial;
     private bool _isPaging = true;
@@ -76,11 +77,11 @@ internal sealed class CqlShell(CqlServer server, ConsistencyLevel level, bool te
 
     public ValueTask DisposeAsync() => ForgetConnectionAsync();
 
-    private async Task<CqlClientConnection> ConnectionAsync(CancellationToken cancellationToken)
+    private async Task<NodeClient> ConnectionAsync(CancellationToken cancellationToken)
     {
         if (_connection is null)
         {
-            _connection = await CqlClientConnection.ConnectAsync(server, cancellationToken);
+            _connection = await NodeClient.ConnectAsync(server, cancellationToken);
             if (Keyspace.Length > 0)
             {
                 await _connection.QueryAsync($"USE {CqlText.QuotedName(Keyspace)}", _level, cancellationToken);
@@ -142,7 +143,7 @@ internal sealed class CqlShell(CqlServer server, ConsistencyLevel level, bool te
         _console.Write(new Text(string.Create(CultureInfo.InvariantCulture, $"({shown} row{(shown == 1 ? "" : "s")})\n"), Dim));
     }
 
-    private async Task ShowTraceAsync(CqlClientConnection connection, CqlResult traced, CancellationToken cancellationToken)
+    private async Task ShowTraceAsync(NodeClient connection, CqlResult traced, CancellationToken cancellationToken)
     {
         if (traced.TraceId is { } id)
         {

@@ -1,4 +1,5 @@
 using Coterie.Clients.Cql;
+using Coterie.Protocol;
 using Spectre.Console;
 using Spectre.Console.Rendering;
 

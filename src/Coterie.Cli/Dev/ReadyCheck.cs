@@ -86,7 +86,7 @@ internal sealed class ReadyCheck(ImmutableArray<DevNode> plan, Func<DevNode, int
             try
             {
                 var node = plan.FirstOrDefault(node => processOf(node) is not null) ?? throw new IOException("no node is running");
-                await using var client = await CqlClientConnection.ConnectAsync(new CqlServer(node.Cql) { Credentials = credentials }, stop);
+                await using var client = await NodeClient.ConnectAsync(new CqlServer(node.Cql) { Credentials = credentials }, stop);
                 await WriteAsync(client, stop);
                 return;
             }
@@ -97,7 +97,7 @@ internal sealed class ReadyCheck(ImmutableArray<DevNode> plan, Func<DevNode, int
         }
     }
 
-    private async Task WriteAsync(CqlClientConnection client, CancellationToken stop)
+    private async Task WriteAsync(NodeClient client, CancellationToken stop)
     {
         // Use a different row for each attempt: the node that owns the previous row may have died.
         var insert = $"INSERT INTO coterie_check.ready (id, at) VALUES ({++_writes}, toTimestamp(now()))";

@@ -5,6 +5,7 @@ using System.Text.RegularExpressions;
 using Coterie.Clients.Cql;
 using Coterie.Model;
 using Coterie.Model.Consistency;
+using Coterie.Protocol;
 using Coterie.WebConsole.Access;
 
 namespace Coterie.WebConsole.Query;
@@ -34,8 +35,8 @@ internal sealed partial class ClusterQueries(ConsoleCluster cluster, FirstNode f
     /// <summary>Opens a connection to one node, for callers that send several requests.</summary>
     /// <exception cref="IOException">The node is unreachable.</exception>
     /// <exception cref="CqlErrorException">The node rejected the login.</exception>
-    public Task<CqlClientConnection> ConnectAsync(IPEndPoint node, CancellationToken cancellationToken) =>
-        CqlClientConnection.ConnectAsync(cluster.Secured(new CqlServer(node) { Credentials = visitor.Credentials }), cancellationToken);
+    public Task<NodeClient> ConnectAsync(IPEndPoint node, CancellationToken cancellationToken) =>
+        NodeClient.ConnectAsync(cluster.Secured(new CqlServer(node) { Credentials = visitor.Credentials }), cancellationToken);
 
     public async Task<QueryOutcome> AskAsync(QueryRequest request, CancellationToken cancellationToken)
     {
@@ -67,7 +68,7 @@ internal sealed partial class ClusterQueries(ConsoleCluster cluster, FirstNode f
         for (var tried = 0; tried < cluster.Nodes.Count; tried++)
         {
             var node = cluster.Nodes[first.Of(cluster.Nodes.Count)].Cql.Address;
-            CqlClientConnection connection;
+            NodeClient connection;
             using var maxWait = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
             using var late = time.CreateTimer(static source => ((CancellationTokenSource)source!).Cancel(), maxWait, QueryLimits.ConnectTimeout, Timeout.InfiniteTimeSpan);
             try
@@ -94,7 +95,7 @@ internal sealed partial class ClusterQueries(ConsoleCluster cluster, FirstNode f
         return Failed("NodeLost", unreachable.Count == 0 ? "This console is not connected to a cluster." : $"No node answers: {string.Join(", ", unreachable)}.");
     }
 
-    private async Task<QueryOutcome> AskAsync(CqlClientConnection connection, string node, QueryRequest request, CancellationToken cancellationToken)
+    private async Task<QueryOutcome> AskAsync(NodeClient connection, string node, QueryRequest request, CancellationToken cancellationToken)
     {
         var level = request.Consistency is { } name && ConsistencyLevelNames.TryParse(name, out var named) ? named : ConsistencyLevel.Quorum;
 
@@ -108,7 +109,8 @@ internal sealed partial class ClusterQueries(ConsoleCluster cluster, FirstNode f
         var started = time.GetTimestamp();
         try
         {
-            var result = await connection.QueryWithReportAsync(request.Statement, level, request.PageSize ?? QueryLimits.PageSizeDefault, state, cancellationToken);
+            var parameters = new RequestParameters(level) { PageSize = request.PageSize ?? QueryLimits.PageSizeDefault, PagingState = state, Payload = new(0, WantsReport: true) };
+            var result = await connection.QueryAsync(request.Statement, parameters, cancellationToken);
             return new QueryOutcome(Answer(node, time.GetElapsedTime(started).TotalMilliseconds, result), null);
         }
         catch (CqlErrorException e)
@@ -149,7 +151,7 @@ internal sealed partial class ClusterQueries(ConsoleCluster cluster, FirstNode f
             rows,
             result.PagingState is { } state ? Convert.ToBase64String(state.Span) : null,
             warnings,
-            result.Vote is { } vote ? JsonSerializer.Deserialize(vote.Span, NodeVoteJson.Default.QueryVote) : null);
+            result.Report is { } vote ? JsonSerializer.Deserialize(vote.Span, NodeVoteJson.Default.QueryVote) : null);
     }
 
     private static string TypeName(WireType type) => type.Id switch

@@ -109,7 +109,7 @@ internal sealed class RepairLab(ILabNodes nodes, ClusterQueries queries, IReplic
     /// <summary>Creates the keyspace, table and rows if they are missing. It writes at ALL, so the replicas start out equal.</summary>
     private async Task PrepareAsync(CancellationToken cancellationToken)
     {
-        await using var connection = await CqlClientConnection.ConnectAsync(nodes.Places[0].Cql, cancellationToken);
+        await using var connection = await NodeClient.ConnectAsync(nodes.Places[0].Cql, cancellationToken);
         var replicas = Math.Min(3, nodes.Places.Count);
         await connection.QueryAsync(
             $"CREATE KEYSPACE IF NOT EXISTS {Table.Keyspace} WITH replication = {{'class': 'SimpleStrategy', 'replication_factor': {replicas}}}", ConsistencyLevel.Quorum, cancellationToken);

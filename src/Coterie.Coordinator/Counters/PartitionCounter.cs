@@ -120,7 +120,7 @@ internal sealed class PartitionCounter(CountHandler owner, CountingParts parts, 
         var partition = known.Partitions is [var only] ? only : null;
         if (_taken[0].Head.Id is not null && partition is not null && !await folder.MakeRoomAsync(keyspace, table, replicas, partition))
         {
-            return (ReplyStatus.Overloaded, default);
+            return (ReplyStatus.Ok, RequestOutcome.NoRoomForId);
         }
 
         _increments.Write(partition, element, Above(CounterIncrements.Floor(partition, element), stamp), now, first.Span, _buffer);

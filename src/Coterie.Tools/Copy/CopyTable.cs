@@ -37,7 +37,7 @@ public sealed record CopyTable(string Keyspace, string Name, IReadOnlyList<Table
     /// <exception cref="FormatException">There is no such table.</exception>
     /// <exception cref="CqlErrorException">The server could not run the schema query.</exception>
     /// <exception cref="IOException">The connection broke.</exception>
-    public static async Task<CopyTable> ReadAsync(CqlClientConnection connection, string keyspace, string name, CancellationToken cancellationToken)
+    public static async Task<CopyTable> ReadAsync(NodeClient connection, string keyspace, string name, CancellationToken cancellationToken)
     {
         var where = $"WHERE keyspace_name = {CqlText.Text(keyspace)} AND table_name = {CqlText.Text(name)}";
         var result = await connection.QueryAsync($"SELECT column_name, kind, position FROM system_schema.columns {where}", ConsistencyLevel.One, cancellationToken);
@@ -64,7 +64,7 @@ public sealed record CopyTable(string Keyspace, string Name, IReadOnlyList<Table
 
     internal bool IsKeyCalled(string text) => Columns.Any(column => column.IsKey && column.IsCalled(text.Trim()));
 
-    private static async Task<bool> IsLeaderBasedAsync(CqlClientConnection connection, string keyspace, CancellationToken cancellationToken)
+    private static async Task<bool> IsLeaderBasedAsync(NodeClient connection, string keyspace, CancellationToken cancellationToken)
     {
         // Use SELECT *, because Cassandra has no "consistency" column.
         var result = await connection.QueryAsync($"SELECT * FROM system_schema.keyspaces WHERE keyspace_name = {CqlText.Text(keyspace)}", ConsistencyLevel.One, cancellationToken);

@@ -3,6 +3,7 @@ using System.Text;
 using Coterie.Clients.Cql;
 using Coterie.Model;
 using Coterie.Model.Consistency;
+using Coterie.Protocol;
 using Coterie.Tools.Csv;
 
 namespace Coterie.Tools.Copy;

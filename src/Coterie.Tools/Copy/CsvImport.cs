@@ -1,5 +1,6 @@
 using Coterie.Clients.Cql;
 using Coterie.Model.Consistency;
+using Coterie.Protocol;
 using Coterie.Tools.Csv;
 
 namespace Coterie.Tools.Copy;
@@ -82,7 +83,7 @@ public sealed class CsvImport(CqlServer server, ConsistencyLevel level, CopyTabl
 
     private async Task<IReadOnlyDictionary<string, WireType>> TypesAsync(CancellationToken cancellationToken)
     {
-        await using var connection = await CqlClientConnection.ConnectAsync(server, cancellationToken);
+        await using var connection = await NodeClient.ConnectAsync(server, cancellationToken);
         var markers = await connection.MarkersAsync(RowEncoder.StatementOf(table, table.Columns, options.TimeToLive), cancellationToken);
         return table.Columns.Zip(markers).ToDictionary(static pair => pair.First.Name, static pair => pair.Second.Type);
     }

@@ -1,5 +1,6 @@
 using System.Text;
 using Coterie.Clients.Cql;
+using Coterie.Protocol;
 using Coterie.Tools.Csv;
 
 namespace Coterie.Tools.Copy;

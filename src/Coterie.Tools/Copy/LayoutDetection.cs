@@ -1,5 +1,6 @@
 using Coterie.Clients.Cql;
 using Coterie.Model;
+using Coterie.Protocol;
 using Coterie.Tools.Csv;
 
 namespace Coterie.Tools.Copy;

@@ -5,6 +5,7 @@ using Coterie.Clients.Cql;
 using Coterie.Model;
 using Coterie.Model.Types;
 using Coterie.Model.Wire;
+using Coterie.Protocol;
 
 namespace Coterie.Tools.Copy;
 

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Text;
 using Coterie.Clients.Cql;
+using Coterie.Protocol;
 using Coterie.Tools.Csv;
 
 namespace Coterie.Tools.Copy;

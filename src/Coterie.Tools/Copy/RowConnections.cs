@@ -22,15 +22,13 @@ internal sealed class RowConnections(CqlServer server, ConsistencyLevel level) :
     private const int RowsBeforeSwitch = 64;
 
     private readonly Lock _gate = new();
-    private readonly Task<PipelinedConnection>?[] _connections = new Task<PipelinedConnection>?[Connections];
+    private readonly Task<NodeClient>?[] _connections = new Task<NodeClient>?[Connections];
     private long _rows;
 
     public async Task WriteAsync(IReadOnlyList<OutgoingRow> rows, long timestamp)
     {
         var connection = await NextAsync(rows.Count);
-        await (rows.Count == 1
-            ? connection.ExecuteAsync(rows[0].Statement, rows[0].Values, level, timestamp)
-            : connection.ExecuteBatchAsync([.. rows.Select(static row => (row.Statement, row.Values))], level, timestamp));
+        await connection.ExecuteAsync([.. rows.Select(static row => (row.Statement, row.Values))], level, timestamp);
     }
 
     public async ValueTask DisposeAsync()
@@ -44,7 +42,7 @@ internal sealed class RowConnections(CqlServer server, ConsistencyLevel level) :
         }
     }
 
-    private Task<PipelinedConnection> NextAsync(int rows)
+    private Task<NodeClient> NextAsync(int rows)
     {
         lock (_gate)
         {
@@ -52,7 +50,7 @@ internal sealed class RowConnections(CqlServer server, ConsistencyLevel level) :
             _rows += rows;
             if (connection is null || connection.IsFaulted || (connection.IsCompletedSuccessfully && connection.Result.Closed.IsCompleted))
             {
-                connection = PipelinedConnection.ConnectAsync(server, CancellationToken.None, coalesces: true);
+                connection = NodeClient.ConnectAsync(server, CancellationToken.None);
             }
 
             return connection;

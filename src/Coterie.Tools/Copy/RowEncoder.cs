@@ -4,6 +4,7 @@ using System.Text;
 using Coterie.Clients.Cql;
 using Coterie.Model;
 using Coterie.Model.Schema;
+using Coterie.Protocol;
 using Coterie.Tools.Csv;
 
 namespace Coterie.Tools.Copy;

@@ -9,6 +9,7 @@ using System.Text.RegularExpressions;
 using System.Text.Unicode;
 using Coterie.Clients.Cql;
 using Coterie.Model.Types;
+using Coterie.Protocol;
 
 namespace Coterie.Tools.Copy;
 

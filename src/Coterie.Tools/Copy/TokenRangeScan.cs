@@ -3,6 +3,7 @@ using System.Threading.Channels;
 using Coterie.Clients.Cql;
 using Coterie.Model.Consistency;
 using Coterie.Model.Schema;
+using Coterie.Protocol;
 
 namespace Coterie.Tools.Copy;
 
@@ -70,14 +71,14 @@ internal sealed class TokenRangeScan(CqlServer server, ConsistencyLevel level, C
         var token = $"token({string.Join(", ", table.Columns.Where(static column => column.Kind == ColumnKind.PartitionKey).Select(static column => CqlText.QuotedName(column.Name)))})";
         var statement = $"SELECT {string.Join(", ", columns.Select(static column => CqlText.QuotedName(column.Name)))} FROM {table.QuotedName} WHERE {token} > {after} AND {token} <= {last}";
         ReadOnlyMemory<byte>? state = null;
-        CqlClientConnection? connection = null;
+        NodeClient? connection = null;
         try
         {
             for (var attempt = 1; ;)
             {
                 try
                 {
-                    connection ??= await CqlClientConnection.ConnectAsync(server, cancellationToken);
+                    connection ??= await NodeClient.ConnectAsync(server, cancellationToken);
                     var page = await connection.QueryAsync(statement, level, options.PageRowsAllowed, state, cancellationToken);
                     await pages.WriteAsync(page, cancellationToken);
                     attempt = 1;

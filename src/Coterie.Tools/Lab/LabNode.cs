@@ -9,14 +9,14 @@ internal sealed class LabNode : IAsyncDisposable
     private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(2);
 
     private readonly CqlServer _server;
-    private readonly PipelinedConnection?[] _connections;
+    private readonly NodeClient?[] _connections;
     private readonly Task[] _keeping;
     private readonly CancellationTokenSource _stopping = new();
 
     public LabNode(CqlServer server, int connections)
     {
         _server = server;
-        _connections = new PipelinedConnection?[connections];
+        _connections = new NodeClient?[connections];
         _keeping = [.. Enumerable.Range(0, connections).Select(KeepConnectedAsync)];
     }
 
@@ -41,11 +41,11 @@ internal sealed class LabNode : IAsyncDisposable
     }
 
     /// <summary>The open connection with the fewest requests in flight, or null if none is open.</summary>
-    public PipelinedConnection? Connection
+    public NodeClient? Connection
     {
         get
         {
-            PipelinedConnection? best = null;
+            NodeClient? best = null;
             foreach (var connection in _connections)
             {
                 if (connection is not null && (best is null || connection.InFlight < best.InFlight))
@@ -73,7 +73,7 @@ internal sealed class LabNode : IAsyncDisposable
             {
                 using var maxWait = CancellationTokenSource.CreateLinkedTokenSource(_stopping.Token);
                 maxWait.CancelAfter(ConnectTimeout);
-                await using var connection = await PipelinedConnection.ConnectAsync(_server, maxWait.Token);
+                await using var connection = await NodeClient.ConnectAsync(_server, maxWait.Token);
                 Volatile.Write(ref _connections[index], connection);
                 await connection.Closed.WaitAsync(_stopping.Token);
             }

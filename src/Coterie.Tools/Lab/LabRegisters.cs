@@ -3,6 +3,7 @@ using System.Diagnostics;
 using System.Net;
 using Coterie.Clients.Cql;
 using Coterie.Model.Consistency;
+using Coterie.Protocol;
 using Coterie.Tools.Histories;
 using Coterie.Tools.Workloads;
 
@@ -66,7 +67,7 @@ public sealed class LabRegisters(string table, IReadOnlyList<IPEndPoint> servers
     {
         var value = Interlocked.Increment(ref _value);
         var called = Stopwatch.GetTimestamp();
-        var statement = new CqlStatement(_insert, WireValue.Int(register), WireValue.Bigint(value));
+        var statement = new WireStatement(_insert, WireValue.Int(register), WireValue.Bigint(value));
         var answer = await session.AskAsync(new WorkloadWrite(statement), ConsistencyLevel.Quorum);
         Add(register, node, answer.Outcome, new RegisterCall(true, value, called, Stopwatch.GetTimestamp()), seen);
     }
@@ -76,8 +77,8 @@ public sealed class LabRegisters(string table, IReadOnlyList<IPEndPoint> servers
         var value = Interlocked.Increment(ref _value);
         var expected = seen[register];
         var statement = expected == RegisterCall.Nothing
-            ? new CqlStatement(_create, WireValue.Int(register), WireValue.Bigint(value))
-            : new CqlStatement(_swap, WireValue.Bigint(value), WireValue.Int(register), WireValue.Bigint(expected));
+            ? new WireStatement(_create, WireValue.Int(register), WireValue.Bigint(value))
+            : new WireStatement(_swap, WireValue.Bigint(value), WireValue.Int(register), WireValue.Bigint(expected));
         var called = Stopwatch.GetTimestamp();
         var answer = await session.AskAsync(new WorkloadWrite(statement), ConsistencyLevel.Quorum);
         var returned = Stopwatch.GetTimestamp();
@@ -94,7 +95,7 @@ public sealed class LabRegisters(string table, IReadOnlyList<IPEndPoint> servers
     private async Task ReadAsync(LabSession session, int register, int node, long[] seen)
     {
         var called = Stopwatch.GetTimestamp();
-        var answer = await session.AskAsync(new WorkloadWrite(new CqlStatement(_select, WireValue.Int(register))), reads);
+        var answer = await session.AskAsync(new WorkloadWrite(new WireStatement(_select, WireValue.Int(register))), reads);
         if (answer.Result is { } result)
         {
             var value = result.Rows is [[{ } read]] ? WireValue.ReadBigint(read) : RegisterCall.Nothing;

@@ -79,7 +79,7 @@ public sealed class LabStreams : IAsyncDisposable
 
     private static async Task ExecuteAsync(CqlServer server, IEnumerable<string> statements, CancellationToken cancellationToken)
     {
-        await using var client = await CqlClientConnection.ConnectAsync(server, cancellationToken);
+        await using var client = await NodeClient.ConnectAsync(server, cancellationToken);
         foreach (var statement in statements)
         {
             await client.QueryAsync(statement, ConsistencyLevel.Quorum, cancellationToken);

@@ -50,10 +50,10 @@ internal sealed class LoadConnection
         try
         {
             socket.Connect(_server);
-            var answer = Ask(socket, static startup => RequestFrames.WriteStartup(startup, stream: 0));
+            var answer = Ask(socket, static startup => RequestFrames.WriteStartup(startup));
             if (answer == Opcode.Authenticate && _credentials is { } credentials)
             {
-                answer = Ask(socket, frame => credentials.Write(frame, stream: 0));
+                answer = Ask(socket, frame => RequestFrames.WriteLogin(frame, credentials));
             }
 
             // The echo server of bench --limit replies with the STARTUP frame itself.
@@ -190,9 +190,7 @@ internal sealed class LoadConnection
     {
         var frame = new FrameWriter();
         write(frame);
-        var bytes = frame.Written.ToArray();
-        bytes[0] = ProtocolVersions.V4;
-        socket.Send(bytes);
+        socket.Send(frame.Written);
 
         Span<byte> header = stackalloc byte[FrameHeader.Size];
         for (var at = 0; at < header.Length;)

@@ -26,9 +26,17 @@ internal sealed class RequestTemplate
         BinaryPrimitives.WriteInt64BigEndian(mark, KeyMark);
         var value = new byte[valueBytes];
         var frame = new FrameWriter();
-        RequestFrames.WriteExecute(frame, stream: 0, id, level, valueFirst ? value : mark, valueFirst ? mark : value);
+        var parameters = new RequestParameters(level) { SkipsMetadata = true };
+        parameters.BeginExecute(frame, id);
+        frame.WriteShort(valueBytes > 0 ? 2 : 1);
+        frame.WriteBytes(valueFirst ? value : mark);
+        if (valueBytes > 0)
+        {
+            frame.WriteBytes(valueFirst ? mark : value);
+        }
+
+        parameters.EndExecute(frame);
         _frame = frame.Written.ToArray();
-        _frame[0] = ProtocolVersions.V4;
         _keyOffset = _frame.AsSpan().LastIndexOf(mark);
         _valueOffset = valueFirst ? _keyOffset - sizeof(int) - valueBytes : _frame.Length - valueBytes;
         _valueBytes = valueBytes;

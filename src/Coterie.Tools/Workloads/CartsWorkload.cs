@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Text;
 using Coterie.Clients.Cql;
 using Coterie.Model.Types;
+using Coterie.Protocol;
 using Coterie.Tools.Lab;
 
 namespace Coterie.Tools.Workloads;
@@ -30,8 +31,8 @@ internal sealed class CartsWorkload(string table, int nodes) : IWorkload
         var name = WireValue.Text(step.Item.Name);
         var user = WireValue.Int(step.Item.User);
         var statement = step.Count is { } count
-            ? new CqlStatement(_put, WireValue.SetOf(name), name, WireValue.Int(count), user)
-            : new CqlStatement(_take, WireValue.SetOf(name), WireValue.SetOf(name), user);
+            ? new WireStatement(_put, WireValue.SetOf(name), name, WireValue.Int(count), user)
+            : new WireStatement(_take, WireValue.SetOf(name), WireValue.SetOf(name), user);
         return new WorkloadWrite(statement, (step.Item.User + step.Item.Steps) % nodes);
     }
 
@@ -50,7 +51,7 @@ internal sealed class CartsWorkload(string table, int nodes) : IWorkload
         new ParallelOptions { MaxDegreeOfParallelism = ReadsInFlight, CancellationToken = cancellationToken },
         async (user, stop) =>
         {
-            switch (await reader.ReadAsync(new CqlStatement(_select, WireValue.Int(user)), stop))
+            switch (await reader.ReadAsync(new WireStatement(_select, WireValue.Int(user)), stop))
             {
                 case null:
                     findings.AddUnread(_book.ItemsOf(user).Count);

@@ -1,4 +1,5 @@
 using Coterie.Clients.Cql;
+using Coterie.Protocol;
 using Coterie.Tools.Lab;
 
 namespace Coterie.Tools.Workloads;
@@ -35,7 +36,7 @@ internal sealed class EventsWorkload(string table, TimeProvider time) : IWorkloa
     {
         var next = _book.Next(number, time.GetUtcNow());
         var life = EventModel.Expires(next.Device) ? Short : Long;
-        return new WorkloadWrite(new CqlStatement(
+        return new WorkloadWrite(new WireStatement(
             _insert,
             WireValue.Int(next.Device),
             WireValue.Date(next.Day),
@@ -113,9 +114,9 @@ internal sealed class EventsWorkload(string table, TimeProvider time) : IWorkloa
         }
     }
 
-    private CqlStatement Range(EventRange range) => Range(range.Device, range.Day, range.From, range.To);
+    private WireStatement Range(EventRange range) => Range(range.Device, range.Day, range.From, range.To);
 
-    private CqlStatement Range(int device, int day, long from, long to) =>
+    private WireStatement Range(int device, int day, long from, long to) =>
         new(_select, WireValue.Int(device), WireValue.Date(day), WireValue.Bigint(from), WireValue.Bigint(to));
 
     /// <param name="To">The exclusive end of the range, in Unix milliseconds.</param>

@@ -1,4 +1,5 @@
 using Coterie.Clients.Cql;
+using Coterie.Protocol;
 using Coterie.Tools.Lab;
 
 namespace Coterie.Tools.Workloads;
@@ -24,4 +25,4 @@ public interface IWorkload
 }
 
 /// <param name="FirstNode">The index of the node to try first, or null for the least busy one.</param>
-public readonly record struct WorkloadWrite(CqlStatement Statement, int? FirstNode = null);
+public readonly record struct WorkloadWrite(WireStatement Statement, int? FirstNode = null);

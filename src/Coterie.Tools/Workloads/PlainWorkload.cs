@@ -1,5 +1,6 @@
 using System.Globalization;
 using Coterie.Clients.Cql;
+using Coterie.Protocol;
 using Coterie.Tools.Lab;
 
 namespace Coterie.Tools.Workloads;
@@ -16,7 +17,7 @@ internal sealed class PlainWorkload(string table) : IWorkload
 
     public string TableDefinition => $"CREATE TABLE {table} (id bigint PRIMARY KEY, value text)";
 
-    public WorkloadWrite Next(long number) => new(new CqlStatement(_insert, WireValue.Bigint(number), WireValue.Text(ValueOf(number))));
+    public WorkloadWrite Next(long number) => new(new WireStatement(_insert, WireValue.Bigint(number), WireValue.Text(ValueOf(number))));
 
     public Task EndedAsync(long number, LabAnswer answer, WorkloadReader reader)
     {
@@ -33,7 +34,7 @@ internal sealed class PlainWorkload(string table) : IWorkload
         new ParallelOptions { MaxDegreeOfParallelism = ReadsInFlight, CancellationToken = cancellationToken },
         async (one, stop) =>
         {
-            var rows = await reader.ReadAsync(new CqlStatement(_select, WireValue.Bigint(one.Key)), stop);
+            var rows = await reader.ReadAsync(new WireStatement(_select, WireValue.Bigint(one.Key)), stop);
             bool? isThere = rows is null ? null : rows is [[{ } value]] && WireValue.ReadText(value) == ValueOf(one.Key);
             findings.Add(one.Key.ToString(CultureInfo.InvariantCulture), one.Value, isThere);
         });

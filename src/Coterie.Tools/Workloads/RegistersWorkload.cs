@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Coterie.Clients.Cql;
 using Coterie.Model.Consistency;
+using Coterie.Protocol;
 using Coterie.Tools.Histories;
 using Coterie.Tools.Lab;
 
@@ -24,8 +25,8 @@ internal sealed class RegistersWorkload(string table) : IWorkload
         var write = _book.Next(number);
         _writes[number] = write;
         return new WorkloadWrite(write.Expected == RegisterCall.Nothing
-            ? new CqlStatement(_create, WireValue.Int(write.Register), WireValue.Bigint(write.Value))
-            : new CqlStatement(_swap, WireValue.Bigint(write.Value), WireValue.Int(write.Register), WireValue.Bigint(write.Expected)));
+            ? new WireStatement(_create, WireValue.Int(write.Register), WireValue.Bigint(write.Value))
+            : new WireStatement(_swap, WireValue.Bigint(write.Value), WireValue.Int(write.Register), WireValue.Bigint(write.Expected)));
     }
 
     /// <summary>Counts a write whose condition was false as failed, unless the register holds the write's own value, set by an earlier attempt.</summary>
@@ -64,5 +65,5 @@ internal sealed class RegistersWorkload(string table) : IWorkload
 
     private static long ValueIn(IReadOnlyList<ReadOnlyMemory<byte>?[]> rows) => rows is [[{ } value]] ? WireValue.ReadBigint(value) : RegisterCall.Nothing;
 
-    private CqlStatement Select(int register) => new(_select, WireValue.Int(register));
+    private WireStatement Select(int register) => new(_select, WireValue.Int(register));
 }

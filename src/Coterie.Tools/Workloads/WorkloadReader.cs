@@ -1,5 +1,6 @@
 using Coterie.Clients.Cql;
 using Coterie.Model.Consistency;
+using Coterie.Protocol;
 using Coterie.Tools.Lab;
 
 namespace Coterie.Tools.Workloads;
@@ -13,7 +14,7 @@ public sealed class WorkloadReader(LabSession session, ConsistencyLevel level)
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(500);
 
     /// <summary>Reads with retries. Returns null if every attempt failed.</summary>
-    public async Task<IReadOnlyList<ReadOnlyMemory<byte>?[]>?> ReadAsync(CqlStatement statement, CancellationToken cancellationToken)
+    public async Task<IReadOnlyList<ReadOnlyMemory<byte>?[]>?> ReadAsync(WireStatement statement, CancellationToken cancellationToken)
     {
         for (var attempt = 0; attempt < Attempts; attempt++)
         {
@@ -30,6 +31,6 @@ public sealed class WorkloadReader(LabSession session, ConsistencyLevel level)
 
     /// <summary>Reads without retrying. Returns null if the read failed.</summary>
     /// <param name="other">A consistency level to use instead of the reader's own.</param>
-    public async Task<IReadOnlyList<ReadOnlyMemory<byte>?[]>?> ReadOnceAsync(CqlStatement statement, ConsistencyLevel? other = null) =>
+    public async Task<IReadOnlyList<ReadOnlyMemory<byte>?[]>?> ReadOnceAsync(WireStatement statement, ConsistencyLevel? other = null) =>
         (await session.AskAsync(new WorkloadWrite(statement), other ?? level)).Result is CqlResult result ? result.Rows : null;
 }

@@ -6,6 +6,7 @@ using Coterie.Cli.Migrate.Progress;
 using Coterie.Cli.Migrate.Rows;
 using Coterie.Cli.Migrate.Schema;
 using Coterie.Clients.Cql;
+using Coterie.Protocol;
 using Coterie.Testing;
 
 namespace Coterie.Cli.Tests.Migrate;
@@ -169,7 +170,7 @@ public sealed class MigrationTests : IDisposable
 
     private static async Task<string> TextAsync(CoterieCluster cluster, string statement)
     {
-        var result = await CqlClientConnection.ExecuteAsync(cluster.ContactPoints[0], statement, CancellationToken.None);
+        var result = await NodeClient.ExecuteAsync(cluster.ContactPoints[0], statement, CancellationToken.None);
         return string.Join("; ", result.Rows.Select(row => string.Join(' ', row.Zip(result.Columns!, static (value, column) => ValueText.Format(column.Type, value)))));
     }
 

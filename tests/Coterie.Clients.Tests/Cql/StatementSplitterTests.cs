@@ -1,4 +1,5 @@
 using Coterie.Clients.Cql;
+using Coterie.Protocol;
 
 namespace Coterie.Clients.Tests.Cql;
 

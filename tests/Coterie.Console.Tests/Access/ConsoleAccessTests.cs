@@ -176,7 +176,7 @@ public sealed class ConsoleAccessTests(GuardedNode guarded) : IClassFixture<Guar
     [Fact]
     public async Task A_session_ends_when_its_role_is_dropped_even_if_the_role_is_recreated()
     {
-        await using var root = await CqlClientConnection.ConnectAsync(new CqlServer(guarded.Cql) { Credentials = GuardedNode.Credentials("root") }, Cancel);
+        await using var root = await NodeClient.ConnectAsync(new CqlServer(guarded.Cql) { Credentials = GuardedNode.Credentials("root") }, Cancel);
         await root.QueryAsync("CREATE ROLE eve WITH LOGIN = true AND PASSWORD = 'eve'", ConsistencyLevel.Quorum, Cancel);
         var cookie = CookieOf((await LogInAsync("eve", "eve", "")).Headers);
         Assert.Equal(HttpStatusCode.OK, (await SendAsync("GET", "/api/schema", cookie: cookie)).Status);
@@ -191,7 +191,7 @@ public sealed class ConsoleAccessTests(GuardedNode guarded) : IClassFixture<Guar
     [Fact]
     public async Task Disconnecting_during_a_role_check_does_not_extend_the_session()
     {
-        await using var root = await CqlClientConnection.ConnectAsync(new CqlServer(guarded.Cql) { Credentials = GuardedNode.Credentials("root") }, Cancel);
+        await using var root = await NodeClient.ConnectAsync(new CqlServer(guarded.Cql) { Credentials = GuardedNode.Credentials("root") }, Cancel);
         await root.QueryAsync("CREATE ROLE dan WITH LOGIN = true AND PASSWORD = 'dan'", ConsistencyLevel.Quorum, Cancel);
         var cookie = CookieOf((await LogInAsync("dan", "dan", "")).Headers);
         await root.QueryAsync("DROP ROLE dan", ConsistencyLevel.Quorum, Cancel);

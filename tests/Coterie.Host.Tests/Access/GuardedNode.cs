@@ -72,13 +72,13 @@ public sealed class GuardedNode : IAsyncLifetime
     }
 
     /// <summary>Retries the login, because the node creates the first role after it starts serving clients.</summary>
-    private static async Task<CqlClientConnection> ConnectAsync(CqlServer server)
+    private static async Task<NodeClient> ConnectAsync(CqlServer server)
     {
         while (true)
         {
             try
             {
-                return await CqlClientConnection.ConnectAsync(server, Cancel);
+                return await NodeClient.ConnectAsync(server, Cancel);
             }
             catch (CqlErrorException)
             {

@@ -18,7 +18,7 @@ public sealed class ItemTablesTests : IAsyncLifetime
     private readonly AdminClient _admin = new(TimeSpan.FromSeconds(30));
     private readonly HttpClient _http = new(new SocketsHttpHandler { UseProxy = false });
     private CoterieCluster _cluster = null!;
-    private CqlClientConnection _client = null!;
+    private NodeClient _client = null!;
 
     private IPEndPoint Admin => _cluster.Nodes[0].AdminAddress;
 

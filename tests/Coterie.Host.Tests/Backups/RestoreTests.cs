@@ -16,7 +16,7 @@ public sealed class RestoreTests : IAsyncLifetime
     private readonly DirectoryInfo _directory = Directory.CreateTempSubdirectory("coterie-restore-");
     private readonly AdminClient _admin = new(TimeSpan.FromSeconds(30));
     private CoterieCluster _cluster = null!;
-    private CqlClientConnection _client = null!;
+    private NodeClient _client = null!;
 
     private string Backups => Path.Combine(_directory.FullName, "backups");
 

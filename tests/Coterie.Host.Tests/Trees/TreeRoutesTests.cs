@@ -15,7 +15,7 @@ public sealed class LabCluster : IAsyncLifetime
     {
         var cancel = TestContext.Current.CancellationToken;
         Cluster = await PatientCluster.StartAsync(new CoterieClusterOptions { Settings = new Dictionary<string, string> { ["Lab:Enabled"] = "true" } });
-        await using var connection = await CqlClientConnection.ConnectAsync(Cluster.ContactPoints[0], cancel);
+        await using var connection = await NodeClient.ConnectAsync(Cluster.ContactPoints[0], cancel);
         foreach (var statement in new[]
         {
             "CREATE KEYSPACE shop WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 3}",

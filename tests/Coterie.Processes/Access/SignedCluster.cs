@@ -4,7 +4,7 @@ using Coterie.Processes.Fixtures;
 namespace Coterie.Processes.Access;
 
 /// <summary>A cluster started with <c>coterie dev --auth</c>, and the credentials that the command printed.</summary>
-internal sealed class SignedCluster(DevCluster dev, CqlClientConnection cql, string password, string told) : IAsyncDisposable
+internal sealed class SignedCluster(DevCluster dev, NodeClient cql, string password, string told) : IAsyncDisposable
 {
     private readonly HttpClient _http = new(new SocketsHttpHandler { UseProxy = false });
 
@@ -23,7 +23,7 @@ internal sealed class SignedCluster(DevCluster dev, CqlClientConnection cql, str
             var password = (await dev.Supervisor.LineAsync("clients log in as root")).Split(' ')[8].TrimEnd(':');
             var told = await dev.Supervisor.LineAsync("DynamoDB's clients");
             var server = new CqlServer(dev.Cql(1)) { Credentials = new CqlCredentials("root", password) };
-            return new SignedCluster(dev, await CqlClientConnection.ConnectAsync(server, CancellationToken.None), password, told);
+            return new SignedCluster(dev, await NodeClient.ConnectAsync(server, CancellationToken.None), password, told);
         }
         catch
         {

@@ -128,7 +128,7 @@ public sealed class BackupTests : IDisposable
     private static Task<CommandResult> RunAsync(string command, NodeConfiguration contact, params string[] arguments) =>
         CoterieCommand.RunAsync([command, .. arguments, "--contact", contact.Admin.ToString()]);
 
-    private static async Task<List<string>> AnswersAsync(CqlClientConnection client)
+    private static async Task<List<string>> AnswersAsync(NodeClient client)
     {
         var answers = new List<string>();
         foreach (var question in Questions)
@@ -169,7 +169,7 @@ public sealed class BackupTests : IDisposable
         return before;
     }
 
-    private async Task AssertRestoredBesideAsync(NodeConfiguration node, CqlClientConnection client, List<string> expected)
+    private async Task AssertRestoredBesideAsync(NodeConfiguration node, NodeClient client, List<string> expected)
     {
         await client.AskAsync("DELETE FROM shop.orders WHERE id = 1");
         var beside = await RunAsync("restore", node, "--from", Path.Combine(Backups, "b3"), "--table", "shop.orders", "--as", "found");

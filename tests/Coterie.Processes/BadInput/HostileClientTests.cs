@@ -12,7 +12,7 @@ public sealed class HostileClientTests : IAsyncLifetime
     private readonly TemporaryDirectory _directory = new();
     private NodeConfiguration _node = null!;
     private CoterieProcess _process = null!;
-    private CqlClientConnection _other = null!;
+    private NodeClient _other = null!;
 
     public async ValueTask InitializeAsync()
     {

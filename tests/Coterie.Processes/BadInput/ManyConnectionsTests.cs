@@ -100,7 +100,7 @@ public sealed class ManyConnectionsTests : IDisposable
         }
     }
 
-    private static async Task WriteAsync(CqlClientConnection client, int rows)
+    private static async Task WriteAsync(NodeClient client, int rows)
     {
         for (var i = 0; i < rows; i++)
         {

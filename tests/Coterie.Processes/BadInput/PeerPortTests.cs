@@ -13,7 +13,7 @@ public sealed class PeerPortTests : IAsyncLifetime
     private readonly TemporaryDirectory _directory = new();
     private readonly List<CoterieProcess> _processes = [];
     private NodeConfiguration[] _nodes = [];
-    private CqlClientConnection _client = null!;
+    private NodeClient _client = null!;
 
     public async ValueTask InitializeAsync()
     {

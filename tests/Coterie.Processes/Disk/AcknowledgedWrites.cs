@@ -57,7 +57,7 @@ internal sealed class AcknowledgedWrites(IPEndPoint node, int firstId = 0)
     }
 
     /// <summary>Asserts that every acknowledged write is readable.</summary>
-    public async Task VerifyAsync(CqlClientConnection client, ConsistencyLevel level)
+    public async Task VerifyAsync(NodeClient client, ConsistencyLevel level)
     {
         var stored = (await client.AllRowsAsync("SELECT id FROM shop.cart", level)).Select(row => Client.Int(row[0])).ToHashSet();
         Assert.DoesNotContain(_acknowledged, id => !stored.Contains(id));

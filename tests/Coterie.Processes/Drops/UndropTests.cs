@@ -76,9 +76,9 @@ public sealed class UndropTests
         Assert.Contains("nothing named shop.cart was dropped", await RefusedAsync(cluster, "shop.cart"), StringComparison.Ordinal);
     }
 
-    private static Task InsertAsync(CqlClientConnection client, string table, string value) => client.AskAsync($"INSERT INTO {table} (id, v) VALUES (1, '{value}')");
+    private static Task InsertAsync(NodeClient client, string table, string value) => client.AskAsync($"INSERT INTO {table} (id, v) VALUES (1, '{value}')");
 
-    private static async Task<string> ReadAsync(CqlClientConnection client, string table) =>
+    private static async Task<string> ReadAsync(NodeClient client, string table) =>
         Client.Text(Assert.Single((await client.AskAsync($"SELECT v FROM {table} WHERE id = 1", ConsistencyLevel.Quorum)).Rows)[0]);
 
     private static async Task UndropAsync(DevCluster cluster, params string[] arguments)

@@ -3,6 +3,7 @@ using System.Net;
 using System.Text;
 using Coterie.Clients.Cql;
 using Coterie.Model.Consistency;
+using Coterie.Protocol;
 
 namespace Coterie.Processes.Fixtures;
 
@@ -11,14 +12,14 @@ internal static class Client
 {
     private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(30);
 
-    public static async Task<CqlClientConnection> ConnectAsync(IPEndPoint node)
+    public static async Task<NodeClient> ConnectAsync(IPEndPoint node)
     {
         using var maxWait = new CancellationTokenSource(MaxWait);
-        return await CqlClientConnection.ConnectAsync(node, maxWait.Token);
+        return await NodeClient.ConnectAsync(node, maxWait.Token);
     }
 
     /// <remarks>Retries if the node is out of timestamps, which happens after it has waited a second for its disk. Such a request has no effect.</remarks>
-    public static async Task<CqlResult> AskAsync(this CqlClientConnection client, string statement, ConsistencyLevel level = ConsistencyLevel.Quorum)
+    public static async Task<CqlResult> AskAsync(this NodeClient client, string statement, ConsistencyLevel level = ConsistencyLevel.Quorum)
     {
         using var maxWait = new CancellationTokenSource(MaxWait);
         while (true)
@@ -36,7 +37,7 @@ internal static class Client
 
     /// <summary>Reads all rows, page by page.</summary>
     public static async Task<List<ReadOnlyMemory<byte>?[]>> AllRowsAsync(
-        this CqlClientConnection client, string statement, ConsistencyLevel level = ConsistencyLevel.Quorum)
+        this NodeClient client, string statement, ConsistencyLevel level = ConsistencyLevel.Quorum)
     {
         using var maxWait = new CancellationTokenSource(MaxWait);
         var rows = new List<ReadOnlyMemory<byte>?[]>();
@@ -51,14 +52,14 @@ internal static class Client
         return rows;
     }
 
-    public static async Task CreateTableAsync(this CqlClientConnection client, int replicas, string options = "")
+    public static async Task CreateTableAsync(this NodeClient client, int replicas, string options = "")
     {
         await client.AskAsync($"CREATE KEYSPACE shop WITH replication = {{'class': 'SimpleStrategy', 'replication_factor': {replicas}}}");
         await client.AskAsync($"CREATE TABLE shop.cart (id int PRIMARY KEY, v text){options}");
     }
 
     /// <summary>Retries until the statement succeeds, because other nodes do not immediately see a node that has just started.</summary>
-    public static async Task<CqlResult> EventuallyAsync(this CqlClientConnection client, string statement, ConsistencyLevel level)
+    public static async Task<CqlResult> EventuallyAsync(this NodeClient client, string statement, ConsistencyLevel level)
     {
         CqlResult? answer = null;
         await Until.TrueAsync($"{statement} at {level}", async () =>

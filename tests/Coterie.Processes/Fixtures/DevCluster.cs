@@ -54,7 +54,7 @@ internal sealed class DevCluster : IAsyncDisposable
     public int ProcessId(int node) =>
         int.Parse(File.ReadAllText(Path.Combine(Data, $"node{node}", "coterie.pid")), CultureInfo.InvariantCulture);
 
-    public Task<CqlClientConnection> ConnectAsync(int node = 1) => Client.ConnectAsync(Cql(node));
+    public Task<NodeClient> ConnectAsync(int node = 1) => Client.ConnectAsync(Cql(node));
 
     /// <summary>Runs the CQL shell against the first node of this cluster.</summary>
     public Task<CommandResult> ShellAsync(params string[] arguments) => CoterieCommand.RunAsync(["cql", "--contact", Cql(1).ToString(), .. arguments]);

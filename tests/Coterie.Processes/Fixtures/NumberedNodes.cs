@@ -11,7 +11,7 @@ internal static class NumberedNodes
 
     public static IPEndPoint Admin(this CoterieCluster cluster, int node) => cluster.Nodes[node - 1].AdminAddress;
 
-    public static Task<CqlClientConnection> ConnectAsync(this CoterieCluster cluster, int node = 1) => Client.ConnectAsync(cluster.Cql(node));
+    public static Task<NodeClient> ConnectAsync(this CoterieCluster cluster, int node = 1) => Client.ConnectAsync(cluster.Cql(node));
 
     /// <summary>Runs the CQL shell against the first node of this cluster.</summary>
     public static Task<CommandResult> ShellAsync(this CoterieCluster cluster, params string[] arguments) =>

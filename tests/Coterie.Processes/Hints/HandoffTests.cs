@@ -89,7 +89,7 @@ public sealed class HandoffTests
         }
     }
 
-    private static async Task<int> UnavailableAsync(CqlClientConnection client)
+    private static async Task<int> UnavailableAsync(NodeClient client)
     {
         var unavailable = 0;
         for (var id = 0; id < 20; id++)

@@ -58,7 +58,7 @@ public sealed class DatacenterTests : IDisposable
     }
 
     /// <summary>The row count, or null if the read is still unavailable.</summary>
-    private static async Task<int?> CountAsync(Clients.Cql.CqlClientConnection client, ConsistencyLevel level)
+    private static async Task<int?> CountAsync(Clients.Cql.NodeClient client, ConsistencyLevel level)
     {
         try
         {

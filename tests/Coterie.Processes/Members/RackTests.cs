@@ -55,6 +55,6 @@ public sealed class RackTests : IDisposable
         await writes.VerifyAsync(client, ConsistencyLevel.One);
     }
 
-    private static async Task<string> RackAsync(Clients.Cql.CqlClientConnection client, NodeConfiguration node) =>
+    private static async Task<string> RackAsync(Clients.Cql.NodeClient client, NodeConfiguration node) =>
         Client.Text((await client.AskAsync($"SELECT rack FROM system.peers WHERE peer = '{node.Address}'")).Rows[0][0]);
 }

@@ -3,6 +3,7 @@ using System.Net;
 using System.Text;
 using Coterie.Clients.Cql;
 using Coterie.Model.Consistency;
+using Coterie.Protocol;
 using Coterie.Tools.Copy;
 using Coterie.Tools.Csv;
 using CsCheck;

@@ -1,5 +1,6 @@
 using Coterie.Clients.Cql;
 using Coterie.Model.Types;
+using Coterie.Protocol;
 using Coterie.Tools.Copy;
 
 namespace Coterie.Tools.Tests.Copy;

@@ -1,4 +1,5 @@
 using Coterie.Clients.Cql;
+using Coterie.Protocol;
 using Coterie.Tools.Lab;
 using Coterie.Tools.Workloads;
 

@@ -17,7 +17,7 @@ internal sealed class CopyCommand(CqlServer server, ConsistencyLevel level, stri
         var statement = CopyStatement.Parse(text);
         var keyspace = statement.Keyspace ?? (keyspaceInUse.Length > 0 ? keyspaceInUse : throw new FormatException("no keyspace is in use: USE one, or COPY keyspace.table"));
         using var interrupt = new InterruptKey(cancellationToken);
-        await using var connection = await CqlClientConnection.ConnectAsync(server, interrupt.Token);
+        await using var connection = await NodeClient.ConnectAsync(server, interrupt.Token);
         var table = await CopyTable.ReadAsync(connection, keyspace, statement.Table, interrupt.Token);
         return statement.IsImport ? await ImportAsync(statement, table, interrupt.Token) : await ExportAsync(statement, table, interrupt.Token);
     }

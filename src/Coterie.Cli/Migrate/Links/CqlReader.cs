@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using Coterie.Clients.Cql;
 using Coterie.Model.Consistency;
+using Coterie.Protocol;
 
 namespace Coterie.Cli.Migrate.Links;
 
@@ -10,7 +11,7 @@ internal sealed class CqlReader(CqlServer server, Retries retries) : IAsyncDispo
     /// <summary>The page size. It bounds memory to this many rows per cluster for each token range in progress.</summary>
     private const int PageRows = 500;
 
-    private CqlClientConnection? _connection;
+    private NodeClient? _connection;
     private int _pageRows = PageRows;
 
     public async IAsyncEnumerable<CqlResult> PagesAsync(string statement, [EnumeratorCancellation] CancellationToken cancellationToken)
@@ -55,7 +56,7 @@ internal sealed class CqlReader(CqlServer server, Retries retries) : IAsyncDispo
             _pageRows = Math.Max(1, _pageRows / 2);
         }
 
-        _connection ??= await CqlClientConnection.ConnectAsync(server, cancellationToken);
+        _connection ??= await NodeClient.ConnectAsync(server, cancellationToken);
         return await _connection.QueryAsync(statement, ConsistencyLevel.Quorum, _pageRows, state, cancellationToken);
     }
 }

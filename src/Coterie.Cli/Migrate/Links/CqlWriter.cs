@@ -1,5 +1,6 @@
 using Coterie.Clients.Cql;
 using Coterie.Model.Consistency;
+using Coterie.Protocol;
 
 namespace Coterie.Cli.Migrate.Links;
 
@@ -10,10 +11,10 @@ internal sealed class CqlWriter(CqlServer server, Retries retries) : IAsyncDispo
 
     private readonly SemaphoreSlim _places = new(InFlightMax);
     private readonly SemaphoreSlim _connecting = new(1);
-    private PipelinedConnection? _connection;
+    private NodeClient? _connection;
 
     /// <exception cref="CqlErrorException">The server rejected the statement with an error that is not retried.</exception>
-    public async Task ExecuteAsync(CqlStatement statement, long timestamp, CancellationToken cancellationToken)
+    public async Task ExecuteAsync(WireStatement statement, long timestamp, CancellationToken cancellationToken)
     {
         await _places.WaitAsync(cancellationToken);
         try
@@ -38,7 +39,7 @@ internal sealed class CqlWriter(CqlServer server, Retries retries) : IAsyncDispo
         _connecting.Dispose();
     }
 
-    private async ValueTask<PipelinedConnection> ConnectionAsync(CancellationToken cancellationToken)
+    private async ValueTask<NodeClient> ConnectionAsync(CancellationToken cancellationToken)
     {
         if (_connection is { Closed.IsCompleted: false } current)
         {
@@ -50,7 +51,7 @@ internal sealed class CqlWriter(CqlServer server, Retries retries) : IAsyncDispo
         {
             if (_connection is not { Closed.IsCompleted: false })
             {
-                _connection = await PipelinedConnection.ConnectAsync(server, cancellationToken);
+                _connection = await NodeClient.ConnectAsync(server, cancellationToken);
             }
 
             return _connection;

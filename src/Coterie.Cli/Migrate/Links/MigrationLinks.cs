@@ -10,7 +10,7 @@ internal sealed record MigrationLinks(CqlServer Source, CqlServer Target, Retrie
     /// <exception cref="CqlErrorException">The password is wrong.</exception>
     public async Task ReachAsync(CancellationToken cancellationToken)
     {
-        await (await CqlClientConnection.ConnectAsync(Source, cancellationToken)).DisposeAsync();
-        await (await CqlClientConnection.ConnectAsync(Target, cancellationToken)).DisposeAsync();
+        await (await NodeClient.ConnectAsync(Source, cancellationToken)).DisposeAsync();
+        await (await NodeClient.ConnectAsync(Target, cancellationToken)).DisposeAsync();
     }
 }

@@ -3,6 +3,7 @@ using Coterie.Clients.Cql;
 using Coterie.Model;
 using Coterie.Model.Keys;
 using Coterie.Model.Types;
+using Coterie.Protocol;
 
 namespace Coterie.Cli.Migrate.Rows;
 

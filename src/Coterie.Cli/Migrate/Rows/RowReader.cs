@@ -3,6 +3,7 @@ using System.Runtime.CompilerServices;
 using Coterie.Cli.Migrate.Links;
 using Coterie.Clients.Cql;
 using Coterie.Model;
+using Coterie.Protocol;
 
 namespace Coterie.Cli.Migrate.Rows;
 

@@ -1,23 +1,24 @@
 using System.Buffers.Binary;
 using Coterie.Clients.Cql;
 using Coterie.Model.Schema;
+using Coterie.Protocol;
 
 namespace Coterie.Cli.Migrate.Rows;
 
 /// <summary>Turns row changes into CQL statements. The TTL is always explicit, so that 0 overrides the table's default TTL.</summary>
 internal static class RowStatements
 {
-    public static CqlStatement Of(TableShape shape, RowChange change)
+    public static WireStatement Of(TableShape shape, RowChange change)
     {
         var columns = change.Cells.Select(cell => shape.Values[cell.Column]);
         var values = change.Cells.Where(static cell => cell.Kind != CellChangeKind.Delete).Select(static cell => cell.Value);
         var key = change.Row.Key;
         return change.Kind switch
         {
-            RowChangeKind.Insert => new CqlStatement(shape.Insert(columns), [.. key, .. values, Time(change), TimeToLive(change)]),
-            RowChangeKind.Update => new CqlStatement(
+            RowChangeKind.Insert => new WireStatement(shape.Insert(columns), [.. key, .. values, Time(change), TimeToLive(change)]),
+            RowChangeKind.Update => new WireStatement(
                 shape.Update(change.Cells.Select(cell => Assignment(shape, cell)), change.Row.IsStatic), [Time(change), TimeToLive(change), .. values, .. key]),
-            _ => new CqlStatement(shape.Delete(columns, change.Row.IsStatic), [Time(change), .. key]),
+            _ => new WireStatement(shape.Delete(columns, change.Row.IsStatic), [Time(change), .. key]),
         };
     }
 

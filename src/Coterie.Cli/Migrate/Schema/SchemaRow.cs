@@ -3,6 +3,7 @@ using System.Text;
 using Coterie.Clients.Cql;
 using Coterie.Model.Schema;
 using Coterie.Model.Types;
+using Coterie.Protocol;
 
 namespace Coterie.Cli.Migrate.Schema;
 

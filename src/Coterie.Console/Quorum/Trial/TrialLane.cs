@@ -1,4 +1,5 @@
 using Coterie.Clients.Cql;
+using Coterie.Protocol;
 using Coterie.WebConsole.Query;
 
 namespace Coterie.WebConsole.Quorum.Trial;
@@ -13,7 +14,7 @@ internal readonly record struct TrialStep(TrialNode Writer, TrialNode Reader, st
 /// <param name="lost">Called with a node that does not reply, and the reason.</param>
 internal sealed class TrialLane(ClusterQueries queries, TimeProvider time, Action<TrialNode, string> lost) : IAsyncDisposable
 {
-    private readonly SortedDictionary<string, CqlClientConnection> _connections = new(StringComparer.Ordinal);
+    private readonly SortedDictionary<string, NodeClient> _connections = new(StringComparer.Ordinal);
 
     /// <exception cref="OperationCanceledException">The step was cancelled.</exception>
     public async Task<TrialOutcome> TryAsync(TrialStep step, CancellationToken cancellationToken)
@@ -58,7 +59,7 @@ internal sealed class TrialLane(ClusterQueries queries, TimeProvider time, Actio
         {
             var connection = await ConnectionAsync(node, maxWait.Token);
             var asked = time.GetTimestamp();
-            var result = await connection.QueryWithReportAsync(statement, side.Level, side.Required, maxWait.Token);
+            var result = await connection.QueryAsync(statement, new RequestParameters(side.Level) { Payload = new(side.Required, WantsReport: true) }, maxWait.Token);
             return new Reply(asked, time.GetTimestamp(), result, null);
         }
         catch (CqlErrorException e)
@@ -75,7 +76,7 @@ internal sealed class TrialLane(ClusterQueries queries, TimeProvider time, Actio
         }
     }
 
-    private async Task<CqlClientConnection> ConnectionAsync(TrialNode node, CancellationToken cancellationToken)
+    private async Task<NodeClient> ConnectionAsync(TrialNode node, CancellationToken cancellationToken)
     {
         if (!_connections.TryGetValue(node.Name, out var connection))
         {

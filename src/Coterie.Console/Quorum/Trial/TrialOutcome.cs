@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Coterie.Clients.Cql;
+using Coterie.Protocol;
 using Coterie.WebConsole.Query;
 
 namespace Coterie.WebConsole.Quorum.Trial;
@@ -18,7 +19,7 @@ internal readonly record struct TrialAnswer(double Milliseconds, IReadOnlyList<d
 
     public static TrialAnswer Of(double milliseconds, CqlResult result)
     {
-        var vote = result.Vote is { } json ? JsonSerializer.Deserialize(json.Span, NodeVoteJson.Default.QueryVote) : null;
+        var vote = result.Report is { } json ? JsonSerializer.Deserialize(json.Span, NodeVoteJson.Default.QueryVote) : null;
         return new TrialAnswer(
             milliseconds,
             [.. (vote?.Replicas ?? []).Where(static replica => replica.Asked).Select(static replica => replica.AnsweredAfterUs / 1_000.0).OfType<double>()],

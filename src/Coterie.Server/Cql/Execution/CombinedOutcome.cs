@@ -27,7 +27,7 @@ internal static class CombinedOutcome
         var sent = 0;
         foreach (var outcome in outcomes)
         {
-            if (outcome.Outcome.Result == RequestResult.Unavailable)
+            if (outcome.Outcome.Result == RequestResult.Unavailable || outcome.Outcome == RequestOutcome.NoRoomForId)
             {
                 unavailable ??= outcome;
             }

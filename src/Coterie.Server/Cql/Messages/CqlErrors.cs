@@ -86,7 +86,7 @@ internal static class CqlErrors
             RequestResult.Overloaded => ErrorCode.Overloaded,
             _ => throw new BrokenRequestException("an error is written for a success"),
         };
-        WriteHead(frame, code, TextOf(outcome, level, isCounted));
+        WriteHead(frame, code, outcome == RequestOutcome.NoRoomForId ? PayloadRequest.NoRoomForId : TextOf(outcome, level, isCounted));
         WriteCounts(frame, code, outcome, level, version, metadata);
         if (code is ErrorCode.WriteTimeout or ErrorCode.WriteFailure)
         {

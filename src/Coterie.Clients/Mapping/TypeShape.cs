@@ -1,0 +1,67 @@
+using System.Collections.Concurrent;
+using System.ComponentModel.DataAnnotations.Schema;
+using System.Diagnostics.CodeAnalysis;
+using System.Reflection;
+
+namespace Coterie.Clients.Mapping;
+
+/// <summary>A constructor parameter or a property that stands for a column or a field.</summary>
+/// <param name="Name">The column's name from <see cref="ColumnAttribute"/>, or else the member's own.</param>
+/// <param name="Parameter">Null if the value is set through the property.</param>
+internal sealed record Member(string Name, Type Type, ParameterInfo? Parameter, PropertyInfo? Property)
+{
+    /// <summary>False for a computed property.</summary>
+    public bool IsStored => Parameter is not null || Property?.SetMethod is { IsPublic: true };
+
+    public bool IsCalled(string column) =>
+        string.Equals(Name.Replace("_", "", StringComparison.Ordinal), column.Replace("_", "", StringComparison.Ordinal), StringComparison.OrdinalIgnoreCase);
+}
+
+/// <summary>The constructor and members of a class or record, found by reflection that works in trimmed and native AOT programs.</summary>
+internal sealed class TypeShape
+{
+    public const DynamicallyAccessedMemberTypes Members = DynamicallyAccessedMemberTypes.PublicConstructors | DynamicallyAccessedMemberTypes.PublicProperties;
+
+    private static readonly ConcurrentDictionary<Type, TypeShape> Known = [];
+
+    private readonly ConcurrentDictionary<string, Member?> _byColumn = new(StringComparer.Ordinal);
+
+    private TypeShape([DynamicallyAccessedMembers(Members)] Type type)
+    {
+        var constructors = type.GetConstructors();
+        Constructor = constructors.FirstOrDefault(static one => one.GetParameters().Length == 0) ?? constructors.MaxBy(static one => one.GetParameters().Length);
+        var properties = type.GetProperties(BindingFlags.Public | BindingFlags.Instance)
+            .Where(static property => property.GetIndexParameters().Length == 0 && !property.IsDefined(typeof(NotMappedAttribute))).ToList();
+        foreach (var parameter in Constructor?.GetParameters() ?? [])
+        {
+            var property = properties.Find(property => string.Equals(property.Name, parameter.Name, StringComparison.OrdinalIgnoreCase));
+            properties.Remove(property!);
+            All.Add(new Member(ColumnOf(property) ?? parameter.Name ?? "", parameter.ParameterType, parameter, property));
+        }
+
+        All.AddRange(properties.Select(static property => new Member(ColumnOf(property) ?? property.Name, property.PropertyType, null, property)));
+
+        static string? ColumnOf(PropertyInfo? property) => property?.GetCustomAttribute<ColumnAttribute>()?.Name;
+    }
+
+    /// <summary>The constructor without parameters if there is one, otherwise the one with the most.</summary>
+    public ConstructorInfo? Constructor { get; }
+
+    /// <summary>The constructor's parameters in order, then the other properties.</summary>
+    public List<Member> All { get; } = [];
+
+    [DynamicDependency(Members, typeof(ValueTuple<>))]
+    [DynamicDependency(Members, typeof(ValueTuple<,>))]
+    [DynamicDependency(Members, typeof(ValueTuple<,,>))]
+    [DynamicDependency(Members, typeof(ValueTuple<,,,>))]
+    [DynamicDependency(Members, typeof(ValueTuple<,,,,>))]
+    [DynamicDependency(Members, typeof(ValueTuple<,,,,,>))]
+    [DynamicDependency(Members, typeof(ValueTuple<,,,,,,>))]
+    [DynamicDependency(Members, typeof(ValueTuple<,,,,,,,>))]
+    [UnconditionalSuppressMessage("Trimming", "IL2067", Justification = "The API keeps row types, and KeepType nested ones. A trimmed type gets a ConversionException.")]
+    public static TypeShape Of(Type type) => Known.TryGetValue(type, out var known) ? known : Known[type] = new TypeShape(type);
+
+    /// <summary>Returns the member with exactly this name, or else the one that differs only in case and underscores.</summary>
+    public Member? Find(string column) =>
+        _byColumn.GetOrAdd(column, static (column, all) => all.Find(member => member.Name == column) ?? all.Find(member => member.IsCalled(column)), All);
+}

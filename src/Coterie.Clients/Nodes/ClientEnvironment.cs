@@ -1,0 +1,48 @@
+using System.Net;
+using System.Net.Sockets;
+using System.Security.Cryptography.X509Certificates;
+using Coterie.Clients.Cql;
+
+namespace Coterie.Clients.Nodes;
+
+/// <summary>The client's clock, randomness and network. The simulator supplies its own.</summary>
+/// <param name="OpenAsync">Connects to an address. The host name, if there is one, is what the node's certificate must name.</param>
+internal sealed record ClientEnvironment(TimeProvider Time, Random Random, Func<IPEndPoint, string?, CancellationToken, Task<Stream>> OpenAsync)
+{
+    public static ClientEnvironment Real(CoterieClientOptions options)
+    {
+        var trust = options.RootCertificate is { } root ? CertificateTrust.Load(root) : null;
+        var certificate = options.ClientCertificate is { } own ? X509Certificate2.CreateFromPemFile(own, options.ClientKey) : null;
+        var usesTls = options.Tls || trust is not null || certificate is not null || options.ConfigureTls is not null;
+        return new ClientEnvironment(TimeProvider.System, Random.Shared, (address, host, cancellationToken) => new CqlServer(address)
+        {
+            Trust = trust,
+            Certificate = certificate,
+            ConfigureTls = !usesTls ? null : tls =>
+            {
+                tls.TargetHost = host ?? tls.TargetHost;
+                options.ConfigureTls?.Invoke(tls);
+            },
+        }.OpenAsync(cancellationToken));
+    }
+
+    /// <summary>Returns the addresses of a contact point, and its host name if it is not an address itself.</summary>
+    /// <exception cref="IOException">The name does not resolve.</exception>
+    public static async Task<(IPEndPoint[] Addresses, string? Host)> ResolveAsync(string contactPoint, int port, CancellationToken cancellationToken)
+    {
+        if (IPEndPoint.TryParse(contactPoint, out var literal))
+        {
+            return ([literal.Port == 0 ? new IPEndPoint(literal.Address, port) : literal], null);
+        }
+
+        var (host, hostPort) = contactPoint.Split(':') is [var name, var text] && ushort.TryParse(text, out var own) ? (name, own) : (contactPoint, port);
+        try
+        {
+            return ([.. (await Dns.GetHostAddressesAsync(host, cancellationToken)).Select(address => new IPEndPoint(address, hostPort))], host);
+        }
+        catch (Exception e) when (e is SocketException or ArgumentException or OperationCanceledException)
+        {
+            throw new IOException($"Cannot resolve {contactPoint}: {e.Message}", e);
+        }
+    }
+}

@@ -1,0 +1,56 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Net;
+using Coterie.Clients.Connections;
+using Coterie.Clients.Cql;
+using Coterie.Clients.Mapping;
+using Coterie.Model.Consistency;
+using Coterie.Protocol;
+
+namespace Coterie.Clients.Nodes;
+
+/// <summary>A node as a row of system.local, system.peers or system.peers_v2 describes it.</summary>
+internal sealed record NodeRow(
+    string? DataCenter, string? Rack, string[] Tokens, Guid? SchemaVersion,
+    IPAddress? Peer = null, IPAddress? NativeAddress = null, IPAddress? RpcAddress = null, int? NativePort = null, string? Partitioner = null);
+
+/// <summary>A row of system_schema.keyspaces.</summary>
+/// <param name="Consistency"><c>global</c> for a leader-based keyspace. Null on Cassandra, which has no such column.</param>
+internal sealed record KeyspaceRow(string KeyspaceName, Dictionary<string, string> Replication, string? Consistency = null);
+
+/// <summary>Reads a node's system tables.</summary>
+internal static class SystemTables
+{
+    public static async Task<T[]> SelectAsync<[DynamicallyAccessedMembers(TypeShape.Members)] T>(
+        this Connection connection, string query, CancellationToken cancellationToken)
+    {
+        using var response = await connection.SendAsync(
+            frame => new RequestParameters(ConsistencyLevel.One).WriteQuery(frame, query), Connection.NoDeadline, cancellationToken);
+        return ResultReader<T>.Rows(response, new ResultLayouts()).Rows;
+    }
+
+    /// <summary>Returns all nodes of the cluster, beginning with the connected one.</summary>
+    public static async Task<List<(IPEndPoint Address, NodeRow Row)>> ReadNodesAsync(this Connection connection, IPEndPoint address, CancellationToken cancellationToken)
+    {
+        var local = await connection.SelectAsync<NodeRow>("SELECT * FROM system.local", cancellationToken);
+        NodeRow[] peers;
+        try
+        {
+            peers = await connection.SelectAsync<NodeRow>("SELECT * FROM system.peers_v2", cancellationToken);
+        }
+        catch (CqlErrorException e) when (e.Code == CqlErrorException.Invalid)
+        {
+            // Cassandra 3 has only the older table, without ports.
+            peers = await connection.SelectAsync<NodeRow>("SELECT * FROM system.peers", cancellationToken);
+        }
+
+        return
+        [
+            (address, local is [{ DataCenter: not null } own] ? own : throw new IOException($"{address} does not describe itself in system.local")),
+            .. from peer in peers
+               let listed = peer.NativeAddress ?? peer.RpcAddress
+               let reachable = listed is null || listed.Equals(IPAddress.Any) || listed.Equals(IPAddress.IPv6Any) ? peer.Peer : listed
+               where reachable is not null && peer.DataCenter is not null
+               select (new IPEndPoint(reachable, peer.NativePort ?? address.Port), peer),
+        ];
+    }
+}

@@ -1,0 +1,271 @@
+using System.Net;
+using Coterie.Clients.Connections;
+using Coterie.Clients.Cql;
+using Coterie.Clients.Requests;
+using Coterie.Model.Keys;
+using Coterie.Protocol;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
+
+namespace Coterie.Clients.Nodes;
+
+/// <summary>
+/// The nodes of the local data centre, and the choice among them. It reads the system tables again after every event or lost connection, and
+/// once a minute. Every connection receives events, so there is no control connection that could fail. One timer drives all nodes.
+/// </summary>
+internal sealed class Topology : IDisposable
+{
+    public static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(100);
+
+    private const int RefreshTicksMin = 5;
+    private const int RefreshTicksMax = 600;
+
+    private readonly Lock _lock = new();
+    private readonly Action _forgetSchema;
+    private readonly ITimer _timer;
+
+    /// <summary>Nodes that are no longer listed. Each is closed when its last request has ended.</summary>
+    private readonly List<ClusterNode> _retired = [];
+    private volatile ClusterNode[] _nodes = [];
+    private volatile TokenMap? _tokens;
+    private Task<Exception?> _discovery = Task.FromResult<Exception?>(null);
+    private volatile bool _isStale;
+    private volatile bool _isDisposed;
+    private string? _clusterName;
+    private int _ticksSinceRefresh;
+    private uint _turn;
+
+    /// <param name="forgetSchema">Called when the schema may have changed.</param>
+    public Topology(CoterieClientOptions options, ClientEnvironment environment, Action forgetSchema)
+    {
+        (Options, Environment, _forgetSchema) = (options, environment, forgetSchema);
+        (_clusterName, Datacenter) = (options.ClusterName, options.LocalDatacenter);
+        Keyspace = options.Keyspace is ['"', .. var quoted, '"'] ? quoted : options.Keyspace?.ToLowerInvariant();
+        Log = options.Logging?.CreateLogger<CoterieClient>() ?? NullLogger<CoterieClient>.Instance;
+        _timer = environment.Time.CreateTimer(_ => OnTick(), null, Tick, Tick);
+    }
+
+    public CoterieClientOptions Options { get; }
+
+    public ClientEnvironment Environment { get; }
+
+    public ILogger Log { get; }
+
+    public ClusterNode[] Nodes => _nodes;
+
+    /// <summary>Whether the client has read the cluster's description at least once.</summary>
+    public bool IsKnown => _tokens is not null;
+
+    /// <summary>The default keyspace. As in CQL, its name is case-sensitive only in quotes.</summary>
+    public string? Keyspace { get; }
+
+    public string? Datacenter { get; private set; }
+
+    /// <summary>False for Cassandra, and before the first connection.</summary>
+    public bool IsCoterie { get; private set; }
+
+    /// <summary>Returns the connected replica with the fewest requests in flight, or else any such node. Null if all are excluded or down.</summary>
+    /// <param name="prefersFirst">Whether to take the replicas in ring order, so that all clients' conditional writes meet at one node.</param>
+    public ClusterNode? Choose(string? keyspace, long? token, List<ClusterNode>? excluded, bool prefersFirst = false)
+    {
+        if (_tokens is not { } tokens)
+        {
+            return null;
+        }
+
+        var replica = keyspace is null || token is null ? null : Best(tokens.ReplicasOf(keyspace, token.Value), excluded, prefersFirst);
+        return replica is { IsSuspect: false } ? replica : Best(_nodes, excluded, prefersFirst: false);
+    }
+
+    /// <summary>Tries all known nodes and contact points at once, and learns the cluster from the first that answers. Callers share one attempt.</summary>
+    /// <returns>Why no node can be used, or null.</returns>
+    public Task<Exception?> DiscoverAsync()
+    {
+        lock (_lock)
+        {
+            ObjectDisposedException.ThrowIf(_isDisposed, typeof(CoterieClient));
+            return _discovery.IsCompleted ? _discovery = TryDiscoverAsync() : _discovery;
+        }
+    }
+
+    public void Invalidate() => _isStale = true;
+
+    public void OnEvent(string type)
+    {
+        Invalidate();
+        if (type == "SCHEMA_CHANGE")
+        {
+            _forgetSchema();
+        }
+        else
+        {
+            Array.ForEach(_nodes, static node => node.Hurry());
+        }
+    }
+
+    /// <summary>Called just before a node's new connection is used. The events of that node were missed while it had none.</summary>
+    public void OnConnecting()
+    {
+        Invalidate();
+        _forgetSchema();
+    }
+
+    /// <exception cref="IOException">The address belongs to another cluster, as happens when addresses are reused.</exception>
+    public void CheckClusterName(IPEndPoint address, string? name)
+    {
+        if ((Interlocked.CompareExchange(ref _clusterName, name, null) ?? name) != name)
+        {
+            throw new IOException($"{address} belongs to the cluster '{name}', not to '{_clusterName}'");
+        }
+    }
+
+    public void Dispose()
+    {
+        _timer.Dispose();
+        lock (_lock)
+        {
+            _isDisposed = true;
+            Array.ForEach([.. _nodes, .. _retired], static node => node.Close());
+        }
+    }
+
+    private ClusterNode? Best(ClusterNode[] nodes, List<ClusterNode>? excluded, bool prefersFirst)
+    {
+        var (best, least, first) = (default(ClusterNode), int.MaxValue, prefersFirst ? 0 : _turn++ % ushort.MaxValue);
+        for (var i = 0; i < nodes.Length; i++)
+        {
+            var node = nodes[(first + i) % nodes.Length];
+            if (node.Connection is { } connection && excluded?.Contains(node) != true
+                && (prefersFirst ? 0 : connection.InFlight) + (node.IsSuspect ? Streams.InFlightMax : 0) is var load && load < least)
+            {
+                (best, least) = (node, load);
+            }
+        }
+
+        return best;
+    }
+
+    private void OnTick()
+    {
+        lock (_lock)
+        {
+            var now = Environment.Time.GetTimestamp();
+            foreach (var node in _retired.FindAll(static node => node.Connection is not { InFlight: > 0 }))
+            {
+                node.Close();
+                _retired.Remove(node);
+            }
+
+            _retired.ForEach(node => node.OnTick(now));
+            if (_tokens is null || _isDisposed)
+            {
+                return;
+            }
+
+            Array.ForEach(_nodes, node => node.OnTick(now));
+            if (++_ticksSinceRefresh >= (_isStale ? RefreshTicksMin : RefreshTicksMax) && Choose(null, null, null) is not null)
+            {
+                _ = DiscoverAsync();
+            }
+        }
+    }
+
+    private async Task<Exception?> TryDiscoverAsync()
+    {
+        await Task.Yield();
+        try
+        {
+            var contacts = new List<ClusterNode>();
+            var node = Best(_nodes, null, prefersFirst: false) is { } known && _tokens is not null ? known : await ConnectAnyAsync(contacts);
+            (_isStale, _ticksSinceRefresh) = (false, 0);
+            using var timeout = new CancellationTokenSource(Options.ConnectionTimeout, Environment.Time);
+            var connection = node.Connection ?? throw new IOException($"{node.Address} closed the connection");
+            var rows = await connection.ReadNodesAsync(node.Address, timeout.Token);
+            Learn(rows, await connection.SelectAsync<KeyspaceRow>("SELECT * FROM system_schema.keyspaces", timeout.Token), contacts);
+            if (Choose(null, null, null) is null)
+            {
+                await FirstConnectedAsync(_nodes, []);
+            }
+
+            return null;
+        }
+        catch (Exception e)
+        {
+            Invalidate();
+            return e is OperationCanceledException ? new IOException($"No node described the cluster within {Options.ConnectionTimeout.TotalSeconds} s") : e;
+        }
+    }
+
+    /// <summary>Resolves the contact points again, because all nodes may have new addresses, and connects to any node.</summary>
+    private async Task<ClusterNode> ConnectAnyAsync(List<ClusterNode> contacts)
+    {
+        var problems = new List<Exception>();
+        foreach (var contactPoint in Options.ContactPoints)
+        {
+            try
+            {
+                using var timeout = new CancellationTokenSource(Options.ConnectionTimeout, Environment.Time);
+                var (addresses, host) = await ClientEnvironment.ResolveAsync(contactPoint, Options.Port, timeout.Token);
+                contacts.AddRange(addresses.Select(address => NodeAt(address, host)));
+            }
+            catch (IOException e)
+            {
+                problems.Add(e);
+            }
+        }
+
+        return await FirstConnectedAsync(_nodes, problems);
+    }
+
+    private static async Task<ClusterNode> FirstConnectedAsync(ClusterNode[] nodes, List<Exception> problems)
+    {
+        var attempts = nodes.Select(static node => node.ConnectAsync()).ToList();
+        while (attempts.Count > 0)
+        {
+            attempts.Remove(await Task.WhenAny(attempts));
+            if (Array.Find(nodes, static node => node.Connection is not null) is { } connected)
+            {
+                return connected;
+            }
+        }
+
+        problems.AddRange(nodes.Select(static node => node.Problem).OfType<Exception>());
+        throw problems.Find(static problem => problem is CredentialsNeededException or CqlErrorException { Code: (int)ErrorCode.BadCredentials }) is { } login
+            ? new InvalidRequestException($"Cannot log in: {login.Message}", login)
+            : new IOException($"No node can be reached: {string.Join("; ", problems.Take(3).Select(static problem => problem.Message))}", problems.FirstOrDefault());
+    }
+
+    private ClusterNode NodeAt(IPEndPoint address, string? host)
+    {
+        lock (_lock)
+        {
+            ObjectDisposedException.ThrowIf(_isDisposed, typeof(CoterieClient));
+            if (Array.Find(_nodes, node => node.Address.Equals(address)) is not { } node)
+            {
+                _nodes = [.. _nodes, node = new ClusterNode(address, host, this)];
+            }
+
+            return node;
+        }
+    }
+
+    private void Learn(List<(IPEndPoint Address, NodeRow Row)> rows, KeyspaceRow[] keyspaces, List<ClusterNode> contacts)
+    {
+        var all = rows.Select(static row => row.Row.DataCenter!).Distinct().ToList();
+        var contacted = rows.Where(row => contacts.Exists(contact => contact.Address.Equals(row.Address))).Select(static row => row.Row.DataCenter!).Distinct();
+        var datacenter = Datacenter ?? (contacted.ToList() is [var only] ? only : null);
+        if (datacenter is null || !all.Contains(datacenter))
+        {
+            throw new InvalidRequestException($"Set {nameof(Options.LocalDatacenter)} to one of the cluster's data centres: {string.Join(", ", all)}");
+        }
+
+        lock (_lock)
+        {
+            var members = rows.ConvertAll(row => new TokenMap.Member(row.Row, row.Row.DataCenter == datacenter ? NodeAt(row.Address, null) : null));
+            ClusterNode[] listed = [.. members.Select(static member => member.Node).OfType<ClusterNode>().Distinct()];
+            _retired.AddRange(_nodes.Except(listed));
+            (Datacenter, IsCoterie, _nodes) = (datacenter, keyspaces.Any(static keyspace => keyspace.Consistency is not null), listed);
+            _tokens = new TokenMap(members, datacenter, rows[0].Row.Partitioner == Partitioner.CassandraName ? keyspaces : []);
+        }
+    }
+}

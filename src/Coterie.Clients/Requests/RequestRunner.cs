@@ -1,0 +1,109 @@
+using System.Runtime.CompilerServices;
+using Coterie.Clients.Connections;
+using Coterie.Clients.Cql;
+using Coterie.Clients.Mapping;
+using Coterie.Clients.Nodes;
+using Coterie.Model;
+using Coterie.Model.Time;
+
+namespace Coterie.Clients.Requests;
+
+/// <summary>The state that a client's requests share, and the loop over each request's attempts.</summary>
+internal sealed class RequestRunner : IDisposable
+{
+    private readonly SemaphoreSlim _permits;
+    private long _lastTimestamp;
+
+    public RequestRunner(CoterieClientOptions options, ClientEnvironment environment)
+    {
+        (_permits, HotRows) = (new SemaphoreSlim(options.MaxRequests), new HotRows(environment.Time));
+        Topology = new Topology(options, environment, Statements.Clear);
+    }
+
+    public Topology Topology { get; }
+
+    public StatementCache Statements { get; } = new();
+
+    public HotRows HotRows { get; }
+
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
+    public async ValueTask<T> SendAsync<T>(
+        CqlStatement statement, RequestOptions options, byte[]? pagingState, ResponseParser<T> parse, CancellationToken cancellationToken)
+    {
+        await Scheduling.LeaveContext();
+        var run = new Execution(this, new Request(statement, Statements), options, pagingState);
+        var activity = Telemetry.Begin(run);
+        var hasPermit = false;
+        try
+        {
+            if (!(hasPermit = _permits.Wait(0, cancellationToken) || await _permits.WaitAsync(run.TimeLeft, cancellationToken)))
+            {
+                throw new NotAppliedException($"Nothing was applied: {Topology.Options.MaxRequests} other requests were in flight until the timeout");
+            }
+
+            while (true)
+            {
+                try
+                {
+                    if (!run.TrySend(activity, cancellationToken, out var sent))
+                    {
+                        await run.PrepareAsync(cancellationToken);
+                        continue;
+                    }
+
+                    using var response = await sent;
+                    var result = parse(response, run.Request.Parts[0].Layouts);
+                    Topology.Log.LogWarnings(response);
+                    if (run.Request.Shape.Operation is "CREATE" or "ALTER" or "DROP")
+                    {
+                        Statements.Clear();
+                        await run.AwaitSchemaAsync(cancellationToken);
+                    }
+
+                    Telemetry.End(activity, run, null);
+                    return result;
+                }
+                catch (Exception e) when (e is IOException or CqlErrorException or TimeoutException or MalformedDataException)
+                {
+                    await run.RecoverAsync(e, cancellationToken);
+                }
+            }
+        }
+        catch (Exception e) when (run.MayBeApplied && e is not (UnknownOutcomeException or OperationCanceledException))
+        {
+            // No error of a later attempt says anything about the earlier one.
+            var unknown = new UnknownOutcomeException($"The outcome of an earlier attempt is unknown. Then: {e.Message}", e);
+            Telemetry.End(activity, run, unknown);
+            throw unknown;
+        }
+        catch (Exception e)
+        {
+            Telemetry.End(activity, run, e);
+            throw;
+        }
+        finally
+        {
+            if (hasPermit)
+            {
+                _permits.Release();
+            }
+        }
+    }
+
+    /// <summary>Returns a timestamp above all earlier ones, so that a late attempt loses against this client's later writes.</summary>
+    public long NextTimestamp()
+    {
+        while (true)
+        {
+            var last = Volatile.Read(ref _lastTimestamp);
+            var next = Math.Max(last + 1, Topology.Environment.Time.Microseconds());
+            if (Interlocked.CompareExchange(ref _lastTimestamp, next, last) == last)
+            {
+                return next;
+            }
+        }
+    }
+
+    /// <remarks>The semaphore is not disposed, because requests that end later still release it. It holds no handle.</remarks>
+    public void Dispose() => Topology.Dispose();
+}

@@ -1,0 +1,110 @@
+using System.Diagnostics;
+using System.Diagnostics.Metrics;
+using System.Globalization;
+using System.Net;
+using System.Text.Json;
+using Coterie.Clients.Connections;
+using Microsoft.Extensions.Logging;
+
+namespace Coterie.Clients.Requests;
+
+/// <summary>The client's traces, metrics and log messages. Names follow OpenTelemetry's semantic conventions for database clients.</summary>
+internal static partial class Telemetry
+{
+    private static readonly ActivitySource Source = new(CoterieClient.TelemetryName);
+    private static readonly Meter Meter = new(CoterieClient.TelemetryName);
+
+    private static readonly Histogram<double> Duration = Meter.CreateHistogram(
+        "db.client.operation.duration", "s", "The duration of requests, with all their attempts", tags: null,
+        new InstrumentAdvice<double> { HistogramBucketBoundaries = [0.001, 0.005, 0.01, 0.05, 0.1, 0.5, 1, 5, 10] });
+
+    private static readonly UpDownCounter<long> Connections = Meter.CreateUpDownCounter<long>("db.client.connection.count", "{connection}", "Open connections");
+
+    public static Counter<long> Retries { get; } = Meter.CreateCounter<long>("coterie.client.retries", "{attempt}", "Attempts after a request's first");
+
+    public static Activity? Begin(Execution run)
+    {
+        if (!Source.HasListeners())
+        {
+            return null;
+        }
+
+        var (operation, keyspace, table) = Subject(run);
+        var activity = Source.StartActivity(table is null ? operation : $"{operation} {keyspace}.{table}", ActivityKind.Client);
+        if (activity is { IsAllDataRequested: true })
+        {
+            activity.SetTag("db.query.text", string.Join("; ", run.Request.Parts.Select(static part => part.Shape.Sanitized).Distinct()));
+            activity.SetTag("db.operation.batch.size", run.Request.Parts.Length > 1 ? run.Request.Parts.Length : null);
+            activity.SetTag("cassandra.consistency.level", JsonNamingPolicy.SnakeCaseLower.ConvertName(run.Level.ToString()));
+        }
+
+        return activity;
+    }
+
+    public static void End(Activity? activity, Execution run, Exception? error)
+    {
+        if (activity is null && !Duration.Enabled)
+        {
+            return;
+        }
+
+        var (operation, keyspace, table) = Subject(run);
+        var tags = new TagList();
+        Add("db.system.name", run.Topology.IsKnown && !run.Topology.IsCoterie ? "cassandra" : "coterie");
+        Add("db.operation.name", operation);
+        Add("db.namespace", keyspace);
+        Add("db.collection.name", table);
+        Add("server.address", run.Node?.Address.Address.ToString());
+        Add("server.port", run.Node?.Address.Port);
+        Add("db.response.status_code", (error as CoterieException)?.ServerError?.Code.ToString(CultureInfo.InvariantCulture));
+        Add("error.type", error?.GetType().FullName);
+        Duration.Record(run.Topology.Environment.Time.GetElapsedTime(run.Began).TotalSeconds, tags);
+
+        // The message is left out, because a server's error may quote values.
+        activity?.SetStatus(error is null ? ActivityStatusCode.Unset : ActivityStatusCode.Error).Dispose();
+
+        void Add(string name, object? value)
+        {
+            if (value is not null)
+            {
+                tags.Add(name, value);
+                activity?.SetTag(name, value);
+            }
+        }
+    }
+
+    /// <summary>A connection serves many requests at once, so it always counts as used.</summary>
+    public static void CountConnection(IPEndPoint node, int change) =>
+        Connections.Add(change, new("db.client.connection.pool.name", node.ToString()), new("db.client.connection.state", "used"));
+
+    public static void LogWarnings(this ILogger log, Response response)
+    {
+        if (response.HasWarnings)
+        {
+            response.Open(out var prelude);
+            log.ServerWarned(string.Join(" ", prelude.Warnings));
+        }
+    }
+
+    [LoggerMessage(1, LogLevel.Debug, "Connected to {Node}")]
+    public static partial void Connected(this ILogger log, IPEndPoint node);
+
+    [LoggerMessage(2, LogLevel.Warning, "Lost the connection to {Node}: {Reason}")]
+    public static partial void ConnectionLost(this ILogger log, IPEndPoint node, string? reason);
+
+    [LoggerMessage(3, LogLevel.Warning, "Cannot connect to {Node}, and will keep trying: {Reason}")]
+    public static partial void CannotConnect(this ILogger log, IPEndPoint node, string reason);
+
+    [LoggerMessage(4, LogLevel.Debug, "Retrying a request that failed at {Node}: {Reason}")]
+    public static partial void Retrying(this ILogger log, IPEndPoint? node, string reason);
+
+    [LoggerMessage(5, LogLevel.Warning, "The server warns: {Warning}")]
+    private static partial void ServerWarned(this ILogger log, string warning);
+
+    private static (string Operation, string? Keyspace, string? Table) Subject(Execution run)
+    {
+        var tables = run.Request.Parts.SelectMany(static part => part.Shape.Tables).Distinct().Take(2).ToList();
+        var (keyspace, table) = tables is [var only] ? only : default;
+        return (run.Request.IsBatch ? "BATCH" : run.Request.Shape.Operation, keyspace ?? run.Topology.Keyspace, table);
+    }
+}
