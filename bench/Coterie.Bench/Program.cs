@@ -63,6 +63,8 @@ switch (args.FirstOrDefault())
         return await TestClusterCase.RunAsync(Math.Max(1, number ?? 11));
     case "allocation":
         return await AllocationCase.RunAsync();
+    case "client":
+        return await ClientCase.RunAsync(number ?? 10_000_000);
     case "messages":
         return await MessagesCase.RunAsync();
     case "connections":
@@ -78,7 +80,7 @@ switch (args.FirstOrDefault())
             "cases: marks [PAIRS], survey, drift [ROWS], drift-one-partition [ROWS], refill [ROWS], join [ROWS], grow [ROWS], "
             + "steady [SECONDS], handoff [WRITES], idle [SECONDS], conditional [SECONDS [KIND ...]], sweep [ROWS], keeper [ROWS], "
             + "count [ROWS], memory [ROWS], index [ROWS], size, values, disk [ROWS], day [MINUTES], tls [SECONDS], dynamodb [SECONDS], "
-            + "test-cluster [CLUSTERS], allocation, messages, connections, rest, stop, failover");
+            + "test-cluster [CLUSTERS], allocation, client [ROWS], messages, connections, rest, stop, failover");
         return 64;
 }
 

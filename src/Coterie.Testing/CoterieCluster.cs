@@ -1,8 +1,11 @@
 using System.Diagnostics;
 using System.Diagnostics.CodeAnalysis;
 using System.Net;
+using Coterie.Clients;
 using Coterie.Clients.Cql;
 using Coterie.Host.Start;
+using Coterie.Model.Consistency;
+using Coterie.Protocol;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 
@@ -15,8 +18,9 @@ namespace Coterie.Testing;
 /// <example>
 /// <code>
 /// await using var cluster = await CoterieCluster.StartAsync(3);
-/// using var driver = Cluster.Builder().AddContactPoints(cluster.ContactPoints).Build();
+/// await cluster.ExecuteScriptAsync(File.ReadAllText("schema.cql"));
 /// await cluster.Nodes[1].KillAsync();
+/// await cluster.Client.ExecuteAsync($"INSERT INTO shop.cart (id, item) VALUES ({1}, {"tea"})");
 /// </code>
 /// </example>
 [SuppressMessage("ApiDesign", "RS0026", Justification = "Both overloads of StartAsync are released, and their first parameters tell them apart.")]
@@ -29,16 +33,25 @@ public sealed class CoterieCluster : IAsyncDisposable
     private static readonly TimeSpan ComparePause = TimeSpan.FromMilliseconds(50);
 
     private readonly ScratchDirectory? _scratch;
+    private readonly string? _keyspace;
+    private readonly Lazy<CoterieClient> _client;
 
     /// <summary>Chooses the nodes' addresses without starting any node.</summary>
     /// <param name="directory">A persistent data directory, or null to use a temporary one.</param>
     /// <param name="loggingOf">Returns the logger factory for a node index. Null uses the one in the options.</param>
     internal CoterieCluster(CoterieClusterOptions options, string? directory = null, Func<int, ILoggerFactory>? loggingOf = null)
     {
+        _keyspace = options.Keyspace;
         var addresses = NodeAddresses.Free(options.Nodes * options.Datacenters);
         directory ??= (_scratch = new ScratchDirectory()).Path;
         loggingOf ??= _ => options.Logging ?? NullLoggerFactory.Instance;
         Nodes = [.. addresses.Select((own, index) => new CoterieClusterNode(own, options.DatacenterOf(index), Settings(index), new TestRig(options.InMemory, Clock), loggingOf(index)))];
+        _client = new(() =>
+        {
+            var client = CoterieClientOptions.Parse(ConnectionString);
+            client.Logging = options.Logging;
+            return new CoterieClient(client);
+        });
 
         IReadOnlyList<string> Settings(int index) =>
         [
@@ -60,6 +73,14 @@ public sealed class CoterieCluster : IAsyncDisposable
 
     /// <summary>The nodes' CQL addresses, to pass to a driver.</summary>
     public IReadOnlyList<IPEndPoint> ContactPoints => [.. Nodes.Select(node => node.ContactPoint)];
+
+    /// <summary>The connection string for <see cref="CoterieClient"/>. It names the nodes of the first data centre.</summary>
+    public string ConnectionString =>
+        $"Contact Points={string.Join(',', Nodes.Where(node => node.Datacenter == Nodes[0].Datacenter).Select(static node => node.ContactPoint))}"
+        + (_keyspace is null ? "" : $";Default Keyspace='{_keyspace}'");
+
+    /// <summary>A client for <see cref="ConnectionString"/>, which is disposed with the cluster.</summary>
+    public CoterieClient Client => _client.Value;
 
     /// <summary>The clock by which values expire. Move it forward, and TTLs run out at once.</summary>
     public CoterieClock Clock { get; } = new();
@@ -94,15 +115,32 @@ public sealed class CoterieCluster : IAsyncDisposable
 
     /// <summary>
     /// Executes a statement at QUORUM on the first running node that is neither paused nor cut off. Use it for schema and seed data; the
-    /// behaviour under test should go through a driver.
+    /// behaviour under test should go through <see cref="Client"/>.
     /// </summary>
     /// <param name="statement">One CQL statement.</param>
     /// <param name="cancellationToken">Cancels the wait; the statement may still be executed.</param>
     /// <exception cref="CqlErrorException">The statement was refused, or could not be executed.</exception>
-    public async Task ExecuteAsync(string statement, CancellationToken cancellationToken = default)
+    public async Task ExecuteAsync(string statement, CancellationToken cancellationToken = default) =>
+        await NodeClient.ExecuteAsync(FirstReachable(), statement, cancellationToken);
+
+    /// <summary>Executes statements in order at QUORUM, on one connection, so that USE stays in effect. Stops at the first that fails.</summary>
+    /// <param name="script">CQL statements that end with semicolons. It may have comments and batches.</param>
+    /// <param name="cancellationToken">Cancels the wait; the current statement may still be executed.</param>
+    /// <exception cref="CqlErrorException">A statement was refused, or could not be executed. The message begins with its line.</exception>
+    public async Task ExecuteScriptAsync(string script, CancellationToken cancellationToken = default)
     {
-        var node = Nodes.FirstOrDefault(node => node.Reachable is not null) ?? throw new InvalidOperationException("No node of the cluster runs, or all that do are paused or cut off");
-        await NodeClient.ExecuteAsync(node.ContactPoint, statement, cancellationToken);
+        await using var node = await NodeClient.ConnectAsync(FirstReachable(), cancellationToken);
+        foreach (var statement in StatementSplitter.Split(script))
+        {
+            try
+            {
+                await node.QueryAsync(statement.Text, ConsistencyLevel.Quorum, cancellationToken);
+            }
+            catch (CqlErrorException e)
+            {
+                throw new CqlErrorException(e.Code, $"line {statement.Line}: {statement.Shown}: {e.Message}");
+            }
+        }
     }
 
     /// <summary>Runs repairs until all replicas have the same rows. Stopped, paused and cut-off nodes are ignored.</summary>
@@ -139,6 +177,11 @@ public sealed class CoterieCluster : IAsyncDisposable
     /// <summary>Stops all nodes and deletes their data.</summary>
     public async ValueTask DisposeAsync()
     {
+        if (_client.IsValueCreated)
+        {
+            await Client.DisposeAsync();
+        }
+
         try
         {
             await Task.WhenAll(Nodes.Select(node => node.KillAsync()));
@@ -168,6 +211,9 @@ public sealed class CoterieCluster : IAsyncDisposable
             await Task.Delay(pause, cancellationToken);
         }
     }
+
+    private IPEndPoint FirstReachable() => Nodes.FirstOrDefault(static node => node.Reachable is not null)?.ContactPoint
+        ?? throw new InvalidOperationException("No node of the cluster runs, or all that do are paused or cut off");
 
     private List<EmbeddedNode> Reachable() => [.. Nodes.Select(static node => node.Reachable).OfType<EmbeddedNode>()];
 

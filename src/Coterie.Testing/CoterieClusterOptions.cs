@@ -26,6 +26,9 @@ public sealed record CoterieClusterOptions
     /// </summary>
     public bool InMemory { get; init; }
 
+    /// <summary>The default keyspace of <see cref="CoterieCluster.Client"/> and of the connection string. The test creates it.</summary>
+    public string? Keyspace { get; init; }
+
     /// <summary>Node settings, keyed as in the configuration file: <c>["Timeouts:Write"] = "500ms"</c>.</summary>
     public IReadOnlyDictionary<string, string> Settings { get; init; } = new Dictionary<string, string>();
 

@@ -2,6 +2,7 @@ using System.Net;
 using Aspire.Hosting.ApplicationModel;
 using Aspire.Hosting.Eventing;
 using Coterie.AspireHosting.Health;
+using Coterie.Clients.Cql;
 using Coterie.Testing;
 using Coterie.WebConsole;
 using Microsoft.Extensions.DependencyInjection;
@@ -118,7 +119,14 @@ internal sealed class ClusterRunner(
         await cluster.WaitUntilSettledAsync(stop);
         foreach (var file in resource.InitScripts)
         {
-            await InitScript.RunAsync(file, cluster.ContactPoints[0], stop);
+            try
+            {
+                await cluster.ExecuteScriptAsync(await File.ReadAllTextAsync(file, stop), stop);
+            }
+            catch (CqlErrorException e)
+            {
+                throw new InvalidOperationException($"{file}, {e.Message}", e);
+            }
             _log.RanScript(file);
         }
 

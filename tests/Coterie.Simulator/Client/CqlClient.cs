@@ -32,6 +32,11 @@ public sealed class CqlClient(SimulatedProcess process, IPEndPoint server)
     /// <summary>Runs a statement, connecting first if needed. An I/O error or timeout closes the connection and returns Broken.</summary>
     public async Task<CqlAnswer> QueryAsync(CqlRequest request, TimeSpan timeout)
     {
+        if (process.Simulation.DotNetClients is { } clients)
+        {
+            return await clients.QueryAsync(process, request, timeout);
+        }
+
         using var deadline = new CancellationTokenSource(timeout, process.Time);
         using var abort = deadline.Token.Register(Close);
         try

@@ -1,4 +1,5 @@
 using System.Net;
+using Coterie.Clients.Connections;
 
 namespace Coterie.Simulator.Kernel;
 
@@ -24,6 +25,8 @@ public sealed class SimulatedProcess
         Time = new SimulatedTimeProvider(simulation, this, clock);
         Network = new ProcessNetwork(simulation.Network, this);
     }
+
+    public Simulation Simulation => _simulation;
 
     public string Name { get; }
 
@@ -119,7 +122,7 @@ public sealed class SimulatedProcess
         protected override bool TryExecuteTaskInline(Task task, bool taskWasPreviouslyQueued) => false;
     }
 
-    private sealed class ProcessSynchronizationContext(SimulatedProcess process) : SynchronizationContext
+    private sealed class ProcessSynchronizationContext(SimulatedProcess process) : SynchronizationContext, IExclusiveContext
     {
         public override void Post(SendOrPostCallback d, object? state) => process.Post(() => d(state));
 

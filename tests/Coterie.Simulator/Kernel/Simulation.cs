@@ -45,6 +45,9 @@ public sealed class Simulation
 
     public SimulatedNetwork Network { get; }
 
+    /// <summary>If set, all workloads send their statements through the .NET client.</summary>
+    public Client.DotNetClients? DotNetClients { get; set; }
+
     /// <summary>A hash of everything that ran and everything that was delivered, in order. Two runs of one seed must agree.</summary>
     public ulong TraceHash => _trace.GetCurrentHashAsUInt64();
 

@@ -1,4 +1,5 @@
 using Coterie.Node;
+using Coterie.Simulator.Client;
 using Coterie.Simulator.Cluster;
 using Coterie.Simulator.Faults;
 using Coterie.Simulator.Kernel;
@@ -21,6 +22,9 @@ public abstract record ClusterRun
     /// <summary>Whether to add an idle leader-based keyspace. Its Raft group splits and moves make replicas refuse requests from older epochs.</summary>
     public bool HasLeadersBeside { get; init; }
 
+    /// <summary>Whether the workload uses the .NET client, with its own routing and retries, instead of one connection at a time.</summary>
+    public ClientKind Client { get; init; }
+
     /// <summary>How long faults are injected.</summary>
     public TimeSpan Span { get; init; } = TimeSpan.FromSeconds(30);
 
@@ -35,6 +39,7 @@ public abstract record ClusterRun
         try
         {
             cluster.Start(TimeSpan.FromSeconds(30));
+            cluster.Simulation.DotNetClients = Client == ClientKind.Plain ? null : new DotNetClients(cluster, Client);
             if (HasLeadersBeside)
             {
                 CreateLeadersBeside(cluster);

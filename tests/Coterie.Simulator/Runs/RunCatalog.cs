@@ -1,4 +1,5 @@
 using Coterie.Dynamo.Tables;
+using Coterie.Simulator.Client;
 using Coterie.Simulator.Mistakes;
 
 namespace Coterie.Simulator.Runs;
@@ -144,6 +145,15 @@ public static class RunCatalog
         ["members-removed-two"] = MemberRuns.DoubleRemovals,
         ["members-removed-two-agreements"] = MemberRuns.DoublePaxosRemovals,
         ["members-removed-two-leaders"] = MemberRuns.DoubleLeaderRemovals,
+        ["client-registers"] = RegisterRuns.FiveNodesThreeReplicas with { Client = ClientKind.DotNet },
+        ["client-server-timestamps"] = RegisterRuns.ServerTimestamps with { Client = ClientKind.DotNet },
+        ["client-leaders"] = new LeaderRun { Client = ClientKind.DotNet },
+        ["client-agreements"] = new PaxosRun { Client = ClientKind.DotNet },
+        ["client-counters"] = new CounterRun { Client = ClientKind.DotNet },
+        ["client-appends"] = new LeaderAppendRun { Client = ClientKind.DotNet },
+        ["client-collections"] = new CollectionRun { Client = ClientKind.DotNet },
+        ["client-rows"] = new RowRun { Client = ClientKind.DotNet },
+        ["client-members"] = MemberRuns.Registers with { Client = ClientKind.DotNet },
         ["missed-range-deletion"] = new MissedRangeDeletionRun(),
         ["steady"] = new SteadyRun(),
         [Day] = SteadyRun.Day,

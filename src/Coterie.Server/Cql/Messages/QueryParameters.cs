@@ -72,7 +72,7 @@ public sealed class QueryParameters
     /// <exception cref="MalformedDataException">The parameters violate the protocol.</exception>
     public void Read(ref BodyReader reader, BoundValues values, byte version)
     {
-        Consistency = Protocol.Consistency.Read(ref reader);
+        Consistency = ConsistencyCode.Read(ref reader);
         var flags = ReadFlags(ref reader, version);
         if ((flags & Flag.Values) != 0)
         {
@@ -89,7 +89,7 @@ public sealed class QueryParameters
     /// <exception cref="MalformedDataException">The parameters violate the protocol.</exception>
     public void ReadOfBatch(ref BodyReader reader, byte version)
     {
-        Consistency = Protocol.Consistency.Read(ref reader);
+        Consistency = ConsistencyCode.Read(ref reader);
         var flags = ReadFlags(ref reader, version);
         if ((flags & Flag.Names) != 0)
         {
@@ -149,7 +149,7 @@ public sealed class QueryParameters
     {
         if ((flags & Flag.SerialConsistency) != 0)
         {
-            SerialConsistency = Protocol.Consistency.Read(ref reader);
+            SerialConsistency = ConsistencyCode.Read(ref reader);
         }
 
         if ((flags & Flag.DefaultTimestamp) != 0)

@@ -1,0 +1,78 @@
+using System.Globalization;
+using Coterie.Clients;
+
+namespace Shop;
+
+/// <summary>The shop's services and routes. The session, which Coterie also stores, identifies the customer.</summary>
+public static class ShopApplication
+{
+    public static async Task<WebApplication> BuildAsync(WebApplicationBuilder builder)
+    {
+        builder.Services.AddCoterie("shop", options => options.Keyspace ??= "shop");
+        builder.Services.AddCoterieCache("sessions").AddSession().AddSingleton<Store>();
+
+        var app = builder.Build();
+        await app.Services.GetRequiredService<Store>().CreateSchemaAsync();
+        app.UseExceptionHandler(new ExceptionHandlerOptions
+        {
+            StatusCodeSelector = error => error switch { NotAppliedException => 503, UnknownOutcomeException => 504, InvalidRequestException => 400, _ => 500 },
+            ExceptionHandler = _ => Task.CompletedTask,
+        });
+        app.UseSession();
+        app.MapHealthChecks("/health");
+        app.MapGet("/", PageAsync);
+        app.MapGet("/cart", async (HttpContext http, Store store) => await store.CartAsync(await CustomerAsync(http), http.RequestAborted));
+        app.MapGet("/orders", async (HttpContext http, Store store, string? page) =>
+        {
+            var orders = await store.OrdersAsync(await CustomerAsync(http), page, http.RequestAborted);
+            return new { Orders = orders.Rows, Next = orders.NextToken };
+        });
+        app.MapPost("/cart/{product}", async (HttpContext http, Store store, string product) =>
+        {
+            if (!Store.Prices.ContainsKey(product))
+            {
+                return Results.NotFound();
+            }
+
+            await store.AddAsync(await CustomerAsync(http), product, http.RequestAborted);
+            return Results.Redirect("/");
+        });
+        app.MapPost("/checkout", async (HttpContext http, Store store) =>
+        {
+            await store.CheckOutAsync(await CustomerAsync(http), http.RequestAborted);
+            return Results.Redirect("/");
+        });
+        return app;
+    }
+
+    private static async Task<Guid> CustomerAsync(HttpContext http)
+    {
+        await http.Session.LoadAsync(http.RequestAborted);
+        if (http.Session.Get("customer") is not { } id)
+        {
+            http.Session.Set("customer", id = Guid.NewGuid().ToByteArray());
+        }
+
+        return new Guid(id);
+    }
+
+    /// <summary>The page shows only names from the price list, so nothing in it needs escaping.</summary>
+    private static async Task<IResult> PageAsync(HttpContext http, Store store)
+    {
+        var customer = await CustomerAsync(http);
+        var cart = await store.CartAsync(customer, http.RequestAborted);
+        var orders = await store.OrdersAsync(customer, null, http.RequestAborted);
+        return Results.Content(
+            $"""
+            <!doctype html><html lang="en"><meta name="viewport" content="width=device-width"><title>Shop</title>
+            <body style="font: 1.1rem system-ui; max-width: 30rem; margin: 2rem auto; padding: 0 1rem"><h1>Shop</h1>
+            <form method="post">{string.Concat(Store.Prices.Select(price => $"<button formaction='/cart/{price.Key}'>{price.Key}, {Money(price.Value)}</button> "))}
+            <h2>Cart</h2><p>{(cart.Count == 0 ? "Empty" : string.Join(", ", cart.Select(line => line.Product)))}</p>
+            <button formaction="/checkout">Check out</button></form>
+            <h2>Latest orders</h2><ul>{string.Concat(orders.Rows.Select(order => $"<li>{string.Join(", ", order.Lines.Values)}: {Money(order.Total)}"))}</ul>
+            """,
+            "text/html; charset=utf-8");
+
+        static string Money(decimal amount) => amount.ToString("0.00", CultureInfo.InvariantCulture);
+    }
+}

@@ -1,0 +1,63 @@
+using System.Diagnostics;
+using System.Net;
+using System.Net.Http.Json;
+using Coterie.Clients;
+using Coterie.Testing;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.DataProtection;
+using Microsoft.AspNetCore.Hosting;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
+using Shop;
+
+namespace Coterie.AspNetCore.Tests;
+
+/// <summary>The test of samples/Shop.</summary>
+public sealed class ShopTests
+{
+    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
+    /// <summary>The client's span for the batch begins after the cart has been read, and before the order is sent. The node dies then.</summary>
+    [Fact]
+    public async Task A_node_that_is_killed_in_the_middle_of_a_checkout_costs_no_order_and_no_session()
+    {
+        await using var cluster = await PatientCluster.StartAsync();
+        var builder = WebApplication.CreateBuilder();
+        builder.WebHost.UseUrls("http://127.0.0.1:0");
+        builder.Logging.ClearProviders();
+        builder.Services.AddDataProtection().UseEphemeralDataProtectionProvider();
+        builder.Configuration["ConnectionStrings:shop"] = $"{cluster.ConnectionString};Timeout=90;Connection Timeout=60;Max Attempts=50";
+        await using var app = await ShopApplication.BuildAsync(builder);
+        await app.StartAsync(Cancel);
+        using var browser = new HttpClient(new SocketsHttpHandler { UseProxy = false }) { BaseAddress = new Uri(app.Urls.Single()) };
+
+        foreach (var victim in cluster.Nodes)
+        {
+            await PostAsync("/cart/tea");
+            await PostAsync("/cart/coffee");
+            var killed = default(Task);
+            using var listener = new ActivityListener
+            {
+                ShouldListenTo = static source => source.Name == CoterieClient.TelemetryName,
+                Sample = static (ref _) => ActivitySamplingResult.AllData,
+                ActivityStarted = span => killed ??= span.DisplayName == "BATCH" ? victim.KillAsync() : null,
+            };
+            ActivitySource.AddActivityListener(listener);
+
+            await PostAsync("/checkout");
+
+            await (killed ?? throw new InvalidOperationException("The checkout sent no batch"));
+            Assert.Empty((await browser.GetFromJsonAsync<CartLine[]>("/cart", Cancel))!);
+            await victim.StartAsync(Cancel);
+            await cluster.WaitUntilSettledAsync(Cancel);
+        }
+
+        var orders = await browser.GetFromJsonAsync<OrderPage>("/orders", Cancel);
+        Assert.Equal([7.70m, 7.70m, 7.70m], orders!.Orders.Select(static order => order.Total));
+        Assert.Equal(HttpStatusCode.BadRequest, (await browser.GetAsync("/orders?page=AAAA", Cancel)).StatusCode);
+
+        async Task PostAsync(string path) => (await browser.PostAsync(path, null, Cancel)).EnsureSuccessStatusCode();
+    }
+
+    private sealed record OrderPage(Order[] Orders);
+}

@@ -1,0 +1,95 @@
+using System.Globalization;
+using System.Net;
+using System.Text.RegularExpressions;
+using Coterie.Clients;
+using Coterie.Clients.Nodes;
+using Coterie.Simulator.Cluster;
+using Coterie.Simulator.Kernel;
+using Microsoft.Extensions.Logging;
+
+namespace Coterie.Simulator.Client;
+
+public enum ClientKind
+{
+    /// <summary>The simulator's own <see cref="CqlClient"/>.</summary>
+    Plain,
+
+    /// <summary>The product's <see cref="CoterieClient"/>.</summary>
+    DotNet,
+
+    /// <summary>A planted mistake: the product's client is told that every request is safe to repeat.</summary>
+    DotNetRepeatingAll,
+}
+
+/// <summary>Runs the workloads' statements through one <see cref="CoterieClient"/> for each client process, so that their checkers judge its retries.</summary>
+public sealed partial class DotNetClients(SimulatedCluster cluster, ClientKind kind)
+{
+    private readonly Dictionary<SimulatedProcess, CoterieClient> _clients = [];
+
+    public async Task<CqlAnswer> QueryAsync(SimulatedProcess process, CqlRequest request, TimeSpan timeout)
+    {
+        // Compared numbers become bound values, so that statements are prepared and routed by token.
+        var values = Number().Matches(request.Statement).Select(static match => (object?)long.Parse(match.Value, CultureInfo.InvariantCulture)).ToArray();
+        var options = new RequestOptions
+        {
+            Consistency = (Consistency)request.Consistency,
+            SerialConsistency = (Consistency?)request.SerialConsistency,
+            Replicas = request.Required > 0 ? request.Required : null,
+            PageSize = request.PageSize > 0 ? request.PageSize : int.MaxValue,
+            Timestamp = request.Timestamp,
+            Timeout = timeout,
+            SafeToRepeat = kind == ClientKind.DotNetRepeatingAll ? true : null,
+        };
+        try
+        {
+            var result = await ClientOf(process).Runner.SendAsync(
+                CqlStatement.FromText(Number().Replace(request.Statement, "?"), values), options, request.PagingState, static (response, _) => response.ToResult(), default);
+            return new CqlAnswer(CqlOutcome.Ok, "", [.. result.Rows.Select(static row => Array.ConvertAll(row, static value => value?.ToArray()))])
+            {
+                PagingState = result.PagingState?.ToArray(),
+            };
+        }
+        catch (Exception e)
+        {
+            return new CqlAnswer(e switch { NotAppliedException => CqlOutcome.Unavailable, UnknownOutcomeException => CqlOutcome.Unknown, _ => CqlOutcome.Refused }, e.Message, []);
+        }
+    }
+
+    [GeneratedRegex(@"(?<=\b[a-z] = )\d+\b")]
+    private static partial Regex Number();
+
+    private CoterieClient ClientOf(SimulatedProcess process)
+    {
+        if (!_clients.TryGetValue(process, out var client))
+        {
+            var options = CoterieClientOptions.Parse($"Contact Points={string.Join(',', cluster.CqlAddresses.Take(3))};Connection Timeout=1");
+            options.Logging = new Situations(cluster.Probes);
+            _clients[process] = client = new CoterieClient(options, new ClientEnvironment(
+                process.Time,
+                cluster.Simulation.RandomStream($"client {process.Name}"),
+                async (address, _, cancel) => new ConnectionStream(await process.Network.ConnectAsync(new IPEndPoint(process.Address, 0), address, cancel))));
+        }
+
+        return client;
+    }
+
+    /// <summary>Counts the client's log events as situations.</summary>
+    private sealed class Situations(Probes probes) : ILoggerFactory, ILogger
+    {
+        public void Log<TState>(LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter) =>
+            probes.Hit($"client: {eventId.Name}");
+
+        public bool IsEnabled(LogLevel logLevel) => true;
+
+        public IDisposable? BeginScope<TState>(TState state)
+            where TState : notnull => null;
+
+        public ILogger CreateLogger(string categoryName) => this;
+
+        public void AddProvider(ILoggerProvider provider) => throw new NotSupportedException();
+
+        public void Dispose()
+        {
+        }
+    }
+}
