@@ -117,7 +117,7 @@ internal static partial class ClientCase
         await db.ExecuteAsync($"CREATE TABLE k.paged (p int, c int, v text, PRIMARY KEY (p, c))");
         await Parallel.ForAsync(0, Math.Max(1, Math.Min(rows, StoredRowsMax) / PartitionRows), new ParallelOptions { MaxDegreeOfParallelism = 4 }, async (p, cancel) =>
             await db.ExecuteAsync(
-                CqlStatement.UnloggedBatch(Enumerable.Range(0, PartitionRows).Select(CqlStatement (c) => $"INSERT INTO k.paged (p, c, v) VALUES ({p}, {c}, 'tea')")), cancel));
+                CqlStatement.UnloggedBatch([.. Enumerable.Range(0, PartitionRows).Select(CqlStatement (c) => $"INSERT INTO k.paged (p, c, v) VALUES ({p}, {c}, 'tea')")]), cancel));
         var (read, heaps, step) = (0, new List<long>(), Math.Max(1, rows / 20));
         while (read < rows)
         {

@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using System.Globalization;
-using Coterie.Clients.Cql;
 using Coterie.Model.Consistency;
 using Coterie.Protocol;
 

@@ -1,5 +1,4 @@
 using System.Globalization;
-using Coterie.Clients.Cql;
 using Coterie.Model.Consistency;
 using Coterie.Processes.Fixtures;
 using Coterie.Protocol;

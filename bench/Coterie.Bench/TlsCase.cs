@@ -81,8 +81,7 @@ internal static class TlsCase
                 while (watch.Elapsed < duration)
                 {
                     await connection.ExecuteAsync(
-                        statement,
-                        ValuesOf(random.Next(Rows), statement.StartsWith("INSERT", StringComparison.Ordinal) ? value : null),
+                        [(statement, ValuesOf(random.Next(Rows), statement.StartsWith("INSERT", StringComparison.Ordinal) ? value : null))],
                         ConsistencyLevel.Quorum, timestamp: 0);
                     Interlocked.Increment(ref done);
                 }

@@ -61,10 +61,10 @@ public sealed class CqlStatement
     }
 
     /// <summary>Makes a logged batch: if any of its writes is applied, all eventually are. Increments make a counter batch, which is not logged.</summary>
-    public static CqlStatement Batch(params IEnumerable<CqlStatement> statements) => BatchOf(statements, RequestParameters.LoggedBatch);
+    public static CqlStatement Batch(params CqlStatement[] statements) => BatchOf(statements, RequestParameters.LoggedBatch);
 
     /// <summary>Makes an unlogged batch, which is atomic only within each partition.</summary>
-    public static CqlStatement UnloggedBatch(params IEnumerable<CqlStatement> statements) => BatchOf(statements, RequestParameters.UnloggedBatch);
+    public static CqlStatement UnloggedBatch(params CqlStatement[] statements) => BatchOf(statements, RequestParameters.UnloggedBatch);
 
     /// <summary>Called by the compiler for an interpolated string.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
@@ -129,7 +129,7 @@ public sealed class CqlStatement
         }
     }
 
-    private static CqlStatement BatchOf(IEnumerable<CqlStatement> statements, byte kind)
+    private static CqlStatement BatchOf(CqlStatement[] statements, byte kind)
     {
         CqlStatement[] all = [.. statements];
         return all.Length is 0 or > ushort.MaxValue || all.Any(static statement => statement.Statements is not null)

@@ -12,7 +12,6 @@ using Coterie.Coordinator.RaftGroups;
 using Coterie.Dynamo.Tables;
 using Coterie.Repair;
 using Coterie.Replica.Indexes;
-using Coterie.Replica.Merkle;
 using Coterie.Replica.Outliers;
 using Coterie.Replica.RaftGroups;
 using Coterie.Replica.Trees;

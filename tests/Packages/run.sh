@@ -75,6 +75,7 @@ if [[ "${1:-}" != --inside ]]; then
     check "it starts a cluster" start_dev
     check "the cluster takes a write" tool/coterie cql --contact 127.0.91.1 -e "CREATE KEYSPACE k WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 3}; CREATE TABLE k.t (id int PRIMARY KEY); INSERT INTO k.t (id) VALUES (42)"
     check "and gives it back" bash -c 'tool/coterie cql --contact 127.0.91.1 -e "SELECT * FROM k.t" | grep -q 42'
+    check "the .NET client's examples run with the packed libraries" "$root/tests/Packages/dotnet-guide.sh" "$root" "$folder" "$version"
     check "it stops in order" stop_dev
 
     # Every example in the readmes of the libraries, one after the other; then a row is written, and read by the shell. Out of the way, too.

@@ -1,3 +1,4 @@
+using Coterie.Clients;
 using Coterie.Testing;
 using Microsoft.VisualStudio.TestTools.UnitTesting;
 
@@ -17,7 +18,7 @@ public sealed class CartTests
     [TestMethod]
     public async Task A_table_needs_a_keyspace()
     {
-        var refused = await Assert.ThrowsAsync<Exception>(() => s_cluster.ExecuteAsync("CREATE TABLE shop.cart (id int PRIMARY KEY)"));
+        var refused = await Assert.ThrowsExactlyAsync<InvalidRequestException>(() => s_cluster.Client.ExecuteAsync($"CREATE TABLE shop.cart (id int PRIMARY KEY)"));
         Assert.Contains("shop", refused.Message);
     }
 }

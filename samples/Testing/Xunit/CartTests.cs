@@ -1,3 +1,4 @@
+using Coterie.Clients;
 using Coterie.Testing;
 using Xunit;
 
@@ -8,8 +9,10 @@ public sealed class ShopCluster : IAsyncLifetime
     public async ValueTask InitializeAsync()
     {
         Cluster = await CoterieCluster.StartAsync(3);
-        await Cluster.ExecuteAsync("CREATE KEYSPACE shop WITH replication = {'class': 'NetworkTopologyStrategy', 'datacenter1': 3}");
-        await Cluster.ExecuteAsync("CREATE TABLE shop.cart (id int PRIMARY KEY, item text)");
+        await Cluster.ExecuteScriptAsync("""
+            CREATE KEYSPACE shop WITH replication = {'class': 'NetworkTopologyStrategy', 'datacenter1': 3};
+            CREATE TABLE shop.cart (id int PRIMARY KEY, item text);
+            """);
     }
 
     public ValueTask DisposeAsync() => Cluster.DisposeAsync();
@@ -22,11 +25,14 @@ public sealed class CartTests(ShopCluster shop) : IClassFixture<ShopCluster>
     {
         var (cluster, cancel) = (shop.Cluster, TestContext.Current.CancellationToken);
         await cluster.Nodes[1].KillAsync();
-        await cluster.ExecuteAsync("INSERT INTO shop.cart (id, item) VALUES (1, 'tea')", cancel);
+        await cluster.Client.ExecuteAsync($"INSERT INTO shop.cart (id, item) VALUES ({1}, {"tea"})", cancel);
+        Assert.Equal([new Cart(1, "tea")], await cluster.Client.QueryAsync<Cart>($"SELECT * FROM shop.cart", cancel).ToListAsync(cancel));
 
         await cluster.Nodes[2].KillAsync();
         await cluster.WaitUntilSettledAsync(cancel);
-        var refused = await Assert.ThrowsAnyAsync<Exception>(() => cluster.ExecuteAsync("INSERT INTO shop.cart (id, item) VALUES (2, 'coffee')", cancel));
-        Assert.Contains("Cannot achieve consistency level QUORUM", refused.Message);
+        var refused = await Assert.ThrowsAsync<NotAppliedException>(() => cluster.Client.ExecuteAsync($"DELETE FROM shop.cart WHERE id = {1}", cancel));
+        Assert.Contains("Cannot achieve consistency level LOCAL_QUORUM", refused.Message);
     }
+
+    private sealed record Cart(int Id, string Item);
 }

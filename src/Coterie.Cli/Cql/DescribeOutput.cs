@@ -1,5 +1,4 @@
 using System.Text;
-using Coterie.Clients.Cql;
 using Coterie.Protocol;
 
 namespace Coterie.Cli.Cql;

@@ -1,4 +1,3 @@
-using Coterie.Clients.Cql;
 using Coterie.Protocol;
 using Spectre.Console;
 using Spectre.Console.Rendering;

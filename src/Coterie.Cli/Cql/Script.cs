@@ -1,6 +1,5 @@
 using System.Runtime.CompilerServices;
 using System.Text;
-using Coterie.Clients.Cql;
 using Coterie.Protocol;
 using Coterie.Tools.Csv;
 

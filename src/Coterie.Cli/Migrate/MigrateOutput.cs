@@ -1,7 +1,6 @@
 using System.Globalization;
 using Coterie.Cli.Migrate.Links;
 using Coterie.Cli.Migrate.Schema;
-using Coterie.Clients.Cql;
 using Coterie.Protocol;
 
 namespace Coterie.Cli.Migrate;

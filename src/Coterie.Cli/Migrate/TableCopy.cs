@@ -1,6 +1,5 @@
 using Coterie.Cli.Migrate.Progress;
 using Coterie.Cli.Migrate.Rows;
-using Coterie.Clients.Cql;
 using Coterie.Protocol;
 
 namespace Coterie.Cli.Migrate;

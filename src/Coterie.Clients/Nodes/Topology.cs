@@ -1,7 +1,6 @@
 using System.Net;
 using Coterie.Clients.Connections;
 using Coterie.Clients.Cql;
-using Coterie.Clients.Requests;
 using Coterie.Model.Keys;
 using Coterie.Protocol;
 using Microsoft.Extensions.Logging;

@@ -8,7 +8,6 @@ using Coterie.Host.Dynamo;
 using Coterie.Host.Network.Tls;
 using Coterie.Host.Telemetry;
 using Coterie.Repair;
-using Coterie.Replica.Merkle;
 using Coterie.Replica.Outliers;
 using Coterie.Replica.Trees;
 using Coterie.Storage.Writer;

@@ -9,7 +9,6 @@ using Coterie.Host.Access;
 using Coterie.Host.Dynamo;
 using Coterie.Host.Network.Tls;
 using Coterie.Repair;
-using Coterie.Replica.Merkle;
 using Coterie.Replica.Outliers;
 using Coterie.Replica.Trees;
 using Coterie.Storage.Writer;

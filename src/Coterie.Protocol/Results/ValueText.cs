@@ -77,7 +77,7 @@ public static class ValueText
     }
 
     /// <exception cref="MalformedDataException">The value is invalid. Truncated input may throw range errors instead.</exception>
-    internal static string FormatScalar(WireTypeId type, ReadOnlySpan<byte> value)
+    public static string FormatScalar(WireTypeId type, ReadOnlySpan<byte> value)
     {
         var culture = CultureInfo.InvariantCulture;
         return type switch

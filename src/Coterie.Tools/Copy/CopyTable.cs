@@ -37,7 +37,7 @@ public sealed record CopyTable(string Keyspace, string Name, IReadOnlyList<Table
     /// <exception cref="FormatException">There is no such table.</exception>
     /// <exception cref="CqlErrorException">The server could not run the schema query.</exception>
     /// <exception cref="IOException">The connection broke.</exception>
-    public static async Task<CopyTable> ReadAsync(NodeClient connection, string keyspace, string name, CancellationToken cancellationToken)
+    internal static async Task<CopyTable> ReadAsync(NodeClient connection, string keyspace, string name, CancellationToken cancellationToken)
     {
         var where = $"WHERE keyspace_name = {CqlText.Text(keyspace)} AND table_name = {CqlText.Text(name)}";
         var result = await connection.QueryAsync($"SELECT column_name, kind, position FROM system_schema.columns {where}", ConsistencyLevel.One, cancellationToken);

@@ -1,5 +1,4 @@
 using System.Text;
-using Coterie.Clients.Cql;
 using Coterie.Protocol;
 using Coterie.Tools.Csv;
 

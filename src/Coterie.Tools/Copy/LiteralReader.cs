@@ -1,7 +1,6 @@
 using System.Buffers;
 using System.Text;
 using System.Text.Unicode;
-using Coterie.Clients.Cql;
 using Coterie.Model;
 using Coterie.Model.Types;
 using Coterie.Model.Wire;

@@ -1,7 +1,6 @@
 using System.Buffers.Binary;
 using System.Globalization;
 using System.Text;
-using Coterie.Clients.Cql;
 using Coterie.Model.Schema;
 using Coterie.Model.Types;
 using Coterie.Protocol;

@@ -1,6 +1,5 @@
 using System.Buffers;
 using System.Text;
-using Coterie.Clients.Cql;
 using Coterie.Protocol;
 using Coterie.Tools.Csv;
 

@@ -7,7 +7,6 @@ using System.Numerics;
 using System.Text;
 using System.Text.RegularExpressions;
 using System.Text.Unicode;
-using Coterie.Clients.Cql;
 using Coterie.Model.Types;
 using Coterie.Protocol;
 

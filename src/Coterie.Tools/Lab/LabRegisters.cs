@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Net;
-using Coterie.Clients.Cql;
 using Coterie.Model.Consistency;
 using Coterie.Protocol;
 using Coterie.Tools.Histories;

@@ -1,5 +1,4 @@
 using System.Buffers.Binary;
-using Coterie.Clients.Cql;
 using Coterie.Model.Consistency;
 using Coterie.Protocol;
 

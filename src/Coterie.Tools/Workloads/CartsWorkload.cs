@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using System.Text;
-using Coterie.Clients.Cql;
 using Coterie.Model.Types;
 using Coterie.Protocol;
 using Coterie.Tools.Lab;

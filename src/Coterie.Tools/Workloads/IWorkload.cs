@@ -1,4 +1,3 @@
-using Coterie.Clients.Cql;
 using Coterie.Protocol;
 using Coterie.Tools.Lab;
 

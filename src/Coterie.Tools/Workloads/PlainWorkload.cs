@@ -1,5 +1,4 @@
 using System.Globalization;
-using Coterie.Clients.Cql;
 using Coterie.Protocol;
 using Coterie.Tools.Lab;
 

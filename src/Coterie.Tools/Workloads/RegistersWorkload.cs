@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using Coterie.Clients.Cql;
 using Coterie.Model.Consistency;
 using Coterie.Protocol;
 using Coterie.Tools.Histories;

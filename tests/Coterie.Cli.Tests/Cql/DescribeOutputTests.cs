@@ -1,6 +1,5 @@
 using System.Text;
 using Coterie.Cli.Cql;
-using Coterie.Clients.Cql;
 using Coterie.Protocol;
 
 namespace Coterie.Cli.Tests.Cql;

@@ -1,4 +1,3 @@
-using Coterie.Clients.Cql;
 using Coterie.Protocol;
 
 namespace Coterie.Clients.Tests.Cql;

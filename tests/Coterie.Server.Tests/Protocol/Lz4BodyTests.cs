@@ -1,7 +1,6 @@
 using System.Buffers.Binary;
 using Coterie.Model;
 using Coterie.Protocol;
-using Coterie.Server.Cql.Messages;
 using K4os.Compression.LZ4;
 
 namespace Coterie.Server.Tests.Protocol;

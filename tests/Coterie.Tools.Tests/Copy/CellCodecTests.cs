@@ -1,7 +1,6 @@
 using System.Buffers;
 using System.Buffers.Binary;
 using System.Text;
-using Coterie.Clients.Cql;
 using Coterie.Model.Types;
 using Coterie.Protocol;
 using Coterie.Tools.Copy;

@@ -1,7 +1,6 @@
 using System.Buffers.Binary;
 using System.Net;
 using System.Text;
-using Coterie.Clients.Cql;
 using Coterie.Model.Consistency;
 using Coterie.Protocol;
 using Coterie.Tools.Copy;

@@ -1,6 +1,5 @@
 using System.Net;
 using System.Text;
-using Coterie.Clients.Cql;
 using Coterie.Model.Consistency;
 using Coterie.Protocol;
 using Coterie.Tools.Copy;

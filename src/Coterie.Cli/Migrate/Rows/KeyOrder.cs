@@ -1,5 +1,4 @@
 using System.Buffers;
-using Coterie.Clients.Cql;
 using Coterie.Model;
 using Coterie.Model.Keys;
 using Coterie.Model.Types;

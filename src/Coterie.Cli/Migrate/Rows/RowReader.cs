@@ -1,7 +1,6 @@
 using System.Buffers.Binary;
 using System.Runtime.CompilerServices;
 using Coterie.Cli.Migrate.Links;
-using Coterie.Clients.Cql;
 using Coterie.Model;
 using Coterie.Protocol;
 

@@ -1,6 +1,5 @@
 using System.Buffers.Binary;
 using System.Text;
-using Coterie.Clients.Cql;
 using Coterie.Model.Schema;
 using Coterie.Model.Types;
 using Coterie.Protocol;

@@ -1,5 +1,4 @@
 using System.Text.Json;
-using Coterie.Clients.Cql;
 using Coterie.Protocol;
 using Coterie.WebConsole.Query;
 

@@ -1,7 +1,6 @@
 using System.Buffers;
 using System.Buffers.Binary;
 using System.Globalization;
-using Coterie.Clients.Cql;
 using Coterie.Model.Keys;
 using Coterie.Model.Rows;
 using Coterie.Model.Schema;

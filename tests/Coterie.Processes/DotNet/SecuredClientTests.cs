@@ -1,0 +1,54 @@
+using System.Security.Cryptography.X509Certificates;
+using System.Text.Json.Nodes;
+using Coterie.Clients;
+using Coterie.Host.Certificates;
+using Coterie.Processes.Fixtures;
+
+namespace Coterie.Processes.DotNet;
+
+public sealed class SecuredClientTests : IDisposable
+{
+    private readonly TemporaryDirectory _directory = new();
+
+    public void Dispose() => _directory.Dispose();
+
+    [Fact]
+    public async Task The_client_logs_in_over_TLS_and_says_why_it_cannot()
+    {
+        var (node, maker) = (NodeConfiguration.Cluster(_directory.Path, 1)[0], new CertificateMaker(TimeProvider.System));
+        using var authority = maker.MakeAuthority("one", TimeSpan.FromDays(2));
+        using var other = maker.MakeAuthority("other", TimeSpan.FromDays(2));
+        using var own = maker.MakeNode(authority, [node.Address.ToString()], TimeSpan.FromDays(1));
+        using var key = own.GetECDsaPrivateKey()!;
+        var (certificate, keyFile, root) = (Write("own.pem", own.ExportCertificatePem()), Write("own.key", key.ExportPkcs8PrivateKeyPem()), Write("root.pem", authority.ExportCertificatePem()));
+        (node.Settings["Cql"]!["Tls"], node.Settings["Cql"]!["ClientCertificates"]) = ("Required", true);
+        node.Settings["Tls"] = new JsonObject { ["Certificate"] = certificate, ["Key"] = keyFile, ["Authorities"] = root };
+        node.Settings["Authentication"] = new JsonObject { ["Enabled"] = true, ["FirstRoleFile"] = Write("first", "root\nof;root\n") };
+        await using var process = node.Start();
+        await process.LineAsync("first role was created");
+        var (tls, login) = ($"Root Certificate={root};Client Certificate={certificate};Client Key={keyFile}", "Username=root;Password='of;root'");
+
+        Assert.Equal("test", await AskAsync($"{tls};{login}"));
+        Assert.Contains("Cannot log in", (await Assert.ThrowsAsync<InvalidRequestException>(() => AskAsync($"{tls};Username=root;Password=x"))).Message, StringComparison.Ordinal);
+        Assert.Contains("requires a name", (await Assert.ThrowsAsync<InvalidRequestException>(() => AskAsync(tls))).Message, StringComparison.Ordinal);
+        Assert.Contains("not trusted", (await RefusedAsync($"Root Certificate={Write("other.pem", other.ExportCertificatePem())};{login}")).Message, StringComparison.Ordinal);
+        Assert.Contains("not trusted", (await RefusedAsync($"TLS=true;{login}")).Message, StringComparison.Ordinal);
+        Assert.Contains("not to 'other'", (await RefusedAsync($"{tls};{login};Cluster Name=other")).Message, StringComparison.Ordinal);
+        await RefusedAsync($"Root Certificate={root};{login}");
+        await RefusedAsync(login);
+
+        Task<NotAppliedException> RefusedAsync(string settings) => Assert.ThrowsAsync<NotAppliedException>(() => AskAsync(settings));
+
+        async Task<string?> AskAsync(string settings)
+        {
+            await using var db = new CoterieClient($"Contact Points={node.Cql};Max Attempts=1;Timeout=90;Connection Timeout=60;{settings}");
+            return await db.QueryFirstOrDefaultAsync<string>($"SELECT cluster_name FROM system.local", TestContext.Current.CancellationToken);
+        }
+    }
+
+    private string Write(string name, string text)
+    {
+        File.WriteAllText(_directory[name], text);
+        return _directory[name];
+    }
+}

@@ -1,0 +1,65 @@
+#!/usr/bin/env bash
+# Builds the C# examples of README.md and docs/guide/dotnet.md from the packages, and runs them against the cluster at 127.0.91.1.
+# In the long tier, the guide's program is also published with native AOT.
+# usage: dotnet-guide.sh ROOT FOLDER VERSION      FOLDER has a package cache in cache/, and the command in tool/
+set -euo pipefail
+root=$1 folder=$2 version=$3
+# shellcheck source=/dev/null
+source "$root/tests/Packages/checks.sh"
+export NUGET_PACKAGES="$folder/cache"
+cd "$folder"
+
+# Makes the project $1 with the SDK $2 and the package $3. The program comes from the standard input.
+project() {
+    mkdir -p "$1"
+    sed 's/127\.0\.0\.1/127.0.91.1/g' >"$1/Program.cs"
+    cat >"$1/$1.csproj" <<END
+<Project Sdk="$2">
+  <PropertyGroup>
+    <TargetFramework>net10.0</TargetFramework><OutputType>Exe</OutputType><ImplicitUsings>enable</ImplicitUsings><Nullable>enable</Nullable>
+    <TreatWarningsAsErrors>true</TreatWarningsAsErrors><InvariantGlobalization>true</InvariantGlobalization>
+    <RestoreAdditionalProjectSources>$root/artifacts/packages</RestoreAdditionalProjectSources>
+  </PropertyGroup>
+  <ItemGroup><PackageReference Include="$3" Version="$version" /></ItemGroup>
+</Project>
+END
+}
+
+# The output of a command must contain each line of $1.
+prints() {
+    local output line
+    output="$("${@:2}")" || { echo "$output"; return 1; }
+    while read -r line; do grep -F -- "$line" <<<"$output" || { echo "$output"; return 1; }; done <<<"$1"
+}
+
+guide="$root/docs/guide/dotnet.md"
+tool/coterie cql --contact 127.0.91.1 -e "CREATE KEYSPACE shop WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 3}; CREATE TABLE shop.cart (id int PRIMARY KEY, v text)"
+examples="$(for block in 1 2 3; do code "$guide" csharp "$block"; done)"
+readme="$(code "$root/README.md" csharp 1)"
+
+# The README's program comes first, in a scope of its own. Types must follow all statements.
+{
+    echo 'using Coterie.Clients; {'
+    grep -vE '^(using [A-Z]|record )' <<<"$readme"
+    echo '} {'
+    grep -vE '^(using [A-Z]|record )' <<<"$examples"
+    echo '}'
+    grep -h '^record ' <<<"$readme"$'\n'"$examples"
+} | project guide Microsoft.NET.Sdk Coterie.Clients
+expected=$'Item { Id = 3, V = cocoa }\n2 tea for 7.00 to High Street\nexists, with a total of 7.00\n3 replicas answered; next page: none'
+prints "$expected" dotnet run --project guide
+
+echo "the client brings neither the server nor native code:"
+test -z "$(find guide/bin -name '*.so' -o -name 'Coterie.*.dll' ! -name 'Coterie.Clients.dll' ! -name 'Coterie.Protocol.dll' ! -name 'Coterie.Model.dll')"
+
+code "$guide" csharp 4 | project web Microsoft.NET.Sdk.Web Coterie.AspNetCore
+dotnet build web --verbosity quiet
+web/bin/Debug/net10.0/web --urls http://127.0.91.1:5080 --ConnectionStrings:shop='Contact Points=127.0.91.1;Default Keyspace=guide' >web.log &
+trap 'kill $!' EXIT
+within 60 curl --silent --fail --noproxy '*' http://127.0.91.1:5080/health
+prints '[]' curl --silent --fail --noproxy '*' http://127.0.91.1:5080/orders/nobody
+
+if [[ ${COTERIE_TIER:-} == long ]]; then
+    dotnet publish guide -p:PublishAot=true -p:TrimmerSingleWarn=false --output native --verbosity quiet
+    prints "$expected" native/guide
+fi
