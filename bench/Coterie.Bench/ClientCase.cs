@@ -94,7 +94,7 @@ internal static partial class ClientCase
 
         async Task<double> RunAsync(int count)
         {
-            string[] arguments = ["-c", "\"$@\" >/dev/null && times", "-", program, "run", "-q", "-p", $"{InFlight}", "-w", "0", "-d", $"{count}", "-f", function];
+            string[] arguments = ["-c", "\"$@\" >/dev/null 2>&1 && times", "-", program, "run", "-q", "-p", $"{InFlight}", "-w", "0", "-d", $"{count}", "-f", function];
             using var shell = Process.Start(new ProcessStartInfo("bash", [.. arguments, "--consistency", "QUORUM", "client.rn", $"{cluster.Servers[0].Address}"])
             {
                 WorkingDirectory = directory.Path,

@@ -69,7 +69,7 @@ public static class ShopApplication
             <form method="post">{string.Concat(Store.Prices.Select(price => $"<button formaction='/cart/{price.Key}'>{price.Key}, {Money(price.Value)}</button> "))}
             <h2>Cart</h2><p>{(cart.Count == 0 ? "Empty" : string.Join(", ", cart.Select(line => line.Product)))}</p>
             <button formaction="/checkout">Check out</button></form>
-            <h2>Latest orders</h2><ul>{string.Concat(orders.Rows.Select(order => $"<li>{string.Join(", ", order.Lines.Values)}: {Money(order.Total)}"))}</ul>
+            <h2>Latest orders</h2><ul>{string.Concat(orders.Rows.Select(order => $"<li>{string.Join(", ", order.Lines.Values.Select(item => item.Product))}: {Money(order.Total)}"))}</ul>
             """,
             "text/html; charset=utf-8");
 

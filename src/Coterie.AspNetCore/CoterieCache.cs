@@ -35,7 +35,7 @@ internal sealed class CoterieCache(CoterieClient client, string table, TimeProvi
 
     public Task RefreshAsync(string key, CancellationToken token = default) => GetAsync(key, token);
 
-    public Task RemoveAsync(string key, CancellationToken token = default) => WithTableAsync(() => client.ExecuteAsync(CqlStatement.FromText(_remove, key), token), token);
+    public Task RemoveAsync(string key, CancellationToken token = default) => WithTableAsync(() => client.ExecuteAsync(CqlStatement.FromText(_remove, Checked(key)), token), token);
 
     public async ValueTask<bool> TryGetAsync(string key, IBufferWriter<byte> destination, CancellationToken token = default)
     {
@@ -46,15 +46,15 @@ internal sealed class CoterieCache(CoterieClient client, string table, TimeProvi
 
     public async Task<byte[]?> GetAsync(string key, CancellationToken token = default)
     {
-        var entry = await WithTableAsync(() => client.QueryFirstOrDefaultAsync<Entry>(CqlStatement.FromText(_select, key), token), token).ConfigureAwait(false);
+        var entry = await WithTableAsync(() => client.QueryFirstOrDefaultAsync<Entry>(CqlStatement.FromText(_select, Checked(key)), token), token).ConfigureAwait(false);
         var now = time.GetUtcNow();
         if (entry is not { Value: { } value } || entry.Expires is not { } expires || expires <= now)
         {
             return null;
         }
 
-        if (entry.SlidingMs is { } milliseconds && TimeSpan.FromMilliseconds(milliseconds) is var sliding && ExpiryOf(now, sliding, entry.Deadline) is var later
-            && later >= expires.AddMilliseconds(1))
+        if (entry.SlidingMs is { } milliseconds && new TimeSpan(milliseconds * TimeSpan.TicksPerMillisecond) is var sliding && ExpiryOf(now, sliding, entry.Deadline) is var later
+            && later - expires >= TimeSpan.FromMilliseconds(1))
         {
             var isValueKept = entry.SecondsLeft is not { } left || left > (later - now).TotalSeconds + 1;
             object?[] cells = isValueKept ? [CqlStatement.Unset, CqlStatement.Unset, CqlStatement.Unset] : [value, entry.Deadline, milliseconds];
@@ -80,8 +80,14 @@ internal sealed class CoterieCache(CoterieClient client, string table, TimeProvi
 
         var sliding = options.SlidingExpiration;
         var set = CqlStatement.FromText(
-            _set, TtlOf(sliding ?? ((deadline - now) / 2)), value, deadline, (long?)sliding?.TotalMilliseconds, ExpiryOf(now, sliding, deadline), key);
+            _set, TtlOf(sliding ?? ((deadline - now) / 2)), value, deadline, sliding?.Ticks / TimeSpan.TicksPerMillisecond, ExpiryOf(now, sliding, deadline), Checked(key));
         return WithTableAsync(() => client.ExecuteAsync(set, token), token);
+    }
+
+    private static string Checked(string key)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(key);
+        return key;
     }
 
     /// <summary>The earlier of the end of the span and the deadline. The largest time stands for never.</summary>

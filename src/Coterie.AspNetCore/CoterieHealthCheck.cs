@@ -7,6 +7,8 @@ namespace Coterie.AspNetCore;
 /// <remarks>One node that is down leaves it healthy: the application works, and must not be restarted or taken out of service.</remarks>
 internal sealed class CoterieHealthCheck(CoterieClient client) : IHealthCheck
 {
+    private const int WaitsMax = 10;
+
     private static readonly RequestOptions Options = new() { Consistency = Consistency.LocalOne, Timeout = TimeSpan.FromSeconds(10) };
 
     public async Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken = default)
@@ -14,9 +16,19 @@ internal sealed class CoterieHealthCheck(CoterieClient client) : IHealthCheck
         try
         {
             await client.ExecuteAsync($"SELECT key FROM system.local", Options, cancellationToken);
-            var nodes = client.Nodes;
-            var connected = nodes.Count(static node => node.IsConnected);
-            return new HealthCheckResult(2 * connected > nodes.Count ? HealthStatus.Healthy : HealthStatus.Degraded, $"{connected} of {nodes.Count} nodes are connected");
+
+            // A new client is still connecting to the nodes that it has just found.
+            for (var waits = 0; ; waits++)
+            {
+                var nodes = client.Nodes;
+                var connected = nodes.Count(static node => node.IsConnected);
+                if (2 * connected > nodes.Count || waits == WaitsMax)
+                {
+                    return new HealthCheckResult(2 * connected > nodes.Count ? HealthStatus.Healthy : HealthStatus.Degraded, $"{connected} of {nodes.Count} nodes are connected");
+                }
+
+                await Task.Delay(TimeSpan.FromMilliseconds(100), cancellationToken);
+            }
         }
         catch (CoterieException e)
         {

@@ -65,7 +65,7 @@ public sealed class CoterieClient : IAsyncDisposable, IDisposable
 
     /// <summary>Executes a write, a batch or a schema change.</summary>
     public Task<ExecuteResult> ExecuteAsync(CqlStatement statement, RequestOptions options, CancellationToken cancellationToken = default) =>
-        Runner.SendAsync(statement, options, null, ResultReader.Executed, cancellationToken).AsTask();
+        Runner.ExecuteAsync(statement, options, null, ResultReader.Executed, cancellationToken).AsTask();
 
     /// <inheritdoc cref="ExecuteIfAsync{T}(CqlStatement, RequestOptions, CancellationToken)"/>
     public Task<ConditionalResult<T>> ExecuteIfAsync<[DynamicallyAccessedMembers(TypeShape.Members)] T>(
@@ -74,7 +74,7 @@ public sealed class CoterieClient : IAsyncDisposable, IDisposable
     /// <summary>Executes a conditional write. Returns whether it was applied and, if not, the current row.</summary>
     public Task<ConditionalResult<T>> ExecuteIfAsync<[DynamicallyAccessedMembers(TypeShape.Members)] T>(
         CqlStatement statement, RequestOptions options, CancellationToken cancellationToken = default) =>
-        Runner.SendAsync(statement, options, null, ResultReader<T>.Conditional, cancellationToken).AsTask();
+        Runner.ExecuteAsync(statement, options, null, ResultReader<T>.Conditional, cancellationToken).AsTask();
 
     /// <inheritdoc cref="QueryAsync{T}(CqlStatement, RequestOptions, CancellationToken)"/>
     public IAsyncEnumerable<T> QueryAsync<[DynamicallyAccessedMembers(TypeShape.Members)] T>(
@@ -87,7 +87,7 @@ public sealed class CoterieClient : IAsyncDisposable, IDisposable
         byte[]? state = null;
         do
         {
-            (var rows, state) = await Runner.SendAsync(statement, options, state, ResultReader<T>.Rows, cancellationToken).ConfigureAwait(Scheduling.IsOwn);
+            (var rows, state) = await Runner.QueryAsync(statement, options, state, ResultReader<T>.Rows, cancellationToken).ConfigureAwait(Scheduling.IsOwn);
             foreach (var row in rows)
             {
                 cancellationToken.ThrowIfCancellationRequested();
@@ -107,7 +107,7 @@ public sealed class CoterieClient : IAsyncDisposable, IDisposable
     {
         for (byte[]? state = null; ;)
         {
-            (var row, state) = await Runner.SendAsync(statement, options, state, ResultReader<T>.First, cancellationToken).ConfigureAwait(Scheduling.IsOwn);
+            (var row, state) = await Runner.QueryAsync(statement, options, state, ResultReader<T>.First, cancellationToken).ConfigureAwait(Scheduling.IsOwn);
             if (state is null)
             {
                 return row;
@@ -127,10 +127,10 @@ public sealed class CoterieClient : IAsyncDisposable, IDisposable
     /// <exception cref="InvalidRequestException">The token is not one of this query.</exception>
     public Task<Page<T>> QueryPageAsync<[DynamicallyAccessedMembers(TypeShape.Members)] T>(
         CqlStatement statement, string? token, RequestOptions options, CancellationToken cancellationToken = default) => Base64Url.IsValid(token)
-        ? Runner.SendAsync(statement, options, string.IsNullOrWhiteSpace(token) ? null : Base64Url.DecodeFromChars(token), ResultReader<T>.Page, cancellationToken).AsTask()
+        ? Runner.QueryAsync(statement, options, string.IsNullOrWhiteSpace(token) ? null : Base64Url.DecodeFromChars(token), ResultReader<T>.Page, cancellationToken).AsTask()
         : Task.FromException<Page<T>>(new InvalidRequestException("The page token is malformed"));
 
-    /// <summary>Closes all connections. Requests in flight fail, and their writes have an unknown outcome.</summary>
+    /// <summary>Closes all connections. Requests in flight fail, and their writes have an unknown outcome. Later ones throw <see cref="ObjectDisposedException"/>.</summary>
     public void Dispose() => Runner.Dispose();
 
     /// <inheritdoc cref="Dispose"/>

@@ -46,7 +46,7 @@ public sealed class CqlStatement
 
     /// <summary>Makes a statement from text that is only known at run time. Never build that text from untrusted input.</summary>
     /// <param name="text">CQL, with a <c>?</c> for each value.</param>
-    /// <param name="values">The values of the bind markers, in order.</param>
+    /// <param name="values">The values of the bind markers, in order. Cast an array of a reference type to <see cref="object"/> if it is the only value.</param>
     public static CqlStatement FromText(string text, params ReadOnlySpan<object?> values)
     {
         ArgumentNullException.ThrowIfNull(text);

@@ -28,14 +28,17 @@ public class ExecuteResult : RequestResult
 /// <typeparam name="T">The type of the row.</typeparam>
 public sealed class ConditionalResult<T> : ExecuteResult
 {
-    internal ConditionalResult(bool applied, T? current, in Prelude prelude)
-        : base(applied, prelude) => Current = current;
+    private readonly Lazy<object?> _current;
+
+    internal ConditionalResult(bool applied, Func<T?> readCurrent, in Prelude prelude)
+        : base(applied, prelude) => _current = new(() => readCurrent());
 
     /// <summary>
-    /// The row that made the condition fail: all of it for IF NOT EXISTS, otherwise only the columns in the condition. It is the type's
+    /// The row that made the condition fail: all of it for IF NOT EXISTS, otherwise only the columns in the condition, with defaults for the others. It is the type's
     /// default if the write was applied or there is no such row. For a batch, it is the first such row.
     /// </summary>
-    public T? Current { get; }
+    /// <exception cref="ConversionException">The row does not fit the type. <see cref="ExecuteResult.Applied"/> is still valid.</exception>
+    public T? Current => (T?)_current.Value;
 }
 
 /// <summary>One page of a query's rows.</summary>

@@ -39,7 +39,7 @@ public sealed class CacheTests : IAsyncLifetime
         Assert.Null(await Cache.GetAsync("k", Cancel));
         await Cache.SetAsync("k", [1], Sliding, Cancel);
         await Cache.SetAsync("k", new ReadOnlySequence<byte>([2, 3]), new(), Cancel);
-        await Cache.SetAsync("empty", [], new(), Cancel);
+        await Cache.SetAsync("empty", [], new() { SlidingExpiration = TimeSpan.MaxValue }, Cancel);
         _cluster.Clock.Advance(TimeSpan.FromDays(900));
 
         var buffer = new ArrayBufferWriter<byte>();

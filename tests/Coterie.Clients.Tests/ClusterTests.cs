@@ -37,6 +37,23 @@ public sealed class ClusterTests
     }
 
     [Fact]
+    public async Task A_contact_point_in_another_data_centre_serves_nothing_when_the_local_nodes_are_dead()
+    {
+        await using var cluster = await PatientCluster.StartAsync(new CoterieClusterOptions { Nodes = 1, Datacenters = 2, InMemory = true });
+        await using var db = new CoterieClient(Patient($"Contact Points={string.Join(',', cluster.ContactPoints)};Local Datacenter=dc1;Max Attempts=1"));
+        await UntilConnectedAsync(db, 1);
+        await cluster.Nodes.Single(static node => node.Datacenter == "dc1").KillAsync();
+
+        await Parallel.ForAsync(0, 400, new ParallelOptions { MaxDegreeOfParallelism = 16 }, async (i, cancel) =>
+        {
+            // This request gives up at once, so the next lines run during a discovery.
+            await Record.ExceptionAsync(() => db.ExecuteAsync($"SELECT key FROM system.local", new() { Timeout = TimeSpan.FromTicks(1 + i) }, cancel));
+            Assert.All(db.Nodes, node => Assert.Equal(cluster.Nodes.Single(static one => one.Datacenter == "dc1").ContactPoint, node.Address));
+            await Assert.ThrowsAsync<NotAppliedException>(() => db.ExecuteAsync($"SELECT key FROM system.local", cancel));
+        });
+    }
+
+    [Fact]
     public async Task The_client_outlives_its_contact_point_and_a_restart_of_all_nodes()
     {
         await using var cluster = await PatientCluster.StartAsync(new CoterieClusterOptions { InMemory = true });

@@ -74,11 +74,13 @@ public sealed class RepeatTests(Database database)
             await database.Client.ExecuteAsync($"UPDATE {table} SET n = n + 1 WHERE id = {1}", cancel));
 
         await using var db = _link.Connect(database.Options());
-        await db.ExecuteAsync($"UPDATE {table} SET n = n + 1 WHERE id = {1}", Cancel);
+        var other = await database.TableAsync("(id int PRIMARY KEY, n counter)");
+        await db.ExecuteAsync(CqlStatement.Batch($"UPDATE {other} SET n = n + 1 WHERE id = {1}", $"UPDATE {table} SET n = n + 1 WHERE id = {1}"), Cancel);
+        await db.ExecuteAsync($"UPDATE {table} SET n = n + {1} WHERE id = {1}", Cancel);
         _link.ReplaceNext(static _ => null);
         await Assert.ThrowsAsync<UnknownOutcomeException>(() => db.ExecuteAsync($"UPDATE {table} SET n = n + 1 WHERE id = {1}", Cancel));
 
-        Assert.Equal(1_202, await database.Client.QueryFirstOrDefaultAsync<long>($"SELECT n FROM {table} WHERE id = 1", Cancel));
+        Assert.Equal(1_203, await database.Client.QueryFirstOrDefaultAsync<long>($"SELECT n FROM {table} WHERE id = 1", Cancel));
     }
 
     [Fact]

@@ -50,6 +50,10 @@ public sealed class RequestTests(Database database)
         Assert.True(await _db.ExecuteIfAsync<Claim>($"DELETE FROM {table} WHERE id = 1 IF owner = {"x"}", Cancel) is { Applied: false, Current: (0, "first", 0) });
         Assert.True(await _db.ExecuteIfAsync<string>($"DELETE FROM {table} WHERE id = 1 IF owner = {"x"}", Cancel) is { Current: "first" });
         Assert.True(await _db.ExecuteIfAsync<Claim>($"DELETE FROM {table} WHERE id = {2} IF EXISTS", Cancel) is { Applied: false, Current: null });
+        var misfit = await _db.ExecuteIfAsync<Guid>($"DELETE FROM {table} WHERE id = 1 IF owner = {"x"}", Cancel);
+        Assert.False(misfit.Applied);
+        Assert.Throws<ConversionException>(() => misfit.Current);
+        await Assert.ThrowsAsync<InvalidRequestException>(() => _db.QueryFirstOrDefaultAsync<bool>($"DELETE FROM {table} WHERE id = 1 IF EXISTS", Cancel));
         Assert.False((await _db.ExecuteAsync(CqlStatement.Batch($"DELETE FROM {table} WHERE id = {1} IF owner = 'x'"), Cancel)).Applied);
 
         Task<ConditionalResult<Claim>> ClaimAsync(string owner) => _db.ExecuteIfAsync<Claim>($"INSERT INTO {table} (id, owner, since) VALUES (1, {owner}, 5) IF NOT EXISTS", Cancel);
@@ -153,7 +157,7 @@ public sealed class RequestTests(Database database)
         ActivitySource.AddActivityListener(tracing);
         metrics.Start();
 
-        await _db.ExecuteAsync($"INSERT INTO {table} (id, v) VALUES ({1}, 'secret') -- secret", Cancel);
+        await _db.ExecuteAsync($"INSERT INTO {table} (id, v) VALUES ({1}, 'secret') /* secret */", Cancel);
         await Assert.ThrowsAsync<InvalidRequestException>(() => _db.ExecuteAsync($"SELECT nothing FROM {table}", Cancel));
 
         var own = spans.Where(span => name.Equals(span.GetTagItem("db.collection.name"))).ToList();

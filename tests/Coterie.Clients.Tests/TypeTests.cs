@@ -68,6 +68,7 @@ public sealed class TypeTests(Database database)
         await BothWaysAsync<(int, string?, double?)>("tuple<int, text, double>", "(1, 'a', null)", (1, "a", null));
         await BothWaysAsync("tuple<int, int, int, int, int, int, int, int, int>", "(1, 2, 3, 4, 5, 6, 7, 8, 9)", (1, 2, 3, 4, 5, 6, 7, 8, 9));
         await BothWaysAsync("frozen<address>", "{street: 'High', zip_code: 7, tags: {'a'}}", new Address("High", 7, ["a"]));
+        await BothWaysAsync("frozen<address>", "{street: 'High', zip_code: 7}", Plain.Of("High", 7));
         await BothWaysAsync<Address[]>("list<frozen<address>>", "[{street: 'High', zip_code: 7, tags: {'a'}}]", [new("High", 7, ["a"])]);
         await BothWaysAsync<float[]>("vector<float, 3>", "[1.5, 2, -3]", [1.5f, 2, -3]);
         await BothWaysAsync<string[]>("vector<text, 2>", "['a', 'bc']", ["a", "bc"]);
@@ -81,7 +82,7 @@ public sealed class TypeTests(Database database)
     {
         await UnreadableAsync<decimal>("decimal", "1E+40");
         await UnreadableAsync<decimal>("decimal", "0.12345678901234567890123456789012");
-        await UnreadableAsync<decimal>("decimal", "1E+2000000000");
+        await UnreadableAsync<decimal>("decimal", "blobAsDecimal(0x8800000001)");
         await UnreadableAsync<DateOnly>("date", "4294967295");
         await UnreadableAsync<DateTimeOffset>("timestamp", "253402300800000");
         await UnreadableAsync<TimeOnly>("time", "'00:00:00.000000001'");
@@ -135,6 +136,7 @@ public sealed class TypeTests(Database database)
         Assert.Equal((1L, "A"), await _db.QueryFirstOrDefaultAsync<(long, string)>($"SELECT id, full_name FROM {table}", Cancel));
         Assert.Equal(born, (await _db.QueryFirstOrDefaultAsync<Dictionary<string, object?>>(all, Cancel))!["born"]);
         Assert.Null(await _db.QueryFirstOrDefaultAsync<Person>($"SELECT * FROM {table} WHERE id = {2}", Cancel));
+        await Assert.ThrowsAsync<ConversionException>(() => _db.QueryFirstOrDefaultAsync<Unsettable>(all, Cancel));
         var missing = await Assert.ThrowsAsync<ConversionException>(() => _db.QueryFirstOrDefaultAsync<Person>($"SELECT id FROM {table}", Cancel));
         Assert.Contains("FullName", missing.Message, StringComparison.Ordinal);
     }
@@ -170,6 +172,22 @@ public sealed class TypeTests(Database database)
     private sealed record Person(int Id, string FullName, string Missing = "default")
     {
         public DateOnly Born { get; init; }
+    }
+
+    private sealed record Plain
+    {
+        public int ZipCode;
+
+        public string? Street { get; private set; }
+
+        public static Plain Of(string street, int zipCode) => new() { Street = street, ZipCode = zipCode };
+    }
+
+    private sealed class Unsettable
+    {
+        public int Id { get; set; }
+
+        public string? FullName { get; }
     }
 
     private readonly record struct Point(int Id);

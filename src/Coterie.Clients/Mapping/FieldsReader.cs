@@ -175,7 +175,7 @@ internal sealed class FieldsReader
             }
         }
 
-        if (target.IsAbstract || (shape.Constructor is null && !target.IsValueType) || (found.Count == 0 && !isPartial))
+        if (target.IsAbstract || (shape.Constructor is null && !target.IsValueType) || found.Count == 0)
         {
             throw Scalars.NoMembers(target);
         }
@@ -187,13 +187,13 @@ internal sealed class FieldsReader
 
         _defaults = [.. used.Select(static member => member.Parameter is { HasDefaultValue: true } parameter ? parameter.DefaultValue : null)];
         var constructor = shape.Constructor is null ? null : ConstructorInvoker.Create(shape.Constructor);
-        var setters = used[parameters..].ConvertAll(static member => MethodInvoker.Create(member.Property!.SetMethod!));
+        var setters = used[parameters..].ConvertAll(static member => member.Setter());
         _create = values =>
         {
             var made = constructor?.Invoke(values[..parameters]) ?? Activator.CreateInstance(target);
             for (var i = 0; i < setters.Count; i++)
             {
-                setters[i].Invoke(made, values[parameters + i]);
+                setters[i](made, values[parameters + i]);
             }
 
             return made;

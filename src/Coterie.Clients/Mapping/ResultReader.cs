@@ -97,9 +97,14 @@ internal static class ResultReader<[DynamicallyAccessedMembers(TypeShape.Members
     {
         var reader = response.OpenResult(out var prelude);
         var applied = ResultReader.ReadApplied(ref reader, out var columns) != false;
-        var rest = reader.Rest;
-        var current = applied || columns.Count == 1 ? default : (T?)FieldsReader.OfRow(columns, typeof(T), isPartial: true).Take(ref rest);
-        return new ConditionalResult<T>(applied, current, prelude);
+        var row = reader.Rest.ToArray();
+        return new ConditionalResult<T>(applied, ReadCurrent, prelude);
+
+        T? ReadCurrent()
+        {
+            ReadOnlySpan<byte> rest = row;
+            return applied || columns.Count == 1 ? default : (T?)FieldsReader.OfRow(columns, typeof(T), isPartial: true).Take(ref rest);
+        }
     }
 
     private static (T[] Rows, byte[]? PagingState) Read(Response response, ResultLayouts layouts, out Prelude prelude)

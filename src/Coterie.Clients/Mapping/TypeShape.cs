@@ -2,16 +2,32 @@ using System.Collections.Concurrent;
 using System.ComponentModel.DataAnnotations.Schema;
 using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
+using System.Runtime.CompilerServices;
 
 namespace Coterie.Clients.Mapping;
 
-/// <summary>A constructor parameter or a property that stands for a column or a field.</summary>
+/// <summary>A constructor parameter, public property or public field that stands for a column or for a field of a user-defined type.</summary>
 /// <param name="Name">The column's name from <see cref="ColumnAttribute"/>, or else the member's own.</param>
-/// <param name="Parameter">Null if the value is set through the property.</param>
-internal sealed record Member(string Name, Type Type, ParameterInfo? Parameter, PropertyInfo? Property)
+/// <param name="Parameter">Null if the value is set through the property or field.</param>
+internal sealed record Member(string Name, Type Type, ParameterInfo? Parameter, MemberInfo? Info)
 {
     /// <summary>False for a computed property.</summary>
-    public bool IsStored => Parameter is not null || Property?.SetMethod is { IsPublic: true };
+    public bool IsStored => Parameter is not null || Info is FieldInfo or PropertyInfo { SetMethod: not null }
+        || (Info as PropertyInfo)?.GetMethod?.IsDefined(typeof(CompilerGeneratedAttribute)) == true;
+
+    public object? ValueIn(object owner) => Info is FieldInfo own ? own.GetValue(owner) : ((PropertyInfo?)Info)?.GetValue(owner);
+
+    /// <exception cref="InvalidCastException">The member cannot be set.</exception>
+    public Action<object?, object?> Setter()
+    {
+        if (Info is FieldInfo own)
+        {
+            return own.SetValue;
+        }
+
+        var setter = MethodInvoker.Create((Info as PropertyInfo)?.SetMethod ?? throw new InvalidCastException($"{Name} has no setter, and is not a parameter of the constructor"));
+        return (owner, value) => setter.Invoke(owner, value);
+    }
 
     public bool IsCalled(string column) =>
         string.Equals(Name.Replace("_", "", StringComparison.Ordinal), column.Replace("_", "", StringComparison.Ordinal), StringComparison.OrdinalIgnoreCase);
@@ -20,7 +36,8 @@ internal sealed record Member(string Name, Type Type, ParameterInfo? Parameter, 
 /// <summary>The constructor and members of a class or record, found by reflection that works in trimmed and native AOT programs.</summary>
 internal sealed class TypeShape
 {
-    public const DynamicallyAccessedMemberTypes Members = DynamicallyAccessedMemberTypes.PublicConstructors | DynamicallyAccessedMemberTypes.PublicProperties;
+    public const DynamicallyAccessedMemberTypes Members =
+        DynamicallyAccessedMemberTypes.PublicConstructors | DynamicallyAccessedMemberTypes.PublicProperties | DynamicallyAccessedMemberTypes.PublicFields;
 
     private static readonly ConcurrentDictionary<Type, TypeShape> Known = [];
 
@@ -30,8 +47,8 @@ internal sealed class TypeShape
     {
         var constructors = type.GetConstructors();
         Constructor = constructors.FirstOrDefault(static one => one.GetParameters().Length == 0) ?? constructors.MaxBy(static one => one.GetParameters().Length);
-        var properties = type.GetProperties(BindingFlags.Public | BindingFlags.Instance)
-            .Where(static property => property.GetIndexParameters().Length == 0 && !property.IsDefined(typeof(NotMappedAttribute))).ToList();
+        var properties = type.GetProperties(BindingFlags.Public | BindingFlags.Instance).Where(static property => property.GetIndexParameters().Length == 0)
+            .Concat<MemberInfo>(type.GetFields(BindingFlags.Public | BindingFlags.Instance)).Where(static member => !member.IsDefined(typeof(NotMappedAttribute))).ToList();
         foreach (var parameter in Constructor?.GetParameters() ?? [])
         {
             var property = properties.Find(property => string.Equals(property.Name, parameter.Name, StringComparison.OrdinalIgnoreCase));
@@ -39,15 +56,16 @@ internal sealed class TypeShape
             All.Add(new Member(ColumnOf(property) ?? parameter.Name ?? "", parameter.ParameterType, parameter, property));
         }
 
-        All.AddRange(properties.Select(static property => new Member(ColumnOf(property) ?? property.Name, property.PropertyType, null, property)));
+        All.AddRange(properties.Select(static property => new Member(
+            ColumnOf(property) ?? property.Name, (property as PropertyInfo)?.PropertyType ?? ((FieldInfo)property).FieldType, null, property)));
 
-        static string? ColumnOf(PropertyInfo? property) => property?.GetCustomAttribute<ColumnAttribute>()?.Name;
+        static string? ColumnOf(MemberInfo? property) => property?.GetCustomAttribute<ColumnAttribute>()?.Name;
     }
 
     /// <summary>The constructor without parameters if there is one, otherwise the one with the most.</summary>
     public ConstructorInfo? Constructor { get; }
 
-    /// <summary>The constructor's parameters in order, then the other properties.</summary>
+    /// <summary>The constructor's parameters in order, then the other properties and fields.</summary>
     public List<Member> All { get; } = [];
 
     [DynamicDependency(Members, typeof(ValueTuple<>))]

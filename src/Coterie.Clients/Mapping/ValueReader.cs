@@ -70,9 +70,11 @@ internal sealed class ValueReader
     {
         try
         {
-            return !target.IsInterface ? target : candidate.MakeGenericType(target.GenericTypeArguments) is var made && made.IsAssignableTo(target) ? made : null;
+            // Creating one shows whether a native AOT program has code for it.
+            return !target.IsInterface ? target
+                : candidate.MakeGenericType(target.GenericTypeArguments) is var made && made.IsAssignableTo(target) ? Create(made).GetType() : null;
         }
-        catch (NotSupportedException e)
+        catch (Exception e) when (e is NotSupportedException or MissingMemberException)
         {
             throw new InvalidCastException($"In a native AOT program, use an array, List, HashSet or Dictionary in place of {target.Name}", e);
         }

@@ -192,8 +192,9 @@ internal static class ValueWriter
         var shape = TypeShape.Of(value.GetType());
         var members = names.ConvertAll(shape.Find);
         return shape.All.Find(member => member.IsStored && !members.Contains(member)) is { } lost ? throw NoField(lost.Name)
-            : members.TrueForAll(static member => member?.Property is null) ? throw Scalars.NoMembers(value.GetType())
-            : [.. members.Select(member => member?.Property?.GetValue(value))];
+            : members.Find(static member => member is { Info: null }) is { } hidden ? throw new InvalidCastException($"{hidden.Name} has no public property")
+            : members.TrueForAll(static member => member is null) ? throw Scalars.NoMembers(value.GetType())
+            : [.. members.Select(member => member?.ValueIn(value))];
 
         InvalidCastException NoField(object name) => new($"The type {type.Custom} has no field {name}");
     }

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Coterie.Clients.Cql;
 
@@ -12,7 +13,7 @@ internal sealed record ClientEnvironment(TimeProvider Time, Random Random, Func<
     public static ClientEnvironment Real(CoterieClientOptions options)
     {
         var trust = options.RootCertificate is { } root ? CertificateTrust.Load(root) : null;
-        var certificate = options.ClientCertificate is { } own ? X509Certificate2.CreateFromPemFile(own, options.ClientKey) : null;
+        var certificate = options.ClientCertificate is { } own ? Load(own, options.ClientKey) : null;
         var usesTls = options.Tls || trust is not null || certificate is not null || options.ConfigureTls is not null;
         return new ClientEnvironment(TimeProvider.System, Random.Shared, (address, host, cancellationToken) => new CqlServer(address)
         {
@@ -43,6 +44,18 @@ internal sealed record ClientEnvironment(TimeProvider Time, Random Random, Func<
         catch (Exception e) when (e is SocketException or ArgumentException or OperationCanceledException)
         {
             throw new IOException($"Cannot resolve {contactPoint}: {e.Message}", e);
+        }
+    }
+
+    private static X509Certificate2 Load(string certificate, string? key)
+    {
+        try
+        {
+            return X509Certificate2.CreateFromPemFile(certificate, key);
+        }
+        catch (CryptographicException e)
+        {
+            throw new IOException($"{certificate}: {e.Message}", e);
         }
     }
 }

@@ -144,7 +144,7 @@ internal sealed class ClusterNode(IPEndPoint address, string? host, Topology top
             Problem = e is OperationCanceledException ? new IOException($"{address} did not answer within {options.ConnectionTimeout.TotalSeconds} s") : e;
             var ticks = Math.Min(BackOffTicksMax, 1 << Math.Min(_failures++, 8));
             _ticksToWait = environment.Random.Next(ticks / 2, ticks + 1);
-            if (_failures == 1 && !_isClosed)
+            if (_failures == 1 && topology.Nodes.Contains(this) && !_isClosed)
             {
                 topology.Log.CannotConnect(address, Problem.Message);
             }

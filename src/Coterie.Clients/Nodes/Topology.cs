@@ -67,12 +67,7 @@ internal sealed class Topology : IDisposable
     /// <param name="prefersFirst">Whether to take the replicas in ring order, so that all clients' conditional writes meet at one node.</param>
     public ClusterNode? Choose(string? keyspace, long? token, List<ClusterNode>? excluded, bool prefersFirst = false)
     {
-        if (_tokens is not { } tokens)
-        {
-            return null;
-        }
-
-        var replica = keyspace is null || token is null ? null : Best(tokens.ReplicasOf(keyspace, token.Value), excluded, prefersFirst);
+        var replica = keyspace is null || token is null || _tokens is not { } tokens ? null : Best(tokens.ReplicasOf(keyspace, token.Value), excluded, prefersFirst);
         return replica is { IsSuspect: false } ? replica : Best(_nodes, excluded, prefersFirst: false);
     }
 
@@ -156,7 +151,7 @@ internal sealed class Topology : IDisposable
             }
 
             _retired.ForEach(node => node.OnTick(now));
-            if (_tokens is null || _isDisposed)
+            if (_isDisposed)
             {
                 return;
             }
@@ -172,10 +167,12 @@ internal sealed class Topology : IDisposable
     private async Task<Exception?> TryDiscoverAsync()
     {
         await Task.Yield();
+
+        // A contact point may be in another data centre, so it serves no request until Learn has listed it.
+        var contacts = new List<ClusterNode>();
         try
         {
-            var contacts = new List<ClusterNode>();
-            var node = Best(_nodes, null, prefersFirst: false) is { } known && _tokens is not null ? known : await ConnectAnyAsync(contacts);
+            var node = Choose(null, null, null) ?? await ConnectAnyAsync(contacts);
             (_isStale, _ticksSinceRefresh) = (false, 0);
             using var timeout = new CancellationTokenSource(Options.ConnectionTimeout, Environment.Time);
             var connection = node.Connection ?? throw new IOException($"{node.Address} closed the connection");
@@ -193,6 +190,10 @@ internal sealed class Topology : IDisposable
             Invalidate();
             return e is OperationCanceledException ? new IOException($"No node described the cluster within {Options.ConnectionTimeout.TotalSeconds} s") : e;
         }
+        finally
+        {
+            contacts.Except(_nodes).ToList().ForEach(static contact => contact.Close());
+        }
     }
 
     /// <summary>Resolves the contact points again, because all nodes may have new addresses, and connects to any node.</summary>
@@ -205,7 +206,7 @@ internal sealed class Topology : IDisposable
             {
                 using var timeout = new CancellationTokenSource(Options.ConnectionTimeout, Environment.Time);
                 var (addresses, host) = await ClientEnvironment.ResolveAsync(contactPoint, Options.Port, timeout.Token);
-                contacts.AddRange(addresses.Select(address => NodeAt(address, host)));
+                contacts.AddRange(addresses.Select(address => NodeAt(address, host, contacts)).ToList());
             }
             catch (IOException e)
             {
@@ -213,7 +214,7 @@ internal sealed class Topology : IDisposable
             }
         }
 
-        return await FirstConnectedAsync(_nodes, problems);
+        return await FirstConnectedAsync([.. _nodes.Union(contacts)], problems);
     }
 
     private static async Task<ClusterNode> FirstConnectedAsync(ClusterNode[] nodes, List<Exception> problems)
@@ -234,19 +235,8 @@ internal sealed class Topology : IDisposable
             : new IOException($"No node can be reached: {string.Join("; ", problems.Take(3).Select(static problem => problem.Message))}", problems.FirstOrDefault());
     }
 
-    private ClusterNode NodeAt(IPEndPoint address, string? host)
-    {
-        lock (_lock)
-        {
-            ObjectDisposedException.ThrowIf(_isDisposed, typeof(CoterieClient));
-            if (Array.Find(_nodes, node => node.Address.Equals(address)) is not { } node)
-            {
-                _nodes = [.. _nodes, node = new ClusterNode(address, host, this)];
-            }
-
-            return node;
-        }
-    }
+    private ClusterNode NodeAt(IPEndPoint address, string? host, List<ClusterNode> contacts) =>
+        _nodes.Concat(contacts).FirstOrDefault(node => node.Address.Equals(address)) ?? new ClusterNode(address, host, this);
 
     private void Learn(List<(IPEndPoint Address, NodeRow Row)> rows, KeyspaceRow[] keyspaces, List<ClusterNode> contacts)
     {
@@ -260,7 +250,8 @@ internal sealed class Topology : IDisposable
 
         lock (_lock)
         {
-            var members = rows.ConvertAll(row => new TokenMap.Member(row.Row, row.Row.DataCenter == datacenter ? NodeAt(row.Address, null) : null));
+            ObjectDisposedException.ThrowIf(_isDisposed, typeof(CoterieClient));
+            var members = rows.ConvertAll(row => new TokenMap.Member(row.Row, row.Row.DataCenter == datacenter ? NodeAt(row.Address, null, contacts) : null));
             ClusterNode[] listed = [.. members.Select(static member => member.Node).OfType<ClusterNode>().Distinct()];
             _retired.AddRange(_nodes.Except(listed));
             (Datacenter, IsCoterie, _nodes) = (datacenter, keyspaces.Any(static keyspace => keyspace.Consistency is not null), listed);

@@ -32,6 +32,11 @@ internal sealed class Execution
     {
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(options.PageSize ?? 1, nameof(options.PageSize));
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(options.Replicas ?? 1, nameof(options.Replicas));
+        if (options.Timeout <= TimeSpan.Zero && options.Timeout != Timeout.InfiniteTimeSpan)
+        {
+            throw new ArgumentOutOfRangeException(nameof(options), options.Timeout, "The timeout must be positive.");
+        }
+
         if (request.Shape.Operation == "USE")
         {
             throw new InvalidRequestException("USE would affect only one connection; set Keyspace in the options or in the connection string");
@@ -152,7 +157,7 @@ internal sealed class Execution
 
         if (code == ErrorCode.Overloaded && error.Message == PayloadRequest.NoRoomForId && Past.Id is not null && !MayBeApplied)
         {
-            _runner.HotRows.Add(Request.Parts[0].Text, Past.Token);
+            _runner.HotRows.Add(Request.Shape.Tables[0], Past.Token);
             Past.Id = null;
             return;
         }
@@ -228,7 +233,7 @@ internal sealed class Execution
         };
         var token = Request.Write(frame, parameters);
         if (Request.IsIncrement && _history?.Id is null && !MayBeApplied && Topology.IsCoterie && _options.SafeToRepeat != false
-            && Request.IsOfOnePartition(token) && !_runner.HotRows.Has(Request.Parts[0].Text, token))
+            && Request.IsOfOnePartition(token) && !_runner.HotRows.Has(Request.Shape.Tables[0], token))
         {
             Span<byte> id = stackalloc byte[16];
             Topology.Environment.Random.NextBytes(id);

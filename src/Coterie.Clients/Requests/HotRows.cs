@@ -8,11 +8,12 @@ internal sealed class HotRows(TimeProvider time)
 
     private readonly Entry?[] _entries = new Entry?[1_024];
 
-    public void Add(string text, long? token) => Slot(token) = new Entry(text, token, time.GetTimestamp());
+    public void Add((string?, string) table, long? token) => Slot(token) = new Entry(table, token, time.GetTimestamp());
 
-    public bool Has(string text, long? token) => Slot(token) is { } entry && (entry.Text, entry.Token) == (text, token) && time.GetElapsedTime(entry.Since) < Kept;
+    public bool Has((string?, string) table, long? token) =>
+        Slot(token) is { } entry && (entry.Table, entry.Token) == (table, token) && time.GetElapsedTime(entry.Since) < Kept;
 
     private ref Entry? Slot(long? token) => ref _entries[(ulong)token.GetValueOrDefault() % (ulong)_entries.Length];
 
-    private sealed record Entry(string Text, long? Token, long Since);
+    private sealed record Entry((string?, string) Table, long? Token, long Since);
 }

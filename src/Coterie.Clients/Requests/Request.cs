@@ -31,7 +31,7 @@ internal readonly struct Request(CqlStatement statement, StatementCache cache)
     /// <summary>Whether the request writes a single partition.</summary>
     /// <param name="token">The result of <see cref="Write"/>. Without it, a batch counts as several partitions.</param>
     public bool IsOfOnePartition(long? token) =>
-        (!IsBatch || token is not null) && Array.TrueForAll(Parts, static part => part.Shape is { HasIn: false, Operation: not "BATCH" });
+        (!IsBatch || token is not null) && Shape.Tables is [var table] && Parts.All(part => part.Shape is { HasIn: false, Tables: [var own] } && own == table);
 
     /// <summary>A statement without values is sent as text: preparing it would cost a round trip, and would not tell its token.</summary>
     public bool IsToBePrepared(int part) => StatementAt(part).ValueCount > 0;
@@ -90,7 +90,7 @@ internal readonly struct Request(CqlStatement statement, StatementCache cache)
         if (values.ValueCount != prepared.Markers.Count)
         {
             throw new InvalidRequestException(
-                $"The statement has {prepared.Markers.Count} bind markers and {values.ValueCount} values. A value must not stand inside quotes or a comment");
+                $"The statement has {prepared.Markers.Count} bind markers and {values.ValueCount} values. Is a value inside quotes, or was an array spread as several values?");
         }
 
         frame.WriteShort(values.ValueCount);

@@ -26,12 +26,24 @@ internal sealed class RequestRunner : IDisposable
 
     public HotRows HotRows { get; }
 
+    /// <summary>Sends a query. A write is refused, because an error in mapping its rows would hide that it was applied.</summary>
+    public ValueTask<T> QueryAsync<T>(CqlStatement statement, RequestOptions options, byte[]? pagingState, ResponseParser<T> parse, CancellationToken cancellationToken) =>
+        SendAsync(statement, options, pagingState, parse, mustRead: true, cancellationToken);
+
+    public ValueTask<T> ExecuteAsync<T>(CqlStatement statement, RequestOptions options, byte[]? pagingState, ResponseParser<T> parse, CancellationToken cancellationToken) =>
+        SendAsync(statement, options, pagingState, parse, mustRead: false, cancellationToken);
+
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
-    public async ValueTask<T> SendAsync<T>(
-        CqlStatement statement, RequestOptions options, byte[]? pagingState, ResponseParser<T> parse, CancellationToken cancellationToken)
+    private async ValueTask<T> SendAsync<T>(
+        CqlStatement statement, RequestOptions options, byte[]? pagingState, ResponseParser<T> parse, bool mustRead, CancellationToken cancellationToken)
     {
         await Scheduling.LeaveContext();
         var run = new Execution(this, new Request(statement, Statements), options, pagingState);
+        if (mustRead && !run.Request.IsRead)
+        {
+            throw new InvalidRequestException("The statement is not a query; use ExecuteAsync or ExecuteIfAsync");
+        }
+
         var activity = Telemetry.Begin(run);
         var hasPermit = false;
         try

@@ -34,7 +34,8 @@ public sealed class SecuredClientTests : IDisposable
         Assert.Contains("not trusted", (await RefusedAsync($"Root Certificate={Write("other.pem", other.ExportCertificatePem())};{login}")).Message, StringComparison.Ordinal);
         Assert.Contains("not trusted", (await RefusedAsync($"TLS=true;{login}")).Message, StringComparison.Ordinal);
         Assert.Contains("not to 'other'", (await RefusedAsync($"{tls};{login};Cluster Name=other")).Message, StringComparison.Ordinal);
-        await RefusedAsync($"Root Certificate={root};{login}");
+        Assert.Contains("certificate", (await Assert.ThrowsAsync<InvalidRequestException>(() => AskAsync($"Root Certificate={root};{login}"))).Message, StringComparison.Ordinal);
+        await Assert.ThrowsAsync<IOException>(() => AskAsync($"Client Certificate={Write("bad.pem", "nothing")}"));
         await RefusedAsync(login);
 
         Task<NotAppliedException> RefusedAsync(string settings) => Assert.ThrowsAsync<NotAppliedException>(() => AskAsync(settings));

@@ -42,7 +42,7 @@ public sealed partial class DotNetClients(SimulatedCluster cluster, ClientKind k
         };
         try
         {
-            var result = await ClientOf(process).Runner.SendAsync(
+            var result = await ClientOf(process).Runner.ExecuteAsync(
                 CqlStatement.FromText(Number().Replace(request.Statement, "?"), values), options, request.PagingState, static (response, _) => response.ToResult(), default);
             return new CqlAnswer(CqlOutcome.Ok, "", [.. result.Rows.Select(static row => Array.ConvertAll(row, static value => value?.ToArray()))])
             {
