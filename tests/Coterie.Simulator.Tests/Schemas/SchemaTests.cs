@@ -55,8 +55,11 @@ public sealed class SchemaTests
         (Faulty with { Cluster = new() { Engine = static engine => new ForgetfulEngine(engine, "metadata/paxos/") } })
             .MustBeFound(Faulty, 10, "stopped itself", "is lost", "metadata differ", "there again", "were acknowledged");
 
+    /// <summary>Any later change lets a node catch up, so changes are rare here, and links stay cut for long.</summary>
     [Fact]
-    public void Messages_without_their_epoch_are_found() =>
-        (Faulty with { Cluster = new() { Tampering = static _ => FrameMistakes.EpochsAreOmitted() } })
-            .MustBeFound(Faulty, 20, "metadata differ", "a write to");
+    public void Messages_without_their_epoch_are_found()
+    {
+        var run = new SchemaRun { Faults = FaultOptions.None with { Cut = 6, CutOneWay = 3, Repair = 1 }, Workload = new() { ThinkTime = TimeSpan.FromSeconds(8) } };
+        (run with { Cluster = new() { Tampering = static _ => FrameMistakes.EpochsAreOmitted() } }).MustBeFound(run, 20, "metadata differ", "a write to");
+    }
 }
