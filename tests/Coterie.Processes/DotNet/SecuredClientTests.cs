@@ -36,7 +36,7 @@ public sealed class SecuredClientTests : IDisposable
         Assert.Contains("not to 'other'", (await RefusedAsync($"{tls};{login};Cluster Name=other")).Message, StringComparison.Ordinal);
         Assert.Contains("certificate", (await Assert.ThrowsAsync<InvalidRequestException>(() => AskAsync($"Root Certificate={root};{login}"))).Message, StringComparison.Ordinal);
         await Assert.ThrowsAsync<IOException>(() => AskAsync($"Client Certificate={Write("bad.pem", "nothing")}"));
-        await RefusedAsync(login);
+        Assert.Contains("requires TLS", (await Assert.ThrowsAsync<InvalidRequestException>(() => AskAsync(login))).Message, StringComparison.Ordinal);
 
         Task<NotAppliedException> RefusedAsync(string settings) => Assert.ThrowsAsync<NotAppliedException>(() => AskAsync(settings));
 
