@@ -94,7 +94,7 @@ internal sealed class CoterieCache(CoterieClient client, string table, TimeProvi
     private static DateTimeOffset ExpiryOf(DateTimeOffset now, TimeSpan? span, DateTimeOffset? deadline) =>
         (deadline ?? DateTimeOffset.MaxValue) is var latest && span < latest - now ? now + span.Value : latest;
 
-    /// <summary>The TTL in seconds for twice this time, or 0 for none.</summary>
+    /// <summary>Returns a TTL in seconds of twice the given time, or 0 (no TTL) if that would exceed <see cref="TtlMax"/>.</summary>
     private static int TtlOf(TimeSpan half) => half > TtlMax / 2 ? 0 : (int)(2 * half.TotalSeconds) + 2;
 
     private async Task<T> WithTableAsync<T>(Func<Task<T>> request, CancellationToken token)

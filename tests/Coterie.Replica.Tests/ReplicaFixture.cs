@@ -134,7 +134,7 @@ internal sealed class ReplicaFixture : IMetadataView, IReplyChannel, IStorageWri
 
     public CreationTime Horizon => Horizons.Index.HorizonOf(Table, new Token(5));
 
-    /// <summary>Runs an exchange with both peers at the local time <paramref name="now"/>.</summary>
+    /// <summary>Raises the deletion horizon by a repair exchange with both peers at the local time <paramref name="now"/>.</summary>
     public async Task RaiseHorizonAsync(CreationTime now)
     {
         foreach (var peer in new[] { Second, Third })

@@ -6,7 +6,7 @@ namespace Coterie.Cluster.Ring;
 /// <summary>A node's progress in receiving its new ranges, counted in pairs of table and replica group.</summary>
 /// <param name="Ring">The ring epoch that the node knows.</param>
 /// <param name="All">The total number of pairs.</param>
-/// <param name="Unready">The number of pairs that are incomplete or have not been compared since the last step.</param>
+/// <param name="Unready">The number of pairs that lack rows, or that anti-entropy has not compared with other replicas since the move last advanced.</param>
 public sealed record RingProgress(Epoch Ring, int All, int Unready) : IWritable
 {
     public void Write(IBufferWriter<byte> destination)

@@ -58,7 +58,7 @@ internal sealed class LeafRewrite : OptimisticWrite
 
         if (_reading.ResumeAt is { } rest)
         {
-            // Give the unread remainder an estimated size. If it is still too large, it is then read again without waiting for writes to stop.
+            // The unread rows become a dirty leaf with an estimated row count. A leaf whose count is too large is split even while it is being written.
             leaves.Add(Leaf.Dirty(rest, _view.Leaf.OldestPurgeable, _view.Count + _view.WritesSince - _reading.RowsRead));
         }
 

@@ -52,7 +52,7 @@ internal sealed class AcceptedRecords : IBatchFollower
             _isWritten = true;
         }
 
-        // If the disk is full, these deletions are lost. That is harmless: the next startup finds no pending proposal in the records.
+        // If the disk is full, these deletions are lost. That is harmless: the next startup checks each record, and finds its proposal ended.
         foreach (var record in _ended)
         {
             batch.Delete(StorageArea.Agreements, KeyOf(record));

@@ -11,7 +11,7 @@ internal readonly record struct CachePermit(bool IsGiven, uint Closings, uint Ve
 /// and reused.
 /// </summary>
 /// <remarks>
-/// Invariant: an entry that is not hidden equals the engine's value. Every key, cached or not, maps to a stripe, which counts the writes to
+/// Invariant: an entry equals the engine's value, unless a write in flight hides it. Every key, cached or not, maps to a stripe, which counts the writes to
 /// its keys and tracks whether one is in flight.
 /// </remarks>
 internal sealed class CacheShard

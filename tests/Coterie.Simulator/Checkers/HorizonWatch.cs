@@ -51,7 +51,7 @@ public sealed class HorizonWatch(Simulation simulation, Probes probes)
             probes.Hit("horizon within the run");
         }
 
-        // After a restart, only a horizon that the earlier process held for long enough is known to be durable.
+        // A node saves its deletion horizon some time after raising it, so after a restart it need only have an older one.
         var least = seen.Process == process ? seen.Latest : seen.Durable;
         if (horizon.CompareTo(least) < 0)
         {

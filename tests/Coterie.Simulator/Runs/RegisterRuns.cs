@@ -4,7 +4,7 @@ using Coterie.Storage.Writer;
 
 namespace Coterie.Simulator.Runs;
 
-/// <summary>The register configurations that have a guarantee, each with its rule; see docs/consistency.md.</summary>
+/// <summary>Register runs for several choices of N, R and W. Each checks the guarantee that docs/consistency.md gives for that choice.</summary>
 public static class RegisterRuns
 {
     /// <summary>The common case: QUORUM reads and writes on three replicas, with synchronized client clocks.</summary>

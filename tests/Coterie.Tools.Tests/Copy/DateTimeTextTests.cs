@@ -4,7 +4,7 @@ using Coterie.Tools.Copy;
 
 namespace Coterie.Tools.Tests.Copy;
 
-/// <summary>The expected dates are in the shell's output format.</summary>
+/// <summary>Tests how COPY parses dates and times. The expected values are written as <c>coterie cql</c> prints them.</summary>
 public sealed class DateTimeTextTests
 {
     [Theory]
