@@ -129,7 +129,7 @@ internal sealed class NodeClient(Connection connection) : IAsyncDisposable
             using var response = await connection.SendAsync(write, Connection.NoDeadline, cancellationToken);
             return response.ToResult();
         }
-        catch (MalformedDataException e)
+        catch (Exception e) when (e is MalformedDataException or NotSentException)
         {
             throw new IOException(e.Message, e);
         }
