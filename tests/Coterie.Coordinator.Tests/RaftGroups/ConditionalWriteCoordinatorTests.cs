@@ -21,6 +21,7 @@ public sealed class ConditionalWriteCoordinatorTests : IMessenger, ILiveness, IL
 
     private readonly TestCluster _cluster = new();
     private readonly List<Verb> _asked = [];
+    private readonly HashSet<Guid> _ids = [];
     private readonly Queue<string?> _changes = [];
     private string? _value;
     private ReplyStatus _compared = ReplyStatus.Ok;
@@ -101,13 +102,19 @@ public sealed class ConditionalWriteCoordinatorTests : IMessenger, ILiveness, IL
     }
 
     [Fact]
-    public async Task An_unanswered_compare_and_set_times_out_and_is_not_resent()
+    public async Task An_unanswered_compare_and_set_is_resent_only_with_its_id_and_then_times_out()
     {
         _compared = ReplyStatus.Lost;
-        var outcome = await WriteAsync(static value => value is null, "a", expectsNothing: true);
+        var writing = WriteAsync(static value => value is null, "a", expectsNothing: true);
+        while (!writing.IsCompleted)
+        {
+            _cluster.Time.Advance(TimeSpan.FromMilliseconds(100));
+            await Task.Yield();
+        }
 
-        Assert.Equal(RequestResult.Timeout, outcome.Outcome.Result);
-        Assert.Equal([Verb.LeaderCompareAndSetOnce], _asked);
+        Assert.Equal(RequestResult.Timeout, (await writing).Outcome.Result);
+        Assert.Equal([Verb.LeaderCompareAndSetOnce], _asked.Distinct());
+        Assert.Single(_ids);
     }
 
     [Fact]
@@ -155,6 +162,8 @@ public sealed class ConditionalWriteCoordinatorTests : IMessenger, ILiveness, IL
         _asked.Add(verb);
         if (verb == Verb.LeaderCompareAndSetOnce)
         {
+            var head = new ByteReader(body[sizeof(ulong)..]);
+            _ids.Add(RetryableWrite.Read(ref head).Id);
             Compare(CompareAndSet.Read(body[(sizeof(ulong) + RetryableWrite.Bytes)..]), sink, slot);
             return;
         }
