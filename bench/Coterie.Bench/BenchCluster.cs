@@ -6,6 +6,7 @@ using System.Text.Json;
 using Coterie.Clients.Cql;
 using Coterie.Model.Consistency;
 using Coterie.Processes.Fixtures;
+using Coterie.Tools.LoadGenerator;
 
 namespace Coterie.Bench;
 
@@ -65,6 +66,8 @@ internal sealed class BenchCluster : IAsyncDisposable
     public IReadOnlyList<IPEndPoint> Servers => [.. _nodes.Select(static node => node.Cql)];
 
     public NodeConfiguration Node(int node) => _nodes[node];
+
+    public int ProcessId(int node) => _processes[node]!.Id;
 
     public async Task KillAsync(int node)
     {
@@ -140,6 +143,30 @@ internal sealed class BenchCluster : IAsyncDisposable
         }
 
         return id;
+    }
+
+    /// <summary>Creates a table with rows of 100 bytes, and returns a load of writes to it at QUORUM, without a fixed rate.</summary>
+    public async Task<LoadOptions> CreateLoadAsync(long rows)
+    {
+        await using var client = await ConnectAsync(0);
+        await client.AskAsync("CREATE TABLE k.load (id bigint PRIMARY KEY, value blob)");
+        var load = new LoadOptions
+        {
+            Workload = LoadWorkload.Write,
+            Consistency = ConsistencyLevel.Quorum,
+            Servers = Servers,
+            Connections = 12,
+            InFlight = 32,
+            Rate = null,
+            Warmup = TimeSpan.Zero,
+            Duration = TimeSpan.FromSeconds(5),
+            ValueBytes = 100,
+            Rows = rows,
+            WriteId = await PrepareAsync("INSERT INTO k.load (id, value) VALUES (?, ?)"),
+            ReadId = await PrepareAsync("SELECT value FROM k.load WHERE id = ?"),
+        };
+        new LoadLoop(load).Fill(CancellationToken.None);
+        return load;
     }
 
     public async Task CreateTableAsync(bool onePartition)

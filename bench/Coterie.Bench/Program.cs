@@ -75,12 +75,17 @@ switch (args.FirstOrDefault())
         return await StopCase.RunAsync();
     case "failover":
         return await FailoverCase.RunAsync();
+    case "serial":
+        await SerialCase.RunAsync(number ?? 300_000);
+        break;
+    case "overload":
+        return await OverloadCase.RunAsync(number ?? 300);
     default:
         Console.Error.WriteLine(
             "cases: marks [PAIRS], survey, drift [ROWS], drift-one-partition [ROWS], refill [ROWS], join [ROWS], grow [ROWS], "
             + "steady [SECONDS], handoff [WRITES], idle [SECONDS], conditional [SECONDS [KIND ...]], sweep [ROWS], keeper [ROWS], "
             + "count [ROWS], memory [ROWS], index [ROWS], size, values, disk [ROWS], day [MINUTES], tls [SECONDS], dynamodb [SECONDS], "
-            + "test-cluster [CLUSTERS], allocation, client [ROWS], messages, connections, rest, stop, failover");
+            + "test-cluster [CLUSTERS], allocation, client [ROWS], messages, connections, rest, stop, failover, serial [ROWS], overload [SECONDS]");
         return 64;
 }
 

@@ -30,10 +30,4 @@ public sealed record CoordinatorOptions
     /// <summary>Whether contending conditional writes use wait queues. If false, the writes race, as they do below format level 8. The simulator turns the
     /// queues off to stress Paxos.</summary>
     internal bool UsesWaitQueues { get; init; } = true;
-
-    /// <summary>
-    /// Whether awaiting callers resume asynchronously, instead of on the thread that delivered the last reply (a connection's reader or the
-    /// writer loop).
-    /// </summary>
-    public bool RunContinuationsAsynchronously { get; init; } = true;
 }

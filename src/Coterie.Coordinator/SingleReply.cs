@@ -1,14 +1,14 @@
-using System.Threading.Tasks.Sources;
 using Coterie.Cluster.Transport;
 using Coterie.Model.Pooling;
+using Coterie.Model.Threading;
 
 namespace Coterie.Coordinator;
 
 /// <summary>A reusable awaitable for one request and its reply at a time. It allocates no task.</summary>
-internal sealed class SingleReply(IMessenger messenger, bool runContinuationsAsynchronously) : IReplySink, IValueTaskSource<ReplyStatus>
+internal sealed class SingleReply(IMessenger messenger) : IReplySink
 {
     private readonly PooledBuffer _body = new();
-    private ManualResetValueTaskSourceCore<ReplyStatus> _completion = new() { RunContinuationsAsynchronously = runContinuationsAsynchronously };
+    private readonly Completion<ReplyStatus> _completion = new();
 
     /// <summary>The last reply's body, valid until the next request.</summary>
     public ReadOnlyMemory<byte> Body => _body.Memory;
@@ -16,9 +16,8 @@ internal sealed class SingleReply(IMessenger messenger, bool runContinuationsAsy
     /// <summary>Sends a request. The previous one must have completed.</summary>
     public ValueTask<ReplyStatus> AskAsync(NodeId target, Verb verb, ReadOnlySpan<byte> request, TimeSpan timeout)
     {
-        _completion.Reset();
         _body.Clear();
-        var reply = new ValueTask<ReplyStatus>(this, _completion.Version);
+        var reply = _completion.Next();
         messenger.Send(target, verb, request, timeout, this, 0);
         return reply;
     }
@@ -28,11 +27,4 @@ internal sealed class SingleReply(IMessenger messenger, bool runContinuationsAsy
         _body.Write(body);
         _completion.SetResult(status);
     }
-
-    public ReplyStatus GetResult(short token) => _completion.GetResult(token);
-
-    public ValueTaskSourceStatus GetStatus(short token) => _completion.GetStatus(token);
-
-    public void OnCompleted(Action<object?> continuation, object? state, short token, ValueTaskSourceOnCompletedFlags flags) =>
-        _completion.OnCompleted(continuation, state, token, flags);
 }

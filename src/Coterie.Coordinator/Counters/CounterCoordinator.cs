@@ -15,12 +15,12 @@ namespace Coterie.Coordinator.Counters;
 /// <remarks>Another replica is tried only if the first was unreachable or says that it applied nothing. An increment that may have been applied is never
 /// retried, since it could count twice; the client gets a timeout. An increment that was refused because its range moved is resent to the new
 /// replicas.</remarks>
-public sealed class CounterCoordinator(ClusterContext cluster, CoordinatorOptions options) : IWriteCoordinator
+public sealed class CounterCoordinator(ClusterContext cluster) : IWriteCoordinator
 {
     private readonly ReplicaLatencies _latencies = new(cluster.Self, cluster.Time);
     private readonly BoundedPool<RequestState> _pool = new(
         Limits.ReplicaPooledMax,
-        () => new RequestState(new SingleReply(cluster.Messenger, options.RunContinuationsAsynchronously), new PooledBuffer()));
+        () => new RequestState(new SingleReply(cluster.Messenger), new PooledBuffer()));
 
     /// <returns>The outcome, which is <see cref="RequestResult.Moved"/> only if no replica applied anything.</returns>
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]

@@ -17,7 +17,7 @@ namespace Coterie.Coordinator.Counters;
 /// meanwhile, the sum need not be stored locally, because the node can count in that range again only under a new counting identity.</remarks>
 internal sealed class PartitionCounter(CountHandler owner, CountingParts parts, TableIndex tables, IdFolder folder)
 {
-    private readonly SingleReply _read = new(parts.Cluster.Messenger, parts.Options.RunContinuationsAsynchronously);
+    private readonly SingleReply _read = new(parts.Cluster.Messenger);
     private readonly CounterIncrements _increments = new();
     private readonly List<PendingCount> _taken = [];
     private readonly PooledBuffer _buffer = new();

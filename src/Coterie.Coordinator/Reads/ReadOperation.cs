@@ -24,7 +24,7 @@ internal sealed class ReadOperation : IReplySink, IValueTaskSource<ReadRoundResu
     private readonly TrackedLock _lock = new();
     private readonly PooledBuffer _dataRequest = new();
     private readonly PooledBuffer _digestRequest = new();
-    private ManualResetValueTaskSourceCore<ReadRoundResult> _completion;
+    private readonly Completion<ReadRoundResult> _completion = new();
     private bool[] _alive = [];
     private int[] _ranked = [];
     private long[] _askedAt = [];
@@ -38,11 +38,7 @@ internal sealed class ReadOperation : IReplySink, IValueTaskSource<ReadRoundResu
     private int _references;
     private bool _answered;
 
-    public ReadOperation(ReadRoundSender owner, bool runContinuationsAsynchronously)
-    {
-        _owner = owner;
-        _completion.RunContinuationsAsynchronously = runContinuationsAsynchronously;
-    }
+    public ReadOperation(ReadRoundSender owner) => _owner = owner;
 
     /// <param name="known">For a row comparison: the previous round's replicas, to be preferred, with any rows they sent.</param>
     public ValueTask<ReadRoundResult> Start(ReadCommand command, ReplicaSet replicas, in ReadContext context, ReadMode mode, IReadOnlyList<Participant>? known)

@@ -84,7 +84,7 @@ internal sealed class ReadRoundSender : IDisposable
 
     private ReadOperation Create()
     {
-        var operation = new ReadOperation(this, _options.RunContinuationsAsynchronously);
+        var operation = new ReadOperation(this);
         _ticker.Add(operation);
         return operation;
     }

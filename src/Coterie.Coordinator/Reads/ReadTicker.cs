@@ -9,6 +9,7 @@ internal sealed class ReadTicker : IDisposable
     private readonly TimeProvider _time;
     private readonly TimeSpan _period;
     private readonly ITimer _timer;
+    private readonly Action _tick;
     private readonly TrackedLock _lock = new();
     private volatile ReadOperation[] _operations = [];
     private int _count;
@@ -19,6 +20,7 @@ internal sealed class ReadTicker : IDisposable
     {
         _time = time;
         _period = period;
+        _tick = Tick;
         _timer = time.CreateTimer(static state => ((ReadTicker)state!).Tick(), this, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
 
@@ -53,9 +55,10 @@ internal sealed class ReadTicker : IDisposable
     public void Dispose() => _timer.Dispose();
 
     /// <summary>Arms the timer. Full fences ensure that a tick that disarms it sees the new read, or else the read sees the timer disarmed.</summary>
+    /// <remarks>Under light load most ticks find no read, so the first one borrows the event loop's standby thread, which wakes anyway.</remarks>
     private void ArmIfNeeded()
     {
-        if (Volatile.Read(ref _armed) == 0 && Interlocked.Exchange(ref _armed, 1) == 0)
+        if (Volatile.Read(ref _armed) == 0 && Interlocked.Exchange(ref _armed, 1) == 0 && !EventLoop.TryRunSoon(_tick))
         {
             _timer.Change(_period, Timeout.InfiniteTimeSpan);
         }

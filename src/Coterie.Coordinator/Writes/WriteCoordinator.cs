@@ -33,7 +33,7 @@ public sealed class WriteCoordinator : IWriteCoordinator, IDisposable
         Time = cluster.Time;
         _counters = counters;
         _options = options;
-        _pool = new BoundedPool<WriteOperation>(options.WritesInFlightMax, () => new WriteOperation(this, options.RunContinuationsAsynchronously));
+        _pool = new BoundedPool<WriteOperation>(options.WritesInFlightMax, () => new WriteOperation(this));
     }
 
     internal IMessenger Messenger { get; }

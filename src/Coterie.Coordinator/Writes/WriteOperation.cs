@@ -25,7 +25,7 @@ internal sealed class WriteOperation : IReplySink, IHintSink, IValueTaskSource<W
     private readonly WriteCoordinator _owner;
     private readonly WriteCore _core = new();
     private readonly TrackedLock _lock = new();
-    private ManualResetValueTaskSourceCore<WriteOutcome> _completion;
+    private readonly Completion<WriteOutcome> _completion = new();
     private bool[] _alive = [];
     private ReplicaSet _replicas = ReplicaSet.Empty;
     private WriteReportBuilder? _report;
@@ -36,11 +36,7 @@ internal sealed class WriteOperation : IReplySink, IHintSink, IValueTaskSource<W
     private long _awaitsOwnSince;
     private WriteTimestamp? _newerStamp;
 
-    public WriteOperation(WriteCoordinator owner, bool runContinuationsAsynchronously)
-    {
-        _owner = owner;
-        _completion.RunContinuationsAsynchronously = runContinuationsAsynchronously;
-    }
+    public WriteOperation(WriteCoordinator owner) => _owner = owner;
 
     /// <param name="placed">The epoch of the metadata from which the replicas were chosen.</param>
     public ValueTask<WriteOutcome> Start(ReplicaSet replicas, Epoch placed, in WriteRequest request)

@@ -127,7 +127,7 @@ internal sealed partial class SocketListener : IAsyncDisposable
             accepted.NoDelay = true;
             connection = _connect(accepted);
         }
-        catch (SocketException e)
+        catch (Exception e) when (e is SocketException or IOException)
         {
             LogResetEarly(e);
             accepted.Dispose();

@@ -2,19 +2,13 @@ using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Sockets;
 using Coterie.Cluster.Transport;
-using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
+using Coterie.Host.Network.Epoll;
 using Microsoft.Extensions.Logging;
 
 namespace Coterie.Host.Network;
 
-/// <summary>
-/// Implements <see cref="INetwork"/> over real sockets, for both CQL and peer traffic. Kestrel's socket transport moves the bytes between
-/// the kernel and pipes; only this folder uses that transport.
-/// </summary>
-/// <remarks>
-/// Kestrel's own listener is not used, because it retries accept in a busy loop when file descriptors run out. <see cref="SocketListener"/>
-/// pauses instead. Accepted and outgoing sockets share one connection factory.
-/// </remarks>
+/// <summary>Implements <see cref="INetwork"/> over real sockets, for both CQL and peer traffic.</summary>
+/// <remarks>On Linux, event loops share the sockets (<see cref="SocketPoller"/>). Elsewhere, sockets complete on the thread pool.</remarks>
 public sealed class SocketNetwork : INetwork, IDisposable
 {
     private const int IpProtocolLevel = 0;
@@ -22,26 +16,25 @@ public sealed class SocketNetwork : INetwork, IDisposable
 
     private readonly ILogger _logger;
     private readonly TimeProvider _time;
-    private readonly SocketConnectionContextFactory _connections;
+    private readonly SocketPoller[] _pollers;
     private readonly AcceptBudget _budget;
     private readonly ConcurrentDictionary<SocketNetworkConnection, bool> _open = new();
     private volatile bool _isBroken;
+    private uint _opened;
 
     /// <param name="acceptedMax">The maximum number of open accepted sockets, across all listeners.</param>
     public SocketNetwork(ILoggerFactory loggers, TimeProvider time, int acceptedMax = int.MaxValue)
+        : this(loggers, time, acceptedMax, loops: 1)
+    {
+    }
+
+    /// <param name="loops">The number of event loops; 0 to use the thread pool on Linux too.</param>
+    internal SocketNetwork(ILoggerFactory loggers, TimeProvider time, int acceptedMax, int loops)
     {
         _budget = new AcceptBudget(acceptedMax);
         _logger = loggers.CreateLogger<SocketNetwork>();
         _time = time;
-        _connections = new SocketConnectionContextFactory(
-            new SocketConnectionFactoryOptions
-            {
-                // Saves one of two receive system calls per wake-up, at the cost of a 4 KiB buffer for each idle connection.
-                WaitForDataBeforeAllocatingBuffer = false,
-                MaxReadBufferSize = 1024 * 1024,
-                MaxWriteBufferSize = 256 * 1024,
-            },
-            loggers.CreateLogger("Coterie.Host.Network.Transport"));
+        _pollers = [.. Enumerable.Range(0, OperatingSystem.IsLinux() ? loops : 0).Select(static _ => new SocketPoller())];
     }
 
     public async ValueTask<INetworkConnection> ConnectAsync(IPEndPoint local, IPEndPoint remote, CancellationToken cancellationToken)
@@ -51,8 +44,13 @@ public sealed class SocketNetwork : INetwork, IDisposable
         {
             // Bind to this node's own address, so that a firewall rule or blackhole route between two addresses also blocks this connection.
             BindOutgoing(socket, local);
+            if (NextPoller() is { } poller)
+            {
+                return Open(socket, await PolledSocket.ConnectAsync(socket, remote, poller, cancellationToken), remote);
+            }
+
             await socket.ConnectAsync(remote, cancellationToken);
-            return Open(socket);
+            return Open(socket, new NetworkStream(socket, ownsSocket: true), remote);
         }
         catch (SocketException e)
         {
@@ -81,7 +79,7 @@ public sealed class SocketNetwork : INetwork, IDisposable
             throw new IOException($"Cannot listen on {local}: {e.Message}", e);
         }
 
-        return ValueTask.FromResult<IAsyncDisposable>(new SocketListener(socket, Open, _budget, handler, _time, _logger));
+        return ValueTask.FromResult<IAsyncDisposable>(new SocketListener(socket, OpenAccepted, _budget, handler, _time, _logger));
     }
 
     /// <summary>Aborts all current and future connections, so that other nodes see what they would if the process died.</summary>
@@ -94,11 +92,19 @@ public sealed class SocketNetwork : INetwork, IDisposable
         }
     }
 
-    public void Dispose() => _connections.Dispose();
+    public void Dispose() => Array.ForEach(_pollers, static poller => poller.Dispose());
 
-    private SocketNetworkConnection Open(Socket socket)
+    private SocketPoller? NextPoller() => _pollers.Length == 0 ? null : _pollers[Interlocked.Increment(ref _opened) % _pollers.Length];
+
+    private SocketNetworkConnection OpenAccepted(Socket socket)
     {
-        var connection = new SocketNetworkConnection(_connections.Create(socket), socket, ended => _open.TryRemove(ended, out _));
+        var remote = (IPEndPoint)socket.RemoteEndPoint!;
+        return Open(socket, NextPoller() is { } poller ? new PolledSocket(socket, poller) : new NetworkStream(socket, ownsSocket: true), remote);
+    }
+
+    private SocketNetworkConnection Open(Socket socket, Stream stream, IPEndPoint remote)
+    {
+        var connection = new SocketNetworkConnection(socket, stream, remote, ended => _open.TryRemove(ended, out _));
         _open[connection] = true;
         if (_isBroken)
         {

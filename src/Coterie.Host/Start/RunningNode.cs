@@ -82,7 +82,7 @@ internal sealed partial class RunningNode : IAsyncDisposable
             logging.CreateLogger<RocksEngine>());
         _engine = files as IStorageEngine ?? new MemoryEngine(rig!.Disk!, time, static () => TimeSpan.Zero, RowMerge.Merge);
         _damaged = files?.Damaged ?? new TaskCompletionSource<StorageCorruptException>().Task;
-        _network = new SocketNetwork(logging, time, descriptors.CqlConnections + descriptors.IncomingPeers);
+        _network = new SocketNetwork(logging, time, descriptors.CqlConnections + descriptors.IncomingPeers, options.NetworkThreads);
         _audit = options.AuditFile is { } auditFile ? new AuditFile(auditFile, time, logging.CreateLogger<AuditFile>()) : null;
         var audit = _audit as IAuditLog ?? NoAudit.Instance;
         var certificates = options.Tls.Files is { } pem ? new NodeCertificates(pem, time, logging.CreateLogger<NodeCertificates>()) : null;

@@ -46,7 +46,7 @@ internal sealed class CoordinatorRuntime : IAsyncDisposable
             new CountingParts(context, _writes, paxos.Writes, clock, replica.Counting.Of, options.Coordinator, node.CreateLogger<CountHandler>())));
         var raft = new RaftCoordinators(context, replica.Groups, counters, options.Leaders, _reads, queues);
         var leaderless = new Coordinators(_reads, _writes, paxos.Writes);
-        Router = new RequestRouter(context, leaderless, raft.All, paxos.Reads, new CounterCoordinator(context, options.Coordinator));
+        Router = new RequestRouter(context, leaderless, raft.All, paxos.Reads, new CounterCoordinator(context));
         Members = raft.Members;
         Batches = new BatchCoordinator(context, Router, hints);
     }

@@ -70,7 +70,7 @@ internal ref struct DeadRangeScan : IDisposable
     {
         if (leftOut is not { } dead)
         {
-            EndAt(Bound(entryKey, after: _isReversed));
+            EndAt(_rows >= RowsMin ? Bound(entryKey, after: _isReversed) : []);
             return;
         }
 
@@ -93,7 +93,7 @@ internal ref struct DeadRangeScan : IDisposable
     }
 
     /// <summary>Ends the scan after this row, because the page is full.</summary>
-    public void EndAfter(ReadOnlySpan<byte> entryKey) => EndAt(Bound(entryKey, after: !_isReversed));
+    public void EndAfter(ReadOnlySpan<byte> entryKey) => EndAt(_rows >= RowsMin ? Bound(entryKey, after: !_isReversed) : []);
 
     /// <summary>Ends the scan at the end of the slice.</summary>
     public void End() => EndAt((_isReversed ? _lower : _upper).ToArray());

@@ -17,6 +17,10 @@ internal sealed class PartitionReader(IStorageEngine engine, RowCache rows, Tomb
     private const int NotedRangesMin = 32;
     private const int KeptRangesMax = 1_024;
 
+    /// <summary>A slice with more rows or bytes is not read on the receiving thread, which other requests wait for.</summary>
+    private const int CachedRowsMax = 256;
+    private const int CachedBytesMax = 64 * 1024;
+
     private readonly PooledBuffer _key = new();
     private readonly PooledBuffer _upper = new();
     private readonly PooledBuffer _value = new();
@@ -165,13 +169,13 @@ internal sealed class PartitionReader(IStorageEngine engine, RowCache rows, Tomb
 
                 ended |= page.EndAt(pageEnd, start);
             }
-            else if (cachedOnly)
+            else if (!TryScanSlice(command, start, end, cachedOnly, out pageEnd))
             {
                 return false;
             }
-            else
+            else if (pageEnd != PageEnd.None)
             {
-                pageEnd = ScanSlice(command, start, end, out ended);
+                ended = page.EndAt(pageEnd, _key.Span[_prefix..]);
             }
 
             if (pageEnd != PageEnd.None)
@@ -217,9 +221,11 @@ internal sealed class PartitionReader(IStorageEngine engine, RowCache rows, Tomb
         return cursor.MoveNext() ? page.Row(rowKey, cursor.Value) : PageEnd.None;
     }
 
-    private PageEnd ScanSlice(in ReadCommandReader command, ReadOnlySpan<byte> start, ReadOnlySpan<byte> end, out bool ended)
+    /// <summary>Returns false if only cached data may be used, and the slice needs the disk or is long.</summary>
+    /// <param name="pageEnd">The limit that ended the scan, if any. The key buffer then holds the last row's key.</param>
+    private bool TryScanSlice(in ReadCommandReader command, ReadOnlySpan<byte> start, ReadOnlySpan<byte> end, bool cachedOnly, out PageEnd pageEnd)
     {
-        ended = false;
+        pageEnd = PageEnd.None;
         Key(start);
         UpperOf(end);
         if (_isResumed)
@@ -229,9 +235,11 @@ internal sealed class PartitionReader(IStorageEngine engine, RowCache rows, Tomb
 
         ReadOnlySpan<byte> first = _key.Span[_prefix..], last = _upper.Span[_prefix..];
         using var scan = new DeadRangeScan(notes, _key.Span[.._prefix], page.View, command.Reversed);
-        using var cursor = engine.Scan(StorageArea.Data, _key.Span, _upper.Span, command.Reversed);
+        using var cursor = cachedOnly
+            ? engine.ScanCached(StorageArea.Data, _key.Span, _upper.Span, command.Reversed)
+            : engine.Scan(StorageArea.Data, _key.Span, _upper.Span, command.Reversed);
         scan.Open(first, last);
-        while (cursor.MoveNext())
+        for (var (count, bytes) = (0, 0L); cursor.MoveNext();)
         {
             var rowKey = cursor.Key[_prefix..];
             if (scan.TrySkip(rowKey, cursor, out var dead))
@@ -240,18 +248,28 @@ internal sealed class PartitionReader(IStorageEngine engine, RowCache rows, Tomb
                 continue;
             }
 
-            var pageEnd = page.Row(rowKey, cursor.Value);
+            if (cachedOnly && (++count > CachedRowsMax || (bytes += cursor.Value.Length) > CachedBytesMax))
+            {
+                return false;
+            }
+
+            pageEnd = page.Row(rowKey, cursor.Value);
             scan.Row(rowKey, page.LastLeftOut);
             if (pageEnd != PageEnd.None)
             {
                 scan.EndAfter(rowKey);
-                ended = page.EndAt(pageEnd, rowKey);
-                return pageEnd;
+                Key(rowKey);
+                return true;
             }
         }
 
+        if (cursor.NeedsDisk)
+        {
+            return false;
+        }
+
         scan.End();
-        return PageEnd.None;
+        return true;
     }
 
     private void Clip(in ReadCommandReader command, ReadOnlySpan<byte> start, ReadOnlySpan<byte> end)

@@ -13,8 +13,8 @@ using Microsoft.Extensions.Logging;
 namespace Coterie.Replica.Reads;
 
 /// <summary>
-/// Answers reads with rows or a digest (hot path). A point read is first tried from the cache on the receiving thread. A read that needs
-/// the disk goes to the engine's bounded I/O pool, and is refused if that is full.
+/// Answers reads with rows or a digest (hot path). A read of one partition is first tried from the caches on the receiving thread. A long
+/// read, or one that needs the disk, goes to the engine's bounded I/O pool, and is refused if that is full.
 /// </summary>
 public sealed class ReadHandler : IRequestHandler
 {

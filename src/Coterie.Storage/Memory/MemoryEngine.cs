@@ -110,6 +110,9 @@ public sealed class MemoryEngine : IStorageEngine
         return _disk.IsDamaged is null ? cursor : new DamagedCursor(cursor, area, _disk);
     }
 
+    public IStorageCursor ScanCached(StorageArea area, ReadOnlySpan<byte> lower, ReadOnlySpan<byte> upper, bool reverse) =>
+        _disk.IsCold is { } isCold ? new ColdCursor(Scan(area, lower, upper, reverse), isCold) : Scan(area, lower, upper, reverse);
+
     public bool TrySchedule(IStorageWork work)
     {
         ThrowIfClosed();
@@ -153,6 +156,21 @@ public sealed class MemoryEngine : IStorageEngine
 
     // After a simulated crash, a commit hangs forever: it must neither reach the disk nor complete.
     private Task ContinueUnlessCutOffAsync() => IsCutOff ? new TaskCompletionSource().Task : Task.CompletedTask;
+
+    private sealed class ColdCursor(IStorageCursor cursor, Func<bool> isCold) : IStorageCursor
+    {
+        public ReadOnlySpan<byte> Key => cursor.Key;
+
+        public ReadOnlySpan<byte> Value => cursor.Value;
+
+        public bool NeedsDisk { get; private set; }
+
+        public bool MoveNext() => !(NeedsDisk |= isCold()) && cursor.MoveNext();
+
+        public void SkipTo(ReadOnlySpan<byte> key) => cursor.SkipTo(key);
+
+        public void Dispose() => cursor.Dispose();
+    }
 
     private sealed class DamagedCursor(MemoryCursor cursor, StorageArea area, MemoryDisk disk) : IStorageCursor
     {

@@ -46,7 +46,7 @@ public sealed class ClosedStore : IAsyncDisposable
     public IStorageCursor Scan(ReadOnlySpan<byte> lower, ReadOnlySpan<byte> upper)
     {
         ObjectDisposedException.ThrowIf(!_gate.TryEnter(), this);
-        return new RocksCursor(_gate, RocksErrors.OfRead, _database.Handle, _database.Families[(int)StorageArea.Data], lower, upper, reverse: false, isOnce: true);
+        return new RocksCursor(_gate, RocksErrors.OfRead, _database.Handle, _database.Families[(int)StorageArea.Data], lower, upper, reverse: false, ScanKind.Once);
     }
 
     /// <summary>Waits for active readers, then closes the store.</summary>

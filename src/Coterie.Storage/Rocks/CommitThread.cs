@@ -1,23 +1,29 @@
 using System.Threading.Tasks.Sources;
+using Coterie.Model.Threading;
 
 namespace Coterie.Storage.Rocks;
 
 /// <summary>The single thread that writes batches and waits for fsync, one at a time. Awaiting a commit does not allocate.</summary>
 /// <remarks>
 /// The writer loop resumes on this thread: it notifies the writes and submits the next batch, so the next fsync starts without a context
-/// switch. The writes' callbacks must therefore be short, as their contract requires. The thread waits on an event, because SemaphoreSlim
+/// switch. The writes' callbacks must therefore be short, as their contract requires. The thread is an <see cref="EventLoop"/>, so it
+/// also sends the replies. It waits on an event, because SemaphoreSlim
 /// spins and yields a hundred times before it sleeps.
 /// </remarks>
-internal sealed class CommitThread : IValueTaskSource, IAsyncDisposable
+internal sealed class CommitThread : IValueTaskSource, IEventSource, IAsyncDisposable
 {
+    /// <summary>While the next batch waits, this thread runs at most so many continuations itself. More go to the thread pool.</summary>
+    private const int ReadyMax = 64;
+
     private readonly AutoResetEvent _given = new(false);
-    private readonly TaskCompletionSource _stopped = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly EventLoop _loop;
     private readonly Func<StorageBatch, Exception?> _commit;
     private readonly Action _idle;
     private readonly TimeSpan _idleAfter;
     private ManualResetValueTaskSourceCore<bool> _done;
     private StorageBatch? _batch;
     private int _busy;
+    private bool _isIdle = true;
     private volatile bool _stopping;
 
     /// <param name="commit">Makes a batch durable, or returns the error. Called on the commit thread; must not throw.</param>
@@ -28,7 +34,8 @@ internal sealed class CommitThread : IValueTaskSource, IAsyncDisposable
         _commit = commit;
         _idle = idle;
         _idleAfter = idleAfter;
-        new Thread(Run) { IsBackground = true, Name = "storage commit" }.Start();
+        _loop = new EventLoop(this, "storage commit");
+        _loop.Start();
     }
 
     public ValueTask CommitAsync(StorageBatch batch)
@@ -45,7 +52,7 @@ internal sealed class CommitThread : IValueTaskSource, IAsyncDisposable
     {
         _stopping = true;
         _given.Set();
-        await _stopped.Task;
+        await _loop.Ended;
         _given.Dispose();
     }
 
@@ -56,33 +63,39 @@ internal sealed class CommitThread : IValueTaskSource, IAsyncDisposable
     void IValueTaskSource.OnCompleted(Action<object?> continuation, object? state, short token, ValueTaskSourceOnCompletedFlags flags) =>
         _done.OnCompleted(continuation, state, token, flags);
 
-    private void Run()
+    bool IEventSource.Poll(bool mayBlock)
     {
-        var wait = Timeout.InfiniteTimeSpan;
-        while (true)
+        if (!_given.WaitOne(!mayBlock ? TimeSpan.Zero : _isIdle ? Timeout.InfiniteTimeSpan : _idleAfter))
         {
-            if (!_given.WaitOne(wait))
+            if (mayBlock)
             {
+                _isIdle = true;
                 _idle();
-                wait = Timeout.InfiniteTimeSpan;
-                continue;
             }
 
-            wait = _idleAfter;
-            var batch = Interlocked.Exchange(ref _batch, null);
-            if (batch is not null)
-            {
-                Complete(_commit(batch));
-            }
-
-            // One signal may stand for both a batch and the stop request.
-            if (_stopping && Volatile.Read(ref _batch) is null)
-            {
-                break;
-            }
+            return true;
         }
 
-        _stopped.TrySetResult();
+        _isIdle = false;
+        if (Interlocked.Exchange(ref _batch, null) is { } batch)
+        {
+            // No continuation may wait for an fsync.
+            _loop.HandOver();
+            Complete(_commit(batch));
+        }
+
+        if (Volatile.Read(ref _batch) is null)
+        {
+            // One signal may stand for both a batch and the stop request.
+            return !_stopping;
+        }
+
+        if (_loop.Ready > ReadyMax)
+        {
+            _loop.HandOver();
+        }
+
+        return true;
     }
 
     private void Complete(Exception? failure)

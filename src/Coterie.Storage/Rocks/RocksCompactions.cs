@@ -46,9 +46,8 @@ internal sealed class RocksCompactions : IAsyncDisposable
     }
 
     /// <summary>Lets a compaction start only if twice the reserve would remain free after its output. Called before each commit.</summary>
-    public void LimitToSpace()
+    public void LimitToSpace(long free)
     {
-        var free = _space.Free();
         var isLimited = _reserve > 0 && free < Slack && !_isFreeingTable;
         rocksdb_sst_file_manager_set_compaction_buffer_size(_files, (ulong)(isLimited ? Slack + (2 * _reserve) : 0));
         rocksdb_sst_file_manager_set_max_allowed_space_usage(_files, isLimited ? rocksdb_sst_file_manager_get_total_size(_files) + (ulong)(free + Slack) : 0);

@@ -3,14 +3,27 @@ using static Coterie.Storage.Rocks.RocksNative;
 
 namespace Coterie.Storage.Rocks;
 
+internal enum ScanKind
+{
+    Usual,
+
+    /// <summary>Disk reads use read-ahead and do not fill the block cache.</summary>
+    Once,
+
+    /// <summary>Ends where it would read the disk, or skip many removed entries.</summary>
+    CachedOnly,
+}
+
 /// <summary>A RocksDB iterator over a snapshot, between two bounds. It keeps the database open until disposed.</summary>
 internal sealed unsafe class RocksCursor : IStorageCursor
 {
     private const int ReadAheadBytes = 64 * 1024;
+    private const int CachedSkipsMax = 1_000;
 
     private readonly ReaderGate _gate;
     private readonly Func<string, Exception> _failure;
     private readonly bool _reverse;
+    private readonly bool _isCachedOnly;
     private readonly nint _options;
     private readonly nint _iterator;
 
@@ -31,20 +44,25 @@ internal sealed unsafe class RocksCursor : IStorageCursor
     private bool _isAhead;
 
     /// <summary>Opens the iterator. The caller must have entered the <see cref="ReaderGate"/>; the cursor leaves it when disposed.</summary>
-    /// <param name="isOnce">If true, disk reads use read-ahead and do not fill the block cache.</param>
     public RocksCursor(
-        ReaderGate gate, Func<string, Exception> failure, nint db, nint family, ReadOnlySpan<byte> lower, ReadOnlySpan<byte> upper, bool reverse, bool isOnce = false)
+        ReaderGate gate, Func<string, Exception> failure, nint db, nint family, ReadOnlySpan<byte> lower, ReadOnlySpan<byte> upper, bool reverse, ScanKind kind)
     {
         _gate = gate;
         _failure = failure;
         _reverse = reverse;
+        _isCachedOnly = kind == ScanKind.CachedOnly;
         _bounds = (byte*)NativeMemory.Alloc((nuint)(lower.Length + upper.Length + 1));
         lower.CopyTo(new Span<byte>(_bounds, lower.Length));
         upper.CopyTo(new Span<byte>(_bounds + lower.Length, upper.Length));
         _options = rocksdb_readoptions_create();
         rocksdb_readoptions_set_iterate_lower_bound(_options, _bounds, (nuint)lower.Length);
         rocksdb_readoptions_set_iterate_upper_bound(_options, _bounds + lower.Length, (nuint)upper.Length);
-        if (isOnce)
+        if (kind == ScanKind.CachedOnly)
+        {
+            rocksdb_readoptions_set_read_tier(_options, BlockCacheTier);
+            rocksdb_readoptions_set_max_skippable_internal_keys(_options, CachedSkipsMax);
+        }
+        else if (kind == ScanKind.Once)
         {
             rocksdb_readoptions_set_fill_cache(_options, 0);
 
@@ -88,6 +106,8 @@ internal sealed unsafe class RocksCursor : IStorageCursor
             return new ReadOnlySpan<byte>(_value, _valueLength);
         }
     }
+
+    public bool NeedsDisk { get; private set; }
 
     public bool MoveNext()
     {
@@ -165,8 +185,9 @@ internal sealed unsafe class RocksCursor : IStorageCursor
     {
         byte* error = null;
         rocksdb_iter_get_error(_iterator, &error);
+        NeedsDisk = _isCachedOnly && error is not null && RocksErrors.IsNotCached(MemoryMarshal.CreateReadOnlySpanFromNullTerminated(error));
         var status = TakeError(error);
-        return status is null ? false : throw _failure(status);
+        return status is null || NeedsDisk ? false : throw _failure(status);
     }
 
     private nint Valid()

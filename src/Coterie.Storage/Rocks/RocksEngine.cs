@@ -13,8 +13,6 @@ namespace Coterie.Storage.Rocks;
 /// </remarks>
 public sealed partial class RocksEngine : IStorageEngine
 {
-    private const int BlockCacheTier = 1;
-
     private readonly RocksOptions _options;
     private readonly RowMergeFunction _merge;
     private readonly ILogger _logger;
@@ -169,17 +167,14 @@ public sealed partial class RocksEngine : IStorageEngine
         }
     }
 
-    public IStorageCursor Scan(StorageArea area, ReadOnlySpan<byte> lower, ReadOnlySpan<byte> upper, bool reverse)
-    {
-        Enter();
-        return new RocksCursor(_gate, _readFailure, _db, Family(area), lower, upper, reverse);
-    }
+    public IStorageCursor Scan(StorageArea area, ReadOnlySpan<byte> lower, ReadOnlySpan<byte> upper, bool reverse) =>
+        OpenCursor(area, lower, upper, reverse, ScanKind.Usual);
 
-    public IStorageCursor ScanOnce(StorageArea area, ReadOnlySpan<byte> lower, ReadOnlySpan<byte> upper)
-    {
-        Enter();
-        return new RocksCursor(_gate, _readFailure, _db, Family(area), lower, upper, reverse: false, isOnce: true);
-    }
+    public IStorageCursor ScanCached(StorageArea area, ReadOnlySpan<byte> lower, ReadOnlySpan<byte> upper, bool reverse) =>
+        OpenCursor(area, lower, upper, reverse, ScanKind.CachedOnly);
+
+    public IStorageCursor ScanOnce(StorageArea area, ReadOnlySpan<byte> lower, ReadOnlySpan<byte> upper) =>
+        OpenCursor(area, lower, upper, reverse: false, ScanKind.Once);
 
     public bool TrySchedule(IStorageWork work)
     {
@@ -321,6 +316,12 @@ public sealed partial class RocksEngine : IStorageEngine
         {
             rocksdb_pinnableslice_destroy(slice);
         }
+    }
+
+    private RocksCursor OpenCursor(StorageArea area, ReadOnlySpan<byte> lower, ReadOnlySpan<byte> upper, bool reverse, ScanKind kind)
+    {
+        Enter();
+        return new RocksCursor(_gate, _readFailure, _db, Family(area), lower, upper, reverse, kind);
     }
 
     private unsafe GetResult NotCachedOrThrow(byte* error)

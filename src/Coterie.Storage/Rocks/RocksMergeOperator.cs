@@ -85,6 +85,12 @@ internal sealed unsafe partial class RocksMergeOperator : IDisposable
         *length = 0;
         try
         {
+            if (existing is null && operands.Count == 1)
+            {
+                // A row that was written once, as most events are.
+                return Result(operands[0], success, length);
+            }
+
             var scratch = _scratch.Value!;
             var first = existing is null ? operands[0] : new ReadOnlySpan<byte>(existing, checked((int)existingLength));
             var folded = scratch.Fold(_merge, first, operands, existing is null ? 1 : 0, isFull, out var undecodable);
@@ -98,10 +104,7 @@ internal sealed unsafe partial class RocksMergeOperator : IDisposable
                 }
             }
 
-            var result = (byte*)NativeMemory.Alloc((nuint)Math.Max(folded.Length, 1));
-            folded.CopyTo(new Span<byte>(result, folded.Length));
-            *length = (nuint)folded.Length;
-            *success = 1;
+            var result = Result(folded, success, length);
             scratch.Trim();
             return result;
         }
@@ -117,6 +120,15 @@ internal sealed unsafe partial class RocksMergeOperator : IDisposable
             LogBroken(exception);
             return null;
         }
+    }
+
+    private static byte* Result(ReadOnlySpan<byte> row, byte* success, nuint* length)
+    {
+        var result = (byte*)NativeMemory.Alloc((nuint)Math.Max(row.Length, 1));
+        row.CopyTo(new Span<byte>(result, row.Length));
+        *length = (nuint)row.Length;
+        *success = 1;
+        return result;
     }
 
     private void Report(int undecodable)
@@ -151,11 +163,6 @@ internal sealed unsafe partial class RocksMergeOperator : IDisposable
         public ReadOnlySpan<byte> Fold(RowMergeFunction merge, ReadOnlySpan<byte> first, in Operands operands, int start, bool skipUndecodable, out int undecodable)
         {
             undecodable = 0;
-            if (start == operands.Count)
-            {
-                return first;
-            }
-
             try
             {
                 var rest = FoldPairs(merge, operands, start, operands.Count, depth: 1, isLeft: false);

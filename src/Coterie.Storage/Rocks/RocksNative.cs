@@ -12,6 +12,9 @@ namespace Coterie.Storage.Rocks;
 /// </remarks>
 internal static unsafe partial class RocksNative
 {
+    /// <summary>The read tier that uses only memtables and the block cache.</summary>
+    internal const int BlockCacheTier = 1;
+
     private const string Library = "rocksdb";
 
     [LibraryImport(Library)]
@@ -183,6 +186,9 @@ internal static unsafe partial class RocksNative
 
     [LibraryImport(Library)]
     internal static partial void rocksdb_readoptions_set_read_tier(nint options, int tier);
+
+    [LibraryImport(Library)]
+    internal static partial void rocksdb_readoptions_set_max_skippable_internal_keys(nint options, ulong count);
 
     [LibraryImport(Library)]
     internal static partial void rocksdb_readoptions_set_fill_cache(nint options, byte value);

@@ -57,8 +57,9 @@ internal sealed class RocksWriter(nint db, nint[] families, TimeSpan stallMax, S
             return Sync();
         }
 
-        compactions.LimitToSpace();
-        if (space.Problem() is { } full && !(batch.MayUseReserve && space.HasRoomInReserve()))
+        var free = space.Free();
+        compactions.LimitToSpace(free);
+        if (space.Problem(free) is { } full && !(batch.MayUseReserve && space.HasRoomInReserve()))
         {
             return full;
         }

@@ -29,9 +29,10 @@ internal sealed partial class SpaceGuard(string path, long freeBytesMin, Func<lo
     private long? _provenAt;
 
     /// <summary>The error if space is short, else null. Usually one system call, so it can run before every commit.</summary>
-    public StorageFullException? Problem()
+    /// <param name="known">The result of <see cref="Free"/>, if the caller has just asked for it.</param>
+    public StorageFullException? Problem(long? known = null)
     {
-        var free = Free();
+        var free = known ?? Free();
         return free < freeBytesMin || (free < RunningOutFactor * freeBytesMin && free < freeBytesMin + unflushedBytes())
             ? Full(string.Create(CultureInfo.InvariantCulture, $"{free / 1024} KiB are free on the file system of {path}"))
             : !HasReserve(free) ? Full($"A quota leaves too little space for {path}")

@@ -24,6 +24,7 @@ public sealed partial class StorageWriter : IStorageWriter
     private readonly IReadOnlyList<IWriteListener> _listeners;
     private readonly ILogger _logger;
     private readonly Channel<IPendingWrite> _queue;
+    private readonly AsyncSignal _queued = new();
     private readonly StorageBatch _batch = new();
     private readonly StorageBatch _nothing = new() { IsSynced = true };
     private readonly List<IPendingWrite> _writes = [];
@@ -57,11 +58,7 @@ public sealed partial class StorageWriter : IStorageWriter
         _leaves = leaves;
         _listeners = listeners ?? [];
         _logger = logger;
-        _queue = Channel.CreateBounded<IPendingWrite>(new BoundedChannelOptions(options.QueuedWritesMax)
-        {
-            SingleReader = true,
-            AllowSynchronousContinuations = false,
-        });
+        _queue = Channel.CreateBounded<IPendingWrite>(new BoundedChannelOptions(options.QueuedWritesMax) { SingleReader = true });
     }
 
     /// <summary>
@@ -99,6 +96,7 @@ public sealed partial class StorageWriter : IStorageWriter
         var queued = Interlocked.Add(ref _queuedBytes, bytes);
         if ((queued <= _options.QueuedBytesMax || queued == bytes) && _queue.Writer.TryWrite(write))
         {
+            _queued.Set();
             return true;
         }
 
@@ -116,6 +114,7 @@ public sealed partial class StorageWriter : IStorageWriter
 
             // Wakes the loop. If the queue is full, no wake-up is needed: the next batch of queued writes performs the sync.
             _queue.Writer.TryWrite(Nudge.Instance);
+            _queued.Set();
         }
     }
 
@@ -123,13 +122,15 @@ public sealed partial class StorageWriter : IStorageWriter
     public Task StopAsync()
     {
         _queue.Writer.TryComplete();
+        _queued.Set();
         return _loop ?? Task.CompletedTask;
     }
 
     private async Task RunAsync()
     {
-        while (await _queue.Reader.WaitToReadAsync())
+        while (!_queue.Reader.Completion.IsCompleted)
         {
+            await _queued.WaitAsync();
             for (Progress.Step(); FillBatch(); Progress.Step())
             {
                 await CommitBatchAsync();

@@ -19,6 +19,22 @@ internal static class ProcessFigures
         return long.Parse(line.Split(' ')[1], CultureInfo.InvariantCulture);
     }
 
+    /// <summary>The CPU seconds that the threads with this name have used.</summary>
+    public static double CpuSecondsOf(int process, string thread) => Directory.EnumerateDirectories($"/proc/{process}/task").Sum(task =>
+    {
+        try
+        {
+            return File.ReadAllText($"{task}/comm").TrimEnd() == thread
+                ? double.Parse(File.ReadAllText($"{task}/schedstat").Split(' ')[0], CultureInfo.InvariantCulture) / 1e9
+                : 0;
+        }
+        catch (IOException)
+        {
+            // The thread has exited.
+            return 0;
+        }
+    });
+
     /// <summary>Context switches per thread, voluntary and involuntary.</summary>
     public static Dictionary<string, long> Switches(int process)
     {

@@ -1,5 +1,4 @@
 using System.IO.Pipelines;
-using System.Threading.Tasks.Sources;
 using Coterie.Model.Pooling;
 using Coterie.Model.Threading;
 
@@ -10,14 +9,14 @@ namespace Coterie.Server.Cql.Connections;
 /// <remarks>Invariant: only whole frames are appended, under the lock. Above <see cref="Limits.CqlUnreadBytesPause"/> of unsent output, the connection stops
 /// reading requests. Above <see cref="Limits.CqlUnreadBytesMax"/>, or if a flush stalls too long (<see cref="StalledFor"/>), the connection is dropped. An idle
 /// connection holds no buffer. Flushing on the appending thread would cost one system call per response under concurrency.</remarks>
-internal sealed class ConnectionOutput : IValueTaskSource<bool>
+internal sealed class ConnectionOutput
 {
     private readonly TrackedLock _gate = new();
     private readonly PipeWriter _writer;
     private readonly Session _session;
     private readonly TimeProvider _time;
     private readonly ServerCounters _counters;
-    private ManualResetValueTaskSourceCore<bool> _wake;
+    private readonly Completion<bool> _wake = new();
     private byte[] _filling = [];
     private int _filled;
     private bool _flusherSleeps;
@@ -33,7 +32,6 @@ internal sealed class ConnectionOutput : IValueTaskSource<bool>
         _session = session;
         _time = time;
         _counters = counters;
-        _wake.RunContinuationsAsynchronously = true;
     }
 
     public enum AppendResult
@@ -126,10 +124,10 @@ internal sealed class ConnectionOutput : IValueTaskSource<bool>
         {
             while (true)
             {
-                if (await NextAsync())
+                if (await NextAsync() && !EventLoop.IsCurrent)
                 {
                     // The flusher was idle. The response that woke it is often the first of many that are ready on the same thread.
-                    // Yielding queues it behind them in the thread pool, so that one flush sends them all.
+                    // Yielding queues it behind them in the thread pool, so that one flush sends them all. An event loop has done that already.
                     await Task.Yield();
                 }
 
@@ -163,13 +161,6 @@ internal sealed class ConnectionOutput : IValueTaskSource<bool>
         }
     }
 
-    bool IValueTaskSource<bool>.GetResult(short token) => _wake.GetResult(token);
-
-    ValueTaskSourceStatus IValueTaskSource<bool>.GetStatus(short token) => _wake.GetStatus(token);
-
-    void IValueTaskSource<bool>.OnCompleted(Action<object?> continuation, object? state, short token, ValueTaskSourceOnCompletedFlags flags) =>
-        _wake.OnCompleted(continuation, state, token, flags);
-
     /// <summary>Completes when there is output to flush or the output is finished. Returns true if it had to wait.</summary>
     private ValueTask<bool> NextAsync()
     {
@@ -180,9 +171,8 @@ internal sealed class ConnectionOutput : IValueTaskSource<bool>
                 return new ValueTask<bool>(false);
             }
 
-            _wake.Reset();
             _flusherSleeps = true;
-            return new ValueTask<bool>(this, _wake.Version);
+            return _wake.Next();
         }
     }
 

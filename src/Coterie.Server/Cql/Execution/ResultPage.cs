@@ -16,6 +16,10 @@ internal sealed class ResultPage
     /// <summary>A page ends after this many reads that replicas stopped early, as they do after many non-matching rows or a batch of index matches.</summary>
     private const int StopsOfPage = 16;
 
+    /// <summary>The most reads that run beside the current one.</summary>
+    private const int ReadsAheadMax = 16;
+
+    private readonly Queue<(int Command, ValueTask<ReadOutcome> Outcome)> _ahead = [];
     private IReadOnlyList<ReadCommand> _reads = [];
     private IRowProjector? _projector;
     private FrameWriter? _rows;
@@ -67,6 +71,7 @@ internal sealed class ResultPage
         _projector = null;
         _rows = null;
         _after = null;
+        _ahead.Clear();
         Report = null;
     }
 
@@ -89,6 +94,25 @@ internal sealed class ResultPage
 
         return _after is null && command.Limit <= limit ? command : command.With(_after, Math.Min(command.Limit, limit));
     }
+
+    /// <summary>A later read that may start now, or null. It is one of a list of single rows, as with IN, and the page has room for them all.</summary>
+    public ReadCommand? NextAhead()
+    {
+        var at = _command + _ahead.Count + 1;
+        return at < _reads.Count && _ahead.Count < Math.Min(ReadsAheadMax, Math.Min(_pageLeft, _limitLeft) - 1)
+            && _reads[at] is { PartitionKey: not null, Slices: [var only] } command && RowSlice.IsSingleRow(only.Start.Span, only.End.Span)
+            ? command
+            : null;
+    }
+
+    /// <summary>Keeps the running read of <see cref="NextAhead"/>.</summary>
+    public void Started(ValueTask<ReadOutcome> read) => _ahead.Enqueue((_command + _ahead.Count + 1, read));
+
+    /// <summary>Takes the current read if it was started ahead.</summary>
+    public ValueTask<ReadOutcome>? TakeStarted() => _ahead.TryPeek(out var first) && first.Command == _command ? _ahead.Dequeue().Outcome : null;
+
+    /// <summary>Takes a read that was started ahead, and that the page has not used.</summary>
+    public ValueTask<ReadOutcome>? TakeUnused() => _ahead.TryDequeue(out var first) ? first.Outcome : null;
 
     /// <summary>Projects the rows of a read into the page and advances the position.</summary>
     public void Take(in ReadOutcome outcome)

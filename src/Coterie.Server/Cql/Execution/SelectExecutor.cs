@@ -12,7 +12,7 @@ using Coterie.Server.Cql.Messages;
 namespace Coterie.Server.Cql.Execution;
 
 /// <summary>
-/// Executes SELECT. It fills one page with sequential reads, projects rows as they arrive, and returns the paging state. Aggregates read
+/// Executes SELECT. It fills one page read by read, projects rows as they arrive, and returns the paging state. Aggregates read
 /// all pages and return one row. System tables take the same path with another row source.
 /// </summary>
 internal sealed class SelectExecutor(CqlServices services)
@@ -31,7 +31,13 @@ internal sealed class SelectExecutor(CqlServices services)
             Begin(page, request, statement);
             while (page.Next() is { } command)
             {
-                var outcome = await ReadAsync(request, statement, command, requirement);
+                var reading = page.TakeStarted() ?? ReadAsync(request, statement, command, requirement);
+                while (turn.IsNone && page.NextAhead() is { } ahead)
+                {
+                    page.Started(ReadAsync(request, statement, ahead, requirement));
+                }
+
+                var outcome = await reading;
                 if (outcome.Outcome.Result == RequestResult.Timeout && turn.IsNone && services.Large.ExpectedOf(statement) > 0)
                 {
                     // The read started without a permit, before its response was known to be large, and so competed with many others. Retry with a permit.
@@ -54,6 +60,13 @@ internal sealed class SelectExecutor(CqlServices services)
         finally
         {
             turn.Dispose();
+
+            // The keys of these reads lie in the request's buffer, which the next request reuses.
+            while (page.TakeUnused() is { } unused)
+            {
+                await unused;
+            }
+
             page.Clear();
             _pages.Return(page);
         }
