@@ -27,15 +27,6 @@ public sealed class Completion<T> : IValueTaskSource<T>, IThreadPoolWorkItem
         return new ValueTask<T>(this, Version);
     }
 
-    /// <summary>Returns a task that completes after the work that the calling thread's loop has queued so far.</summary>
-    public ValueTask<T> Yield()
-    {
-        var next = Next();
-        _isAwaited = true;
-        SetResult(default!);
-        return next;
-    }
-
     public void SetResult(T result)
     {
         _result = result;

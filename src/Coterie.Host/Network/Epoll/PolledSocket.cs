@@ -13,27 +13,17 @@ internal sealed class PolledSocket : AsyncStream
     private readonly SocketPoller _poller;
     private readonly AsyncSignal _readable = new();
     private readonly AsyncSignal _writable = new();
-    private readonly Completion<bool> _nextTurn = new();
     private readonly long _id;
     private volatile bool _hasEnded;
-    private Input _input;
+
+    /// <summary>True if the kernel had no more bytes, so that the poller will report the next ones.</summary>
+    private bool _isDrained = true;
 
     public PolledSocket(Socket socket, SocketPoller poller)
     {
         (_socket, _poller) = (socket, poller);
         socket.Blocking = false;
         _id = poller.Register(this, socket.SafeHandle);
-    }
-
-    private enum Input
-    {
-        /// <summary>The kernel had no more bytes, so the poller will report the next ones.</summary>
-        Drained,
-
-        /// <summary>The last read filled its buffer.</summary>
-        More,
-
-        Ready,
     }
 
     /// <exception cref="SocketException">The connection was refused, or the address is unreachable.</exception>
@@ -89,17 +79,12 @@ internal sealed class PolledSocket : AsyncStream
         while (true)
         {
             // The end of a connection is reported only once, possibly together with its last bytes.
-            if (_input == Input.Drained && !_hasEnded)
+            if (_isDrained && !_hasEnded)
             {
                 await WaitAsync(_readable, cancellationToken);
             }
-            else if (_input == Input.More && EventLoop.IsCurrent)
-            {
-                // Other connections, and the answers to the requests read so far, go first.
-                await _nextTurn.Yield();
-            }
 
-            _input = Input.Ready;
+            _isDrained = false;
             cancellationToken.ThrowIfCancellationRequested();
             if (buffer.IsEmpty)
             {
@@ -107,7 +92,7 @@ internal sealed class PolledSocket : AsyncStream
             }
 
             var count = Transfer(buffer, default);
-            _input = count == buffer.Length ? Input.More : Input.Drained;
+            _isDrained = count < buffer.Length;
             if (count >= 0)
             {
                 return count;

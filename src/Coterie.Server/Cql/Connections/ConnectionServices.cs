@@ -14,6 +14,7 @@ internal sealed record ConnectionServices(
     /// <summary>Null if slow requests are not tracked.</summary>
     public SlowRequests? Slow { get; init; }
 
-    public RefusalLog Refusals { get; } = new(Time, Log);
+    public LoadShedder Shedder { get; init; } = new(TimeSpan.MaxValue);
 
+    public RefusalLog Refusals { get; } = new(Time, Log);
 }

@@ -121,6 +121,7 @@ internal sealed class CqlConnection
     {
         var elapsed = _services.Time.GetElapsedTime(request.ArrivedAt);
         _services.Counters.Answered(request.Kind, elapsed);
+        _services.Shedder.Answered(elapsed);
         _services.Slow?.Observe(request, elapsed);
         _requests.FreeStream(request.Header.Stream);
 
@@ -222,6 +223,7 @@ internal sealed class CqlConnection
         var request = _services.Pool.Rent();
         request.Load(this, header, body, charged, _services.Time.GetTimestamp());
         _services.Counters.Requests.Increment();
+        _services.Shedder.Began();
         Volatile.Write(ref _requestCount, _requestCount + 1);
         try
         {
@@ -277,11 +279,13 @@ internal sealed class CqlConnection
             return false;
         }
 
-        if (!_services.Pool.Budget.TryTake(charged))
+        // Heartbeats and logins are never shed: a driver would take the node for dead.
+        var isShed = !_services.Shedder.HasRoom && header.Opcode is Opcode.Query or Opcode.Execute or Opcode.Batch;
+        if (isShed || !_services.Pool.Budget.TryTake(charged))
         {
             _requests.Withdraw(header.Stream);
             _services.Counters.Overloaded.Increment();
-            Refuse(header.Stream, ErrorCode.Overloaded, RequestBudget.Refusal, closes: false);
+            Refuse(header.Stream, ErrorCode.Overloaded, isShed ? LoadShedder.Refusal : RequestBudget.Refusal, closes: false);
             return false;
         }
 
