@@ -14,6 +14,9 @@ internal static class OverloadCase
     private const int StreamsMax = 32_768;
 
     private static readonly TimeSpan WriteTimeout = TimeSpan.FromSeconds(2);
+
+    /// <summary>Keeps the load generator from taking the cores that it shares with the nodes.</summary>
+    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(10);
     private static readonly TimeSpan Recovery = TimeSpan.FromSeconds(5);
 
     /// <param name="seconds">How long writes are overloaded. Reads come first, for a fifth of that time and over one connection to each node.</param>
@@ -29,8 +32,8 @@ internal static class OverloadCase
 
     private static async Task<bool> HoldsAsync(BenchCluster cluster, LoadOptions load, TimeSpan duration)
     {
-        var maximum = Run("at most", load with { Warmup = TimeSpan.FromSeconds(10), Duration = TimeSpan.FromSeconds(10) }).ThroughputPerSecond;
-        var overload = Task.Run(() => Run("twice that", load with { InFlight = StreamsMax, Rate = 2 * maximum, Duration = duration }));
+        var maximum = Run("at most", load with { Warmup = TimeSpan.FromSeconds(20), Duration = (duration / 5) + TimeSpan.FromSeconds(5) }).ThroughputPerSecond;
+        var overload = Task.Run(() => Run("twice that", load with { InFlight = StreamsMax, Pause = Pause, Rate = 2 * maximum, Duration = duration }));
         var (memory, fewestUp) = (new List<double>(), double.MaxValue);
         while (await Task.WhenAny(overload, Task.Delay(TimeSpan.FromSeconds(1))) != overload)
         {

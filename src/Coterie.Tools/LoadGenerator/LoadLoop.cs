@@ -126,6 +126,11 @@ public sealed class LoadLoop
             _poll.WantWrite(i, _connections[i].HasUnsent);
         }
 
+        if (_options.Pause > TimeSpan.Zero)
+        {
+            Thread.Sleep(_options.Pause);
+        }
+
         _poll.Wait(wait);
         for (var i = 0; i < _connections.Length; i++)
         {

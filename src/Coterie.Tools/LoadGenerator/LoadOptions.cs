@@ -32,6 +32,9 @@ public sealed record LoadOptions
     /// <summary>Requests per second over all connections. Null for a closed loop, where each response triggers the next request.</summary>
     public required double? Rate { get; init; }
 
+    /// <summary>A pause before each round of sending and receiving. It saves CPU time at high rates, and adds to the latencies.</summary>
+    public TimeSpan Pause { get; init; }
+
     public required TimeSpan Warmup { get; init; }
 
     public required TimeSpan Duration { get; init; }

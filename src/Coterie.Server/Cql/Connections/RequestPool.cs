@@ -5,10 +5,10 @@ namespace Coterie.Server.Cql.Connections;
 /// <summary>A node's pool of reusable request objects, and the memory budget for those in use.</summary>
 internal sealed class RequestPool(RequestBudget budget)
 {
-    private const int KeptMax = 2_048;
+    private const int KeptMax = 2 * LoadShedder.InFlightMin;
 
     private readonly TrackedLock _gate = new();
-    private readonly Stack<ClientRequest> _free = new(KeptMax);
+    private readonly Stack<ClientRequest> _free = [];
 
     public RequestBudget Budget { get; } = budget;
 
