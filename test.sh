@@ -32,7 +32,7 @@ suites() {
         grep -qs CoterieTestLibrary "$project" || basename "$project" .csproj
     done | awk '!seen[$0]++'
     if [[ $tier == long ]]; then
-        printf '%s\n' Packages.clone Soak.{seeds,day,crashes,lab} Bench.{allocation,client,messages,connections,rest,stop,failover,test-cluster,idle,conditional,dynamodb,sweep,count,memory,index,size,values,disk,day}
+        printf '%s\n' Packages.clone Soak.{seeds,day,crashes,lab} Bench.{allocation,client,messages,connections,rest,stop,failover,test-cluster,idle,conditional,dynamodb,sweep,count,memory,index,size,values,serial,overload,disk,day}
     fi
 }
 
@@ -93,7 +93,7 @@ mkdir -p "$results"
 # Runs a suite, and prints a line for each of its tests as results.sh describes.
 run() {
     # A suite that hangs fails by its name. Tests and the nodes that they start live for seconds: compiling their code again soon, or profiling it, costs more than it saves.
-    local limited=(timeout --foreground --kill-after=30 2700) brief=(env DOTNET_TieredPGO=0 DOTNET_EnableWriteXorExecute=0 DOTNET_TC_CallCountThreshold=300) filters=() status
+    local limited=(timeout --foreground --kill-after=30 2700) brief=(env DOTNET_EnableWriteXorExecute=0 DOTNET_TC_CallCountThreshold=300) filters=() status
     case $tier in
         quick) filters=(-filter '/[(tier!=integration)&(tier!=long)]' -filter '/[(tier=quick)&(tier!=long)]') ;;
         integration) filters=(-filter '/[(tier=integration)&(tier!=quick)&(tier!=long)]') ;;

@@ -114,8 +114,8 @@ public sealed record HostOptions
     /// <summary>Memory for recently read rows; 0 disables the cache.</summary>
     public long RowCacheBytes { get; init; }
 
-    /// <summary>The number of event loops that serve the node's sockets.</summary>
-    internal int NetworkThreads { get; init; } = 1;
+    /// <summary>The node's share of the machine's or container's cores, which sizes its groups of threads.</summary>
+    internal int Cores { get; init; } = 1;
 
     /// <summary>When a write counts as durable.</summary>
     public SyncMode Sync { get; init; } = SyncMode.Group;

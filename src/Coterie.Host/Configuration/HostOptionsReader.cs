@@ -198,7 +198,7 @@ public static class HostOptionsReader
             SlowAfter = slow,
             BlockCacheBytes = blockCache,
             RowCacheBytes = rowCache,
-            NetworkThreads = Math.Max(1, Environment.ProcessorCount / neighbours),
+            Cores = Math.Max(1, Environment.ProcessorCount / neighbours),
             Sync = sync,
             SyncInterval = syncInterval,
             BootIdFile = bootIdFile,

@@ -77,12 +77,13 @@ internal sealed partial class RunningNode : IAsyncDisposable
                 MayHaveLostTail = mayHaveLostWrites,
                 BlockCacheBytes = options.BlockCacheBytes,
                 OpenFilesMax = descriptors.OpenTables,
+                Cores = options.Cores,
             },
             RowMerge.Merge,
             logging.CreateLogger<RocksEngine>());
         _engine = files as IStorageEngine ?? new MemoryEngine(rig!.Disk!, time, static () => TimeSpan.Zero, RowMerge.Merge);
         _damaged = files?.Damaged ?? new TaskCompletionSource<StorageCorruptException>().Task;
-        _network = new SocketNetwork(logging, time, descriptors.CqlConnections + descriptors.IncomingPeers, options.NetworkThreads);
+        _network = new SocketNetwork(logging, time, descriptors.CqlConnections + descriptors.IncomingPeers, loops: options.Cores);
         _audit = options.AuditFile is { } auditFile ? new AuditFile(auditFile, time, logging.CreateLogger<AuditFile>()) : null;
         var audit = _audit as IAuditLog ?? NoAudit.Instance;
         var certificates = options.Tls.Files is { } pem ? new NodeCertificates(pem, time, logging.CreateLogger<NodeCertificates>()) : null;

@@ -29,8 +29,14 @@ public sealed record RocksOptions
     /// <summary>The free disk space below which writes are rejected, so that RocksDB still has room to flush its memtables.</summary>
     public long FreeBytesMin { get; init; } = 64L * 1024 * 1024;
 
-    /// <summary>The number of threads for cold reads, which may block on the disk.</summary>
-    public int ReadThreads { get; init; } = 4;
+    /// <summary>The number of cores that the store may use.</summary>
+    public int Cores { get; init; } = 1;
+
+    /// <summary>The number of threads for cold reads, which may block on the disk. By default one for each core, and at least four.</summary>
+    public int ReadThreads { get => field > 0 ? field : Math.Max(4, Cores); init; }
+
+    /// <summary>The number of flushes and compactions that may run at once.</summary>
+    internal int BackgroundJobs => Math.Max(2, Cores / 4);
 
     /// <summary>The maximum number of cold reads waiting for a thread.</summary>
     public int QueuedReadsMax { get; init; } = Limits.StorageWorkQueuedMax;

@@ -101,7 +101,7 @@ internal sealed class RocksSettings : IDisposable
 
         // There is only one writer, and concurrent memtable writes would prevent the folding of successive merges.
         rocksdb_options_set_allow_concurrent_memtable_write(database, 0);
-        rocksdb_options_set_max_background_jobs(database, 2);
+        rocksdb_options_set_max_background_jobs(database, options.BackgroundJobs);
         rocksdb_options_set_max_open_files(database, options.OpenFilesMax);
         rocksdb_options_set_max_total_wal_size(database, (ulong)options.LogBytesMax);
 
