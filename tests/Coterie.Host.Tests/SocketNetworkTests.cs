@@ -6,13 +6,22 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Coterie.Host.Tests;
 
-public sealed class SocketNetworkTests : IDisposable
+public sealed class EventLoopSocketTests() : SocketNetworkTests(loops: 1);
+
+/// <summary>Sockets as they work on systems other than Linux.</summary>
+public sealed class ThreadPoolSocketTests() : SocketNetworkTests(loops: 0);
+
+public abstract class SocketNetworkTests(int loops) : IDisposable
 {
     private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(10);
 
-    private readonly SocketNetwork _network = new(NullLoggerFactory.Instance, TimeProvider.System);
+    private readonly SocketNetwork _network = new(NullLoggerFactory.Instance, TimeProvider.System, int.MaxValue, loops);
 
-    public void Dispose() => _network.Dispose();
+    public void Dispose()
+    {
+        _network.Dispose();
+        GC.SuppressFinalize(this);
+    }
 
     [Fact]
     public async Task Bytes_round_trip_over_a_socket()
@@ -140,6 +149,77 @@ public sealed class SocketNetworkTests : IDisposable
         var back = await client.Input.ReadAsync().AsTask().WaitAsync(Deadline);
 
         Assert.Equal(1, back.Buffer.Length);
+        client.Abort();
+    }
+
+    [Fact]
+    public async Task A_handler_that_blocks_its_thread_does_not_delay_another_connection()
+    {
+        var address = FreeAddress.Take();
+        using var release = new ManualResetEventSlim();
+        var (waiting, blocking) = (new TaskCompletionSource(), new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously));
+        await using var slow = await _network.ListenAsync(
+            address,
+            async connection =>
+            {
+                var read = connection.Input.ReadAsync().AsTask().ContinueWith(
+                    _ =>
+                    {
+                        blocking.SetResult();
+                        release.Wait();
+                    },
+                    default,
+                    TaskContinuationOptions.ExecuteSynchronously,
+                    TaskScheduler.Default);
+                waiting.SetResult();
+                await read;
+            },
+            default);
+        try
+        {
+            await using var client = await _network.ConnectAsync(Loopback, address, default);
+            await waiting.Task.WaitAsync(Deadline);
+            await client.Output.WriteAsync(new byte[] { 1 });
+            await blocking.Task.WaitAsync(Deadline);
+
+            await Bytes_round_trip_over_a_socket().WaitAsync(Deadline);
+        }
+        finally
+        {
+            release.Set();
+        }
+    }
+
+    /// <summary>The larger size exceeds the kernel's buffers. The smaller one often arrives together with the end of the connection.</summary>
+    [Theory]
+    [InlineData(1)]
+    [InlineData(20_000_000)]
+    public async Task All_bytes_that_were_sent_before_a_close_arrive_and_then_the_end(int size)
+    {
+        var (address, sent) = (FreeAddress.Take(), new byte[size]);
+        new Random(size).NextBytes(sent);
+        await using var listener = await _network.ListenAsync(address, async connection => await connection.Output.WriteAsync(sent), default);
+        await using var client = await _network.ConnectAsync(Loopback, address, default);
+
+        using var received = new MemoryStream();
+        await client.Input.CopyToAsync(received).WaitAsync(6 * Deadline);
+
+        Assert.True(sent.AsSpan().SequenceEqual(received.ToArray()));
+    }
+
+    [Fact]
+    public async Task A_cancelled_read_loses_no_later_bytes()
+    {
+        var address = FreeAddress.Take();
+        await using var listener = await _network.ListenAsync(address, EchoAsync, default);
+        await using var client = await _network.ConnectAsync(Loopback, address, default);
+        var pending = client.Input.ReadAsync().AsTask();
+        client.Input.CancelPendingRead();
+        Assert.True((await pending.WaitAsync(Deadline)).IsCanceled);
+
+        await client.Output.WriteAsync(new byte[] { 7 });
+
+        Assert.Equal([7], (await client.Input.ReadAsync().AsTask().WaitAsync(Deadline)).Buffer.ToArray());
         client.Abort();
     }
 

@@ -134,6 +134,35 @@ public sealed class ReadHandlerTests
     }
 
     [Fact]
+    public void A_slice_is_read_on_the_receiving_thread_unless_any_part_of_it_is_cold()
+    {
+        Fill("a", 1, 5);
+        var slice = ReplicaFixture.Request(ReplicaFixture.Single("a", RowSlice.All), ReadRequestHead.Data);
+        var warm = _replica.ReadRaw(slice);
+        Assert.Equal(0, _replica.Counters.ReadsScheduled.Value);
+        for (var coldAt = 0; coldAt < 7; coldAt++)
+        {
+            var steps = 0;
+            _replica.Disk.IsCold = () => steps++ == coldAt;
+            Assert.Equal(warm.Body, _replica.ReadRaw(slice).Body);
+        }
+
+        Assert.Equal(7, _replica.Counters.ReadsScheduled.Value);
+    }
+
+    [Fact]
+    public void A_long_slice_is_not_read_on_the_receiving_thread()
+    {
+        for (byte row = 1; row <= 3; row++)
+        {
+            _replica.Apply("a", (RowKey(row), Value(10, new string('x', 30_000))));
+        }
+
+        Assert.Equal([1, 2, 3], Keys(ReplicaFixture.Single("a", RowSlice.All)));
+        Assert.Equal(1, _replica.Counters.ReadsScheduled.Value);
+    }
+
+    [Fact]
     public void Damaged_data_fails_the_read_and_is_counted()
     {
         Fill("a", 1, 3);

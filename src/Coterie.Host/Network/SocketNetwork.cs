@@ -14,6 +14,9 @@ public sealed class SocketNetwork : INetwork, IDisposable
     private const int IpProtocolLevel = 0;
     private const int BindAddressNoPort = 24;
 
+    /// <summary>Each loop takes two of the file descriptors that a node reserves for itself.</summary>
+    private const int LoopsMax = 32;
+
     private readonly ILogger _logger;
     private readonly TimeProvider _time;
     private readonly SocketPoller[] _pollers;
@@ -34,7 +37,8 @@ public sealed class SocketNetwork : INetwork, IDisposable
         _budget = new AcceptBudget(acceptedMax);
         _logger = loggers.CreateLogger<SocketNetwork>();
         _time = time;
-        _pollers = [.. Enumerable.Range(0, OperatingSystem.IsLinux() ? loops : 0).Select(static _ => new SocketPoller())];
+        var count = OperatingSystem.IsLinux() ? Math.Min(loops, LoopsMax) : 0;
+        _pollers = [.. Enumerable.Range(0, count).Select(static _ => new SocketPoller())];
     }
 
     public async ValueTask<INetworkConnection> ConnectAsync(IPEndPoint local, IPEndPoint remote, CancellationToken cancellationToken)

@@ -39,6 +39,7 @@ internal sealed class SocketNetworkConnection(Socket socket, Stream stream, IPEn
             // Closing a socket with unread bytes resets the connection, and the other side may then lose the last answer.
             if (Math.Min(socket.Available, DiscardedBytesMax) is > 0 and var unread)
             {
+                socket.Blocking = false;
                 socket.Receive(new byte[unread]);
             }
 

@@ -99,7 +99,7 @@ internal sealed class RocksSettings : IDisposable
         // With the SST file manager, RocksDB resumes within seconds once space is free. Without it, a "no space" error lasts until a reopen.
         rocksdb_options_set_sst_file_manager(database, TableFiles);
 
-        // There is only one writer, and concurrent memtable writes would prevent the folding of successive merges.
+        // There is only one writer, and RocksDB never inserts merges concurrently.
         rocksdb_options_set_allow_concurrent_memtable_write(database, 0);
         rocksdb_options_set_max_background_jobs(database, options.BackgroundJobs);
         rocksdb_options_set_max_open_files(database, options.OpenFilesMax);

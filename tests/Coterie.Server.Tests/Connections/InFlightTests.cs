@@ -94,6 +94,26 @@ public sealed class InFlightTests
     }
 
     [Fact]
+    public async Task An_overloaded_node_refuses_a_statement_but_answers_a_heartbeat()
+    {
+        await using var server = await Server.StartAsync();
+        await using var client = await server.ConnectAsync();
+        for (var i = 0; i <= LoadShedder.InFlightMin; i++)
+        {
+            server.Shedder.Began();
+        }
+
+        server.Shedder.Began();
+        server.Shedder.Answered(TimeSpan.FromHours(2));
+
+        Assert.Equal((ErrorCode.Overloaded, LoadShedder.Refusal), (await client.AskAsync(Opcode.Query, [])).Error());
+        await client.SendAsync(Opcode.Options, 1, []);
+        await server.Dispatcher.HasAsync(1);
+        server.Dispatcher.ReleaseAll();
+        Assert.Equal(Opcode.Ready, (await client.ReceiveAsync()).Opcode);
+    }
+
+    [Fact]
     public async Task Concurrency_is_capped_until_the_response_size_is_known()
     {
         await using var server = await Server.StartAsync();
@@ -194,12 +214,15 @@ public sealed class InFlightTests
         {
             Budget = new RequestBudget(bytesMax);
             _listener = new CqlListener(
-                new ConnectionServices(Dispatcher, new RequestPool(Budget), TimeProvider.System, Counters, NullLogger.Instance), options);
+                new ConnectionServices(Dispatcher, new RequestPool(Budget), TimeProvider.System, Counters, NullLogger.Instance) { Shedder = Shedder },
+                options);
         }
 
         public StalledDispatcher Dispatcher { get; } = new();
 
         public ServerCounters Counters { get; } = new();
+
+        public LoadShedder Shedder { get; } = new(TimeSpan.FromHours(1));
 
         public RequestBudget Budget { get; }
 

@@ -156,6 +156,36 @@ public sealed class ThreeNodesTests
         cluster.Network.LetGo(TestCluster.PeerAddress(2));
     }
 
+    /// <summary>Node 0 can answer none of the reads while node 2 is held, so its own replica sees only those that run at once.</summary>
+    [Theory]
+    [InlineData("", 10)]
+    [InlineData(" LIMIT 4", 4)]
+    public async Task The_rows_of_an_IN_are_read_at_once_and_no_more_than_the_limit_needs(string limit, int rows)
+    {
+        await using var cluster = await StartQuietAsync();
+        await using var client = await cluster.ConnectAsync(0);
+        var ids = Enumerable.Range(0, 10).ToList();
+        await client.RunAsync(Schema.KeyspaceOf(3), Schema.Table);
+        foreach (var id in ids)
+        {
+            (await client.QueryAsync($"INSERT INTO k.t (id, v) VALUES ({id}, 'tea')", ConsistencyLevel.All)).ExpectVoid();
+        }
+
+        var reads = cluster.Nodes[0].Counters.Replica.Reads;
+        var before = reads.Value;
+        cluster.Network.Hold(TestCluster.PeerAddress(2));
+        var answer = client.QueryAsync($"SELECT id FROM k.t WHERE id IN ({string.Join(", ", ids)}){limit}", ConsistencyLevel.All);
+        while (reads.Value - before < rows && !answer.IsCompleted)
+        {
+            await Task.Yield();
+        }
+
+        cluster.Network.LetGo(TestCluster.PeerAddress(2));
+        var found = (await answer).Rows();
+        Assert.Equal(ids[..rows], found.Rows.Select((_, row) => found.Int(row, "id")));
+        Assert.Equal(rows, reads.Value - before);
+    }
+
     /// <summary>Three connected nodes without heartbeats or repair, either of which would spread updates.</summary>
     private static async Task<TestCluster> StartQuietAsync()
     {
