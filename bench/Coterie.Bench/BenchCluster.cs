@@ -238,11 +238,7 @@ internal sealed class BenchCluster : IAsyncDisposable
     }
 
     /// <summary>CPU seconds that the nodes have used.</summary>
-    public double CpuSeconds() => _processes.Where(static process => process is not null).Sum(static process =>
-    {
-        var fields = File.ReadAllText($"/proc/{process!.Id}/stat").Split(") ")[1].Split(' ');
-        return (double.Parse(fields[11], CultureInfo.InvariantCulture) + double.Parse(fields[12], CultureInfo.InvariantCulture)) / 100;
-    });
+    public double CpuSeconds() => _processes.Where(static process => process is not null).Sum(static process => ProcessFigures.CpuSeconds(process!.Id));
 
     /// <summary>Returns the private memory of the node process that uses the most, in bytes.</summary>
     public long MemoryOfLargest() => _processes.Where(static process => process is not null).Max(static process => ProcessFigures.Memory(process!.Id));
@@ -251,7 +247,10 @@ internal sealed class BenchCluster : IAsyncDisposable
     public long BytesRead() => _processes.Where(static process => process is not null).Sum(static process => ProcessFigures.BytesRead(process!.Id));
 
     /// <summary>Bytes of all nodes' files.</summary>
-    public long DiskBytes() => _nodes.Sum(static node => new DirectoryInfo(node.DataDirectory).EnumerateFiles("*", SearchOption.AllDirectories).Sum(static file => file.Exists ? file.Length : 0));
+    public long DiskBytes() => _nodes.Sum(static node => BytesIn(node.DataDirectory));
+
+    public static long BytesIn(string directory) =>
+        new DirectoryInfo(directory).EnumerateFiles("*", SearchOption.AllDirectories).Sum(static file => file.Exists ? file.Length : 0);
 
     public async ValueTask DisposeAsync()
     {

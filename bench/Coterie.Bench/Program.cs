@@ -52,6 +52,9 @@ switch (args.FirstOrDefault())
         return await ValuesCase.RunAsync();
     case "disk":
         return await DiskCase.RunAsync(number ?? 400_000);
+    case "events":
+        await EventsCase.RunAsync(number ?? 60);
+        break;
     case "day":
         return await DayCase.RunAsync(number ?? 60);
     case "tls":
@@ -84,7 +87,7 @@ switch (args.FirstOrDefault())
         Console.Error.WriteLine(
             "cases: marks [PAIRS], survey, drift [ROWS], drift-one-partition [ROWS], refill [ROWS], join [ROWS], grow [ROWS], "
             + "steady [SECONDS], handoff [WRITES], idle [SECONDS], conditional [SECONDS [KIND ...]], sweep [ROWS], keeper [ROWS], "
-            + "count [ROWS], memory [ROWS], index [ROWS], size, values, disk [ROWS], day [MINUTES], tls [SECONDS], dynamodb [SECONDS], "
+            + "count [ROWS], memory [ROWS], index [ROWS], size, values, disk [ROWS], day [MINUTES], events [MINUTES], tls [SECONDS], dynamodb [SECONDS], "
             + "test-cluster [CLUSTERS], allocation, client [ROWS], messages, connections, rest, stop, failover, serial [ROWS], overload [SECONDS]");
         return 64;
 }

@@ -13,10 +13,15 @@ internal static class ProcessFigures
     }
 
     /// <summary>Bytes the process has read from disk.</summary>
-    public static long BytesRead(int process)
+    public static long BytesRead(int process) => Io(process, "read_bytes:");
+
+    /// <summary>Bytes the process has caused to be written to disk.</summary>
+    public static long BytesWritten(int process) => Io(process, "write_bytes:");
+
+    public static double CpuSeconds(int process)
     {
-        var line = File.ReadLines($"/proc/{process}/io").First(line => line.StartsWith("read_bytes:", StringComparison.Ordinal));
-        return long.Parse(line.Split(' ')[1], CultureInfo.InvariantCulture);
+        var fields = File.ReadAllText($"/proc/{process}/stat").Split(") ")[1].Split(' ');
+        return (double.Parse(fields[11], CultureInfo.InvariantCulture) + double.Parse(fields[12], CultureInfo.InvariantCulture)) / 100;
     }
 
     /// <summary>The CPU seconds that the threads with this name have used.</summary>
@@ -57,4 +62,7 @@ internal static class ProcessFigures
     }
 
     public static int OpenFiles(int process) => Directory.EnumerateFileSystemEntries($"/proc/{process}/fd").Count();
+
+    private static long Io(int process, string name) => long.Parse(
+        File.ReadLines($"/proc/{process}/io").First(line => line.StartsWith(name, StringComparison.Ordinal)).Split(' ')[1], CultureInfo.InvariantCulture);
 }
