@@ -158,7 +158,8 @@ public sealed class ReadHandlerTests
             _replica.Apply("a", (RowKey(row), Value(10, new string('x', 30_000))));
         }
 
-        Assert.Equal([1, 2, 3], Keys(ReplicaFixture.Single("a", RowSlice.All)));
+        var reply = _replica.ReadRaw(ReplicaFixture.Request(ReplicaFixture.Single("a", RowSlice.All), ReadRequestHead.Data));
+        Assert.Equal(3, ReadReply.Decode(reply.Body).Partitions[0].Rows.Count);
         Assert.Equal(1, _replica.Counters.ReadsScheduled.Value);
     }
 

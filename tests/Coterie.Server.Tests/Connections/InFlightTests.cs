@@ -103,8 +103,9 @@ public sealed class InFlightTests
             server.Shedder.Began();
         }
 
-        server.Shedder.Began();
         server.Shedder.Answered(TimeSpan.FromHours(2));
+        server.Shedder.Began();
+        Assert.False(server.Shedder.HasRoom);
 
         Assert.Equal((ErrorCode.Overloaded, LoadShedder.Refusal), (await client.AskAsync(Opcode.Query, [])).Error());
         await client.SendAsync(Opcode.Options, 1, []);
