@@ -25,6 +25,19 @@ public sealed class RequestsInFlightTests
     }
 
     [Fact]
+    public void A_client_at_the_limit_may_send_again_as_soon_as_it_can_have_an_answer()
+    {
+        for (short stream = 0; stream < Limits.CqlRequestsPerConnectionMax; stream++)
+        {
+            _requests.Begin(stream);
+        }
+
+        _requests.FreeStream(7);
+
+        Assert.Equal(RequestsInFlight.BeginResult.Begun, _requests.Begin(7));
+    }
+
+    [Fact]
     public async Task Waiters_resume_when_enough_requests_have_ended()
     {
         var begun = BeginAll();

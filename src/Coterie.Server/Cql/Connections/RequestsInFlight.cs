@@ -17,6 +17,9 @@ internal sealed class RequestsInFlight
     private readonly TrackedLock _gate = new();
     private readonly StreamSet _streams = new();
     private int _count;
+
+    /// <summary>The requests in flight as the client counts them. It may have an answer before that request has ended.</summary>
+    private int _unanswered;
     private long _expected = Limits.CqlAnswerBytesAhead / FirstMax;
     private TaskCompletionSource? _room;
     private TaskCompletionSource? _none;
@@ -51,13 +54,14 @@ internal sealed class RequestsInFlight
                 return BeginResult.StreamInUse;
             }
 
-            if (_count == Limits.CqlRequestsPerConnectionMax)
+            if (_unanswered == Limits.CqlRequestsPerConnectionMax)
             {
                 _streams.Remove(stream);
                 return BeginResult.TooMany;
             }
 
             _count++;
+            _unanswered++;
             return BeginResult.Begun;
         }
     }
@@ -75,6 +79,7 @@ internal sealed class RequestsInFlight
         using (_gate.Enter())
         {
             _streams.Remove(stream);
+            _unanswered--;
         }
     }
 
