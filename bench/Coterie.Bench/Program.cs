@@ -75,6 +75,8 @@ switch (args.FirstOrDefault())
         return await StopCase.RunAsync();
     case "failover":
         return await FailoverCase.RunAsync();
+    case "carts":
+        return await CartsCase.RunAsync();
     case "serial":
         await SerialCase.RunAsync(number ?? 300_000);
         break;
@@ -85,7 +87,7 @@ switch (args.FirstOrDefault())
             "cases: marks [PAIRS], survey, drift [ROWS], drift-one-partition [ROWS], refill [ROWS], join [ROWS], grow [ROWS], "
             + "steady [SECONDS], handoff [WRITES], idle [SECONDS], conditional [SECONDS [KIND ...]], sweep [ROWS], keeper [ROWS], "
             + "count [ROWS], memory [ROWS], index [ROWS], size, values, disk [ROWS], day [MINUTES], tls [SECONDS], dynamodb [SECONDS], "
-            + "test-cluster [CLUSTERS], allocation, client [ROWS], messages, connections, rest, stop, failover, serial [ROWS], overload [SECONDS]");
+            + "test-cluster [CLUSTERS], allocation, client [ROWS], messages, connections, rest, stop, failover, carts, serial [ROWS], overload [SECONDS]");
         return 64;
 }
 

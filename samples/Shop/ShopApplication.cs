@@ -1,5 +1,6 @@
 using System.Globalization;
 using Coterie.Clients;
+using Coterie.Clients.Carts;
 
 namespace Shop;
 
@@ -21,7 +22,7 @@ public static class ShopApplication
         app.UseSession();
         app.MapHealthChecks("/health");
         app.MapGet("/", PageAsync);
-        app.MapGet("/cart", async (HttpContext http, Store store) => await store.CartAsync(await CustomerAsync(http), http.RequestAborted));
+        app.MapGet("/cart", async (HttpContext http, Store store) => (await store.Carts.ReadAsync(await CustomerAsync(http), http.RequestAborted)).Lines);
         app.MapGet("/orders", async (HttpContext http, Store store, string? page) =>
         {
             var orders = await store.OrdersAsync(await CustomerAsync(http), page, http.RequestAborted);
@@ -34,18 +35,32 @@ public static class ShopApplication
                 return Results.NotFound();
             }
 
-            await store.AddAsync(await CustomerAsync(http), product, http.RequestAborted);
+            await store.Carts.AddAsync(await CustomerAsync(http), product, cancellationToken: http.RequestAborted);
+            return Results.Redirect("/");
+        });
+        app.MapPost("/cart/{product}/less", async (HttpContext http, Store store, string product) =>
+        {
+            var seen = await SeenAsync(http, store);
+            await store.Carts.LowerAsync(seen, product, Math.Max(0, seen.Quantities.GetValueOrDefault(product) - 1), http.RequestAborted);
             return Results.Redirect("/");
         });
         app.MapPost("/checkout", async (HttpContext http, Store store) =>
         {
-            await store.CheckOutAsync(await CustomerAsync(http), http.RequestAborted);
+            await store.CheckOutAsync(await SeenAsync(http, store), http.RequestAborted);
             return Results.Redirect("/");
         });
         return app;
     }
 
-    private static async Task<Guid> CustomerAsync(HttpContext http)
+    /// <summary>The lines that the customer's page showed, which its form sends back, and that are still in the cart.</summary>
+    private static async Task<Cart> SeenAsync(HttpContext http, Store store)
+    {
+        var shown = (http.Request.HasFormContentType ? (await http.Request.ReadFormAsync(http.RequestAborted))["line"] : default).ToHashSet();
+        var cart = await store.Carts.ReadAsync(await CustomerAsync(http), http.RequestAborted);
+        return new Cart(cart.Customer, [.. cart.Lines.Where(line => shown.Contains(line.Line.ToString()))]);
+    }
+
+    private static async Task<string> CustomerAsync(HttpContext http)
     {
         await http.Session.LoadAsync(http.RequestAborted);
         if (http.Session.Get("customer") is not { } id)
@@ -53,21 +68,22 @@ public static class ShopApplication
             http.Session.Set("customer", id = Guid.NewGuid().ToByteArray());
         }
 
-        return new Guid(id);
+        return new Guid(id).ToString();
     }
 
     /// <summary>The page shows only names from the price list, so nothing in it needs escaping.</summary>
     private static async Task<IResult> PageAsync(HttpContext http, Store store)
     {
         var customer = await CustomerAsync(http);
-        var cart = await store.CartAsync(customer, http.RequestAborted);
+        var cart = await store.Carts.ReadAsync(customer, http.RequestAborted);
         var orders = await store.OrdersAsync(customer, null, http.RequestAborted);
         return Results.Content(
             $"""
             <!doctype html><html lang="en"><meta name="viewport" content="width=device-width"><title>Shop</title>
             <body style="font: 1.1rem system-ui; max-width: 30rem; margin: 2rem auto; padding: 0 1rem"><h1>Shop</h1>
             <form method="post">{string.Concat(Store.Prices.Select(price => $"<button formaction='/cart/{price.Key}'>{price.Key}, {Money(price.Value)}</button> "))}
-            <h2>Cart</h2><p>{(cart.Count == 0 ? "Empty" : string.Join(", ", cart.Select(line => line.Product)))}</p>
+            <h2>Cart</h2>{string.Concat(cart.Lines.Select(line => $"<input type='hidden' name='line' value='{line.Line}'>"))}
+            {string.Concat(cart.Quantities.Select(one => $"<p>{one.Value} × {one.Key} <button formaction='/cart/{one.Key}/less'>One less</button>").DefaultIfEmpty("<p>Empty"))}</p>
             <button formaction="/checkout">Check out</button></form>
             <h2>Latest orders</h2><ul>{string.Concat(orders.Rows.Select(order => $"<li>{string.Join(", ", order.Lines.Values.Select(item => item.Product))}: {Money(order.Total)}"))}</ul>
             """,

@@ -1,9 +1,7 @@
 using Coterie.Clients;
+using Coterie.Clients.Carts;
 
 namespace Shop;
-
-/// <summary>One unit of a product in a cart. Each has its own id, so that adding twice adds two, and a retry adds one.</summary>
-public sealed record CartLine(Guid Line, string Product);
 
 public sealed record Item(string Product, decimal Price);
 
@@ -17,42 +15,28 @@ public sealed class Store(CoterieClient db)
 {
     public static IReadOnlyDictionary<string, decimal> Prices { get; } = new Dictionary<string, decimal> { ["tea"] = 3.50m, ["coffee"] = 4.20m, ["cocoa"] = 2.90m };
 
+    public CartStore Carts { get; } = new(db);
+
     public async Task CreateSchemaAsync()
     {
         await db.ExecuteAsync($$"""CREATE KEYSPACE IF NOT EXISTS shop WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 3}""");
-        await db.ExecuteAsync($"CREATE TABLE IF NOT EXISTS cart_lines (customer uuid, line uuid, product text, PRIMARY KEY (customer, line))");
+        await Carts.CreateTableAsync();
         await db.ExecuteAsync($"CREATE TYPE IF NOT EXISTS item (product text, price decimal)");
-        await db.ExecuteAsync($"CREATE TABLE IF NOT EXISTS orders (customer uuid, id uuid, lines map<uuid, frozen<item>>, PRIMARY KEY (customer, id))");
+        await db.ExecuteAsync($"CREATE TABLE IF NOT EXISTS orders (customer text, id uuid, lines map<uuid, frozen<item>>, PRIMARY KEY (customer, id))");
     }
 
-    public Task AddAsync(Guid customer, string product, CancellationToken cancellation) =>
-        db.ExecuteAsync($"INSERT INTO cart_lines (customer, line, product) VALUES ({customer}, {Guid.CreateVersion7()}, {product})", cancellation);
-
-    public ValueTask<List<CartLine>> CartAsync(Guid customer, CancellationToken cancellation) =>
-        db.QueryAsync<CartLine>($"SELECT * FROM cart_lines WHERE customer = {customer}", cancellation).ToListAsync(cancellation);
-
-    public Task<Page<Order>> OrdersAsync(Guid customer, string? page, CancellationToken cancellation) =>
+    public Task<Page<Order>> OrdersAsync(string customer, string? page, CancellationToken cancellation) =>
         db.QueryPageAsync<Order>($"SELECT * FROM orders WHERE customer = {customer} ORDER BY id DESC", page, new RequestOptions { PageSize = 10 }, cancellation);
 
-    /// <summary>Turns the cart into an order. Returns null if the cart is empty.</summary>
+    /// <summary>Turns the lines that the customer has seen into an order. One that another device has added since stays in the cart.</summary>
     /// <remarks>
-    /// The logged batch writes the order and removes its lines together. It removes only the lines that were read, so one that another device adds
-    /// meanwhile stays in the cart. The order takes the id of its first line, and its lines merge, so a double click places one order.
-    /// No line is ever lost. Checkouts that race with an addition may put a line in two orders; preventing that takes a conditional write.
+    /// The order takes the id of its oldest line, and its lines merge, so a double click places one order. No line is ever lost. Two devices that
+    /// check out different views of a cart may put a line in two orders; preventing that takes a conditional write.
     /// </remarks>
-    public async Task<Order?> CheckOutAsync(Guid customer, CancellationToken cancellation)
+    public Task CheckOutAsync(Cart seen, CancellationToken cancellation)
     {
-        if (await CartAsync(customer, cancellation) is not [var first, ..] cart)
-        {
-            return null;
-        }
-
-        var order = new Order(first.Line, cart.ToDictionary(line => line.Line, line => new Item(line.Product, Prices[line.Product])));
-        await db.ExecuteAsync(
-            CqlStatement.Batch(
-                $"UPDATE orders SET lines = lines + {order.Lines} WHERE customer = {customer} AND id = {order.Id}",
-                $"DELETE FROM cart_lines WHERE customer = {customer} AND line IN {order.Lines.Keys}"),
-            cancellation);
-        return order;
+        var lines = seen.Lines.ToDictionary(line => line.Line, line => new Item(line.Sku, Prices[line.Sku]));
+        return Carts.CheckOutAsync(
+            seen, [$"UPDATE orders SET lines = lines + {lines} WHERE customer = {seen.Customer} AND id = {lines.Keys.DefaultIfEmpty().Min()}"], cancellation);
     }
 }

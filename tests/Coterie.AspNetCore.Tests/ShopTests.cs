@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Net;
 using System.Net.Http.Json;
 using Coterie.Clients;
+using Coterie.Clients.Carts;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.DataProtection;
 using Microsoft.AspNetCore.Hosting;
@@ -18,7 +19,7 @@ public sealed class ShopTests
 
     /// <summary>The client's span for the batch begins after the cart has been read, and before the order is sent. The node dies then.</summary>
     [Fact]
-    public async Task A_node_that_is_killed_in_the_middle_of_a_checkout_costs_no_order_and_no_session()
+    public async Task A_node_that_is_killed_in_the_middle_of_a_checkout_costs_no_order_no_session_and_no_later_addition()
     {
         await using var cluster = await PatientCluster.StartAsync();
         var builder = WebApplication.CreateBuilder();
@@ -33,7 +34,11 @@ public sealed class ShopTests
         foreach (var victim in cluster.Nodes)
         {
             await PostAsync("/cart/tea");
+            await PostAsync("/cart/tea");
             await PostAsync("/cart/coffee");
+            await PostAsync("/cart/tea/less", await CartAsync());
+            var seen = await CartAsync();
+            await PostAsync("/cart/cocoa");
             var killed = default(Task);
             using var listener = new ActivityListener
             {
@@ -43,10 +48,11 @@ public sealed class ShopTests
             };
             ActivitySource.AddActivityListener(listener);
 
-            await PostAsync("/checkout");
+            await PostAsync("/checkout", seen);
 
             await (killed ?? throw new InvalidOperationException("The checkout sent no batch"));
-            Assert.Empty((await browser.GetFromJsonAsync<CartLine[]>("/cart", Cancel))!);
+            Assert.Equal("cocoa", Assert.Single(await CartAsync()).Sku);
+            await PostAsync("/cart/cocoa/less", await CartAsync());
             await victim.StartAsync(Cancel);
             await cluster.WaitUntilSettledAsync(Cancel);
         }
@@ -55,7 +61,13 @@ public sealed class ShopTests
         Assert.Equal([7.70m, 7.70m, 7.70m], orders!.Orders.Select(static order => order.Total));
         Assert.Equal(HttpStatusCode.BadRequest, (await browser.GetAsync("/orders?page=AAAA", Cancel)).StatusCode);
 
-        async Task PostAsync(string path) => (await browser.PostAsync(path, null, Cancel)).EnsureSuccessStatusCode();
+        async Task<CartLine[]> CartAsync() => (await browser.GetFromJsonAsync<CartLine[]>("/cart", Cancel))!;
+
+        async Task PostAsync(string path, params CartLine[] shown)
+        {
+            using var form = new FormUrlEncodedContent(shown.Select(static line => KeyValuePair.Create("line", line.Line.ToString())));
+            (await browser.PostAsync(path, form, Cancel)).EnsureSuccessStatusCode();
+        }
     }
 
     private sealed record OrderPage(Order[] Orders);
