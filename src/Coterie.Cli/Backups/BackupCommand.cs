@@ -22,7 +22,7 @@ internal static class BackupCommand
         contact.AddTo(command);
         command.Validators.Add(result =>
         {
-            if (result.GetValue(keep) is < 1)
+            if (result.GetResult(keep) is { Tokens: [var given] } && int.TryParse(given.Value, out var count) && count < 1)
             {
                 result.AddError("--keep must be at least 1, which keeps this backup");
             }

@@ -23,7 +23,7 @@ internal static class RestoreCommand
         contact.AddTo(command);
         command.Validators.Add(result =>
         {
-            if (result.GetValue(other) is not null && result.GetValue(replace))
+            if (result.GetResult(other) is not null && result.GetValue(replace))
             {
                 result.AddError("--as and --replace cannot be used together");
             }

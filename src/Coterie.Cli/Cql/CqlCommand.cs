@@ -8,23 +8,41 @@ using Coterie.Protocol;
 
 namespace Coterie.Cli.Cql;
 
-/// <summary><c>coterie cql</c>: a small shell. Statements come from <c>-e</c>, from a terminal with line editing, or from a pipe or file.</summary>
+/// <summary><c>coterie cql</c>: the shell. Statements come from <c>-e</c>, a file, a pipe, or a terminal with line editing.</summary>
 internal static class CqlCommand
 {
     public static Command Create()
     {
         var execute = new Option<string?>("--execute", "-e") { Description = "Run these statements and exit", HelpName = "STATEMENT" };
+        var file = new Option<string?>("--file", "-f") { Description = "Run the statements of this file and exit; - is standard input", HelpName = "FILE" };
+        var keyspace = new Option<string?>("--keyspace", "-k") { Description = "Start in this keyspace, as after USE", HelpName = "KEYSPACE" };
+        var json = new Option<bool>("--json") { Description = "Print each row as a JSON object on its own line" };
         var consistency = new Option<string>("--consistency") { Description = "The consistency level", HelpName = "LEVEL", DefaultValueFactory = _ => "ONE" };
         var contact = new Option<string>("--contact") { Description = "The node to talk to", HelpName = "HOST[:PORT]", DefaultValueFactory = _ => "127.0.0.1" };
-        var command = new Command("cql", "A CQL shell. Type HELP in it for more: COPY to and from CSV files, SOURCE, DESCRIBE") { execute, consistency, contact };
+        var command = new Command("cql", "A CQL shell. Type HELP in it for more: COPY to and from CSV files, SOURCE, DESCRIBE")
+        {
+            execute, file, keyspace, json, consistency, contact,
+        };
         var server = new ServerOptions();
         server.AddTo(command);
-        command.SetAction((result, cancellationToken) =>
-            RunAsync(result.GetValue(execute), result.GetValue(consistency)!, result.GetValue(contact)!, () => server.Read(result), cancellationToken));
+        command.Validators.Add(result =>
+        {
+            if (result.GetResult(execute) is not null && result.GetResult(file) is not null)
+            {
+                result.AddError("--execute and --file cannot be used together");
+            }
+        });
+        command.SetAction((result, cancellationToken) => RunAsync(
+            new Settings(result.GetValue(execute), result.GetValue(file), result.GetValue(keyspace), result.GetValue(json)),
+            result.GetValue(consistency)!,
+            result.GetValue(contact)!,
+            () => server.Read(result),
+            cancellationToken));
         return command;
     }
 
-    private static async Task<int> RunAsync(string? execute, string consistency, string contact, Func<Func<IPEndPoint, CqlServer>> shown, CancellationToken cancellationToken)
+    private static async Task<int> RunAsync(
+        Settings settings, string consistency, string contact, Func<Func<IPEndPoint, CqlServer>> shown, CancellationToken cancellationToken)
     {
         if (!ConsistencyLevelNames.TryParse(consistency, out var level))
         {
@@ -36,17 +54,21 @@ internal static class CqlCommand
         {
             var server = shown()(await Contact.ResolveAsync(contact, DevPlan.CqlPort, cancellationToken));
             speaksTls = server.Trust is not null;
-            var interactive = execute is null && !Console.IsInputRedirected && !Console.IsOutputRedirected;
-            await using var shell = new CqlShell(server, level, interactive || !Console.IsOutputRedirected);
-            await shell.ConnectAsync(cancellationToken);
-            if (interactive)
+            await using var shell = new CqlShell(server, level, new ShellOutput(terminal: !Console.IsOutputRedirected) { IsJson = settings.Json });
+            await shell.ConnectAsync(settings.Keyspace, cancellationToken);
+            if (settings is { Execute: null, File: null } && !Console.IsInputRedirected && !Console.IsOutputRedirected)
             {
-                return await InteractAsync(shell, server.ToString(), level);
+                Console.WriteLine($"Connected to {server} at {ConsistencyLevelNames.Format(level)}. Type HELP for help, EXIT to leave.");
+                await InteractiveShell.RunAsync(shell);
+                return ExitCodes.Success;
             }
 
-            var script = execute is null
-                ? Script.RunAsync(shell, Console.OpenStandardInput(), file: null, cancellationToken)
-                : Script.RunAsync(shell, new StringReader(execute), file: null, cancellationToken);
+            var script = settings switch
+            {
+                { Execute: { } statements } => Script.RunAsync(shell, new StringReader(statements), file: null, cancellationToken),
+                { File: { } file and not "-" } => Script.RunFileAsync(shell, file, cancellationToken),
+                _ => Script.RunAsync(shell, Console.OpenStandardInput(), file: null, cancellationToken),
+            };
             return await script ? ExitCodes.Success : ExitCodes.Failure;
         }
         catch (FormatException e)
@@ -79,39 +101,5 @@ internal static class CqlCommand
         return exitCode;
     }
 
-    private static async Task<int> InteractAsync(CqlShell shell, string server, ConsistencyLevel level)
-    {
-        Console.WriteLine($"Connected to {server} at {ConsistencyLevelNames.Format(level)}. Type HELP for help, EXIT to leave.");
-        Console.TreatControlCAsInput = true;
-        var editor = new LineEditor();
-        var splitter = new StatementSplitter();
-        while (!shell.ExitRequested)
-        {
-            var prompt = splitter.HasPending ? "   ... " : shell.Keyspace.Length == 0 ? "cql> " : $"cql:{shell.Keyspace}> ";
-            var line = editor.Read(prompt, out var interrupted);
-            if (line is null)
-            {
-                break;
-            }
-
-            if (interrupted)
-            {
-                splitter.Finish();
-                continue;
-            }
-
-            if (!splitter.HasPending && ShellCommand.IsLine(line))
-            {
-                await shell.RunAsync(line, CancellationToken.None);
-                continue;
-            }
-
-            foreach (var statement in splitter.Add(line))
-            {
-                await shell.RunAsync(statement.Text, CancellationToken.None);
-            }
-        }
-
-        return ExitCodes.Success;
-    }
+    private sealed record Settings(string? Execute, string? File, string? Keyspace, bool Json);
 }

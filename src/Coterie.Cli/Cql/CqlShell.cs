@@ -1,10 +1,10 @@
-using System.Globalization;
+using System.Text;
 using Coterie.Cli.Cql.Copy;
+using Coterie.Cli.Cql.Editing;
 using Coterie.Clients.Cql;
 using Coterie.Model.Consistency;
 using Coterie.Model.Schema;
 using Coterie.Protocol;
-using Spectre.Console;
 
 namespace Coterie.Cli.Cql;
 
@@ -12,16 +12,12 @@ namespace Coterie.Cli.Cql;
 /// Runs statements and prints their results. If the connection breaks, the next statement reconnects. The statement that was in flight is
 /// not retried, since it may have been applied.
 /// </summary>
-internal sealed class CqlShell(CqlServer server, ConsistencyLevel level, bool terminal) : IAsyncDisposable
+internal sealed class CqlShell(CqlServer server, ConsistencyLevel level, ShellOutput output) : IAsyncDisposable
 {
     private const int PageRows = 100;
     private const int PipePageRows = 5_000;
     private const int SourcesOpenMax = 16;
 
-    private static readonly Style Bad = new(foreground: Color.Red);
-    private static readonly Style Dim = new(foreground: Color.Grey);
-
-    private readonly IAnsiConsole _console = ResultTable.CreateConsole(terminal);
     private NodeClient? _connection;
     private ConsistencyLevel _level = level;
     private ConsistencyLevel _serialLevel = ConsistencyLevel.Serial;
@@ -33,7 +29,10 @@ internal sealed class CqlShell(CqlServer server, ConsistencyLevel level, bool te
 
     public bool ExitRequested { get; private set; }
 
-    private bool StopsAtPages => terminal && _isPaging;
+    /// <summary>The keyboard of the user, who is asked after each page of rows. Null in a script.</summary>
+    public Keyboard? Keyboard { get; set; }
+
+    private bool StopsAtPages => Keyboard is not null && _isPaging && _sourcesOpen == 0;
 
     /// <summary>Runs one CQL statement or shell command. Returns false if it failed, after printing the error.</summary>
     public async Task<bool> RunAsync(string statement, CancellationToken cancellationToken)
@@ -50,37 +49,63 @@ internal sealed class CqlShell(CqlServer server, ConsistencyLevel level, bool te
         }
         catch (CqlErrorException e)
         {
-            ShowError($"{e.CodeName}: {ValueText.Escape(e.Message)}");
+            output.Error($"{e.CodeName}: {ValueText.Escape(e.Message)}");
             return false;
         }
         catch (Exception e) when (e is FormatException or UnauthorizedAccessException)
         {
-            ShowError(e.Message);
+            output.Error(e.Message);
             return false;
         }
         catch (IOException e)
         {
             await ForgetConnectionAsync();
-            ShowError(e.Message);
+            output.Error(e.Message);
             return false;
         }
         catch (OperationCanceledException)
         {
             await ForgetConnectionAsync();
-            ShowError("interrupted; the statement may have run");
+            output.Error("interrupted; the statement may have run");
             return false;
         }
     }
 
+    /// <param name="keyspace">The keyspace to use, as it is written in CQL.</param>
     /// <exception cref="IOException">The server does not respond.</exception>
-    public async Task ConnectAsync(CancellationToken cancellationToken) => await ConnectionAsync(cancellationToken);
+    /// <exception cref="CqlErrorException">The login was refused, or there is no such keyspace.</exception>
+    public async Task ConnectAsync(string? keyspace, CancellationToken cancellationToken)
+    {
+        await ConnectionAsync(cancellationToken);
+        if (keyspace is not null)
+        {
+            await RunStatementAsync($"USE {keyspace}", cancellationToken);
+        }
+    }
+
+    /// <summary>Reads rows of text columns for the shell's own use, without printing or tracing.</summary>
+    public async Task<List<string[]>> ReadTextsAsync(string query, int rowsMax, CancellationToken cancellationToken)
+    {
+        var connection = await ConnectionAsync(cancellationToken);
+        connection.IsTraced = false;
+        var rows = new List<string[]>();
+        CqlResult? page = null;
+        do
+        {
+            page = await connection.QueryAsync(query, ConsistencyLevel.One, PipePageRows, page?.PagingState, cancellationToken);
+            rows.AddRange(page.Rows.Select(static row => Array.ConvertAll(row, static value => Encoding.UTF8.GetString(value.GetValueOrDefault().Span))));
+        }
+        while (page.PagingState is not null && rows.Count < rowsMax);
+        return rows;
+    }
 
     public ValueTask DisposeAsync() => ForgetConnectionAsync();
 
     private async Task<NodeClient> ConnectionAsync(CancellationToken cancellationToken)
     {
-        if (_connection is null)
+        if (_connection is null || _connection.Closed.IsCompleted)
         {
+            await ForgetConnectionAsync();
             _connection = await NodeClient.ConnectAsync(server, cancellationToken);
             if (Keyspace.Length > 0)
             {
@@ -123,24 +148,22 @@ internal sealed class CqlShell(CqlServer server, ConsistencyLevel level, bool te
                 return;
             }
 
-            if (describes && DescribeOutput.TryWrite(Console.Out, result, ref lastKeyspace))
+            if (describes && !output.IsJson && DescribeOutput.TryWrite(Console.Out, result, ref lastKeyspace))
             {
                 state = result.PagingState;
                 continue;
             }
 
-            ResultTable.Write(_console, result);
+            output.Rows(result, shown);
             await ShowTraceAsync(connection, result, cancellationToken);
             shown += result.Rows.Count;
             state = result.PagingState;
         }
-        while (state is not null && (describes || AskForMore(shown)));
-        if (describes)
+        while (state is not null && (describes || await AskForMoreAsync(shown, cancellationToken)));
+        if (!describes)
         {
-            return;
+            output.RowCount(shown);
         }
-
-        _console.Write(new Text(string.Create(CultureInfo.InvariantCulture, $"({shown} row{(shown == 1 ? "" : "s")})\n"), Dim));
     }
 
     private async Task ShowTraceAsync(NodeClient connection, CqlResult traced, CancellationToken cancellationToken)
@@ -151,21 +174,30 @@ internal sealed class CqlShell(CqlServer server, ConsistencyLevel level, bool te
             var trace = await connection.QueryAsync(
                 $"SELECT activity, source, source_elapsed FROM system_traces.events WHERE session_id = {id}",
                 ConsistencyLevel.One, cancellationToken);
-            ResultTable.Write(_console, trace);
+            output.Trace(trace);
         }
     }
 
-    private bool AskForMore(long shown)
+    private async Task<bool> AskForMoreAsync(long shown, CancellationToken cancellationToken)
     {
         if (!StopsAtPages)
         {
             return true;
         }
 
-        _console.Write(new Text($"-- {shown} rows so far; any key for more, q to stop --", Dim));
-        var key = Console.ReadKey(intercept: true);
-        _console.WriteLine();
-        return key.Key != ConsoleKey.Q && key.KeyChar != '\u0003';
+        output.Note($"-- {shown} rows so far; any key for more, q to stop --", end: "");
+        try
+        {
+            return await Keyboard!.ReadAsync(cancellationToken) is { Text: not ("q" or "Q"), Action: not (KeyAction.Interrupt or KeyAction.EndOfInput) };
+        }
+        catch (OperationCanceledException)
+        {
+            return false;
+        }
+        finally
+        {
+            output.Note("");
+        }
     }
 
     private async Task<bool> RunCommandAsync(ShellCommandKind command, string statement, string argument, CancellationToken cancellationToken)
@@ -176,7 +208,7 @@ internal sealed class CqlShell(CqlServer server, ConsistencyLevel level, bool te
                 ExitRequested = true;
                 return true;
             case ShellCommandKind.Help:
-                _console.Write(new Text(ShellCommand.HelpText));
+                output.Help();
                 return true;
             case ShellCommandKind.Consistency:
                 return SetConsistency(argument);
@@ -188,6 +220,12 @@ internal sealed class CqlShell(CqlServer server, ConsistencyLevel level, bool te
             case ShellCommandKind.Paging:
                 _isPaging = ShellCommand.IsOn(argument) ?? _isPaging;
                 return Say($"Paging is {(_isPaging ? "on" : "off")}");
+            case ShellCommandKind.Expand:
+                output.IsExpanded = ShellCommand.IsOn(argument) ?? output.IsExpanded;
+                return Say($"Expanded output is {(output.IsExpanded ? "on" : "off")}");
+            case ShellCommandKind.Json:
+                output.IsJson = ShellCommand.IsOn(argument) ?? output.IsJson;
+                return Say($"JSON output is {(output.IsJson ? "on" : "off")}");
             case ShellCommandKind.Copy:
                 return await new CopyCommand(server, _level, Keyspace).RunAsync(statement, cancellationToken);
             case ShellCommandKind.Source:
@@ -206,11 +244,10 @@ internal sealed class CqlShell(CqlServer server, ConsistencyLevel level, bool te
         }
 
         var path = FilePath.Expand(argument.Length > 2 && argument[0] == '\'' && argument[^1] == '\'' ? argument[1..^1].Replace("''", "'", StringComparison.Ordinal) : argument);
-        await using var file = File.OpenRead(path);
         _sourcesOpen++;
         try
         {
-            return await Script.RunAsync(this, file, path, cancellationToken);
+            return await Script.RunFileAsync(this, path, cancellationToken);
         }
         finally
         {
@@ -224,7 +261,7 @@ internal sealed class CqlShell(CqlServer server, ConsistencyLevel level, bool te
         {
             if (!ConsistencyLevelNames.TryParse(name, out var level))
             {
-                ShowError($"{name} is not a consistency level; use one of {ConsistencyLevelNames.All}");
+                output.Error($"{name} is not a consistency level; use one of {ConsistencyLevelNames.All}");
                 return false;
             }
 
@@ -240,7 +277,7 @@ internal sealed class CqlShell(CqlServer server, ConsistencyLevel level, bool te
         {
             if (!ConsistencyLevelNames.TryParse(name, out var level) || level is not (ConsistencyLevel.Serial or ConsistencyLevel.LocalSerial))
             {
-                ShowError($"{name} is not a serial consistency level; use SERIAL or LOCAL_SERIAL");
+                output.Error($"{name} is not a serial consistency level; use SERIAL or LOCAL_SERIAL");
                 return false;
             }
 
@@ -252,19 +289,7 @@ internal sealed class CqlShell(CqlServer server, ConsistencyLevel level, bool te
 
     private bool Say(string state)
     {
-        _console.Write(new Text(state + "\n", Dim));
+        output.Note(state);
         return true;
-    }
-
-    private void ShowError(string message)
-    {
-        if (terminal)
-        {
-            _console.Write(new Text(message + "\n", Bad));
-        }
-        else
-        {
-            Console.Error.WriteLine(message);
-        }
     }
 }

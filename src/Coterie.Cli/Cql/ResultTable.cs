@@ -16,12 +16,13 @@ internal static class ResultTable
     private static readonly Style Dim = new(foreground: Color.Grey);
     private static readonly Style Head = new(foreground: Color.Teal, decoration: Decoration.Bold);
 
-    public static IAnsiConsole CreateConsole(bool terminal)
+    public static IAnsiConsole CreateConsole(bool terminal, TextWriter? output = null)
     {
         var console = AnsiConsole.Create(new AnsiConsoleSettings
         {
             Ansi = terminal ? AnsiSupport.Detect : AnsiSupport.No,
             ColorSystem = terminal ? ColorSystemSupport.Detect : ColorSystemSupport.NoColors,
+            Out = new AnsiConsoleOutput(output ?? Console.Out),
         });
         if (!terminal)
         {
@@ -32,14 +33,19 @@ internal static class ResultTable
         return console;
     }
 
-    public static void Write(IAnsiConsole console, CqlResult result)
+    /// <summary>Whether a table of these rows is narrow enough for the console.</summary>
+    public static bool Fits(IAnsiConsole console, IEnumerable<string> names, IReadOnlyList<string[]> rows) =>
+        names.Select((name, i) => rows.Select(row => row[i]).Append(name).Max(static text => text.GetCellWidth()) + ColumnFrame).Sum() < console.Profile.Width;
+
+    /// <param name="expands">True to print one value per line even if the table would fit.</param>
+    /// <param name="shown">The number of rows on earlier pages.</param>
+    public static void Write(IAnsiConsole console, CqlResult result, bool expands = false, long shown = 0)
     {
         var columns = result.Columns!;
         var rows = result.Rows.Select(row => columns.Select((column, i) => ValueText.Format(column.Type, row[i])).ToArray()).ToList();
-        var width = columns.Select((column, i) => rows.Select(row => row[i].Length).Append(column.Name.Length).Max() + ColumnFrame).Sum();
-        if (width > console.Profile.Width)
+        if (expands || !Fits(console, columns.Select(static column => column.Name), rows))
         {
-            WriteExpanded(console, columns, rows);
+            WriteExpanded(console, columns, rows, shown);
         }
         else
         {
@@ -64,12 +70,12 @@ internal static class ResultTable
         console.Write(table);
     }
 
-    private static void WriteExpanded(IAnsiConsole console, IReadOnlyList<CqlColumn> columns, List<string[]> rows)
+    private static void WriteExpanded(IAnsiConsole console, IReadOnlyList<CqlColumn> columns, List<string[]> rows, long shown)
     {
         var widest = columns.Max(column => column.Name.Length);
         for (var i = 0; i < rows.Count; i++)
         {
-            console.Write(new Text($"@ row {i + 1}\n", Dim));
+            console.Write(new Text($"@ row {shown + i + 1}\n", Dim));
             for (var column = 0; column < columns.Count; column++)
             {
                 console.Write(new Text($" {ValueText.Escape(columns[column].Name).PadRight(widest)} ", Head));

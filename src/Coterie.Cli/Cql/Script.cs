@@ -8,6 +8,22 @@ namespace Coterie.Cli.Cql;
 /// <summary>Runs the statements of a file or pipe in order. Stops at the first failure: later statements may depend on it.</summary>
 internal static class Script
 {
+    /// <returns>False if the file cannot be read or a statement failed, after printing why.</returns>
+    public static async Task<bool> RunFileAsync(CqlShell shell, string path, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await using var file = File.OpenRead(path);
+            return await RunAsync(shell, file, path, cancellationToken);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or ArgumentException)
+        {
+            var reason = Directory.Exists(path) ? "it is a directory" : File.Exists(path) ? e.Message : "there is no such file";
+            await Console.Error.WriteLineAsync($"cannot read '{path}': {reason}");
+            return false;
+        }
+    }
+
     /// <summary>Runs a script in UTF-8 or UTF-16, with or without a byte-order mark. Other encodings are rejected.</summary>
     /// <inheritdoc cref="RunAsync(CqlShell, TextReader, string?, CancellationToken)"/>
     public static async Task<bool> RunAsync(CqlShell shell, Stream script, string? file, CancellationToken cancellationToken)
@@ -56,7 +72,7 @@ internal static class Script
         var splitter = new StatementSplitter();
         while (await script.ReadLineAsync(cancellationToken) is { } line)
         {
-            foreach (var statement in splitter.Add(line))
+            foreach (var statement in splitter.Add(ShellCommand.IsScriptLine(line) && !splitter.HasPending ? line + ";" : line))
             {
                 yield return statement;
             }

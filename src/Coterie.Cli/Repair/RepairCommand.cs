@@ -11,7 +11,7 @@ internal static class RepairCommand
 {
     public static Command Create()
     {
-        var keyspace = new Argument<string?>("keyspace") { Description = "Only this keyspace", Arity = ArgumentArity.ZeroOrOne };
+        var keyspace = new Argument<string?>("keyspace") { Description = "Only this keyspace, or only this KEYSPACE.TABLE", Arity = ArgumentArity.ZeroOrOne };
         var table = new Argument<string?>("table") { Description = "Only this table in the keyspace", Arity = ArgumentArity.ZeroOrOne };
         var dryRun = new Option<bool>("--dry-run") { Description = "Only compare: nothing is sent" };
         var json = new Option<bool>("--json") { Description = "Print JSON" };
@@ -28,9 +28,13 @@ internal static class RepairCommand
         contact.AddTo(command, "--address");
         command.Validators.Add(result =>
         {
-            if (result.GetValue(gone) is not null && (result.GetValue(keyspace) is not null || result.GetValue(dryRun) || result.GetValue(json)))
+            if (result.GetResult(gone) is not null && (result.GetValue(keyspace) is not null || result.GetValue(dryRun) || result.GetValue(json)))
             {
                 result.AddError("--accept-loss must be used on its own: it applies to all tables and compares nothing");
+            }
+            else if (Names(result.GetValue(keyspace), result.GetValue(table)) is { Length: > 2 } or ["", ..] or [_, ""])
+            {
+                result.AddError("Specify KEYSPACE, KEYSPACE.TABLE or KEYSPACE TABLE");
             }
         });
         command.SetAction((result, cancellationToken) =>
@@ -41,12 +45,15 @@ internal static class RepairCommand
                     result, (client, admin) => new LossAcceptance(client, admin).RunAsync(node, cancellationToken), cancellationToken);
             }
 
-            var request = new RepairRequest(result.GetValue(keyspace), result.GetValue(table), result.GetValue(dryRun));
+            var names = Names(result.GetValue(keyspace), result.GetValue(table));
+            var request = new RepairRequest(names.ElementAtOrDefault(0), names.ElementAtOrDefault(1), result.GetValue(dryRun));
             return contact.RunAsync(
                 result, (client, admin) => RunAsync(client, admin, request, result.GetValue(json), cancellationToken), cancellationToken);
         });
         return command;
     }
+
+    private static string[] Names(string? keyspace, string? table) => [.. keyspace?.Split('.') ?? [], .. table is null ? [] : new[] { table }];
 
     private static async Task<int> RunAsync(AdminClient client, IPEndPoint contact, RepairRequest request, bool json, CancellationToken cancellationToken)
     {

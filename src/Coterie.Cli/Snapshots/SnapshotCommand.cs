@@ -25,7 +25,7 @@ internal static class SnapshotCommand
         contact.AddTo(command);
         command.Validators.Add(result =>
         {
-            if ((result.GetValue(name) is null ? 0 : 1) + (result.GetValue(list) ? 1 : 0) + (result.GetValue(clear) is null ? 0 : 1) > 1)
+            if ((result.GetResult(name) is null ? 0 : 1) + (result.GetValue(list) ? 1 : 0) + (result.GetResult(clear) is null ? 0 : 1) > 1)
             {
                 result.AddError("--name, --list and --clear cannot be used together");
             }

@@ -17,11 +17,11 @@ internal static class EqualityTable
 
         ResultTable.Write(
             ResultTable.CreateConsole(!Console.IsOutputRedirected),
-            [("table", false), ("replicas known to be equal", false), ("pairs", true)],
-            [.. tables.Select(static table => new[] { $"{table.Keyspace}.{table.Table}", Describe(table), $"{table.Pairs}" })]);
+            [("table", false), ("replicas known to be equal", false)],
+            [.. tables.Select(static table => new[] { $"{table.Keyspace}.{table.Table}", Describe(table) })]);
         if (silent.Count > 0)
         {
-            Console.WriteLine($"not counted: the pairs compared by {string.Join(", ", silent)}");
+            Console.WriteLine($"These times leave out the comparisons made by nodes that do not answer: {string.Join(", ", silent)}");
         }
 
         foreach (var table in tables)
@@ -36,6 +36,6 @@ internal static class EqualityTable
     private static string Describe(TableEquality table) =>
         table.SecondsSinceEqual is { } seconds ? $"{Duration.Describe(TimeSpan.FromSeconds(seconds))} ago"
         : table.Pairs == 0 ? "nothing to compare"
-        : table.PairsNeverEqual == table.Pairs ? "never since start"
-        : $"never since start: {table.PairsNeverEqual} pairs";
+        : table.PairsNeverEqual == table.Pairs ? "not since the nodes started"
+        : $"only {table.Pairs - table.PairsNeverEqual} of {table.Pairs} pairs of replicas so far";
 }

@@ -3,7 +3,7 @@ using Coterie.Cli.Cql;
 
 namespace Coterie.Cli.Status;
 
-/// <summary>Prints one row for each Raft group of the leader-based keyspaces.</summary>
+/// <summary>Prints one row for each Raft group of the leader-based keyspaces, then a line for each member that lags.</summary>
 internal static class GroupTable
 {
     public static void Show(IReadOnlyList<GroupView> groups)
@@ -13,20 +13,28 @@ internal static class GroupTable
             return;
         }
 
+        Console.WriteLine("Raft groups of the leader-based keyspaces");
         ResultTable.Write(
             ResultTable.CreateConsole(!Console.IsOutputRedirected),
-            [("group", false), ("members", false), ("leader", false), ("term", true), ("committed", true), ("applied", false)],
+            [("group", false), ("leader", false), ("term", true), ("followers", false), ("up to date", true)],
             [.. groups.Select(Row)]);
-        Console.WriteLine("groups: replicas of leader-based keyspaces; applied: by each member, in the order listed");
+        foreach (var line in groups.SelectMany(Lags))
+        {
+            Console.WriteLine(line);
+        }
     }
 
-    private static string[] Row(GroupView group) =>
+    public static string[] Row(GroupView group) =>
     [
         group.Id,
-        string.Join(' ', group.Members),
         group.Leader ?? "none",
         group.Term.ToString(CultureInfo.InvariantCulture),
-        group.Committed.ToString(CultureInfo.InvariantCulture),
-        string.Join(' ', group.Applied.Select(static applied => applied?.ToString(CultureInfo.InvariantCulture) ?? "?")),
+        string.Join(' ', group.Members.Where(member => member != group.Leader)),
+        $"{group.Applied.Count(applied => applied >= group.Committed)} of {group.Members.Count}",
     ];
+
+    public static IEnumerable<string> Lags(GroupView group) =>
+        group.Members.Zip(group.Applied)
+            .Where(member => member.Second < group.Committed)
+            .Select(member => $"{member.First} has applied {member.Second} of the {group.Committed} log entries of group {group.Id}");
 }

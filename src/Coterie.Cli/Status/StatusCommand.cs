@@ -64,37 +64,15 @@ internal static class StatusCommand
 
     private static void Show(StatusReport first, NodeView[] views)
     {
-        var rows = new List<string[]>();
-        foreach (var (node, report) in views)
-        {
-            // One letter per node, in the order of the table's rows, shows whether that node sees this row's node as up.
-            var seen = string.Concat(views.Select(view => Opinion(view.Report, node.Id)));
-            rows.Add(
-            [
-                node.CqlAddress,
-                node.Datacenter,
-                node.Rack,
-                State(report),
-                seen,
-                report is null ? "" : ByteSize.Describe(report.LoadBytes),
-                report is null ? "" : report.Epoch.ToString(CultureInfo.InvariantCulture),
-                report is null ? "" : Duration.Describe(TimeSpan.FromSeconds(report.UptimeSeconds)),
-                node.Membership,
-                node.Id,
-            ]);
-        }
-
         if (first.Nodes.Count == 0)
         {
             Console.WriteLine($"The contact node is not a member of a cluster yet{(first.JoinObstacle is { } obstacle ? $": {obstacle}" : "")}");
             return;
         }
 
-        Console.WriteLine($"Cluster {first.Cluster} ({first.ClusterId})");
-        ResultTable.Write(
-            ResultTable.CreateConsole(!Console.IsOutputRedirected),
-            [("cql", false), ("dc", false), ("rack", false), ("state", false), ("seen", false), ("load", true), ("epoch", true), ("up for", true), ("is", false), ("id", false)],
-            rows);
+        var ready = views.Count(static view => view.Report is { Ready: true, Incomplete: 0 });
+        Console.WriteLine($"Cluster {first.Cluster} ({first.ClusterId}): {ready} of {views.Length} nodes ready");
+        NodeTable.Write(ResultTable.CreateConsole(!Console.IsOutputRedirected), views);
         if (first.JoinObstacle is { } lonely)
         {
             Console.WriteLine($"The contact node is not serving clients: {lonely}");
@@ -141,17 +119,7 @@ internal static class StatusCommand
         {
             Console.WriteLine(line);
         }
-
-        Console.WriteLine("seen: how each node, in row order, sees this one: U up, D down, ? does not answer");
     }
-
-    private static string State(StatusReport? report) => report switch
-    {
-        null => "no answer",
-        { Ready: false } => "not ready",
-        { Incomplete: > 0 } => "incomplete",
-        _ => "ready",
-    };
 
     private static IEnumerable<string> Hints(PeerReport node, StatusReport? report) =>
         from peer in report?.Nodes ?? []
@@ -161,9 +129,6 @@ internal static class StatusCommand
             $"{node.CqlAddress} keeps {peer.Hints!.Count} {(peer.Hints.Count == 1 ? "write" : "writes")} that {peer.CqlAddress} missed: "
                 + $"{ByteSize.Describe(peer.Hints.Bytes)}, "
                 + $"the oldest {Duration.Describe(TimeSpan.FromSeconds(peer.Hints.OldestSeconds))} old");
-
-    private static char Opinion(StatusReport? report, string node) =>
-        report?.Nodes.FirstOrDefault(peer => peer.Id == node) is { } peer ? (peer.Up ? 'U' : 'D') : '?';
 }
 
 /// <summary>The report that <c>coterie status --json</c> prints.</summary>

@@ -30,11 +30,11 @@ internal static class UndropCommand
         contact.AddTo(command);
         command.Validators.Add(result =>
         {
-            if (result.GetValue(to) is not null && result.GetValue(forget))
+            if (result.GetResult(to) is not null && result.GetValue(forget))
             {
                 result.AddError("--as and --forget cannot be used together");
             }
-            else if (result.GetValue(name) is null && (result.GetValue(to) is not null || result.GetValue(forget)))
+            else if (result.GetValue(name) is null && (result.GetResult(to) is not null || result.GetValue(forget)))
             {
                 result.AddError("Specify which one: KEYSPACE.TABLE or KEYSPACE");
             }

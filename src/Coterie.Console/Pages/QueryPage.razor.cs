@@ -1,3 +1,4 @@
+using Coterie.Tools.Editing;
 using Coterie.WebConsole.Query;
 using Microsoft.AspNetCore.Components;
 using Microsoft.AspNetCore.Components.Web;
@@ -137,7 +138,7 @@ public sealed partial class QueryPage
     /// <summary>Reads the schema once for all waiting keystrokes. If no node replies, the next keystroke retries.</summary>
     private async Task<SchemaNames> SchemaAsync()
     {
-        var reading = _schema ??= SchemaNames.ReadAsync(Queries, _leaving.Token);
+        var reading = _schema ??= SchemaNamesReader.ReadAsync(Queries, _leaving.Token);
         if (await reading is { } names)
         {
             return names;

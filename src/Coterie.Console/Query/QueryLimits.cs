@@ -8,7 +8,6 @@ internal static class QueryLimits
     public const int PageSizeMax = 1_000;
     public const int PagingStateLengthMax = 8_192;
     public const int CellLengthShown = 500;
-    public const int SchemaRowsMax = 10_000;
 
     public static TimeSpan MaxWait { get; } = TimeSpan.FromSeconds(15);
 

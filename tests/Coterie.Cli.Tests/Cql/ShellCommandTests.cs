@@ -16,6 +16,8 @@ public sealed class ShellCommandTests
     [InlineData("COPY t\nFROM 'x'", "Copy:t\nFROM 'x'")]
     [InlineData("tracing on;", "Tracing:on")]
     [InlineData("PAGING", "Paging:")]
+    [InlineData("expand on", "Expand:on")]
+    [InlineData("JSON OFF;", "Json:OFF")]
     [InlineData("TRACING maybe", "")]
     [InlineData("EXIT now", "")]
     [InlineData("DESCRIBE", "")]
@@ -29,4 +31,17 @@ public sealed class ShellCommandTests
     [InlineData("SOURCE 'a.cql'; SELECT 1;", false)]
     [InlineData("COPY t TO 'x'", false)]
     public void A_command_in_a_line_of_its_own_needs_no_semicolon(string line, bool isWhole) => Assert.Equal(isWhole, ShellCommand.IsLine(line));
+
+    [Theory]
+    [InlineData("", "")]
+    [InlineData("SELECT 1; SELECT", null)]
+    [InlineData("SELECT ';", null)]
+    [InlineData("/* SELECT 1;", null)]
+    [InlineData("BEGIN BATCH INSERT a;", null)]
+    [InlineData("SELECT 1; -- done", "SELECT 1")]
+    [InlineData("EXPAND ON\nSELECT\njson\n*;\nexit\n", "EXPAND ON|SELECT\njson\n*|exit")]
+    [InlineData("\\q", "EXIT")]
+    [InlineData("\\dt", "HELP")]
+    public void Enter_runs_the_text_once_its_last_statement_is_finished(string text, string? statements) =>
+        Assert.Equal(statements, InteractiveShell.Split(text) is { } split ? string.Join('|', split.Select(static one => one.Text)) : null);
 }

@@ -61,20 +61,20 @@ public sealed class QueryPageTests : BunitContext
     public void The_selected_suggestion_survives_a_late_update_of_the_list()
     {
         var page = Render<QueryPage>();
-        page.Find("#statement").Input("in");
+        page.Find("#statement").Input("de");
         page.WaitForElement("#suggestion-1");
         var caret = JSInterop.Setup<int>("coterieQuery.caret", "statement");
-        page.Find("#statement").Input("ins");
+        page.Find("#statement").Input("des");
         page.Find("#statement").KeyDown(new KeyboardEventArgs { Key = "ArrowDown" });
         page.Find("#statement").KeyDown(new KeyboardEventArgs { Key = "ArrowDown" });
         var chosen = page.Find("[aria-selected=true]").TextContent;
-        Assert.StartsWith("INSERT ", chosen, StringComparison.Ordinal);
+        Assert.StartsWith("DESCRIBE ", chosen, StringComparison.Ordinal);
 
         caret.SetResult(3);
         page.WaitForState(() => page.FindAll("#suggestions li").Count == 1);
         Assert.Equal(chosen, page.Find("[aria-selected=true]").TextContent);
         page.Find("#statement").KeyDown(new KeyboardEventArgs { Key = "Enter" });
-        page.WaitForAssertion(() => Assert.Equal("INSERT\n", page.Find(".drawn").TextContent));
+        page.WaitForAssertion(() => Assert.Equal("DESCRIBE\n", page.Find(".drawn").TextContent));
     }
 
     [Fact]

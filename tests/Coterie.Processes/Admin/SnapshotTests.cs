@@ -73,7 +73,7 @@ public sealed class SnapshotTests(QuietCluster quiet) : IClassFixture<QuietClust
     }
 
     [Fact]
-    public async Task Mutually_exclusive_options_are_refused() => Assert.NotEqual(0, (await RunAsync("--list", "--clear", "a")).ExitCode);
+    public async Task Mutually_exclusive_options_are_refused() => Assert.Equal(64, (await RunAsync("--list", "--clear", "a")).ExitCode);
 
     [Theory]
     [InlineData("")]

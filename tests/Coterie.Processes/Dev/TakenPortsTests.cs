@@ -86,7 +86,7 @@ public sealed class TakenPortsTests
     {
         using var directory = new TemporaryDirectory();
         var refused = await CoterieCommand.RunAsync("dev", "--data", directory.Path, option, value);
-        Assert.NotEqual(0, refused.ExitCode);
+        Assert.Equal(64, refused.ExitCode);
         Assert.Contains(why, refused.Error, StringComparison.Ordinal);
     }
 }

@@ -32,7 +32,7 @@ public sealed partial class TourTests : IDisposable
         Assert.Matches(@"(?s)\|  1 \| tea    \|.*\|  2 \| coffee \|.*\(2 rows\)", await RunAsync(3));
         await Until.TrueAsync("both others see it down", async () =>
             (await CoterieCommand.RunAsync("status", "--contact", $"{_first}"))
-            .Output.Split('|').Any(static cell => string.Concat(cell.Trim().Order()) == "?DD"));
+            .Output.Contains("| no answer | down ", StringComparison.Ordinal));
         Assert.StartsWith("Unavailable: Cannot achieve consistency level ALL: 3 replicas are required, 2 are alive", await RunAsync(4, exitCode: 1), StringComparison.Ordinal);
 
         await using var node2 = new CoterieProcess(Shell($"exec {_commands[5].TrimEnd('&')} --exit-with-parent"));

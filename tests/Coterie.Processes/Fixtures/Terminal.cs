@@ -14,11 +14,13 @@ internal sealed class Terminal : IAsyncDisposable
     private readonly StringBuilder _screen = new();
     private readonly Task _reading;
 
-    public Terminal(int columns, IEnumerable<string> arguments)
+    /// <param name="history">The shell's history file, so that no test writes to the user's own.</param>
+    public Terminal(int columns, string history, IEnumerable<string> arguments)
     {
         var command = $"stty cols {columns} rows 50; exec {string.Join(' ', arguments.Prepend(CoterieCommand.Path).Select(Quote))}";
         var start = CoterieCommand.StartInfo(Script, ["--quiet", "--flush", "--return", "--command", command, "/dev/null"]);
         start.Environment["TERM"] = "xterm-256color";
+        start.Environment["COTERIE_HISTORY"] = history;
         start.Environment.Remove("NO_COLOR");
         _process = Process.Start(start)!;
         _reading = ReadAsync();

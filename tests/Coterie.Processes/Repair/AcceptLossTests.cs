@@ -40,7 +40,7 @@ public sealed class AcceptLossTests : IDisposable
         await Until.TrueAsync("node 2 serves, incomplete", async () => await NodeMetrics.OfAsync(nodes[1], NodeMetrics.IncompleteGroups) > 0);
         await Until.TrueAsync("both others see node 3 down", async () =>
             (await CoterieCommand.RunAsync("status", "--contact", nodes[0].Admin.ToString())).Output.Split('\n')
-                .Any(line => line.Contains(nodes[2].Cql.ToString(), StringComparison.Ordinal) && line.Split('|')[5].Count(seen => seen == 'D') == 2));
+                .Any(line => line.StartsWith($"| {nodes[2].Cql} ", StringComparison.Ordinal) && line.Split('|')[5].Trim() == "down"));
 
         var accepted = await AcceptAsync(nodes[0], nodes[2].Address.ToString());
 

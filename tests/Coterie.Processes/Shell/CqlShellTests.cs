@@ -1,3 +1,4 @@
+using System.Text;
 using Coterie.Model.Consistency;
 using Coterie.Processes.Fixtures;
 
@@ -45,6 +46,60 @@ public sealed class CqlShellTests(SharedCluster shared)
         Assert.Equal(2, ran.ErrorLines.Length);
         Assert.StartsWith("SyntaxError: line 2:", ran.ErrorLines[0], StringComparison.Ordinal);
         Assert.Equal("in statement 2, starting on line 4: SELECT key, FROM system.local", ran.ErrorLines[1]);
+    }
+
+    [Theory]
+    [InlineData("utf-8", "\r\n")]
+    [InlineData("utf-16", "\r")]
+    public async Task A_file_runs_in_the_given_keyspace(string encoding, string lineEnd)
+    {
+        using var directory = new TemporaryDirectory();
+        File.WriteAllText(directory["a.cql"], "EXPAND ON\nSELECT (text)'茶' AS tea\nFROM ready;\nSELECT nothing FROM ready".ReplaceLineEndings(lineEnd), Encoding.GetEncoding(encoding));
+
+        var ran = await shared.Cluster.ShellAsync("-k", "shared", "-f", directory["a.cql"]);
+
+        Assert.Equal((1, "Expanded output is on\n@ row 1\n tea 茶\n(1 row)\n"), (ran.ExitCode, ran.Output));
+        Assert.Equal($"in statement 3 of {directory["a.cql"]}, starting on line 4: SELECT nothing FROM ready", ran.ErrorLines[1]);
+    }
+
+    [Theory]
+    [InlineData("-f", "/no/such.cql", "cannot read '/no/such.cql': there is no such file")]
+    [InlineData("-k", "nowhere", "nowhere")]
+    public async Task A_missing_file_or_keyspace_is_reported(string option, string value, string reason)
+    {
+        var ran = await shared.Cluster.ShellAsync(option, value);
+        Assert.Equal(1, ran.ExitCode);
+        Assert.Contains(reason, Assert.Single(ran.ErrorLines), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task JSON_output_holds_only_rows_and_INSERT_JSON_reads_it_back()
+    {
+        var ran = await shared.Cluster.ShellAsync("-k", "shared", "--json", "-e", """
+            CONSISTENCY ALL;
+            CREATE TYPE place (street text, number int);
+            CREATE TABLE typed (id int PRIMARY KEY, t text, b blob, f boolean, d decimal, n double, big varint, at timestamp, day date, u uuid,
+                took duration, l list<int>, m map<int, text>, keys map<frozen<list<text>>, date>, p place, pair tuple<int, text>,
+                v vector<float, 2>, nothing text);
+            INSERT INTO typed (id, t, b, f, d, n, big, at, day, u, took, l, m, keys, p, pair, v) VALUES (1, 'a "茶"
+            ', 0xcafe, true, 1.50, NaN, 123456789012345678901234567890, '2026-04-13 10:00:00.250Z', '2026-04-13',
+                5b6962dd-3f90-4c93-8f61-eabfa4a803e2, 1h30m, [1, 2], {1: 'a'}, {['k']: '2026-01-02'}, {street: 'x'}, (1, null), [0.5, 1e30]);
+            SELECT * FROM typed
+            """);
+
+        Assert.Equal((0, "Consistency level ALL\n"), (ran.ExitCode, ran.Error));
+        Assert.Equal(
+            """
+            {"id":1,"at":"2026-04-13T10:00:00.250Z","b":"0xcafe","big":123456789012345678901234567890,"d":1.50,"day":"2026-04-13","f":true,
+            "keys":{"[\"k\"]":"2026-01-02"},"l":[1,2],"m":{"1":"a"},"n":"NaN","nothing":null,"p":{"street":"x","number":null},"pair":[1,null],
+            "t":"a \"茶\"\n","took":"1h30m","u":"5b6962dd-3f90-4c93-8f61-eabfa4a803e2","v":[0.5,1E+30]}
+            """.ReplaceLineEndings("") + "\n",
+            ran.Output);
+
+        var again = await shared.Cluster.ShellAsync(
+            "-k", "shared", "--json", "--consistency", "ALL", "-e",
+            $"DELETE FROM typed WHERE id = 1; INSERT INTO typed JSON '{ran.Output}'; SELECT * FROM typed; SELECT JSON id FROM typed");
+        Assert.Equal(ran.Output + "{\"id\": 1}\n", again.Output + again.Error);
     }
 
     [Fact]

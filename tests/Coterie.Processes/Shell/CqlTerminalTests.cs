@@ -1,14 +1,21 @@
+using System.Net.Sockets;
+using System.Text;
 using Coterie.Model.Consistency;
 using Coterie.Processes.Fixtures;
 
 namespace Coterie.Processes.Shell;
 
 /// <summary><c>coterie cql</c> as a person uses it, on a terminal.</summary>
-public sealed class CqlTerminalTests(SharedCluster shared)
+public sealed class CqlTerminalTests(SharedCluster shared) : IDisposable
 {
     private const string Up = "\u001b[A";
     private const string ControlC = "\u0003";
     private const string ControlD = "\u0004";
+    private const string ControlR = "\u0012";
+
+    private readonly TemporaryDirectory _directory = new();
+
+    public void Dispose() => _directory.Dispose();
 
     [Fact]
     public async Task The_shell_supports_multiline_statements_and_history_and_survives_errors()
@@ -25,6 +32,53 @@ public sealed class CqlTerminalTests(SharedCluster shared)
         await terminal.TypeAsync("CONSISTENCY QUORUM\r", "Consistency level QUORUM");
         await terminal.TypeAsync("HELP\r", "leave the shell (or press Ctrl-D)");
         await terminal.TypeAsync(ControlD, "\n");
+        Assert.Equal(0, await terminal.ExitAsync());
+    }
+
+    [Fact]
+    [Quick]
+    public async Task A_completed_statement_is_recalled_whole_and_found_by_the_next_shell()
+    {
+        await using (var first = await StartAsync(columns: 100))
+        {
+            await first.TypeAsync("sel\t* f\tshared.rea\t\r", "   ... ");
+            await first.TypeAsync("wh\ti\t= 1;\r", "(1 row)");
+            await first.TypeAsync("\e[200~EXPAND ON\rSELECT\t* FROM shared.ready;\e[201~\r", "@ row 1");
+            await first.TypeAsync("ALTER ROLE nobody WITH PASSWORD = 'secret';\rexit\r", "exit");
+            Assert.Equal(0, await first.ExitAsync());
+        }
+
+        await using var second = await StartAsync(columns: 100);
+        await second.TypeAsync($"{ControlR}where", "(search) 'where': SELECT * FROM shared.ready");
+        Assert.Contains("   ... WHERE id = 1;", await second.TypeAsync("\r", "(1 row)"), StringComparison.Ordinal);
+        Assert.DoesNotContain("secret", File.ReadAllText(_directory["history"]), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_node_that_does_not_answer_blocks_neither_completion_nor_Ctrl_C()
+    {
+        Assert.SkipUnless(Terminal.IsAvailable, "needs 'script' of util-linux to make a terminal");
+        using var listener = new TcpListener(Addresses.First(), 0);
+        listener.Start();
+        await using var terminal = new Terminal(100, _directory["history"], ["cql", "--contact", $"{listener.LocalEndpoint}"]);
+
+        // Answer STARTUP with READY on its stream, and nothing after that.
+        using var node = await listener.AcceptTcpClientAsync(TestContext.Current.CancellationToken);
+        var received = new byte[4096];
+        await node.GetStream().ReadExactlyAsync(received.AsMemory(0, 9), TestContext.Current.CancellationToken);
+        await node.GetStream().WriteAsync(new byte[] { 0x84, 0, received[2], received[3], 2, 0, 0, 0, 0 }, TestContext.Current.CancellationToken);
+        await terminal.ExpectAsync("cql> ");
+
+        await terminal.TypeAsync("SELECT * f\t", "SELECT * FROM");
+        await terminal.TypeAsync("stuck;\r", "stuck;");
+        using var requests = new StreamReader(node.GetStream(), Encoding.Latin1);
+        for (var (seen, letter) = ("", new char[1]); !seen.EndsWith("stuck", StringComparison.Ordinal); seen += letter[0])
+        {
+            Assert.Equal(1, await requests.ReadAsync(letter, TestContext.Current.CancellationToken));
+        }
+
+        await terminal.TypeAsync(ControlC, "interrupted; the statement may have run");
+        await terminal.TypeAsync("EXIT\r", "EXIT");
         Assert.Equal(0, await terminal.ExitAsync());
     }
 
@@ -54,7 +108,7 @@ public sealed class CqlTerminalTests(SharedCluster shared)
     private async Task<Terminal> StartAsync(int columns)
     {
         Assert.SkipUnless(Terminal.IsAvailable, "needs 'script' of util-linux to make a terminal");
-        var terminal = new Terminal(columns, ["cql", "--contact", shared.Cluster.Cql(1).ToString()]);
+        var terminal = new Terminal(columns, _directory["history"], ["cql", "--contact", shared.Cluster.Cql(1).ToString()]);
         await terminal.ExpectAsync("cql> ");
         return terminal;
     }

@@ -21,7 +21,7 @@ public sealed class ReportTests(SharedCluster shared)
         foreach (var node in new[] { 1, 2, 3 })
         {
             var row = Row(text.Output, cluster.Cql(node).ToString());
-            Assert.Equal(["datacenter1", "rack1", "ready", "UUU"], row[1..5]);
+            Assert.Equal(["datacenter1", "rack1", "ready", "up"], row[1..5]);
             Assert.Matches("^[0-9.]+ [KM]iB$", row[5]);
         }
     }
@@ -48,7 +48,7 @@ public sealed class ReportTests(SharedCluster shared)
         await cluster.Nodes[1].KillAsync();
         await Until.TrueAsync("both others see node 2 down", async () =>
             Row((await CoterieCommand.RunAsync("status", "--contact", cluster.Admin(1).ToString())).Output, cluster.Cql(2).ToString()) is var row
-            && row[3] == "no answer" && row[4].Count(c => c == 'D') == 2);
+            && row[3] == "no answer" && row[4] == "down");
 
         var status = JsonNode.Parse((await CoterieCommand.RunAsync("status", "--json", "--contact", cluster.Admin(3).ToString())).Output)!;
         var ring = await CoterieCommand.RunAsync("ring", "--contact", cluster.Admin(1).ToString());
@@ -94,6 +94,17 @@ public sealed class ReportTests(SharedCluster shared)
     }
 
     [Fact]
+    public async Task Repair_takes_a_table_with_its_keyspace()
+    {
+        var repaired = await CoterieCommand.RunAsync("repair", "shared.ready", "--json", "--contact", shared.Cluster.Admin(1).ToString());
+        var unknown = await CoterieCommand.RunAsync("repair", "shared.nothing", "--contact", shared.Cluster.Admin(1).ToString());
+
+        Assert.True(repaired.ExitCode == 0, repaired.ToString());
+        Assert.Contains("\"table\": \"ready\"", repaired.Output, StringComparison.Ordinal);
+        Assert.Equal((1, "coterie: there is no table shared.nothing\n"), (unknown.ExitCode, unknown.Error));
+    }
+
+    [Fact]
     public async Task The_exit_status_reports_readiness()
     {
         await using var cluster = await PatientCluster.StartAsync(2);
@@ -128,7 +139,7 @@ public sealed class ReportTests(SharedCluster shared)
     }
 
     private static Task AllSeeAllAsync(CoterieCluster cluster) => Until.TrueAsync("all nodes see all nodes", async () =>
-        (await CoterieCommand.RunAsync("status", "--contact", cluster.Admin(1).ToString())).Output.Split('\n').Count(line => line.Contains(" UUU ", StringComparison.Ordinal)) == 3);
+        (await CoterieCommand.RunAsync("status", "--contact", cluster.Admin(1).ToString())).Output.Split('\n').Count(line => line.Contains("| up  ", StringComparison.Ordinal)) == 3);
 
     /// <summary>The cells of the row whose first cell is <paramref name="first"/>.</summary>
     private static string[] Row(string table, string first) =>

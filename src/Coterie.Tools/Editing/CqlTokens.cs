@@ -1,8 +1,6 @@
-using System.Collections.Frozen;
+namespace Coterie.Tools.Editing;
 
-namespace Coterie.WebConsole.Query;
-
-internal enum CqlTokenKind
+public enum CqlTokenKind
 {
     Plain,
     Keyword,
@@ -11,21 +9,14 @@ internal enum CqlTokenKind
     Comment,
 }
 
-internal readonly record struct CqlToken(CqlTokenKind Kind, string Text);
+public readonly record struct CqlToken(CqlTokenKind Kind, string Text);
 
 /// <summary>
-/// Tokenizes CQL for syntax highlighting. Unlike the parser, it accepts any input, and its tokens concatenate to the original text. An
-/// unclosed string or comment extends to the end.
+/// Tokenizes CQL for highlighting and completion. Unlike the parser, it accepts any input, and its tokens concatenate to the original
+/// text. An unclosed string or comment extends to the end.
 /// </summary>
-internal static class CqlTokens
+public static class CqlTokens
 {
-    public static FrozenSet<string> Keywords { get; } = new[]
-    {
-        "ADD", "ALLOW", "ALTER", "AND", "APPLY", "AS", "ASC", "BATCH", "BEGIN", "BY", "CLUSTERING", "CONTAINS", "COUNT", "CREATE", "DELETE", "DESC", "DISTINCT", "DROP",
-        "EXISTS", "FALSE", "FILTERING", "FROM", "IF", "IN", "INSERT", "INTO", "JSON", "KEY", "KEYSPACE", "LIMIT", "NOT", "NULL", "ORDER", "PARTITION", "PER", "PRIMARY",
-        "SELECT", "SET", "STATIC", "TABLE", "TIMESTAMP", "TOKEN", "TRUE", "TRUNCATE", "TTL", "UNLOGGED", "UPDATE", "USE", "USING", "VALUES", "WHERE", "WITH", "WRITETIME",
-    }.ToFrozenSet(StringComparer.OrdinalIgnoreCase);
-
     public static IEnumerable<CqlToken> Of(string text)
     {
         for (var at = 0; at < text.Length;)
@@ -59,7 +50,7 @@ internal static class CqlTokens
     private static (CqlTokenKind Kind, int End) Word(string text, int at)
     {
         var end = While(text, at, IsWordPart);
-        return (Keywords.Contains(text[at..end]) ? CqlTokenKind.Keyword : CqlTokenKind.Plain, end);
+        return (CqlKeywords.All.Contains(text[at..end]) ? CqlTokenKind.Keyword : CqlTokenKind.Plain, end);
     }
 
     private static int After(string text, int at, string close)

@@ -1,0 +1,78 @@
+using Coterie.Cli.Cql;
+using Coterie.Host.Admin;
+using Coterie.Host.Configuration;
+using Spectre.Console;
+
+namespace Coterie.Cli.Status;
+
+/// <summary>Prints one row for each node, then a line for each point on which the nodes disagree.</summary>
+internal static class NodeTable
+{
+    private static readonly (string Name, bool RightAligned)[] Columns =
+    [
+        ("node", false), ("dc", false), ("rack", false), ("state", false), ("others see it", false), ("data", true), ("uptime", true), ("id", false),
+    ];
+
+    public static void Write(IAnsiConsole console, IReadOnlyList<NodeView> views)
+    {
+        List<string[]> rows = [.. views.Select(view => Row(view, views))];
+
+        // A narrow window loses the ids first: commands take a node's address too.
+        var count = ResultTable.Fits(console, Columns.Select(static column => column.Name), rows) ? Columns.Length : Columns.Length - 1;
+        ResultTable.Write(console, Columns[..count], [.. rows.Select(row => row[..count])]);
+        var latest = views.Max(static view => view.Report?.Epoch);
+        foreach (var (node, report) in views)
+        {
+            var (up, down) = Witnesses(node, views);
+            if (down.Count > 0 && (up.Count > 0 || report is not null))
+            {
+                console.Profile.Out.Writer.WriteLine($"{node.CqlAddress} is seen as down by {string.Join(", ", down)}");
+            }
+
+            if (report?.Epoch < latest)
+            {
+                console.Profile.Out.Writer.WriteLine(
+                    $"{node.CqlAddress} lacks the latest changes to the schema or the members: it has applied {report.Epoch} of {latest}");
+            }
+        }
+    }
+
+    private static string[] Row(NodeView view, IReadOnlyList<NodeView> views)
+    {
+        var (node, report) = view;
+        var (up, down) = Witnesses(node, views);
+        return
+        [
+            node.CqlAddress,
+            node.Datacenter,
+            node.Rack,
+            node.Membership == Membership.Member ? State(report) : $"{State(report)}, {node.Membership}",
+            (up.Count, down.Count) switch
+            {
+                (0, 0) => "",
+                (_, 0) => "up",
+                (0, _) => "down",
+                _ => $"{up.Count} up, {down.Count} down",
+            },
+            report is null ? "" : ByteSize.Describe(report.LoadBytes),
+            report is null ? "" : Duration.Describe(TimeSpan.FromSeconds(report.UptimeSeconds)),
+            node.Id,
+        ];
+    }
+
+    private static string State(StatusReport? report) => report switch
+    {
+        null => "no answer",
+        { Ready: false } => "not ready",
+        { Incomplete: > 0 } => "incomplete",
+        _ => "ready",
+    };
+
+    /// <summary>Returns the addresses of the other nodes that see this one as up, and of those that see it as down.</summary>
+    private static (List<string> Up, List<string> Down) Witnesses(PeerReport node, IReadOnlyList<NodeView> views)
+    {
+        var opinions = views.Where(view => view.Node.Id != node.Id)
+            .ToLookup(view => view.Report?.Nodes.FirstOrDefault(peer => peer.Id == node.Id)?.Up, static view => view.Node.CqlAddress);
+        return ([.. opinions[true]], [.. opinions[false]]);
+    }
+}
