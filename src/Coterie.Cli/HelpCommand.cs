@@ -8,14 +8,16 @@ internal static class HelpCommand
 {
     public static Command Create()
     {
-        var names = new Argument<string[]>("COMMAND") { Description = "A command, such as cql or cert node", Arity = ArgumentArity.ZeroOrMore };
+        var names = new Argument<string[]>("COMMAND") { Description = "Such as cql, or cert node", Arity = ArgumentArity.ZeroOrMore };
         var help = new Command("help", "Show the commands, or the options of one") { names };
         help.SetAction(result =>
         {
             var (root, path) = (result.RootCommandResult.Command, result.GetValue(names) ?? []);
-            if (path.Aggregate((Command?)root, static (command, name) => command?.Subcommands.FirstOrDefault(one => one.Name == name)) is null)
+            var named = path.Aggregate((Command?)root, static (outer, name) => outer?.Subcommands.FirstOrDefault(one => one.Name == name));
+            if (named is null)
             {
-                result.InvocationConfiguration.Error.WriteLine($"coterie: there is no command '{string.Join(' ', path)}'; 'coterie help' lists the commands");
+                result.InvocationConfiguration.Error.WriteLine(
+                    $"coterie: there is no command '{string.Join(' ', path)}'; 'coterie help' lists the commands");
                 return ExitCodes.Usage;
             }
 

@@ -24,6 +24,7 @@ public sealed class CommandsTests
     [InlineData("help nothing", "there is no command 'nothing'")]
     [InlineData("status --nonsense", "See 'coterie help status'.")]
     [InlineData("cert user", "See 'coterie help cert user'.")]
+    [InlineData("cert user ann --days 0", "at least 1")]
     [InlineData("cql -k", "-k")]
     [InlineData("cql -e a -f b", "cannot be used together")]
     [InlineData("repair shop.cart more", "KEYSPACE.TABLE")]
@@ -68,6 +69,7 @@ public sealed class CommandsTests
     private static async Task<(int ExitCode, string Output, string Error)> RunAsync(string line)
     {
         await using StringWriter output = new(), error = new();
-        return (await Commands.RunAsync(line.Split(' ', StringSplitOptions.RemoveEmptyEntries), output, error), output.ToString(), error.ToString());
+        return (await Commands.RunAsync(line.Split(' ', StringSplitOptions.RemoveEmptyEntries), output, error),
+            output.ToString(), error.ToString());
     }
 }

@@ -82,7 +82,7 @@ internal static class BenchCommand
         {
             return server.ReadLogin(result);
         }
-        catch (Exception e) when (e is FormatException or IOException)
+        catch (FormatException e)
         {
             problems.Add(e.Message);
             return null;

@@ -100,7 +100,19 @@ internal static class CertCommand
     private static Option<string> Authority() =>
         new("--authority") { Description = "The authority: FILE.pem and FILE.key", HelpName = "FILE", DefaultValueFactory = _ => "authority" };
 
-    private static Option<int> Days(int usual) => new("--days") { Description = "How long the certificate is valid", HelpName = "DAYS", DefaultValueFactory = _ => usual };
+    private static Option<int> Days(int usual)
+    {
+        var days = new Option<int>("--days") { Description = "How long the certificate is valid", HelpName = "DAYS" };
+        days.DefaultValueFactory = _ => usual;
+        days.Validators.Add(static result =>
+        {
+            if (result.Tokens is [var given] && int.TryParse(given.Value, out var count) && count < 1)
+            {
+                result.AddError("--days must be at least 1");
+            }
+        });
+        return days;
+    }
 
     private static int Run(Action make)
     {

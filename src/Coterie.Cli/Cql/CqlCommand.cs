@@ -14,8 +14,8 @@ internal static class CqlCommand
     public static Command Create()
     {
         var execute = new Option<string?>("--execute", "-e") { Description = "Run these statements and exit", HelpName = "STATEMENT" };
-        var file = new Option<string?>("--file", "-f") { Description = "Run the statements of this file and exit; - is standard input", HelpName = "FILE" };
-        var keyspace = new Option<string?>("--keyspace", "-k") { Description = "Start in this keyspace, as after USE", HelpName = "KEYSPACE" };
+        var file = new Option<string?>("--file", "-f") { Description = "Run this script and exit; - is standard input", HelpName = "FILE" };
+        var keyspace = new Option<string?>("--keyspace", "-k") { Description = "Start in this keyspace", HelpName = "KEYSPACE" };
         var json = new Option<bool>("--json") { Description = "Print each row as a JSON object on its own line" };
         var consistency = new Option<string>("--consistency") { Description = "The consistency level", HelpName = "LEVEL", DefaultValueFactory = _ => "ONE" };
         var contact = new Option<string>("--contact") { Description = "The node to talk to", HelpName = "HOST[:PORT]", DefaultValueFactory = _ => "127.0.0.1" };
@@ -54,7 +54,8 @@ internal static class CqlCommand
         {
             var server = shown()(await Contact.ResolveAsync(contact, DevPlan.CqlPort, cancellationToken));
             speaksTls = server.Trust is not null;
-            await using var shell = new CqlShell(server, level, new ShellOutput(terminal: !Console.IsOutputRedirected) { IsJson = settings.Json });
+            var output = new ShellOutput(terminal: !Console.IsOutputRedirected) { IsJson = settings.Json };
+            await using var shell = new CqlShell(server, level, output);
             await shell.ConnectAsync(settings.Keyspace, cancellationToken);
             if (settings is { Execute: null, File: null } && !Console.IsInputRedirected && !Console.IsOutputRedirected)
             {

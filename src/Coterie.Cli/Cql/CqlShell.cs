@@ -49,7 +49,9 @@ internal sealed class CqlShell(CqlServer server, ConsistencyLevel level, ShellOu
         }
         catch (CqlErrorException e)
         {
-            output.Error($"{e.CodeName}: {ValueText.Escape(e.Message)}");
+            // Text copied from a web page often has no-break spaces, and the server's message seems to quote an ordinary one.
+            var hint = e.Message.Contains("'\u00a0'", StringComparison.Ordinal) ? " (a no-break space: use an ordinary one)" : "";
+            output.Error($"{e.CodeName}: {ValueText.Escape(e.Message)}{hint}");
             return false;
         }
         catch (Exception e) when (e is FormatException or UnauthorizedAccessException)
@@ -93,7 +95,8 @@ internal sealed class CqlShell(CqlServer server, ConsistencyLevel level, ShellOu
         do
         {
             page = await connection.QueryAsync(query, ConsistencyLevel.One, PipePageRows, page?.PagingState, cancellationToken);
-            rows.AddRange(page.Rows.Select(static row => Array.ConvertAll(row, static value => Encoding.UTF8.GetString(value.GetValueOrDefault().Span))));
+            rows.AddRange(page.Rows.Select(static row =>
+                Array.ConvertAll(row, static value => Encoding.UTF8.GetString(value.GetValueOrDefault().Span))));
         }
         while (page.PagingState is not null && rows.Count < rowsMax);
         return rows;
@@ -188,7 +191,8 @@ internal sealed class CqlShell(CqlServer server, ConsistencyLevel level, ShellOu
         output.Note($"-- {shown} rows so far; any key for more, q to stop --", end: "");
         try
         {
-            return await Keyboard!.ReadAsync(cancellationToken) is { Text: not ("q" or "Q"), Action: not (KeyAction.Interrupt or KeyAction.EndOfInput) };
+            return await Keyboard!.ReadAsync(cancellationToken)
+                is { Text: not ("q" or "Q"), Action: not (KeyAction.Interrupt or KeyAction.EndOfInput) };
         }
         catch (OperationCanceledException)
         {

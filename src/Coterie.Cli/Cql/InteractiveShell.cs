@@ -10,7 +10,8 @@ internal static class InteractiveShell
 {
     public static async Task RunAsync(CqlShell shell)
     {
-        // This also turns off the terminal's echo and line buffering. Ctrl-C is a signal only while a statement runs, and never ends the shell.
+        // This also turns off the terminal's echo and line buffering. Ctrl-C is a signal only while a statement runs, and never ends the
+        // shell.
         Console.TreatControlCAsInput = true;
         Console.CancelKeyPress += static (_, press) => press.Cancel = true;
 
@@ -73,11 +74,13 @@ internal static class InteractiveShell
         {
             if (!await shell.RunAsync(statements[i].Text, interrupt.Token) && statements.Count > 1)
             {
-                await Console.Error.WriteLineAsync($"stopped at statement {i + 1} of {statements.Count}: {ValueText.Escape(statements[i].Shown)}");
+                await Console.Error.WriteLineAsync(
+                    $"stopped at statement {i + 1} of {statements.Count}: {ValueText.Escape(statements[i].Shown)}");
                 return;
             }
         }
     }
 
-    private static (int Width, int Height) WindowSize() => Console.WindowWidth > 0 && Console.WindowHeight > 0 ? (Console.WindowWidth, Console.WindowHeight) : (80, 24);
+    private static (int Width, int Height) WindowSize() =>
+        Console.WindowWidth > 0 && Console.WindowHeight > 0 ? (Console.WindowWidth, Console.WindowHeight) : (80, 24);
 }

@@ -91,7 +91,8 @@ internal static class JsonRows
         }
         else
         {
-            json.WriteStringValue(type.Id == WireTypeId.Timestamp && text.EndsWith("+0000", StringComparison.Ordinal) ? $"{text[..10]}T{text[11..^5]}Z" : text);
+            json.WriteStringValue(type.Id == WireTypeId.Timestamp && text.EndsWith("+0000", StringComparison.Ordinal)
+                ? $"{text[..10]}T{text[11..^5]}Z" : text);
         }
     }
 

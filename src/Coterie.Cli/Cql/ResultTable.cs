@@ -35,7 +35,8 @@ internal static class ResultTable
 
     /// <summary>Whether a table of these rows is narrow enough for the console.</summary>
     public static bool Fits(IAnsiConsole console, IEnumerable<string> names, IReadOnlyList<string[]> rows) =>
-        names.Select((name, i) => rows.Select(row => row[i]).Append(name).Max(static text => text.GetCellWidth()) + ColumnFrame).Sum() < console.Profile.Width;
+        names.Select((name, i) => rows.Select(row => row[i]).Append(name).Max(static text => text.GetCellWidth()) + ColumnFrame)
+            .Sum() < console.Profile.Width;
 
     /// <param name="expands">True to print one value per line even if the table would fit.</param>
     /// <param name="shown">The number of rows on earlier pages.</param>

@@ -53,7 +53,9 @@ internal static class Script
             count++;
             if (!await shell.RunAsync(statement.Text, cancellationToken))
             {
-                await Console.Error.WriteLineAsync($"in statement {count}{(file is null ? "" : $" of {file}")}, starting on line {statement.Line}: {statement.Shown}");
+                await Console.Error.WriteLineAsync(
+                    $"in statement {count}{(file is null ? "" : $" of {file}")}, "
+                        + $"starting on line {statement.Line}: {ValueText.Escape(statement.Shown)}");
                 return false;
             }
 

@@ -50,23 +50,22 @@ internal sealed class ServerOptions
     public bool HasUser(CommandResult result) => result.GetResult(User) is not null;
 
     /// <summary>Loads the trusted certificate authorities. Returns null if TLS is off.</summary>
-    /// <exception cref="IOException">The file cannot be read.</exception>
-    public CertificateTrust? ReadAuthority(ParseResult result) => result.GetValue(Authority) is { } file ? CertificateTrust.Load(file) : null;
+    /// <exception cref="FormatException">The file cannot be read.</exception>
+    public CertificateTrust? ReadAuthority(ParseResult result) =>
+        result.GetValue(Authority) is { } file ? Reading(() => CertificateTrust.Load(file)) : null;
 
     /// <summary>Reads the user name and password. Returns null if no user was given.</summary>
-    /// <exception cref="FormatException">A password file was given without a user.</exception>
-    /// <exception cref="IOException">The password could not be read.</exception>
+    /// <exception cref="FormatException">A password file was given without a user, or the password cannot be read.</exception>
     public CqlCredentials? ReadLogin(ParseResult result)
     {
         var (user, file) = (result.GetValue(User), result.GetValue(PasswordFile));
-        return user is not null ? new CqlCredentials(user, PasswordInput.Read(file, isNew: false))
+        return user is not null ? new CqlCredentials(user, Reading(() => PasswordInput.Read(file, isNew: false)))
             : file is null ? null
             : throw new FormatException($"--{_prefix}password-file requires --{_prefix}user");
     }
 
     /// <summary>Reads the options, and returns a function that combines them with a server address.</summary>
-    /// <exception cref="FormatException">An option was given without another that it requires.</exception>
-    /// <exception cref="IOException">A file cannot be read.</exception>
+    /// <exception cref="FormatException">An option was given without another that it requires, or a file cannot be read.</exception>
     public Func<IPEndPoint, CqlServer> Read(ParseResult result)
     {
         var certificate = result.GetValue(Certificate);
@@ -77,8 +76,21 @@ internal sealed class ServerOptions
 
         var credentials = ReadLogin(result);
         var trust = ReadAuthority(result);
-        var own = certificate is null ? null : Load(certificate);
+        var own = certificate is null ? null : Reading(() => Load(certificate));
         return address => new CqlServer(address) { Credentials = credentials, Trust = trust, Certificate = own };
+    }
+
+    /// <summary>Makes an unreadable file a usage error. An IOException would be reported as a node that does not answer.</summary>
+    private static T Reading<T>(Func<T> read)
+    {
+        try
+        {
+            return read();
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            throw new FormatException(e.Message, e);
+        }
     }
 
     private static X509Certificate2 Load(string file)

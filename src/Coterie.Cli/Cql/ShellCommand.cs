@@ -98,7 +98,9 @@ internal static class ShellCommand
     public static bool IsLine(string line) =>
         TryParse(line, out var command, out var argument) && command != ShellCommandKind.Copy && !argument.Contains(';', StringComparison.Ordinal);
 
-    /// <summary>Like <see cref="IsLine"/>, but in a script DESCRIBE, and a command without its argument, may continue on the next line.</summary>
+    /// <summary>
+    /// Like <see cref="IsLine"/>, but in a script DESCRIBE, and a command without its argument, may continue on the next line.
+    /// </summary>
     public static bool IsScriptLine(string line) =>
         IsLine(line) && TryParse(line, out var command, out var argument)
             && (command == ShellCommandKind.Exit || (command != ShellCommandKind.Describe && argument.Length > 0));

@@ -11,7 +11,10 @@ internal static class RepairCommand
 {
     public static Command Create()
     {
-        var keyspace = new Argument<string?>("keyspace") { Description = "Only this keyspace, or only this KEYSPACE.TABLE", Arity = ArgumentArity.ZeroOrOne };
+        var keyspace = new Argument<string?>("keyspace")
+        {
+            Description = "Only this keyspace, or only this KEYSPACE.TABLE", Arity = ArgumentArity.ZeroOrOne,
+        };
         var table = new Argument<string?>("table") { Description = "Only this table in the keyspace", Arity = ArgumentArity.ZeroOrOne };
         var dryRun = new Option<bool>("--dry-run") { Description = "Only compare: nothing is sent" };
         var json = new Option<bool>("--json") { Description = "Print JSON" };
@@ -28,7 +31,8 @@ internal static class RepairCommand
         contact.AddTo(command, "--address");
         command.Validators.Add(result =>
         {
-            if (result.GetResult(gone) is not null && (result.GetValue(keyspace) is not null || result.GetValue(dryRun) || result.GetValue(json)))
+            if (result.GetResult(gone) is not null
+                && (result.GetValue(keyspace) is not null || result.GetValue(dryRun) || result.GetValue(json)))
             {
                 result.AddError("--accept-loss must be used on its own: it applies to all tables and compares nothing");
             }
@@ -53,7 +57,8 @@ internal static class RepairCommand
         return command;
     }
 
-    private static string[] Names(string? keyspace, string? table) => [.. keyspace?.Split('.') ?? [], .. table is null ? [] : new[] { table }];
+    private static string[] Names(string? keyspace, string? table) =>
+        [.. keyspace?.Split('.') ?? [], .. table is null ? [] : new[] { table }];
 
     private static async Task<int> RunAsync(AdminClient client, IPEndPoint contact, RepairRequest request, bool json, CancellationToken cancellationToken)
     {

@@ -29,7 +29,7 @@ internal static class GroupTable
         group.Id,
         group.Leader ?? "none",
         group.Term.ToString(CultureInfo.InvariantCulture),
-        string.Join(' ', group.Members.Where(member => member != group.Leader)),
+        string.Join('\n', group.Members.Where(member => member != group.Leader)),
         $"{group.Applied.Count(applied => applied >= group.Committed)} of {group.Members.Count}",
     ];
 

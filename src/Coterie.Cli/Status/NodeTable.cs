@@ -8,17 +8,25 @@ namespace Coterie.Cli.Status;
 /// <summary>Prints one row for each node, then a line for each point on which the nodes disagree.</summary>
 internal static class NodeTable
 {
+    private const int ColumnsMin = 5;
+
     private static readonly (string Name, bool RightAligned)[] Columns =
     [
-        ("node", false), ("dc", false), ("rack", false), ("state", false), ("others see it", false), ("data", true), ("uptime", true), ("id", false),
+        ("node", false), ("dc", false), ("rack", false), ("state", false), ("others see it", false),
+        ("data", true), ("uptime", true), ("id", false),
     ];
 
     public static void Write(IAnsiConsole console, IReadOnlyList<NodeView> views)
     {
         List<string[]> rows = [.. views.Select(view => Row(view, views))];
 
-        // A narrow window loses the ids first: commands take a node's address too.
-        var count = ResultTable.Fits(console, Columns.Select(static column => column.Name), rows) ? Columns.Length : Columns.Length - 1;
+        // A narrow window loses columns from the right. The ids go first: commands take a node's address too.
+        var count = Columns.Length;
+        while (count > ColumnsMin && !ResultTable.Fits(console, Columns[..count].Select(static column => column.Name), rows))
+        {
+            count--;
+        }
+
         ResultTable.Write(console, Columns[..count], [.. rows.Select(row => row[..count])]);
         var latest = views.Max(static view => view.Report?.Epoch);
         foreach (var (node, report) in views)

@@ -15,7 +15,9 @@ public sealed partial class Completion(SchemaNames schema, string keyspace = "",
 
     private readonly IReadOnlyDictionary<string, string> _statements = statements ?? CqlKeywords.Statements;
 
-    /// <summary>Returns the start of the word that ends at the caret. Dots and double quotes are part of it, for keyspace."Table".</summary>
+    /// <summary>
+    /// Returns the start of the word that ends at the caret. Dots and double quotes are part of it, for keyspace."Table".
+    /// </summary>
     public static int WordStart(string text, int caret)
     {
         var start = Math.Clamp(caret, 0, text.Length);
@@ -52,7 +54,8 @@ public sealed partial class Completion(SchemaNames schema, string keyspace = "",
         before = before[(Array.LastIndexOf(before, ";") + 1)..];
         var begun = Unquoted(text[start..caret]);
         return Choices(before, [.. before, .. Words(text[caret..]).TakeWhile(static word => word != ";")])
-            .Select(choice => choice.Where(one => Unquoted(one.Text).StartsWith(begun, StringComparison.OrdinalIgnoreCase)).Distinct().ToList())
+            .Select(choice => choice.Where(one => Unquoted(one.Text).StartsWith(begun, StringComparison.OrdinalIgnoreCase)))
+            .Select(static found => found.Distinct().ToList())
             .FirstOrDefault(static found => found.Count > 0) ?? [];
     }
 
@@ -98,8 +101,9 @@ public sealed partial class Completion(SchemaNames schema, string keyspace = "",
     private IEnumerable<TableNames> TablesOf(string[] statement)
     {
         var words = statement.Select(Unquoted).ToHashSet(StringComparer.OrdinalIgnoreCase);
-        List<TableNames> named =
-            [.. schema.Tables.Where(table => words.Contains(Unquoted(table.FullName)) || (IsInUse(table) && words.Contains(Unquoted(table.Name))))];
+        var named = schema.Tables
+            .Where(table => words.Contains(Unquoted(table.FullName)) || (IsInUse(table) && words.Contains(Unquoted(table.Name))))
+            .ToList();
         return named.Count > 0 || !words.Contains("SELECT") ? named : schema.Tables.Where(IsInUse);
 
         bool IsInUse(TableNames table) => table.Keyspace == keyspace;

@@ -8,14 +8,16 @@ public static class CqlKeywords
     private const string Values = "NULL, TRUE, FALSE";
     private const string Writes = $"USING TTL, USING TIMESTAMP, AND, {Values}";
     private const string Conditions = "WHERE, IN, IF EXISTS";
-    private const string Columns = "PRIMARY KEY, STATIC, FROZEN, LIST, MAP, SET, TUPLE, VECTOR, ASCII, BIGINT, BLOB, BOOLEAN, COUNTER, DATE, "
-        + "DECIMAL, DOUBLE, DURATION, FLOAT, INET, INT, SMALLINT, TEXT, TIME, TIMESTAMP, TIMEUUID, TINYINT, UUID, VARCHAR, VARINT";
+    private const string Columns = "PRIMARY KEY, STATIC, FROZEN, LIST, MAP, SET, TUPLE, VECTOR, ASCII, BIGINT, BLOB, BOOLEAN, COUNTER, "
+        + "DATE, DECIMAL, DOUBLE, DURATION, FLOAT, INET, INT, SMALLINT, TEXT, TIME, TIMESTAMP, TIMEUUID, TINYINT, UUID, VARCHAR, VARINT";
 
     private const string Roles = "PASSWORD, LOGIN, SUPERUSER, TRUE, FALSE";
     private const string Permissions = "ALL PERMISSIONS, ALTER, AUTHORIZE, CREATE, DESCRIBE, DROP, MODIFY, SELECT, "
         + "ON KEYSPACE, ON TABLE, ON ROLE, ON ALL KEYSPACES";
 
-    /// <summary>The phrases of each statement, by its first word. A word inside a phrase is suggested only after the word before it.</summary>
+    /// <summary>
+    /// The phrases of each statement, by its first word. A word inside a phrase is suggested only after the word before it.
+    /// </summary>
     public static IReadOnlyDictionary<string, string> Statements { get; } = new Dictionary<string, string>
     {
         ["SELECT"] = "SELECT DISTINCT, SELECT JSON, SELECT COUNT, SELECT TTL, SELECT WRITETIME, TOKEN, AS, * FROM, FROM, WHERE, AND, IN, "

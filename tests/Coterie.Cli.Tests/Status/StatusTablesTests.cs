@@ -13,21 +13,24 @@ public sealed class StatusTablesTests
     {
         var lines = Lines(200, View("a", epoch: 5), View("b", epoch: 5, down: "c"), View("c", epoch: 4));
         Assert.Equal(["up", "up", "1 up, 1 down"], lines[3..6].Select(static line => line.Split('|')[5].Trim()));
-        Assert.Equal(["c:9042 is seen as down by b:9042", "c:9042 lacks the latest changes to the schema or the members: it has applied 4 of 5"], lines[7..]);
+        Assert.Equal(
+            ["c:9042 is seen as down by b:9042", "c:9042 lacks the latest changes to the schema or the members: it has applied 4 of 5"],
+            lines[7..]);
     }
 
     [Fact]
-    public void A_narrow_window_leaves_out_the_ids()
+    public void A_narrow_window_leaves_out_the_last_columns()
     {
         Assert.Contains("| id", Lines(200, View("a", epoch: 1))[1], StringComparison.Ordinal);
         Assert.EndsWith("| uptime |", Lines(66, View("a", epoch: 1))[1], StringComparison.Ordinal);
+        Assert.EndsWith("| others see it |", Lines(50, View("a", epoch: 1))[1], StringComparison.Ordinal);
     }
 
     [Fact]
     public void A_member_that_lags_or_does_not_answer_is_not_up_to_date()
     {
         var group = new GroupView("g", ["a", "b", "c"], "b", Term: 2, Committed: 9, [7, 9, null]);
-        Assert.Equal(["g", "b", "2", "a c", "1 of 3"], GroupTable.Row(group));
+        Assert.Equal(["g", "b", "2", "a\nc", "1 of 3"], GroupTable.Row(group));
         Assert.Equal(["a has applied 7 of the 9 log entries of group g"], GroupTable.Lags(group));
     }
 
@@ -41,7 +44,8 @@ public sealed class StatusTablesTests
     }
 
     private static NodeView View(string id, long epoch, string? down = null) =>
-        new(Peer(id, up: true), new StatusReport("c", "1", epoch, id, 1, Ready: true, 5, 0, [.. Names.Select(name => Peer(name, name != down))]));
+        new(Peer(id, up: true), new StatusReport("c", "1", epoch, id, 1, Ready: true, 5, 0,
+            [.. Names.Select(name => Peer(name, name != down))]));
 
     private static PeerReport Peer(string id, bool up) => new(id, "dc1", "r1", "", $"{id}:9042", "", up, null);
 }

@@ -54,7 +54,10 @@ public sealed class CqlShellTests(SharedCluster shared)
     public async Task A_file_runs_in_the_given_keyspace(string encoding, string lineEnd)
     {
         using var directory = new TemporaryDirectory();
-        File.WriteAllText(directory["a.cql"], "EXPAND ON\nSELECT (text)'茶' AS tea\nFROM ready;\nSELECT nothing FROM ready".ReplaceLineEndings(lineEnd), Encoding.GetEncoding(encoding));
+        File.WriteAllText(
+            directory["a.cql"],
+            "EXPAND ON\nSELECT (text)'茶' AS tea\nFROM ready;\nSELECT nothing FROM ready".ReplaceLineEndings(lineEnd),
+            Encoding.GetEncoding(encoding));
 
         var ran = await shared.Cluster.ShellAsync("-k", "shared", "-f", directory["a.cql"]);
 
@@ -73,17 +76,29 @@ public sealed class CqlShellTests(SharedCluster shared)
     }
 
     [Fact]
+    public async Task A_no_break_space_is_named() =>
+        Assert.Contains("no-break space", (await shared.Cluster.ShellAsync("-e", "USE\u00a0shared")).Error, StringComparison.Ordinal);
+
+    [Fact]
+    public async Task A_password_file_that_cannot_be_read_is_a_usage_error()
+    {
+        var ran = await shared.Cluster.ShellAsync("--user", "ann", "--password-file", "/");
+        Assert.Equal((64, 1), (ran.ExitCode, ran.ErrorLines.Length));
+    }
+
+    [Fact]
     public async Task JSON_output_holds_only_rows_and_INSERT_JSON_reads_it_back()
     {
         var ran = await shared.Cluster.ShellAsync("-k", "shared", "--json", "-e", """
             CONSISTENCY ALL;
             CREATE TYPE place (street text, number int);
-            CREATE TABLE typed (id int PRIMARY KEY, t text, b blob, f boolean, d decimal, n double, big varint, at timestamp, day date, u uuid,
-                took duration, l list<int>, m map<int, text>, keys map<frozen<list<text>>, date>, p place, pair tuple<int, text>,
+            CREATE TABLE typed (id int PRIMARY KEY, t text, b blob, f boolean, d decimal, n double, big varint, at timestamp, day date,
+                u uuid, took duration, l list<int>, m map<int, text>, keys map<frozen<list<text>>, date>, p place, pair tuple<int, text>,
                 v vector<float, 2>, nothing text);
             INSERT INTO typed (id, t, b, f, d, n, big, at, day, u, took, l, m, keys, p, pair, v) VALUES (1, 'a "茶"
             ', 0xcafe, true, 1.50, NaN, 123456789012345678901234567890, '2026-04-13 10:00:00.250Z', '2026-04-13',
-                5b6962dd-3f90-4c93-8f61-eabfa4a803e2, 1h30m, [1, 2], {1: 'a'}, {['k']: '2026-01-02'}, {street: 'x'}, (1, null), [0.5, 1e30]);
+                5b6962dd-3f90-4c93-8f61-eabfa4a803e2, 1h30m, [1, 2], {1: 'a'}, {['k']: '2026-01-02'}, {street: 'x'}, (1, null),
+                [0.5, 1e30]);
             SELECT * FROM typed
             """);
 
@@ -91,8 +106,8 @@ public sealed class CqlShellTests(SharedCluster shared)
         Assert.Equal(
             """
             {"id":1,"at":"2026-04-13T10:00:00.250Z","b":"0xcafe","big":123456789012345678901234567890,"d":1.50,"day":"2026-04-13","f":true,
-            "keys":{"[\"k\"]":"2026-01-02"},"l":[1,2],"m":{"1":"a"},"n":"NaN","nothing":null,"p":{"street":"x","number":null},"pair":[1,null],
-            "t":"a \"茶\"\n","took":"1h30m","u":"5b6962dd-3f90-4c93-8f61-eabfa4a803e2","v":[0.5,1E+30]}
+            "keys":{"[\"k\"]":"2026-01-02"},"l":[1,2],"m":{"1":"a"},"n":"NaN","nothing":null,"p":{"street":"x","number":null},
+            "pair":[1,null],"t":"a \"茶\"\n","took":"1h30m","u":"5b6962dd-3f90-4c93-8f61-eabfa4a803e2","v":[0.5,1E+30]}
             """.ReplaceLineEndings("") + "\n",
             ran.Output);
 

@@ -66,7 +66,8 @@ public sealed class CqlTerminalTests(SharedCluster shared) : IDisposable
         using var node = await listener.AcceptTcpClientAsync(TestContext.Current.CancellationToken);
         var received = new byte[4096];
         await node.GetStream().ReadExactlyAsync(received.AsMemory(0, 9), TestContext.Current.CancellationToken);
-        await node.GetStream().WriteAsync(new byte[] { 0x84, 0, received[2], received[3], 2, 0, 0, 0, 0 }, TestContext.Current.CancellationToken);
+        await node.GetStream().WriteAsync(new byte[] { 0x84, 0, received[2], received[3], 2, 0, 0, 0, 0 },
+            TestContext.Current.CancellationToken);
         await terminal.ExpectAsync("cql> ");
 
         await terminal.TypeAsync("SELECT * f\t", "SELECT * FROM");

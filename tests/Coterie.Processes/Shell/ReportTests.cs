@@ -139,7 +139,8 @@ public sealed class ReportTests(SharedCluster shared)
     }
 
     private static Task AllSeeAllAsync(CoterieCluster cluster) => Until.TrueAsync("all nodes see all nodes", async () =>
-        (await CoterieCommand.RunAsync("status", "--contact", cluster.Admin(1).ToString())).Output.Split('\n').Count(line => line.Contains("| up  ", StringComparison.Ordinal)) == 3);
+        (await CoterieCommand.RunAsync("status", "--contact", cluster.Admin(1).ToString())).Output.Split('\n')
+            .Count(line => line.Contains("| up  ", StringComparison.Ordinal)) == 3);
 
     /// <summary>The cells of the row whose first cell is <paramref name="first"/>.</summary>
     private static string[] Row(string table, string first) =>

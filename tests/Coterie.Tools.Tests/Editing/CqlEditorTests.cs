@@ -28,7 +28,8 @@ public sealed class CqlEditorTests
     [InlineData("$ $$")]
     [InlineData("a-b/c--d\n'\"\u00e9\ud83d\ude00\0")]
     [InlineData("/* /* */ */ 'a\n'' \"")]
-    public void Tokens_concatenate_to_the_original_text(string text) => Assert.Equal(text, string.Concat(CqlTokens.Of(text).Select(static token => token.Text)));
+    public void Tokens_concatenate_to_the_original_text(string text) =>
+        Assert.Equal(text, string.Concat(CqlTokens.Of(text).Select(static token => token.Text)));
 
     [Theory]
     [InlineData("SEL", "SELECT")]
@@ -75,7 +76,8 @@ public sealed class CqlEditorTests
     [InlineData("/* a */ sel|", "SELECT")]
     [InlineData("-- sel|", "")]
     public void The_words_before_the_caret_decide_what_is_suggested(string text, string expected) => Assert.Equal(
-        expected, string.Join(' ', new Completion(Schema, "shop").All(text.Replace("|", "", StringComparison.Ordinal), text.IndexOf('|')).Select(static one => one.Text)));
+        expected, string.Join(' ', new Completion(Schema, "shop").All(text.Replace("|", "", StringComparison.Ordinal), text.IndexOf('|'))
+            .Select(static one => one.Text)));
 
     [Fact]
     public void Explicit_completion_needs_no_prefix_and_is_capped() =>

@@ -23,7 +23,8 @@ internal sealed class EditBuffer
     public void Set(string text, int? cursor = null) => (Text, Cursor) = (text, cursor ?? text.Length);
 
     /// <summary>Replaces the text between <paramref name="start"/> and the cursor.</summary>
-    public void Replace(int start, string text) => Set(string.Concat(Text.AsSpan(0, start), text, Text.AsSpan(Cursor)), start + text.Length);
+    public void Replace(int start, string text) =>
+        Set(string.Concat(Text.AsSpan(0, start), text, Text.AsSpan(Cursor)), start + text.Length);
 
     /// <summary>Moves the cursor to the same column of the previous or next line. Returns false if there is no such line.</summary>
     public bool TryMoveLine(bool up)

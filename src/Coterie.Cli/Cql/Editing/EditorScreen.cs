@@ -5,7 +5,9 @@ using Spectre.Console;
 
 namespace Coterie.Cli.Cql.Editing;
 
-/// <summary>Draws the prompt and the text being edited. Of a text that is taller than the window, it shows the part around the cursor.</summary>
+/// <summary>
+/// Draws the prompt and the text being edited. Of a text that is taller than the window, it shows the part around the cursor.
+/// </summary>
 /// <param name="isDumb">True if the terminal has no escape sequences. The cursor then stays at the end.</param>
 internal sealed class EditorScreen(TextWriter output, Func<(int Width, int Height)> size, bool isDumb)
 {
@@ -72,13 +74,16 @@ internal sealed class EditorScreen(TextWriter output, Func<(int Width, int Heigh
     }
 
     private static string Visible(string text) =>
-        string.Join($" \n{Continuation}", text.Split('\n').Select(static line => ValueText.Escape(line.Replace("\t", "    ", StringComparison.Ordinal))));
+        string.Join($" \n{Continuation}", text.Split('\n')
+            .Select(static line => ValueText.Escape(line.Replace("\t", "    ", StringComparison.Ordinal))));
 
     private static string Move(int count, char direction) => count > 0 ? $"\e[{count}{direction}" : "";
 
     private static int Width(ReadOnlySpan<char> text) => Ascii.IsValid(text) ? text.Length : text.ToString().GetCellWidth();
 
-    /// <summary>Returns the index at which each row of the screen starts. A wide character that does not fit moves to the next row.</summary>
+    /// <summary>
+    /// Returns the index at which each row of the screen starts. A wide character that does not fit moves to the next row.
+    /// </summary>
     private static List<int> RowStarts(string text, int width)
     {
         List<int> starts = [0];

@@ -89,12 +89,16 @@ internal sealed partial class History(string? path, Action<string> warn)
 
     private static Span<byte> AfterFirstLine(Span<byte> bytes) => bytes[(bytes.IndexOf((byte)'\n') + 1)..];
 
-    private static string Unescape(string line) => string.Join('\\', line.Split(@"\\").Select(static part => part.Replace(@"\n", "\n", StringComparison.Ordinal)));
+    private static string Unescape(string line) =>
+        string.Join('\\', line.Split(@"\\").Select(static part => part.Replace(@"\n", "\n", StringComparison.Ordinal)));
 
     private static string? Variable(string name) => Environment.GetEnvironmentVariable(name) is { Length: > 0 } value ? value : null;
 
-    /// <summary>Matches more than valid statements do, because a mistyped one holds the password too. LOGIN is a command of cqlsh.</summary>
-    [GeneratedRegex(@"passw|\b(CREATE|ALTER)\s+(ROLE|USER)\b|^[ \t]*LOGIN\s+[\w""']+[ \t]+['""]", RegexOptions.IgnoreCase | RegexOptions.Multiline)]
+    /// <summary>
+    /// Matches more than valid statements do, because a mistyped one holds the password too. LOGIN is a command of cqlsh.
+    /// </summary>
+    [GeneratedRegex(@"passw|\b(CREATE|ALTER)\s+(ROLE|USER)\b|^[ \t]*LOGIN\s+[\w""']+[ \t]+['""]",
+        RegexOptions.IgnoreCase | RegexOptions.Multiline)]
     private static partial Regex MayHoldPassword();
 
     private void UseFile(Action<string> use)

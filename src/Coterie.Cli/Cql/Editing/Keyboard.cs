@@ -85,7 +85,9 @@ internal sealed class Keyboard(Stream input)
         return sequence;
     }
 
-    /// <summary>Reads to the end of a bracketed paste. It keeps one character more than the editor accepts, so that too much is refused.</summary>
+    /// <summary>
+    /// Reads to the end of a bracketed paste. It keeps one character more than the editor accepts, so that too much is refused.
+    /// </summary>
     private async Task<string> ReadPasteAsync()
     {
         var pasted = new StringBuilder();

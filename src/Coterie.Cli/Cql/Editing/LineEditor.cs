@@ -8,14 +8,20 @@ namespace Coterie.Cli.Cql.Editing;
 /// <param name="isComplete">Whether Enter ends this text. Otherwise it starts another line.</param>
 /// <param name="suggest">Returns the completions for a text and a cursor position.</param>
 internal sealed class LineEditor(
-    Keyboard keyboard, EditorScreen screen, History history, Func<string, bool> isComplete, Func<string, int, Task<IReadOnlyList<Suggestion>>> suggest)
+    Keyboard keyboard,
+    EditorScreen screen,
+    History history,
+    Func<string, bool> isComplete,
+    Func<string, int, Task<IReadOnlyList<Suggestion>>> suggest)
 {
     public const int LengthMax = Limits.StatementBytesMax;
 
     private readonly EditBuffer _buffer = new();
     private string _prompt = "";
 
-    /// <summary>The index of the recalled statement. One past the last is the new statement, which <see cref="_draft"/> keeps meanwhile.</summary>
+    /// <summary>
+    /// The index of the recalled statement. One past the last is the new statement, which <see cref="_draft"/> keeps meanwhile.
+    /// </summary>
     private int _recalled;
     private string _draft = "";
 
@@ -86,7 +92,7 @@ internal sealed class LineEditor(
                 screen.Clear();
                 break;
             case KeyAction.Insert or KeyAction.Yank when _buffer.Text.Length + _buffer.TextOf(key).Length > LengthMax:
-                screen.Finish(_prompt, _buffer.Text, $"\nNothing was inserted: the limit is {LengthMax} characters. Run a file with SOURCE.");
+                screen.Finish(_prompt, _buffer.Text, $"\nNothing was inserted: the limit is {LengthMax} characters. Use SOURCE.");
                 break;
             default:
                 _buffer.Apply(key);
@@ -97,7 +103,8 @@ internal sealed class LineEditor(
     /// <summary>Straight after a recall, the arrows step over whole statements. Otherwise they first move through the lines.</summary>
     private void MoveOrRecall(bool up)
     {
-        var isUntouched = _recalled < history.Entries.Count && history.Entries[_recalled] == _buffer.Text && _buffer.Cursor == _buffer.Text.Length;
+        var isUntouched = _recalled < history.Entries.Count && history.Entries[_recalled] == _buffer.Text
+            && _buffer.Cursor == _buffer.Text.Length;
         var next = _recalled + (up ? -1 : 1);
         if ((isUntouched || !_buffer.TryMoveLine(up)) && next >= 0 && next <= history.Entries.Count)
         {
@@ -112,7 +119,9 @@ internal sealed class LineEditor(
         _buffer.Set(index == history.Entries.Count ? _draft : history.Entries[index], cursor);
     }
 
-    /// <summary>Searches the history backwards as the user types. Returns the key that ended the search, which still has to be applied.</summary>
+    /// <summary>
+    /// Searches the history backwards as the user types. Returns the key that ended the search, which still has to be applied.
+    /// </summary>
     private async Task<Key> SearchAsync()
     {
         var (text, origin, sought, isFound) = (_buffer.Text, _recalled, new EditBuffer(), true);
@@ -142,7 +151,8 @@ internal sealed class LineEditor(
     {
         for (var index = Math.Min(from, history.Entries.Count - 1); index >= 0; index--)
         {
-            if (history.Entries[index] != except && history.Entries[index].IndexOf(sought, StringComparison.OrdinalIgnoreCase) is >= 0 and var at)
+            var entry = history.Entries[index];
+            if (entry != except && entry.IndexOf(sought, StringComparison.OrdinalIgnoreCase) is >= 0 and var at)
             {
                 Recall(index, at);
                 return true;
@@ -157,11 +167,12 @@ internal sealed class LineEditor(
     {
         List<string> words = [.. (await suggest(_buffer.Text, _buffer.Cursor)).Select(static one => one.Text)];
         var start = Completion.WordStart(_buffer.Text, _buffer.Cursor);
+        var common = words.Select(word => word.AsSpan().CommonPrefixLength(words[0])).DefaultIfEmpty().Min();
         if (words is [var only])
         {
             _buffer.Replace(start, only.EndsWith('.') || _buffer.Text.AsSpan(_buffer.Cursor) is [not '\n', ..] ? only : only + " ");
         }
-        else if (words.Count > 0 && words.Min(word => word.AsSpan().CommonPrefixLength(words[0])) is var common && common > _buffer.Cursor - start)
+        else if (common > _buffer.Cursor - start)
         {
             _buffer.Replace(start, words[0][..common]);
         }

@@ -33,7 +33,8 @@ internal sealed class ShellCompletion(CqlShell shell)
         using var timeout = new CancellationTokenSource(MaxWait);
         try
         {
-            var keyspaces = await shell.ReadTextsAsync("SELECT keyspace_name FROM system_schema.keyspaces", SchemaNames.RowsMax, timeout.Token);
+            var keyspaces = await shell.ReadTextsAsync(
+                "SELECT keyspace_name FROM system_schema.keyspaces", SchemaNames.RowsMax, timeout.Token);
             var columns = await shell.ReadTextsAsync(SchemaNames.ColumnsQuery, SchemaNames.RowsMax, timeout.Token);
             _names = SchemaNames.Of(columns, keyspaces.Select(static row => row[0]));
         }

@@ -44,7 +44,8 @@ public sealed class HistoryTests : IDisposable
     public void Only_the_user_can_read_the_file()
     {
         Open().Add("USE a;");
-        Assert.Equal((Private, Private | UnixFileMode.UserExecute), (File.GetUnixFileMode(Saved), File.GetUnixFileMode(Path.GetDirectoryName(Saved)!)));
+        Assert.Equal((Private, Private | UnixFileMode.UserExecute),
+            (File.GetUnixFileMode(Saved), File.GetUnixFileMode(Path.GetDirectoryName(Saved)!)));
         File.SetUnixFileMode(Saved, Private | UnixFileMode.OtherRead);
         Open().Add("USE b;");
         Assert.Equal(Private, File.GetUnixFileMode(Saved));

@@ -35,7 +35,8 @@ public sealed class LineEditorTests : IDisposable
     [InlineData("a\rb\u0003", "")]
     [InlineData("\u0004", null)]
     [InlineData("DROP TABLE unfinished;", null)]
-    public async Task Keys_edit_a_statement_of_several_lines(string keys, string? expected) => Assert.Equal(expected, await ReadAsync(keys));
+    public async Task Keys_edit_a_statement_of_several_lines(string keys, string? expected) =>
+        Assert.Equal(expected, await ReadAsync(keys));
 
     [Theory]
     [InlineData($"{Up}\r", "third Tea;")]
