@@ -4,7 +4,6 @@ using Coterie.Cli.Dev;
 using Coterie.Clients.Cql;
 using Coterie.Host.Start;
 using Coterie.Model.Consistency;
-using Coterie.Protocol;
 
 namespace Coterie.Cli.Cql;
 
