@@ -59,6 +59,9 @@ internal static class AlterTableBinder
             "default_time_to_live" => GivenOptions.DefaultTimeToLive,
             "read_repair" => GivenOptions.ReadRepair,
             "timestamps" => GivenOptions.Timestamps,
+            "conflicts" => throw new CqlConfigurationException(
+                "Cannot alter the option 'conflicts': the stored rows have the timestamps of the rule that they were written under. "
+                + "Create another table and copy them"),
             "speculative_retry" => GivenOptions.SpeculativeRetry,
             _ => GivenOptions.None,
         });

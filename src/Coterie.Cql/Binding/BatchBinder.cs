@@ -18,6 +18,7 @@ internal static class BatchBinder
         foreach (var statement in batch.Statements)
         {
             var plan = ModificationBinder.Bind(statement, scope);
+            AddWinsRules.CheckBatch(plan.Table, timestamp is not null);
             if (timestamp is not null && plan.HasTimestamp)
             {
                 throw new CqlInvalidException("Timestamp must be set either on BATCH or individual statements");

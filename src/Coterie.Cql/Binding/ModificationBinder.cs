@@ -27,6 +27,7 @@ internal sealed class ModificationBinder
     {
         var table = scope.WritableTable(statement.Table);
         CounterRules.Check(table, statement);
+        AddWinsRules.Check(table, statement);
         var binder = new ModificationBinder(table, statement, scope);
         KeyedPlan plan = statement switch
         {
@@ -100,8 +101,9 @@ internal sealed class ModificationBinder
         }
     }
 
-    private static ColumnWrite WriteWhole(ColumnSchema column, BoundTerm value) =>
-        column.Type.IsMultiCell ? new CollectionWrite(column, [new ReplaceCollection(value)]) : new SimpleWrite(column, value);
+    private ColumnWrite WriteWhole(ColumnSchema column, BoundTerm value) => column.Type.IsMultiCell
+        ? new CollectionWrite(column, [new ReplaceCollection(value)])
+        : new SimpleWrite(column, value) { SkipsNull = _table.IsAddWins };
 
     private RowWritePlan BindUpdate(UpdateStatement update)
     {
@@ -246,6 +248,7 @@ internal sealed class ModificationBinder
     private DeletionPlan BindRowDeletion(DeleteStatement delete)
     {
         var where = Where(delete.Where, "DELETE");
+        AddWinsRules.CheckDeletion(_table, where.Rows);
         return new DeletionPlan
         {
             Table = _table,

@@ -41,6 +41,7 @@ internal static class TableOptionsBinder
         "default_time_to_live" => bound with { DefaultTimeToLiveSeconds = OptionValues.Integer(option, 0, StampTerms.TimeToLiveSecondsMax) },
         "read_repair" => bound with { ReadRepair = ReadRepairOf(option) },
         "timestamps" => bound with { Timestamps = TimestampsOf(option) },
+        "conflicts" => bound with { Conflicts = ConflictsOf(option) },
         TableOptions.SpeculativeRetryName => WithSpeculativeRetry(bound, OptionValues.SpeculativeRetry(option)),
         _ when KeptOptions.TryCheck(option) => bound with { Extra = bound.Extra.SetItem(option.Name, option.Text) },
         _ => throw new CqlSyntaxException($"Unknown property '{option.Name}'"),
@@ -59,6 +60,13 @@ internal static class TableOptionsBinder
         "ASYNC" => ReadRepair.Async,
         "NONE" => ReadRepair.None,
         _ => throw OptionValues.Invalid(option, "'BLOCKING', 'ASYNC' or 'NONE'"),
+    };
+
+    private static ConflictRule ConflictsOf(OptionSyntax option) => option.Value?.Text.ToUpperInvariant() switch
+    {
+        "LAST_WRITE_WINS" => ConflictRule.LastWriteWins,
+        "ADD_WINS" => ConflictRule.AddWins,
+        _ => throw OptionValues.Invalid(option, "'last_write_wins' or 'add_wins'"),
     };
 
     private static TimestampSource TimestampsOf(OptionSyntax option) => option.Value?.Text.ToUpperInvariant() switch

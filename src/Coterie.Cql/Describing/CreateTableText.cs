@@ -98,6 +98,11 @@ internal static class CreateTableText
         {
             yield return "timestamps = 'server'";
         }
+
+        if (options.Conflicts == ConflictRule.AddWins)
+        {
+            yield return "conflicts = 'add_wins'";
+        }
     }
 
     private static string Comment(TableOptions options) => $"comment = {CqlText.Text(options.Comment)}";

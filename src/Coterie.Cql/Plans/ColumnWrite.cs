@@ -31,10 +31,13 @@ internal abstract class ColumnWrite(ColumnSchema column)
 /// <summary>Writes a single-cell column: a value, or a tombstone for null.</summary>
 internal sealed class SimpleWrite(ColumnSchema column, BoundTerm value) : ColumnWrite(column)
 {
+    /// <summary>Whether null writes nothing. In an add-wins table, its tombstone would delete a single column of an existing row.</summary>
+    public bool SkipsNull { get; init; }
+
     public override void Append(scoped ref RowWriter row, scoped in RowWriteContext context)
     {
         var state = value.Evaluate(context.Execution, out var bytes);
-        if (state != ValueState.Unset)
+        if (state == ValueState.Set || (state == ValueState.Null && !SkipsNull))
         {
             row.SimpleColumn(Column.Id, state == ValueState.Null ? context.Stamp.Tombstone() : context.Stamp.Live(bytes));
         }

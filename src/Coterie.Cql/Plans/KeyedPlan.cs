@@ -1,5 +1,7 @@
 using System.Buffers;
 using Coterie.Model.Reads;
+using Coterie.Model.Schema;
+using Coterie.Model.Time;
 
 namespace Coterie.Cql.Plans;
 
@@ -22,11 +24,14 @@ internal abstract class KeyedPlan : ModificationPlan
     /// <summary>Whether the statement addresses rows by clustering columns. In a table without any, a partition is one row.</summary>
     public bool NamesRows => Table.Clustering.IsEmpty || Rows is { IsEmpty: false };
 
+    /// <summary>The timestamp that replaces the client's or the clock's in an add-wins table.</summary>
+    private WriteTimestamp AddWinsTimestamp => this is DeletionPlan ? AddWins.Deleted : AddWins.Inserted;
+
     public sealed override void AppendTo(MutationSet mutations, BoundValues values, in StampContext stamp, IReadOnlyList<PartitionRows> prior)
     {
         CheckCount(values);
         var context = new TermContext(values);
-        var cells = Stamps.Evaluate(context, stamp);
+        var cells = Stamps.Evaluate(context, Table.IsAddWins ? stamp with { Timestamp = AddWinsTimestamp } : stamp);
         var next = 0;
         if (Partitions.IsSingle)
         {

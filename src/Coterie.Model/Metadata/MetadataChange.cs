@@ -50,7 +50,9 @@ public sealed record DropKeyspace(string Name, bool IfExists) : DroppingChange;
 /// <summary>CREATE TABLE. The storage id in <see cref="Table"/> is ignored: applying the entry assigns the next one.</summary>
 public sealed record CreateTable(TableSchema Table, bool IfNotExists) : MetadataChange
 {
-    public override FormatLevel LeastLevel => Table.Options.Items is not null ? ItemRole.Since : Table.Columns.Select(static column => column.Type.LeastLevel).DefaultIfEmpty().Max();
+    public override FormatLevel LeastLevel => Table.IsAddWins ? AddWins.Since
+        : Table.Options.Items is not null ? ItemRole.Since
+        : Table.Columns.Select(static column => column.Type.LeastLevel).DefaultIfEmpty().Max();
 }
 
 /// <summary>Changes a table's columns or options. Stored data is not rewritten.</summary>

@@ -241,7 +241,8 @@ public static class MetadataTransition
 
         table = TypeChanges.Current(keyspace, table);
         if ((SchemaNames.TableProblem(table.Name, metadata.FormatLevel) ?? SchemaRules.TableProblem(table)
-            ?? SchemaRules.CounterProblem(keyspace, table) ?? TypeChanges.UnknownType(keyspace, table)) is { } problem)
+            ?? AddWins.Problem(keyspace, table) ?? SchemaRules.CounterProblem(keyspace, table)
+            ?? TypeChanges.UnknownType(keyspace, table)) is { } problem)
         {
             return Refused(metadata, ChangeRefusal.Invalid, problem);
         }
@@ -268,7 +269,8 @@ public static class MetadataTransition
 
         var (altered, problem) = TableAlterations.Apply(table, alter.Alteration);
         altered = TypeChanges.Current(keyspace, altered);
-        if ((problem ?? SchemaRules.TableProblem(altered) ?? TypeChanges.UnknownType(keyspace, altered)) is { } refusal)
+        if ((problem ?? SchemaRules.TableProblem(altered) ?? AddWins.Problem(keyspace, altered)
+            ?? TypeChanges.UnknownType(keyspace, altered)) is { } refusal)
         {
             return Refused(metadata, ChangeRefusal.Invalid, refusal);
         }

@@ -23,6 +23,9 @@ internal static class SchemaCodec
 
     /// <summary>A flag in a table's timestamp source byte, since format level 8: its DynamoDB settings follow the options.</summary>
     private const byte ItemsFlag = 0x80;
+
+    /// <summary>A flag in the same byte, since format level 9: this is an add-wins table.</summary>
+    private const byte AddWinsFlag = 0x40;
     private const int LeastColumnBytes = 12;
     private const int LeastTableBytes = 48;
     private const int LeastDroppedBytes = 19;
@@ -328,7 +331,8 @@ internal static class SchemaCodec
         writer.WriteInt64(options.GcGrace.Ticks);
         writer.WriteInt32(options.DefaultTimeToLiveSeconds);
         writer.WriteByte((byte)options.ReadRepair);
-        writer.WriteByte((byte)((byte)options.Timestamps | (options.Items is null ? 0 : ItemsFlag)));
+        writer.WriteByte((byte)((byte)options.Timestamps | (options.Items is null ? 0 : ItemsFlag)
+            | (options.Conflicts == ConflictRule.AddWins ? AddWinsFlag : 0)));
         writer.WriteByte((byte)options.SpeculativeRetry.Kind);
         writer.WriteInt64(BitConverter.DoubleToInt64Bits(options.SpeculativeRetry.Value));
         writer.WriteInt32(options.Extra.Count);
@@ -353,7 +357,9 @@ internal static class SchemaCodec
             GcGrace = TimeSpan.FromTicks(reader.ReadInt64()),
             DefaultTimeToLiveSeconds = reader.ReadInt32(),
             ReadRepair = (ReadRepair)AtMost(reader.ReadByte(), (byte)ReadRepair.None, "read repair"),
-            Timestamps = (TimestampSource)AtMost((byte)((timestamps = reader.ReadByte()) & ~ItemsFlag), (byte)TimestampSource.Server, "timestamps"),
+            Timestamps = (TimestampSource)AtMost(
+                (byte)((timestamps = reader.ReadByte()) & ~(ItemsFlag | AddWinsFlag)), (byte)TimestampSource.Server, "timestamps"),
+            Conflicts = (timestamps & AddWinsFlag) == 0 ? ConflictRule.LastWriteWins : ConflictRule.AddWins,
             SpeculativeRetry = new SpeculativeRetry(
                 (SpeculativeRetryKind)AtMost(reader.ReadByte(), (byte)SpeculativeRetryKind.Percentile, "speculative retry"),
                 BitConverter.Int64BitsToDouble(reader.ReadInt64())),

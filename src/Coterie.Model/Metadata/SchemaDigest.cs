@@ -116,6 +116,7 @@ internal static class SchemaDigest
         properties.Add("default_time_to_live", options.DefaultTimeToLiveSeconds, defaults.DefaultTimeToLiveSeconds);
         properties.Add("read_repair", options.ReadRepair, defaults.ReadRepair);
         properties.Add("timestamps", options.Timestamps, defaults.Timestamps);
+        properties.Add("conflicts", options.Conflicts, defaults.Conflicts);
         properties.Add("speculative_retry", options.SpeculativeRetry.Kind, defaults.SpeculativeRetry.Kind);
         properties.Add("speculative_retry value", options.SpeculativeRetry.Value, defaults.SpeculativeRetry.Value);
         foreach (var (name, value) in options.Extra)

@@ -21,6 +21,13 @@ public enum TimestampSource : byte
     Server = 1,
 }
 
+/// <summary>How a table resolves concurrent writes to a row: by their timestamps, or as described at <see cref="AddWins"/>.</summary>
+public enum ConflictRule : byte
+{
+    LastWriteWins = 0,
+    AddWins = 1,
+}
+
 /// <summary>When a read queries an extra replica: never, always, after a fixed time, or after a table latency percentile.</summary>
 public readonly record struct SpeculativeRetry(SpeculativeRetryKind Kind, double Value)
 {
@@ -53,6 +60,9 @@ public sealed record TableOptions
     public ReadRepair ReadRepair { get; init; } = ReadRepair.Blocking;
 
     public TimestampSource Timestamps { get; init; } = TimestampSource.Client;
+
+    /// <summary>Set when the table is created, and never changed.</summary>
+    public ConflictRule Conflicts { get; init; } = ConflictRule.LastWriteWins;
 
     public SpeculativeRetry SpeculativeRetry { get; init; } = SpeculativeRetry.Default;
 

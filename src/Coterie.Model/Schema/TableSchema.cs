@@ -66,6 +66,9 @@ public sealed class TableSchema
     /// <summary>Whether this is a counter table: it has or had non-key columns, and all of them are counters.</summary>
     public bool IsCounter { get; }
 
+    /// <summary>Whether this is an <see cref="AddWins"/> table.</summary>
+    public bool IsAddWins => Options.Conflicts == ConflictRule.AddWins;
+
     /// <summary>Whether the column id reserved for write intents is free. False only once 65,536 columns have been added.</summary>
     public bool CanBeHeld { get; }
 

@@ -111,6 +111,11 @@ internal static class SchemaRows
     /// <summary>Coterie's own table options, for the <c>extensions</c> column that Cassandra provides for third parties.</summary>
     private static IEnumerable<KeyValuePair<string, string>> Extensions(TableSchema table)
     {
+        if (table.IsAddWins)
+        {
+            yield return new("conflicts", "add_wins");
+        }
+
         if (table.Options.Items is not null)
         {
             yield return new(ItemSchema.Extension, ItemSchema.NameOf(table));
