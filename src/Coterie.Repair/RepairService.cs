@@ -274,7 +274,7 @@ public sealed class RepairService : BackgroundLoop
         try
         {
             var replicas = new ReplicaRequests(_parts.Cluster.Messenger, _parts.Cluster.Self, _parts.Options.RequestTimeout, figures, Stopping);
-            var rules = new DeletionRules(target.Table.Options.GcGrace, _parts.ClockSkewMax);
+            var rules = DeletionRules.Of(target.Table, _parts.ClockSkewMax);
             var clock = ExchangeClock.Of(_parts.Cluster.Time, Stopping);
             var session = new ExchangeSession(target.Table.StorageId, rules, target.Group, _parts.Cluster.Self, target.Peer, replicas, _parts.Cluster.Metadata.Current.DigestForm, clock);
             var ring = _parts.Cluster.Metadata.Current.Ring;

@@ -12,6 +12,7 @@ public sealed class PartitionNoteTests
     private readonly ReplicaFixture _replica = new() { IsBootstrapped = true };
     private long _timestamp = 1;
     private long _nowSeconds = 1_000;
+    private bool _isLiveOnly;
 
     [Fact]
     public void Rows_shadowed_by_a_range_deletion_are_skipped_except_newer_writes()
@@ -71,6 +72,39 @@ public sealed class PartitionNoteTests
     }
 
     [Fact]
+    public void Reads_of_live_rows_keep_each_gap_as_one_range_while_rows_come_and_go()
+    {
+        _isLiveOnly = true;
+        Fill();
+        Take(0, 100);
+        Take(101, 110);
+        Take(111, 255);
+        Read(reversed: false, limit: 1_000);
+        Assert.Equal(["-64", "6400-6E", "6E00-"], Known());
+
+        Take(100, 101);
+        _replica.Apply("p", (RowKey(200), Value(++_timestamp, "new")));
+        Read(reversed: true, limit: 1_000, Slice(50, 220));
+        Assert.Equal(["-6E", "6E00-C8", "C800-"], Known());
+
+        // A read that must report the dead rows does not skip them.
+        _isLiveOnly = false;
+        Assert.Equal(255, _replica.Read(Command(reversed: false, 1_000, RowSlice.All)).Partitions[0].Rows.Count);
+    }
+
+    [Fact]
+    public void Expired_rows_are_not_skipped_for_a_coordinator_whose_clock_is_behind()
+    {
+        _isLiveOnly = true;
+        _replica.Apply("p", [.. Enumerable.Range(0, 100).Select(clustering => (RowKey((byte)clustering), Expiring(1, _nowSeconds - 5)))]);
+        Assert.Empty(_replica.Read(Command(reversed: false, 1_000, RowSlice.All)).Partitions);
+        Assert.Equal(["-"], Known());
+
+        _nowSeconds -= 10;
+        Assert.Equal(100, _replica.Read(Command(reversed: false, 1_000, RowSlice.All)).Partitions[0].Rows.Count);
+    }
+
+    [Fact]
     public void A_slice_that_begins_or_ends_among_dead_rows_digests_only_its_own_rows()
     {
         Fill();
@@ -85,11 +119,14 @@ public sealed class PartitionNoteTests
     }
 
     [Theory]
-    [InlineData(1)]
-    [InlineData(2)]
-    [InlineData(3)]
-    [InlineData(4)]
-    public async Task Answers_are_the_same_whatever_is_written_and_deleted_between(int seed)
+    [InlineData(1, 0)]
+    [InlineData(2, 0)]
+    [InlineData(3, 0)]
+    [InlineData(4, 0)]
+    [InlineData(5, 100)]
+    [InlineData(6, 100)]
+    [InlineData(7, 90)]
+    public async Task Answers_are_the_same_whatever_is_written_and_deleted_between(int seed, int liveOnlyPercent)
     {
         var random = new Random(seed);
         Fill();
@@ -134,6 +171,7 @@ public sealed class PartitionNoteTests
                     break;
             }
 
+            _isLiveOnly = round * 37 % 100 < liveOnlyPercent;
             Read(random.Next(2) == 0, random.Next(1, 20));
             var start = random.Next(255);
             Read(random.Next(2) == 0, random.Next(1, 300), Slice((byte)start, (byte)random.Next(start + 1, 256)));
@@ -185,5 +223,6 @@ public sealed class PartitionNoteTests
         Slices = [slice],
         Reversed = reversed,
         Limit = limit,
+        IsLiveOnly = _isLiveOnly,
     };
 }

@@ -16,13 +16,17 @@ internal sealed class RangeCopy(MigrationLinks links, CqlWriter writer, TableCop
 {
     private const int ChangesAtOnce = 500;
 
+    /// <summary>Whether write times cannot tell the copied rows from the target's own.</summary>
+    private bool NotesEachRow => table.Progress.HadRows || table.Shape.IsAddWins;
+
     public async Task RunAsync(int range, string notesPath, CancellationToken cancellationToken)
     {
         var copied = CopiedRows.Open(notesPath);
         var changes = new List<RowChange>();
         await foreach (var (source, target) in RangeReader.ReadAsync(links, table, range, tally, cancellationToken))
         {
-            var rowChanges = RowDifference.Between(source, target, TimesOf((source ?? target)!, copied));
+            var times = TimesOf((source ?? target)!, copied);
+            var rowChanges = table.Shape.IsAddWins ? RowDifference.ForAddWins(source, target, times) : RowDifference.Between(source, target, times);
             changes.AddRange(rowChanges);
             Count(rowChanges);
             if (changes.Count >= ChangesAtOnce)
@@ -37,7 +41,7 @@ internal sealed class RangeCopy(MigrationLinks links, CqlWriter writer, TableCop
     private CopyTimes TimesOf(StoredRow row, CopiedRows copied)
     {
         var noted = copied.IsEmpty ? null : copied.TimeOf(row.Place.Fingerprint());
-        long? known = table.Progress.HadRows ? null : copiedUpTo;
+        long? known = NotesEachRow ? null : copiedUpTo;
         return new CopyTimes(noted > known || known is null ? noted : known, Math.Max(copiedUpTo, (noted ?? long.MinValue) + 1));
     }
 
@@ -56,7 +60,7 @@ internal sealed class RangeCopy(MigrationLinks links, CqlWriter writer, TableCop
     private async Task WriteAsync(List<RowChange> changes, CopiedRows copied, CancellationToken cancellationToken)
     {
         copied.Note([
-            .. changes.Where(change => change.Kind is RowChangeKind.Insert or RowChangeKind.Update && (table.Progress.HadRows || change.Time > copiedUpTo))
+            .. changes.Where(change => change.Kind is RowChangeKind.Insert or RowChangeKind.Update && (NotesEachRow || change.Time > copiedUpTo))
                 .Select(static change => (change.Row.Place.Fingerprint(), change.Time)),
         ]);
         await Task.WhenAll(changes.Select(change => WriteAsync(change, cancellationToken)));

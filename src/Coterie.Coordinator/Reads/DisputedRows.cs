@@ -5,7 +5,8 @@ namespace Coterie.Coordinator.Reads;
 
 /// <summary>
 /// Reads rows again without the filter when replicas disagree on a filtered read (<see cref="ReadCommand.Filters"/>). A stale replica may
-/// match a row by its old value while a current one omits it, so merging the filtered results would return the old value.
+/// match a row by its old value while a current one omits it, so merging the filtered results would return the old value. Likewise,
+/// a replica that omits a row from a read of live rows (<see cref="ReadCommand.IsLiveOnly"/>) may have its deletion.
 /// </summary>
 internal sealed class DisputedRows(RangeReader reader, ReadCommand command, ReplicaSet replicas, ReadContext context)
 {
@@ -31,33 +32,45 @@ internal sealed class DisputedRows(RangeReader reader, ReadCommand command, Repl
         return new RangeResult(outcome, partitions, stoppedAfter, Reconciled: true);
     }
 
+    /// <summary>Builds the reads, in order, that ask for the chosen rows by key, whatever their values, and with their deletions.</summary>
+    public static IEnumerable<ReadCommand> ByKey(ReadCommand command, PartitionRows chosen) => chosen.Rows
+        .Select(static row => new RowSlice(row.EntryKey, (byte[])[.. row.EntryKey.Span, 0]))
+        .Chunk(Limits.ReadSlicesMax)
+        .DefaultIfEmpty([])
+        .Select(slices => new ReadCommand
+        {
+            Table = command.Table,
+            NowSeconds = command.NowSeconds,
+            PartitionKey = chosen.PartitionKey,
+            Token = chosen.Token,
+            Slices = command.Reversed ? [.. Enumerable.Reverse(slices)] : slices,
+            Reversed = command.Reversed,
+            WithStatic = command.WithStatic,
+            Limit = Limits.PageRowsMax,
+            Columns = command.Columns,
+        });
+
     private async Task<RangeResult> ReadAsync(PartitionRows chosen)
     {
-        var slices = chosen.Rows.Select(static row => new RowSlice(row.EntryKey, (byte[])[.. row.EntryKey.Span, 0])).ToList();
         var partitions = new List<PartitionRows>();
-        ResumePoint? after = null;
-        while (true)
+        RangeResult result = default;
+        foreach (var byKey in ByKey(command, chosen))
         {
-            var part = new ReadCommand
+            ResumePoint? after = null;
+            do
             {
-                Table = command.Table,
-                NowSeconds = command.NowSeconds,
-                PartitionKey = chosen.PartitionKey,
-                Token = chosen.Token,
-                ResumeAfter = after,
-                Slices = slices,
-                WithStatic = command.WithStatic,
-                Limit = Limits.PageRowsMax,
-                Columns = command.Columns,
-            };
-            var result = await reader.ReadAsync(part, replicas, context);
-            partitions.AddRange(result.Partitions);
-            if (!result.Outcome.IsSuccess || result.StoppedAfter is null)
-            {
-                return result with { Partitions = partitions };
-            }
+                result = await reader.ReadAsync(byKey.With(after, byKey.Limit), replicas, context);
+                if (!result.Outcome.IsSuccess)
+                {
+                    return result;
+                }
 
-            after = result.StoppedAfter;
+                partitions.AddRange(result.Partitions);
+                after = result.StoppedAfter;
+            }
+            while (after is not null);
         }
+
+        return result with { Partitions = partitions };
     }
 }

@@ -38,7 +38,9 @@ internal sealed class RangeReader(ReadRoundSender rounds, BackgroundRepairs back
         var round = await rounds.AskAsync(command, replicas, fresh, ReadMode.RowsOfAll);
         if (command.Filters.Count == 0 && round.Participants is { Count: > 1 } participants && TryReconcile(command, participants, out var rows) && rows.NeedsRepair)
         {
-            await new RepairOperation(rounds, command, replicas, fresh, rows, SlotsOf(participants)).RunAsync();
+            await (command.IsLiveOnly
+                ? Task.WhenAll(DisputedRows.ByKey(command, rows.Partitions[0]).Select(byKey => RepairAsync(byKey, replicas, context)))
+                : new RepairOperation(rounds, command, replicas, fresh, rows, SlotsOf(participants)).RunAsync());
         }
     }
 
@@ -79,7 +81,7 @@ internal sealed class RangeReader(ReadRoundSender rounds, BackgroundRepairs back
             return RangeResult.Failed(round.Outcome with { Result = RequestResult.Failure, Failed = 1 });
         }
 
-        if (command.Filters.Count > 0)
+        if (command.Filters.Count > 0 || command.IsLiveOnly)
         {
             return await new DisputedRows(this, command, replicas, context).ReadAsync(round.Outcome, rows.Partitions, rows.StoppedAfter);
         }

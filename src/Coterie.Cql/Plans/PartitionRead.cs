@@ -22,5 +22,11 @@ internal static class PartitionRead
             PartitionLimit = partitionLimit,
             Columns = columns,
             DroppedFrom = table.Dropped.IsEmpty ? null : table,
+
+            // A per-partition limit would end the read before the rows that turn out to be deleted on other replicas are replaced.
+            IsLiveOnly = table.IsAddWins && !table.Clustering.IsEmpty && partitionLimit == int.MaxValue && HasRange(slices),
         };
+
+    private static bool HasRange(IReadOnlyList<RowSlice> slices) =>
+        slices.Any(static slice => !RowSlice.IsSingleRow(slice.Start.Span, slice.End.Span));
 }

@@ -1,3 +1,4 @@
+using Coterie.Model.Schema;
 using Coterie.Model.Time;
 
 namespace Coterie.Model.Deletes;
@@ -28,6 +29,19 @@ public readonly record struct DeletionRules
     /// <summary>A mutation older than this, by the receiver's clock, is rejected.</summary>
     public long AgeMaxMilliseconds { get; }
 
+    /// <summary>How long after a deletion a mutation may be created that the deletion must still shadow.</summary>
+    private long RetryMilliseconds { get; init; }
+
+    /// <summary>
+    /// The rules of a table. In an <see cref="AddWins"/> table, a deletion must also shadow an insert that is retried up to a grace period
+    /// later. That retry may wait in a hint for the maximum age, so the cut lags by a second grace period.
+    /// </summary>
+    public static DeletionRules Of(TableSchema table, TimeSpan skewMax)
+    {
+        var rules = new DeletionRules(table.Options.GcGrace, skewMax);
+        return table.IsAddWins ? rules with { RetryMilliseconds = rules.AgeMaxMilliseconds - rules._skewMaxMilliseconds } : rules;
+    }
+
     /// <summary>The floor (oldest accepted mutation creation time) that both replicas set when a repair exchange begins.</summary>
     public CreationTime FloorOf(CreationTime begun) => new(Math.Max(0, begun.Milliseconds - AgeMaxMilliseconds));
 
@@ -36,7 +50,7 @@ public readonly record struct DeletionRules
     /// an expiring row many times.</summary>
     public CreationTime CutOf(CreationTime begun)
     {
-        var behind = AgeMaxMilliseconds + (2 * _skewMaxMilliseconds);
+        var behind = AgeMaxMilliseconds + RetryMilliseconds + (2 * _skewMaxMilliseconds);
         var cut = Math.Max(0, begun.Milliseconds - behind);
         return new CreationTime(cut - (cut % Math.Max(1, behind / StepsBehind)));
     }

@@ -21,7 +21,8 @@ public sealed class ReadCommand
     internal const byte ResumeFlag = 8;
     internal const byte ColumnsFlag = 16;
     internal const byte FiltersFlag = 32;
-    internal const byte AllFlags = SingleFlag | ReversedFlag | StaticFlag | ResumeFlag | ColumnsFlag | FiltersFlag;
+    internal const byte LiveOnlyFlag = 64;
+    internal const byte AllFlags = SingleFlag | ReversedFlag | StaticFlag | ResumeFlag | ColumnsFlag | FiltersFlag | LiveOnlyFlag;
 
     /// <summary>The boxed <see cref="ResumePoint"/>, or null. Boxed because the struct is large and most reads have no resume point.</summary>
     private readonly object? _resumeAfter;
@@ -70,6 +71,12 @@ public sealed class ReadCommand
     /// <summary>Whether the query has no restrictions beyond <see cref="Filters"/>, so each match counts toward the limit. Not sent to replicas.</summary>
     public bool FiltersSuffice { get; init; }
 
+    /// <summary>
+    /// Whether replicas leave out deleted and expired rows entirely, even from digests. As with <see cref="Filters"/>, replies that differ
+    /// cannot be merged: their rows must be read again by key. Since format level 9.
+    /// </summary>
+    public bool IsLiveOnly { get; init; }
+
     /// <summary>The table's schema if it has dropped columns; otherwise null. The coordinator uses it to hide rows that have only dropped columns, which
     /// replicas count as live. Not sent to replicas.</summary>
     public TableSchema? DroppedFrom { get; init; }
@@ -93,6 +100,7 @@ public sealed class ReadCommand
         Columns = Columns,
         Filters = Filters,
         FiltersSuffice = FiltersSuffice,
+        IsLiveOnly = IsLiveOnly,
         DroppedFrom = DroppedFrom,
     };
 
@@ -110,7 +118,7 @@ public sealed class ReadCommand
         destination.WriteByte(Format);
         destination.WriteByte((byte)(
             (PartitionKey is null ? 0 : SingleFlag) | (Reversed ? ReversedFlag : 0) | (WithStatic ? StaticFlag : 0) | (ResumeAfter is null ? 0 : ResumeFlag)
-            | (columns is null ? 0 : ColumnsFlag) | (Filters.Count == 0 ? 0 : FiltersFlag)));
+            | (columns is null ? 0 : ColumnsFlag) | (Filters.Count == 0 ? 0 : FiltersFlag) | (IsLiveOnly ? LiveOnlyFlag : 0)));
         destination.WriteUInt32(Table.Value);
         destination.WriteInt64(NowSeconds);
         destination.WriteInt64(Token.Value);
@@ -183,6 +191,7 @@ public sealed class ReadCommand
             PartitionLimit = reader.PartitionLimit,
             Columns = reader.ReadColumns(),
             Filters = reader.ReadFilters(),
+            IsLiveOnly = reader.IsLiveOnly,
         };
     }
 
@@ -209,6 +218,7 @@ public sealed class ReadCommand
         Columns = Columns,
         Filters = Filters,
         FiltersSuffice = FiltersSuffice,
+        IsLiveOnly = IsLiveOnly,
         DroppedFrom = DroppedFrom,
     };
 }

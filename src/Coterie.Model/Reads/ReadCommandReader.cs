@@ -33,6 +33,7 @@ public ref struct ReadCommandReader
         Reversed = (flags & ReadCommand.ReversedFlag) != 0;
         WithStatic = (flags & ReadCommand.StaticFlag) != 0;
         HasResume = (flags & ReadCommand.ResumeFlag) != 0;
+        IsLiveOnly = (flags & ReadCommand.LiveOnlyFlag) != 0;
         Table = new StorageId(reader.ReadUInt32());
         NowSeconds = reader.ReadInt64();
         Token = new Token(reader.ReadInt64());
@@ -105,6 +106,9 @@ public ref struct ReadCommandReader
     public bool Reversed { get; }
 
     public bool WithStatic { get; }
+
+    /// <summary>See <see cref="ReadCommand.IsLiveOnly"/>.</summary>
+    public bool IsLiveOnly { get; }
 
     public int Limit { get; }
 

@@ -231,7 +231,7 @@ public sealed class HorizonIndex
 
             foreach (var table in keyspace.Tables.Values)
             {
-                var rules = new DeletionRules(table.Options.GcGrace, _clockSkewMax);
+                var rules = DeletionRules.Of(table, _clockSkewMax);
                 tables[table.StorageId.Value] = isSameRing && before.TryGetValue(table.StorageId.Value, out var same) && same.Entries.Count > 0 && same.Rules == rules
                     ? same
                     : new TableDeletes(rules, Entries(table.StorageId, keyspace.Name));

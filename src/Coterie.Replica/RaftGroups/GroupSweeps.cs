@@ -41,7 +41,7 @@ public sealed class GroupSweeps(GroupMembers members, LeafSweep sweep, GroupSwee
 
     /// <summary>The table's horizon by this node's clock alone. It only sets how long tombstones are kept; safety comes from the sweep permit.</summary>
     private CreationTime HorizonOf(TableSchema table) =>
-        new DeletionRules(table.Options.GcGrace, parts.ClockSkewMax).FloorOf(new CreationTime(parts.Time.GetUtcNow().ToUnixTimeMilliseconds()));
+        DeletionRules.Of(table, parts.ClockSkewMax).FloorOf(new CreationTime(parts.Time.GetUtcNow().ToUnixTimeMilliseconds()));
 
     private async Task TrySweepAsync(TableSchema table, ReplicaGroup group, AppliedRule rule)
     {

@@ -15,11 +15,18 @@ internal sealed record DeadRange(byte[] From, byte[] To, CreationTime Horizon, i
 
     public bool IsSilent => Dead.Count == 0;
 
+    /// <summary>Whether a read of live rows only found the range. It is then silent, and of no use to reads that must report dead rows.</summary>
+    public bool IsLiveOnly { get; init; }
+
+    /// <summary>In a range that <see cref="IsLiveOnly"/>, the time in Unix seconds from which all of its rows are dead.</summary>
+    public long DeadFrom { get; init; }
+
     /// <summary>Whether the range is valid under its own horizon, meaning that this horizon purges none of the dead rows that the range reports.</summary>
     private bool IsCurrent => IsSilent || Horizon.Milliseconds <= Dead.SweptFrom;
 
     /// <summary>Whether a read with this horizon, time and reply form may use the cached range, because scanning the rows would give the same result.</summary>
     public bool HoldsFor(in DeadRangeView view) => Horizon.Milliseconds <= view.Horizon.Milliseconds
+        && IsLiveOnly == view.IsLiveOnly && (!IsLiveOnly || DeadFrom <= view.NowSeconds)
         && (IsSilent || (view.IsBrief && view.Horizon.Milliseconds <= Dead.SweptFrom && Dead.DeadFrom <= view.NowSeconds));
 
     /// <summary>Whether a write of this entry may change the range. A range or partition deletion cannot change a range with no dead rows to report.</summary>
@@ -50,9 +57,17 @@ internal sealed record DeadRange(byte[] From, byte[] To, CreationTime Horizon, i
     /// <summary>Whether the next range is adjacent, and the two can be merged without loss.</summary>
     public bool Joins(DeadRange next) => Touches(next) && ((IsSilent && next.IsSilent) || (Rows + next.Rows <= RowsMax && With(next).IsCurrent));
 
-    public DeadRange With(DeadRange next) =>
-        new(From, next.To, Horizon.Milliseconds < next.Horizon.Milliseconds ? next.Horizon : Horizon, (int)Math.Min((long)Rows + next.Rows, int.MaxValue), Dead + next.Dead);
+    /// <summary>Returns the union with a range that touches this one. Silent ranges may also overlap.</summary>
+    public DeadRange With(DeadRange other) => this with
+    {
+        From = From.AsSpan().SequenceCompareTo(other.From) <= 0 ? From : other.From,
+        To = To.AsSpan().SequenceCompareTo(other.To) >= 0 ? To : other.To,
+        Horizon = Horizon.Milliseconds < other.Horizon.Milliseconds ? other.Horizon : Horizon,
+        Rows = (int)Math.Min((long)Rows + other.Rows, int.MaxValue),
+        Dead = Dead + other.Dead,
+        DeadFrom = Math.Max(DeadFrom, other.DeadFrom),
+    };
 }
 
 /// <summary>The horizon, time and reply form under which a read evaluates rows.</summary>
-internal readonly record struct DeadRangeView(CreationTime Horizon, long NowSeconds, bool IsBrief);
+internal readonly record struct DeadRangeView(CreationTime Horizon, long NowSeconds, bool IsBrief, bool IsLiveOnly);

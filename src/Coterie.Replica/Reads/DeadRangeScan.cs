@@ -10,6 +10,9 @@ internal ref struct DeadRangeScan : IDisposable
     /// <summary>The fewest dead rows that are worth caching.</summary>
     private const int RowsMin = 64;
 
+    /// <summary>A read of live rows only also caches shorter runs among many dead rows, until the partition has this many ranges.</summary>
+    private const int ShortRunsMax = 128;
+
     private readonly TombstoneCache _notes;
     private readonly WriteWatch _watch;
     private readonly DeadRangeView _view;
@@ -21,7 +24,13 @@ internal ref struct DeadRangeScan : IDisposable
     /// <summary>Where the current run of dead rows began; null if the last row was live.</summary>
     private byte[]? _began;
     private DeadRows _dead;
+    private long _deadFrom;
     private int _rows;
+
+    /// <summary>Whether the current run begins or ends at a cached range, which it can then extend.</summary>
+    private bool _touchesKnown;
+    private int _allRows;
+    private int _added;
 
     /// <param name="prefix">The partition's data key prefix.</param>
     public DeadRangeScan(TombstoneCache notes, ReadOnlySpan<byte> prefix, in DeadRangeView view, bool isReversed)
@@ -31,6 +40,16 @@ internal ref struct DeadRangeScan : IDisposable
         _isReversed = isReversed;
         _watch = notes.Watch(prefix);
     }
+
+    /// <summary>Whether this is a read of live rows only, in a partition that is known to have many dead rows.</summary>
+    private readonly bool CachesGaps => _view.IsLiveOnly && (_allRows >= RowsMin || _known is [{ IsLiveOnly: true }, ..]);
+
+    /// <summary>
+    /// Whether to cache the current run. Lines of a cart come and go one at a time, each between two cached ranges. So a read of live rows
+    /// only caches even the shortest run there, and every gap between two live rows stays one range.
+    /// </summary>
+    private readonly bool IsWorthCaching =>
+        _rows >= RowsMin || (CachesGaps && (_touchesKnown || (_rows > 0 && _known.Length + _added < ShortRunsMax)));
 
     /// <summary>Starts a scan of the rows with <c>lower ≤ entry key &lt; upper</c>.</summary>
     public void Open(ReadOnlySpan<byte> lower, ReadOnlySpan<byte> upper)
@@ -51,17 +70,18 @@ internal ref struct DeadRangeScan : IDisposable
             return false;
         }
 
-        EndAt(_isReversed ? _known[at].To : _known[at].From);
-        skipped = _known[at].Dead;
-        for (var next = Next(at); next >= 0 && next < _known.Length && IsUsable(next) && Touch(at, next); next = Next(at))
-        {
-            skipped += _known[next].Dead;
-            at = next;
-        }
-
-        _began = _isReversed ? _known[at].From : _known[at].To;
-        cursor.SkipTo([.. _watch.Prefix, .. _began]);
+        skipped = Skip(at, cursor);
         return true;
+    }
+
+    /// <summary>In a read of live rows only: if a cached range begins right after the last live row, moves the cursor past it unread.</summary>
+    public void SkipGap(IStorageCursor cursor)
+    {
+        if (CachesGaps && _rows == 0 && _began is { } began && TombstoneCache.FirstAfter(_known, began) - 1 is >= 0 and var at
+            && began.AsSpan().SequenceEqual(_isReversed ? _known[at].To : _known[at].From) && IsUsable(at))
+        {
+            Skip(at, cursor);
+        }
     }
 
     /// <summary>Records a scanned row.</summary>
@@ -70,7 +90,8 @@ internal ref struct DeadRangeScan : IDisposable
     {
         if (leftOut is not { } dead)
         {
-            EndAt(_rows >= RowsMin ? Bound(entryKey, after: _isReversed) : []);
+            EndAt(IsWorthCaching ? Bound(entryKey, after: _isReversed) : []);
+            _began = CachesGaps ? Bound(entryKey, after: !_isReversed) : null;
             return;
         }
 
@@ -83,7 +104,9 @@ internal ref struct DeadRangeScan : IDisposable
 
         _began ??= Bound(entryKey, after: _isReversed);
         _rows++;
-        _dead += dead;
+        _allRows++;
+        _deadFrom = Math.Max(_deadFrom, dead.DeadFrom);
+        _dead += dead.Count == 0 ? default : dead;
         if (_dead.Count > 0 && _rows == DeadRange.RowsMax)
         {
             var end = Bound(entryKey, after: !_isReversed);
@@ -93,7 +116,7 @@ internal ref struct DeadRangeScan : IDisposable
     }
 
     /// <summary>Ends the scan after this row, because the page is full.</summary>
-    public void EndAfter(ReadOnlySpan<byte> entryKey) => EndAt(_rows >= RowsMin ? Bound(entryKey, after: !_isReversed) : []);
+    public void EndAfter(ReadOnlySpan<byte> entryKey) => EndAt(IsWorthCaching ? Bound(entryKey, after: !_isReversed) : []);
 
     /// <summary>Ends the scan at the end of the slice.</summary>
     public void End() => EndAt((_isReversed ? _lower : _upper).ToArray());
@@ -110,15 +133,36 @@ internal ref struct DeadRangeScan : IDisposable
 
     private readonly bool Touch(int at, int next) => _isReversed ? _known[next].Touches(_known[at]) : _known[at].Touches(_known[next]);
 
+    /// <summary>Moves the cursor past a cached range and those that touch it, and returns the dead rows that they report.</summary>
+    private DeadRows Skip(int at, IStorageCursor cursor)
+    {
+        _touchesKnown = true;
+        EndAt(_isReversed ? _known[at].To : _known[at].From);
+        var skipped = _known[at].Dead;
+        for (var next = Next(at); next >= 0 && next < _known.Length && IsUsable(next) && Touch(at, next); next = Next(at))
+        {
+            skipped += _known[next].Dead;
+            at = next;
+        }
+
+        _touchesKnown = true;
+        _began = _isReversed ? _known[at].From : _known[at].To;
+        cursor.SkipTo([.. _watch.Prefix, .. _began]);
+        return skipped;
+    }
+
     private void EndAt(byte[] end)
     {
-        if (_rows >= RowsMin && _began is { } began)
+        var (from, to) = _isReversed ? (end, _began) : (_began, end);
+        if (IsWorthCaching && from is not null && to is not null && from.AsSpan().SequenceCompareTo(to) < 0)
         {
-            _notes.Add(_watch, _isReversed ? new DeadRange(end, began, _view.Horizon, _rows, _dead) : new DeadRange(began, end, _view.Horizon, _rows, _dead));
+            _added++;
+            _notes.Add(_watch, new DeadRange(from, to, _view.Horizon, _rows, _dead) { IsLiveOnly = _view.IsLiveOnly, DeadFrom = _deadFrom });
         }
 
         _dead = default;
-        _rows = 0;
+        _deadFrom = _rows = 0;
+        _touchesKnown = false;
         _began = null;
     }
 }

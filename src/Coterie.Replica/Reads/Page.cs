@@ -43,6 +43,7 @@ internal sealed class Page : IRowSelector
     private ColumnId[]? _columns;
     private RowFilterEvaluator? _tester;
     private bool _isBrief;
+    private bool _isLiveOnly;
     private bool _isCut;
     private bool _resumed;
     private bool _opened;
@@ -54,7 +55,7 @@ internal sealed class Page : IRowSelector
     public ReadOnlyMemory<byte> Reply => _response.Memory;
 
     /// <summary>The horizon, time and reply form under which this page is built. Purgeable data is left out.</summary>
-    public DeadRangeView View => new(_horizon, _nowSeconds, _isBrief);
+    public DeadRangeView View => new(_horizon, _nowSeconds, _isBrief, _isLiveOnly);
 
     /// <summary>The summary of the last row, if the reply omitted the row as dead; an empty summary if the row was shadowed or purgeable. Null if the row is in
     /// the reply, or was omitted only because it failed the filter.</summary>
@@ -81,6 +82,7 @@ internal sealed class Page : IRowSelector
         Clear();
         _tester = tester;
         _isBrief = isBrief;
+        _isLiveOnly = command.IsLiveOnly;
         _columns = isBrief ? command.ReadColumns() : null;
         _isCut = false;
         _leftOut = default;
@@ -318,6 +320,12 @@ internal sealed class Page : IRowSelector
 
         var isLive = RowMerge.IsLive(row, _nowSeconds);
         _dead += isLive ? 0 : 1;
+        if (!isLive && _isLiveOnly)
+        {
+            LastLeftOut = default(DeadRows) with { DeadFrom = RowMerge.LastExpiry(row) };
+            return;
+        }
+
         if (!isLive && _isBrief)
         {
             var dead = DeadRows.Of(MeaningHash.OfKey(_partition ??= MeaningHash.OfKey(_partitionKey.Span), entryKey), row);

@@ -261,6 +261,8 @@ internal sealed class PartitionReader(IStorageEngine engine, RowCache rows, Tomb
                 Key(rowKey);
                 return true;
             }
+
+            scan.SkipGap(cursor);
         }
 
         if (cursor.NeedsDisk)

@@ -83,7 +83,9 @@ public sealed class TombstoneCache : IWriteListener
             }
 
             var partition = Find(watch.Prefix) ?? new Partition(watch.Prefix, [], null);
-            var known = partition.DeadRanges;
+
+            // A partition's ranges are all of one kind, that of its latest read.
+            var known = partition.DeadRanges is [var one, ..] && one.IsLiveOnly != deadRange.IsLiveOnly ? [] : partition.DeadRanges;
             var at = FirstAfter(known, deadRange.From);
             var first = at;
             while (first > 0 && known[first - 1].Overlaps(deadRange))
@@ -96,7 +98,11 @@ public sealed class TombstoneCache : IWriteListener
                 at++;
             }
 
-            if (known[first..at].Any(other => other.IsBetterThan(deadRange)))
+            if (deadRange.IsLiveOnly)
+            {
+                deadRange = known[first..at].Aggregate(deadRange, static (union, other) => union.With(other));
+            }
+            else if (known[first..at].Any(other => other.IsBetterThan(deadRange)))
             {
                 return;
             }

@@ -91,6 +91,49 @@ public sealed class MigrationTests : IDisposable
         Assert.Equal("2", await TextAsync(target, "SELECT id FROM k.t"));
     }
 
+    /// <summary>The target is add-wins either because the source is, or because the user has created it so.</summary>
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task An_add_wins_table_is_copied_and_kept_up_to_date(bool isSourceAddWins)
+    {
+        const string Cart = "CREATE TABLE k.cart (p int, line uuid, a int, b text, PRIMARY KEY (p, line))";
+        const string AddWins = $"{Cart} WITH conflicts = 'add_wins'";
+        await using var source = await PatientCluster.StartAsync(1);
+        await using var target = await PatientCluster.StartAsync(1);
+        await ExecuteAsync(source, Keyspace, isSourceAddWins ? AddWins : Cart, Adding(1), Adding(2), $"{Adding(3)} USING TTL 1000000");
+        await ExecuteAsync(target, isSourceAddWins ? [] : [Keyspace, AddWins]);
+
+        Assert.True(await MigrateAsync(source, target), _output.ToString());
+        Assert.InRange(int.Parse(await TextAsync(target, $"SELECT ttl(a) FROM k.cart {Line(3)}"), CultureInfo.InvariantCulture), 900_000, 1_000_000);
+
+        // The target's own add stays, and so does its removal of a line that the source still has.
+        await ExecuteAsync(source, $"DELETE FROM k.cart {Line(1)}", Adding(4));
+        await ExecuteAsync(target, $"DELETE FROM k.cart {Line(2)}", Adding(5));
+        Assert.False(await MigrateAsync(source, target));
+        Assert.Equal("3 1; 4 1; 5 1", await TextAsync(target, "SELECT a, writetime(a) FROM k.cart"));
+
+        static string Line(int number) => $"WHERE p = 1 AND line = 00000000-0000-4000-8000-{number:x12}";
+
+        static string Adding(int number) => $"INSERT INTO k.cart (p, line, a, b) VALUES (1, 00000000-0000-4000-8000-{number:x12}, {number}, 'b')";
+    }
+
+    [Fact]
+    public async Task Tables_and_rows_that_would_break_the_add_wins_rule_are_reported()
+    {
+        const string Columns = "(id uuid PRIMARY KEY, a int)", AddWins = "WITH conflicts = 'add_wins'";
+        const string Insert = "INSERT INTO k.changed (id, a) VALUES (00000000-0000-4000-8000-000000000001,";
+        await using var source = await PatientCluster.StartAsync(1);
+        await using var target = await PatientCluster.StartAsync(1);
+        await ExecuteAsync(source, Keyspace, $"CREATE TABLE k.cart {Columns} {AddWins}", $"CREATE TABLE k.changed {Columns}", $"{Insert} 2)");
+        await ExecuteAsync(target, Keyspace, $"CREATE TABLE k.cart {Columns}", $"CREATE TABLE k.changed {Columns} {AddWins}", $"{Insert} 1)");
+
+        Assert.False(await MigrateAsync(source, target));
+
+        Assert.Contains("it is an add-wins table, and the target table is not", _output.ToString(), StringComparison.Ordinal);
+        Assert.Contains("UPDATE is not allowed on add-wins table k.changed", _output.ToString(), StringComparison.Ordinal);
+    }
+
     /// <summary>Cassandra before 5.0 refuses <c>writetime</c> of collections.</summary>
     [Fact]
     public async Task Collections_without_write_times_are_copied_whole_and_newer_ones_stay()

@@ -134,6 +134,31 @@ public sealed class RestoreTests : IAsyncLifetime
         Assert.Contains("keyspace wide has replication factor 1 here, and had replication factor 3", JsonSerializer.Serialize(restored, BackupJson.Default.RestoreProgress), StringComparison.Ordinal);
     }
 
+    /// <summary>A backup has no tombstones, so after a restore a retried insert of a deleted row is a new add.</summary>
+    [Fact]
+    public async Task An_add_wins_table_is_restored_with_its_rule_and_without_its_deletions()
+    {
+        const string Kept = "00000000-0000-4000-8000-000000000001", Gone = "00000000-0000-4000-8000-000000000002";
+        await RunAsync(
+            "CREATE TABLE s.cart (k int, line uuid, v int, PRIMARY KEY (k, line)) WITH conflicts = 'add_wins'",
+            Adding(Kept),
+            Adding(Gone),
+            Removing(Gone));
+        await BackUpAsync("one");
+
+        Assert.Null((await RestoreAsync(new RestoreRequest(Backups, ["s.cart"], Replace: true))).Failure);
+
+        Assert.Equal(1, await CountAsync("s.cart"));
+        await RunAsync(Removing(Kept), Adding(Kept));
+        Assert.Equal(0, await CountAsync("s.cart"));
+        await RunAsync(Adding(Gone));
+        Assert.Equal(1, await CountAsync("s.cart"));
+
+        static string Adding(string tag) => $"INSERT INTO s.cart (k, line, v) VALUES (1, {tag}, 1)";
+
+        static string Removing(string tag) => $"DELETE FROM s.cart WHERE k = 1 AND line = {tag}";
+    }
+
     /// <summary>Simulates a restore from the backup <c>one</c> that was interrupted while filling <c>s.b</c>.</summary>
     private async Task<RestoreRequest> BreakOffAsync(params string[] tables)
     {

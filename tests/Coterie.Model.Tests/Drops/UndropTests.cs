@@ -44,6 +44,23 @@ public sealed class UndropTests
     }
 
     [Fact]
+    public void An_add_wins_table_comes_back_with_its_rule_but_not_into_a_keyspace_that_has_become_leader_based()
+    {
+        var plain = TestSchema.Table("carts", "cart", TestSchema.Column("line", ColumnKind.PartitionKey, "uuid", 0));
+        var empty = TestSchema.After(Shop, new CreateKeyspace(TestSchema.Keyspace("carts"), false));
+        var created = After(empty, new CreateTable(plain.WithOptions(plain.Options with { Conflicts = ConflictRule.AddWins }), false));
+        var dropped = MetadataCodec.Decode(MetadataCodec.Encode(After(created, new DropTable("carts", "cart", false))));
+        var leaderBased = After(dropped, new AlterKeyspace("carts", false, null, null, KeyspaceConsistency.Global));
+
+        Assert.NotEqual(After(empty, new CreateTable(plain, false)).SchemaVersion, created.SchemaVersion);
+        Assert.True(After(dropped, Undrop(dropped)).Table("carts", "cart")!.IsAddWins);
+        Assert.False(MetadataTransition.Apply(leaderBased, Undrop(leaderBased)).Changed);
+
+        static UndropTable Undrop(ClusterMetadata metadata) =>
+            new(DroppedThing.AllOf(metadata).Select(static thing => thing.Name).Single(static name => name.Table is not null), "carts", "cart", NewId);
+    }
+
+    [Fact]
     public void Dropped_tables_are_invisible_in_the_schema()
     {
         var dropped = After(Shop, new DropTable("shop", "orders", false), new DropTable("shop", "people", false));

@@ -103,6 +103,21 @@ public sealed class CopyTests(SharedCluster shared) : IDisposable
         Assert.Equal(expected.Order(), written.Order());
     }
 
+    [Fact]
+    public async Task An_import_into_an_add_wins_table_can_be_repeated_and_revives_no_deleted_row()
+    {
+        const string Kept = "00000000-0000-4000-8000-000000000001", Gone = "00000000-0000-4000-8000-000000000002";
+        var (lines, left) = (_directory["lines.csv"], _directory["left.csv"]);
+        await File.WriteAllTextAsync(lines, $"customer,line,quantity\nann,{Kept},1\nann,{Gone},\n", TestContext.Current.CancellationToken);
+
+        await SucceedAsync(
+            "CREATE TABLE shared.copied_cart (customer text, line uuid, quantity int, PRIMARY KEY (customer, line)) WITH conflicts = 'add_wins';"
+            + $"COPY shared.copied_cart FROM '{lines}'; DELETE FROM shared.copied_cart WHERE customer = 'ann' AND line = {Gone};"
+            + $"COPY shared.copied_cart FROM '{lines}'; COPY shared.copied_cart TO '{left}' WITH HEADER = false");
+
+        Assert.Equal([$"ann,{Kept},1"], await File.ReadAllLinesAsync(left, TestContext.Current.CancellationToken));
+    }
+
     /// <summary>Saves the file with a byte-order mark and CRLF line ends, as spreadsheets do.</summary>
     private Task SaveAsync(string name, string encoding, char delimiter) =>
         File.WriteAllTextAsync(_directory[name], Saved.ReplaceLineEndings("\r\n").Replace('|', delimiter), Encoding.GetEncoding(encoding));

@@ -95,6 +95,16 @@ public static class MemberRuns
         Span = DeleteRuns.SweptRows.Span,
     };
 
+    /// <summary>Carts whose ranges move while their tombstones are swept.</summary>
+    public static CartRun Carts { get; } = Of(CartRun.Swept) with
+    {
+        Faults = CartRun.Swept.Faults with { Join = 3, Leave = 3, Keep = 1, Alter = 1 },
+        Span = CartRun.Swept.Span,
+    };
+
+    /// <summary>All at once: ranges move, tombstones are swept, and disks are lost.</summary>
+    public static CartRun LostDiskCarts { get; } = WithLostDisks(Carts);
+
     /// <summary>Nodes die or hang and are removed or replaced, while others join, leave or are removed too.</summary>
     public static RegisterRun Removals { get; } = Removing(Registers);
 

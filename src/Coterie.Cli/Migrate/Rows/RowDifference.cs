@@ -24,6 +24,18 @@ internal static class RowDifference
         return target is not null || source.IsStatic ? changes : WithInsert(source, changes, times.Fresh);
     }
 
+    /// <summary>
+    /// Like <see cref="Between"/>, for an add-wins target: a missing row is inserted by one statement, and write times mean nothing. The
+    /// target refuses the changes to a row whose values differ, so that row is reported.
+    /// </summary>
+    public static IReadOnlyList<RowChange> ForAddWins(StoredRow? source, StoredRow? target, CopyTimes times) => (source, target) switch
+    {
+        ({ } row, null) =>
+            [new(RowChangeKind.Insert, row, times.Fresh, LifeOf(row), [.. Cells(row, null, source: true, times).Select(static cell => cell.Change)])],
+        ({ } row, { } copy) when AreAlike(row, copy) => [],
+        _ => Between(source, target, times),
+    };
+
     private static IReadOnlyList<RowChange> Deletion(StoredRow target, CopyTimes times)
     {
         if (times.CopiedUpTo is not { } copiedUpTo)

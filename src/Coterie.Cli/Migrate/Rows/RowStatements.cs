@@ -12,12 +12,13 @@ internal static class RowStatements
         var columns = change.Cells.Select(cell => shape.Values[cell.Column]);
         var values = change.Cells.Where(static cell => cell.Kind != CellChangeKind.Delete).Select(static cell => cell.Value);
         var key = change.Row.Key;
+        ReadOnlyMemory<byte>[] time = shape.IsAddWins ? [] : [Time(change)];
         return change.Kind switch
         {
-            RowChangeKind.Insert => new WireStatement(shape.Insert(columns), [.. key, .. values, Time(change), TimeToLive(change)]),
+            RowChangeKind.Insert => new WireStatement(shape.Insert(columns), [.. key, .. values, .. time, TimeToLive(change)]),
             RowChangeKind.Update => new WireStatement(
                 shape.Update(change.Cells.Select(cell => Assignment(shape, cell)), change.Row.IsStatic), [Time(change), TimeToLive(change), .. values, .. key]),
-            _ => new WireStatement(shape.Delete(columns, change.Row.IsStatic), [Time(change), .. key]),
+            _ => new WireStatement(shape.Delete(columns, change.Row.IsStatic), [.. time, .. key]),
         };
     }
 

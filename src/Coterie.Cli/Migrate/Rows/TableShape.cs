@@ -35,6 +35,7 @@ internal sealed class TableShape
         _name = SchemaStatements.Name(table.Keyspace, table.Name);
         _sourceReportsMultiCell = sourceReportsMultiCell;
         FullName = table.FullName;
+        IsAddWins = table.IsAddWins;
         PartitionKey = [.. table.PartitionKey.Select(static column => column.Name)];
         Clustering = [.. table.Clustering.Select(static column => column.Name)];
         Descending = [.. table.Clustering.Select(static column => column.Descending)];
@@ -50,6 +51,9 @@ internal sealed class TableShape
     public bool SourceReportsFrozen { get; init; } = true;
 
     public string FullName { get; }
+
+    /// <summary>Whether the target is an add-wins table. Its INSERT and DELETE statements have no timestamp.</summary>
+    public bool IsAddWins { get; }
 
     public IReadOnlyList<string> PartitionKey { get; }
 
@@ -87,7 +91,8 @@ internal sealed class TableShape
     public string Insert(IEnumerable<ValueColumn> columns)
     {
         var names = PartitionKey.Concat(Clustering).Concat(columns.Select(static column => column.Name)).Select(CqlText.QuotedName).ToList();
-        return $"INSERT INTO {_name} ({string.Join(", ", names)}) VALUES ({string.Join(", ", names.Select(static _ => "?"))}) USING TIMESTAMP ? AND TTL ?";
+        return $"INSERT INTO {_name} ({string.Join(", ", names)}) VALUES ({string.Join(", ", names.Select(static _ => "?"))}) "
+            + (IsAddWins ? "USING TTL ?" : "USING TIMESTAMP ? AND TTL ?");
     }
 
     public string Update(IEnumerable<string> assignments, bool isStatic) =>
@@ -95,7 +100,8 @@ internal sealed class TableShape
 
     /// <param name="columns">The columns to delete. Empty deletes the whole row.</param>
     public string Delete(IEnumerable<ValueColumn> columns, bool isStatic) =>
-        $"DELETE {string.Join(", ", columns.Select(static column => CqlText.QuotedName(column.Name)))} FROM {_name} USING TIMESTAMP ? WHERE {Where(isStatic)}";
+        $"DELETE {string.Join(", ", columns.Select(static column => CqlText.QuotedName(column.Name)))} FROM {_name} "
+        + $"{(IsAddWins ? "" : "USING TIMESTAMP ? ")}WHERE {Where(isStatic)}";
 
     private string Where(bool isStatic) =>
         string.Join(" AND ", (isStatic ? PartitionKey : PartitionKey.Concat(Clustering)).Select(static name => $"{CqlText.QuotedName(name)} = ?"));

@@ -24,6 +24,9 @@ internal sealed record TableDefinition(
     /// <summary>Why the table cannot be copied to any target, or null if it can.</summary>
     public string? Obstacle { get; init; }
 
+    /// <summary>Coterie only: the table's rows cannot be changed, and its writes take no timestamps.</summary>
+    public bool IsAddWins { get; init; }
+
     public string FullName => $"{Keyspace}.{Name}";
 
     public IEnumerable<ColumnDefinition> PartitionKey => Of(ColumnRole.PartitionKey);

@@ -71,7 +71,8 @@ internal sealed class SchemaCopy(CqlReader target, ReplicationFit replication)
             }
             else
             {
-                found.Add((table, copy.Id));
+                // An ordinary table may be copied into an add-wins table that the user has created for it.
+                found.Add((table with { IsAddWins = copy.IsAddWins }, copy.Id));
             }
         }
 
@@ -96,6 +97,11 @@ internal sealed class SchemaCopy(CqlReader target, ReplicationFit replication)
     /// <summary>Returns why the target table cannot take the source's rows, or null if it can.</summary>
     private async Task<string?> DifferenceAsync(TableDefinition table, TableDefinition copy, bool mayAddColumns, CancellationToken cancellationToken)
     {
+        if (table.IsAddWins && !copy.IsAddWins)
+        {
+            return "it is an add-wins table, and the target table is not";
+        }
+
         foreach (var column in table.Columns)
         {
             var other = copy.Columns.FirstOrDefault(one => one.Name == column.Name);

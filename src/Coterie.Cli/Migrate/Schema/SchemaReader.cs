@@ -66,6 +66,7 @@ internal static class SchemaReader
         var flags = row.Texts("flags");
         return new TableDefinition(row.Text("keyspace_name"), row.Text("table_name"), row.Uuid("id"), columns, [.. Options(row)])
         {
+            IsAddWins = row.Map("extensions").ContainsKey("conflicts"),
             Obstacle = columns.Any(static column => column.Type == "counter") ? "counters are added up by each server, and cannot be written as values"
                 : flags.Contains("dense") || flags.Contains("super") || !flags.Contains("compound") ? "COMPACT STORAGE: use ALTER TABLE … DROP COMPACT STORAGE in Cassandra first"
                 : row.Map("extensions").ContainsKey(ItemSchema.Extension) ? "it belongs to DynamoDB's API: move it with coterie backup and coterie restore"

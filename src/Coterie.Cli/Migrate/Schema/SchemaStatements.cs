@@ -33,6 +33,7 @@ internal static partial class SchemaStatements
         [
             .. clustering.Count > 0 ? [$"CLUSTERING ORDER BY ({Orders(clustering)})"] : Array.Empty<string>(),
             .. table.Options.Where(option => !essentialOnly || EssentialOptions.Contains(option.Name)).Select(static option => $"{option.Name} = {option.Value}"),
+            .. table.IsAddWins ? ["conflicts = 'add_wins'"] : Array.Empty<string>(),
         ];
         return text.Append(properties.Any() ? " WITH " : "").AppendJoin(" AND ", properties).ToString();
     }

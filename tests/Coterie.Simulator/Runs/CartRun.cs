@@ -1,0 +1,44 @@
+using Coterie.Simulator.Cluster;
+using Coterie.Simulator.Faults;
+using Coterie.Simulator.Workloads;
+
+namespace Coterie.Simulator.Runs;
+
+/// <summary>Devices share carts in an add-wins table under faults. After healing, no add is lost, no removed line is back, and none counts twice.</summary>
+public sealed record CartRun : ClusterRun
+{
+    /// <summary>Tombstones are swept under client load, while nodes stay away for longer than the grace period.</summary>
+    public static CartRun Swept { get; } = new()
+    {
+        Cluster = DeleteRuns.SweptRowsFiveNodes.Cluster,
+        Faults = DeleteRuns.SweptRows.Faults,
+        Workload = new() { Carts = 24, ThinkTime = TimeSpan.FromMilliseconds(600) },
+        Span = TimeSpan.FromSeconds(6 * CartWorkload.GraceSeconds),
+        HealLimit = TimeSpan.FromSeconds(60),
+        Settling = TimeSpan.FromSeconds(3 * CartWorkload.GraceSeconds),
+    };
+
+    /// <summary>Disks are lost too.</summary>
+    public static CartRun LostDisks { get; } = Swept with { Faults = Swept.Faults with { LoseStore = 4 } };
+
+    public CartWorkloadOptions Workload { get; init; } = new();
+
+    /// <summary>The idle time between the two final reads: enough to sweep the last tombstones, and for shadowed rows to resurface.</summary>
+    public TimeSpan Settling { get; init; }
+
+    protected override void Run(SimulatedCluster cluster, FaultPlan faults, RunReport report)
+    {
+        var workload = new CartWorkload(cluster, Workload);
+        workload.CreateTable(Replication.Three, TimeSpan.FromSeconds(30));
+        workload.Start();
+        faults.RunFor(Span);
+        faults.HealAll();
+        workload.Clients.Stop(TimeSpan.FromMinutes(2));
+        cluster.AwaitServing(HealLimit);
+        workload.ReadBack(HealLimit);
+        cluster.Simulation.RunFor(Settling);
+        workload.ReadBack(HealLimit);
+        (report.Succeeded, report.Failed) = (workload.Clients.Succeeded, workload.Clients.Failed);
+        report.Wrong = workload.Wrong;
+    }
+}
