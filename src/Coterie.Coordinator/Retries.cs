@@ -67,6 +67,6 @@ internal static class Retries
 
         await cluster.CatchUpAsync();
         var now = cluster.Metadata.Current.Table(table.Keyspace, table.Name);
-        return now?.Id == table.Id && now.StorageId != table.StorageId ? now : null;
+        return now?.Id == table.Id && now.StorageId != table.StorageId && now.IsAddWins == table.IsAddWins ? now : null;
     }
 }

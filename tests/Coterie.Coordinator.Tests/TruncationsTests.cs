@@ -28,6 +28,11 @@ public sealed class TruncationsTests
         Assert.Null(await MetAsync(RequestResult.Failure, null));
     }
 
+    /// <summary>CREATE TABLE may reuse an id. The request's timestamps would make a row of an add-wins table impossible to delete.</summary>
+    [Fact]
+    public async Task A_request_is_not_retried_on_a_table_of_the_same_id_with_another_conflict_rule() =>
+        Assert.Null(await MetAsync(RequestResult.Failure, Table(Known, 2).WithOptions(new() { Conflicts = ConflictRule.AddWins })));
+
     /// <summary>Returns the storage id of the table that the request is retried on; null if it is not retried.</summary>
     /// <param name="now">The table that has the original table's name once the node has caught up with a peer's metadata.</param>
     private static async Task<uint?> MetAsync(RequestResult result, TableSchema? now)

@@ -26,7 +26,9 @@ internal sealed class RangeCopy(MigrationLinks links, CqlWriter writer, TableCop
         await foreach (var (source, target) in RangeReader.ReadAsync(links, table, range, tally, cancellationToken))
         {
             var times = TimesOf((source ?? target)!, copied);
-            var rowChanges = table.Shape.IsAddWins ? RowDifference.ForAddWins(source, target, times) : RowDifference.Between(source, target, times);
+            var rowChanges = table.Shape.IsAddWins
+                ? RowDifference.ForAddWins(source, target, times)
+                : RowDifference.Between(source, target, times);
             changes.AddRange(rowChanges);
             Count(rowChanges);
             if (changes.Count >= ChangesAtOnce)
@@ -60,7 +62,8 @@ internal sealed class RangeCopy(MigrationLinks links, CqlWriter writer, TableCop
     private async Task WriteAsync(List<RowChange> changes, CopiedRows copied, CancellationToken cancellationToken)
     {
         copied.Note([
-            .. changes.Where(change => change.Kind is RowChangeKind.Insert or RowChangeKind.Update && (NotesEachRow || change.Time > copiedUpTo))
+            .. changes.Where(change => change.Kind is RowChangeKind.Insert or RowChangeKind.Update
+                    && (NotesEachRow || change.Time > copiedUpTo))
                 .Select(static change => (change.Row.Place.Fingerprint(), change.Time)),
         ]);
         await Task.WhenAll(changes.Select(change => WriteAsync(change, cancellationToken)));

@@ -15,7 +15,7 @@ internal sealed record DeadRange(byte[] From, byte[] To, CreationTime Horizon, i
 
     public bool IsSilent => Dead.Count == 0;
 
-    /// <summary>Whether a read of live rows only found the range. It is then silent, and of no use to reads that must report dead rows.</summary>
+    /// <summary>Whether the range is for reads of live rows only. It is silent, even if other reads must report its rows.</summary>
     public bool IsLiveOnly { get; init; }
 
     /// <summary>In a range that <see cref="IsLiveOnly"/>, the time in Unix seconds from which all of its rows are dead.</summary>

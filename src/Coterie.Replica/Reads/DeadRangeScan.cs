@@ -74,7 +74,7 @@ internal ref struct DeadRangeScan : IDisposable
         return true;
     }
 
-    /// <summary>In a read of live rows only: if a cached range begins right after the last live row, moves the cursor past it unread.</summary>
+    /// <summary>In a read of live rows only, moves the cursor past a cached range that begins right after the last live row.</summary>
     public void SkipGap(IStorageCursor cursor)
     {
         if (CachesGaps && _rows == 0 && _began is { } began && TombstoneCache.FirstAfter(_known, began) - 1 is >= 0 and var at
@@ -157,7 +157,8 @@ internal ref struct DeadRangeScan : IDisposable
         if (IsWorthCaching && from is not null && to is not null && from.AsSpan().SequenceCompareTo(to) < 0)
         {
             _added++;
-            _notes.Add(_watch, new DeadRange(from, to, _view.Horizon, _rows, _dead) { IsLiveOnly = _view.IsLiveOnly, DeadFrom = _deadFrom });
+            var range = new DeadRange(from, to, _view.Horizon, _rows, _dead) { IsLiveOnly = _view.IsLiveOnly, DeadFrom = _deadFrom };
+            _notes.Add(_watch, range);
         }
 
         _dead = default;

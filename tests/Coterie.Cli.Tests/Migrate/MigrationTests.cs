@@ -105,7 +105,8 @@ public sealed class MigrationTests : IDisposable
         await ExecuteAsync(target, isSourceAddWins ? [] : [Keyspace, AddWins]);
 
         Assert.True(await MigrateAsync(source, target), _output.ToString());
-        Assert.InRange(int.Parse(await TextAsync(target, $"SELECT ttl(a) FROM k.cart {Line(3)}"), CultureInfo.InvariantCulture), 900_000, 1_000_000);
+        var left = await TextAsync(target, $"SELECT ttl(a) FROM k.cart {Line(3)}");
+        Assert.InRange(int.Parse(left, CultureInfo.InvariantCulture), 900_000, 1_000_000);
 
         // The target's own add stays, and so does its removal of a line that the source still has.
         await ExecuteAsync(source, $"DELETE FROM k.cart {Line(1)}", Adding(4));
@@ -115,7 +116,8 @@ public sealed class MigrationTests : IDisposable
 
         static string Line(int number) => $"WHERE p = 1 AND line = 00000000-0000-4000-8000-{number:x12}";
 
-        static string Adding(int number) => $"INSERT INTO k.cart (p, line, a, b) VALUES (1, 00000000-0000-4000-8000-{number:x12}, {number}, 'b')";
+        static string Adding(int number) =>
+            $"INSERT INTO k.cart (p, line, a, b) VALUES (1, 00000000-0000-4000-8000-{number:x12}, {number}, 'b')";
     }
 
     [Fact]
@@ -125,8 +127,10 @@ public sealed class MigrationTests : IDisposable
         const string Insert = "INSERT INTO k.changed (id, a) VALUES (00000000-0000-4000-8000-000000000001,";
         await using var source = await PatientCluster.StartAsync(1);
         await using var target = await PatientCluster.StartAsync(1);
-        await ExecuteAsync(source, Keyspace, $"CREATE TABLE k.cart {Columns} {AddWins}", $"CREATE TABLE k.changed {Columns}", $"{Insert} 2)");
-        await ExecuteAsync(target, Keyspace, $"CREATE TABLE k.cart {Columns}", $"CREATE TABLE k.changed {Columns} {AddWins}", $"{Insert} 1)");
+        await ExecuteAsync(
+            source, Keyspace, $"CREATE TABLE k.cart {Columns} {AddWins}", $"CREATE TABLE k.changed {Columns}", $"{Insert} 2)");
+        await ExecuteAsync(
+            target, Keyspace, $"CREATE TABLE k.cart {Columns}", $"CREATE TABLE k.changed {Columns} {AddWins}", $"{Insert} 1)");
 
         Assert.False(await MigrateAsync(source, target));
 

@@ -49,7 +49,7 @@ public sealed class UndropTests
         var plain = TestSchema.Table("carts", "cart", TestSchema.Column("line", ColumnKind.PartitionKey, "uuid", 0));
         var empty = TestSchema.After(Shop, new CreateKeyspace(TestSchema.Keyspace("carts"), false));
         var created = After(empty, new CreateTable(plain.WithOptions(plain.Options with { Conflicts = ConflictRule.AddWins }), false));
-        var dropped = MetadataCodec.Decode(MetadataCodec.Encode(After(created, new DropTable("carts", "cart", false))));
+        var dropped = MetadataCodec.DecodeMetadata(MetadataCodec.Encode(After(created, new DropTable("carts", "cart", false))));
         var leaderBased = After(dropped, new AlterKeyspace("carts", false, null, null, KeyspaceConsistency.Global));
 
         Assert.NotEqual(After(empty, new CreateTable(plain, false)).SchemaVersion, created.SchemaVersion);
@@ -57,7 +57,7 @@ public sealed class UndropTests
         Assert.False(MetadataTransition.Apply(leaderBased, Undrop(leaderBased)).Changed);
 
         static UndropTable Undrop(ClusterMetadata metadata) =>
-            new(DroppedThing.AllOf(metadata).Select(static thing => thing.Name).Single(static name => name.Table is not null), "carts", "cart", NewId);
+            new(DroppedThing.AllOf(metadata).Single(static thing => thing.Name.Table is not null).Name, "carts", "cart", NewId);
     }
 
     [Fact]

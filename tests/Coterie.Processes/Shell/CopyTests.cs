@@ -111,7 +111,8 @@ public sealed class CopyTests(SharedCluster shared) : IDisposable
         await File.WriteAllTextAsync(lines, $"customer,line,quantity\nann,{Kept},1\nann,{Gone},\n", TestContext.Current.CancellationToken);
 
         await SucceedAsync(
-            "CREATE TABLE shared.copied_cart (customer text, line uuid, quantity int, PRIMARY KEY (customer, line)) WITH conflicts = 'add_wins';"
+            "CREATE TABLE shared.copied_cart (customer text, line uuid, quantity int, PRIMARY KEY (customer, line)) "
+            + "WITH conflicts = 'add_wins';"
             + $"COPY shared.copied_cart FROM '{lines}'; DELETE FROM shared.copied_cart WHERE customer = 'ann' AND line = {Gone};"
             + $"COPY shared.copied_cart FROM '{lines}'; COPY shared.copied_cart TO '{left}' WITH HEADER = false");
 

@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Buffers.Binary;
 using Coterie.Simulator.Client;
 using Coterie.Simulator.Cluster;
@@ -9,11 +10,11 @@ using static Coterie.Simulator.Workloads.RegisterWorkloadOptions;
 
 namespace Coterie.Simulator.Tests.Carts;
 
-/// <summary>Replicas leave deleted rows out of the reads of a cart. These tests check what that saves, and that the answers stay right.</summary>
+/// <summary>Replicas leave deleted rows out of the reads of a cart. That must save work, and the answers must stay right.</summary>
 public sealed class CartReadTests
 {
-    private const string Create = "CREATE TABLE k.cart (customer text, sku text, line uuid, quantity int, PRIMARY KEY (customer, sku, line)) "
-        + "WITH conflicts = 'add_wins'";
+    private const string Create = "CREATE TABLE k.cart (customer text, sku text, line uuid, quantity int, "
+        + "PRIMARY KEY (customer, sku, line)) WITH conflicts = 'add_wins'";
 
     private static readonly string Keyspace = $"CREATE KEYSPACE k WITH replication = {Replication.Three}";
 
@@ -47,13 +48,15 @@ public sealed class CartReadTests
                 script.Must(Adding("shopper", lines.TakeLast(1)), Removing("shopper", [lines.Dequeue()]));
             });
 
-            TestContext.Current.TestOutputHelper?.WriteLine($"steps per read: fresh {fresh}, first {first}, unchanged {same}, changing {changing}");
+            TestContext.Current.TestOutputHelper?.WriteLine(
+                $"steps per read: fresh {fresh}, first {first}, unchanged {same}, changing {changing}");
             Assert.InRange(fresh, 2 * 10, 3 * 11);
             Assert.InRange(same, 1, 2 * fresh);
             Assert.InRange(changing, 1, 2 * fresh);
 
-            List<string> NewLines(int count) =>
-                [.. Enumerable.Range(0, count).Select(_ => $"'sku{random.Next(5)}', {random.NextBits():x8}-0000-4000-8000-{random.NextBits():x12}")];
+            List<string> NewLines(int count) => [.. Enumerable.Range(0, count).Select(_ => NewLine())];
+
+            string NewLine() => $"'sku{random.Next(5)}', {random.NextBits():x8}-0000-4000-8000-{random.NextBits():x12}";
 
             // Each round reads through one more node, so that all three replicas take part.
             double StepsPerRead(int rounds, Action change)
@@ -78,7 +81,7 @@ public sealed class CartReadTests
     [InlineData("BLOCKING", "PER PARTITION LIMIT 2", new[] { 4, 5 })]
     [InlineData("BLOCKING", "ORDER BY sku DESC", new[] { 6, 5, 4 })]
     [InlineData("ASYNC", "", new[] { 4, 5, 6 })]
-    public void A_read_finds_and_repairs_the_removals_that_one_replica_has_missed(string repair, string clause, int[] expected) => Script.Run(
+    public void A_read_repairs_the_removals_that_one_replica_missed(string repair, string clause, int[] expected) => Script.Run(
         new SimulatedClusterOptions
         {
             Configure = static options => options with
@@ -105,7 +108,8 @@ public sealed class CartReadTests
 
             static string Key(int number) => $"'tea', 00000000-0000-4000-8000-{number:x12}";
 
-            static string Numbered(int number) => $"INSERT INTO k.cart (customer, sku, line, quantity) VALUES ('ann', {Key(number)}, {number})";
+            static string Numbered(int number) =>
+                $"INSERT INTO k.cart (customer, sku, line, quantity) VALUES ('ann', {Key(number)}, {number})";
         });
 
     private static string Batch(IEnumerable<string> statements) => $"BEGIN BATCH {string.Join("; ", statements)} APPLY BATCH";
@@ -114,7 +118,8 @@ public sealed class CartReadTests
         Batch(lines.Select(line => $"INSERT INTO k.cart (customer, sku, line, quantity) VALUES ('{customer}', {line}, 1)"));
 
     private static string Removing(string customer, IEnumerable<string> lines) =>
-        $"DELETE FROM k.cart WHERE customer = '{customer}' AND (sku, line) IN ({string.Join(", ", lines.Select(static line => $"({line})"))})";
+        $"DELETE FROM k.cart WHERE customer = '{customer}' AND (sku, line) "
+        + $"IN ({string.Join(", ", lines.Select(static line => $"({line})"))})";
 
     private static int[] Ints(CqlAnswer answer) => [.. answer.Rows.Select(static row => BinaryPrimitives.ReadInt32BigEndian(row[0]))];
 
@@ -123,10 +128,10 @@ public sealed class CartReadTests
         public long Value { get; set; }
     }
 
-    /// <summary>Counts the lookups of the shopper's rows and the moves of cursors over them, on all nodes. A seek counts as one move.</summary>
+    /// <summary>Counts lookups of the shopper's rows and moves of cursors over them, on all nodes. A seek is one move.</summary>
     private sealed class CountingEngine(IStorageEngine inner, StepCount steps) : WrappedEngine(inner)
     {
-        public override GetResult Get(StorageArea area, ReadOnlySpan<byte> key, System.Buffers.IBufferWriter<byte> destination, bool cachedOnly)
+        public override GetResult Get(StorageArea area, ReadOnlySpan<byte> key, IBufferWriter<byte> destination, bool cachedOnly)
         {
             steps.Value += IsOfShopper(area, key) ? 1 : 0;
             return Inner.Get(area, key, destination, cachedOnly);
@@ -138,7 +143,8 @@ public sealed class CartReadTests
             return IsOfShopper(area, lower) && IsOfShopper(area, upper) ? new CountingCursor(cursor, steps) : cursor;
         }
 
-        private static bool IsOfShopper(StorageArea area, ReadOnlySpan<byte> key) => area == StorageArea.Data && key.IndexOf("shopper"u8) >= 0;
+        private static bool IsOfShopper(StorageArea area, ReadOnlySpan<byte> key) =>
+            area == StorageArea.Data && key.IndexOf("shopper"u8) >= 0;
     }
 
     private sealed class CountingCursor(IStorageCursor cursor, StepCount steps) : IStorageCursor

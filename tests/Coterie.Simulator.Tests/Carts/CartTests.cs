@@ -34,7 +34,8 @@ public sealed class CartTests
 
     [Fact]
     public void A_removal_that_writes_a_range_tombstone_is_found() =>
-        (Short with { Cluster = new() { Tampering = static _ => CartMistakes.RemovalsAreRanges() } }).MustBeFound(Short, 5, "has lost an add");
+        (Short with { Cluster = new() { Tampering = static _ => CartMistakes.RemovalsAreRanges() } })
+            .MustBeFound(Short, 5, "has lost an add");
 
     [Fact]
     public void A_merge_in_which_an_add_wins_over_its_own_removal_is_found() =>

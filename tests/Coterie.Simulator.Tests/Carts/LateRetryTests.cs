@@ -60,8 +60,9 @@ public sealed class LateRetryTests
             {
                 for (var customer = 0; customer < Carts; customer++)
                 {
-                    script.Must(new CqlRequest($"INSERT INTO k.cart (customer, line) VALUES ({customer}, {Tag})", level), node);
-                    script.Must(new CqlRequest($"INSERT INTO k.plain (customer, line) VALUES ({customer}, {Tag})", level, Timestamp: 1), node);
+                    var row = $"(customer, line) VALUES ({customer}, {Tag})";
+                    script.Must(new CqlRequest($"INSERT INTO k.cart {row}", level), node);
+                    script.Must(new CqlRequest($"INSERT INTO k.plain {row}", level, Timestamp: 1), node);
                 }
             }
         });

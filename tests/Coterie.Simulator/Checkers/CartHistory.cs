@@ -57,7 +57,8 @@ public sealed class CartHistory
             }
         }
 
-        if (isQuorum && _lines.Find(line => line.Cart == cart && line.Added <= invoked && line.RemovalBegun is null && !seen.Contains(line.Number)) is { } lost)
+        var certain = _lines.Where(line => line.Cart == cart && line.Added <= invoked && line.RemovalBegun is null);
+        if (isQuorum && certain.FirstOrDefault(line => !seen.Contains(line.Number)) is { } lost)
         {
             Wrong ??= $"cart {cart}, read at {invoked}, has lost an add that no removal had seen: {lost}";
         }

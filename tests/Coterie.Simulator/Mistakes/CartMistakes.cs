@@ -9,10 +9,10 @@ namespace Coterie.Simulator.Mistakes;
 /// <summary>Planted mistakes about add-wins tables.</summary>
 public static class CartMistakes
 {
-    /// <summary>The bytes of a row's entry key that tell the products of a cart apart: its kind and the start of the product's name.</summary>
+    /// <summary>The bytes of an entry key that tell products apart: its kind and the start of the product's name.</summary>
     private const int ProductBytes = 4;
 
-    /// <summary>Removing a line writes a range tombstone over its product, which also covers the lines that the device has not seen.</summary>
+    /// <summary>Removing a line writes a range tombstone over its product, which also covers unseen lines.</summary>
     public static FrameTampering RemovalsAreRanges() => new(static (verb, header, body) =>
         verb == Verb.Mutate && header.Kind == PeerFrameKind.Request ? (header, WithRanges(body)) : (header, body));
 

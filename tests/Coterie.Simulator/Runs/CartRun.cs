@@ -4,7 +4,7 @@ using Coterie.Simulator.Workloads;
 
 namespace Coterie.Simulator.Runs;
 
-/// <summary>Devices share carts in an add-wins table under faults. After healing, no add is lost, no removed line is back, and none counts twice.</summary>
+/// <summary>Devices share carts under faults. No add may be lost or count twice, and no removed line may be back.</summary>
 public sealed record CartRun : ClusterRun
 {
     /// <summary>Tombstones are swept under client load, while nodes stay away for longer than the grace period.</summary>
@@ -23,7 +23,7 @@ public sealed record CartRun : ClusterRun
 
     public CartWorkloadOptions Workload { get; init; } = new();
 
-    /// <summary>The idle time between the two final reads: enough to sweep the last tombstones, and for shadowed rows to resurface.</summary>
+    /// <summary>The idle time between the two final reads: enough to sweep tombstones, and for shadowed rows to resurface.</summary>
     public TimeSpan Settling { get; init; }
 
     protected override void Run(SimulatedCluster cluster, FaultPlan faults, RunReport report)

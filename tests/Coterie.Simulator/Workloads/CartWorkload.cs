@@ -57,8 +57,8 @@ public sealed class CartWorkload
     public void CreateTable(Replication replication, TimeSpan limit) => Clients.Prepare(
         [
             $"CREATE KEYSPACE IF NOT EXISTS sim WITH replication = {replication}",
-            $"CREATE TABLE IF NOT EXISTS {Table} (customer int, sku text, line uuid, quantity int, number int, PRIMARY KEY (customer, sku, line)) "
-                + $"WITH conflicts = '{_options.Conflicts}' AND gc_grace_seconds = {GraceSeconds}",
+            $"CREATE TABLE IF NOT EXISTS {Table} (customer int, sku text, line uuid, quantity int, number int, "
+                + $"PRIMARY KEY (customer, sku, line)) WITH conflicts = '{_options.Conflicts}' AND gc_grace_seconds = {GraceSeconds}",
         ],
         limit);
 
@@ -78,15 +78,16 @@ public sealed class CartWorkload
         for (var cart = 0; cart < _options.Carts; cart++)
         {
             var invoked = Now;
+            var summing = $"SELECT sku, sum(quantity) FROM {Table} WHERE customer = {cart} GROUP BY sku";
             if (Clients.Insist(Selection(cart), RegisterWorkloadOptions.All, limit) is not { } lines
-                || Clients.Insist($"SELECT sku, sum(quantity) FROM {Table} WHERE customer = {cart} GROUP BY sku", RegisterWorkloadOptions.All, limit)
-                    is not { } sums)
+                || Clients.Insist(summing, RegisterWorkloadOptions.All, limit) is not { } sums)
             {
                 return;
             }
 
             var rows = Observe(cart, lines, isQuorum: true, invoked);
-            var expected = rows.GroupBy(static row => row.Line.Sku).Select(static sku => (sku.Key, sku.Sum(static row => row.Line.Quantity)));
+            var expected = rows.GroupBy(static row => row.Line.Sku)
+                .Select(static sku => (sku.Key, sku.Sum(static row => row.Line.Quantity)));
             if (!sums.Rows.Select(static row => (Encoding.UTF8.GetString(row[0]!), Int(row[1]))).SequenceEqual(expected))
             {
                 WrongSum ??= $"the sums of cart {cart} are not those of its lines, {string.Join(", ", expected)}";
@@ -104,14 +105,14 @@ public sealed class CartWorkload
 
     private Task ActAsync(CqlClient connection, int device)
     {
-        var cart = _random.Next(_options.Carts);
+        var (cart, sku) = (_random.Next(_options.Carts), Skus[_random.Next(Skus.Length)]);
         _retries.RemoveAll(attempt => Now - attempt.Began > RetryFor.Ticks);
         return _random.NextDouble() switch
         {
             < 0.2 when _retries.Count > 0 => RetryAsync(connection, device),
-            < 0.6 => AddAsync(connection, device, new(_history.Add(cart, Skus[_random.Next(Skus.Length)], _random.Next(1, 4)), NewTag(), Now)),
+            < 0.6 => AddAsync(connection, device, new(_history.Add(cart, sku, _random.Next(1, 4)), NewTag(), Now)),
             < 0.9 => ReadAsync(connection, cart),
-            < 0.98 => RemoveAsync(connection, device, cart, Skus[_random.Next(Skus.Length)]),
+            < 0.98 => RemoveAsync(connection, device, cart, sku),
             _ => RemoveAsync(connection, device, cart, sku: null),
         };
     }
@@ -205,8 +206,11 @@ public sealed class CartWorkload
 
     private List<Seen> Observe(int cart, CqlAnswer answer, bool isQuorum, long invoked)
     {
-        _history.Observe(cart, [.. answer.Rows.Select(static row => (Int(row[0]), Encoding.UTF8.GetString(row[1]!), Int(row[2])))], isQuorum, invoked, Now);
-        return _history.Wrong is null ? [.. answer.Rows.Select(row => new Seen(_history[Int(row[0])], new Guid(row[3], bigEndian: true)))] : [];
+        var rows = answer.Rows.Select(static row => (Int(row[0]), Encoding.UTF8.GetString(row[1]!), Int(row[2])));
+        _history.Observe(cart, [.. rows], isQuorum, invoked, Now);
+        return _history.Wrong is null
+            ? [.. answer.Rows.Select(row => new Seen(_history[Int(row[0])], new Guid(row[3], bigEndian: true)))]
+            : [];
     }
 
     private Guid NewTag()

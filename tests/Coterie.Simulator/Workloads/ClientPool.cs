@@ -22,14 +22,16 @@ public sealed class ClientPool
     /// <param name="network">The third byte of the clients' addresses, unique among the workloads of a run.</param>
     /// <param name="clocksApart">How far each client's clock is ahead of the previous one's.</param>
     public ClientPool(
-        Simulation simulation, IReadOnlyList<IPEndPoint> nodes, SeededRandom random, int count, byte network, TimeSpan clocksApart = default)
+        Simulation simulation, IReadOnlyList<IPEndPoint> nodes, SeededRandom random, int count, byte network,
+        TimeSpan clocksApart = default)
     {
         _nodes = nodes;
         _random = random;
         _clients = new RunningClients(simulation, nodes);
         for (var client = 1; client <= Math.Min(count, ClientsMax - 1); client++)
         {
-            _clients.Add($"c{network}-{client}", (100 * network) + client, network, new SimulatedClock { Offset = clocksApart * (client - 1) });
+            var clock = new SimulatedClock { Offset = clocksApart * (client - 1) };
+            _clients.Add($"c{network}-{client}", (100 * network) + client, network, clock);
         }
     }
 

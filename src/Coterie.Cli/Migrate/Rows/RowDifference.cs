@@ -31,7 +31,9 @@ internal static class RowDifference
     public static IReadOnlyList<RowChange> ForAddWins(StoredRow? source, StoredRow? target, CopyTimes times) => (source, target) switch
     {
         ({ } row, null) =>
-            [new(RowChangeKind.Insert, row, times.Fresh, LifeOf(row), [.. Cells(row, null, source: true, times).Select(static cell => cell.Change)])],
+        [
+            new(RowChangeKind.Insert, row, times.Fresh, LifeOf(row), [.. Cells(row, null, true, times).Select(static cell => cell.Change)]),
+        ],
         ({ } row, { } copy) when AreAlike(row, copy) => [],
         _ => Between(source, target, times),
     };
