@@ -18,6 +18,16 @@ public sealed class CartTests
     public void Carts_keep_their_guarantees_under_faults() =>
         new CartRun().MustHold(20, Retried, "fault: cut", "digest mismatch", "hint replayed");
 
+    /// <summary>All kinds of faults, in a small cluster and for just long enough to sweep.</summary>
+    [Fact]
+    public void Carts_keep_their_guarantees_under_all_kinds_of_faults_at_once()
+    {
+        var run = MemberRuns.LostDiskCarts;
+        var (cluster, faults) = (run.Cluster with { Nodes = 3 }, run.Faults with { NodesMax = 4, Away = 0 });
+        (run with { Cluster = cluster, Faults = faults, Span = TimeSpan.FromSeconds(240), Settling = TimeSpan.Zero })
+            .MustHold(6, Retried, Swept, "fault: emptied", "fault: joined");
+    }
+
     [Fact]
     [Long]
     public void Carts_keep_their_guarantees_while_ranges_move_disks_are_lost_and_tombstones_are_swept() =>
