@@ -207,6 +207,31 @@ public abstract class SocketNetworkTests(int loops) : IDisposable
         Assert.True(sent.AsSpan().SequenceEqual(received.ToArray()));
     }
 
+    /// <summary>A socket read returns at most 32 KiB, so without reading ahead these bytes would be delayed 32 times.</summary>
+    [Fact]
+    public async Task A_delay_does_not_limit_the_bandwidth()
+    {
+        var address = FreeAddress.Take();
+        await using var listener = await _network.ListenAsync(address, static async connection =>
+        {
+            await connection.Output.WriteAsync(new byte[1 << 20]);
+            await ReadEndAsync(connection);
+        }, default);
+        var cable = new Cable(_network, Loopback) { Delay = TimeSpan.FromMilliseconds(300) };
+        await using var client = new FaultyConnection(cable, await _network.ConnectAsync(Loopback, address, default));
+
+        var reads = 0;
+        for (var bytes = 0L; bytes < 1 << 20; reads++)
+        {
+            var read = await client.Input.ReadAsync();
+            bytes += read.Buffer.Length;
+            client.Input.AdvanceTo(read.Buffer.End);
+        }
+
+        Assert.InRange(reads, 1, 31);
+        client.Abort();
+    }
+
     [Fact]
     public async Task A_cancelled_read_loses_no_later_bytes()
     {

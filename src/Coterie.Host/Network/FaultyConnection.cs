@@ -63,6 +63,10 @@ internal sealed class FaultyConnection : INetworkConnection
 
     private sealed class FaultyReader(PipeReader inner, Cable faults, CancellationToken broken) : PipeReader
     {
+        private static readonly PipeOptions ReadAhead = new(pauseWriterThreshold: 1 << 20, useSynchronizationContext: false);
+
+        private Task? _readingAhead;
+
         public override void AdvanceTo(SequencePosition consumed) => inner.AdvanceTo(consumed);
 
         public override void AdvanceTo(SequencePosition consumed, SequencePosition examined) => inner.AdvanceTo(consumed, examined);
@@ -75,6 +79,14 @@ internal sealed class FaultyConnection : INetworkConnection
         [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
         public override async ValueTask<ReadResult> ReadAsync(CancellationToken cancellationToken = default)
         {
+            if (_readingAhead is null && faults.Delay > TimeSpan.Zero)
+            {
+                // Each read is delayed, so it must return all that has arrived meanwhile. Otherwise the delay would limit the bandwidth too.
+                var pipe = new Pipe(ReadAhead);
+                _readingAhead = CopyAsync(inner, pipe.Writer);
+                inner = pipe.Reader;
+            }
+
             // Data received while disconnected is withheld until the network is reconnected.
             var result = await inner.ReadAsync(cancellationToken);
             if (faults.IsOut || faults.Delay > TimeSpan.Zero)
@@ -90,6 +102,19 @@ internal sealed class FaultyConnection : INetworkConnection
         {
             result = default;
             return !faults.IsOut && faults.Delay == TimeSpan.Zero && inner.TryRead(out result);
+        }
+
+        private async Task CopyAsync(PipeReader from, PipeWriter to)
+        {
+            try
+            {
+                await from.CopyToAsync(to, broken);
+                await to.CompleteAsync();
+            }
+            catch (Exception exception)
+            {
+                await to.CompleteAsync(exception as IOException);
+            }
         }
     }
 

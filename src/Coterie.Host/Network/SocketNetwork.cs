@@ -13,8 +13,6 @@ public sealed class SocketNetwork : INetwork, IDisposable
 {
     private const int IpProtocolLevel = 0;
     private const int BindAddressNoPort = 24;
-
-    /// <summary>Each loop takes two of the file descriptors that a node reserves for itself.</summary>
     private const int LoopsMax = 32;
 
     private readonly ILogger _logger;
@@ -97,6 +95,9 @@ public sealed class SocketNetwork : INetwork, IDisposable
     }
 
     public void Dispose() => Array.ForEach(_pollers, static poller => poller.Dispose());
+
+    /// <summary>The file descriptors that so many loops take.</summary>
+    internal static int DescriptorsOf(int loops) => 2 * Math.Min(loops, LoopsMax);
 
     private SocketPoller? NextPoller() => _pollers.Length == 0 ? null : _pollers[Interlocked.Increment(ref _opened) % _pollers.Length];
 

@@ -63,7 +63,8 @@ internal sealed partial class RunningNode : IAsyncDisposable
 
     private RunningNode(HostOptions options, DataDirectory directory, ILoggerFactory logging, TestRig? rig, Action<string>? giveUp)
     {
-        var descriptors = DescriptorBudget.Of(DescriptorBudget.SystemLimit(), servesDynamo: options.Dynamo is not null);
+        var descriptors = DescriptorBudget.Of(
+            DescriptorBudget.SystemLimit() - SocketNetwork.DescriptorsOf(options.Cores), servesDynamo: options.Dynamo is not null);
         var time = _time;
         _log = logging.CreateLogger<RunningNode>();
         _directory = directory;

@@ -223,7 +223,7 @@ public sealed class InFlightTests
 
         public ServerCounters Counters { get; } = new();
 
-        public LoadShedder Shedder { get; } = new(TimeSpan.FromHours(1));
+        public LoadShedder Shedder { get; } = new(TimeSpan.FromHours(1), TimeProvider.System);
 
         public RequestBudget Budget { get; }
 

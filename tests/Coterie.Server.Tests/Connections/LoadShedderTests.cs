@@ -1,4 +1,5 @@
 using Coterie.Server.Cql.Connections;
+using Microsoft.Extensions.Time.Testing;
 
 namespace Coterie.Server.Tests.Connections;
 
@@ -8,8 +9,11 @@ public sealed class LoadShedderTests
     private const int TimeoutMilliseconds = 2_000;
 
     private readonly Queue<int> _arrivals = [];
-    private LoadShedder _shedder = new(TimeSpan.FromMilliseconds(TimeoutMilliseconds / 4));
+    private readonly FakeTimeProvider _time = new();
+    private LoadShedder _shedder;
     private int _now;
+
+    public LoadShedderTests() => _shedder = new LoadShedder(TimeSpan.FromMilliseconds(TimeoutMilliseconds / 4), _time);
 
     [Theory]
     [InlineData(5)]
@@ -28,7 +32,7 @@ public sealed class LoadShedderTests
     [Fact]
     public void Without_shedding_the_same_load_times_out()
     {
-        _shedder = new LoadShedder(TimeSpan.MaxValue);
+        _shedder = new LoadShedder(TimeSpan.MaxValue, _time);
         Assert.True(Run(seconds: 30, offered: 10, capacity: 5).LongestWait > TimeoutMilliseconds);
     }
 
@@ -44,11 +48,28 @@ public sealed class LoadShedderTests
         }
     }
 
-    private (int Answered, int Refused, int LongestWait) Run(int seconds, int offered, int capacity)
+    [Fact]
+    public void The_limit_rises_when_the_node_gets_faster()
+    {
+        Run(seconds: 10, offered: 10, capacity: 5);
+        Assert.NotEqual(0, Run(seconds: 0.01, offered: 10_000, capacity: 10_000).Refused);
+        Assert.Equal(0, Run(seconds: 0.01, offered: 10_000, capacity: 10_000).Refused);
+    }
+
+    [Fact]
+    public void A_burst_is_not_refused_after_a_calm_time()
+    {
+        Run(seconds: 10, offered: 10, capacity: 5);
+        Run(seconds: 12, offered: 0, capacity: 5);
+        Assert.Equal(0, Run(seconds: 0.001, offered: 10 * LoadShedder.InFlightMin, capacity: 5).Refused);
+    }
+
+    private (int Answered, int Refused, int LongestWait) Run(double seconds, int offered, int capacity)
     {
         var (answered, refused, longest) = (0, 0, 0);
         for (var end = _now + (1_000 * seconds); _now < end; _now++)
         {
+            _time.Advance(TimeSpan.FromMilliseconds(1));
             for (var i = 0; i < offered; i++)
             {
                 refused += _shedder.HasRoom ? 0 : 1;

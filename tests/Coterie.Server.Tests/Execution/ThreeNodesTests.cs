@@ -156,7 +156,7 @@ public sealed class ThreeNodesTests
         cluster.Network.LetGo(TestCluster.PeerAddress(2));
     }
 
-    /// <summary>Node 0 can answer none of the reads while node 2 is held, so its own replica sees only those that run at once.</summary>
+    /// <summary>The second row is on a node that is held. The rows after it are on the coordinator, which counts its reads.</summary>
     [Theory]
     [InlineData("", 10)]
     [InlineData(" LIMIT 4", 4)]
@@ -164,26 +164,28 @@ public sealed class ThreeNodesTests
     {
         await using var cluster = await StartQuietAsync();
         await using var client = await cluster.ConnectAsync(0);
-        var ids = Enumerable.Range(0, 10).ToList();
-        await client.RunAsync(Schema.KeyspaceOf(3), Schema.Table);
-        foreach (var id in ids)
+        await client.RunAsync(Schema.KeyspaceOf(1), Schema.Table);
+        var ids = new List<int>();
+        for (var id = 0; ids.Count < 10; id++)
         {
-            (await client.QueryAsync($"INSERT INTO k.t (id, v) VALUES ({id}, 'tea')", ConsistencyLevel.All)).ExpectVoid();
+            var wanted = cluster.Nodes[ids.Count == 1 ? 2 : 0].Counters.Replica.Reads;
+            var known = wanted.Value;
+            await client.RunAsync($"INSERT INTO k.t (id, v) VALUES ({id}, 'tea')", $"SELECT id FROM k.t WHERE id = {id}");
+            ids.AddRange(wanted.Value > known ? [id] : []);
         }
 
         var reads = cluster.Nodes[0].Counters.Replica.Reads;
         var before = reads.Value;
         cluster.Network.Hold(TestCluster.PeerAddress(2));
-        var answer = client.QueryAsync($"SELECT id FROM k.t WHERE id IN ({string.Join(", ", ids)}){limit}", ConsistencyLevel.All);
-        while (reads.Value - before < rows && !answer.IsCompleted)
+        var answer = client.IntsAsync($"SELECT id FROM k.t WHERE id IN ({string.Join(", ", ids)}){limit}");
+        while (reads.Value - before < rows - 1 && !answer.IsCompleted)
         {
             await Task.Yield();
         }
 
         cluster.Network.LetGo(TestCluster.PeerAddress(2));
-        var found = (await answer).Rows();
-        Assert.Equal(ids[..rows], found.Rows.Select((_, row) => found.Int(row, "id")));
-        Assert.Equal(rows, reads.Value - before);
+        Assert.Equal(ids[..rows], await answer);
+        Assert.Equal(rows - 1, reads.Value - before);
     }
 
     /// <summary>Three connected nodes without heartbeats or repair, either of which would spread updates.</summary>

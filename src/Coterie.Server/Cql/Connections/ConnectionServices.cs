@@ -14,7 +14,7 @@ internal sealed record ConnectionServices(
     /// <summary>Null if slow requests are not tracked.</summary>
     public SlowRequests? Slow { get; init; }
 
-    public LoadShedder Shedder { get; init; } = new(TimeSpan.MaxValue);
+    public LoadShedder Shedder { get; init; } = new(TimeSpan.MaxValue, Time);
 
     public RefusalLog Refusals { get; } = new(Time, Log);
 }

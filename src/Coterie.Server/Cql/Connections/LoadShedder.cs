@@ -6,7 +6,7 @@ namespace Coterie.Server.Cql.Connections;
 /// </summary>
 /// <remarks>Concurrent changes of the limit may overwrite each other, which only slows its adjustment.</remarks>
 /// <param name="target">How long a request may take in an overloaded node.</param>
-internal sealed class LoadShedder(TimeSpan target)
+internal sealed class LoadShedder(TimeSpan target, TimeProvider time)
 {
     internal const string Refusal = "This node is overloaded: its requests wait too long";
 
@@ -17,10 +17,14 @@ internal sealed class LoadShedder(TimeSpan target)
     private const double Fall = 1 / 2.0;
     private const double Rise = 1 / 8.0;
 
+    /// <summary>The limit is lifted if no answer has lowered it for so many times the target.</summary>
+    private const int CalmTargets = 20;
+
     private int _inFlight;
+    private long _loweredAt;
     private double _limit = int.MaxValue;
 
-    public bool HasRoom => Volatile.Read(ref _inFlight) < Volatile.Read(ref _limit);
+    public bool HasRoom => Volatile.Read(ref _inFlight) < Volatile.Read(ref _limit) || TryLift();
 
     public void Began() => Interlocked.Increment(ref _inFlight);
 
@@ -30,11 +34,23 @@ internal sealed class LoadShedder(TimeSpan target)
         var limit = Volatile.Read(ref _limit);
         if (elapsed > target && inFlight > InFlightMin)
         {
+            Volatile.Write(ref _loweredAt, time.GetTimestamp());
             Volatile.Write(ref _limit, Math.Max(InFlightMin, Math.Min(limit, inFlight) - Fall));
         }
         else if (elapsed <= target && limit < int.MaxValue)
         {
             Volatile.Write(ref _limit, limit + Rise);
         }
+    }
+
+    private bool TryLift()
+    {
+        var isCalm = time.GetElapsedTime(Volatile.Read(ref _loweredAt)) / CalmTargets > target;
+        if (isCalm)
+        {
+            Volatile.Write(ref _limit, int.MaxValue);
+        }
+
+        return isCalm;
     }
 }

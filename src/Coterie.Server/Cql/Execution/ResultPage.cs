@@ -19,12 +19,16 @@ internal sealed class ResultPage
     /// <summary>The most reads that run beside the current one.</summary>
     private const int ReadsAheadMax = 16;
 
+    /// <summary>Reads run ahead only after earlier ones have had rows of at most this mean size. Large replies at once would overload a replica.</summary>
+    private const int AheadRowBytesMax = 16 * 1024;
+
     private readonly Queue<(int Command, ValueTask<ReadOutcome> Outcome)> _ahead = [];
     private IReadOnlyList<ReadCommand> _reads = [];
     private IRowProjector? _projector;
     private FrameWriter? _rows;
     private bool _isAggregate;
     private int _command;
+    private int _readsTaken;
     private int _limitLeft;
     private int _pageLeft;
     private ResumePoint? _after;
@@ -61,7 +65,7 @@ internal sealed class ResultPage
         _pageLeft = pageSize == 0 || isAggregate ? int.MaxValue : Math.Min(pageSize, Limits.PageRowsMax);
         _restOfGroups = null;
         projector.BeginGroups(new GroupPosition(position.After, position.Taken, position.Left), pageSize == 0 ? int.MaxValue : Math.Min(pageSize, Limits.PageRowsMax));
-        Count = _filtered = 0;
+        Count = _filtered = _readsTaken = 0;
     }
 
     /// <summary>Releases the references to the current request, so that the page can be pooled.</summary>
@@ -99,7 +103,8 @@ internal sealed class ResultPage
     public ReadCommand? NextAhead()
     {
         var at = _command + _ahead.Count + 1;
-        return at < _reads.Count && _ahead.Count < Math.Min(ReadsAheadMax, Math.Min(_pageLeft, _limitLeft) - 1)
+        return _readsTaken > 0 && _rows!.WrittenCount / _readsTaken <= AheadRowBytesMax && at < _reads.Count
+            && _ahead.Count < Math.Min(ReadsAheadMax, Math.Min(_pageLeft, _limitLeft) - 1)
             && _reads[at] is { PartitionKey: not null, Slices: [var only] } command && RowSlice.IsSingleRow(only.Start.Span, only.End.Span)
             ? command
             : null;
@@ -111,13 +116,20 @@ internal sealed class ResultPage
     /// <summary>Takes the current read if it was started ahead.</summary>
     public ValueTask<ReadOutcome>? TakeStarted() => _ahead.TryPeek(out var first) && first.Command == _command ? _ahead.Dequeue().Outcome : null;
 
-    /// <summary>Takes a read that was started ahead, and that the page has not used.</summary>
-    public ValueTask<ReadOutcome>? TakeUnused() => _ahead.TryDequeue(out var first) ? first.Outcome : null;
+    /// <summary>Waits for the reads that were started ahead, and discards their results.</summary>
+    public async ValueTask DropStartedAsync()
+    {
+        while (_ahead.TryDequeue(out var first))
+        {
+            await first.Outcome;
+        }
+    }
 
     /// <summary>Projects the rows of a read into the page and advances the position.</summary>
     public void Take(in ReadOutcome outcome)
     {
         var isRest = _taken > 0;
+        _readsTaken++;
         for (var i = 0; i < outcome.Partitions.Count; i++)
         {
             var taken = i == 0 ? _taken : 0;

@@ -29,18 +29,29 @@ internal sealed class SelectExecutor(CqlServices services)
         {
             var requirement = RequirementOf(request, statement);
             Begin(page, request, statement);
+            var (mayRunAhead, hasRunAhead) = (turn.IsNone, false);
             while (page.Next() is { } command)
             {
                 var reading = page.TakeStarted() ?? ReadAsync(request, statement, command, requirement);
-                while (turn.IsNone && page.NextAhead() is { } ahead)
+                for (; mayRunAhead && page.NextAhead() is { } ahead; hasRunAhead = true)
                 {
                     page.Started(ReadAsync(request, statement, ahead, requirement));
                 }
 
                 var outcome = await reading;
+                if (outcome.Outcome.Result == RequestResult.Overloaded && hasRunAhead)
+                {
+                    // The reads at once may be the cause. Continue with one at a time.
+                    (mayRunAhead, hasRunAhead) = (false, false);
+                    await page.DropStartedAsync();
+                    continue;
+                }
+
                 if (outcome.Outcome.Result == RequestResult.Timeout && turn.IsNone && services.Large.ExpectedOf(statement) > 0)
                 {
                     // The read started without a permit, before its response was known to be large, and so competed with many others. Retry with a permit.
+                    mayRunAhead = false;
+                    await page.DropStartedAsync();
                     turn = await services.Large.TakeForAnswerAsync(request, statement);
                     outcome = await ReadAsync(request, statement, command, requirement);
                 }
@@ -62,11 +73,7 @@ internal sealed class SelectExecutor(CqlServices services)
             turn.Dispose();
 
             // The keys of these reads lie in the request's buffer, which the next request reuses.
-            while (page.TakeUnused() is { } unused)
-            {
-                await unused;
-            }
-
+            await page.DropStartedAsync();
             page.Clear();
             _pages.Return(page);
         }
