@@ -15,6 +15,7 @@ namespace Coterie.Cli.Lab;
 internal sealed class FailoverLab(ILabCluster cluster, LabSettings settings, Action<string> say)
 {
     private readonly long _began = Stopwatch.GetTimestamp();
+    private readonly LabOverload _overload = LabOverload.OfThisMachine();
     private List<LabRound> _faults = [];
 
     /// <exception cref="IOException">A fault could not be injected or undone, or the cluster does not answer.</exception>
@@ -56,6 +57,7 @@ internal sealed class FailoverLab(ILabCluster cluster, LabSettings settings, Act
         }
 
         var end = Stopwatch.GetElapsedTime(_began);
+        _overload.Sample();
         _faults = [.. _faults.Select(one => one with { From = one.From - offset, Back = one.Back - offset, To = one.To - offset })];
         var report = new LabReport(
             settings.Fault.Name(),
@@ -69,6 +71,10 @@ internal sealed class FailoverLab(ILabCluster cluster, LabSettings settings, Act
             HistoryOf(streams.Registers[0]),
             HistoryOf(streams.Registers[1]),
             [.. _faults.Select(FaultReport.Of)]);
+
+        // At a low rate, the interval between two writes is no pause.
+        var calmGap = report.Streams.Max(static stream => stream.Writes.StalledBeforeMs.Append(stream.Writes.CalmGapMs).Max());
+        report = report with { Warning = _overload.Warning(TimeSpan.FromMilliseconds(calmGap - (1000 / settings.Rate))) };
         if (report.IsRight && settings.Contact is not null)
         {
             await streams.DropTablesAsync(servers[0], cancellationToken);
@@ -93,12 +99,13 @@ internal sealed class FailoverLab(ILabCluster cluster, LabSettings settings, Act
             await leaders.ReadyAsync(cluster.Nodes, cancellationToken);
             var fault = new LabRound(round, victim.Cql.ToString(), from, back, Stopwatch.GetElapsedTime(_began));
             _faults.Add(fault);
-            var gaps = streams.All.Select(stream => stream.Timeline.LongestGap(from, back).TotalMilliseconds).ToList();
+            _overload.Sample();
+            var gaps = streams.All.Select(stream => LabOutput.Gap(LabFigures.Of(stream.Writes.Written, [fault], fault.To))).ToList();
             say(string.Create(
                 CultureInfo.InvariantCulture,
                 $"round {round}: {fault.Node} was the leader and was {settings.Fault.Done()}, "
                 + $"ready again after {(fault.To - from).TotalSeconds:0.0} s; longest time without a write: "
-                + $"leaderless {gaps[0]:0} ms, leader-based {gaps[1]:0} ms, leaderless IF {gaps[2]:0} ms"));
+                + $"leaderless {gaps[0]}, leader-based {gaps[1]}, leaderless IF {gaps[2]}"));
             await Task.Delay(LabFigures.Settling, cancellationToken);
         }
 

@@ -12,6 +12,10 @@ internal sealed class LabOutput(bool json)
     private const int WidthLeast = 20;
     private const int Margin = 16;
 
+    /// <summary>Describes the gap of one stream in one round.</summary>
+    public static string Gap(LabFigures round) => string.Create(CultureInfo.InvariantCulture, $"{round.GapsMs[0]:0} ms")
+        + (round.StalledBeforeMs[0] > 0 ? $" (writes had already stalled for {Time(round.StalledBeforeMs[0])} ms before the fault)" : "");
+
     public void Progress(string line) => (json ? Console.Error : Console.Out).WriteLine(line);
 
     public void Show(LabReport report)
@@ -44,6 +48,11 @@ internal sealed class LabOutput(bool json)
         foreach (var (name, writes) in report.Streams)
         {
             Complain(name, writes);
+        }
+
+        if (report.Warning is { } warning)
+        {
+            Console.WriteLine($"warning: {warning}");
         }
 
         foreach (var call in report.Registers.Violation.Concat(report.LeaderlessRegisters.Violation))

@@ -24,6 +24,9 @@ internal sealed record LabReport(
     HistoryReport LeaderlessRegisters,
     IReadOnlyList<FaultReport> Faults)
 {
+    /// <summary>Says that the machine was too busy for the measurement; null if it was not.</summary>
+    public string? Warning { get; init; }
+
     /// <summary>The streams with their names, in display order.</summary>
     [JsonIgnore]
     public IReadOnlyList<(string Name, LabFigures Writes)> Streams =>

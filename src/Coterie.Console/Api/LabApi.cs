@@ -13,6 +13,7 @@ internal static class LabApi
 {
     public const string State = "/api/lab";
     public const string Stream = "/api/lab/stream";
+    public const string Cart = "/api/lab/cart";
     public const string Node = "/api/lab/nodes/{name}/{action}";
 
     public static void Map(IEndpointRouteBuilder routes, JsonObject paths, ILabService service)
@@ -22,9 +23,11 @@ internal static class LabApi
         var start = new Change(service, StartAsync);
         var stop = new Change(service, StopAsync);
         var act = new Change(service, DoAsync);
+        var cart = new Change(service, RunCartAsync);
         routes.MapPost(Stream, start.AnswerAsync);
         routes.MapDelete(Stream, stop.AnswerAsync);
         routes.MapPost(Node, act.AnswerAsync);
+        routes.MapPost(Cart, cart.AnswerAsync);
     }
 
     private static async Task ChangeAsync(HttpContext context, ILabService service, Func<HttpContext, ILabService, Task<Refusal?>> change)
@@ -52,6 +55,8 @@ internal static class LabApi
     }
 
     private static async Task<Refusal?> StopAsync(HttpContext context, ILabService service) => Conflict(await service.StopAsync());
+
+    private static async Task<Refusal?> RunCartAsync(HttpContext context, ILabService service) => Conflict(await service.RunCartAsync());
 
     private static async Task<Refusal?> DoAsync(HttpContext context, ILabService service)
     {
@@ -95,6 +100,13 @@ internal static class LabApi
                 [("400", "There is no such action"), ("404", "There is no such node")],
                 OpenApiParts.Parameter("name", "path", true, "The name of the node, such as node2"),
                 OpenApiParts.Parameter("action", "path", true, "What to do to it", "kill", "pause", "resume", "cutoff", "join", "start")),
+        };
+        paths[Cart] = new JsonObject
+        {
+            ["post"] = DescribeChange(
+                "runCart",
+                "Changes a cart on both sides of a split network, in an ordinary and an add-wins table, and lists the items that each lost",
+                []),
         };
     }
 

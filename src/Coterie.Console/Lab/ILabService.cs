@@ -18,4 +18,7 @@ public interface ILabService
 
     /// <param name="node">The name of one of <see cref="LabSnapshot.Nodes"/>.</param>
     Task<string?> DoAsync(string node, LabAction action);
+
+    /// <summary>Runs <see cref="CartExperiment"/> to its end. Other commands wait for it.</summary>
+    Task<string?> RunCartAsync();
 }

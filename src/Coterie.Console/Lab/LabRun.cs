@@ -40,6 +40,10 @@ internal sealed class LabRun : IAsyncDisposable
 
     public IReadOnlyList<LabFault> Faults => _faults;
 
+    public LabOverload Overload { get; } = LabOverload.OfThisMachine();
+
+    public string? Warning => Overload.Warning(Streams.All.Max(stream => stream.Timeline.LongestCalmGap(_faults, Now)));
+
     public LabPhase Phase => _stopped is null ? LabPhase.Writing : _work.IsCompleted ? LabPhase.Done : LabPhase.Checking;
 
     /// <summary>The time since the start. It stops advancing when the run is stopped.</summary>

@@ -16,6 +16,7 @@ internal sealed class LabService : ILabService, IAsyncDisposable
 
     private static readonly TimeSpan Pace = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan CartTimeout = TimeSpan.FromSeconds(90);
     private static readonly TimeSpan LookTimeout = TimeSpan.FromSeconds(3);
 
     /// <summary>The timeout of a status request. A node that exceeds it counts as not ready until the next poll.</summary>
@@ -40,6 +41,7 @@ internal sealed class LabService : ILabService, IAsyncDisposable
     private Dictionary<string, LabHealth> _health = new(StringComparer.Ordinal);
     private int _groups;
     private LabRun? _run;
+    private CartReport? _cart;
     private string? _problem;
     private TaskCompletionSource _someoneLooks = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private TaskCompletionSource _asked = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -73,6 +75,8 @@ internal sealed class LabService : ILabService, IAsyncDisposable
                 faults)
             {
                 Conditional = _run?.Streams.Conditional.Report(_run.Now) ?? LabStreamReport.Nothing,
+                Warning = _run?.Warning,
+                Cart = _cart,
             };
             return snapshot with { Sentence = LabSentence.Of(snapshot) };
         }
@@ -136,19 +140,37 @@ internal sealed class LabService : ILabService, IAsyncDisposable
             return $"{node} {why}.";
         }
 
-        Begin(node, action);
         try
         {
-            await _nodes.DoAsync(node, action, CancellationToken.None);
+            await ActAsync(node, action);
             return null;
         }
         catch (IOException e)
         {
             return $"That could not be done: {e.Message}.";
         }
-        finally
+    });
+
+    public Task<string?> RunCartAsync() => AskAsync(async () =>
+    {
+        if (_nodes.Places.Count < LabStreams.Replicas || _nodes.Places.Any(place => _nodes.StateOf(place.Name) != LabProcess.Running))
         {
-            End(node);
+            return "The cart needs at least three nodes, and all nodes must be up and connected.";
+        }
+
+        var (laptop, phone) = (_nodes.Places[0], _nodes.Places[^1]);
+        using var maxWait = new CancellationTokenSource(CartTimeout, _time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(maxWait.Token, _ending.Token);
+        var cluster = new LabCartCluster(laptop.Cql, phone.Cql, action => ActAsync(phone.Name, action), _time, either.Token);
+        try
+        {
+            await new CartExperiment(cluster, _nodes.Places.Count, laptop.Name, phone.Name, SetCart).RunAsync();
+            return null;
+        }
+        catch (Exception e) when (e is IOException or CqlErrorException or OperationCanceledException)
+        {
+            SetCart(null);
+            return $"The cart could not be run: {(e is OperationCanceledException ? "the cluster does not answer" : e.Message)}.";
         }
     });
 
@@ -180,6 +202,27 @@ internal sealed class LabService : ILabService, IAsyncDisposable
         (LabAction.Start, not LabProcess.Dead) => "is not dead",
         _ => null,
     };
+
+    private async Task ActAsync(string node, LabAction action)
+    {
+        Begin(node, action);
+        try
+        {
+            await _nodes.DoAsync(node, action, CancellationToken.None);
+        }
+        finally
+        {
+            End(node);
+        }
+    }
+
+    private void SetCart(CartReport? cart)
+    {
+        using (_gate.Enter())
+        {
+            _cart = cart;
+        }
+    }
 
     private void NoteLook()
     {
@@ -222,6 +265,11 @@ internal sealed class LabService : ILabService, IAsyncDisposable
                 var places = _nodes.Places.Where(place => _nodes.StateOf(place.Name) == LabProcess.Running).ToList();
                 var asked = _run?.Now;
                 var (health, groups) = await _leaders.AskAsync(places, _ending.Token);
+                if (_run is { Phase: LabPhase.Writing } run)
+                {
+                    run.Overload.Sample();
+                }
+
                 Note(health, groups, asked);
                 await timer.WaitForNextTickAsync(_ending.Token);
             }
@@ -362,6 +410,9 @@ internal sealed class LabService : ILabService, IAsyncDisposable
             leaderBased[place].IsInOutage,
             fault.Next,
             conditional[place].LongestGap.TotalMilliseconds,
-            conditional[place].IsInOutage))];
+            conditional[place].IsInOutage,
+            leaderless[place].StalledBefore.TotalMilliseconds,
+            leaderBased[place].StalledBefore.TotalMilliseconds,
+            conditional[place].StalledBefore.TotalMilliseconds))];
     }
 }

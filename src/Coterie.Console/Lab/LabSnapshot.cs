@@ -22,6 +22,12 @@ public sealed record LabSnapshot(
     /// <summary>Conditional writes to the leaderless keyspace. Each one runs Paxos.</summary>
     public LabStreamReport Conditional { get; init; } = LabStreamReport.Nothing;
 
+    /// <summary>Says that writes paused without a fault, as on an overloaded machine; null if they did not.</summary>
+    public string? Warning { get; init; }
+
+    /// <summary>The latest run of the cart experiment; null before the first.</summary>
+    public CartReport? Cart { get; init; }
+
     public LabStreamReport Of(LabStreamKind stream) => stream switch
     {
         LabStreamKind.Leaderless => Leaderless,
@@ -93,6 +99,7 @@ public enum LabNodeState
 /// <param name="LeaderlessGapMs">The longest gap between acknowledged writes that is attributed to this fault.</param>
 /// <param name="LeaderlessInOutage">Whether the fault began during an outage that is attributed to an earlier fault.</param>
 /// <param name="Next">The node's next fault, if that came before it served clients again; otherwise null.</param>
+/// <param name="LeaderlessStalledMs">If the fault began during an outage that no fault caused, how long that had lasted; otherwise 0.</param>
 public sealed record LabFaultReport(
     string Node,
     string What,
@@ -105,8 +112,18 @@ public sealed record LabFaultReport(
     bool LeaderBasedInOutage = false,
     string? Next = null,
     double ConditionalGapMs = 0,
-    bool ConditionalInOutage = false)
+    bool ConditionalInOutage = false,
+    double LeaderlessStalledMs = 0,
+    double LeaderBasedStalledMs = 0,
+    double ConditionalStalledMs = 0)
 {
+    public double StalledMs(LabStreamKind stream) => stream switch
+    {
+        LabStreamKind.Leaderless => LeaderlessStalledMs,
+        LabStreamKind.LeaderBased => LeaderBasedStalledMs,
+        _ => ConditionalStalledMs,
+    };
+
     public double GapMs(LabStreamKind stream) => stream switch
     {
         LabStreamKind.Leaderless => LeaderlessGapMs,

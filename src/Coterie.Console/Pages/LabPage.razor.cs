@@ -14,6 +14,7 @@ public sealed partial class LabPage
     private LabSnapshot? _lab;
     private WorkloadKind _workload = WorkloadKind.Plain;
     private string? _problem;
+    private string? _cartProblem;
     private string _announced = "";
     private bool _busy;
 
@@ -68,6 +69,13 @@ public sealed partial class LabPage
     }
 
     private Task StopAsync() => TellAsync(_service!.StopAsync(), "The writes have stopped.");
+
+    private async Task RunCartAsync()
+    {
+        _cartProblem = null;
+        _cartProblem = await _service!.RunCartAsync();
+        _lab = _service.Look();
+    }
 
     private Task ActAsync(string node, LabAction action) => TellAsync(_service!.DoAsync(node, action), action switch
     {

@@ -57,7 +57,11 @@ public sealed record LabFigures
     public double P999Ms { get; init; }
 
     /// <summary>For each round, the longest gap between acknowledgements that overlaps the time when the node was down.</summary>
+    /// <remarks>If the writes had stalled before the fault, the gap counts only from the fault on.</remarks>
     public required IReadOnlyList<double> GapsMs { get; init; }
+
+    /// <summary>For each round, how long the writes had already stalled when the fault was injected; 0 if they had not.</summary>
+    public required IReadOnlyList<double> StalledBeforeMs { get; init; }
 
     public required IReadOnlyList<int> AckedBySecond { get; init; }
 
@@ -81,6 +85,13 @@ public sealed record LabFigures
         var acked = writes.Where(static write => write.Outcome == LabOutcome.Acknowledged).ToList();
         var others = writes.Where(static write => write.Outcome != LabOutcome.Acknowledged).ToList();
         var answers = acked.Select(static write => write.Ended).Order().ToList();
+        var interval = writes.Count < 2 ? TimeSpan.Zero : (writes[^1].Due - writes[0].Due) / (writes.Count - 1);
+        var stalls = faults.Select(fault => fault.From - answers.LastOrDefault(answer => answer <= fault.From))
+            .Select(wait => wait >= interval + LabTimeline.GapDrawn ? wait : TimeSpan.Zero).ToList();
+
+        // Split each such stall at its fault, so that the first part counts as a gap with nothing failing.
+        answers.AddRange(faults.Where((_, round) => stalls[round] > TimeSpan.Zero).Select(static fault => fault.From));
+        answers.Sort();
         var calm = Latencies(acked.Where(write => IsCalm(write.Due, write.Ended, faults, end)));
         var gaps = faults.Select(fault => LongestGap(answers, fault.From, fault.Back).TotalMilliseconds).ToList();
         var sorted = gaps.Order().ToList();
@@ -90,6 +101,7 @@ public sealed record LabFigures
             Failed = others.Count(static write => write.Outcome == LabOutcome.Failed),
             Unknown = others.Count(static write => write.Outcome != LabOutcome.Failed),
             GapsMs = gaps,
+            StalledBeforeMs = [.. stalls.Select(static stall => stall.TotalMilliseconds)],
             LongestGapMs = sorted.LastOrDefault(),
             MedianGapMs = sorted.Count == 0 ? 0 : (sorted[(sorted.Count - 1) / 2] + sorted[sorted.Count / 2]) / 2,
             ReturnGapMs = faults.Select(fault => LongestGap(answers, fault.Back, fault.To).TotalMilliseconds).DefaultIfEmpty().Max(),
@@ -127,6 +139,7 @@ public sealed record LabFigures
         P99Ms = Round(P99Ms),
         P999Ms = Round(P999Ms),
         GapsMs = [.. GapsMs.Select(Round)],
+        StalledBeforeMs = [.. StalledBeforeMs.Select(Round)],
         LostWrites = [.. findings.Lost.Order(StringComparer.Ordinal).Take(ExamplesMax)],
         ReturnedWrites = [.. findings.Returned.Order(StringComparer.Ordinal).Take(ExamplesMax)],
     };

@@ -91,7 +91,7 @@ public sealed class LabTimeline
         }
     }
 
-    /// <summary>Returns the longest write outage caused by each fault so far. Each gap counts in full, towards one fault only.</summary>
+    /// <summary>Returns the longest write outage caused by each fault so far. A gap counts in full, towards one fault at most.</summary>
     /// <param name="faults">The faults in the order of their start.</param>
     /// <param name="now">The current time, or the end of the run. An open gap ends here.</param>
     public IReadOnlyList<LabCost> CostsOf(IReadOnlyList<LabFault> faults, TimeSpan now)
@@ -102,12 +102,20 @@ public sealed class LabTimeline
         }
     }
 
-    /// <summary>The longest gap so far that overlaps the interval; see <see cref="LabFigures.LongestGap"/>.</summary>
-    public TimeSpan LongestGap(TimeSpan from, TimeSpan to)
+    /// <summary>
+    /// Returns the longest gap that began while no node had a fault, up to the next fault. Gaps of the warm-up after the start and after a
+    /// recovery are left out.
+    /// </summary>
+    /// <inheritdoc cref="CostsOf"/>
+    public TimeSpan LongestCalmGap(IReadOnlyList<LabFault> faults, TimeSpan now)
     {
         using (_gate.Enter())
         {
-            return LabFigures.LongestGap(_acknowledged, from, to);
+            return _acknowledged.Count == 0 ? TimeSpan.Zero : _gaps.Append((From: _acknowledged[^1], To: now))
+                .Where(gap => gap.To - _acknowledged[0] > LabFigures.Settling)
+                .Where(gap => !faults.Any(fault => fault.From <= gap.From && gap.From <= (fault.To ?? now) + LabFigures.Settling))
+                .Select(gap => faults.Select(static fault => fault.From).Where(from => from > gap.From).Append(gap.To).Min() - gap.From)
+                .Append(TimeSpan.Zero).Max();
         }
     }
 
@@ -131,10 +139,11 @@ public sealed class LabTimeline
         return place + 1 < faults.Count ? Shorter(until, faults[place + 1].From) : until;
     }
 
-    private static bool IsOfTheFaultBefore(IReadOnlyList<LabFault> faults, int place, TimeSpan begin, TimeSpan now) =>
-        place > 0
-        && (begin <= faults[place - 1].From
-            || (faults[place].From - begin >= GapDrawn && begin <= CountedUntil(faults, place - 1, now)));
+    /// <summary>Whether a gap that contains this fault's start is charged to an earlier fault.</summary>
+    private static bool IsOfAnEarlierFault(IReadOnlyList<LabFault> faults, int place, TimeSpan begin, TimeSpan now) =>
+        Enumerable.Range(0, place).Any(earlier => begin <= faults[earlier].From
+            ? faults[earlier].From - begin < GapDrawn
+            : faults[place].From - begin >= GapDrawn && begin <= CountedUntil(faults, earlier, now));
 
     /// <summary>Whether a gap is charged to the next fault instead: it began just before that fault and lasted into it.</summary>
     private static bool IsOfTheNextFault(IReadOnlyList<LabFault> faults, int place, TimeSpan begin, TimeSpan end) =>
@@ -150,11 +159,16 @@ public sealed class LabTimeline
         var until = CountedUntil(faults, place, now);
         var longest = TimeSpan.Zero;
         var isInOutage = false;
+        var stalled = TimeSpan.Zero;
         foreach (var (begin, end) in Gaps(_acknowledged, from, TimeSpan.Zero, now).TakeWhile(gap => gap.Begin <= Longer(from, until)))
         {
-            if (begin <= from && IsOfTheFaultBefore(faults, place, begin, now))
+            if (begin <= from && IsOfAnEarlierFault(faults, place, begin, now))
             {
                 isInOutage = end - begin >= GapDrawn;
+            }
+            else if (from - begin >= GapDrawn)
+            {
+                stalled = from - begin;
             }
             else if (begin <= from || !IsOfTheNextFault(faults, place, begin, end))
             {
@@ -162,7 +176,7 @@ public sealed class LabTimeline
             }
         }
 
-        return new LabCost(longest, isInOutage);
+        return new LabCost(longest, isInOutage, stalled);
     }
 
     /// <summary>The number of acknowledgements up to and including this time.</summary>
@@ -196,7 +210,8 @@ public sealed class LabTimeline
 /// <summary>The effect of a fault on one stream of writes.</summary>
 /// <param name="LongestGap">The longest gap between acknowledgements that is charged to the fault.</param>
 /// <param name="IsInOutage">True if the fault began during an outage that is charged to an earlier fault.</param>
-public readonly record struct LabCost(TimeSpan LongestGap, bool IsInOutage);
+/// <param name="StalledBefore">If the fault began during an outage that is charged to no fault, how long that had lasted; else zero.</param>
+public readonly record struct LabCost(TimeSpan LongestGap, bool IsInOutage, TimeSpan StalledBefore = default);
 
 /// <summary>A fault of a node, injected or observed. Times are relative to the start of the writes.</summary>
 public sealed class LabFault(string node, string what, bool led, TimeSpan from)

@@ -49,6 +49,8 @@ internal sealed class FakeLabService : ILabService
 
     public Task<string?> DoAsync(string node, LabAction action) => Ask($"{action} {node}");
 
+    public Task<string?> RunCartAsync() => Ask("cart");
+
     private Task<string?> Ask(string what)
     {
         Asked.Add(what);

@@ -22,6 +22,7 @@ public sealed class LabApiTests : IAsyncLifetime
     [InlineData("POST", "/api/lab/nodes/node1/kill", "0123456789abcdeF")]
     [InlineData("POST", "/api/lab/nodes/node1/kill", "")]
     [InlineData("POST", "/api/lab/stream", null)]
+    [InlineData("POST", "/api/lab/cart", null)]
     [InlineData("DELETE", "/api/lab/stream", "0123456789abcde")]
     public async Task Nothing_is_changed_without_the_token(string method, string path, string? token)
     {
@@ -82,17 +83,32 @@ public sealed class LabApiTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task The_cart_says_why_it_cannot_run_and_leaves_no_result()
+    {
+        var token = await _console.TokenAsync();
+        var (status, answer) = await _console.SendAsync("POST", "/api/lab/cart", token);
+        Assert.Equal(HttpStatusCode.Conflict, status);
+        Assert.StartsWith("The cart could not be run: ", (string)answer["problem"]!, StringComparison.Ordinal);
+        Assert.Null((await _console.SendAsync("POST", "/api/lab/nodes/node2/kill", token)).Answer["cart"]);
+
+        Assert.Equal(
+            "The cart needs at least three nodes, and all nodes must be up and connected.",
+            (string)(await _console.SendAsync("POST", "/api/lab/cart", token)).Answer["problem"]!);
+    }
+
+    [Fact]
     public async Task The_API_matches_its_OpenAPI_document()
     {
         var paths = (await _console.SendAsync("GET", "/api/openapi.json", null)).Answer["paths"]!.AsObject();
         Assert.Equal(
-            ["/api/lab", "/api/lab/stream", "/api/lab/nodes/{name}/{action}"],
+            ["/api/lab", "/api/lab/stream", "/api/lab/nodes/{name}/{action}", "/api/lab/cart"],
             paths.Select(static path => path.Key).Where(static path => path.StartsWith("/api/lab", StringComparison.Ordinal)));
         Assert.Equal((await _console.DocumentAsync()).PropertiesOf("get", "/api/lab", 200), (await _console.SendAsync("GET", "/api/lab", null)).Answer.Select(static one => one.Key));
         foreach (var (change, statuses) in new[]
         {
             (paths["/api/lab/stream"]!["post"]!, "200 403 409 400"),
             (paths["/api/lab/stream"]!["delete"]!, "200 403 409"),
+            (paths["/api/lab/cart"]!["post"]!, "200 403 409"),
             (paths["/api/lab/nodes/{name}/{action}"]!["post"]!, "200 403 409 400 404"),
         })
         {

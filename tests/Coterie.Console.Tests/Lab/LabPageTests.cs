@@ -106,6 +106,40 @@ public sealed class LabPageTests : BunitContext
     }
 
     [Fact]
+    public void A_pause_that_began_before_a_kill_is_not_shown_as_its_cost_and_the_page_warns()
+    {
+        var fault = new LabFaultReport("node2", "killed", true, 27, null, 0, 900, LeaderlessStalledMs: 22_000);
+        _service.Snapshot = Labs.With(LabPhase.Writing, LabNodeState.Dead, 3, fault) with { Warning = "This machine is overloaded." };
+        var page = Render<LabPage>();
+
+        Assert.Equal("This machine is overloaded.", page.Find(".overload").TextContent);
+        Assert.Equal(
+            "node2 was killed. Writes had already paused for 22.0 s, so that pause is not charged to this fault.",
+            page.Find(".sentence").TextContent);
+        Assert.Equal("22.0 s without a write before node2 was killed", page.Find(".stream.w .gap").TextContent);
+        Assert.Equal(["already paused for 22.0 s", "900 ms"], page.FindAll(".faults tbody td").Skip(1).Take(2).Select(static td => td.TextContent));
+    }
+
+    [Fact]
+    public async Task The_cart_runs_by_its_button_and_the_page_counts_the_lost_items()
+    {
+        _service.Snapshot = Labs.Calm() with { Cart = new CartReport("node1", "node3", [], null) };
+        Assert.True(Render<LabPage>().Find("#run-cart").HasAttribute("disabled"));
+
+        var end = new CartItems(["sugar"], ["coffee", "sugar"]);
+        var cart = new CartReport("node1", "node3", [new CartStep(CartAction.Heal, null, [], end, end)], new CartItems(["coffee"], []));
+        _service.Snapshot = Labs.Calm() with { Cart = cart };
+        var page = Render<LabPage>();
+        await page.InvokeAsync(() => page.Find("#run-cart").Click());
+
+        Assert.Equal(["cart"], _service.Asked);
+        Assert.Equal(
+            ["The ordinary table lost 1 item: coffee.", "The add-wins table lost 0 items."],
+            page.FindAll(".cart-result span").Select(static one => one.TextContent));
+        Assert.Equal(["sugar", "coffee lost", "coffee", "sugar"], page.FindAll(".cart-item").Select(static one => one.TextContent));
+    }
+
+    [Fact]
     public void The_headline_figure_does_not_shrink_when_the_run_ends()
     {
         var fault = new LabFaultReport("node2", "killed", true, 1, null, 21, 240);

@@ -47,6 +47,16 @@ public sealed class ConsoleLabTests : IAsyncLifetime
         }
     }
 
+    [Fact]
+    public async Task After_a_split_the_ordinary_cart_has_lost_the_coffee_and_the_add_wins_cart_nothing()
+    {
+        await ChangeAsync(HttpMethod.Post, "cart");
+
+        var lab = await UntilAsync("the node is connected again", static lab => State(lab, "node3") == "Up");
+        Assert.Equal("""{"ordinary":["coffee"],"addWins":[]}""", lab["cart"]!["lost"]!.ToJsonString());
+        Assert.Equal("""{"ordinary":["sugar"],"addWins":["coffee","sugar"]}""", lab["cart"]!["steps"]!.AsArray()[^1]!["phone"]!.ToJsonString());
+    }
+
     /// <summary>Returns the leader once it has led for 100 writes. Leadership is rebalanced in a keyspace's first seconds.</summary>
     private async Task<string> SettledLeaderAsync()
     {

@@ -1,15 +1,11 @@
-using System.Runtime.CompilerServices;
-using System.Text.Json;
 using Coterie.Simulator.Stories;
 using static Coterie.Simulator.Stories.Happening;
 
 namespace Coterie.Simulator.Tests.Stories;
 
-/// <summary>Checks the recorded runs that the console's Quorum page plays. <c>COTERIE_REWRITE=1</c> re-records them.</summary>
+/// <summary>Checks the recorded runs of the player's chapter on R + W > N. <c>COTERIE_REWRITE=1</c> re-records them.</summary>
 public sealed class StoryTests
 {
-    private const string Head = "// Recorded from real nodes by StoryTests (COTERIE_REWRITE=1). The key is N, W, R; Story.cs explains the letters.\nconst quorumRuns = ";
-
     private static IEnumerable<(int N, int W, int R)> Settings =>
         from n in Enumerable.Range(1, StoryRecorder.CopiesMax) from w in Enumerable.Range(1, n) from r in Enumerable.Range(1, n) select (n, w, r);
 
@@ -17,14 +13,14 @@ public sealed class StoryTests
     [Quick]
     public void Every_setting_has_recordings_that_show_what_it_promises()
     {
-        if (Environment.GetEnvironmentVariable("COTERIE_REWRITE") is { Length: > 0 })
+        if (Recordings.AreRewritten)
         {
-            var lines = Settings.Select(static one =>
-                $"\"{one.N}{one.W}{one.R}\":{JsonSerializer.Serialize(StoryRecorder.Record(one.N, one.W, one.R).Select(static story => story.ToString()))}");
-            File.WriteAllText(Recordings(), $"{Head}{{\n{string.Join(",\n", lines)}\n}};\n");
+            Recordings.Keep("quorum", Settings.ToDictionary(
+                static one => $"{one.N}{one.W}{one.R}",
+                static one => StoryRecorder.Record(one.N, one.W, one.R).Select(static story => story.ToString())));
         }
 
-        var recorded = JsonSerializer.Deserialize<Dictionary<string, string[]>>(File.ReadAllText(Recordings())[Head.Length..].TrimEnd(';', '\n'))!;
+        var recorded = Recordings.Read<Dictionary<string, string[]>>("quorum");
         Assert.Equal(Settings.Select(static one => $"{one.N}{one.W}{one.R}"), recorded.Keys);
         Assert.All(Settings, one => Check(one.N, one.W, one.R, [.. recorded[$"{one.N}{one.W}{one.R}"].Select(Story.Parse)]));
     }
@@ -74,7 +70,4 @@ public sealed class StoryTests
         Assert.Equal(story.Copies(Killed), story.Copies(Hinted));
         Assert.Equal(story.Copies(Repaired).Order(), story.Copies(WrittenAgain).Order());
     }
-
-    private static string Recordings([CallerFilePath] string file = "") =>
-        Path.Combine(Path.GetDirectoryName(file)!, "../../../src/Coterie.Console/Assets/story-runs.js");
 }

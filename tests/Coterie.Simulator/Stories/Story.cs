@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Coterie.Simulator.Stories;
 
-/// <summary>The kinds of event in a recorded story. The console's <c>story.js</c> reads these letters.</summary>
+/// <summary>The kinds of event in a recorded story. The console's <c>story-chapter-2-quorum.js</c> reads these letters.</summary>
 public enum Happening
 {
     None = 0,

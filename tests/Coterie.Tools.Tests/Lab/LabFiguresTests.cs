@@ -99,6 +99,18 @@ public sealed class LabFiguresTests
         Assert.Equal(1_500, figures.MedianGapMs);
     }
 
+    [Theory]
+    [InlineData(5, 22_000, 3_000, 22_000)]
+    [InlineData(26.875, 0, 3_125, 125)]
+    public void A_stall_that_began_before_a_fault_is_charged_only_from_the_fault_on(double stall, double before, double gap, double calm)
+    {
+        var writes = Enumerable.Range(0, 320).Select(static i => i / 8.0).Select(due => Write(0, due, due > stall && due < 30 ? 30 : due));
+
+        var figures = LabFigures.Of([.. writes], [new LabRound(1, "a", Seconds(27), Seconds(28), Seconds(29))], Seconds(40));
+
+        Assert.Equal((before, gap, gap, calm), (figures.StalledBeforeMs[0], figures.GapsMs[0], figures.ReturnGapMs, figures.CalmGapMs));
+    }
+
     [Fact]
     public void An_empty_run_gives_zeros()
     {

@@ -81,11 +81,37 @@ public sealed class LabTimelineTests
     }
 
     [Fact]
-    public void An_unexplained_outage_is_charged_to_a_fault_that_occurs_during_it()
+    public void An_outage_that_began_22_seconds_before_a_kill_is_not_charged_to_it()
+    {
+        AcknowledgeEvery(20, 0, 5_000);
+        AcknowledgeEvery(20, 30_000, 31_000);
+        LabFault[] faults = [Fault(27_000), Fault(28_000)];
+
+        Assert.Equal([new LabCost(At(0), false, At(22_000)), new LabCost(At(20), false, At(23_000))], _timeline.CostsOf(faults, At(31_000)));
+        Assert.Equal(At(22_000), _timeline.LongestCalmGap(faults, At(31_000)));
+    }
+
+    [Fact]
+    public void An_outage_long_after_one_fault_and_before_the_next_is_charged_to_neither()
     {
         AcknowledgeEvery(20, 0, 20_000);
 
-        Assert.Equal([new LabCost(At(20), false), new LabCost(At(5_000), false)], _timeline.CostsOf([Fault(1_000), Fault(21_000)], At(25_000)));
+        Assert.Equal(
+            [new LabCost(At(20), false), new LabCost(At(0), false, At(1_000))], _timeline.CostsOf([Fault(1_000), Fault(21_000)], At(25_000)));
+    }
+
+    [Fact]
+    public void A_calm_gap_is_one_that_begins_while_no_node_has_a_fault()
+    {
+        Assert.Equal(At(0), _timeline.LongestCalmGap([], At(3_000)));
+
+        AcknowledgeEvery(20, 0, 3_000);
+        AcknowledgeEvery(20, 8_000, 9_000);
+        AcknowledgeEvery(20, 13_000, 20_000);
+        LabFault[] faults = [Fault(3_010, 8_500)];
+
+        Assert.Equal(At(10), _timeline.LongestCalmGap(faults, At(20_000)));
+        Assert.Equal(At(1_500), _timeline.LongestCalmGap(faults, At(21_500)));
     }
 
     [Fact]
