@@ -10,58 +10,62 @@ public sealed class StoryTests(ConsoleInBrowser console)
 {
     private const int TabletWidth = 768;
 
-    /// <summary>A script that steps through every run of every setting, and lists where the display overflows or differs from the recording.</summary>
+    /// <summary>A script that steps through every chapter and recording, and lists where the display overflows or differs from the recording.</summary>
     private const string PlayAll = """
         () => {
           const player = document.querySelector("quorum-story"), wrong = [], tops = new Set();
           const find = selector => player.querySelector(selector);
           const texts = selector => [...player.querySelectorAll(selector)].map(e => e.textContent);
-          for (const [key, runs] of Object.entries(quorumRuns)) {
-            [..."nwr"].forEach((name, i) => player.setAttribute(name, key[i]));
-            const pending = new Set(runs), plain = runs.filter(run => run[0] !== "k");
-            const play = run => {
-              pending.delete(run);
-              for (; ; find("[data-do=next]").click()) {
-                tops.add(Math.round(find("svg").getBoundingClientRect().top));
-                if (find("[data-do=next]").ariaDisabled === "true") break;
-              }
+          const play = name => {
+            for (; ; find("[data-do=next]").click()) {
+              tops.add(Math.round(find("svg").getBoundingClientRect().top));
+              if (/undefined|NaN/.test(player.innerHTML)) wrong.push(`${name}, ${player.dataset.step}: a value is missing`);
+              if (find("[data-do=next]").ariaDisabled === "true") break;
+            }
+            for (const label of player.querySelectorAll(".story-label, .story-copy")) {
+              if (label.lastChild.getBBox().width > label.firstChild.getBBox().width) wrong.push(`${name}: ${label.textContent} does not fit`);
+            }
+          };
+          for (const chapter of player.querySelectorAll("[data-do=chapter]")) {
+            chapter.click();
+            play(chapter.textContent);
+          }
+          find("[data-do=chapter][value='1']").click();
+          for (const [key, runs] of Object.entries(storyRuns.quorum)) {
+            player.setAttribute("setting", key);
+            find("[data-do=choice]:last-child").click();
+            for (const run of runs) {
+              play(key);
               const returned = run.includes("T@") ? "Read returns old “tea”" : run.includes("C@") ? "Read returns “coffee”" : run.includes("F@") ? "Read refused" : "Read";
               const answers = [...run.matchAll(/([tc])(\d)@/g)].sort((a, b) => a[2] - b[2]).map(m => (m[1] === "t" ? "tea" : "coffee"));
-              const expected = [returned, ...answers, ...Array(+key[0]).fill(run.includes("X@") ? "tea" : "coffee")].join();
+
+              // A stale run ends on its read.
+              const told = run.split("T@")[0];
+              const copies = [..."12345".slice(0, key[0])].map(copy => (new RegExp(`[wph]${copy}`).test(told) ? "coffee"
+                : told.includes(`k${copy}`) && !told.includes("b") ? "down" : "tea"));
               const shown = [...texts(".story-result"), ...texts(".story-answer"), ...texts(".story-copy")].join();
-              if (shown !== expected) wrong.push(`${key} ${run}: ${shown}`);
-              for (const label of player.querySelectorAll(".story-label, .story-copy")) {
-                if (label.lastChild.getBBox().width > label.firstChild.getBBox().width) wrong.push(`${key}: ${label.textContent} does not fit`);
-              }
-            };
-            for (const run of plain) {
-              play(run);
+              if (shown !== [returned, ...answers, ...copies].join()) wrong.push(`${key} ${run}: ${shown}`);
               find("[data-do=again]").click();
             }
-            find("[data-do=kill]").click();
-            for (let i = 0; i < +key[0]; i++) {
-              find("[data-do=next]").click();
-              play(runs.find(run => run.startsWith(`k${find(".is-dead").dataset.copy}`)));
-              find("[data-do=again]").click();
-            }
-            find("[data-do=kill]").click();
-            if (pending.size) wrong.push(`${key}: not played: ${[...pending]}`);
           }
           return tops.size === 1 ? wrong : [...wrong, `the picture jumps: ${[...tops]}`];
         }
         """;
 
+    private const string Quorums = "2 R + W > N";
+
     [Fact]
     public async Task With_R_and_W_of_one_a_read_is_stale_or_fresh_by_chance()
     {
-        await using var page = await console.OpenAsync("?w=1&r=1");
+        await using var page = await console.OpenAsync();
+        await PressAsync(page, Quorums);
         await Expect(page.Page.Locator(".story-copy")).ToHaveTextAsync(["tea", "tea", "tea"]);
-        await Expect(page.Page.Locator(".may-be-old")).ToHaveTextAsync("Reads may be stale");
 
         await StepToAsync(page, "return");
         await Expect(page.Page.Locator(".story-copy.is-coffee")).ToHaveCountAsync(1);
         await Expect(page.Page.Locator(".story-answer")).ToHaveTextAsync("tea");
         await Expect(page.Page.Locator(".story-result")).ToHaveTextAsync("Read returns old “tea”");
+        await Expect(page.Page.Locator("[data-do=next]")).ToHaveAttributeAsync("aria-disabled", "true");
         await page.PictureAsync("story-tea");
 
         await PressAsync(page, "Play again");
@@ -73,34 +77,60 @@ public sealed class StoryTests(ConsoleInBrowser console)
     public async Task A_write_goes_on_without_a_killed_node_and_its_hint_arrives_later()
     {
         await using var page = await console.OpenAsync();
-        var second = page.Page.Locator("[data-copy='2']");
-
-        // Force the click: the picture as a whole handles clicks, since its children are redrawn constantly.
-        await second.ClickAsync(new() { Force = true });
+        var copies = page.Page.Locator(".story-copy");
+        await PressAsync(page, Quorums);
+        await PressAsync(page, "A node is down");
         await StepToAsync(page, "return");
-        await Expect(page.Page.Locator(".story-copy")).ToHaveTextAsync(["coffee", "down", "coffee"]);
+        await Expect(copies).ToHaveTextAsync(["down", "coffee", "coffee"]);
         await StepToAsync(page, "back");
-        await Expect(second).ToHaveTextAsync("tea");
+        await Expect(copies.First).ToHaveTextAsync("tea");
         await StepToAsync(page, "hint");
-        await Expect(second).ToHaveTextAsync("coffee");
+        await Expect(copies.First).ToHaveTextAsync("coffee");
 
-        await PressAsync(page, "Raise W");
-        await Expect(page.Page.Locator("[data-shows=w]")).ToHaveTextAsync("W = 3");
+        await PressAsync(page, "Too few are up");
         await StepToAsync(page, "refuse");
         await Expect(page.Page.Locator(".story-caption")).ToHaveTextAsync("The write needs 3 copies and only 2 are up, so it is refused.");
     }
 
     [Fact]
-    public async Task The_player_and_the_sliders_follow_each_other_and_a_setting_without_a_recording_says_so()
+    public async Task The_setting_of_the_page_is_a_choice_if_it_has_a_recording()
     {
         await using var page = await console.OpenAsync("?n=5");
-        await page.Page.Locator("#n-0").PressAsync("ArrowRight");
-        await Expect(page.Page.Locator(".story-caption")).ToContainTextAsync("This setting has no recording.");
-        await Expect(page.Page.Locator(".story-picture")).ToBeHiddenAsync();
-
-        await PressAsync(page, "Lower N");
+        await PressAsync(page, Quorums);
+        await PressAsync(page, "This page’s setting");
         await Expect(page.Page.Locator(".story-copy")).ToHaveCountAsync(5);
-        await Expect(page.Page.Locator(".dot")).ToHaveCountAsync(5);
+
+        await page.Page.Locator("#n-0").PressAsync("ArrowRight");
+        await Expect(page.Page.Locator("[data-do=choice]")).ToHaveCountAsync(5);
+        await Expect(page.Page.Locator(".story-copy")).ToHaveCountAsync(3);
+    }
+
+    [Fact]
+    public async Task The_other_chapters_end_on_what_their_recordings_hold()
+    {
+        await using var page = await console.OpenAsync();
+        await StepToAsync(page, "continue");
+        await Expect(page.Page.Locator(".story-bar.is-waiting").First).ToBeVisibleAsync();
+        await StepToAsync(page, "end");
+        await Expect(page.Page.Locator(".story-bar.is-waiting")).ToHaveCountAsync(0);
+        await Expect(page.Page.Locator(".story-node.is-leader")).ToHaveTextAsync(await page.Page.EvaluateAsync<string>("storyRuns.leader.successor"));
+
+        await PressAsync(page, "3 Read repair");
+        await StepToAsync(page, "compare");
+        await Expect(page.Page.Locator(".story-copy")).ToHaveTextAsync(["tea", "coffee", "tea"]);
+        await StepToAsync(page, "return");
+        await Expect(page.Page.Locator(".story-copy")).ToHaveTextAsync(["coffee", "coffee", "coffee"]);
+
+        await PressAsync(page, "4 Merkle trees");
+        await StepToAsync(page, "end");
+        var hashes = await page.Page.EvaluateAsync<string>("storyRuns.merkle.hashes.toLocaleString('en-US')");
+        await Expect(page.Page.Locator(".story-result")).ToHaveTextAsync($"{hashes} hashes, 1 row sent");
+
+        await PressAsync(page, "5 The cart");
+        await StepToAsync(page, "kept");
+        await Expect(page.Page.Locator("[data-cart='phone ordinary'] .is-lost")).ToHaveTextAsync("coffee");
+        await Expect(page.Page.Locator("[data-cart='phone addWins'] .story-item:not(.is-lost)")).ToHaveTextAsync(["coffee", "sugar"]);
+        await PageChecks.AreRightAsync(page, "story-cart");
     }
 
     [Fact]
@@ -111,17 +141,17 @@ public sealed class StoryTests(ConsoleInBrowser console)
         var player = page.Page.Locator("quorum-story");
         await page.Page.Clock.InstallAsync(new() { TimeDate = DateTime.UnixEpoch });
         await page.Page.Clock.PauseAtAsync(DateTime.UnixEpoch.AddDays(1));
-        await PressAsync(page, "Play again");
+        await PressAsync(page, Quorums);
         await page.Page.Clock.RunForAsync(20_000);
         Assert.Equal("start", await player.GetAttributeAsync("data-step"));
 
         await page.Page.EmulateMediaAsync(new() { ReducedMotion = ReducedMotion.NoPreference });
-        await PressAsync(page, "Play again");
-        await page.Page.Clock.RunForAsync(7_000);
+        await PressAsync(page, "A stale read");
+        await page.Page.Clock.RunForAsync(8_500);
         Assert.Equal("read", await player.GetAttributeAsync("data-step"));
 
         await PressAsync(page, "Slow motion");
-        await page.Page.Clock.RunForAsync(7_000);
+        await page.Page.Clock.RunForAsync(8_500);
         Assert.Equal("write", await player.GetAttributeAsync("data-step"));
         Assert.Empty(page.BrowserErrors);
     }
@@ -133,11 +163,6 @@ public sealed class StoryTests(ConsoleInBrowser console)
         await using var page = await OpenFileAsync(directory, ConsoleInBrowser.PhoneWidth);
         await page.Page.SetViewportSizeAsync(ConsoleInBrowser.PhoneWidth, 640);
         await Expect(page.Page.Locator("quorum-story")).ToBeInViewportAsync(new() { Ratio = 1 });
-
-        await PressAsync(page, "Raise R");
-        await PressAsync(page, "Lower N");
-        await PressAsync(page, "Lower N");
-        await Expect(page.Page.Locator("[data-shows]")).ToHaveTextAsync(["N = 1", "W = 1", "R = 1"]);
 
         Assert.Empty(await page.Page.EvaluateAsync<string[]>(PlayAll));
         Assert.Empty(page.BrowserErrors);
@@ -154,6 +179,8 @@ public sealed class StoryTests(ConsoleInBrowser console)
         await page.Page.SetViewportSizeAsync(width, 740);
         await Expect(page.Page.Locator(".story-picture")).ToBeInViewportAsync(new() { Ratio = 1 });
         await Expect(page.Page.Locator(".story-steps")).ToBeInViewportAsync(new() { Ratio = 1 });
+        await PressAsync(page, Quorums);
+        await PressAsync(page, "This page’s setting");
         await StepToAsync(page, "return");
         await PageChecks.AreRightInBothThemesAsync(page, $"story-{width}", width);
     }

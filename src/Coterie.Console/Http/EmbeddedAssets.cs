@@ -46,9 +46,10 @@ internal static class EmbeddedAssets
     private static ImmutableSortedDictionary<string, Asset> Load()
     {
         var assembly = Assembly.GetExecutingAssembly();
-        var others = assembly.GetManifestResourceNames().Where(static name => name.StartsWith(Prefix, StringComparison.Ordinal)).Select(static name => name[Prefix.Length..]).Except(StylesInOrder);
+        var others = assembly.GetManifestResourceNames().Where(static name => name.StartsWith(Prefix, StringComparison.Ordinal)).Select(static name => name[Prefix.Length..]).Except(StylesInOrder).ToList();
         var assets = others.ToImmutableSortedDictionary(static name => name, name => AssetOf(name, Read(assembly, name)), StringComparer.Ordinal);
-        assets = assets.Add(StoryFile.Name, AssetOf(StoryFile.Name, StoryFile.Compose(name => Read(assembly, name))));
+        assets = assets.Add(StoryFile.Name, AssetOf(StoryFile.Name, StoryFile.Compose(others, name => Read(assembly, name))));
+        assets = assets.SetItem(StoryFile.Script, AssetOf(StoryFile.Script, StoryFile.ComposeScript(others, name => Read(assembly, name))));
         return assets.Add(Styles, AssetOf(Styles, [.. StylesInOrder.SelectMany(name => Read(assembly, name))]));
     }
 

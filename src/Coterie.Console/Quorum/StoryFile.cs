@@ -6,9 +6,19 @@ namespace Coterie.WebConsole.Quorum;
 internal static class StoryFile
 {
     public const string Name = "why-quorums.html";
+    public const string Script = "story.js";
 
+    /// <summary>Joins the player's scripts into one: what the chapters share, the chapters in the order of their names, and the player.</summary>
+    /// <inheritdoc cref="Compose"/>
+    public static byte[] ComposeScript(IEnumerable<string> assets, Func<string, byte[]> read) =>
+    [
+        .. assets.Where(static name => name.StartsWith("story-chapter-", StringComparison.Ordinal)).Order(StringComparer.Ordinal)
+            .Prepend("story-parts.js").Append(Script).SelectMany(read),
+    ];
+
+    /// <param name="assets">The names of all assets.</param>
     /// <param name="read">Returns an asset's content by name.</param>
-    public static byte[] Compose(Func<string, byte[]> read)
+    public static byte[] Compose(IEnumerable<string> assets, Func<string, byte[]> read)
     {
         string Text(string name) => Encoding.UTF8.GetString(read(name));
         return Encoding.UTF8.GetBytes($$"""
@@ -32,13 +42,13 @@ internal static class StoryFile
             <body>
             <main>
             <h1>Why quorums?</h1>
-            <quorum-story n="3" w="1" r="1"></quorum-story>
+            <quorum-story></quorum-story>
             <noscript>The picture needs JavaScript.</noscript>
-            <p>A database keeps N copies of a value. A write waits for W of them, and a read asks R. Raise W and R until they add up to more than N,
-            and no read returns “tea” again. Every run was recorded from real Coterie nodes on a simulated network.</p>
+            <p>Coterie keeps each value on several nodes, and none of them is in charge. These chapters show what that gains, and how the
+            copies come to agree. Every run was recorded from real Coterie nodes on a simulated network.</p>
             </main>
             <script>
-            {{Text("story-runs.js")}}{{Text("story.js")}}</script>
+            {{Text("story-runs.js")}}{{Encoding.UTF8.GetString(ComposeScript(assets, read))}}</script>
             </body>
             </html>
 

@@ -17,7 +17,7 @@ public sealed class CartExperiment(ICartCluster cluster, int nodes, string lapto
     private const string AddWins = $"{Keyspace}.add_wins";
     private const string Customer = "'c1'";
 
-    private readonly List<CartStep> _steps = [];
+    private readonly List<CartStage> _steps = [];
 
     /// <summary>The items that were added and that no removal has seen.</summary>
     private readonly SortedSet<string> _wanted = new(StringComparer.Ordinal);
@@ -103,7 +103,7 @@ public sealed class CartExperiment(ICartCluster cluster, int nodes, string lapto
 
     private async Task NoteAsync(CartAction action, CartDevice? device, IReadOnlyList<string> items)
     {
-        _steps.Add(new CartStep(action, device, items, await ReadAsync(CartDevice.Laptop), await ReadAsync(CartDevice.Phone)));
+        _steps.Add(new CartStage(action, device, items, await ReadAsync(CartDevice.Laptop), await ReadAsync(CartDevice.Phone)));
         Report(null);
         await cluster.PauseAsync();
     }

@@ -127,7 +127,7 @@ public sealed class LabPageTests : BunitContext
         Assert.True(Render<LabPage>().Find("#run-cart").HasAttribute("disabled"));
 
         var end = new CartItems(["sugar"], ["coffee", "sugar"]);
-        var cart = new CartReport("node1", "node3", [new CartStep(CartAction.Heal, null, [], end, end)], new CartItems(["coffee"], []));
+        var cart = new CartReport("node1", "node3", [new CartStage(CartAction.Heal, null, [], end, end)], new CartItems(["coffee"], []));
         _service.Snapshot = Labs.Calm() with { Cart = cart };
         var page = Render<LabPage>();
         await page.InvokeAsync(() => page.Find("#run-cart").Click());

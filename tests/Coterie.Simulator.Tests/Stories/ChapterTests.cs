@@ -76,6 +76,7 @@ public sealed class ChapterTests
     {
         Assert.Equal((rows, 1, "tea", "coffee"), (run.Rows, run.RowsSent, run.Before, run.After));
         Assert.Equal((1, rows), (run.Levels[0].Parts, run.Levels[0].Rows));
+        Assert.Equal(run.Levels[0].NewerHash, run.MendedHash);
         Assert.Equal(run.Levels[^2].Rows, run.Levels[^1].Parts);
         Assert.All(run.Levels, static level => Assert.NotEqual(level.NewerHash, level.OlderHash));
         Assert.Equal(run.Levels.Sum(static level => level.Parts), run.Hashes);

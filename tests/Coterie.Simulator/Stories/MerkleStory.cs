@@ -3,22 +3,30 @@ using System.Text;
 using Coterie.Cluster.Transport;
 using Coterie.Model.Consistency;
 using Coterie.Model.Messages;
-using Coterie.Repair;
 using Coterie.Repair.Exchanges;
 using Coterie.Simulator.Cluster;
 using Coterie.Simulator.Mistakes;
 
 namespace Coterie.Simulator.Stories;
 
-/// <summary>Chapter 4. Two replicas differ in one row that nobody reads, and an anti-entropy exchange finds it.</summary>
+/// <summary>Chapter 4. Two replicas differ in one row that nobody reads, and background repair finds it.</summary>
 /// <param name="Newer">The node that has "coffee".</param>
 /// <param name="Levels">The comparisons of the exchange, from the root down to the rows of one leaf.</param>
-/// <param name="Hashes">All hashes that the exchange compared, of ranges and of rows.</param>
+/// <param name="Hashes">The hashes that the exchange compared until it had found the row, of ranges and of rows.</param>
 /// <param name="Bytes">The size of all messages of the exchange.</param>
 /// <param name="Before">The older replica's value before the exchange.</param>
 /// <param name="After">The same after the exchange.</param>
+/// <param name="MendedHash">The older replica's root hash after the exchange.</param>
 public sealed record MerkleStory(
-    int Rows, string Newer, IReadOnlyList<MerkleLevel> Levels, long Hashes, long RowsSent, long Bytes, string Before, string After)
+    int Rows,
+    string Newer,
+    IReadOnlyList<MerkleLevel> Levels,
+    long Hashes,
+    long RowsSent,
+    long Bytes,
+    string Before,
+    string After,
+    string MendedHash)
 {
     private const int RowsPerPartition = 1_000;
     private const string Key = "p = 7 AND c = 617";
@@ -27,7 +35,7 @@ public sealed record MerkleStory(
     public static MerkleStory Record(int rows)
     {
         var frames = new List<(Verb Verb, byte[] Body)>();
-        var story = new StoryCluster(2, _ => new FrameTampering((verb, header, body) =>
+        var story = new StoryCluster(2, repairs: true, _ => new FrameTampering((verb, header, body) =>
         {
             if (verb is Verb.TreeHash or Verb.RowDifference)
             {
@@ -38,27 +46,28 @@ public sealed record MerkleStory(
         }));
         Fill(story, rows);
 
-        // The first exchange hashes the leaves, as background repair would. It also shows which node drives the exchanges.
-        var newer = story.Nodes.Single(node => Repair(story, node) is not null);
+        // The node that drives the exchanges gets the newer value.
+        var newer = story.Nodes.Single(static node => Totals(node).RangesCompared > 0);
         var older = story.Nodes.Single(node => node != newer);
         story.CutOff(newer);
         story.Ask(newer, $"UPDATE s.t SET v = 'coffee' WHERE {Key}", ConsistencyLevel.One);
         story.Simulation.RunFor(TimeSpan.FromMinutes(2));
         var before = ValueAt(story, older);
         story.Heal();
-        story.Simulation.RunFor(TimeSpan.FromSeconds(10));
 
         frames.Clear();
-        var figures = Repair(story, newer)!;
+        var start = Totals(newer);
+        story.Await(() => Totals(newer).RowsSent > start.RowsSent, "no exchange sent the row");
+        var end = Totals(newer);
         var asked = frames.Chunk(2).Select(static pair => (pair[0].Verb, Request: pair[0].Body, Reply: pair[1].Body)).ToList();
         var ranges = asked.Where(static one => one.Verb == Verb.TreeHash).Select(one => OfRanges(story, newer, one.Request, one.Reply));
-        var leaves = asked.Where(static one => one.Verb == Verb.RowDifference)
-            .Select(static one => (Request: RowDifferenceRequest.Read(one.Request), one.Reply)).ToList();
-        List<MerkleLevel> levels = [.. ranges, OfRows(leaves[0].Request, leaves[0].Reply)];
-        var hashes = figures.RangesCompared + leaves.Sum(static one => one.Request.Digests.Length);
+        var leaf = asked.First(static one => one.Verb == Verb.RowDifference);
+        List<MerkleLevel> levels = [.. ranges, OfRows(RowDifferenceRequest.Read(leaf.Request), leaf.Reply)];
+        var hashes = end.RangesCompared - start.RangesCompared + levels[^1].Parts;
+        var mended = Short(HashesAt(story, older, asked[0].Request)[0].Hash);
         story.CutOff(newer);
-        return new MerkleStory(
-            rows, StoryCluster.NameOf(newer), levels, hashes, figures.RowsSent, figures.BytesSent, before, ValueAt(story, older));
+        var (sent, bytes) = (end.RowsSent - start.RowsSent, end.BytesSent - start.BytesSent);
+        return new MerkleStory(rows, StoryCluster.NameOf(newer), levels, hashes, sent, bytes, before, ValueAt(story, older), mended);
     }
 
     private static void Fill(StoryCluster story, int rows)
@@ -70,36 +79,34 @@ public sealed record MerkleStory(
             story.Ask(story.Nodes[0], $"BEGIN UNLOGGED BATCH {string.Concat(updates)} APPLY BATCH", ConsistencyLevel.All);
         }
 
-        story.Simulation.RunFor(TimeSpan.FromMinutes(2));
+        // Let the nodes hash their leaves and compare them once.
+        story.Simulation.RunFor(TimeSpan.FromMinutes(4));
     }
 
     /// <summary>Reads the row from a node that is cut off, so that the read repairs nothing.</summary>
     private static string ValueAt(StoryCluster story, SimulatedNode node) =>
         Encoding.UTF8.GetString(story.Ask(node, $"SELECT v FROM s.t WHERE {Key}", ConsistencyLevel.One)[0][0]);
 
-    /// <summary>Runs the exchange that this node drives, as <c>coterie repair</c> does. Returns null if the other node drives it.</summary>
-    private static ExchangeFigures? Repair(StoryCluster story, SimulatedNode node)
-    {
-        var run = new RepairRun("s", "t", dryRun: false);
-        node.Machine.Process!.Post(() => node.Node!.Repair!.Begin(run));
-        story.Await(() => run.IsDone, "the exchange did not end");
-        var part = run.Parts().SingleOrDefault();
-        StoryCluster.Require(part?.Failure is null, $"the exchange failed: {part?.Failure}");
-        return part?.Figures;
-    }
+    private static ExchangeFigures Totals(SimulatedNode node) => node.Node!.Counters.Repair.Total();
 
     /// <summary>The driver's own hashes never cross the network, so it gets the request again. The exchange has not changed its rows.</summary>
     private static MerkleLevel OfRanges(StoryCluster story, SimulatedNode driver, byte[] request, byte[] reply)
     {
-        var count = TreeHashRequest.Read(request).Ranges.Count;
-        var node = driver.Node!;
-        var own = story.Simulation.Run(
-            driver.Machine.Process!,
-            async () => await node.Messenger!.AskAsync(node.Id, Verb.TreeHash, request, StoryCluster.MaxWait, CancellationToken.None),
-            StoryCluster.MaxWait);
-        var (newer, older) = (RangeHashes.Read(own.Body, count).Hashes, RangeHashes.Read(reply, count).Hashes);
+        var newer = HashesAt(story, driver, request);
+        var count = newer.Count;
+        var older = RangeHashes.Read(reply, count).Hashes;
         var differs = Enumerable.Range(0, count).Single(i => newer[i].Hash != older[i].Hash);
         return new MerkleLevel(count, differs, newer[differs].Count, Short(newer[differs].Hash), Short(older[differs].Hash));
+    }
+
+    private static IReadOnlyList<RangeHash> HashesAt(StoryCluster story, SimulatedNode replica, byte[] request)
+    {
+        var node = replica.Node!;
+        var reply = story.Simulation.Run(
+            replica.Machine.Process!,
+            async () => await node.Messenger!.AskAsync(node.Id, Verb.TreeHash, request, StoryCluster.MaxWait, CancellationToken.None),
+            StoryCluster.MaxWait);
+        return RangeHashes.Read(reply.Body, TreeHashRequest.Read(request).Ranges.Count).Hashes;
     }
 
     private static MerkleLevel OfRows(RowDifferenceRequest request, byte[] reply)

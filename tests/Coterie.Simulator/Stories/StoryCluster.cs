@@ -8,22 +8,22 @@ using Coterie.Simulator.Workloads;
 namespace Coterie.Simulator.Stories;
 
 /// <summary>
-/// The nodes and the client with which a chapter of the player is recorded. Every node is a replica. Hints and background repair are off,
-/// so that only the mechanism of the chapter moves data.
+/// The nodes and the client with which a chapter of the player is recorded. Every node is a replica. Hints are off, and so is
+/// background repair by default, so that only the mechanism of the chapter moves data.
 /// </summary>
 internal sealed class StoryCluster
 {
     public static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(90);
 
-    public StoryCluster(int nodes, Func<SimulatedNode, IStreamTampering>? observer = null)
+    public StoryCluster(int nodes, bool repairs = false, Func<SimulatedNode, IStreamTampering>? observer = null)
     {
         Cluster = new SimulatedCluster(1, new SimulatedClusterOptions
         {
             Nodes = nodes,
             Tampering = observer,
-            Configure = static options => options with
+            Configure = options => options with
             {
-                Repair = options.Repair with { Enabled = false },
+                Repair = options.Repair with { Enabled = repairs },
                 Hints = options.Hints with { Window = TimeSpan.Zero },
             },
         });
