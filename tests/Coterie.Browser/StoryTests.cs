@@ -10,7 +10,7 @@ public sealed class StoryTests(ConsoleInBrowser console)
 {
     private const int TabletWidth = 768;
 
-    /// <summary>A script that steps through every chapter and recording, and lists where the display overflows or differs from the recording.</summary>
+    /// <summary>A script that steps through every chapter and run, and lists where the display overflows or differs from the run.</summary>
     private const string PlayAll = """
         () => {
           const player = document.querySelector("quorum-story"), wrong = [], tops = new Set();
@@ -23,7 +23,8 @@ public sealed class StoryTests(ConsoleInBrowser console)
               if (find("[data-do=next]").ariaDisabled === "true") break;
             }
             for (const label of player.querySelectorAll(".story-label, .story-copy")) {
-              if (label.lastChild.getBBox().width > label.firstChild.getBBox().width) wrong.push(`${name}: ${label.textContent} does not fit`);
+              if (label.lastChild.getBBox().width > label.firstChild.getBBox().width)
+                wrong.push(`${name}: ${label.textContent} does not fit`);
             }
           };
           for (const chapter of player.querySelectorAll("[data-do=chapter]")) {
@@ -113,7 +114,8 @@ public sealed class StoryTests(ConsoleInBrowser console)
         await Expect(page.Page.Locator(".story-bar.is-waiting").First).ToBeVisibleAsync();
         await StepToAsync(page, "end");
         await Expect(page.Page.Locator(".story-bar.is-waiting")).ToHaveCountAsync(0);
-        await Expect(page.Page.Locator(".story-node.is-leader")).ToHaveTextAsync(await page.Page.EvaluateAsync<string>("storyRuns.leader.successor"));
+        await Expect(page.Page.Locator(".story-node.is-leader"))
+            .ToHaveTextAsync(await page.Page.EvaluateAsync<string>("storyRuns.leader.successor"));
 
         await PressAsync(page, "3 Read repair");
         await StepToAsync(page, "compare");

@@ -5,7 +5,7 @@ story.chapters.push({
   tell(run) {
     const { number, text, label } = story;
     const longest = (writes, now = Infinity) => Math.max(0, ...writes.map(write => Math.min(now, write.saved) - write.sent));
-    const waiting = (writes, now) => writes.filter(write => write.sent <= now && write.saved > now).length;
+    const isHeld = write => write.sent > run.diedAt && write.sent < run.electedAt && write.saved >= run.electedAt;
     const before = [...run.leaderBased, ...run.leaderless].filter(write => write.sent < run.diedAt);
     const end = Math.max(...[...run.leaderBased, ...run.leaderless].map(write => write.saved));
     const [led, leaderless] = [longest(run.leaderBased), longest(run.leaderless)];
@@ -21,12 +21,13 @@ story.chapters.push({
       });
       const bars = writes.filter(write => write.sent < now).map(write => {
         const wait = Math.min(now, write.saved) - write.sent, high = 5 + 58 * wait / led;
-        const kind = write.sent < run.diedAt || wait <= leaderless ? "is-quick" : "is-slow";
-        return `<rect class="story-bar ${write.saved > now ? "is-waiting" : kind}" x="${x(write.sent) - slot * 0.35}" y="${floor - high}" `
+        const kind = !isHeld(write) ? "" : write.saved > now ? "is-waiting" : "is-slow";
+        return `<rect class="story-bar ${kind}" x="${x(write.sent) - slot * 0.35}" y="${floor - high}" `
           + `width="${slot * 0.7}" height="${high}" rx="2"/>`;
       });
-      const stuck = now - run.diedAt > leaderless && longest(writes, now) > leaderless ? waiting(writes, now) : 0;
-      const state = now === 0 ? "" : stuck ? `${story.count(stuck, "write")} waiting` : `longest wait: ${number(Math.round(longest(writes, now)))} ms`;
+      const stuck = writes.filter(write => isHeld(write) && write.sent < now && write.saved > now).length;
+      const state = now === 0 ? "" : stuck ? `${story.count(stuck, "write")} waiting`
+        : `longest wait: ${number(Math.round(longest(writes, now)))} ms`;
       return text("is-title is-left", [left, 14], title) + text(`is-left ${stuck ? "is-bad" : ""}`, [left, 35], state)
         + nodes.join("") + bars.join("") + `<path class="story-axis" d="M${left} ${floor + 2}H${right}"/>`
         + (isDead ? `<path class="story-cut" d="M${x(run.diedAt)} ${floor + 2}V62"/>` : "");

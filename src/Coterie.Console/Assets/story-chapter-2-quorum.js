@@ -38,8 +38,10 @@
     add(run.result, "read", `A read asks R = ${copies(r)} and gets ${r === 1 ? got.replace("only ", "") : got}.`);
     if (run.result === "tea") return [...steps, ["return", "The read returns the old “tea”, although “coffee” was saved."]];
 
-    add(run.repaired.length, "repair", `“Coffee” is newer, so read repair updates the old ${run.repaired.length === 1 ? "copy" : "copies"}.`);
-    add(run.result, "return", `The read returns “coffee”${r + w > n ? ", and with R + W > N it always will." : " this time, but it may not next time."}`);
+    const old = run.repaired.length;
+    add(old, "repair", `“Coffee” is newer, so read repair updates the old ${old === 1 ? "copy" : "copies"}.`);
+    add(run.result, "return", r + w > n ? "The read returns “coffee”, and with R + W > N it always will."
+      : "The read returns “coffee” this time, but it may not next time.");
     add(late, "late", run.result ? "The late write arrives at last; the read did not need it." : "The late write arrives at last.");
     add(run.dead, "back", run.refused ? "The node is back, and nothing has changed." : "The node is back, and it still says “tea”.");
     add(has("h"), "hint", "A hint kept for that node delivers “coffee”, and all copies agree.");
@@ -69,7 +71,8 @@
         if (onTime && write < 0.65) messages.push(message("coffee", down.at(sent)));
         else if (!onTime && arrival < 0.65) {
           const place = down.at(PARKED * sent + (1 - PARKED) * ease(part(arrival, 0, 0.65)));
-          messages.push(arrival > 0 || (isLate && write < 0.65) ? message("coffee", place) : label("is-held", place, killed ? "hint" : "late", 40));
+          messages.push(arrival > 0 || (isLate && write < 0.65) ? message("coffee", place)
+            : label("is-held", place, killed ? "hint" : "late", 40));
         }
         if (acked && save > 0) messages.push(tick(down.at(1)), save < 0.8 ? tick(down.at(1 - ease(part(save, 0, 0.8)))) : "");
       }

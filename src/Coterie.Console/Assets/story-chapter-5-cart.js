@@ -44,17 +44,19 @@ story.chapters.push({
         const index = times.findLastIndex(t => t > 0), t = part(times[index], 0.2, 0.9);
         const at = action => times[run.steps.findIndex(step => step.action === action)];
         const split = at("Split") - at("Heal");
-        const middle = width / 2, wide = Math.min(190, middle - 16), sides = { laptop: middle - wide / 2 - 12, phone: middle + wide / 2 + 12 };
+        const middle = width / 2, wide = Math.min(190, middle - 16);
+        const sides = { laptop: middle - wide / 2 - 12, phone: middle + wide / 2 + 12 };
         const acts = device => progress("lost") === 0 && index > 0 && run.steps[index].device?.toLowerCase() === device;
         const table = (key, title, y, verdict) => {
-          const gone = run.lost[key].length;
+          const gone = run.lost[key].length, colour = gone ? "is-bad" : "is-good";
           return text("is-title is-left", [sides.laptop - wide / 2, y], title)
-            + fade(verdict, text(`is-title is-right ${gone ? "is-bad" : "is-good"}`, [sides.phone + wide / 2, y], `${story.count(gone, "item")} lost`))
+            + fade(verdict, text(`is-title is-right ${colour}`, [sides.phone + wide / 2, y], `${story.count(gone, "item")} lost`))
             + Object.entries(sides).map(([device, x]) => cart(device, key, [x, y + 15], wide, index, t, verdict)).join("");
         };
         return fade(1 - split, `<path class="story-way to-read counts" d="M${sides.laptop} 20H${sides.phone}"/>`)
           + fade(split, `<path class="story-cut" d="M${middle} 2V284"/>`)
-          + Object.entries(sides).map(([device, x]) => label(`story-client ${acts(device) ? "is-saved" : ""}`, [x, 20], device, 100, 34)).join("")
+          + Object.entries(sides)
+            .map(([device, x]) => label(`story-client ${acts(device) ? "is-saved" : ""}`, [x, 20], device, 100, 34)).join("")
           + table("ordinary", "Ordinary table", 68, progress("lost")) + table("addWins", "Add-wins table", 186, progress("kept"));
       },
     };

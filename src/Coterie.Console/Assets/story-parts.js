@@ -4,8 +4,7 @@
 //   run               its recording, if it has no choices
 //   tell(run)         returns { steps, moral, draw }. A step is [name, caption], and the moral is the line under the buttons.
 // draw(progress, width) returns SVG that is 286 high. progress(name) is 0 before that step, runs to 1 during it, and stays there.
-/* exported story */
-const story = (() => {
+globalThis.story = (() => {
   const part = (t, from, to) => Math.min(1, Math.max(0, (t - from) / (to - from)));
   const ease = t => t * t * (3 - 2 * t);
   const number = value => value.toLocaleString("en-US");

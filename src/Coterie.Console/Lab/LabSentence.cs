@@ -135,7 +135,7 @@ public static class LabSentence
         var did = fault.What == "died" ? "died" : $"was {fault.What}";
         if (Enum.GetValues<LabStreamKind>().Max(fault.StalledMs) is var stalled and > 0)
         {
-            return $"{fault.Node} {did}. Writes had already paused for {Milliseconds(stalled)}, so that pause is not charged to this fault.";
+            return $"{fault.Node} {did}. Writes had already paused for {Milliseconds(stalled)}, which is not charged to this fault.";
         }
 
         if (!fault.Led)

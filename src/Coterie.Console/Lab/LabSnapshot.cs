@@ -99,7 +99,7 @@ public enum LabNodeState
 /// <param name="LeaderlessGapMs">The longest gap between acknowledged writes that is attributed to this fault.</param>
 /// <param name="LeaderlessInOutage">Whether the fault began during an outage that is attributed to an earlier fault.</param>
 /// <param name="Next">The node's next fault, if that came before it served clients again; otherwise null.</param>
-/// <param name="LeaderlessStalledMs">If the fault began during an outage that no fault caused, how long that had lasted; otherwise 0.</param>
+/// <param name="LeaderlessStalledMs">How long writes had already paused at the fault, if no fault caused that; otherwise 0.</param>
 public sealed record LabFaultReport(
     string Node,
     string What,

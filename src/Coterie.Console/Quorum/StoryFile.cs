@@ -8,7 +8,7 @@ internal static class StoryFile
     public const string Name = "why-quorums.html";
     public const string Script = "story.js";
 
-    /// <summary>Joins the player's scripts into one: what the chapters share, the chapters in the order of their names, and the player.</summary>
+    /// <summary>Joins what the chapters share, the chapters in the order of their names, and the player into one script.</summary>
     /// <inheritdoc cref="Compose"/>
     public static byte[] ComposeScript(IEnumerable<string> assets, Func<string, byte[]> read) =>
     [

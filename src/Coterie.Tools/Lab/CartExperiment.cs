@@ -84,7 +84,7 @@ public sealed class CartExperiment(ICartCluster cluster, int nodes, string lapto
         await NoteAsync(action, device, items);
     }
 
-    /// <summary>Deletes the item or the partition from the ordinary table, and the lines that the device reads from the add-wins table.</summary>
+    /// <summary>Deletes the item or the partition in the ordinary table, and only the lines read in the add-wins table.</summary>
     /// <param name="item">Null to empty the cart.</param>
     private async Task RemoveAsync(CartDevice device, string? item)
     {

@@ -210,7 +210,7 @@ public sealed class LabTimeline
 /// <summary>The effect of a fault on one stream of writes.</summary>
 /// <param name="LongestGap">The longest gap between acknowledgements that is charged to the fault.</param>
 /// <param name="IsInOutage">True if the fault began during an outage that is charged to an earlier fault.</param>
-/// <param name="StalledBefore">If the fault began during an outage that is charged to no fault, how long that had lasted; else zero.</param>
+/// <param name="StalledBefore">How long writes had already paused at the fault, if no fault is charged for that; else zero.</param>
 public readonly record struct LabCost(TimeSpan LongestGap, bool IsInOutage, TimeSpan StalledBefore = default);
 
 /// <summary>A fault of a node, injected or observed. Times are relative to the start of the writes.</summary>

@@ -114,10 +114,11 @@ public sealed class LabPageTests : BunitContext
 
         Assert.Equal("This machine is overloaded.", page.Find(".overload").TextContent);
         Assert.Equal(
-            "node2 was killed. Writes had already paused for 22.0 s, so that pause is not charged to this fault.",
+            "node2 was killed. Writes had already paused for 22.0 s, which is not charged to this fault.",
             page.Find(".sentence").TextContent);
         Assert.Equal("22.0 s without a write before node2 was killed", page.Find(".stream.w .gap").TextContent);
-        Assert.Equal(["already paused for 22.0 s", "900 ms"], page.FindAll(".faults tbody td").Skip(1).Take(2).Select(static td => td.TextContent));
+        Assert.Equal(
+            ["already paused for 22.0 s", "900 ms"], page.FindAll(".faults tbody td").Skip(1).Take(2).Select(static td => td.TextContent));
     }
 
     [Fact]

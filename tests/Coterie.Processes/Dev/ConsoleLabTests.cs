@@ -54,7 +54,8 @@ public sealed class ConsoleLabTests : IAsyncLifetime
 
         var lab = await UntilAsync("the node is connected again", static lab => State(lab, "node3") == "Up");
         Assert.Equal("""{"ordinary":["coffee"],"addWins":[]}""", lab["cart"]!["lost"]!.ToJsonString());
-        Assert.Equal("""{"ordinary":["sugar"],"addWins":["coffee","sugar"]}""", lab["cart"]!["steps"]!.AsArray()[^1]!["phone"]!.ToJsonString());
+        Assert.Equal(
+            """{"ordinary":["sugar"],"addWins":["coffee","sugar"]}""", lab["cart"]!["steps"]!.AsArray()[^1]!["phone"]!.ToJsonString());
     }
 
     /// <summary>Returns the leader once it has led for 100 writes. Leadership is rebalanced in a keyspace's first seconds.</summary>

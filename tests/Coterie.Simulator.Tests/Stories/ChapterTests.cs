@@ -56,7 +56,8 @@ public sealed class ChapterTests
                 "Add sugar: sugar / coffee tea",
                 "Heal : coffee sugar / coffee sugar",
             ],
-            run.Steps.Select(static step => $"{step.Action} {Words(step.Items)}: {Words(step.Laptop.AddWins)} / {Words(step.Phone.AddWins)}"));
+            run.Steps.Select(static step =>
+                $"{step.Action} {Words(step.Items)}: {Words(step.Laptop.AddWins)} / {Words(step.Phone.AddWins)}"));
         Assert.All(
             run.Steps.SkipLast(1).SelectMany(static step => new[] { step.Laptop, step.Phone }),
             static (CartItems view) => Assert.Equal(view.AddWins, view.Ordinary));

@@ -4,7 +4,7 @@ using System.Text.Json.Serialization;
 
 namespace Coterie.Simulator.Tests.Stories;
 
-/// <summary>The player's <c>story-runs.js</c>, which has one line of JSON for each chapter. <c>COTERIE_REWRITE=1</c> records them again.</summary>
+/// <summary>The player's <c>story-runs.js</c>, with a line of JSON per chapter. <c>COTERIE_REWRITE=1</c> records them again.</summary>
 internal static class Recordings
 {
     private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web) { Converters = { new JsonStringEnumConverter() } };

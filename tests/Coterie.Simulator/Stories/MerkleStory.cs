@@ -89,7 +89,7 @@ public sealed record MerkleStory(
 
     private static ExchangeFigures Totals(SimulatedNode node) => node.Node!.Counters.Repair.Total();
 
-    /// <summary>The driver's own hashes never cross the network, so it gets the request again. The exchange has not changed its rows.</summary>
+    /// <summary>The driver's own hashes never cross the network, so it is asked again. Its rows have not changed.</summary>
     private static MerkleLevel OfRanges(StoryCluster story, SimulatedNode driver, byte[] request, byte[] reply)
     {
         var newer = HashesAt(story, driver, request);

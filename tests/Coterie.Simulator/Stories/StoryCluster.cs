@@ -45,7 +45,8 @@ internal sealed class StoryCluster
     /// <summary>Creates a keyspace with one table, whose name is <c>t</c>.</summary>
     public void Create(string keyspace, string columns, string keyspaceOptions = "")
     {
-        Ask(Nodes[0], $"CREATE KEYSPACE {keyspace} WITH replication = {new Replication(Nodes.Count)} {keyspaceOptions}", ConsistencyLevel.One);
+        var replication = new Replication(Nodes.Count);
+        Ask(Nodes[0], $"CREATE KEYSPACE {keyspace} WITH replication = {replication} {keyspaceOptions}", ConsistencyLevel.One);
         Ask(Nodes[0], $"CREATE TABLE {keyspace}.t ({columns})", ConsistencyLevel.One);
         Require(Cluster.AwaitPaxos(MaxWait), "the nodes do not agree on the schema");
     }

@@ -87,7 +87,8 @@ public sealed class LabTimelineTests
         AcknowledgeEvery(20, 30_000, 31_000);
         LabFault[] faults = [Fault(27_000), Fault(28_000)];
 
-        Assert.Equal([new LabCost(At(0), false, At(22_000)), new LabCost(At(20), false, At(23_000))], _timeline.CostsOf(faults, At(31_000)));
+        Assert.Equal(
+            [new LabCost(At(0), false, At(22_000)), new LabCost(At(20), false, At(23_000))], _timeline.CostsOf(faults, At(31_000)));
         Assert.Equal(At(22_000), _timeline.LongestCalmGap(faults, At(31_000)));
     }
 
@@ -97,7 +98,8 @@ public sealed class LabTimelineTests
         AcknowledgeEvery(20, 0, 20_000);
 
         Assert.Equal(
-            [new LabCost(At(20), false), new LabCost(At(0), false, At(1_000))], _timeline.CostsOf([Fault(1_000), Fault(21_000)], At(25_000)));
+            [new LabCost(At(20), false), new LabCost(At(0), false, At(1_000))],
+            _timeline.CostsOf([Fault(1_000), Fault(21_000)], At(25_000)));
     }
 
     [Fact]
