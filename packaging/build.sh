@@ -28,7 +28,7 @@ build() {
 # Succeeds if no source in the folders from $2 on, and no build file, is newer than the stamp $1. Directories count too, for a file that was removed.
 is_current() {
     [[ -e "$1" && -z "$(find "${@:2}" "$root"/Directory.* "$root/global.json" -newer "$1" \
-        \( -name '*.cs' -o -name '*.csproj' -o -name '*.props' -o -name '*.targets' -o -name '*.json' -o -name '*.razor' -o -name '*.css' -o -name '*.js' -o -name '*.svg' -o -type d \) -print -quit)" ]]
+        \( -name '*.cs' -o -name '*.csproj' -o -name '*.props' -o -name '*.targets' -o -name '*.json' -o -name '*.razor' -o -name '*.css' -o -name '*.js' -o -name '*.svg' -o -name '*.md' -o -type d \) -print -quit)" ]]
 }
 
 # Waits for any other script that builds here, until this shell ends or closes descriptor 9.

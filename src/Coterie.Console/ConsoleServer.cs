@@ -4,6 +4,7 @@ using Coterie.WebConsole.Access;
 using Coterie.WebConsole.Api;
 using Coterie.WebConsole.Cluster;
 using Coterie.WebConsole.Components;
+using Coterie.WebConsole.Guides;
 using Coterie.WebConsole.Http;
 using Coterie.WebConsole.Lab;
 using Coterie.WebConsole.Query;
@@ -126,6 +127,7 @@ public sealed class ConsoleServer : IAsyncDisposable
         builder.Services.AddScoped(_ => new Visitor(cluster));
         builder.Services.AddScoped<ClusterQueries>();
         builder.Services.AddScoped<ClusterSchema>();
+        builder.Services.AddScoped<IKeyLocator, KeyLocator>();
         builder.Services.AddScoped<ITrialService, VisitorTrials>();
         builder.Services.AddScoped<IReplicaTrees, ReplicaTrees>();
         builder.Services.AddSingleton<PageToken>();
@@ -151,10 +153,12 @@ public sealed class ConsoleServer : IAsyncDisposable
             builder.Services.AddSingleton<IRepairLab>(services =>
             {
                 var itself = new Visitor(cluster, nodes.Places[0].Cql.Credentials);
+                var queries = new ClusterQueries(cluster, services.GetRequiredService<FirstNode>(), itself, time);
                 return new RepairLab(
                     nodes,
-                    new ClusterQueries(cluster, services.GetRequiredService<FirstNode>(), itself, time),
+                    queries,
                     new ReplicaTrees(cluster, services.GetRequiredService<ReplicaStatuses>(), itself, time),
+                    new KeyLocator(cluster, new ClusterSchema(queries), queries, itself, time),
                     time);
             });
             builder.Services.AddSingleton<ILabService>(lab);
@@ -171,6 +175,7 @@ public sealed class ConsoleServer : IAsyncDisposable
         application.UseRouting();
         application.UseAntiforgery();
         EmbeddedAssets.Map(application);
+        GuideFiles.MapDrawings(application);
         ConsoleApi.Map(application, lab);
         if (cluster.NeedsLogin)
         {

@@ -17,7 +17,7 @@ public sealed class AppearanceTests(ConsoleInBrowser console)
         get
         {
             var views = new TheoryData<string, string, int>();
-            foreach (var (name, query) in new[] { ("usual", Usual), ("stale", Stale), ("places", Places), ("most", Most), ("cluster", "cluster"), ("metrics", "metrics") })
+            foreach (var (name, query) in new[] { ("usual", Usual), ("stale", Stale), ("places", Places), ("most", Most), ("cluster", "cluster"), ("metrics", "metrics?filter=coterie_cql_") })
             {
                 views.Add(name, query, ConsoleInBrowser.LaptopWidth);
                 views.Add(name, query, ConsoleInBrowser.PhoneWidth);
@@ -32,6 +32,7 @@ public sealed class AppearanceTests(ConsoleInBrowser console)
     public async Task Nothing_is_clipped_or_overlaps_and_everything_is_accessible_in_both_themes(string name, string query, int width)
     {
         await using var page = await console.OpenAsync(query, width);
+        await page.Page.EvaluateAsync("document.querySelectorAll('.fold').forEach(fold => fold.open = true)");
         await PageChecks.AreRightInBothThemesAsync(page, name, width);
         Assert.Contains(page.Requests, static address => address.Contains("assets/console.css", StringComparison.Ordinal));
     }

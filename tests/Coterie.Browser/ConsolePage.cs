@@ -45,6 +45,15 @@ public sealed class ConsolePage : IAsyncDisposable
         await Assertions.Expect(Page.Locator("[aria-busy=true]")).ToHaveCountAsync(0);
     }
 
+    /// <summary>Unfolds sections of the Quorum page, by their ids.</summary>
+    public async Task UnfoldAsync(params string[] folds)
+    {
+        foreach (var fold in folds)
+        {
+            await Page.Locator($"#{fold}").EvaluateAsync("fold => fold.open = true");
+        }
+    }
+
     /// <summary>Applies a lab action to a node through the API, as the lab's buttons do.</summary>
     public async Task ActAsync(string node, string action) => Assert.Equal(200, await Page.EvaluateAsync<int>(
         "async path => (await fetch(`api/lab/nodes/${path}`, { method: 'POST', headers: { 'X-Coterie-Token': document.querySelector('meta[name=coterie-token]').content } })).status",

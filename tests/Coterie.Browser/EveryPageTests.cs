@@ -43,6 +43,19 @@ public sealed class EveryPageTests(ConsoleInBrowser console)
         }
     }
 
+    [Fact]
+    public async Task A_page_links_to_its_section_of_the_guide_and_a_guide_looks_right_on_a_phone()
+    {
+        await using var page = await console.OpenAsync("repair", ConsoleInBrowser.PhoneWidth);
+        await page.Page.GetByRole(AriaRole.Link, new() { Name = "About this page" }).ClickAsync();
+        await Expect(page.Page.Locator(".guide #repair")).ToBeInViewportAsync();
+
+        await page.Page.GetByRole(AriaRole.Link, new() { Name = "three safety nets" }).ClickAsync();
+        await Expect(page.Page.Locator(".guide h1")).ToBeInViewportAsync();
+        await Expect(page.Page.Locator(".guide img")).Not.ToHaveJSPropertyAsync("naturalWidth", 0);
+        await PageChecks.AreRightInBothThemesAsync(page, "guide", ConsoleInBrowser.PhoneWidth);
+    }
+
     [Theory]
     [InlineData(ConsoleInBrowser.TabletWidth)]
     [InlineData(ConsoleInBrowser.PhoneWidth)]
@@ -66,7 +79,7 @@ public sealed class EveryPageTests(ConsoleInBrowser console)
         await PageChecks.NothingScrollsSidewaysAsync(page);
 
         await page.GoAsync("repair");
-        await Expect(page.Page.Locator("#table")).ToHaveValueAsync("coterie_lab_repair.notes");
+        await page.Page.Locator("#table").FillAsync("coterie_lab_repair.notes");
         await PageChecks.NothingScrollsSidewaysAsync(page);
     }
 
@@ -79,6 +92,7 @@ public sealed class EveryPageTests(ConsoleInBrowser console)
         foreach (var address in new[] { "?n=3,3&r=LOCAL_QUORUM&w=EACH_QUORUM", "schema?filter=coterie_check" })
         {
             await page.GoAsync(address);
+            await page.UnfoldAsync(address.StartsWith('?') ? ["code"] : []);
             await Expect(page.Page.Locator(".code pre").First).ToBeVisibleAsync();
             await PageChecks.NothingScrollsSidewaysAsync(page);
         }

@@ -26,7 +26,7 @@ public sealed class MetricsChartsTests(ConsoleInBrowser console)
     [InlineData(ConsoleInBrowser.PhoneWidth)]
     public async Task The_figures_of_all_nodes_are_read_without_scrolling_sideways(int width)
     {
-        await using var page = await console.OpenAsync("metrics", width);
+        await using var page = await console.OpenAsync("metrics?filter=coterie", width);
         await Expect(page.Page.Locator(".family").First).ToBeVisibleAsync();
         await PageChecks.NothingScrollsSidewaysAsync(page);
     }

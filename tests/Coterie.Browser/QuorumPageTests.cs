@@ -32,9 +32,10 @@ public sealed class QuorumPageTests(ConsoleInBrowser console)
     public async Task The_whole_page_can_be_reached_by_keyboard_in_the_order_it_is_read()
     {
         await using var page = await console.OpenAsync("?n=3");
+        await page.UnfoldAsync("availability", "prediction", "code");
         var reached = new List<string>();
         await page.Page.EvaluateAsync("document.activeElement.blur()");
-        for (var i = 0; i < 60 && !reached.Contains("pre"); i++)
+        for (var i = 0; i < 80 && !reached.Contains("pre"); i++)
         {
             await page.Page.Keyboard.PressAsync("Tab");
             reached.Add(await page.Page.EvaluateAsync<string>("(() => { const e = document.activeElement; return e.id || e.getAttribute('data-node') || e.tagName.toLowerCase(); })()"));
@@ -77,7 +78,8 @@ public sealed class QuorumPageTests(ConsoleInBrowser console)
     public async Task A_copied_link_restores_the_settings()
     {
         await using var page = await console.OpenAsync();
-        await page.Page.GetByRole(AriaRole.Button, new() { Name = "Two data centres" }).ClickAsync();
+        await page.Page.GetByRole(AriaRole.Button, new() { Name = "Two data centres, local writes" }).ClickAsync();
+        await page.Page.Locator("#prediction summary").ClickAsync();
         await page.Page.Locator("#r-from").SelectOptionAsync("dc2");
         await page.Page.Locator("#model").SelectOptionAsync("ymmr");
 
@@ -113,6 +115,7 @@ public sealed class QuorumPageTests(ConsoleInBrowser console)
     public async Task Code_can_be_copied_and_the_address_too()
     {
         await using var page = await console.OpenAsync("?r=1");
+        await page.Page.Locator("#code summary").PressAsync("Enter");
         await page.Page.Context.GrantPermissionsAsync(["clipboard-read", "clipboard-write"], new() { Origin = page.Address.TrimEnd('/') });
         await page.Page.GetByRole(AriaRole.Button, new() { Name = "Node.js" }).ClickAsync();
         await Expect(page.Page.Locator("#sample")).ToContainTextAsync("consistencies.one");

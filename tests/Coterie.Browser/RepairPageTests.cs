@@ -7,17 +7,19 @@ namespace Coterie.Browser;
 [Collection(ConsoleInBrowser.Shared)]
 public sealed class RepairPageTests(ConsoleInBrowser console)
 {
+    private const string Tea = "'tea'";
+    private const string Coffee = "'coffee'";
 
     [Fact]
     public async Task A_difference_is_traced_to_its_row_by_keyboard_and_repaired()
     {
         await using var page = await OpenAsync(ConsoleInBrowser.LaptopWidth, ColorScheme.Light);
         await DivergeAsync(page, "#diverge-trees");
-        await Expect(page.Page.Locator("#lab-before")).ToContainTextAsync("as it was");
-        await CompareUntilCutAsync(page);
+        await CompareUntilCutAsync(page, "#compare-lab");
         await Expect(page.Page.Locator("#seen")).ToContainTextAsync("The whole table: 1 of ");
+        await Expect(page.Page.Locator(".tree").First).ToBeInViewportAsync(new() { Ratio = 0.9f });
         await page.Page.Locator("#down").FocusAsync();
-        for (var step = 0; step < 10 && await page.Page.Locator("#row-before").CountAsync() == 0; step++)
+        for (var step = 0; step < 10 && await page.Page.Locator("#row").CountAsync() == 0; step++)
         {
             var levels = await page.Page.Locator(".tree").First.Locator(".branch.taken").CountAsync();
             await page.Page.Keyboard.PressAsync("Enter");
@@ -25,15 +27,14 @@ public sealed class RepairPageTests(ConsoleInBrowser console)
             await Expect(page.Page.Locator("#repair")).ToBeEnabledAsync();
         }
 
-        await Expect(page.Page.Locator("#row-before caption")).ToContainTextAsync("different");
+        await Expect(page.Page.Locator(".copy .value")).ToHaveTextAsync([Tea, Coffee]);
+        await Expect(page.Page.Locator("#row")).ToBeInViewportAsync(new() { Ratio = 0.9f });
         await LooksAsync(page, "repair-row-laptop-light");
 
         await page.Page.Locator("#repair").ClickAsync();
 
-        await Expect(page.Page.Locator("#row-after caption")).ToContainTextAsync("equal");
-        await Expect(page.Page.Locator("#row-before")).ToContainTextAsync("as it was");
-        await Expect(page.Page.Locator("#row-after")).Not.ToContainTextAsync("as it was");
-        await Expect(page.Page.Locator("#seen")).ToContainTextAsync("The same on both: 2000 rows, one hash.");
+        await Expect(page.Page.Locator(".copy .value")).ToHaveTextAsync([Coffee, Coffee]);
+        await Expect(page.Page.Locator("#seen")).ToContainTextAsync("all 2,000 rows are the same on both");
         await Expect(page.Page.Locator("#caught-title")).ToContainTextAsync("equal again");
         await LooksAsync(page, "repair-after-laptop-light");
     }
@@ -43,11 +44,12 @@ public sealed class RepairPageTests(ConsoleInBrowser console)
     {
         await using var page = await OpenAsync(ConsoleInBrowser.PhoneWidth, ColorScheme.Dark);
         await DivergeAsync(page, "#diverge-read");
+        await Expect(page.Page.Locator(".copy .value")).ToHaveTextAsync([Tea, Tea, Coffee]);
 
         await page.Page.Locator("#read").ClickAsync();
 
-        await Expect(page.Page.Locator(".vote .chip", new() { HasText = "repaired" }).First).ToBeVisibleAsync();
-        await Expect(page.Page.Locator("#caught")).ToContainTextAsync("the second net caught it");
+        await Expect(page.Page.Locator(".copy .value")).ToHaveTextAsync([Coffee, Coffee, Coffee]);
+        await Expect(page.Page.Locator("#caught")).ToContainTextAsync("copied it to node1 and node2");
         await LooksAsync(page, "repair-read-phone-dark");
     }
 
@@ -59,7 +61,7 @@ public sealed class RepairPageTests(ConsoleInBrowser console)
         await Expect(page.Page.Locator("#hints")).ToContainTextAsync("for node3");
         await page.Page.Locator("#start").ClickAsync();
 
-        await Expect(page.Page.Locator("#caught")).ToContainTextAsync("the first net caught it");
+        await Expect(page.Page.Locator("#caught")).ToContainTextAsync("the hint has delivered the write");
         await Expect(page.Page.Locator("#hints")).ToContainTextAsync("No hints are waiting");
         await LooksAsync(page, "repair-hints-laptop-dark");
     }
@@ -74,22 +76,22 @@ public sealed class RepairPageTests(ConsoleInBrowser console)
         await DivergeAsync(page, "#diverge-read");
         await page.Page.Locator("#read").ClickAsync();
         await Expect(page.Page.Locator("#caught-title")).ToContainTextAsync("equal again");
-        await CompareUntilCutAsync(page);
+        await CompareUntilCutAsync(page, "#compare");
         await Expect(page.Page.Locator(".tree .part.different")).ToHaveCountAsync(0);
-        await Expect(page.Page.Locator("#seen")).ToContainTextAsync("The same on both");
+        await Expect(page.Page.Locator("#seen")).ToContainTextAsync("the same on both");
         await LooksAsync(page, $"repair-equal-{width}-{scheme}");
     }
 
     /// <summary>Compares until the Merkle tree is split: a newly filled table is one leaf until its nodes have scanned it.</summary>
-    private static async Task CompareUntilCutAsync(ConsolePage page)
+    private static async Task CompareUntilCutAsync(ConsolePage page, string button)
     {
         for (var attempt = 0; attempt < 100; attempt++)
         {
-            await page.Page.Locator("#compare-lab").FocusAsync();
+            await page.Page.Locator(button).FocusAsync();
             await page.Page.Keyboard.PressAsync("Enter");
             await Expect(page.Page.Locator("#seen")).Not.ToBeEmptyAsync();
-            await Expect(page.Page.Locator("#compare-lab")).ToBeEnabledAsync();
-            if (!(await page.Page.Locator("#seen").TextContentAsync())!.Contains("one leaf", StringComparison.Ordinal))
+            await Expect(page.Page.Locator(button)).ToBeEnabledAsync();
+            if (!(await page.Page.Locator("#seen").TextContentAsync())!.Contains("a single block", StringComparison.Ordinal))
             {
                 return;
             }
@@ -106,8 +108,10 @@ public sealed class RepairPageTests(ConsoleInBrowser console)
     private static async Task DivergeAsync(ConsolePage page, string button)
     {
         await page.Page.Locator(button).ClickAsync();
+
+        // The card may still show the difference that another test made, until this one is revealed.
+        await Expect(page.Page.Locator(".caught[data-reveal]")).ToBeInViewportAsync(new() { Ratio = 0.9f });
         await Expect(page.Page.Locator("#how")).ToContainTextAsync("node3 alone was sent a write");
-        await Expect(page.Page.Locator("#lab-now")).ToBeVisibleAsync();
     }
 
     private static async Task LooksAsync(ConsolePage page, string name)

@@ -16,6 +16,7 @@ public sealed class TrialFaultTests : IAsyncLifetime
     public async Task A_trial_continues_when_a_node_dies_and_reports_the_impact()
     {
         await using var page = await _console.OpenAsync();
+        await page.UnfoldAsync("trial");
         await page.Page.Locator("#trials").SelectOptionAsync("5000");
         await page.Page.Locator("#trial-start").ClickAsync();
         await Expect(page.Page.Locator("#trial-sentence")).ToHaveTextAsync("Writing with W = QUORUM, reading with R = QUORUM.");

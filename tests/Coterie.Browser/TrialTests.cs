@@ -20,6 +20,7 @@ public sealed class TrialTests(ConsoleInBrowser console)
     public async Task A_trial_is_drawn_over_the_prediction_and_leaves_nothing_behind()
     {
         await using var page = await console.OpenAsync("?r=1&w=1");
+        await page.UnfoldAsync("trial");
         await page.Page.Locator("#trials").SelectOptionAsync("300");
         await page.Page.Locator("#trial-start").ClickAsync();
         await Expect(page.Page.Locator("#trial-progress")).ToBeVisibleAsync();
@@ -38,6 +39,7 @@ public sealed class TrialTests(ConsoleInBrowser console)
 
         // A second page, on a phone in the dark theme, shows the same trial and also looks right.
         await using var other = await console.OpenAsync(new Uri(page.Page.Url).Query, ConsoleInBrowser.PhoneWidth, ColorScheme.Dark);
+        await other.UnfoldAsync("trial");
         await Expect(other.Page.Locator("#model")).ToHaveValueAsync("cluster");
         await PageChecks.AreRightAsync(other);
         await Expect(other.Page.Locator("#trial-figures")).ToBeVisibleAsync();
@@ -55,6 +57,7 @@ public sealed class TrialTests(ConsoleInBrowser console)
     public async Task A_trial_can_be_stopped_and_begun_again()
     {
         await using var page = await console.OpenAsync();
+        await page.UnfoldAsync("trial");
         await page.Page.Locator("#trials").SelectOptionAsync("5000");
         await page.Page.Locator("#trial-start").ClickAsync();
         await Expect(page.Page.Locator("#trial-sentence")).ToHaveTextAsync("Writing with W = QUORUM, reading with R = QUORUM.");
@@ -70,6 +73,7 @@ public sealed class TrialTests(ConsoleInBrowser console)
     public async Task A_trial_that_the_cluster_cannot_run_is_refused_with_a_reason(string query, string why)
     {
         await using var page = await console.OpenAsync(query);
+        await page.UnfoldAsync("trial");
         await page.Page.Locator("#trial-start").ClickAsync();
         await Expect(page.Page.Locator("#trial-problem")).ToHaveTextAsync(why);
         await PageChecks.AreRightAsync(page);

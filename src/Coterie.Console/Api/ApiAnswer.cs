@@ -2,6 +2,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Coterie.WebConsole.Access;
 using Coterie.WebConsole.Http;
+using Coterie.WebConsole.Repair;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -19,6 +20,11 @@ internal static class ApiAnswer
         context.Response.Headers.CacheControl = "no-store";
         return context.Response.WriteAsync(JsonSerializer.Serialize(answer, type), context.RequestAborted);
     }
+
+    public static Task WriteAsync<T>(HttpContext context, RepairReply<T> reply, JsonTypeInfo<T> type)
+        where T : class => reply.Answer is { } answer
+        ? WriteAsync(context, StatusCodes.Status200OK, answer, type)
+        : WriteAsync(context, reply.Status, new RepairProblem(reply.Problem!), RepairPageJson.Default.RepairProblem);
 
     /// <summary>Returns why a modifying request is refused, or null if it cannot have come from another site.</summary>
     public static string? RefusalOf(HttpContext context) =>

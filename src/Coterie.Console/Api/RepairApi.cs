@@ -78,7 +78,7 @@ internal static class RepairApi
         {
             if (!await IsRefusedAsync(context))
             {
-                await WriteAsync(context, await LabOf(context).ReadAsync(context.RequestAborted), RepairPageJson.Default.QueryAnswer);
+                await ApiAnswer.WriteAsync(context, await LabOf(context).ReadAsync(context.RequestAborted), RepairPageJson.Default.QueryAnswer);
             }
         });
     }
@@ -91,7 +91,7 @@ internal static class RepairApi
         }
         else if (!await IsRefusedAsync(context))
         {
-            await WriteAsync(
+            await ApiAnswer.WriteAsync(
                 context,
                 RepairReply<RepairLabState>.Refused("There is no such net; use hints, readRepair or trees.", StatusCodes.Status400BadRequest),
                 RepairPageJson.Default.RepairLabState);
@@ -109,7 +109,7 @@ internal static class RepairApi
 
         var lab = LabOf(context);
         var problem = await change(lab);
-        await WriteAsync(
+        await ApiAnswer.WriteAsync(
             context,
             problem is null ? new RepairReply<RepairLabState>(lab.Look(), null) : RepairReply<RepairLabState>.Refused(problem, StatusCodes.Status409Conflict),
             RepairPageJson.Default.RepairLabState);
@@ -118,7 +118,7 @@ internal static class RepairApi
     private static async Task TreeAsync(HttpContext context)
     {
         var query = context.Request.Query;
-        await WriteAsync(
+        await ApiAnswer.WriteAsync(
             context,
             TableName.TryParse(query["table"], out var table)
                 ? await Trees(context).CompareAsync(table, query["left"].ToString(), query["right"].ToString(), query["lower"], query["upper"], context.RequestAborted)
@@ -130,7 +130,7 @@ internal static class RepairApi
     {
         var query = context.Request.Query;
         var which = query.ContainsKey("partition") ? "partition" : "key";
-        await WriteAsync(
+        await ApiAnswer.WriteAsync(
             context,
             TableName.TryParse(query["table"], out var table)
                 ? await Trees(context).RowAsync(table, query["left"].ToString(), query["right"].ToString(), which, query[which].ToString(), context.RequestAborted)
@@ -145,7 +145,7 @@ internal static class RepairApi
             return;
         }
 
-        await WriteAsync(
+        await ApiAnswer.WriteAsync(
             context,
             TableName.TryParse(context.Request.Query["table"], out var table) ? await Trees(context).RepairAsync(table, context.RequestAborted) : NoTable<RepairOutcome>(),
             RepairPageJson.Default.RepairOutcome);
@@ -168,11 +168,6 @@ internal static class RepairApi
         await ApiAnswer.WriteAsync(context, StatusCodes.Status403Forbidden, new RepairProblem(refusal), RepairPageJson.Default.RepairProblem);
         return true;
     }
-
-    private static Task WriteAsync<T>(HttpContext context, RepairReply<T> reply, JsonTypeInfo<T> type)
-        where T : class => reply.Answer is { } answer
-        ? ApiAnswer.WriteAsync(context, StatusCodes.Status200OK, answer, type)
-        : ApiAnswer.WriteAsync(context, reply.Status, new RepairProblem(reply.Problem!), RepairPageJson.Default.RepairProblem);
 
     private static JsonObject Describe(string id, string summary, JsonTypeInfo answer, string[]? required = null, string[]? optional = null)
     {

@@ -1,4 +1,4 @@
-// What no page can do without a script of the browser's own: the theme before the first paint, the clipboard, and keys on what is drawn.
+// What no page can do without a script of the browser's own: the theme before the first paint, the clipboard, scrolling, and keys on what is drawn.
 (() => {
   const root = document.documentElement;
   const remembered = () => {
@@ -59,6 +59,17 @@
       document.getElementById("main").focus();
     }
   }, true);
+
+  // A result is scrolled into view when it appears, and again whenever its data-reveal changes. The last one in the page wins.
+  const revealed = new WeakMap();
+  new MutationObserver(() => {
+    for (const result of document.querySelectorAll("[data-reveal]")) {
+      if (revealed.get(result) !== result.dataset.reveal) {
+        revealed.set(result, result.dataset.reveal);
+        result.scrollIntoView({ block: "nearest" });
+      }
+    }
+  }).observe(root, { subtree: true, childList: true, attributeFilter: ["data-reveal"] });
 
   // A drawn button is pressed by the keys that press any other.
   document.addEventListener("keydown", (event) => {

@@ -105,4 +105,5 @@ public sealed record TableLine(string Keyspace, string Table, double? SecondsSin
 
 [JsonSourceGenerationOptions(System.Text.Json.JsonSerializerDefaults.Web, UseStringEnumConverter = true)]
 [JsonSerializable(typeof(ClusterReport))]
+[JsonSerializable(typeof(KeyPlace))]
 internal sealed partial class ClusterJson : JsonSerializerContext;

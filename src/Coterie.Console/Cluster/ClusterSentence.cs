@@ -61,10 +61,5 @@ internal static class ClusterSentence
             : $"All {nodes.Count} nodes are up, and they all agree.";
     }
 
-    private static string List(List<string> names) => names.Count switch
-    {
-        1 => names[0],
-        > NamedMax => $"{names.Count} nodes",
-        _ => $"{string.Join(", ", names.Take(names.Count - 1))} and {names[^1]}",
-    };
+    private static string List(List<string> names) => names.Count > NamedMax ? $"{names.Count} nodes" : ClusterText.List(names);
 }

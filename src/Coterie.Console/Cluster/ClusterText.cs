@@ -22,5 +22,14 @@ internal static class ClusterText
     public static string Milliseconds(double? milliseconds) =>
         milliseconds is { } known ? $"{known.ToString(known < 10 ? "0.00" : known < 100 ? "0.0" : "#,##0", CultureInfo.InvariantCulture)} ms" : NotKnown;
 
+    /// <summary>Formats a write's timestamp as a time. Clients can choose any number, so one that is no date stays a number.</summary>
+    public static string Timestamp(long microseconds) => microseconds is >= 0 and < 253_402_300_800_000_000
+        ? DateTimeOffset.UnixEpoch.AddMicroseconds(microseconds).ToString("yyyy-MM-dd HH:mm:ss 'UTC'", CultureInfo.InvariantCulture)
+        : microseconds.ToString(CultureInfo.InvariantCulture);
+
     public static string Count(long count, string one, string many) => $"{count.ToString("#,##0", CultureInfo.InvariantCulture)} {(count == 1 ? one : many)}";
+
+    /// <summary>Joins names as in a sentence: "a, b and c".</summary>
+    public static string List(IReadOnlyList<string> names) =>
+        names.Count < 2 ? string.Concat(names) : $"{string.Join(", ", names.SkipLast(1))} and {names[^1]}";
 }

@@ -66,7 +66,8 @@ internal static class RingLayout
         return arcs;
     }
 
-    private static double? PlaceOf(string token) =>
+    /// <summary>Returns a token's place as a fraction of the circle; null if the text is not a token.</summary>
+    public static double? PlaceOf(string token) =>
         long.TryParse(token, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var value) ? unchecked((ulong)value - (ulong)long.MinValue) / Length : null;
 
     private static List<RingArc> Merge(List<RingArc> arcs)

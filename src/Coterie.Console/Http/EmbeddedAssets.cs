@@ -20,7 +20,11 @@ internal static class EmbeddedAssets
     private const string Prefix = "assets/";
 
     /// <summary>The files of the combined style sheet. Later rules override earlier ones.</summary>
-    private static readonly string[] StylesInOrder = [Styles, "quorum.css", "story.css", "trial.css", "lab.css", "query.css", "schema.css", "cluster.css", "repair.css", "metrics.css", "api.css"];
+    private static readonly string[] StylesInOrder =
+    [
+        Styles, "quorum.css", "story.css", "trial.css", "lab.css", "query.css", "schema.css", "cluster.css", "repair.css", "metrics.css",
+        "api.css", "guides.css",
+    ];
 
     private static readonly ImmutableSortedDictionary<string, Asset> Assets = Load();
 

@@ -35,6 +35,20 @@ internal static class MetricsView
         return new MetricsReport([.. moment.Answers.Select(Node)], filter, lines, found.Count, names.Count);
     }
 
+    /// <summary>Counts the metrics by subject: the word after <c>coterie_</c>, or else the first word of the name.</summary>
+    /// <returns>The subjects, each with the filter that finds its metrics.</returns>
+    public static IReadOnlyList<(string Name, string Filter, int Count)> Subjects(ClusterSnapshot moment) =>
+    [
+        .. moment.Answers.SelectMany(Measured).Distinct()
+            .CountBy(static name => name.Split('_') switch
+            {
+                ["coterie", var word, _, ..] => (Name: word, Filter: $"coterie_{word}_"),
+                ["coterie", var word] => (Name: word, Filter: name),
+                var words => (Name: words[0], Filter: words.Length > 1 ? $"{words[0]}_" : name),
+            })
+            .Select(static one => (one.Key.Name, one.Key.Filter, one.Value)).OrderBy(static one => one.Filter, StringComparer.Ordinal).Take(FamiliesMax),
+    ];
+
     /// <summary>The names of the families that have samples. A family may be declared and have none yet.</summary>
     private static IEnumerable<string> Measured(NodeAnswer answer) =>
         (answer.Metrics?.Families.Values ?? []).Where(static family => family.Samples.Count > 0).Select(static family => family.Name);

@@ -1,6 +1,5 @@
 using Coterie.WebConsole.Cluster;
 using Coterie.WebConsole.Metrics;
-using Microsoft.AspNetCore.Components;
 using Microsoft.AspNetCore.WebUtilities;
 
 namespace Coterie.WebConsole.Pages;
@@ -14,13 +13,17 @@ public sealed partial class MetricsPage
     private string? _problem;
     private ClusterSnapshot? _moment;
     private MetricsReport? _report;
+    private IReadOnlyList<(string Name, string Filter, int Count)> _subjects = [];
+
+    /// <summary>Counts the subjects chosen. Each choice replaces the filter field, which is the only way to set its text.</summary>
+    private int _choices;
 
     protected override void OnInitialized()
     {
         var asked = QueryHelpers.ParseQuery(Navigation.ToAbsoluteUri(Navigation.Uri).Query).TryGetValue("filter", out var filter) ? filter.ToString() : "";
         if (asked.Length > MetricsView.FilterLengthMax)
         {
-            _problem = $"The link to this page has a filter of more than {MetricsView.FilterLengthMax} characters. Showing all metrics instead.";
+            _problem = $"The link to this page has a filter of more than {MetricsView.FilterLengthMax} characters. It was ignored.";
             return;
         }
 
@@ -31,11 +34,18 @@ public sealed partial class MetricsPage
     {
         _moment = moment;
         _report = MetricsView.Of(moment, _filter);
+        _subjects = MetricsView.Subjects(moment);
     }
 
-    private void FilterBy(ChangeEventArgs change)
+    /// <summary>Filters by a subject, or clears the filter if that subject is already chosen.</summary>
+    private void Choose(string filter)
     {
-        var filter = change.Value as string ?? "";
+        _choices++;
+        FilterBy(_first = filter == _filter ? "" : filter);
+    }
+
+    private void FilterBy(string filter)
+    {
         _filter = filter.Length <= MetricsView.FilterLengthMax ? filter : filter[..MetricsView.FilterLengthMax];
         _problem = null;
         if (_moment is { } moment)

@@ -17,8 +17,8 @@ internal static class QuorumSettings
         new("Fast and stale", "3", "ONE", "ONE"),
         new("Cheap reads", "3", "ONE", "ALL"),
         new("Five copies", "5", "QUORUM", "QUORUM"),
-        new("Two data centres", "3,3", "LOCAL_QUORUM", "LOCAL_QUORUM"),
-        new("Two, never apart", "3,3", "LOCAL_QUORUM", "EACH_QUORUM"),
+        new("Two data centres, local writes", "3,3", "LOCAL_QUORUM", "LOCAL_QUORUM"),
+        new("Two data centres, writes to both", "3,3", "LOCAL_QUORUM", "EACH_QUORUM"),
     ];
 
     /// <summary>The CQL names of the consistency levels that this replica layout can satisfy.</summary>

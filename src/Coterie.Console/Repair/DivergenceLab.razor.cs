@@ -9,12 +9,13 @@ public sealed partial class DivergenceLab
 {
     private RepairLabState _state = new(null, false);
     private RepairDivergence? _watched;
-    private RowReport? _before;
-    private RowReport? _now;
-    private QueryVote? _vote;
+    private IReadOnlyList<RowCopy> _copies = [];
     private string? _caughtBy;
-    private RepairOutcome? _outcome;
     private bool _making;
+    private int _presses;
+
+    /// <summary>Whether all replicas have the same row; null if one does not answer.</summary>
+    private bool? _isEqual;
 
     [Parameter, EditorRequired]
     public required RepairOverview Overview { get; set; }
@@ -23,42 +24,62 @@ public sealed partial class DivergenceLab
     [Parameter]
     public EventCallback<ComparedReplicas> Compare { get; set; }
 
-    private string CatchSentence => _state.Divergence is not { } divergence ? ""
-        : _now is { Equal: true } ? _caughtBy ?? (divergence.Net == RepairNet.Hints ? "The hint was delivered: the first net caught it." : "The trees found it on their own: the third net caught it.")
-        : _now is null ? $"{divergence.Node} is not answering. The write is waiting for it as a hint."
-        : divergence.Net switch
-        {
-            RepairNet.Hints => "The hint is on its way.",
-            RepairNet.ReadRepair => "The next read that asks both replicas will find it.",
-            _ => "Only the trees can find it. Repair gives a new row up to ten seconds to arrive before sending it.",
-        };
+    /// <summary>Raised when the user has made the replicas differ.</summary>
+    [Parameter]
+    public EventCallback<ComparedReplicas> Diverged { get; set; }
+
+    private string CatchSentence => _state.Divergence is not { } divergence ? "" : (_isEqual, divergence.Net) switch
+    {
+        (true, RepairNet.Hints) => $"{divergence.Node} is back, and the hint has delivered the write that it missed.",
+        (true, _) => _caughtBy ?? "The background comparison of the Merkle trees found the row and repaired it.",
+        (null, RepairNet.Hints) => $"The write waits as a hint until {divergence.Node} is back.",
+        (null, _) => "The row cannot be compared until all of its replicas answer.",
+        (_, RepairNet.Hints) => "The hint is on its way.",
+        (_, RepairNet.ReadRepair) => $"Only {divergence.Node} has the newer coffee. What will a read return?",
+        _ => "Nobody reads the row, so only the trees can find it. They are compared every minute, or you can do it now.",
+    };
 
     /// <summary>Handles a completed repair of a table, whichever component started it.</summary>
     public async Task RepairedAsync(RepairOutcome outcome)
     {
-        _caughtBy ??= outcome.RowsSent > 0 ? "The trees were compared and the row was sent: the third net caught it." : null;
+        _caughtBy ??= outcome.RowsSent > 0 ? "The trees led to the row, and only that row was sent." : null;
         await WatchAsync();
     }
 
     protected override Task OnParametersSetAsync() => WatchAsync();
 
+    private ComparedReplicas Replicas(RepairDivergence divergence) =>
+        new(divergence.Table, Overview.IdOf(divergence.Other), Overview.IdOf(divergence.Node));
+
     private async Task WatchAsync()
     {
         _state = Lab.Look();
-        if (_state.Divergence is not { } divergence || !TableName.TryParse(divergence.Table, out var table) || (_now is { Equal: true } && _watched == divergence))
+        if (_state.Divergence is not { } divergence || (_isEqual == true && _watched == divergence))
         {
             return;
         }
 
         if (_watched != divergence)
         {
-            (_watched, _before, _now, _vote, _caughtBy, _outcome) = (divergence, null, null, null, null, null);
+            (_watched, _copies, _isEqual, _caughtBy) = (divergence, [], false, null);
         }
 
-        var reply = await Trees.RowAsync(table, Overview.IdOf(divergence.Other), Overview.IdOf(divergence.Node), "partition", divergence.Partition, Leaving);
-        _now = reply.Answer;
-        _before ??= reply.Answer is { Equal: false } different ? different : null;
+        var rows = await Task.WhenAll(divergence.Others.Select(other =>
+            Trees.RowAsync(RepairLab.Table, Overview.IdOf(other), Overview.IdOf(divergence.Node), "partition", divergence.Partition, Leaving)));
+        if (_watched != divergence || _isEqual == true)
+        {
+            return;
+        }
+
+        _isEqual = rows.Any(static row => row.Answer is null) ? null : rows.All(static row => row.Answer!.Equal);
+        if (_isEqual is not null)
+        {
+            _copies = [.. divergence.Others.Select((other, i) => Copy(other, rows[i].Answer!.Left)), Copy(divergence.Node, rows[0].Answer!.Right)];
+        }
     }
+
+    private RowCopy Copy(string node, RowVersionReport? now) =>
+        _copies.FirstOrDefault(copy => copy.Node == node) is { } known ? known with { Now = now } : new RowCopy(node, now, now);
 
     private Task DivergeAsync(RepairNet net) => BusyAsync(async () =>
     {
@@ -73,6 +94,12 @@ public sealed partial class DivergenceLab
         {
             _making = false;
         }
+
+        if (Problem is null)
+        {
+            _presses++;
+            await Diverged.InvokeAsync(Replicas(_state.Divergence!));
+        }
     });
 
     private Task StartAsync() => BusyAsync(async () => Problem = await Lab.StartAsync());
@@ -81,29 +108,15 @@ public sealed partial class DivergenceLab
     {
         var reply = await Lab.ReadAsync(Leaving);
         Problem = reply.Problem;
-        if (reply.Answer?.Vote is { } vote)
+        if (reply.Answer is { Vote: { } vote, Rows: [[_, var value]] })
         {
-            _vote = vote;
-            _caughtBy ??= vote.Replicas.Any(static replica => replica.Repaired) ? "The read found the stale copies and repaired them: the second net caught it." : null;
+            var repair = ReadRepairSentence.Of(vote, replica => Cluster.NameOf(replica.Address ?? replica.Node));
+            _caughtBy = $"The answer is {value}. {repair ?? "All replicas agreed, so there was nothing to repair."}";
         }
 
         await WatchAsync();
+        _presses++;
     });
 
-    private Task CompareAsync() => BusyAsync(() =>
-    {
-        var divergence = _state.Divergence!;
-        return Compare.InvokeAsync(new ComparedReplicas(divergence.Table, Overview.IdOf(divergence.Other), Overview.IdOf(divergence.Node)));
-    });
-
-    private Task RepairAsync() => BusyAsync(async () =>
-    {
-        var reply = await Trees.RepairAsync(RepairLab.Table, Leaving);
-        Problem = reply.Problem;
-        _outcome = reply.Answer;
-        if (reply.Answer is { } outcome)
-        {
-            await RepairedAsync(outcome);
-        }
-    });
+    private Task CompareAsync() => BusyAsync(() => Compare.InvokeAsync(Replicas(_state.Divergence!)));
 }

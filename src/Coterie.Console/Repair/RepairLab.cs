@@ -4,6 +4,7 @@ using Coterie.Clients.Cql;
 using Coterie.Host.Admin;
 using Coterie.Model.Consistency;
 using Coterie.Tools.Lab;
+using Coterie.WebConsole.Cluster;
 using Coterie.WebConsole.Lab;
 using Coterie.WebConsole.Query;
 
@@ -11,13 +12,16 @@ namespace Coterie.WebConsole.Repair;
 
 /// <summary>Makes the replicas of a dedicated lab table diverge, to show which mechanism repairs them. Requires a development cluster.</summary>
 /// <remarks>Runs one action at a time, and refuses other actions meanwhile.</remarks>
-internal sealed class RepairLab(ILabNodes nodes, ClusterQueries queries, IReplicaTrees trees, TimeProvider time) : IRepairLab, IDisposable
+internal sealed class RepairLab(ILabNodes nodes, ClusterQueries queries, IReplicaTrees trees, IKeyLocator locator, TimeProvider time)
+    : IRepairLab, IDisposable
 {
     public static TableName Table { get; } = new("coterie_lab_repair", "notes");
 
     /// <summary>Enough rows for a Merkle tree with several leaves of about 256 rows each.</summary>
     private const int Rows = 2_000;
     private const int RowsPerBatch = 100;
+    private const string Old = "tea";
+    private const string New = "coffee";
 
     /// <summary>The stride used to pick the next row to diverge. It spreads the picks over the table, and visits every row before it repeats.</summary>
     private const int RowStep = 797;
@@ -46,11 +50,20 @@ internal sealed class RepairLab(ILabNodes nodes, ClusterQueries queries, IReplic
         }
 
         await PrepareAsync(cancellationToken);
-        var (odd, other) = (nodes.Places[^1], nodes.Places[0]);
         var key = KeyOf((int)((long)_count++ * RowStep % Rows));
-        var value = string.Create(CultureInfo.InvariantCulture, $"written at {time.GetUtcNow():HH:mm:ss} UTC");
-        var how = net == RepairNet.Hints ? await MissAsync(odd, key, value, cancellationToken) : await WriteAloneAsync(odd, key, value, cancellationToken);
-        _last = new RepairDivergence(net, Table.ToString(), odd.Name, other.Name, key, Convert.ToHexStringLower(Encoding.UTF8.GetBytes(key)), how);
+        var place = await locator.LocateAsync(Table, [key], cancellationToken);
+        var names = place.Answer?.Replicas.Select(static replica => replica.Name).ToList() ?? throw new IOException(place.Problem);
+        var replicas = nodes.Places.Where(node => names.Contains(node.Name)).ToList();
+
+        // The row may be left over from an earlier run of the console.
+        await WriteAsync(key, Old, ConsistencyLevel.All, cancellationToken);
+        var odd = replicas[^1];
+        var how = net == RepairNet.Hints ? await MissAsync(odd, key, cancellationToken) : await WriteAloneAsync(odd, key, cancellationToken);
+        var partition = Convert.ToHexStringLower(Encoding.UTF8.GetBytes(key));
+        _last = new RepairDivergence(net, Table.ToString(), odd.Name, replicas[0].Name, key, partition, how)
+        {
+            Others = [.. replicas.SkipLast(1).Select(static node => node.Name)],
+        };
         return null;
     });
 
@@ -122,7 +135,7 @@ internal sealed class RepairLab(ILabNodes nodes, ClusterQueries queries, IReplic
 
         for (var row = 0; row < Rows; row += RowsPerBatch)
         {
-            var inserts = Enumerable.Range(row, RowsPerBatch).Select(static i => $"INSERT INTO {Table} (id, note) VALUES ('{KeyOf(i)}', 'as it was');");
+            var inserts = Enumerable.Range(row, RowsPerBatch).Select(static i => $"INSERT INTO {Table} (id, note) VALUES ('{KeyOf(i)}', '{Old}');");
             await connection.QueryAsync($"BEGIN UNLOGGED BATCH {string.Join(' ', inserts)} APPLY BATCH", ConsistencyLevel.All, cancellationToken);
         }
 
@@ -147,20 +160,29 @@ internal sealed class RepairLab(ILabNodes nodes, ClusterQueries queries, IReplic
     }
 
     /// <summary>Writes to one replica only. This leaves no hint, so read repair or anti-entropy must find the difference.</summary>
-    private async Task<string> WriteAloneAsync(ConsoleNode node, string key, string value, CancellationToken cancellationToken)
+    private async Task<string> WriteAloneAsync(ConsoleNode node, string key, CancellationToken cancellationToken)
     {
-        var request = new DivergeRequest(Table.Keyspace, Table.Table, key, "note", value);
+        var request = new DivergeRequest(Table.Keyspace, Table.Table, key, "note", New);
         await _admin.PostAsync(node.Admin, "/lab/diverge", request, RepairJson.Default.DivergeRequest, RepairJson.Default.DivergeAnswer, cancellationToken);
-        return $"{node.Name} alone was sent a write to row {key}, through its admin address. No other replica got it, and there is no hint.";
+        return $"{node.Name} alone was sent a write that turns {Old} into {New} in row {key}. No other replica got it, and there is no hint.";
     }
 
     /// <summary>Kills a replica and then writes, so that the replica misses the write.</summary>
-    private async Task<string> MissAsync(ConsoleNode node, string key, string value, CancellationToken cancellationToken)
+    private async Task<string> MissAsync(ConsoleNode node, string key, CancellationToken cancellationToken)
     {
         await nodes.DoAsync(node.Name, LabAction.Kill, CancellationToken.None);
-        var outcome = await queries.AskAsync(new QueryRequest($"INSERT INTO {Table} (id, note) VALUES ('{key}', '{value}')", nameof(ConsistencyLevel.Quorum).ToUpperInvariant()), cancellationToken);
-        return outcome.Problem is { } problem
-            ? throw new IOException($"{node.Name} was killed, and the write failed: {problem.Message}")
-            : $"{node.Name} was killed (SIGKILL). Then row {key} was written at QUORUM through {ConsoleCluster.NameOf(nodes.Places, outcome.Answer!.Node)}, which keeps a hint for {node.Name}.";
+        var coordinator = await WriteAsync(key, New, ConsistencyLevel.Quorum, cancellationToken);
+        return $"{node.Name} was killed. Then a write through {coordinator} turned {Old} into {New} in row {key}. "
+            + $"{coordinator} keeps a copy of that write for {node.Name}: a hint.";
+    }
+
+    /// <returns>The name of the coordinator.</returns>
+    private async Task<string> WriteAsync(string key, string value, ConsistencyLevel level, CancellationToken cancellationToken)
+    {
+        var request = new QueryRequest($"UPDATE {Table} SET note = '{value}' WHERE id = '{key}'", ConsistencyLevelNames.Format(level));
+        var outcome = await queries.AskAsync(request, cancellationToken);
+        return outcome.Answer is { } answer
+            ? ConsoleCluster.NameOf(nodes.Places, answer.Node)
+            : throw new IOException($"the write of {value} failed: {outcome.Problem!.Message}");
     }
 }

@@ -49,7 +49,11 @@ public enum RepairNet
 /// <param name="Other">One of the other replicas.</param>
 /// <param name="Partition">The row's partition key in hex, for <c>/api/repair/row</c>.</param>
 /// <param name="How">A description of how the difference was created, for display.</param>
-public sealed record RepairDivergence(RepairNet Net, string Table, string Node, string Other, string Key, string Partition, string How);
+public sealed record RepairDivergence(RepairNet Net, string Table, string Node, string Other, string Key, string Partition, string How)
+{
+    /// <summary>All replicas of the row except <see cref="Node"/>.</summary>
+    public IReadOnlyList<string> Others { get; init; } = [Other];
+}
 
 /// <summary>The state of the repair lab.</summary>
 /// <param name="Divergence">The last difference created; null if there is none yet.</param>

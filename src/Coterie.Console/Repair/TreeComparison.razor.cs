@@ -1,5 +1,5 @@
-using System.Globalization;
 using Coterie.Host.Admin.Trees;
+using Coterie.WebConsole.Schema;
 using Microsoft.AspNetCore.Components;
 
 namespace Coterie.WebConsole.Repair;
@@ -19,48 +19,64 @@ public sealed partial class TreeComparison
     private RowReport? _row;
     private RowReport? _rowAfter;
     private RepairOutcome? _outcome;
+    private bool _hasDefault;
+    private int _steps;
 
     [Parameter, EditorRequired]
     public required RepairOverview Overview { get; set; }
 
-    /// <summary>The initially selected table.</summary>
-    [Parameter]
-    public string First { get; set; } = "";
-
-    /// <summary>Raised when this component has repaired the table.</summary>
+    /// <summary>Raised when this component has repaired the lab's table.</summary>
     [Parameter]
     public EventCallback<RepairOutcome> Repaired { get; set; }
 
-    public Task CompareAsync(ComparedReplicas replicas)
+    /// <summary>Fills in the form, and clears the previous result.</summary>
+    public void Choose(ComparedReplicas replicas)
     {
-        (_tableText, _left, _right) = (replicas.Table, replicas.Left, replicas.Right);
-        return CompareAsync();
+        if (!Busy)
+        {
+            (_tableText, _left, _right, _hasDefault) = (replicas.Table, replicas.Left, replicas.Right, true);
+            Reset();
+            StateHasChanged();
+        }
     }
 
-    protected override void OnInitialized() => _tableText = First;
+    public Task CompareAsync(ComparedReplicas replicas)
+    {
+        Choose(replicas);
+        return CompareAsync();
+    }
 
     protected override void OnParametersSet()
     {
         if (_left.Length == 0 && Overview.Nodes.Count > 0)
         {
-            // Default to the two nodes that the lab makes diverge.
             (_left, _right) = (Overview.Nodes[0].Id, Overview.Nodes[^1].Id);
+        }
+
+        // Start with a table that exists and has Merkle trees, the user's own if there is one.
+        if (!_hasDefault && Overview.Tables.MinBy(static table => (table.Pairs == 0, SchemaViewKeyspace.IsOfTools(table.Keyspace))) is { } first)
+        {
+            (_tableText, _hasDefault) = (_tableText.Length > 0 ? _tableText : $"{first.Keyspace}.{first.Name}", true);
         }
     }
 
-    private static string Written(long? microseconds) => microseconds switch
-    {
-        null => "no such row",
-        >= 0 and < 253_402_300_800_000_000 => DateTimeOffset.UnixEpoch.AddMicroseconds(microseconds.Value).ToString("HH:mm:ss.ffffff", CultureInfo.InvariantCulture),
-        _ => microseconds.Value.ToString(CultureInfo.InvariantCulture),
-    };
+    private RowCopy[] Copies(RowReport found) =>
+    [
+        new(Overview.NameOf(_descent!.Last.LeftNode), found.Left, (_rowAfter ?? found).Left),
+        new(Overview.NameOf(_descent.Last.RightNode), found.Right, (_rowAfter ?? found).Right),
+    ];
+
+    private void Reset() => (_descent, _row, _rowAfter, _outcome, Problem) = (null, null, null, null, null);
+
+    /// <summary>An error belongs to the input that caused it.</summary>
+    private void Forget() => Problem = null;
 
     private Task CompareAsync() => BusyAsync(async () =>
     {
-        (_descent, _row, _rowAfter, _outcome) = (null, null, null, null);
+        Reset();
         if (!TableName.TryParse(_tableText, out _table))
         {
-            Problem = "Enter a table as keyspace.table.";
+            Problem = Overview.TablesTotal == 0 ? "There is no table to compare yet." : "Enter a table as keyspace.table.";
             return;
         }
 
@@ -73,6 +89,7 @@ public sealed partial class TreeComparison
         var reply = await LookAsync(_left, _right, null, null);
         Problem = reply.Problem;
         _descent = reply.Answer is { } whole ? TreeDescent.Begin(whole) : null;
+        await ShowFirstRowAsync();
     });
 
     private Task<RepairReply<TreeReport>> LookAsync(string left, string right, string? lower, string? upper)
@@ -91,11 +108,19 @@ public sealed partial class TreeComparison
         var reply = await LookAsync(descent.Last.LeftNode, descent.Last.RightNode, next.Lower, next.Upper);
         Problem = reply.Problem;
         _descent = reply.Answer is { } part ? descent.Down(part) : descent;
-        if (_descent.Last.Leaf is { Rows: [var only] })
-        {
-            await ShowRowAsync(only.Id);
-        }
+        await ShowFirstRowAsync();
     });
+
+    /// <summary>Ends a step. At a leaf, it shows the first row that differs.</summary>
+    private async Task ShowFirstRowAsync()
+    {
+        if (_descent?.Last.Leaf is { Rows: [var first, ..] })
+        {
+            await ShowRowAsync(first.Id);
+        }
+
+        _steps++;
+    }
 
     private void Up() => (_descent, _row, _rowAfter, Problem) = (_descent?.Up(), null, null, null);
 
@@ -122,7 +147,8 @@ public sealed partial class TreeComparison
             _descent = TreeDescent.Begin(whole);
         }
 
-        if (reply.Answer is { } outcome)
+        _steps++;
+        if (reply.Answer is { } outcome && _table == RepairLab.Table)
         {
             await Repaired.InvokeAsync(outcome);
         }

@@ -1,4 +1,5 @@
 using Coterie.Host.Admin.Trees;
+using Coterie.WebConsole.Cluster;
 
 namespace Coterie.WebConsole.Repair;
 
@@ -37,14 +38,34 @@ public sealed record TreeDescent(IReadOnlyList<TreeReport> Levels, IReadOnlyList
     /// <summary>Describes the current level, for display and screen readers.</summary>
     public string Sentence() => Last.Leaf is { } leaf
         ? leaf.Different == 0
-            ? $"This is one leaf, and its {Rows(leaf.Left)} are the same on both."
-            : $"This is one leaf, with {leaf.Left} and {Rows(leaf.Right)}: {leaf.Different} {(leaf.Different == 1 ? "differs" : "differ")}."
+            ? $"This is a single block of {Rows(leaf.Left)}, the same on both."
+            : $"This is a single block of {Rows(Math.Max(leaf.Left, leaf.Right))}: {leaf.Different} {(leaf.Different == 1 ? "differs" : "differ")}."
         : Last.Parts.Count == 0 ? "These two nodes share no part of this table."
-        : IsEqual ? $"The same on both: {Rows(Last.Left.Rows)}, one hash."
+        : IsEqual ? $"The hashes match, so all {Rows(Last.Left.Rows)} are the same on both."
         : $"{(Levels.Count == 1 ? "The whole table" : $"Step {Levels.Count - 1}")}: {Different()} of {Last.Parts.Count} parts "
             + $"{(Different() == 1 ? "differs" : "differ")}. The equal parts can be skipped.";
 
-    private static string Rows(long count) => count == 1 ? "1 row" : $"{count} rows";
+    /// <summary>Says how much work the hashes have saved so far; empty if the table is a single block.</summary>
+    public string Saving()
+    {
+        if (Levels[0].Parts.Count == 0)
+        {
+            return "";
+        }
+
+        if (Levels.Count == 1 && IsEqual)
+        {
+            return "Comparing the two hashes at the top is enough. No row has to be sent.";
+        }
+
+        var parts = Levels.SelectMany(static level => level.Parts).ToList();
+        var skipped = parts.Where(static part => part.Equal).Sum(static part => part.Left.Rows);
+        var all = Math.Max(Levels[0].Left.Rows, Levels[0].Right.Rows);
+        return $"Comparing {1 + parts.Count} pairs of hashes has ruled out {Rows(skipped)} of {ClusterText.Rate(all)}."
+            + (Last.Leaf is { Different: > 0 } leaf ? $" From this block, only {Rows(leaf.Different)} must be sent." : "");
+    }
+
+    private static string Rows(long count) => ClusterText.Count(count, "row", "rows");
 
     private static int FirstDifferent(TreeReport level)
     {

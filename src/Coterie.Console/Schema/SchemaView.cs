@@ -48,9 +48,10 @@ internal sealed record SchemaViewKeyspace(SchemaKeyspace Keyspace, IReadOnlyList
     };
 
     public static SchemaOwner OwnerOf(SchemaKeyspace keyspace) =>
-        keyspace.IsSystem ? SchemaOwner.System
-        : ToolPrefixes.Any(prefix => keyspace.Name == prefix || keyspace.Name.StartsWith($"{prefix}_", StringComparison.Ordinal)) ? SchemaOwner.Tools
-        : SchemaOwner.Users;
+        keyspace.IsSystem ? SchemaOwner.System : IsOfTools(keyspace.Name) ? SchemaOwner.Tools : SchemaOwner.Users;
+
+    public static bool IsOfTools(string keyspace) =>
+        ToolPrefixes.Any(prefix => keyspace == prefix || keyspace.StartsWith($"{prefix}_", StringComparison.Ordinal));
 }
 
 /// <summary>The creator of a keyspace, in the order in which the page lists them.</summary>

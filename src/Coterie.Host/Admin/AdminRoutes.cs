@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text.Json;
 using Coterie.Cluster.Membership;
 using Coterie.Cluster.Ring;
@@ -10,6 +11,7 @@ using Coterie.Host.Network;
 using Coterie.Host.Network.Tls;
 using Coterie.Node;
 using Coterie.Storage;
+using Microsoft.AspNetCore.Http;
 
 namespace Coterie.Host.Admin;
 
@@ -39,6 +41,7 @@ internal static class AdminRoutes
             ["/api/dropped"] = (_, _) => new(new DropRoutes(node, engine, options.Drops.KeepFor).List()),
             ["/api/ring"] = (_, _) => new(Json(
                 JsonSerializer.Serialize(ClusterReports.Ring(node.Metadata, LivenessOf(node)), AdminJson.Default.RingReport))),
+            ["/api/replicas"] = (query, _) => new(Replicas(node, query, options.Datacenter)),
         };
         new TreeRoutes(node, options.Datacenter).AddTo(routes);
         new PartitionRoutes(node).AddTo(routes);
@@ -91,6 +94,26 @@ internal static class AdminRoutes
 
         var reply = await messenger.AskAsync(node.Id, Verb.RingProgress, [], ProgressTimeout, gone);
         return reply.Status == ReplyStatus.Ok ? RingProgress.Read(reply.Body) : null;
+    }
+
+    /// <summary>Answers like <c>/api/ring</c>, with only the replicas of one token in a keyspace, in placement order.</summary>
+    private static AdminAnswer Replicas(CoterieNode node, IQueryCollection query, string datacenter)
+    {
+        var (metadata, name) = (node.Metadata, query["keyspace"].ToString());
+        if (name.Length == 0 || !long.TryParse(query["token"], NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var token))
+        {
+            return AdminAnswer.Text(400, "the query string must have keyspace and token, a signed 64-bit number");
+        }
+
+        if (!metadata.Keyspaces.TryGetValue(name, out var keyspace))
+        {
+            return AdminAnswer.Text(404, $"there is no keyspace {name}");
+        }
+
+        var ring = ClusterReports.Ring(metadata, LivenessOf(node));
+        var replicas = ReplicaMap.Create(metadata, keyspace, datacenter).Lookup(new Token(token)).Nodes
+            .Select(id => ring.Nodes.First(one => one.Id == id.ToString()));
+        return Json(JsonSerializer.Serialize(ring with { Nodes = [.. replicas] }, AdminJson.Default.RingReport));
     }
 
     private static AdminAnswer Healthy(CoterieNode node) =>

@@ -11,10 +11,12 @@ namespace Coterie.WebConsole.Tests.Cluster;
 public sealed class ClusterPageTests : BunitContext
 {
     private readonly FakeWatch _watch = new();
+    private readonly FakeKeyLocator _locator = new();
 
     public ClusterPageTests()
     {
         Services.AddSingleton<IClusterWatch>(_watch);
+        Services.AddSingleton<IKeyLocator>(_locator);
         Services.AddSingleton(TimeProvider.System);
         Services.AddSingleton(new Visitor(new ConsoleCluster([]) { NeedsLogin = true }));
         SetRendererInfo(new RendererInfo("Server", isInteractive: true));
@@ -36,6 +38,35 @@ public sealed class ClusterPageTests : BunitContext
         Assert.Equal(["33.3 %", "33.3 %", "33.3 %"], page.FindAll(".ring-card tbody td:last-child").Select(static cell => cell.TextContent));
         Assert.Equal(["ready", "1h 2min", "5 MiB", "–"], page.FindAll("[data-node=node1] td").Take(4).Select(static cell => cell.TextContent));
         Assert.All(page.FindAll("table"), static table => Assert.NotNull(table.QuerySelector("caption")));
+    }
+
+    [Fact]
+    public void A_key_is_marked_on_the_ring_and_its_replicas_are_named()
+    {
+        var one = FakeSnapshots.Answer(1);
+        one = one with { Status = one.Status! with { Tables = [new TableReport("coterie_check", "t", []), new TableReport("shop", "cart", [])] } };
+        var page = Show(FakeSnapshots.Of(one, FakeSnapshots.Answer(2), FakeSnapshots.Answer(3)));
+        Assert.Equal(["table", "customer", "year"], page.FindAll(".key-form label").Select(static label => label.TextContent));
+
+        page.Find("#key-0").Change("ann");
+        page.Find("#key-1").Change("2030");
+        page.Find(".key-form").Submit();
+
+        Assert.Equal(["ann", "2030"], _locator.Asked);
+        Assert.StartsWith(
+            "The key hashes to the token 0, marked on the ring. Its 2 copies are on node3 and node1 (down)",
+            page.Find("#key-place").TextContent.Trim(),
+            StringComparison.Ordinal);
+
+        // The ring starts at the top with the smallest token, so 0 is at the bottom.
+        Assert.Equal("M110 189L110 218", page.Find(".key-mark").GetAttribute("d"));
+
+        page.Find("#key-table").Change("shop.none");
+        Assert.Empty(page.FindAll(".key-mark"));
+        page.Find(".key-form").Submit();
+        Assert.Equal("There is no table shop.none.", page.Find("#key-problem").TextContent);
+        page.Find("#key-table").Change("shop.cart");
+        Assert.Empty(page.FindAll("#key-problem"));
     }
 
     [Fact]

@@ -32,6 +32,7 @@ public sealed class WholeApiTests
             ["/api/quorum"] = "/api/quorum?n=3&r=2&w=2",
             ["/api/quorum/trial"] = "/api/quorum/trial",
             ["/api/cluster"] = "/api/cluster",
+            ["/api/cluster/key"] = "/api/cluster/key?table=shop.cart&key=1",
             ["/api/repair"] = "/api/repair",
             ["/api/repair/tree"] = $"/api/repair/tree?{pair}",
             ["/api/repair/row"] = $"/api/repair/row?{pair}&partition=00000001",

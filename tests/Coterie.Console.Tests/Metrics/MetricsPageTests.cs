@@ -25,11 +25,27 @@ public sealed class MetricsPageTests : BunitContext
     public void Each_node_has_a_column_and_a_dead_node_is_named()
     {
         var page = Show(FakeSnapshots.Of(With(1, Text), FakeSnapshots.Silent(2)));
+        page.Find("#filter").Input("e");
 
         Assert.Equal(["metric", "node1", "node2"], page.FindAll("thead th").Select(static head => head.TextContent));
         Assert.Equal(["a_total counterApples", "b gaugeBees"], page.FindAll(".family th").Select(static head => head.TextContent));
         Assert.Equal(["1,234,567", "–", "4", "–", "0.25", "–"], page.FindAll("tbody td").Select(static cell => cell.TextContent));
         Assert.StartsWith("node2: no node answers", page.Find(".silent-node").TextContent, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void No_metric_is_listed_until_a_subject_is_chosen()
+    {
+        var page = Show(FakeSnapshots.Of(With(1, "coterie_hints_waiting 1\ncoterie_hints_bytes 2\ncoterie_cql_requests_total 3\n")));
+        Assert.Empty(page.FindAll("table"));
+        Assert.Equal(["cql 1", "hints 2"], page.FindAll(".subjects button").Select(static button => button.TextContent));
+
+        page.FindAll(".subjects button")[1].Click();
+        Assert.Equal(["coterie_hints_bytes", "coterie_hints_waiting"], page.FindAll(".family-name").Select(static name => name.TextContent));
+        Assert.Equal("coterie_hints_", page.Find("#filter").GetAttribute("value"));
+
+        page.Find(".subjects [aria-pressed=true]").Click();
+        Assert.Empty(page.FindAll("table"));
     }
 
     [Fact]
@@ -62,7 +78,8 @@ public sealed class MetricsPageTests : BunitContext
     [Fact]
     public void A_few_of_ten_thousand_series_are_shown_and_the_rest_counted()
     {
-        var page = Show(FakeSnapshots.Of(With(1, "# TYPE a gauge\n" + string.Concat(Enumerable.Range(0, 10_000).Select(static i => $"a{{table=\"t{i}\"}} {i}\n")) + "b 1\n")));
+        var page = Show(FakeSnapshots.Of(With(1, "# TYPE a gauge\n" + string.Concat(Enumerable.Range(0, 10_000).Select(static i => $"a{{table=\"t{i}\"}} {i}\n")) + "ab 1\n")));
+        page.Find("#filter").Input("a");
         Assert.Contains("and 9,992 more series; filter by its name", page.Markup, StringComparison.Ordinal);
         Assert.InRange(page.FindAll("tr").Count, 10, 20);
     }

@@ -101,8 +101,21 @@ public sealed class QueryPageTests : BunitContext
         Assert.Equal(("75", "300"), (picture.Find(".bar-fresh").GetAttribute("width"), picture.Find(".bar-stale").GetAttribute("width")));
         var replicas = picture.FindAll("li").Select(static one => string.Join(',', one.QuerySelectorAll(".chip").Select(static chip => chip.TextContent))).ToList();
         Assert.Equal(["leads,not behind", "stale,repaired,behind by up to 3", ""], replicas);
-        Assert.Contains("2023-11-14 22:13:20.000000", picture.Markup, StringComparison.Ordinal);
+        Assert.Contains("2023-11-14 22:13:20 UTC", picture.Markup, StringComparison.Ordinal);
         Assert.Contains("not asked", picture.FindAll("li")[2].TextContent, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(false, false, null)]
+    [InlineData(true, true, "The read returned it, and copied it to A and C. That is read repair.")]
+    [InlineData(true, false, "The read returned it without waiting for a repair.")]
+    public void A_lone_newer_replica_is_said_to_win(bool stale, bool repaired, string? outcome)
+    {
+        var vote = new QueryVote(3, [.. "CBA".Select(name => new ReplicaVote($"{name}", null, true, "data", 1, 1, stale && name != 'B', repaired && name != 'B'))]);
+        var picture = Render<VotePicture>(parameters => parameters.Add(static one => one.Vote, vote));
+        Assert.Equal(
+            outcome is null ? null : $"The replicas disagreed: A and C had missed a write. The newest write wins, even if only one replica has it. {outcome}",
+            picture.FindAll(".disagreed").SingleOrDefault()?.TextContent);
     }
 
     [Theory]

@@ -44,6 +44,21 @@ public sealed class QuorumPageTests : BunitContext
     public void A_badge_beside_the_ticks_says_when_reads_may_be_old(string query, string? badge) =>
         Assert.Equal(badge, Open(query).FindAll(".states .may-be-old").SingleOrDefault()?.TextContent.Trim());
 
+    [Theory]
+    [InlineData("", "")]
+    [InlineData("?n=5&r=1", "")]
+    [InlineData("?up=0.9", "availability")]
+    [InlineData("?model=ymmr&up=2", "availability prediction")]
+    public void Details_are_folded_unless_the_link_sets_something_in_them(string query, string open) =>
+        Assert.Equal(open, string.Join(' ', Open(query).FindAll("details[open]").Select(static fold => fold.Id)));
+
+    [Theory]
+    [InlineData("", "Reads go on if any one replica is down. Writes go on if any one replica is down.")]
+    [InlineData("?n=5&r=1&w=ALL", "Reads go on if any 4 replicas are down. Writes can stop if one replica is down.")]
+    [InlineData("?w=ANY", "Reads go on if any one replica is down. Writes go on even if all replicas are down.")]
+    public void A_folded_question_has_its_answer_beside_it(string query, string answer) =>
+        Assert.Equal(answer, Open(query).Find("#failure summary span").TextContent);
+
     [Fact]
     public void Choosing_a_level_moves_the_slider()
     {

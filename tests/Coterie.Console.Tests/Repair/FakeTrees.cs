@@ -38,8 +38,8 @@ internal sealed class FakeTrees : IReplicaTrees
 
     public Task<RepairReply<RowReport>> RowAsync(TableName table, string left, string right, string which, string hex, CancellationToken cancellationToken)
     {
-        var old = new RowVersionReport(new string('a', 32), [new("note", "as it was", "value", "1000000")], 0);
-        var changed = new RowVersionReport(new string('b', 32), [new("note", "<b>changed</b>", "value", "2000000")], 0);
+        var old = new RowVersionReport(new string('a', 32), [new("note", "tea", "value", "1000000")], 0);
+        var changed = new RowVersionReport(new string('b', 32), [new("note", "<i>coffee</i>", "value", "2000000")], 0);
         return Task.FromResult(new RepairReply<RowReport>(new RowReport(RowId, "note-0007", IsEqual, IsEqual ? changed : old, changed), null));
     }
 
@@ -113,6 +113,6 @@ internal sealed class FakeRepairLab : IRepairLab
     {
         Asked.Add("read");
         var vote = new QueryVote(3, [new ReplicaVote("id1", "node1", true, "data", 900, 1, true, true), new ReplicaVote("id3", "node3", true, "digest", 800, 2, false, false)]);
-        return Task.FromResult(new RepairReply<QueryAnswer>(new QueryAnswer("node1", 2, [], [], null, [], vote), null));
+        return Task.FromResult(new RepairReply<QueryAnswer>(new QueryAnswer("node1", 2, [], [["note-0007", "coffee"]], null, [], vote), null));
     }
 }

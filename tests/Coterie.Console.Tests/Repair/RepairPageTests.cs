@@ -47,17 +47,13 @@ public sealed class RepairPageTests : BunitContext
 
         Assert.Equal([(null, null), ("00000002", "00000003")], _trees.Asked);
         Assert.Equal("true", page.Find("#down").GetAttribute("aria-disabled"));
-        Assert.Contains("different", page.Find("#row-before caption").TextContent, StringComparison.Ordinal);
-        Assert.Contains("as it was", page.Find("#row-before").TextContent, StringComparison.Ordinal);
-        Assert.Empty(page.FindAll("#row-before b"));
+        Assert.Equal(["node1: tea older", "node3: <i>coffee</i> newest"], Copies(page));
 
         page.Find("#repair").Click();
 
         Assert.Equal(1, _trees.Repairs);
-        Assert.Contains("equal", page.Find("#row-after caption").TextContent, StringComparison.Ordinal);
-        Assert.Contains("as it was", page.Find("#row-before").TextContent, StringComparison.Ordinal);
-        Assert.DoesNotContain("as it was", page.Find("#row-after").TextContent, StringComparison.Ordinal);
-        Assert.Equal("The same on both: 2000 rows, one hash.", page.Find("#seen").TextContent);
+        Assert.Equal(["node1: repaired was tea <i>coffee</i>", "node3: <i>coffee</i>"], Copies(page));
+        Assert.Equal("The hashes match, so all 2,000 rows are the same on both.", page.Find("#seen").TextContent);
         Assert.StartsWith("Repaired in 0.5 s: 3 ranges compared", page.Find("#outcome").TextContent, StringComparison.Ordinal);
     }
 
@@ -79,6 +75,38 @@ public sealed class RepairPageTests : BunitContext
         page.Find("form").Submit();
         Assert.Empty(page.FindAll("#problem"));
         Assert.Equal(2, page.FindAll(".tree").Count);
+    }
+
+    [Fact]
+    public void On_the_first_visit_Compare_starts_with_a_table_that_exists()
+    {
+        Services.AddSingleton<IRepairLab>(_lab);
+        _trees.Overview = _trees.Overview with { Tables = [new("a", "led", 0, null, null), new("coterie_check", "t", 3, 1, null), new("shop", "cart", 3, 1, null)] };
+        Assert.Equal("shop.cart", Open().Find("#table").GetAttribute("value"));
+    }
+
+    [Theory]
+    [InlineData("#table")]
+    [InlineData("#right")]
+    [InlineData("#diverge-trees")]
+    public void An_error_goes_when_its_cause_may_have_gone(string control)
+    {
+        Services.AddSingleton<IRepairLab>(_lab);
+        _trees.Problem = "there is no keyspace shop";
+        var page = Open();
+        page.Find("form").Submit();
+        Assert.Single(page.FindAll("#problem"));
+
+        if (page.Find(control) is { TagName: "BUTTON" } button)
+        {
+            button.Click();
+        }
+        else
+        {
+            page.Find(control).Change("id2");
+        }
+
+        Assert.Empty(page.FindAll("#problem"));
     }
 
     [Fact]
@@ -126,30 +154,32 @@ public sealed class RepairPageTests : BunitContext
         page.Find("#diverge-read").Click();
         Assert.Equal("node3 alone was sent a write.", page.Find("#how").TextContent);
         Assert.Equal("They differ", page.Find("#caught-title").TextContent);
+        Assert.Equal(["node1: tea older", "node3: <i>coffee</i> newest"], Copies(page));
         _trees.IsEqual = true;
         page.Find("#read").Click();
 
         Assert.Equal(["diverge ReadRepair", "read"], _lab.Asked);
-        Assert.Equal("Caught: they are equal again", page.Find("#caught-title").TextContent);
-        Assert.Contains("second net", page.Find("#caught").TextContent, StringComparison.Ordinal);
-        Assert.Contains("repaired", page.Find(".vote").TextContent, StringComparison.Ordinal);
-        Assert.Contains("as it was", page.Find("#lab-before").TextContent, StringComparison.Ordinal);
-        Assert.DoesNotContain("as it was", page.Find("#lab-now").TextContent, StringComparison.Ordinal);
+        Assert.Equal("They are equal again", page.Find("#caught-title").TextContent);
+        Assert.StartsWith("The answer is coffee. The replicas disagreed: node1 had missed a write.", page.Find("#caught").TextContent, StringComparison.Ordinal);
+        Assert.Equal(["node1: repaired was tea <i>coffee</i>", "node3: <i>coffee</i>"], Copies(page));
     }
 
     [Fact]
-    public void The_lab_has_buttons_to_compare_trees_and_repair_the_table()
+    public void The_labs_row_is_found_with_the_trees_shown_once_and_repaired()
     {
         Services.AddSingleton<IRepairLab>(_lab);
         var page = Open();
         page.Find("#diverge-trees").Click();
         page.Find("#compare-lab").Click();
         Assert.StartsWith("The whole table: 1 of 4 parts differs.", page.Find("#seen").TextContent, StringComparison.Ordinal);
-        page.Find("#repair-lab").Click();
+        page.Find("#down").Click();
+        Assert.Single(page.FindAll(".copies"));
+        Assert.Empty(page.FindAll("#rows"));
+        page.Find("#repair").Click();
 
         Assert.Equal(1, _trees.Repairs);
-        Assert.StartsWith("Repaired in 0.5 s: 3 ranges compared", page.Find("#lab-outcome").TextContent, StringComparison.Ordinal);
-        Assert.Contains("third net", page.Find("#caught").TextContent, StringComparison.Ordinal);
+        Assert.StartsWith("Repaired in 0.5 s: 3 ranges compared", page.Find("#outcome").TextContent, StringComparison.Ordinal);
+        Assert.Contains("only that row was sent", page.Find("#caught").TextContent, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -188,6 +218,10 @@ public sealed class RepairPageTests : BunitContext
         page.Find("#diverge-trees").Click();
         Assert.Equal(_lab.Refusal, page.Find("#lab-problem").TextContent);
     }
+
+    /// <summary>Each replica's name, followed by its values and their marks.</summary>
+    private static IEnumerable<string> Copies(IRenderedComponent<RepairPage> page) => page.FindAll(".copy").Select(static copy =>
+        $"{copy.QuerySelector("b")!.TextContent}: {string.Join(' ', copy.QuerySelectorAll(".chip, del, .value").Select(static part => part.TextContent))}");
 
     /// <summary>Renders the page. Register all services first, since the renderer accepts none afterwards.</summary>
     private IRenderedComponent<RepairPage> Open()

@@ -14,7 +14,8 @@ public sealed class TreeDescentTests
         var leaf = whole.Down(Trees.Leaf(1));
 
         Assert.Equal((true, true), (leaf.IsAtLeaf, leaf.Next is null));
-        Assert.Equal("This is one leaf, with 500 and 500 rows: 1 differs.", leaf.Sentence());
+        Assert.Equal("This is a single block of 500 rows: 1 differs.", leaf.Sentence());
+        Assert.Equal("Comparing 5 pairs of hashes has ruled out 1,500 rows of 2,000. From this block, only 1 row must be sent.", leaf.Saving());
         Assert.Equal([2, -1], leaf.Chosen);
         Assert.Equal(whole.Sentence(), leaf.Up().Sentence());
         Assert.Same(whole, whole.Up());
@@ -24,8 +25,8 @@ public sealed class TreeDescentTests
     public void Equal_trees_have_no_next_step()
     {
         var whole = TreeDescent.Begin(Trees.Whole(-1));
-        Assert.Equal((true, true, "The same on both: 2000 rows, one hash."), (whole.IsEqual, whole.Next is null, whole.Sentence()));
-        Assert.Equal("This is one leaf, and its 500 rows are the same on both.", TreeDescent.Begin(Trees.Leaf(0)).Sentence());
+        Assert.Equal((true, true, "The hashes match, so all 2,000 rows are the same on both."), (whole.IsEqual, whole.Next is null, whole.Sentence()));
+        Assert.Equal("This is a single block of 500 rows, the same on both.", TreeDescent.Begin(Trees.Leaf(0)).Sentence());
         Assert.Equal("These two nodes share no part of this table.", TreeDescent.Begin(Trees.Leaf(0) with { Leaf = null }).Sentence());
     }
 

@@ -1,0 +1,71 @@
+using System.Net;
+using System.Text.RegularExpressions;
+using Coterie.WebConsole.Guides;
+using Coterie.WebConsole.Tests.Http;
+
+namespace Coterie.WebConsole.Tests.Guides;
+
+public sealed partial class GuideTests
+{
+    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task Each_page_links_to_guides_and_every_link_from_there_on_reaches_its_heading()
+    {
+        await using var console = await ConsoleOverSocket.StartAsync();
+        string[] pages = ["", "lab", "cluster", "repair", "query", "schema", "metrics", "api-docs"];
+        var read = new Dictionary<string, string>();
+        var links = new Queue<(string From, string To)>(pages.Select(static page => ("the menu", page)));
+        var broken = new List<string>();
+        while (links.TryDequeue(out var link))
+        {
+            var address = link.To.Split('#')[0];
+            if (!read.TryGetValue(address, out var html))
+            {
+                using var answer = await console.Client.GetAsync(console.Address($"/{address}"), Cancel);
+                read[address] = html = answer.IsSuccessStatusCode || address == "lab" ? await answer.Content.ReadAsStringAsync(Cancel) : "";
+                foreach (Match found in GuideLink().Matches(html))
+                {
+                    links.Enqueue((address, found.Groups[1].Value));
+                }
+            }
+
+            if (html.Length == 0 || (link.To.Split('#') is [_, var heading] && !html.Contains($" id=\"{heading}\"", StringComparison.Ordinal)))
+            {
+                broken.Add($"{link.From} → {link.To}");
+            }
+        }
+
+        Assert.Empty(broken);
+        Assert.All(pages.Where(static page => page != "lab"), page => Assert.Contains("docs/guide/console#", read[page], StringComparison.Ordinal));
+        Assert.Contains("docs/guide/three-nets.svg", read.Keys);
+        Assert.Empty(GuideFiles.Pages.Except(read.Keys));
+    }
+
+    [Fact]
+    public void No_guide_has_inline_styles_or_scripts_or_links_to_a_file_that_the_console_lacks() => Assert.All(GuideFiles.Pages, static page =>
+    {
+        var html = GuideHtml.Of(page);
+        Assert.DoesNotMatch("<script|<style|<[^>]* style=", html);
+        Assert.DoesNotMatch("<[^>]* (href|src)=\"(?!docs/|assets/why-quorums|https://)", html);
+    });
+
+    [Fact]
+    public void A_link_into_the_source_becomes_text_that_names_the_place() =>
+        Assert.Contains("(in the source, at samples/Shop)", GuideHtml.Of("docs/guide/dotnet"), StringComparison.Ordinal);
+
+    [Theory]
+    [InlineData("/docs/nothing")]
+    [InlineData("/docs/guide/repair.md")]
+    [InlineData("/docs/guide/console-lab.png")]
+    public async Task A_guide_that_does_not_exist_is_not_found(string path)
+    {
+        await using var console = await ConsoleOverSocket.StartAsync();
+        using var answer = await console.Client.GetAsync(console.Address(path), Cancel);
+        Assert.Equal(HttpStatusCode.NotFound, answer.StatusCode);
+        Assert.Contains("There is no such page", await answer.Content.ReadAsStringAsync(Cancel), StringComparison.Ordinal);
+    }
+
+    [GeneratedRegex("(?:href|src)=\"(docs[^\"]*)\"")]
+    private static partial Regex GuideLink();
+}
