@@ -24,9 +24,10 @@ public sealed class ClusterPageTests(ConsoleInBrowser console)
         Assert.Equal(3, (await page.Page.EvaluateAsync<string[]>("[...new Set([...document.querySelectorAll('.arc')].map(a => getComputedStyle(a).stroke))]")).Length);
         await Expect(page.Page.GetByRole(AriaRole.Table, new() { Name = "The owners of the ring" }).GetByRole(AriaRole.Row)).ToHaveCountAsync(4);
 
+        await page.Page.Locator("#key-table").FillAsync("coterie_check.ready");
         await page.Page.Locator("#key-0").FillAsync("7");
         await page.Page.Keyboard.PressAsync("Enter");
-        await Expect(page.Page.Locator("#key-place")).ToContainTextAsync("copies are on node");
+        await Expect(page.Page.Locator("#key-place")).ToContainTextAsync("Its only copy is on node");
         await Expect(page.Page.Locator(".key-mark")).ToHaveCountAsync(2);
 
         // The page updates itself: a rate appears once each node has been polled twice.

@@ -213,7 +213,7 @@ public sealed class QueryPageTests(ConsoleInBrowser console)
     }
 
     /// <summary>Runs a statement through the API, with retries: a cluster that just started or lost a node may refuse it.</summary>
-    private static async Task DoAsync(ConsolePage page, string statement)
+    internal static async Task DoAsync(ConsolePage page, string statement)
     {
         var problem = "";
         for (var tries = 0; tries < TriesMax; tries++)

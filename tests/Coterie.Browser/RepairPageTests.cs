@@ -7,8 +7,8 @@ namespace Coterie.Browser;
 [Collection(ConsoleInBrowser.Shared)]
 public sealed class RepairPageTests(ConsoleInBrowser console)
 {
-    private const string Tea = "'tea'";
-    private const string Coffee = "'coffee'";
+    private const string Tea = "tea";
+    private const string Coffee = "coffee";
 
     [Fact]
     public async Task A_difference_is_traced_to_its_row_by_keyboard_and_repaired()

@@ -81,7 +81,7 @@ internal static class QueryApi
     private static JsonObject Describe() => new()
     {
         ["operationId"] = "query",
-        ["summary"] = "Runs a CQL statement, and returns the result and how the replicas voted",
+        ["summary"] = "Runs a CQL statement, and returns the result and what each replica answered",
         ["security"] = OpenApiParts.NeedsPageToken(),
         ["requestBody"] = DescribeBody(),
         ["responses"] = new JsonObject

@@ -24,7 +24,7 @@ internal static class ClusterText
 
     /// <summary>Formats a write's timestamp as a time. Clients can choose any number, so one that is no date stays a number.</summary>
     public static string Timestamp(long microseconds) => microseconds is >= 0 and < 253_402_300_800_000_000
-        ? DateTimeOffset.UnixEpoch.AddMicroseconds(microseconds).ToString("yyyy-MM-dd HH:mm:ss 'UTC'", CultureInfo.InvariantCulture)
+        ? DateTimeOffset.UnixEpoch.AddMicroseconds(microseconds).ToString("yyyy-MM-dd HH:mm:ss.fff 'UTC'", CultureInfo.InvariantCulture)
         : microseconds.ToString(CultureInfo.InvariantCulture);
 
     public static string Count(long count, string one, string many) => $"{count.ToString("#,##0", CultureInfo.InvariantCulture)} {(count == 1 ? one : many)}";

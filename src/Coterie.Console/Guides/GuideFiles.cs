@@ -24,7 +24,9 @@ internal static partial class GuideFiles
 
     /// <summary>The addresses of all pages: their paths without the extension.</summary>
     public static IEnumerable<string> Pages =>
-        Resources.Keys.Where(static path => path.EndsWith(Markdown, StringComparison.Ordinal)).Select(static path => path[..^Markdown.Length]);
+        Resources.Keys.Where(static path => path.EndsWith(Markdown, StringComparison.Ordinal)).Select(AddressOf);
+
+    public static string AddressOf(string path) => path.EndsWith(Markdown, StringComparison.Ordinal) ? path[..^Markdown.Length] : path;
 
     public static bool Has(string path) => Resources.ContainsKey(path);
 

@@ -52,7 +52,12 @@ internal static class GuideHtml
         var path = target.AbsolutePath[1..];
         if (GuideFiles.Has(path))
         {
-            link.Url = (link.IsImage ? path : path[..^GuideFiles.Markdown.Length]) + target.Fragment;
+            link.Url = GuideFiles.AddressOf(path) + target.Fragment;
+            if (!link.IsImage && link.Url.EndsWith(".svg", StringComparison.Ordinal))
+            {
+                // A target keeps Blazor's router from looking for a page at this address.
+                link.GetAttributes().AddProperty("target", "_top");
+            }
         }
         else if (path == GuideFiles.Folder + StoryFile.Name)
         {

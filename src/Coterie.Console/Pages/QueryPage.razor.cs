@@ -21,7 +21,6 @@ public sealed partial class QueryPage
     private int _pageSize = QueryLimits.PageSizeDefault;
     private bool _busy;
     private int _page;
-    private int _runs;
     private QueryRequest? _asked;
     private QueryAnswer? _answer;
     private QueryProblem? _problem;
@@ -68,7 +67,6 @@ public sealed partial class QueryPage
             var outcome = await Queries.AskAsync(request, _leaving.Token);
             _asked = request with { PagingState = null };
             _problem = outcome.Problem;
-            _runs++;
             if (outcome.Answer is not null || page == 1)
             {
                 _answer = outcome.Answer;

@@ -25,6 +25,9 @@ public sealed partial class TreeComparison
     [Parameter, EditorRequired]
     public required RepairOverview Overview { get; set; }
 
+    [Parameter]
+    public bool HasLab { get; set; }
+
     /// <summary>Raised when this component has repaired the lab's table.</summary>
     [Parameter]
     public EventCallback<RepairOutcome> Repaired { get; set; }
@@ -54,7 +57,8 @@ public sealed partial class TreeComparison
         }
 
         // Start with a table that exists and has Merkle trees, the user's own if there is one.
-        if (!_hasDefault && Overview.Tables.MinBy(static table => (table.Pairs == 0, SchemaViewKeyspace.IsOfTools(table.Keyspace))) is { } first)
+        var withTrees = Overview.Tables.Where(static table => table.Pairs > 0);
+        if (!_hasDefault && withTrees.MinBy(static table => SchemaViewKeyspace.IsOfTools(table.Keyspace)) is { } first)
         {
             (_tableText, _hasDefault) = (_tableText.Length > 0 ? _tableText : $"{first.Keyspace}.{first.Name}", true);
         }
@@ -76,7 +80,7 @@ public sealed partial class TreeComparison
         Reset();
         if (!TableName.TryParse(_tableText, out _table))
         {
-            Problem = Overview.TablesTotal == 0 ? "There is no table to compare yet." : "Enter a table as keyspace.table.";
+            Problem = "Enter a table as keyspace.table.";
             return;
         }
 

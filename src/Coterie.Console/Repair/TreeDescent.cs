@@ -62,7 +62,7 @@ public sealed record TreeDescent(IReadOnlyList<TreeReport> Levels, IReadOnlyList
         var skipped = parts.Where(static part => part.Equal).Sum(static part => part.Left.Rows);
         var all = Math.Max(Levels[0].Left.Rows, Levels[0].Right.Rows);
         return $"Comparing {1 + parts.Count} pairs of hashes has ruled out {Rows(skipped)} of {ClusterText.Rate(all)}."
-            + (Last.Leaf is { Different: > 0 } leaf ? $" From this block, only {Rows(leaf.Different)} must be sent." : "");
+            + (Last.Leaf is { Different: > 0 } leaf ? $" In this block the rows are compared, and only {leaf.Different} must be sent." : "");
     }
 
     private static string Rows(long count) => ClusterText.Count(count, "row", "rows");

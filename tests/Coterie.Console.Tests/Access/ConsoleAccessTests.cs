@@ -29,6 +29,7 @@ public sealed class ConsoleAccessTests(GuardedNode guarded) : IClassFixture<Guar
         ("POST", "/api/quorum/trial", "?trials=no", Everybody),
         ("DELETE", "/api/quorum/trial", "", Everybody),
         ("GET", "/api/cluster", "", Everybody),
+        ("GET", "/api/cluster/key", "?table=shop.cart&key=1", Everybody),
         ("GET", "/api/metrics", "", Everybody),
         ("GET", "/api/schema", "", Everybody),
         ("GET", "/api/schema/{keyspace}/{table}", "/api/schema/shop/cart", Everybody),

@@ -41,16 +41,16 @@ public sealed class ClusterPageTests : BunitContext
     }
 
     [Fact]
-    public void A_key_is_marked_on_the_ring_and_its_replicas_are_named()
+    public async Task A_key_is_marked_on_the_ring_and_its_replicas_are_named()
     {
         var one = FakeSnapshots.Answer(1);
         one = one with { Status = one.Status! with { Tables = [new TableReport("coterie_check", "t", []), new TableReport("shop", "cart", [])] } };
         var page = Show(FakeSnapshots.Of(one, FakeSnapshots.Answer(2), FakeSnapshots.Answer(3)));
         Assert.Equal(["table", "customer", "year"], page.FindAll(".key-form label").Select(static label => label.TextContent));
 
-        page.Find("#key-0").Change("ann");
-        page.Find("#key-1").Change("2030");
-        page.Find(".key-form").Submit();
+        await page.InvokeAsync(() => page.Find("#key-0").Change("ann"));
+        await page.InvokeAsync(() => page.Find("#key-1").Change("2030"));
+        await page.InvokeAsync(() => page.Find(".key-form").Submit());
 
         Assert.Equal(["ann", "2030"], _locator.Asked);
         Assert.StartsWith(
@@ -61,11 +61,11 @@ public sealed class ClusterPageTests : BunitContext
         // The ring starts at the top with the smallest token, so 0 is at the bottom.
         Assert.Equal("M110 189L110 218", page.Find(".key-mark").GetAttribute("d"));
 
-        page.Find("#key-table").Change("shop.none");
+        await page.InvokeAsync(() => page.Find("#key-table").Change("shop.none"));
         Assert.Empty(page.FindAll(".key-mark"));
-        page.Find(".key-form").Submit();
+        await page.InvokeAsync(() => page.Find(".key-form").Submit());
         Assert.Equal("There is no table shop.none.", page.Find("#key-problem").TextContent);
-        page.Find("#key-table").Change("shop.cart");
+        await page.InvokeAsync(() => page.Find("#key-table").Change("shop.cart"));
         Assert.Empty(page.FindAll("#key-problem"));
     }
 
@@ -116,7 +116,7 @@ public sealed class ClusterPageTests : BunitContext
         var page = Show(FakeSnapshots.Of(one with { Status = one.Status! with { Tables = tables } }, FakeSnapshots.Answer(2), FakeSnapshots.Answer(3)));
 
         Assert.Equal(15, page.FindAll("#equal tbody tr").Count);
-        Assert.Equal(("k.t77", "not since start"), (page.Find("#equal tbody th").TextContent, page.Find("#equal tbody td").TextContent));
+        Assert.Equal(("k.t77", "not confirmed yet"), (page.Find("#equal tbody th").TextContent, page.Find("#equal tbody td").TextContent));
         Assert.StartsWith("The 15 worst of 10,000 tables. In total, 1 has a pair", page.Find("#equal-more").TextContent, StringComparison.Ordinal);
     }
 

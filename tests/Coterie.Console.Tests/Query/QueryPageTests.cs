@@ -101,7 +101,7 @@ public sealed class QueryPageTests : BunitContext
         Assert.Equal(("75", "300"), (picture.Find(".bar-fresh").GetAttribute("width"), picture.Find(".bar-stale").GetAttribute("width")));
         var replicas = picture.FindAll("li").Select(static one => string.Join(',', one.QuerySelectorAll(".chip").Select(static chip => chip.TextContent))).ToList();
         Assert.Equal(["leads,not behind", "stale,repaired,behind by up to 3", ""], replicas);
-        Assert.Contains("2023-11-14 22:13:20 UTC", picture.Markup, StringComparison.Ordinal);
+        Assert.Contains("2023-11-14 22:13:20.000 UTC", picture.Markup, StringComparison.Ordinal);
         Assert.Contains("not asked", picture.FindAll("li")[2].TextContent, StringComparison.Ordinal);
     }
 

@@ -53,7 +53,7 @@ public sealed class QuorumPageTests : BunitContext
         Assert.Equal(open, string.Join(' ', Open(query).FindAll("details[open]").Select(static fold => fold.Id)));
 
     [Theory]
-    [InlineData("", "Reads go on if any one replica is down. Writes go on if any one replica is down.")]
+    [InlineData("", "Reads and writes go on if any one replica is down.")]
     [InlineData("?n=5&r=1&w=ALL", "Reads go on if any 4 replicas are down. Writes can stop if one replica is down.")]
     [InlineData("?w=ANY", "Reads go on if any one replica is down. Writes go on even if all replicas are down.")]
     public void A_folded_question_has_its_answer_beside_it(string query, string answer) =>

@@ -85,6 +85,19 @@ public sealed class RepairPageTests : BunitContext
         Assert.Equal("shop.cart", Open().Find("#table").GetAttribute("value"));
     }
 
+    [Fact]
+    public void Compare_is_not_offered_until_some_table_has_trees()
+    {
+        Services.AddSingleton<IRepairLab>(_lab);
+        _trees.Overview = _trees.Overview with { Tables = [new("coterie_check", "ready", 0, null, null)], TablesTotal = 1 };
+        var page = Open();
+        Assert.Empty(page.FindAll("#compare"));
+        Assert.Contains("“Try the trees” above creates one.", page.Find("#no-trees").TextContent, StringComparison.Ordinal);
+
+        page.Find("#diverge-trees").Click();
+        Assert.Equal("coterie_lab_repair.notes", page.Find("#table").GetAttribute("value"));
+    }
+
     [Theory]
     [InlineData("#table")]
     [InlineData("#right")]

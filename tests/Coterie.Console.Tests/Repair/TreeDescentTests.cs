@@ -15,7 +15,7 @@ public sealed class TreeDescentTests
 
         Assert.Equal((true, true), (leaf.IsAtLeaf, leaf.Next is null));
         Assert.Equal("This is a single block of 500 rows: 1 differs.", leaf.Sentence());
-        Assert.Equal("Comparing 5 pairs of hashes has ruled out 1,500 rows of 2,000. From this block, only 1 row must be sent.", leaf.Saving());
+        Assert.Equal("Comparing 5 pairs of hashes has ruled out 1,500 rows of 2,000. In this block the rows are compared, and only 1 must be sent.", leaf.Saving());
         Assert.Equal([2, -1], leaf.Chosen);
         Assert.Equal(whole.Sentence(), leaf.Up().Sentence());
         Assert.Same(whole, whole.Up());
