@@ -78,7 +78,8 @@ public sealed class EveryPageTests(ConsoleInBrowser console)
         await Expect(page.Page.Locator("#equal")).ToBeVisibleAsync();
         await PageChecks.NothingScrollsSidewaysAsync(page);
 
-        await QueryPageTests.DoAsync(page, "CREATE KEYSPACE IF NOT EXISTS trees WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 3}");
+        await QueryPageTests.DoAsync(
+            page, "CREATE KEYSPACE IF NOT EXISTS trees WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 3}");
         await QueryPageTests.DoAsync(page, "CREATE TABLE IF NOT EXISTS trees.t (id int PRIMARY KEY)");
         await page.GoAsync("repair");
         await page.Page.Locator("#table").FillAsync("coterie_lab_repair.notes");

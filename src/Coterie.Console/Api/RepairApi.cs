@@ -78,7 +78,8 @@ internal static class RepairApi
         {
             if (!await IsRefusedAsync(context))
             {
-                await ApiAnswer.WriteAsync(context, await LabOf(context).ReadAsync(context.RequestAborted), RepairPageJson.Default.QueryAnswer);
+                await ApiAnswer.WriteAsync(
+                    context, await LabOf(context).ReadAsync(context.RequestAborted), RepairPageJson.Default.QueryAnswer);
             }
         });
     }

@@ -33,7 +33,8 @@ internal sealed class KeyLocator(ConsoleCluster cluster, ClusterSchema schema, C
         {
             { Problem: { } problem } => new(null, problem, 503),
             { Found: null } => new(null, $"There is no table {table}.", 404),
-            { Found: { Cql: null, DynamoDbName: null } } => new(null, $"{table} is a system table. It is not on the ring: each node has its own.", 400),
+            { Found: { Cql: null, DynamoDbName: null } } =>
+                new(null, $"{table} is a system table. It is not on the ring: each node has its own.", 400),
             { Found: var found } => new([.. found.Columns.Where(static column => column.Kind == "partition_key")], null),
         };
 
@@ -122,7 +123,8 @@ internal sealed class KeyLocator(ConsoleCluster cluster, ClusterSchema schema, C
     }
 
     private async Task<KeyPlace> AskAsync(
-        ConsoleNode node, TableName table, IReadOnlyList<SchemaColumn> columns, IReadOnlyList<string> key, CancellationToken cancellationToken)
+        ConsoleNode node, TableName table, IReadOnlyList<SchemaColumn> columns, IReadOnlyList<string> key,
+        CancellationToken cancellationToken)
     {
         // Preparing a statement gives the columns' types, including the fields of user-defined ones.
         await using var connection = await queries.ConnectAsync(node.Cql.Address, cancellationToken);
@@ -133,7 +135,8 @@ internal sealed class KeyLocator(ConsoleCluster cluster, ClusterSchema schema, C
         using var admin = new AdminClient(NodeTimeout, visitor.Credentials);
         var path = $"/api/replicas?keyspace={Uri.EscapeDataString(table.Keyspace)}&token={token}";
         var replicas = (await admin.GetAsync(node.Admin, path, AdminJson.Default.RingReport, cancellationToken)).Nodes
-            .Select(replica => new KeyReplica(replica.Id, cluster.NameOf(replica.CqlAddress), replica.Datacenter, replica.Rack, replica.Up));
+            .Select(replica =>
+                new KeyReplica(replica.Id, cluster.NameOf(replica.CqlAddress), replica.Datacenter, replica.Rack, replica.Up));
         return new KeyPlace(table.ToString(), key, token, [.. replicas]);
     }
 }

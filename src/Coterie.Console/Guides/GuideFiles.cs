@@ -9,7 +9,7 @@ using Microsoft.AspNetCore.Routing;
 
 namespace Coterie.WebConsole.Guides;
 
-/// <summary>The Markdown pages and drawings under <c>docs/</c>, embedded in the assembly and named by their paths in the repository.</summary>
+/// <summary>The Markdown pages and drawings under <c>docs/</c>, embedded under their paths in the repository.</summary>
 internal static partial class GuideFiles
 {
     public const string Folder = "docs/";

@@ -46,7 +46,8 @@ internal static class MetricsView
                 ["coterie", var word] => (Name: word, Filter: name),
                 var words => (Name: words[0], Filter: words.Length > 1 ? $"{words[0]}_" : name),
             })
-            .Select(static one => (one.Key.Name, one.Key.Filter, one.Value)).OrderBy(static one => one.Filter, StringComparer.Ordinal).Take(FamiliesMax),
+            .Select(static one => (one.Key.Name, one.Key.Filter, one.Value))
+            .OrderBy(static one => one.Filter, StringComparer.Ordinal).Take(FamiliesMax),
     ];
 
     /// <summary>The names of the families that have samples. A family may be declared and have none yet.</summary>

@@ -11,7 +11,8 @@ internal static class ReadRepairSentence
         var stale = Names(static replica => replica.Stale);
         var repaired = Names(static replica => replica.Repaired);
         return stale.Count == 0 ? null
-            : $"The replicas disagreed: {ClusterText.List(stale)} had missed a write. The newest write wins, even if only one replica has it. "
+            : $"The replicas disagreed: {ClusterText.List(stale)} had missed a write. "
+                + "The newest write wins, even if only one replica has it. "
                 + (repaired.Count == 0
                     ? "The read returned it without waiting for a repair."
                     : $"The read returned it, and copied it to {ClusterText.List(repaired)}. That is read repair.");

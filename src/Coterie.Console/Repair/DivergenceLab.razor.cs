@@ -65,7 +65,8 @@ public sealed partial class DivergenceLab
         }
 
         var rows = await Task.WhenAll(divergence.Others.Select(other =>
-            Trees.RowAsync(RepairLab.Table, Overview.IdOf(other), Overview.IdOf(divergence.Node), "partition", divergence.Partition, Leaving)));
+            Trees.RowAsync(
+                RepairLab.Table, Overview.IdOf(other), Overview.IdOf(divergence.Node), "partition", divergence.Partition, Leaving)));
         if (_watched != divergence || _isEqual == true)
         {
             return;
@@ -74,7 +75,8 @@ public sealed partial class DivergenceLab
         _isEqual = rows.Any(static row => row.Answer is null) ? null : rows.All(static row => row.Answer!.Equal);
         if (_isEqual is not null)
         {
-            _copies = [.. divergence.Others.Select((other, i) => Copy(other, rows[i].Answer!.Left)), Copy(divergence.Node, rows[0].Answer!.Right)];
+            _copies =
+                [.. divergence.Others.Select((other, i) => Copy(other, rows[i].Answer!.Left)), Copy(divergence.Node, rows[0].Answer!.Right)];
         }
     }
 

@@ -58,7 +58,8 @@ internal sealed class RepairLab(ILabNodes nodes, ClusterQueries queries, IReplic
         // The row may be left over from an earlier run of the console.
         await WriteAsync(key, Old, ConsistencyLevel.All, cancellationToken);
         var odd = replicas[^1];
-        var how = net == RepairNet.Hints ? await MissAsync(odd, key, cancellationToken) : await WriteAloneAsync(odd, key, cancellationToken);
+        var how =
+            net == RepairNet.Hints ? await MissAsync(odd, key, cancellationToken) : await WriteAloneAsync(odd, key, cancellationToken);
         var partition = Convert.ToHexStringLower(Encoding.UTF8.GetBytes(key));
         _last = new RepairDivergence(net, Table.ToString(), odd.Name, replicas[0].Name, key, partition, how)
         {
@@ -135,7 +136,8 @@ internal sealed class RepairLab(ILabNodes nodes, ClusterQueries queries, IReplic
 
         for (var row = 0; row < Rows; row += RowsPerBatch)
         {
-            var inserts = Enumerable.Range(row, RowsPerBatch).Select(static i => $"INSERT INTO {Table} (id, note) VALUES ('{KeyOf(i)}', '{Old}');");
+            var inserts = Enumerable.Range(row, RowsPerBatch)
+                .Select(static i => $"INSERT INTO {Table} (id, note) VALUES ('{KeyOf(i)}', '{Old}');");
             await connection.QueryAsync($"BEGIN UNLOGGED BATCH {string.Join(' ', inserts)} APPLY BATCH", ConsistencyLevel.All, cancellationToken);
         }
 
@@ -164,7 +166,8 @@ internal sealed class RepairLab(ILabNodes nodes, ClusterQueries queries, IReplic
     {
         var request = new DivergeRequest(Table.Keyspace, Table.Table, key, "note", New);
         await _admin.PostAsync(node.Admin, "/lab/diverge", request, RepairJson.Default.DivergeRequest, RepairJson.Default.DivergeAnswer, cancellationToken);
-        return $"{node.Name} alone was sent a write that turns {Old} into {New} in row {key}. No other replica got it, and there is no hint.";
+        return $"{node.Name} alone was sent a write that turns {Old} into {New} in row {key}. "
+            + "No other replica got it, and there is no hint.";
     }
 
     /// <summary>Kills a replica and then writes, so that the replica misses the write.</summary>

@@ -39,7 +39,8 @@ public sealed record TreeDescent(IReadOnlyList<TreeReport> Levels, IReadOnlyList
     public string Sentence() => Last.Leaf is { } leaf
         ? leaf.Different == 0
             ? $"This is a single block of {Rows(leaf.Left)}, the same on both."
-            : $"This is a single block of {Rows(Math.Max(leaf.Left, leaf.Right))}: {leaf.Different} {(leaf.Different == 1 ? "differs" : "differ")}."
+            : $"This is a single block of {Rows(Math.Max(leaf.Left, leaf.Right))}: "
+                + $"{leaf.Different} {(leaf.Different == 1 ? "differs" : "differ")}."
         : Last.Parts.Count == 0 ? "These two nodes share no part of this table."
         : IsEqual ? $"The hashes match, so all {Rows(Last.Left.Rows)} are the same on both."
         : $"{(Levels.Count == 1 ? "The whole table" : $"Step {Levels.Count - 1}")}: {Different()} of {Last.Parts.Count} parts "
@@ -62,7 +63,8 @@ public sealed record TreeDescent(IReadOnlyList<TreeReport> Levels, IReadOnlyList
         var skipped = parts.Where(static part => part.Equal).Sum(static part => part.Left.Rows);
         var all = Math.Max(Levels[0].Left.Rows, Levels[0].Right.Rows);
         return $"Comparing {1 + parts.Count} pairs of hashes has ruled out {Rows(skipped)} of {ClusterText.Rate(all)}."
-            + (Last.Leaf is { Different: > 0 } leaf ? $" In this block the rows are compared, and only {leaf.Different} must be sent." : "");
+            + (Last.Leaf is { Different: > 0 } leaf
+                ? $" In this block the rows are compared, and only {leaf.Different} must be sent." : "");
     }
 
     private static string Rows(long count) => ClusterText.Count(count, "row", "rows");

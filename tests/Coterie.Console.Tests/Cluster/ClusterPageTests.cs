@@ -44,7 +44,7 @@ public sealed class ClusterPageTests : BunitContext
     public async Task A_key_is_marked_on_the_ring_and_its_replicas_are_named()
     {
         var one = FakeSnapshots.Answer(1);
-        one = one with { Status = one.Status! with { Tables = [new TableReport("coterie_check", "t", []), new TableReport("shop", "cart", [])] } };
+        one = one with { Status = one.Status! with { Tables = [new("coterie_check", "t", []), new("shop", "cart", [])] } };
         var page = Show(FakeSnapshots.Of(one, FakeSnapshots.Answer(2), FakeSnapshots.Answer(3)));
         Assert.Equal(["table", "customer", "year"], page.FindAll(".key-form label").Select(static label => label.TextContent));
 

@@ -14,7 +14,8 @@ public sealed class KeyLocatorTests
     {
         await using var cluster = await PatientCluster.StartAsync(3);
         await using var console = await ConsoleOverSocket.StartAsync(
-            new ConsoleCluster([.. cluster.Nodes.Select((node, index) => new ConsoleNode($"node{index + 1}", node.ContactPoint, node.AdminAddress))]));
+            new ConsoleCluster(
+                [.. cluster.Nodes.Select((node, index) => new ConsoleNode($"node{index + 1}", node.ContactPoint, node.AdminAddress))]));
         var token = await console.TokenAsync();
         await RunAsync("CREATE KEYSPACE shop WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 2}");
         await RunAsync("CREATE TYPE shop.point (x int, y int)");
@@ -59,7 +60,8 @@ public sealed class KeyLocatorTests
 
         async Task<JsonObject> RunAsync(string statement)
         {
-            var (status, answer) = await console.SendAsync("POST", "/api/query", token, JsonSerializer.Serialize(new { statement, consistency = "ALL" }));
+            var (status, answer) =
+                await console.SendAsync("POST", "/api/query", token, JsonSerializer.Serialize(new { statement, consistency = "ALL" }));
             Assert.True(status == HttpStatusCode.OK, answer.ToString());
             return answer;
         }

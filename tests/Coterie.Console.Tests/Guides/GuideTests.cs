@@ -30,20 +30,22 @@ public sealed partial class GuideTests
                 }
             }
 
-            if (html.Length == 0 || (link.To.Split('#') is [_, var heading] && !html.Contains($" id=\"{heading}\"", StringComparison.Ordinal)))
+            if (html.Length == 0
+                || (link.To.Split('#') is [_, var heading] && !html.Contains($" id=\"{heading}\"", StringComparison.Ordinal)))
             {
                 broken.Add($"{link.From} → {link.To}");
             }
         }
 
         Assert.Empty(broken);
-        Assert.All(pages.Where(static page => page != "lab"), page => Assert.Contains("docs/guide/console#", read[page], StringComparison.Ordinal));
+        Assert.All(
+            pages.Where(static page => page != "lab"), page => Assert.Contains("docs/guide/console#", read[page], StringComparison.Ordinal));
         Assert.Contains("docs/guide/three-nets.svg", read.Keys);
         Assert.Empty(GuideFiles.Pages.Except(read.Keys));
     }
 
     [Fact]
-    public void No_guide_has_inline_styles_or_scripts_or_links_to_a_file_that_the_console_lacks() => Assert.All(GuideFiles.Pages, static page =>
+    public void No_guide_has_inline_code_or_links_to_a_file_that_the_console_lacks() => Assert.All(GuideFiles.Pages, static page =>
     {
         var html = GuideHtml.Of(page);
         Assert.DoesNotMatch("<script|<style|<[^>]* style=", html);

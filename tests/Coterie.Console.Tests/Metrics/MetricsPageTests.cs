@@ -41,7 +41,8 @@ public sealed class MetricsPageTests : BunitContext
         Assert.Equal(["cql 1", "hints 2"], page.FindAll(".subjects button").Select(static button => button.TextContent));
 
         page.FindAll(".subjects button")[1].Click();
-        Assert.Equal(["coterie_hints_bytes", "coterie_hints_waiting"], page.FindAll(".family-name").Select(static name => name.TextContent));
+        Assert.Equal(
+            ["coterie_hints_bytes", "coterie_hints_waiting"], page.FindAll(".family-name").Select(static name => name.TextContent));
         Assert.Equal("coterie_hints_", page.Find("#filter").GetAttribute("value"));
 
         page.Find(".subjects [aria-pressed=true]").Click();

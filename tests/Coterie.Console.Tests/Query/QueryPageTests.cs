@@ -111,10 +111,12 @@ public sealed class QueryPageTests : BunitContext
     [InlineData(true, false, "The read returned it without waiting for a repair.")]
     public void A_lone_newer_replica_is_said_to_win(bool stale, bool repaired, string? outcome)
     {
-        var vote = new QueryVote(3, [.. "CBA".Select(name => new ReplicaVote($"{name}", null, true, "data", 1, 1, stale && name != 'B', repaired && name != 'B'))]);
+        var vote = new QueryVote(3, [.. "CBA".Select(name =>
+            new ReplicaVote($"{name}", null, true, "data", 1, 1, stale && name != 'B', repaired && name != 'B'))]);
         var picture = Render<VotePicture>(parameters => parameters.Add(static one => one.Vote, vote));
         Assert.Equal(
-            outcome is null ? null : $"The replicas disagreed: A and C had missed a write. The newest write wins, even if only one replica has it. {outcome}",
+            outcome is null ? null
+                : $"The replicas disagreed: A and C had missed a write. The newest write wins, even if only one replica has it. {outcome}",
             picture.FindAll(".disagreed").SingleOrDefault()?.TextContent);
     }
 

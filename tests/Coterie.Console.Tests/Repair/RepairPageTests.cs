@@ -81,7 +81,8 @@ public sealed class RepairPageTests : BunitContext
     public void On_the_first_visit_Compare_starts_with_a_table_that_exists()
     {
         Services.AddSingleton<IRepairLab>(_lab);
-        _trees.Overview = _trees.Overview with { Tables = [new("a", "led", 0, null, null), new("coterie_check", "t", 3, 1, null), new("shop", "cart", 3, 1, null)] };
+        _trees.Overview =
+            _trees.Overview with { Tables = [new("a", "led", 0, null, null), new("coterie_check", "t", 3, 1, null), new("shop", "cart", 3, 1, null)] };
         Assert.Equal("shop.cart", Open().Find("#table").GetAttribute("value"));
     }
 
@@ -173,7 +174,8 @@ public sealed class RepairPageTests : BunitContext
 
         Assert.Equal(["diverge ReadRepair", "read"], _lab.Asked);
         Assert.Equal("They are equal again", page.Find("#caught-title").TextContent);
-        Assert.StartsWith("The answer is coffee. The replicas disagreed: node1 had missed a write.", page.Find("#caught").TextContent, StringComparison.Ordinal);
+        Assert.StartsWith("The answer is coffee. The replicas disagreed: node1 had missed a write.",
+            page.Find("#caught").TextContent, StringComparison.Ordinal);
         Assert.Equal(["node1: repaired was tea <i>coffee</i>", "node3: <i>coffee</i>"], Copies(page));
     }
 
@@ -234,7 +236,8 @@ public sealed class RepairPageTests : BunitContext
 
     /// <summary>Each replica's name, followed by its values and their marks.</summary>
     private static IEnumerable<string> Copies(IRenderedComponent<RepairPage> page) => page.FindAll(".copy").Select(static copy =>
-        $"{copy.QuerySelector("b")!.TextContent}: {string.Join(' ', copy.QuerySelectorAll(".chip, del, .value").Select(static part => part.TextContent))}");
+        $"{copy.QuerySelector("b")!.TextContent}: "
+        + string.Join(' ', copy.QuerySelectorAll(".chip, del, .value").Select(static part => part.TextContent)));
 
     /// <summary>Renders the page. Register all services first, since the renderer accepts none afterwards.</summary>
     private IRenderedComponent<RepairPage> Open()

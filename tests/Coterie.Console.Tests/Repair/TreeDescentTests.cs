@@ -15,7 +15,8 @@ public sealed class TreeDescentTests
 
         Assert.Equal((true, true), (leaf.IsAtLeaf, leaf.Next is null));
         Assert.Equal("This is a single block of 500 rows: 1 differs.", leaf.Sentence());
-        Assert.Equal("Comparing 5 pairs of hashes has ruled out 1,500 rows of 2,000. In this block the rows are compared, and only 1 must be sent.", leaf.Saving());
+        Assert.Equal("Comparing 5 pairs of hashes has ruled out 1,500 rows of 2,000. In this block the rows are compared, and only 1 must be sent.",
+            leaf.Saving());
         Assert.Equal([2, -1], leaf.Chosen);
         Assert.Equal(whole.Sentence(), leaf.Up().Sentence());
         Assert.Same(whole, whole.Up());
@@ -25,7 +26,8 @@ public sealed class TreeDescentTests
     public void Equal_trees_have_no_next_step()
     {
         var whole = TreeDescent.Begin(Trees.Whole(-1));
-        Assert.Equal((true, true, "The hashes match, so all 2,000 rows are the same on both."), (whole.IsEqual, whole.Next is null, whole.Sentence()));
+        Assert.Equal((true, true, "The hashes match, so all 2,000 rows are the same on both."),
+            (whole.IsEqual, whole.Next is null, whole.Sentence()));
         Assert.Equal("This is a single block of 500 rows, the same on both.", TreeDescent.Begin(Trees.Leaf(0)).Sentence());
         Assert.Equal("These two nodes share no part of this table.", TreeDescent.Begin(Trees.Leaf(0) with { Leaf = null }).Sentence());
     }
