@@ -45,6 +45,7 @@ public sealed class ConsoleAccessTests(GuardedNode guarded) : IClassFixture<Guar
         ("GET", "/api/lab", "", "root"),
         ("POST", "/api/lab/stream", "?workload=no", "root"),
         ("DELETE", "/api/lab/stream", "", "root"),
+        ("POST", "/api/lab/cart", "", "root"),
         ("POST", "/api/lab/nodes/{name}/{action}", "/api/lab/nodes/none/kill", "root"),
     ];
 
