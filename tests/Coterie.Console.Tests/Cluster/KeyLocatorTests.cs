@@ -1,7 +1,6 @@
 using System.Net;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using Coterie.Processes.Fixtures;
 using Coterie.WebConsole.Tests.Http;
 
 namespace Coterie.WebConsole.Tests.Cluster;
