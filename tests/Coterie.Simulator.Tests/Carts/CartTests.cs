@@ -24,7 +24,7 @@ public sealed class CartTests
     {
         var run = MemberRuns.LostDiskCarts;
         var (cluster, faults) = (run.Cluster with { Nodes = 3 }, run.Faults with { NodesMax = 4, Away = 0 });
-        (run with { Cluster = cluster, Faults = faults, Span = TimeSpan.FromSeconds(240), Settling = TimeSpan.Zero })
+        (run with { Cluster = cluster, Faults = faults, Span = TimeSpan.FromSeconds(210), Settling = TimeSpan.Zero })
             .MustHold(6, Retried, Swept, "fault: emptied", "fault: joined");
     }
 

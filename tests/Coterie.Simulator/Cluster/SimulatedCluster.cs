@@ -268,7 +268,7 @@ public sealed class SimulatedCluster
     private void Watch()
     {
         _nodes.ForEach(_queues.Observe);
-        _nodes.ForEach(node => _horizons?.Observe(node));
+        _nodes.ForEach(node => node.Machine.Process?.Inspect(() => _horizons?.Observe(node)));
         _nodes.ForEach(_groups.Observe);
         Simulation.Network.After(WatchedEvery, Watch);
     }

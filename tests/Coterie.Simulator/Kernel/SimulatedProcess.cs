@@ -53,6 +53,21 @@ public sealed class SimulatedProcess
         _held.Clear();
     }
 
+    /// <summary>Runs a check at once, under this process's context, so that any write it starts continues in the process.</summary>
+    public void Inspect(Action check)
+    {
+        var before = SynchronizationContext.Current;
+        SynchronizationContext.SetSynchronizationContext(_context);
+        try
+        {
+            check();
+        }
+        finally
+        {
+            SynchronizationContext.SetSynchronizationContext(before);
+        }
+    }
+
     public void Pause() => IsPaused = true;
 
     public void Resume()
