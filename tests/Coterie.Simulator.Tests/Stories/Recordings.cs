@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using Coterie.Model.Threading;
 
 namespace Coterie.Simulator.Tests.Stories;
 
@@ -8,13 +9,13 @@ namespace Coterie.Simulator.Tests.Stories;
 internal static class Recordings
 {
     private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web) { Converters = { new JsonStringEnumConverter() } };
-    private static readonly Lock Gate = new();
+    private static readonly TrackedLock Gate = new();
 
     public static bool AreRewritten => Environment.GetEnvironmentVariable("COTERIE_REWRITE") is { Length: > 0 };
 
     public static T Read<T>(string chapter)
     {
-        lock (Gate)
+        using (Gate.Enter())
         {
             var line = File.ReadLines(FilePath()).Single(line => line.StartsWith(Prefix(chapter), StringComparison.Ordinal));
             return JsonSerializer.Deserialize<T>(line[Prefix(chapter).Length..^1], Json)!;
@@ -26,7 +27,7 @@ internal static class Recordings
     {
         if (AreRewritten)
         {
-            lock (Gate)
+            using (Gate.Enter())
             {
                 var lines = File.ReadAllLines(FilePath()).ToList();
                 var line = $"{Prefix(chapter)}{JsonSerializer.Serialize(run, Json)};";
