@@ -175,8 +175,8 @@ public sealed class ReadHandlerTests
 
         Assert.Equal(first, _replica.ReadRaw(slice).Body);
 
-        // Only the header is looked up again.
-        Assert.Equal((2, 3), (stepsOfFirst, cachedSteps));
+        // Both reads look up the header and the static row. Only the first steps a cursor.
+        Assert.Equal((3, 5), (stepsOfFirst, cachedSteps));
     }
 
     [Fact]
