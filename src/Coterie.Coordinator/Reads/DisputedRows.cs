@@ -34,7 +34,7 @@ internal sealed class DisputedRows(RangeReader reader, ReadCommand command, Repl
 
     /// <summary>Builds the reads, in order, that ask for the chosen rows by key, whatever their values, and with their deletions.</summary>
     public static IEnumerable<ReadCommand> ByKey(ReadCommand command, PartitionRows chosen) => chosen.Rows
-        .Select(static row => new RowSlice(row.EntryKey, (byte[])[.. row.EntryKey.Span, 0]))
+        .Select(static row => RowSlice.Of(row.EntryKey))
         .Chunk(Limits.ReadSlicesMax)
         .DefaultIfEmpty([])
         .Select(slices => new ReadCommand

@@ -25,32 +25,26 @@ internal static class ProcessFigures
     }
 
     /// <summary>The CPU seconds that the threads with this name have used.</summary>
-    public static double CpuSecondsOf(int process, string thread) => Directory.EnumerateDirectories($"/proc/{process}/task").Sum(task =>
-    {
-        try
-        {
-            return File.ReadAllText($"{task}/comm").TrimEnd() == thread
-                ? double.Parse(File.ReadAllText($"{task}/schedstat").Split(' ')[0], CultureInfo.InvariantCulture) / 1e9
-                : 0;
-        }
-        catch (IOException)
-        {
-            // The thread has exited.
-            return 0;
-        }
-    });
+    public static double CpuSecondsOf(int process, string name) => PerThread(process, thread => File.ReadAllText($"{thread}/comm").TrimEnd() == name
+        ? long.Parse(File.ReadAllText($"{thread}/schedstat").Split(' ')[0], CultureInfo.InvariantCulture)
+        : 0).Values.Sum() / 1e9;
 
     /// <summary>Context switches per thread, voluntary and involuntary.</summary>
-    public static Dictionary<string, long> Switches(int process)
+    public static Dictionary<string, long> Switches(int process) => PerThread(process, static thread => File.ReadLines($"{thread}/status")
+        .Where(static line => line.Contains("ctxt_switches:", StringComparison.Ordinal))
+        .Sum(static line => long.Parse(line[(line.IndexOf(':', StringComparison.Ordinal) + 1)..], CultureInfo.InvariantCulture)));
+
+    public static int OpenFiles(int process) => Directory.EnumerateFileSystemEntries($"/proc/{process}/fd").Count();
+
+    /// <summary>Reads one figure from the directory of each thread, and returns the figures by directory.</summary>
+    private static Dictionary<string, long> PerThread(int process, Func<string, long> read)
     {
-        var switches = new Dictionary<string, long>();
+        var figures = new Dictionary<string, long>();
         foreach (var thread in Directory.EnumerateDirectories($"/proc/{process}/task"))
         {
             try
             {
-                switches[thread] = File.ReadLines($"{thread}/status")
-                    .Where(static line => line.Contains("ctxt_switches:", StringComparison.Ordinal))
-                    .Sum(static line => long.Parse(line[(line.IndexOf(':', StringComparison.Ordinal) + 1)..], CultureInfo.InvariantCulture));
+                figures[thread] = read(thread);
             }
             catch (IOException)
             {
@@ -58,10 +52,8 @@ internal static class ProcessFigures
             }
         }
 
-        return switches;
+        return figures;
     }
-
-    public static int OpenFiles(int process) => Directory.EnumerateFileSystemEntries($"/proc/{process}/fd").Count();
 
     private static long Io(int process, string name) => long.Parse(
         File.ReadLines($"/proc/{process}/io").First(line => line.StartsWith(name, StringComparison.Ordinal)).Split(' ')[1], CultureInfo.InvariantCulture);

@@ -75,7 +75,6 @@ internal sealed class ResultPage
         _projector = null;
         _rows = null;
         _after = null;
-        _ahead.Clear();
         Report = null;
     }
 
