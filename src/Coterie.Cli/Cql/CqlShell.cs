@@ -29,7 +29,7 @@ internal sealed class CqlShell(CqlServer server, ConsistencyLevel level, ShellOu
 
     public bool ExitRequested { get; private set; }
 
-    /// <summary>The keyboard of the user, who is asked after each page of rows. Null in a script.</summary>
+    /// <summary>Reads the key press that continues or ends the output after each page of rows. Null in a script.</summary>
     public Keyboard? Keyboard { get; set; }
 
     private bool StopsAtPages => Keyboard is not null && _isPaging && _sourcesOpen == 0;

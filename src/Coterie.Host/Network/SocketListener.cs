@@ -6,6 +6,7 @@ using Microsoft.Extensions.Logging;
 namespace Coterie.Host.Network;
 
 /// <summary>Accepts connections until it is disposed, and owns the tasks that serve them. Disposing waits for all those tasks.</summary>
+/// <remarks>Kestrel's listener is not used, because it retries accept in a busy loop when file descriptors run out.</remarks>
 internal sealed partial class SocketListener : IAsyncDisposable
 {
     /// <summary>The pause after accept fails for lack of file descriptors or memory. A retry cannot succeed until some are freed.</summary>

@@ -1,6 +1,6 @@
 namespace Coterie.Model.Threading;
 
-/// <summary>What an <see cref="EventLoop"/> waits for: sockets, or batches to commit.</summary>
+/// <summary>Supplies the events of an <see cref="EventLoop"/>: ready sockets, or batches to commit.</summary>
 public interface IEventSource
 {
     /// <summary>Handles the events that have occurred. One thread at a time calls it. Returns false to end the loop.</summary>

@@ -7,8 +7,7 @@ namespace Coterie.Storage.Rocks;
 /// <remarks>
 /// The writer loop resumes on this thread: it notifies the writes and submits the next batch, so the next fsync starts without a context
 /// switch. The writes' callbacks must therefore be short, as their contract requires. The thread is an <see cref="EventLoop"/>, so it
-/// also sends the replies. It waits on an event, because SemaphoreSlim
-/// spins and yields a hundred times before it sleeps.
+/// also sends the replies. It waits on an event, because SemaphoreSlim spins and yields a hundred times before it sleeps.
 /// </remarks>
 internal sealed class CommitThread : IValueTaskSource, IEventSource, IAsyncDisposable
 {

@@ -7,7 +7,7 @@ using static Coterie.Simulator.Workloads.RegisterWorkloadOptions;
 
 namespace Coterie.Simulator.Tests.Carts;
 
-/// <summary>What a retried insert does when its row has been deleted, before and after the tombstone is swept.</summary>
+/// <summary>Retries the insert of a deleted row, before and after its tombstone is swept.</summary>
 public sealed class LateRetryTests
 {
     private const int GraceSeconds = 120;

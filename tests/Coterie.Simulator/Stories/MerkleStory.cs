@@ -9,7 +9,7 @@ using Coterie.Simulator.Mistakes;
 
 namespace Coterie.Simulator.Stories;
 
-/// <summary>Chapter 4. Two replicas differ in one row that nobody reads, and background repair finds it.</summary>
+/// <summary>Chapter 4. Two replicas differ in one row. No read repairs it, and a Merkle tree exchange finds it.</summary>
 /// <param name="Newer">The node that has "coffee".</param>
 /// <param name="Levels">The comparisons of the exchange, from the root down to the rows of one leaf.</param>
 /// <param name="Hashes">The hashes that the exchange compared until it had found the row, of ranges and of rows.</param>

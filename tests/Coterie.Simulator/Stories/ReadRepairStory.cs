@@ -7,9 +7,9 @@ using Coterie.Storage;
 namespace Coterie.Simulator.Stories;
 
 /// <summary>Chapter 3. B takes a write while it is cut off. After the network has healed, a read asks all three replicas.</summary>
-/// <param name="Start">What the stores of A, B and C hold at first.</param>
-/// <param name="Before">The same just before the read.</param>
-/// <param name="After">The same at the moment when the read has returned.</param>
+/// <param name="Start">The stored cell on A, B and C at the start.</param>
+/// <param name="Before">The cells just before the read.</param>
+/// <param name="After">The cells when the read returns.</param>
 public sealed record ReadRepairStory(
     IReadOnlyList<StoryCell> Start, IReadOnlyList<StoryCell> Before, string Returned, IReadOnlyList<StoryCell> After)
 {

@@ -1,6 +1,6 @@
 namespace Coterie.Cli.Cql.Editing;
 
-/// <summary>What a key does in the editor. <see cref="Keyboard"/> has the bindings.</summary>
+/// <summary>An editing command. <see cref="Keyboard"/> binds keys to these.</summary>
 internal enum KeyAction
 {
     None,

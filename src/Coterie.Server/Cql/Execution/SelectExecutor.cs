@@ -41,7 +41,7 @@ internal sealed class SelectExecutor(CqlServices services)
                 var outcome = await reading;
                 if (outcome.Outcome.Result == RequestResult.Overloaded && hasRunAhead)
                 {
-                    // The reads at once may be the cause. Continue with one at a time.
+                    // This statement's concurrent reads may have caused the overload. Retry with one read at a time.
                     (mayRunAhead, hasRunAhead) = (false, false);
                     await page.DropStartedAsync();
                     continue;
