@@ -42,10 +42,9 @@ public sealed class MemberCatchUp
             var isFurther = false;
             if (committed is null)
             {
-                committed = _requests.LeaderOf(members) is { } leader
-                    && await _survey.AskAsync(leader, members, left) is { Leads: true } progress
-                    ? progress.Committed
-                    : null;
+                // A node outside the group sees no elections. If the last leader that it knows has stepped down, a barrier finds the new one.
+                committed = await CommittedAsync(_requests.LeaderOf(members), members, left)
+                    ?? (await _requests.BarrierAsync(members, left) is { Result: RequestResult.Success } found ? await CommittedAsync(found.Leader, members, left) : null);
                 isFurther = committed is not null;
             }
             else if (!_liveness.IsAlive(next) || await _survey.AskAsync(next, members, left) is { } there && there.Applied >= committed)
@@ -88,6 +87,10 @@ public sealed class MemberCatchUp
 
         return false;
     }
+
+    /// <summary>The group's commit index; null if the node is not its leader.</summary>
+    private async Task<long?> CommittedAsync(NodeId? leader, ReplicaSet members, TimeSpan maxWait) =>
+        leader is { } node && await _survey.AskAsync(node, members, maxWait) is { Leads: true } progress ? progress.Committed : null;
 
     private static NodeId? Next(ReplicaSet members, NodeId? alone, List<NodeId> ready)
     {
