@@ -12,8 +12,7 @@ internal sealed class AwaitedPairs(NodeId self)
     public bool IsAwaited(RepairTarget target)
     {
         var group = target.Group;
-        var exchanged = _exchanged.GetValueOrDefault(KeyOf(target), []);
-        return group.IsMoving && !exchanged.Contains(target.Peer)
+        return group.IsMoving && _exchanged.GetValueOrDefault(KeyOf(target), []) is var exchanged && !exchanged.Contains(target.Peer)
             && (group.Receiving.Contains(target.Peer) || (group.Receiving.Contains(self) && group.Missing(self, exchanged, hasLost: false).Contains(target.Peer)));
     }
 

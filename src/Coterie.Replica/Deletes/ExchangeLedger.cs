@@ -58,7 +58,7 @@ public sealed class ExchangeLedger
             }
 
             durable = _index.Publish(entry, state);
-            deletes.RaiseFloor();
+            deletes.RaiseFloor(state.Floor);
             entry.Begun[peer] = new BegunExchange(begun, state.Deletes.Cuts, WriteTimeoutElapsed || group.Joining.Contains(_self), isHeld);
         }
 

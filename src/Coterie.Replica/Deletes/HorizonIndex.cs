@@ -106,7 +106,10 @@ public sealed class HorizonIndex
     /// <summary>This node's incarnation for the token: it changes with each loss of writes and never repeats. 0 if none.</summary>
     public long IncarnationOf(StorageId table, Token token) => Of(table, token) is { IsMember: true, State: var state } ? state.Deletes.Cuts.Incarnations()[state.IndexOf(_self)] : 0;
 
-    public GroupState? StateOf(StorageId table, ReplicaGroup group) => Find(table, group)?.State;
+    public GroupState? StateOf(StorageId table, ReplicaGroup group) => Find(table, group.Name)?.State;
+
+    /// <summary>The table's replica group of that name, if it includes this node.</summary>
+    public ReplicaGroup? GroupOf(StorageId table, UInt128 name) => Find(table, name) is { IsMember: true, IsOpen: true } entry ? entry.Group : null;
 
     /// <summary>The table's replica groups that include this node, each with its state.</summary>
     public IReadOnlyList<(ReplicaGroup Group, GroupState State)> StatesOf(StorageId table) =>
@@ -173,7 +176,7 @@ public sealed class HorizonIndex
 
     /// <exception cref="MalformedDataException">This node does not have the table or the group.</exception>
     internal (GroupEntry Entry, TableDeletes Table) Member(StorageId table, ReplicaGroup group) =>
-        Find(table, group) is { IsMember: true, IsOpen: true } entry
+        Find(table, group.Name) is { IsMember: true, IsOpen: true } entry
             ? (entry, Of(table)!)
             : throw new MalformedDataException($"table {table} has no such group on this node");
 
@@ -187,8 +190,7 @@ public sealed class HorizonIndex
     /// <summary>Makes the next lookup rebuild the index from the stored states. The caller must hold the lock.</summary>
     internal void Reload() => _snapshot = new Snapshot(ClusterMetadata.Empty, []);
 
-    private GroupEntry? Find(StorageId table, ReplicaGroup group) =>
-        Of(table)?.Entries.FirstOrDefault(entry => entry.Group.Name == group.Name);
+    private GroupEntry? Find(StorageId table, UInt128 name) => Of(table)?.Entries.FirstOrDefault(entry => entry.Group.Name == name);
 
     private TableDeletes? Of(StorageId table)
     {

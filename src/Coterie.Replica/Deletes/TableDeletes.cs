@@ -53,7 +53,7 @@ internal sealed class TableDeletes
         var spans = entries.SelectMany(entry => entry.Group.Ranges.Select(range => (End: range.End.Value, Entry: entry))).OrderBy(span => span.End).ToList();
         _ends = [.. spans.Select(span => span.End)];
         _groups = [.. spans.Select(span => span.Entry)];
-        RaiseFloor();
+        _floor = entries.Select(entry => entry.State.Floor.Milliseconds).DefaultIfEmpty().Max();
     }
 
     public DeletionRules Rules { get; }
@@ -75,5 +75,5 @@ internal sealed class TableDeletes
         return index < _groups.Length ? _groups[index] : null;
     }
 
-    public void RaiseFloor() => Volatile.Write(ref _floor, Entries.Count == 0 ? 0 : Entries.Max(entry => entry.State.Floor.Milliseconds));
+    public void RaiseFloor(CreationTime floor) => Atomic.Raise(ref _floor, floor.Milliseconds);
 }

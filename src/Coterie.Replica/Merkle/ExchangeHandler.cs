@@ -81,5 +81,5 @@ public sealed class ExchangeHandler(
     }
 
     /// <summary>Finds the exchange's replica group. Null if a range move has changed the group, or this node does not accept its data yet.</summary>
-    private ReplicaGroup? GroupOf(ExchangeRequest exchange) => horizons.Index.StatesOf(exchange.Table).FirstOrDefault(state => state.Group.Name == exchange.Group).Group;
+    private ReplicaGroup? GroupOf(ExchangeRequest exchange) => horizons.Index.GroupOf(exchange.Table, exchange.Group);
 }
