@@ -8,6 +8,9 @@ namespace Coterie.Host.Tests;
 
 public sealed class EventLoopSocketTests() : SocketNetworkTests(loops: 1);
 
+/// <summary>The two ends of a connection are on different loops.</summary>
+public sealed class SeveralEventLoopsSocketTests() : SocketNetworkTests(loops: 4);
+
 /// <summary>Sockets as they work on systems other than Linux.</summary>
 public sealed class ThreadPoolSocketTests() : SocketNetworkTests(loops: 0);
 

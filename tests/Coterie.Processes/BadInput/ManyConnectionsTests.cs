@@ -50,13 +50,16 @@ public sealed class ManyConnectionsTests : IDisposable
         Assert.Equal(Math.Min(HardLimit(), 4_000), long.Parse(soft, CultureInfo.InvariantCulture));
     }
 
-    [Fact]
-    public async Task With_few_descriptors_clients_cannot_take_those_of_the_store_and_the_node_recovers()
+    /// <summary>Each core's event loop takes descriptors too.</summary>
+    [Theory]
+    [InlineData(2)]
+    [InlineData(32)]
+    public async Task With_few_descriptors_clients_cannot_take_those_of_the_store_and_the_node_recovers(int cores)
     {
         Assert.SkipUnless(File.Exists("/usr/bin/prlimit"), "needs 'prlimit' of util-linux");
         const int Few = 600;
         var node = NodeConfiguration.Cluster(_directory.Path, 1)[0];
-        await using var process = Limited(node, $"{Few}:{Few}");
+        await using var process = Limited(node, $"{Few}:{Few}", cores);
         await process.LineAsync(" Up: ");
         await using var client = await Client.ConnectAsync(node.Cql);
         await client.CreateTableAsync(replicas: 1);
@@ -80,8 +83,8 @@ public sealed class ManyConnectionsTests : IDisposable
         Assert.False(process.HasExited);
     }
 
-    private static CoterieProcess Limited(NodeConfiguration node, string limit) => new(CoterieCommand.StartInfo(
-        "prlimit", [$"--nofile={limit}", "--", CoterieCommand.Path, "start", "--exit-with-parent", "--config", node.Write()]));
+    private static CoterieProcess Limited(NodeConfiguration node, string limit, int cores = 2) => new(CoterieCommand.StartInfo(
+        "prlimit", [$"--nofile={limit}", "--", "env", $"DOTNET_PROCESSOR_COUNT={cores}", CoterieCommand.Path, "start", "--exit-with-parent", "--config", node.Write()]));
 
     private static long HardLimit() => long.TryParse(
         File.ReadLines("/proc/self/limits").First(line => line.StartsWith("Max open files", StringComparison.Ordinal)).Split(' ', StringSplitOptions.RemoveEmptyEntries)[4],

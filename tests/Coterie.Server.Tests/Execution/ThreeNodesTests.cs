@@ -1,5 +1,6 @@
 using System.Text;
 using Coterie.Cluster.Membership;
+using Coterie.Coordinator;
 using Coterie.Model.Consistency;
 using Coterie.Model.Metadata.Ring;
 using Coterie.Server.Tests.Fixtures;
@@ -156,7 +157,6 @@ public sealed class ThreeNodesTests
         cluster.Network.LetGo(TestCluster.PeerAddress(2));
     }
 
-    /// <summary>The second row is on a node that is held. The rows after it are on the coordinator, which counts its reads.</summary>
     [Theory]
     [InlineData("", 10)]
     [InlineData(" LIMIT 4", 4)]
@@ -164,16 +164,7 @@ public sealed class ThreeNodesTests
     {
         await using var cluster = await StartQuietAsync();
         await using var client = await cluster.ConnectAsync(0);
-        await client.RunAsync(Schema.KeyspaceOf(1), Schema.Table);
-        var ids = new List<int>();
-        for (var id = 0; ids.Count < 10; id++)
-        {
-            var wanted = cluster.Nodes[ids.Count == 1 ? 2 : 0].Counters.Replica.Reads;
-            var known = wanted.Value;
-            await client.RunAsync($"INSERT INTO k.t (id, v) VALUES ({id}, 'tea')", $"SELECT id FROM k.t WHERE id = {id}");
-            ids.AddRange(wanted.Value > known ? [id] : []);
-        }
-
+        var ids = await WriteTenRowsAsync(cluster, client);
         var reads = cluster.Nodes[0].Counters.Replica.Reads;
         var before = reads.Value;
         cluster.Network.Hold(TestCluster.PeerAddress(2));
@@ -188,11 +179,46 @@ public sealed class ThreeNodesTests
         Assert.Equal(rows - 1, reads.Value - before);
     }
 
+    [Fact]
+    public async Task An_IN_whose_reads_overload_the_coordinator_reads_one_row_at_a_time()
+    {
+        await using var cluster = await StartQuietAsync(CoordinatorOptions.Default with { ReadsInFlightMax = 1 });
+        await using var client = await cluster.ConnectAsync(0);
+        var ids = await WriteTenRowsAsync(cluster, client);
+        cluster.Network.Hold(TestCluster.PeerAddress(2));
+        var answer = client.IntsAsync($"SELECT id FROM k.t WHERE id IN ({string.Join(", ", ids)})");
+        while (cluster.Nodes[0].Counters.Coordinator.Reads(RequestResult.Overloaded) == 0)
+        {
+            Assert.False(answer.IsCompleted);
+            await Task.Yield();
+        }
+
+        cluster.Network.LetGo(TestCluster.PeerAddress(2));
+        Assert.Equal(ids, await answer);
+    }
+
+    /// <returns>The keys. The second row is on node 2, and all others are on node 0.</returns>
+    private static async Task<List<int>> WriteTenRowsAsync(TestCluster cluster, TestClient client)
+    {
+        await client.RunAsync(Schema.KeyspaceOf(1), Schema.Table);
+        var ids = new List<int>();
+        for (var id = 0; ids.Count < 10; id++)
+        {
+            var wanted = cluster.Nodes[ids.Count == 1 ? 2 : 0].Counters.Replica.Reads;
+            var known = wanted.Value;
+            await client.RunAsync($"INSERT INTO k.t (id, v) VALUES ({id}, 'tea')", $"SELECT id FROM k.t WHERE id = {id}");
+            ids.AddRange(wanted.Value > known ? [id] : []);
+        }
+
+        return ids;
+    }
+
     /// <summary>Three connected nodes without heartbeats or repair, either of which would spread updates.</summary>
-    private static async Task<TestCluster> StartQuietAsync()
+    private static async Task<TestCluster> StartQuietAsync(CoordinatorOptions? coordinator = null)
     {
         var cluster = await TestCluster.StartAsync(nodes: 3, options => options with
         {
+            Coordinator = coordinator ?? options.Coordinator,
             FailureDetection = new FailureDetectionOptions { HeartbeatInterval = TimeSpan.FromHours(1) },
             Repair = options.Repair with { Enabled = false },
         });
