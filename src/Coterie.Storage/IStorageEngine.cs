@@ -33,7 +33,7 @@ public interface IStorageEngine : IAsyncDisposable
     /// <summary>Scans a consistent snapshot of <c>lower ≤ key &lt; upper</c> in byte order, or in reverse. Dispose the cursor.</summary>
     IStorageCursor Scan(StorageArea area, ReadOnlySpan<byte> lower, ReadOnlySpan<byte> upper, bool reverse);
 
-    /// <summary>Like <see cref="Scan"/>, but ends early instead of reading the disk. Check <see cref="IStorageCursor.NeedsDisk"/> at its end.</summary>
+    /// <summary>Like <see cref="Scan"/>, but ends early instead of reading the disk or merging a long row. Check <see cref="IStorageCursor.NeedsDisk"/> at its end.</summary>
     IStorageCursor ScanCached(StorageArea area, ReadOnlySpan<byte> lower, ReadOnlySpan<byte> upper, bool reverse) => Scan(area, lower, upper, reverse);
 
     /// <summary>A forward scan for large one-off background reads. It does not evict other data from the block cache.</summary>

@@ -164,22 +164,6 @@ public sealed class ReadHandlerTests
     }
 
     [Fact]
-    public void A_slice_with_a_long_row_is_tried_on_the_receiving_thread_only_once()
-    {
-        _replica.Apply("a", (RowKey(1), Value(10, new string('x', 100_000))));
-        var cachedSteps = 0;
-        _replica.Disk.IsCold = () => ++cachedSteps < 0;
-        var slice = ReplicaFixture.Request(ReplicaFixture.Single("a", RowSlice.All), ReadRequestHead.Data);
-        var first = _replica.ReadRaw(slice).Body;
-        var stepsOfFirst = cachedSteps;
-
-        Assert.Equal(first, _replica.ReadRaw(slice).Body);
-
-        // Both reads look up the header and the static row. Only the first steps a cursor.
-        Assert.Equal((3, 5), (stepsOfFirst, cachedSteps));
-    }
-
-    [Fact]
     public void Damaged_data_fails_the_read_and_is_counted()
     {
         Fill("a", 1, 3);

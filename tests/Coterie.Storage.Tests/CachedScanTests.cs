@@ -36,6 +36,34 @@ public sealed class CachedScanTests
         Assert.False(warm.NeedsDisk);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_cached_scan_does_not_merge_a_long_row(bool reverse)
+    {
+        await using var store = new TemporaryStore();
+        await using var engine = TemporaryStore.Open(store.Options, Concatenate);
+        await engine.CommitAsync(MergeOf(new byte[40_000]));
+        await engine.CommitAsync(MergeOf(new byte[40_000]));
+        foreach (var skips in new[] { false, true })
+        {
+            using var cached = engine.ScanCached(StorageArea.Data, "a"u8, "z"u8, reverse);
+            if (skips)
+            {
+                cached.SkipTo(reverse ? "x"u8 : "b"u8);
+            }
+
+            Assert.False(cached.MoveNext());
+            Assert.True(cached.NeedsDisk);
+        }
+
+        Assert.Equal(GetResult.Found, engine.Get(StorageArea.Data, "k"u8, new ArrayBufferWriter<byte>(), cachedOnly: false));
+        using var usual = engine.Scan(StorageArea.Data, "a"u8, "z"u8, reverse);
+        Assert.True(usual.MoveNext());
+        Assert.Equal(80_000, usual.Value.Length);
+        await engine.CommitAsync(MergeOf("the store still takes writes"u8));
+    }
+
     private static StorageBatch MergeOf(ReadOnlySpan<byte> value)
     {
         var batch = new StorageBatch();

@@ -226,11 +226,6 @@ internal sealed class PartitionReader(IStorageEngine engine, RowCache rows, Tomb
     private bool TryScanSlice(in ReadCommandReader command, ReadOnlySpan<byte> start, ReadOnlySpan<byte> end, bool cachedOnly, out PageEnd pageEnd)
     {
         pageEnd = PageEnd.None;
-        if (cachedOnly && rows.HasLongRows(_key.Span[.._prefix]))
-        {
-            return false;
-        }
-
         Key(start);
         UpperOf(end);
         if (_isResumed)
@@ -255,12 +250,6 @@ internal sealed class PartitionReader(IStorageEngine engine, RowCache rows, Tomb
 
             if (cachedOnly && (++count > CachedRowsMax || (bytes += cursor.Value.Length) > CachedBytesMax))
             {
-                // The engine builds a row before its length is known, so the next read must not even try.
-                if (cursor.Value.Length > CachedBytesMax)
-                {
-                    rows.NoteLongRow(_key.Span[.._prefix]);
-                }
-
                 return false;
             }
 

@@ -22,9 +22,6 @@ public sealed class RowCache : IWriteListener
     private readonly CacheShard[] _shards;
     private readonly PooledBuffer _merged = new();
 
-    /// <summary>Hashes of partitions with a long row. A collision replaces the earlier one.</summary>
-    private readonly ulong[] _withLongRows = new ulong[4_096];
-
     /// <param name="engine">The engine that is read on a miss.</param>
     /// <param name="merge">The engine's merge function.</param>
     /// <param name="bytes">The memory limit. Memory is allocated as needed.</param>
@@ -87,15 +84,6 @@ public sealed class RowCache : IWriteListener
         return ShardOf(hash).IsTooLong(hash, key);
     }
 
-    /// <summary>Whether a scan of the partition has met a row that was too long to read on a receiving thread.</summary>
-    public bool HasLongRows(ReadOnlySpan<byte> partition) => XxHash3.HashToUInt64(partition) is var hash && LongRowsSlot(hash) == hash;
-
-    public void NoteLongRow(ReadOnlySpan<byte> partition)
-    {
-        var hash = XxHash3.HashToUInt64(partition);
-        LongRowsSlot(hash) = hash;
-    }
-
     /// <inheritdoc/>
     public void BeginWrite(StorageBatch batch)
     {
@@ -139,8 +127,6 @@ public sealed class RowCache : IWriteListener
             }
         }
     }
-
-    private ref ulong LongRowsSlot(ulong hash) => ref _withLongRows[hash % (ulong)_withLongRows.Length];
 
     private CacheShard ShardOf(ulong hash) => _shards[(int)(hash >> 60) & (_shards.Length - 1)];
 }

@@ -10,7 +10,7 @@ internal enum ScanKind
     /// <summary>Disk reads use read-ahead and do not fill the block cache.</summary>
     Once,
 
-    /// <summary>Ends where it would read the disk, or skip many removed entries.</summary>
+    /// <summary>Ends where it would read the disk, skip many removed entries, or merge a long row.</summary>
     CachedOnly,
 }
 
@@ -113,6 +113,7 @@ internal sealed unsafe class RocksCursor : IStorageCursor
     {
         ObjectDisposedException.ThrowIf(_bounds is null, this);
         _key = _value = null;
+        using var limit = new MergeLimit(_isCachedOnly);
         if (_isAhead)
         {
             _isAhead = false;
@@ -144,6 +145,7 @@ internal sealed unsafe class RocksCursor : IStorageCursor
         ObjectDisposedException.ThrowIf(_bounds is null, this);
         _key = _value = null;
         _positioned = _isAhead = true;
+        using var limit = new MergeLimit(_isCachedOnly);
         fixed (byte* pointer = key)
         {
             if (_reverse)
@@ -185,7 +187,8 @@ internal sealed unsafe class RocksCursor : IStorageCursor
     {
         byte* error = null;
         rocksdb_iter_get_error(_iterator, &error);
-        NeedsDisk = _isCachedOnly && error is not null && RocksErrors.IsNotCached(MemoryMarshal.CreateReadOnlySpanFromNullTerminated(error));
+        var text = MemoryMarshal.CreateReadOnlySpanFromNullTerminated(error);
+        NeedsDisk = _isCachedOnly && (RocksErrors.IsNotCached(text) || text.StartsWith("Corruption: Merge operator failed"u8));
         var status = TakeError(error);
         return status is null || NeedsDisk ? false : throw _failure(status);
     }
@@ -206,5 +209,12 @@ internal sealed unsafe class RocksCursor : IStorageCursor
             _bounds = _key = _value = null;
             _gate.Leave();
         }
+    }
+
+    private readonly ref struct MergeLimit
+    {
+        public MergeLimit(bool applies) => RocksMergeOperator.IsLimited = applies;
+
+        public void Dispose() => RocksMergeOperator.IsLimited = false;
     }
 }

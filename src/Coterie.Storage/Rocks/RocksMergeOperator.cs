@@ -18,6 +18,7 @@ namespace Coterie.Storage.Rocks;
 internal sealed unsafe partial class RocksMergeOperator : IDisposable
 {
     private const int AttemptsMax = 100;
+    private const int LimitedBytesMax = 64 * 1024;
 
     private static readonly TimeSpan MemoryPause = TimeSpan.FromMilliseconds(100);
 
@@ -37,6 +38,10 @@ internal sealed unsafe partial class RocksMergeOperator : IDisposable
         _name = (byte*)NativeMemory.Alloc((nuint)name.Length);
         name.CopyTo(new Span<byte>(_name, name.Length));
     }
+
+    /// <summary>While set, the calling thread's merges of long rows fail at once. Only for reads: a failed merge in a flush stops the store.</summary>
+    [field: ThreadStatic]
+    internal static bool IsLimited { get; set; }
 
     /// <summary>The number of operands skipped because they could not be decoded.</summary>
     internal long UndecodableOperands => Volatile.Read(ref _undecodable);
@@ -89,6 +94,11 @@ internal sealed unsafe partial class RocksMergeOperator : IDisposable
             {
                 // A row that was written once, as most events are.
                 return Result(operands[0], success, length);
+            }
+
+            if (IsLimited && existingLength + operands.Bytes > LimitedBytesMax)
+            {
+                return null;
             }
 
             var scratch = _scratch.Value!;
@@ -148,6 +158,20 @@ internal sealed unsafe partial class RocksMergeOperator : IDisposable
     private readonly struct Operands(byte** values, nuint* lengths, int count)
     {
         public int Count => count;
+
+        public nuint Bytes
+        {
+            get
+            {
+                nuint bytes = 0;
+                for (var i = 0; i < count; i++)
+                {
+                    bytes += lengths[i];
+                }
+
+                return bytes;
+            }
+        }
 
         public ReadOnlySpan<byte> this[int index] => new(values[index], checked((int)lengths[index]));
     }

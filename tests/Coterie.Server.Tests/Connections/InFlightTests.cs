@@ -94,7 +94,7 @@ public sealed class InFlightTests
     }
 
     [Fact]
-    public async Task An_overloaded_node_refuses_a_statement_but_answers_a_heartbeat()
+    public async Task An_overloaded_node_refuses_a_statement_but_answers_a_heartbeat_and_a_new_connection()
     {
         await using var server = await Server.StartAsync();
         await using var client = await server.ConnectAsync();
@@ -107,9 +107,15 @@ public sealed class InFlightTests
         server.Shedder.Began();
         Assert.False(server.Shedder.HasRoom);
 
+        for (short stream = 100; stream < 100 + LoadShedder.OpeningRequests; stream++)
+        {
+            await client.SendAsync(Opcode.Query, stream, []);
+        }
+
+        await server.Dispatcher.HasAsync(LoadShedder.OpeningRequests);
         Assert.Equal((ErrorCode.Overloaded, LoadShedder.Refusal), (await client.AskAsync(Opcode.Query, [])).Error());
         await client.SendAsync(Opcode.Options, 1, []);
-        await server.Dispatcher.HasAsync(1);
+        await server.Dispatcher.HasAsync(LoadShedder.OpeningRequests + 1);
         server.Dispatcher.ReleaseAll();
         Assert.Equal(Opcode.Ready, (await client.ReceiveAsync()).Opcode);
     }

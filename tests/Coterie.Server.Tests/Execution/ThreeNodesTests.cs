@@ -158,9 +158,9 @@ public sealed class ThreeNodesTests
     }
 
     [Theory]
-    [InlineData("", 10)]
-    [InlineData(" LIMIT 4", 4)]
-    public async Task The_rows_of_an_IN_are_read_at_once_and_no_more_than_the_limit_needs(string limit, int rows)
+    [InlineData("", 10, 5)]
+    [InlineData(" LIMIT 4", 4, 3)]
+    public async Task The_rows_of_an_IN_are_read_at_once_and_no_more_than_the_limit_needs(string limit, int rows, int meanwhile)
     {
         await using var cluster = await StartQuietAsync();
         await using var client = await cluster.ConnectAsync(0);
@@ -169,7 +169,7 @@ public sealed class ThreeNodesTests
         var before = reads.Value;
         cluster.Network.Hold(TestCluster.PeerAddress(2));
         var answer = client.IntsAsync($"SELECT id FROM k.t WHERE id IN ({string.Join(", ", ids)}){limit}");
-        while (reads.Value - before < rows - 1 && !answer.IsCompleted)
+        while (reads.Value - before < meanwhile && !answer.IsCompleted)
         {
             await Task.Yield();
         }
@@ -177,6 +177,30 @@ public sealed class ThreeNodesTests
         cluster.Network.LetGo(TestCluster.PeerAddress(2));
         Assert.Equal(ids[..rows], await answer);
         Assert.Equal(rows - 1, reads.Value - before);
+    }
+
+    /// <summary>With room for one read, any read ahead would be counted as refused.</summary>
+    [Theory]
+    [InlineData(0)]
+    [InlineData(20_000)]
+    public async Task The_rows_of_an_IN_are_not_read_at_once_after_a_missing_or_large_row(int length)
+    {
+        await using var cluster = await StartQuietAsync(CoordinatorOptions.Default with { ReadsInFlightMax = 1 });
+        await using var client = await cluster.ConnectAsync(0);
+        var ids = await WriteTenRowsAsync(cluster, client);
+        await client.RunAsync(length == 0 ? "TRUNCATE k.t" : $"UPDATE k.t SET v = '{new string('x', length)}' WHERE id IN ({string.Join(", ", ids)})");
+        cluster.Network.Hold(TestCluster.PeerAddress(2));
+        var reads = cluster.Nodes[0].Counters.Replica.Reads;
+        var before = reads.Value;
+        var answer = client.QueryAsync($"SELECT count(v) FROM k.t WHERE id IN ({string.Join(", ", ids)})");
+        while (reads.Value == before)
+        {
+            await Task.Yield();
+        }
+
+        cluster.Network.LetGo(TestCluster.PeerAddress(2));
+        Assert.Single((await answer).Rows().Rows);
+        Assert.Equal(0, cluster.Nodes[0].Counters.Coordinator.Reads(RequestResult.Overloaded));
     }
 
     [Fact]

@@ -279,8 +279,8 @@ internal sealed class CqlConnection
             return false;
         }
 
-        // Heartbeats and logins are never shed: a driver would take the node for dead.
-        var isShed = !_services.Shedder.HasRoom && header.Opcode is Opcode.Query or Opcode.Execute or Opcode.Batch;
+        // Heartbeats, logins and the statements with which a driver opens a connection are never shed: it would take the node for dead.
+        var isShed = !_services.Shedder.HasRoom && _requestCount >= LoadShedder.OpeningRequests && header.Opcode is Opcode.Query or Opcode.Execute or Opcode.Batch;
         if (isShed || !_services.Pool.Budget.TryTake(charged))
         {
             _requests.Withdraw(header.Stream);

@@ -13,6 +13,9 @@ internal sealed class LoadShedder(TimeSpan target, TimeProvider time)
     /// <summary>The lowest limit. Fewer requests that are slow, such as scans, show no overload.</summary>
     internal const int InFlightMin = Limits.CqlRequestsPerConnectionMax;
 
+    /// <summary>A connection's first requests are always admitted. Drivers use them for USE and the system tables.</summary>
+    internal const int OpeningRequests = 32;
+
     // The limit settles where one answer in five is slow.
     private const double Fall = 1 / 2.0;
     private const double Rise = 1 / 8.0;

@@ -7,6 +7,9 @@ internal sealed class RequestPool(RequestBudget budget)
 {
     private const int KeptMax = 2 * LoadShedder.InFlightMin;
 
+    /// <summary>Further requests are kept without their response buffers, which can take 128 KiB.</summary>
+    private const int KeptWholeMax = 2_048;
+
     private readonly TrackedLock _gate = new();
     private readonly Stack<ClientRequest> _free = [];
 
@@ -30,6 +33,12 @@ internal sealed class RequestPool(RequestBudget budget)
         Budget.Return(charged);
         using (_gate.Enter())
         {
+            if (_free.Count >= KeptWholeMax)
+            {
+                request.Response.Release();
+                request.Rows.Release();
+            }
+
             if (_free.Count < KeptMax)
             {
                 _free.Push(request);

@@ -19,8 +19,9 @@ internal sealed class ResultPage
     /// <summary>The most reads that run beside the current one.</summary>
     private const int ReadsAheadMax = 16;
 
-    /// <summary>Reads run ahead only after earlier ones have had rows of at most this mean size. Large replies at once would overload a replica.</summary>
-    private const int AheadRowBytesMax = 16 * 1024;
+    // Large replies at once would overload a replica. So each small row that has been read lets a few more reads run ahead, and a large one none.
+    private const int SmallRowBytesMax = 16 * 1024;
+    private const int ReadsAheadPerRow = 4;
 
     private readonly Queue<(int Command, ValueTask<ReadOutcome> Outcome)> _ahead = [];
     private IReadOnlyList<ReadCommand> _reads = [];
@@ -28,7 +29,7 @@ internal sealed class ResultPage
     private FrameWriter? _rows;
     private bool _isAggregate;
     private int _command;
-    private int _readsTaken;
+    private int _aheadAllowed;
     private int _limitLeft;
     private int _pageLeft;
     private ResumePoint? _after;
@@ -65,7 +66,7 @@ internal sealed class ResultPage
         _pageLeft = pageSize == 0 || isAggregate ? int.MaxValue : Math.Min(pageSize, Limits.PageRowsMax);
         _restOfGroups = null;
         projector.BeginGroups(new GroupPosition(position.After, position.Taken, position.Left), pageSize == 0 ? int.MaxValue : Math.Min(pageSize, Limits.PageRowsMax));
-        Count = _filtered = _readsTaken = 0;
+        Count = _filtered = _aheadAllowed = 0;
     }
 
     /// <summary>Releases the references to the current request, so that the page can be pooled.</summary>
@@ -102,8 +103,7 @@ internal sealed class ResultPage
     public ReadCommand? NextAhead()
     {
         var at = _command + _ahead.Count + 1;
-        return _readsTaken > 0 && _rows!.WrittenCount / _readsTaken <= AheadRowBytesMax && at < _reads.Count
-            && _ahead.Count < Math.Min(ReadsAheadMax, Math.Min(_pageLeft, _limitLeft) - 1)
+        return at < _reads.Count && _ahead.Count < Math.Min(_aheadAllowed, Math.Min(_pageLeft, _limitLeft) - 1)
             && _reads[at] is { PartitionKey: not null, Slices: [var only] } command && RowSlice.IsSingleRow(only.Start.Span, only.End.Span)
             ? command
             : null;
@@ -128,7 +128,11 @@ internal sealed class ResultPage
     public void Take(in ReadOutcome outcome)
     {
         var isRest = _taken > 0;
-        _readsTaken++;
+        if (outcome.Partitions is [{ Rows: [var row] } only])
+        {
+            _aheadAllowed = row.Row.Length + only.Static.Length > SmallRowBytesMax ? 0 : Math.Min(ReadsAheadMax, _aheadAllowed + ReadsAheadPerRow);
+        }
+
         for (var i = 0; i < outcome.Partitions.Count; i++)
         {
             var taken = i == 0 ? _taken : 0;
