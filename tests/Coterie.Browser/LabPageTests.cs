@@ -52,13 +52,13 @@ public sealed class LabPageTests : IAsyncLifetime
         await ExpectProgressAsync(page, "c");
         await Expect(State(page, leader)).ToHaveTextAsync(taken);
         await Expect(Button(page, take == "Pause" ? "Cut off" : "Pause", leader)).ToBeDisabledAsync();
-        await Expect(LastAway(page)).ToHaveTextAsync("still");
+        await Expect(LastAway(page)).ToHaveTextAsync("ongoing");
         Assert.NotEqual(leader, await LeaderAsync(page));
         await PageChecks.AreRightAsync(page, $"lab-{taken.Replace(' ', '-')}");
 
         await PressAsync(page, Button(page, bringBack, leader));
         await Expect(State(page, leader)).ToHaveTextAsync("up");
-        await Expect(LastAway(page)).Not.ToHaveTextAsync("still");
+        await Expect(LastAway(page)).Not.ToHaveTextAsync("ongoing");
         await StopAndFindAllAsync(page);
     }
 

@@ -111,7 +111,7 @@ public sealed class RepairPageTests(ConsoleInBrowser console)
 
         // The card may still show the difference that another test made, until this one is revealed.
         await Expect(page.Page.Locator(".caught[data-reveal]")).ToBeInViewportAsync(new() { Ratio = 0.9f });
-        await Expect(page.Page.Locator("#how")).ToContainTextAsync("node3 alone was sent a write");
+        await Expect(page.Page.Locator("#how")).ToContainTextAsync("Only node3 got the write");
     }
 
     private static async Task LooksAsync(ConsolePage page, string name)

@@ -26,6 +26,7 @@ public sealed class CommandsTests
     [InlineData("cert user", "See 'coterie help cert user'.")]
     [InlineData("cert user ann --days 0", "at least 1")]
     [InlineData("cql -k", "-k")]
+    [InlineData("cql -k a;b", "not the name of a keyspace")]
     [InlineData("cql -e a -f b", "cannot be used together")]
     [InlineData("repair shop.cart more", "KEYSPACE.TABLE")]
     [InlineData("repair shop.", "KEYSPACE.TABLE")]

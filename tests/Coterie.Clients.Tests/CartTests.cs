@@ -22,6 +22,14 @@ public sealed class CartTests(Database database) : IAsyncLifetime
     public ValueTask DisposeAsync() => ValueTask.CompletedTask;
 
     [Fact]
+    public async Task An_ordinary_table_of_the_same_name_is_refused()
+    {
+        var table = await database.TableAsync("(customer text, sku text, line uuid, PRIMARY KEY (customer, sku, line))");
+        var error = await Assert.ThrowsAsync<InvalidOperationException>(() => new CartStore(database.Client, $"{table}".Trim('"')).CreateTableAsync(Cancel));
+        Assert.Contains("exists without conflicts = 'add_wins'", error.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_checkout_writes_the_order_and_leaves_what_was_added_since_the_cart_was_read()
     {
         var orders = await database.TableAsync("(customer text PRIMARY KEY, items map<text, int>)");

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Net;
+using System.Text.RegularExpressions;
 using Coterie.Cli.Dev;
 using Coterie.Clients.Cql;
 using Coterie.Host.Start;
@@ -8,7 +9,7 @@ using Coterie.Model.Consistency;
 namespace Coterie.Cli.Cql;
 
 /// <summary><c>coterie cql</c>: the shell. Statements come from <c>-e</c>, a file, a pipe, or a terminal with line editing.</summary>
-internal static class CqlCommand
+internal static partial class CqlCommand
 {
     public static Command Create()
     {
@@ -30,6 +31,11 @@ internal static class CqlCommand
             {
                 result.AddError("--execute and --file cannot be used together");
             }
+
+            if (result.GetResult(keyspace)?.Tokens is [{ Value: var name }] && !KeyspaceName().IsMatch(name))
+            {
+                result.AddError($"--keyspace: '{name}' is not the name of a keyspace");
+            }
         });
         command.SetAction((result, cancellationToken) => RunAsync(
             new Settings(result.GetValue(execute), result.GetValue(file), result.GetValue(keyspace), result.GetValue(json)),
@@ -39,6 +45,9 @@ internal static class CqlCommand
             cancellationToken));
         return command;
     }
+
+    [GeneratedRegex("""^(\w+|"[^"]+")$""")]
+    private static partial Regex KeyspaceName();
 
     private static async Task<int> RunAsync(
         Settings settings, string consistency, string contact, Func<Func<IPEndPoint, CqlServer>> shown, CancellationToken cancellationToken)

@@ -1,11 +1,13 @@
-using System.Globalization;
 using Coterie.Cli.Cql;
 
 namespace Coterie.Cli.Status;
 
-/// <summary>Prints one row for each Raft group of the leader-based keyspaces, then a line for each member that lags.</summary>
+/// <summary>Prints one row for each Raft group of the leader-based keyspaces.</summary>
 internal static class GroupTable
 {
+    /// <summary>The members are asked at different moments, so under load they always differ by a few log entries.</summary>
+    private const int NormalLagMax = 100;
+
     public static void Show(IReadOnlyList<GroupView> groups)
     {
         if (groups.Count == 0)
@@ -13,28 +15,26 @@ internal static class GroupTable
             return;
         }
 
-        Console.WriteLine("Raft groups of the leader-based keyspaces");
+        Console.WriteLine("Leader-based keyspaces are kept by Raft groups. A group takes writes while a majority of its members is up.");
         ResultTable.Write(
             ResultTable.CreateConsole(!Console.IsOutputRedirected),
-            [("group", false), ("leader", false), ("term", true), ("followers", false), ("up to date", true)],
+            [("group", false), ("leader", false), ("followers", false), ("up to date", true)],
             [.. groups.Select(Row)]);
-        foreach (var line in groups.SelectMany(Lags))
-        {
-            Console.WriteLine(line);
-        }
     }
 
     public static string[] Row(GroupView group) =>
     [
         group.Id,
         group.Leader ?? "none",
-        group.Term.ToString(CultureInfo.InvariantCulture),
-        string.Join('\n', group.Members.Where(member => member != group.Leader)),
-        $"{group.Applied.Count(applied => applied >= group.Committed)} of {group.Members.Count}",
+        string.Join('\n', group.Members.Zip(group.Applied).Where(member => member.First != group.Leader)
+            .Select(member => member.First + Remark(group.Committed - member.Second))),
+        $"{group.Applied.Count(applied => group.Committed - applied <= NormalLagMax)} of {group.Members.Count}",
     ];
 
-    public static IEnumerable<string> Lags(GroupView group) =>
-        group.Members.Zip(group.Applied)
-            .Where(member => member.Second < group.Committed)
-            .Select(member => $"{member.First} has applied {member.Second} of the {group.Committed} log entries of group {group.Id}");
+    private static string Remark(long? lag) => lag switch
+    {
+        null => " (no answer)",
+        > NormalLagMax => $" ({lag} log entries behind)",
+        _ => "",
+    };
 }

@@ -24,9 +24,18 @@ public sealed class CartStore(CoterieClient db, string table = "carts", RequestO
     private readonly RequestOptions _options = options ?? RequestOptions.Default;
 
     /// <summary>Creates the table if it does not exist.</summary>
-    public Task CreateTableAsync(CancellationToken cancellationToken = default) => db.ExecuteAsync(
-        $"CREATE TABLE IF NOT EXISTS {_table} (customer text, sku text, line uuid, PRIMARY KEY (customer, sku, line)) WITH conflicts = 'add_wins'",
-        cancellationToken);
+    /// <exception cref="InvalidOperationException">An ordinary table has this name.</exception>
+    public async Task CreateTableAsync(CancellationToken cancellationToken = default)
+    {
+        await db.ExecuteAsync(
+            $"CREATE TABLE IF NOT EXISTS {_table} (customer text, sku text, line uuid, PRIMARY KEY (customer, sku, line)) WITH conflicts = 'add_wins'",
+            cancellationToken).ConfigureAwait(Scheduling.IsOwn);
+        var found = await db.QueryFirstOrDefaultAsync<Description>($"DESCRIBE TABLE {_table}", cancellationToken).ConfigureAwait(Scheduling.IsOwn);
+        if (found?.CreateStatement.Contains("conflicts = 'add_wins'", StringComparison.Ordinal) != true)
+        {
+            throw new InvalidOperationException($"The table {_table} exists without conflicts = 'add_wins', so it could lose items. Use another name");
+        }
+    }
 
     /// <summary>Adds units of a product, all or none.</summary>
     /// <param name="customer">The cart's owner.</param>
@@ -95,4 +104,6 @@ public sealed class CartStore(CoterieClient db, string table = "carts", RequestO
 
     private CqlStatement Delete(Cart seen, string sku, Guid[] lines) =>
         $"DELETE FROM {_table} WHERE customer = {seen.Customer} AND sku = {sku} AND line IN {lines}";
+
+    private sealed record Description(string CreateStatement);
 }

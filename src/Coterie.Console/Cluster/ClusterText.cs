@@ -23,9 +23,10 @@ internal static class ClusterText
         milliseconds is { } known ? $"{known.ToString(known < 10 ? "0.00" : known < 100 ? "0.0" : "#,##0", CultureInfo.InvariantCulture)} ms" : NotKnown;
 
     /// <summary>Formats a write's timestamp as a time. Clients can choose any number, so one that is no date stays a number.</summary>
-    public static string Timestamp(long microseconds) => microseconds is >= 0 and < 253_402_300_800_000_000
+    /// <remarks>So do the constant timestamps of add-wins tables, which would otherwise read as 1970.</remarks>
+    public static string Timestamp(long microseconds) => microseconds is >= 1_000_000 and < 253_402_300_800_000_000
         ? DateTimeOffset.UnixEpoch.AddMicroseconds(microseconds).ToString("yyyy-MM-dd HH:mm:ss.fff 'UTC'", CultureInfo.InvariantCulture)
-        : microseconds.ToString(CultureInfo.InvariantCulture);
+        : FormattableString.Invariant($"timestamp {microseconds}");
 
     public static string Count(long count, string one, string many) => $"{count.ToString("#,##0", CultureInfo.InvariantCulture)} {(count == 1 ? one : many)}";
 

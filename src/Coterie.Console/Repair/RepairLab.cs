@@ -166,7 +166,7 @@ internal sealed class RepairLab(ILabNodes nodes, ClusterQueries queries, IReplic
     {
         var request = new DivergeRequest(Table.Keyspace, Table.Table, key, "note", New);
         await _admin.PostAsync(node.Admin, "/lab/diverge", request, RepairJson.Default.DivergeRequest, RepairJson.Default.DivergeAnswer, cancellationToken);
-        return $"{node.Name} alone was sent a write that turns {Old} into {New} in row {key}. "
+        return $"Only {node.Name} got the write that changes row {key} from {Old} to {New}. "
             + "No other replica got it, and there is no hint.";
     }
 

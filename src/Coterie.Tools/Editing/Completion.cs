@@ -86,6 +86,7 @@ public sealed partial class Completion(SchemaNames schema, string keyspace = "",
         return (first, words.LastOrDefault(static word => word is not ("IF" or "NOT" or "EXISTS"))) switch
         {
             _ when words[^1] is "IF" or "NOT" => [columns.Where(_ => first is "UPDATE" or "DELETE").Concat(next)],
+            ("CREATE" or "ALTER", "WITH" or "AND") when CqlKeywords.Options.TryGetValue(words[1], out var options) => [Suggest(options, "keyword")],
             ("CREATE", "TABLE" or "TYPE") => [Suggest(schema.Keyspaces.Select(static name => name + "."), "keyspace"), keywords],
             (not "CREATE", "USE" or "KEYSPACE") => [keyspaces, keywords],
             ("SELECT" or "DELETE", "FROM") or ("UPDATE", "UPDATE") or ("CREATE", "ON") or (_, "INTO" or "TABLE" or "TRUNCATE" or "COPY") =>

@@ -20,16 +20,16 @@ public static class CqlKeywords
     /// </summary>
     public static IReadOnlyDictionary<string, string> Statements { get; } = new Dictionary<string, string>
     {
-        ["SELECT"] = "SELECT DISTINCT, SELECT JSON, SELECT COUNT, SELECT TTL, SELECT WRITETIME, TOKEN, AS, * FROM, FROM, WHERE, AND, IN, "
+        ["SELECT"] = "SELECT DISTINCT, SELECT JSON, SELECT COUNT, SELECT SUM, SELECT TTL, SELECT WRITETIME, TOKEN, AS, * FROM, FROM, WHERE, AND, IN, "
             + $"CONTAINS KEY, GROUP BY, ORDER BY, ASC, DESC, PER PARTITION LIMIT, LIMIT, ALLOW FILTERING, {Values}",
-        ["INSERT"] = $"INSERT INTO, VALUES, JSON, IF NOT EXISTS, {Writes}",
+        ["INSERT"] = $"INSERT INTO, VALUES, JSON, UUID, IF NOT EXISTS, {Writes}",
         ["UPDATE"] = $"SET, {Conditions}, {Writes}",
         ["DELETE"] = $"DELETE FROM, FROM, {Conditions}, USING TIMESTAMP, AND, {Values}",
         ["BEGIN"] = "BEGIN BATCH, BEGIN UNLOGGED BATCH, BEGIN COUNTER BATCH, USING TIMESTAMP, INSERT INTO, UPDATE, DELETE",
         ["APPLY"] = "APPLY BATCH",
-        ["CREATE"] = "CREATE KEYSPACE, CREATE TABLE, CREATE INDEX, CREATE TYPE, CREATE ROLE, IF NOT EXISTS, ON, WITH REPLICATION, AND, "
+        ["CREATE"] = "CREATE KEYSPACE, CREATE TABLE, CREATE INDEX, CREATE TYPE, CREATE ROLE, IF NOT EXISTS, ON, WITH, AND, "
             + $"CLUSTERING ORDER BY, ASC, DESC, {Columns}, {Roles}",
-        ["ALTER"] = "ALTER KEYSPACE, ALTER TABLE, ALTER TYPE, ALTER ROLE, IF EXISTS, ADD, DROP, RENAME, TO, WITH REPLICATION, AND, "
+        ["ALTER"] = "ALTER KEYSPACE, ALTER TABLE, ALTER TYPE, ALTER ROLE, IF EXISTS, ADD, DROP, RENAME, TO, WITH, AND, "
             + $"{Columns}, {Roles}",
         ["DROP"] = "DROP KEYSPACE, DROP TABLE, DROP INDEX, DROP TYPE, DROP ROLE, IF EXISTS",
         ["TRUNCATE"] = "TABLE",
@@ -40,8 +40,16 @@ public static class CqlKeywords
         ["LIST"] = $"ROLES, {Permissions}, OF",
     };
 
+    /// <summary>What can follow WITH, by the second word of a CREATE or ALTER statement.</summary>
+    internal static IReadOnlyDictionary<string, string[]> Options { get; } = new Dictionary<string, string[]>
+    {
+        ["KEYSPACE"] = ["REPLICATION", "CONSISTENCY", "DURABLE_WRITES"],
+        ["TABLE"] = ["CLUSTERING", "COMMENT", "CONFLICTS", "DEFAULT_TIME_TO_LIVE", "GC_GRACE_SECONDS", "READ_REPAIR", "TIMESTAMPS"],
+    };
+
     public static FrozenSet<string> All { get; } = Statements
         .SelectMany(static statement => Phrases(statement.Value).SelectMany(static phrase => phrase).Append(statement.Key))
+        .Append("REPLICATION")
         .ToFrozenSet(StringComparer.OrdinalIgnoreCase);
 
     /// <summary>Splits a value of <see cref="Statements"/> into phrases, and those into words.</summary>

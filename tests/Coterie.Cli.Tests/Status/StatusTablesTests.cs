@@ -29,9 +29,8 @@ public sealed class StatusTablesTests
     [Fact]
     public void A_member_that_lags_or_does_not_answer_is_not_up_to_date()
     {
-        var group = new GroupView("g", ["a", "b", "c"], "b", Term: 2, Committed: 9, [7, 9, null]);
-        Assert.Equal(["g", "b", "2", "a\nc", "1 of 3"], GroupTable.Row(group));
-        Assert.Equal(["a has applied 7 of the 9 log entries of group g"], GroupTable.Lags(group));
+        var group = new GroupView("g", ["a", "b", "c", "d"], "b", Term: 2, Committed: 900, [700, 900, null, 898]);
+        Assert.Equal(["g", "b", "a (200 log entries behind)\nc (no answer)\nd", "2 of 4"], GroupTable.Row(group));
     }
 
     private static string[] Lines(int width, params NodeView[] views)

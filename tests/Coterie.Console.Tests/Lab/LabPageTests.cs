@@ -157,7 +157,7 @@ public sealed class LabPageTests : BunitContext
         var killed = new LabFaultReport("node2", "killed", false, 1, 7.7, 21, 21);
         _service.Snapshot = Labs.Calm() with { Faults = [killed, killed with { Next = "killed" }, killed with { What = "paused", Next = "killed" }, killed with { To = null }] };
 
-        Assert.Equal(["still", "then killed", "killed again", "6.7 s"], Render<LabPage>().FindAll(".faults tbody td:last-child").Select(static cell => cell.TextContent));
+        Assert.Equal(["ongoing", "then killed", "killed again", "6.7 s"], Render<LabPage>().FindAll(".faults tbody td:last-child").Select(static cell => cell.TextContent));
     }
 
     [Fact]

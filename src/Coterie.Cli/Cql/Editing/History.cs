@@ -97,7 +97,7 @@ internal sealed partial class History(string? path, Action<string> warn)
     /// <summary>
     /// Matches more than valid statements do, because a mistyped one holds the password too. LOGIN is a command of cqlsh.
     /// </summary>
-    [GeneratedRegex(@"passw|\b(CREATE|ALTER)\s+(ROLE|USER)\b|^[ \t]*LOGIN\s+[\w""']+[ \t]+['""]",
+    [GeneratedRegex(@"pas+w|\b(CREATE|ALTER)\s+(ROLE|USER)\b|^[ \t]*LOGIN\s+[\w""']+[ \t]+['""]|\A\s*LOGIN\s",
         RegexOptions.IgnoreCase | RegexOptions.Multiline)]
     private static partial Regex MayHoldPassword();
 

@@ -30,7 +30,9 @@ public sealed class HistoryTests : IDisposable
     [InlineData("USE a;\nalter user ann\nwith hashed password $$secret$$;")]
     [InlineData("ALTER ROLE ann WITH PASWORD = 'secret';")]
     [InlineData("CRAETE ROLE ann WITH PASSWORD = secret;")]
+    [InlineData("CRAETE ROLE ann WITH PASWORD = secret;")]
     [InlineData("LOGIN ann 'secret';")]
+    [InlineData("login ann secret;")]
     public void A_password_is_recalled_but_never_saved(string statement)
     {
         var history = Open();
