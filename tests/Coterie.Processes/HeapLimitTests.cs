@@ -14,6 +14,7 @@ public sealed class HeapLimitTests
     private const int Megabyte = 1024 * 1024;
 
     [Fact]
+    [Long]
     public async Task No_kind_of_request_exhausts_the_heap()
     {
         using var directory = new TemporaryDirectory();

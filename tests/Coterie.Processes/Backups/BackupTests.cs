@@ -55,6 +55,7 @@ public sealed class BackupTests : IDisposable
     public void Dispose() => _directory.Dispose();
 
     [Fact]
+    [Long]
     public async Task Writes_acknowledged_before_a_backup_are_restored_into_clusters_of_other_sizes()
     {
         Directory.CreateDirectory(Backups);

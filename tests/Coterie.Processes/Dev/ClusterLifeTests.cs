@@ -129,6 +129,7 @@ public sealed class ClusterLifeTests
     }
 
     [Fact]
+    [Long]
     public async Task A_cluster_starts_again_without_the_nodes_that_have_left()
     {
         using var directory = new TemporaryDirectory();

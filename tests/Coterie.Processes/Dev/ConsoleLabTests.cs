@@ -73,6 +73,7 @@ public sealed class ConsoleLabTests : IAsyncLifetime
     }
 
     [Fact]
+    [Long]
     public async Task The_cluster_outlives_all_of_its_nodes_and_a_stop_finds_one_that_is_paused()
     {
         foreach (var node in new[] { "node1", "node2", "node3" })

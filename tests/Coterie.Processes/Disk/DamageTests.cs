@@ -129,6 +129,7 @@ public sealed class DamageTests : IDisposable
     }
 
     [Fact]
+    [Long]
     public async Task The_scrub_finds_corruption_in_an_unread_table_file()
     {
         var nodes = NodeConfiguration.Cluster(_directory.Path, 3);
@@ -163,6 +164,7 @@ public sealed class DamageTests : IDisposable
     }
 
     [Fact]
+    [Long]
     public async Task After_corruption_on_all_nodes_a_new_cluster_forms_only_on_request()
     {
         var nodes = NodeConfiguration.Cluster(_directory.Path, 3);

@@ -51,6 +51,7 @@ public sealed class FullDiskTests
     }
 
     [Fact]
+    [Long]
     public async Task Dropping_the_table_that_has_filled_the_disk_makes_room()
     {
         Assert.SkipUnless(SmallDisk.IsAvailable(), NoWay);

@@ -52,6 +52,7 @@ public sealed class UnsyncedTests : IDisposable
     }
 
     [Fact]
+    [Long]
     public async Task A_whole_cluster_that_lost_its_power_comes_back_and_a_clean_stop_loses_nothing()
     {
         string[] settings = ["--Storage:Sync=periodic", $"--Storage:BootIdFile={Boot("first")}", OftenCompared];

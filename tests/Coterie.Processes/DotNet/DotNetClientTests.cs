@@ -16,6 +16,7 @@ public sealed class DotNetClientTests : IDisposable
 
     /// <summary>The client gets more time and attempts than by default, so that a busy machine does not use them up.</summary>
     [Fact]
+    [Long]
     public async Task No_safe_request_fails_and_counters_are_exact_while_nodes_die_pause_join_and_leave()
     {
         var nodes = NodeConfiguration.Growing(_directory.Path, first: 3, joining: 1);

@@ -8,6 +8,7 @@ namespace Coterie.Processes.Drops;
 public sealed class UndropTests
 {
     [Fact]
+    [Long]
     public async Task Tables_and_keyspaces_come_back_with_their_rows()
     {
         await using var cluster = await DevCluster.StartAsync();

@@ -52,6 +52,7 @@ public sealed class HandoffTests
     }
 
     [Fact]
+    [Long]
     public async Task A_write_at_ANY_succeeds_with_its_replica_down_and_is_readable_after_restart()
     {
         using var directory = new TemporaryDirectory();

@@ -13,6 +13,7 @@ public sealed class FirstNodeTests : IDisposable
     public void Dispose() => _directory.Dispose();
 
     [Fact]
+    [Long]
     public async Task It_rejoins_after_losing_its_disk_or_its_store_and_a_stray_cluster_stops_no_other_node()
     {
         var nodes = NodeConfiguration.Growing(_directory.Path, first: 1, joining: 2);

@@ -15,6 +15,7 @@ public sealed class RackTests : IDisposable
 
     /// <summary>Two nodes share a rack's replicas, and one moves. The node that stays gets them all; the other shares those of its new rack.</summary>
     [Fact]
+    [Long]
     public async Task Rows_move_when_a_node_is_started_in_another_rack_and_no_read_misses_any()
     {
         var nodes = NodeConfiguration.Cluster(_directory.Path, 4);

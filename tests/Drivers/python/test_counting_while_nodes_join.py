@@ -5,6 +5,7 @@ import concurrent.futures
 import itertools
 import threading
 
+import pytest
 from conftest import make_keyspace, with_all_pools
 from coterie_cluster import Cluster, wait_until
 
@@ -12,6 +13,7 @@ THREADS = 4
 PACE_SECONDS = 0.005
 
 
+@pytest.mark.long
 def test_increments_add_up_exactly_while_three_nodes_join_at_once(connect):
     with Cluster() as cluster, concurrent.futures.ThreadPoolExecutor(THREADS) as threads:
         session = with_all_pools(connect(cluster.contact).connect())

@@ -102,6 +102,7 @@ def plain(tmp_path):
     cluster.stop()
 
 
+@pytest.mark.long
 def test_a_running_cluster_goes_over_to_passwords_and_tls_and_no_request_fails(plain, connect):
     plain.coterie("role", "create", "root", "--data", str(plain.nodes[0].directory / "data"), password="a secret\n")
     with Load(plain.addresses, auth_provider=ROOT) as load:
