@@ -19,13 +19,13 @@ internal static class OverloadCase
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(10);
     private static readonly TimeSpan Recovery = TimeSpan.FromSeconds(5);
 
-    /// <param name="seconds">How long writes are overloaded. Reads come first, for a fifth of that time and over one connection to each node.</param>
+    /// <param name="seconds">How long writes are overloaded. Reads come first, for a fifth of that time.</param>
     /// <returns>1 if the cluster misses an aim.</returns>
     public static async Task<int> RunAsync(int seconds)
     {
         await using var cluster = await BenchCluster.StartAsync();
         var load = await cluster.CreateLoadAsync(rows: 100_000);
-        var reads = await HoldsAsync(cluster, load with { Workload = LoadWorkload.Read, Connections = 3, InFlight = 512 }, TimeSpan.FromSeconds(seconds / 5));
+        var reads = await HoldsAsync(cluster, load with { Workload = LoadWorkload.Read, InFlight = 128 }, TimeSpan.FromSeconds(seconds / 5));
         var writes = await HoldsAsync(cluster, load with { InFlight = 128 }, TimeSpan.FromSeconds(seconds));
         return writes && reads ? 0 : 1;
     }

@@ -59,7 +59,7 @@ internal sealed class CqlFrontend : IAsyncDisposable
         var connections = new ConnectionServices(
             dispatcher, new RequestPool(new RequestBudget()), node.Time, node.Counters.Server, node.CreateLogger<CqlListener>())
         {
-            Shedder = new LoadShedder(node.Options.Timeouts.Write / 4, node.Time),
+            Shedder = new LoadShedder(node.Options.Timeouts.Write / 8, node.Time),
             Slow = node.Options.SlowAfter > TimeSpan.Zero
                 ? new SlowRequests(node.Options.SlowAfter, node.Time, node.Counters.Server, node.CreateLogger<SlowRequests>())
                 : null,

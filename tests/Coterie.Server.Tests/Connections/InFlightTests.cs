@@ -120,6 +120,38 @@ public sealed class InFlightTests
         Assert.Equal(Opcode.Ready, (await client.ReceiveAsync()).Opcode);
     }
 
+    /// <summary>After one large answer, the connection runs out of room while it holds requests that have not started.</summary>
+    [Theory]
+    [InlineData(0)]
+    [InlineData(4_000_000)]
+    public async Task Requests_that_arrive_together_are_read_before_all_have_started_and_start_in_order(int answerBytes)
+    {
+        await using var server = await Server.StartAsync();
+        await using var client = await server.ConnectAsync();
+        var starts = new List<(int Stream, long Read)>();
+        server.Dispatcher.AnswersAtOnce = request =>
+        {
+            starts.Add((request.Header.Stream, server.Counters.Requests.Value));
+            if (!request.Session.IsStarted)
+            {
+                request.Session.Start(compresses: false, new Dictionary<string, string>(), needsLogin: false);
+            }
+
+            return request.Header.Stream == CqlConnection.StartsPerRead - 1 ? answerBytes : 0;
+        };
+
+        var streams = Enumerable.Range(0, 200).ToList();
+        await client.SendRawAsync(streams.SelectMany(static i => FrameOf(new FrameHeader(ProtocolVersions.V4, FrameFlags.None, (short)i, Opcode.Query, 0), [])).ToArray());
+        foreach (var stream in streams)
+        {
+            Assert.Equal(stream, (await client.ReceiveAsync()).Header.Stream);
+        }
+
+        Assert.Equal(streams, starts.Select(static start => start.Stream));
+        Assert.Equal(1, starts[0].Read);
+        Assert.InRange(starts[CqlConnection.StartsPerRead].Read, answerBytes == 0 ? 200 : 0, 200);
+    }
+
     [Fact]
     public async Task Concurrency_is_capped_until_the_response_size_is_known()
     {
@@ -271,7 +303,20 @@ public sealed class InFlightTests
 
         public int Seen { get; private set; }
 
+        /// <summary>If set, it gives the length of each answer, and nothing is stalled.</summary>
+        public Func<ClientRequest, int>? AnswersAtOnce { get; set; }
+
         public async ValueTask AnswerAsync(ClientRequest request)
+        {
+            var length = AnswersAtOnce?.Invoke(request);
+            await (length is null ? StallAsync(request) : Task.CompletedTask);
+            request.Response.BeginFrame(FrameFlags.None);
+            request.Response.GetSpan(length ?? 0);
+            request.Response.Advance(length ?? 0);
+            request.Response.EndFrame(Opcode.Ready, request.Header.Stream);
+        }
+
+        private Task StallAsync(ClientRequest request)
         {
             var release = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
             lock (_gate)
@@ -280,9 +325,7 @@ public sealed class InFlightTests
                 _waiting.Add(request.Header.Stream, release);
             }
 
-            await release.Task;
-            request.Response.BeginFrame(FrameFlags.None);
-            request.Response.EndFrame(Opcode.Ready, request.Header.Stream);
+            return release.Task;
         }
 
         public async Task HasAsync(int count)

@@ -16,16 +16,24 @@ namespace Coterie.Server.Cql.Connections;
 /// </remarks>
 internal sealed class CqlConnection
 {
+    /// <summary>
+    /// Starting a request costs more than reading it. So after this many, the connection reads on: requests must wait here, where they are
+    /// counted and timed, and not in the client's socket.
+    /// </summary>
+    internal const int StartsPerRead = 128;
+
     private readonly INetworkConnection _transport;
     private readonly ConnectionServices _services;
     private readonly CqlFrameDecoder _frames;
     private readonly RequestsInFlight _requests = new();
+    private readonly Queue<ClientRequest> _unstarted = [];
     private readonly FrameWriter _direct = new();
     private readonly ConnectionOutput _output;
     private PipeReader _input;
     private long _partialCharged;
     private long _partialSince;
     private long _requestCount;
+    private int _startsLeft;
     private bool _closing;
     private bool _readsSegments;
     private bool _dropped;
@@ -85,6 +93,7 @@ internal sealed class CqlConnection
         }
         finally
         {
+            StartAll();
             await _requests.WaitForNoneAsync();
             _services.Pool.Budget.Return(_partialCharged);
             ReleaseInput();
@@ -138,7 +147,15 @@ internal sealed class CqlConnection
         while (!_closing && !_stopReading)
         {
             await WaitForRoomAsync();
-            var result = await _input.ReadAsync();
+            var reading = _input.ReadAsync();
+            while (!reading.IsCompleted && _unstarted.TryDequeue(out var request))
+            {
+                request.Start(_services.Dispatcher);
+            }
+
+            var result = await reading;
+            _startsLeft = StartsPerRead;
+            StartSome();
             var buffer = result.Buffer;
             while (!TakeFrames(ref buffer))
             {
@@ -169,8 +186,19 @@ internal sealed class CqlConnection
     /// <summary>Completes when there is room for another response.</summary>
     private async ValueTask WaitForRoomAsync()
     {
-        await _output.WaitForRoomAsync();
-        await _requests.WaitForRoomAsync();
+        await StartAllBefore(_output.WaitForRoomAsync());
+        await StartAllBefore(_requests.WaitForRoomAsync());
+
+        // Requests that have not started take room too, and would never free it.
+        ValueTask StartAllBefore(ValueTask room)
+        {
+            if (!room.IsCompleted)
+            {
+                StartAll();
+            }
+
+            return room;
+        }
     }
 
     /// <summary>Handles the complete frames in the buffer. Returns false if it stopped because there is no room for responses.</summary>
@@ -244,7 +272,23 @@ internal sealed class CqlConnection
             return;
         }
 
-        request.Start(_services.Dispatcher);
+        _unstarted.Enqueue(request);
+        StartSome();
+    }
+
+    /// <remarks>The handshake never waits, because it changes how the next bytes are read.</remarks>
+    private void StartSome()
+    {
+        for (; (_startsLeft > 0 || !Session.IsReady) && _unstarted.TryDequeue(out var request); _startsLeft--)
+        {
+            request.Start(_services.Dispatcher);
+        }
+    }
+
+    private void StartAll()
+    {
+        _startsLeft = _unstarted.Count;
+        StartSome();
     }
 
     private void AnswerWith(ClientRequest request, Exception e)
