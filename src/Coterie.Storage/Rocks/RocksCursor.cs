@@ -211,7 +211,7 @@ internal sealed unsafe class RocksCursor : IStorageCursor
         }
     }
 
-    private readonly ref struct MergeLimit
+    private readonly struct MergeLimit : IDisposable
     {
         public MergeLimit(bool applies) => RocksMergeOperator.IsLimited = applies;
 
