@@ -38,7 +38,7 @@ internal static class RocksErrors
     internal static bool IsNotCached(ReadOnlySpan<byte> status) => status.StartsWith("Result incomplete: "u8);
 
     /// <summary>Whether the error means corruption. RocksDB also reports a failed merge as corruption, but Coterie's merge operator fails only for lack of
-    /// memory or by a bug, and the store is then intact.</summary>
+    /// memory, by a bug, or on a long row in a cached scan, and the store is then intact.</summary>
     private static bool IsDamage(string status) => status.StartsWith(Corruption, StringComparison.Ordinal) && !FailedMerges.Any(merge => status.Contains(merge, StringComparison.Ordinal));
 
     private static bool IsFull(string status) =>

@@ -40,7 +40,7 @@ public static class CqlKeywords
         ["LIST"] = $"ROLES, {Permissions}, OF",
     };
 
-    /// <summary>What can follow WITH, by the second word of a CREATE or ALTER statement.</summary>
+    /// <summary>The options that completion offers after WITH, for keyspaces and for tables.</summary>
     internal static IReadOnlyDictionary<string, string[]> Options { get; } = new Dictionary<string, string[]>
     {
         ["KEYSPACE"] = ["REPLICATION", "CONSISTENCY", "DURABLE_WRITES"],
