@@ -1,4 +1,5 @@
 using Coterie.Cli.Roles;
+using Coterie.Cli.Status;
 using Coterie.Host.Access;
 using Coterie.Host.Admin;
 
@@ -14,7 +15,7 @@ internal static class DevAccessKey
         var file = Path.Combine(Path.GetDirectoryName(node.Directory)!, "access-key");
         try
         {
-            using var client = new AdminClient(AccessKeyClient.MaxWait);
+            using var client = new AdminClient(AdminContact.MaxWait);
             var service = AccessKeyClient.Of(node.Directory, client, stop);
             var variables = File.Exists(file) ? await File.ReadAllLinesAsync(file, stop) : [];
             var known = (await service.ListAsync(role)).Keys;

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Net;
+using Coterie.Cli.Status;
 using Coterie.Host.Admin;
 using Coterie.Host.Start;
 
@@ -11,8 +12,6 @@ namespace Coterie.Cli.Dev;
 /// </summary>
 internal static class DevPorts
 {
-    private static readonly TimeSpan AskTimeout = TimeSpan.FromSeconds(3);
-
     /// <summary>Returns a message for each node whose ports are unavailable.</summary>
     public static async Task<List<string>> ProblemsAsync(ImmutableArray<DevNode> plan, CancellationToken cancellationToken)
     {
@@ -42,15 +41,13 @@ internal static class DevPorts
             return null;
         }
 
-        using var client = new AdminClient();
-        using var maxWait = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        maxWait.CancelAfter(AskTimeout);
+        using var client = new AdminClient(AdminContact.MaxWait);
         try
         {
-            var report = await client.GetAsync(node.Admin, "/api/status", AdminJson.Default.StatusReport, maxWait.Token);
+            var report = await client.GetAsync(node.Admin, "/api/status", AdminJson.Default.StatusReport, cancellationToken);
             return $"taken by process {report.ProcessId}, a node of another Coterie cluster{(report.Cluster.Length == 0 ? "" : $" ('{report.Cluster}')")}";
         }
-        catch (Exception e) when (e is IOException || (e is OperationCanceledException && !cancellationToken.IsCancellationRequested))
+        catch (IOException)
         {
             return null;
         }

@@ -13,9 +13,6 @@ internal sealed class Departure(AdminClient client, IPEndPoint contact, string n
 {
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
 
-    /// <summary>The timeout for requests that wait until the members have committed a membership change.</summary>
-    public static TimeSpan MaxWait { get; } = TimeSpan.FromSeconds(30);
-
     public static Option<bool> CreateNoWait() => new("--no-wait") { Description = "Do not wait until the other nodes have this node's data; 'coterie status' shows the progress" };
 
     /// <param name="begun">The message to print at the start.</param>

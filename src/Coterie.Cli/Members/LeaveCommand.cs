@@ -28,8 +28,7 @@ internal static class LeaveCommand
             (client, admin) => AnswerAsync(() => result.GetResult(cancel) is null
                 ? LeaveAsync(client, admin, !result.GetValue(noWait), cancellationToken)
                 : StayAsync(client, admin, result.GetValue(cancel), cancellationToken)),
-            cancellationToken,
-            Departure.MaxWait));
+            cancellationToken));
         return command;
     }
 

@@ -18,7 +18,7 @@ internal static class RemoveCommand
         var command = new Command("remove", "Remove a dead node that will not come back; the other nodes rebuild its copies") { named, yes, noWait };
         contact.AddTo(command);
         command.SetAction((result, cancellationToken) => contact.RunAsync(
-            result, (client, admin) => RunAsync(client, admin, result.GetValue(named)!, result.GetValue(yes), !result.GetValue(noWait), cancellationToken), cancellationToken, Departure.MaxWait));
+            result, (client, admin) => RunAsync(client, admin, result.GetValue(named)!, result.GetValue(yes), !result.GetValue(noWait), cancellationToken), cancellationToken));
         return command;
     }
 

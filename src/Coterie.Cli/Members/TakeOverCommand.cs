@@ -20,7 +20,7 @@ internal static class TakeOverCommand
         var command = new Command("take-over", "Continue without nodes that are gone for good, when too many are gone to remove them one by one") { named, yes };
         contact.AddTo(command);
         command.SetAction((result, cancellationToken) => contact.RunAsync(
-            result, (client, admin) => RunAsync(client, admin, result.GetValue(named)!, result.GetValue(yes), cancellationToken), cancellationToken, Departure.MaxWait));
+            result, (client, admin) => RunAsync(client, admin, result.GetValue(named)!, result.GetValue(yes), cancellationToken), cancellationToken));
         return command;
     }
 

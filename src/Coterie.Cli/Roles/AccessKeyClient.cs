@@ -10,9 +10,6 @@ namespace Coterie.Cli.Roles;
 /// <param name="secret">The operator secret from the node's data directory, or null if the client logs in instead.</param>
 internal sealed class AccessKeyClient(AdminClient client, IPEndPoint admin, string? secret, CancellationToken cancellationToken)
 {
-    /// <summary>The request timeout. Longer than a node needs to change the metadata and to time out on unresponsive peers.</summary>
-    public static TimeSpan MaxWait { get; } = TimeSpan.FromSeconds(30);
-
     /// <summary>Creates a client for the node that runs in the given data directory.</summary>
     public static AccessKeyClient Of(string dataDirectory, AdminClient client, CancellationToken cancellationToken)
     {

@@ -40,7 +40,7 @@ internal static class AccessKeyCommand
             }
         });
         command.SetAction((result, cancellationToken) => contact.IsGiven(result.CommandResult)
-            ? contact.RunAsync(result, (client, admin) => AskAsync(new AccessKeyClient(client, admin, null, cancellationToken), result), cancellationToken, AccessKeyClient.MaxWait)
+            ? contact.RunAsync(result, (client, admin) => AskAsync(new AccessKeyClient(client, admin, null, cancellationToken), result), cancellationToken)
             : AskHereAsync(result, cancellationToken));
         return command;
 
@@ -48,7 +48,7 @@ internal static class AccessKeyCommand
         {
             try
             {
-                using var client = new AdminClient(AccessKeyClient.MaxWait);
+                using var client = new AdminClient(AdminContact.MaxWait);
                 return await AskAsync(AccessKeyClient.Of(result.GetValue(data)!, client, cancellationToken), result);
             }
             catch (IOException e)

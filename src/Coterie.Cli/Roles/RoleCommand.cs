@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Net;
+using Coterie.Cli.Status;
 using Coterie.Host.Access;
 using Coterie.Host.Admin;
 using Coterie.Host.Start;
@@ -38,7 +39,7 @@ internal static class RoleCommand
         {
             var node = OperatorFile.Read(data);
             var password = PasswordInput.Read(passwordFile, isNew: true);
-            using var client = new AdminClient();
+            using var client = new AdminClient(AdminContact.MaxWait);
             var answer = await client.PostAsync(
                 IPEndPoint.Parse(node.Admin),
                 "/role",

@@ -13,6 +13,9 @@ internal sealed class AdminContact
 {
     private readonly ServerOptions _serverOptions = new();
 
+    /// <summary>The timeout of a command's request. It exceeds the node's own timeouts, so a busy node can still report the outcome.</summary>
+    public static TimeSpan MaxWait { get; } = TimeSpan.FromSeconds(30);
+
     private Option<string> Contact { get; } = new("--contact")
     {
         Description = $"The admin address of any node (port {DevPlan.AdminPort} if none is given)",
@@ -37,18 +40,18 @@ internal sealed class AdminContact
     public bool IsGiven(CommandResult result) => result.GetResult(Contact) is { Implicit: false } || _serverOptions.HasUser(result);
 
     /// <param name="run">The body of the command, given the client and the node's admin address.</param>
-    /// <param name="maxWait">The timeout for each request, or null for the default, which is enough for a report.</param>
+    /// <param name="maxWait">The timeout for each request, or null for <see cref="MaxWait"/>.</param>
     public async Task<int> RunAsync(ParseResult result, Func<AdminClient, IPEndPoint, Task<int>> run, CancellationToken cancellationToken, TimeSpan? maxWait = null)
     {
         try
         {
             var (login, trust) = (_serverOptions.ReadLogin(result), _serverOptions.ReadAuthority(result));
-            using var client = new AdminClient(maxWait ?? AdminClient.UsualPatience, login, trust);
+            using var client = new AdminClient(maxWait ?? MaxWait, login, trust);
             var admin = await Cql.Contact.ResolveAsync(result.GetValue(Contact)!, DevPlan.AdminPort, cancellationToken);
             if (login is not null && trust is null)
             {
                 // Probe without credentials first. A node that requires TLS fails this request before the password is sent in clear text.
-                using var stranger = new AdminClient();
+                using var stranger = new AdminClient(maxWait ?? MaxWait);
                 await stranger.GetTextAsync(admin, "/healthz", cancellationToken);
             }
 

@@ -24,7 +24,8 @@ internal static class StatusCommand
         command.SetAction((result, cancellationToken) => contact.RunAsync(
             result,
             (client, admin) => result.GetValue(ready) ? SayReadyAsync(client, admin, cancellationToken) : RunAsync(client, admin, result.GetValue(json), cancellationToken),
-            cancellationToken));
+            cancellationToken,
+            AdminClient.UsualPatience));
         return command;
     }
 

@@ -13,9 +13,6 @@ namespace Coterie.Cli.Undrop;
 /// <summary><c>coterie undrop</c>: lists dropped or truncated tables and keyspaces, and restores them.</summary>
 internal static class UndropCommand
 {
-    /// <summary>The timeout for requests that wait until the members have committed a metadata change.</summary>
-    private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(30);
-
     public static Command Create()
     {
         var name = new Argument<string?>("NAME")
@@ -44,8 +41,7 @@ internal static class UndropCommand
             (client, admin) => result.GetValue(name) is { } named
                 ? UndropAsync(client, admin, new UndropRequest(named, result.GetValue(to), result.GetValue(forget)), cancellationToken)
                 : ListAsync(client, admin, cancellationToken),
-            cancellationToken,
-            MaxWait));
+            cancellationToken));
         return command;
     }
 
