@@ -367,6 +367,15 @@ public static class Limits
     /// read whole.</summary>
     public const int HeldMutationBytesMax = 4 * 1024 * 1024;
 
+    /// <summary>Bytes that one request may write to one partition of a table with a feed. The mutation is stored in a cell.</summary>
+    public const int FeedWriteBytesMax = 4 * 1024 * 1024;
+
+    /// <summary>Shards of one feed.</summary>
+    public const int FeedShardsMax = 64;
+
+    /// <summary>Tables that have had a feed. Each has two hidden tables.</summary>
+    public const int FeedsMax = 200;
+
     /// <summary>Nesting depth of lists and maps in an item, as in DynamoDB.</summary>
     public const int ItemDepthMax = 32;
 

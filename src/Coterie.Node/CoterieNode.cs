@@ -11,6 +11,7 @@ using Coterie.Model.Time;
 using Coterie.Node.Runtime;
 using Coterie.Repair;
 using Coterie.Replica.Deletes;
+using Coterie.Replica.Feeds;
 using Coterie.Replica.Outliers;
 using Coterie.Replica.Paxos;
 using Coterie.Replica.RaftGroups;
@@ -122,6 +123,9 @@ public sealed class CoterieNode : IAsyncDisposable
 
     /// <summary>The backlog of hints on this node, for each target replica.</summary>
     public IReadOnlyList<HintsWaiting> HintsWaiting => _coordinator?.Hints.Waiting() ?? [];
+
+    /// <summary>For each feed, the writes on this node that are not in it yet.</summary>
+    public IReadOnlyList<FeedBacklog> FeedBacklogs => _replica?.Feeds.Backlogs() ?? [];
 
     /// <summary>The number of hints being written to disk.</summary>
     public long HintsStoring => _coordinator?.Hints.Storing ?? 0;
@@ -243,6 +247,7 @@ public sealed class CoterieNode : IAsyncDisposable
 
         _stopping.Cancel();
         await StopAsync(_frontend?.Dynamo);
+        await StopAsync(_frontend?.Sequencers);
         await StopAsync(_lossWatch);
         await StopAsync(_replica);
         await StopAsync(_coordinator);

@@ -98,6 +98,9 @@ public sealed record NodeOptions
     /// <summary>The maximum size of the row cache, which is allocated on demand.</summary>
     public long RowCacheBytes { get; init; } = 16L << 20;
 
+    /// <summary>The memory for the keys of feeds' pending rows. Rows beyond it are found by a scan.</summary>
+    public long FeedOutboxBytes { get; init; } = 64L * 1024 * 1024;
+
     public MerkleLeavesOptions Leaves { get; init; } = new();
 
     public TreeOptions Trees { get; init; } = new();

@@ -61,5 +61,8 @@ public sealed record NodeParts
     /// <summary>Lets the simulator wrap the coordinators that DynamoDB's API uses.</summary>
     internal Func<Coordinators, Coordinators> ItemCoordinators { get; init; } = static own => own;
 
+    /// <summary>Lets the simulator wrap the coordinators that the sequencers of feeds use.</summary>
+    internal Func<Coordinators, Coordinators> FeedCoordinators { get; init; } = static own => own;
+
     public required NodeOptions Options { get; init; }
 }

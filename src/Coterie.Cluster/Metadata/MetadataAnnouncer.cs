@@ -15,18 +15,18 @@ internal sealed class MetadataAnnouncer(IMessenger messenger, ILiveness liveness
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(100);
 
     /// <summary>Returns a warning that names the nodes that have not applied the entry, or null.</summary>
-    /// <param name="revokesAccess">
-    /// Whether the change revokes permissions. If so, the warning also names dead nodes: they may only be partitioned, and still grant the
-    /// old permissions.
+    /// <param name="concernsDead">
+    /// Whether the warning also names dead nodes. They may only be partitioned, and then still grant revoked permissions, or accept writes
+    /// without marking them for a new feed.
     /// </param>
-    public async Task<string?> AnnounceAsync(Epoch epoch, byte[] entry, List<NodeInfo> nodes, bool revokesAccess, CancellationToken cancellationToken)
+    public async Task<string?> AnnounceAsync(Epoch epoch, byte[] entry, List<NodeInfo> nodes, bool concernsDead, CancellationToken cancellationToken)
     {
         var body = MetadataMessages.Commit(epoch, entry);
         using var timeout = new CancellationTokenSource(TotalTimeout, time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         var answers = await Task.WhenAll(nodes.Select(node => NotifyAsync(node, epoch, body, either.Token)));
         var late = Named(Answer.Late);
-        var absent = revokesAccess ? Named(Answer.Absent) : "";
+        var absent = concernsDead ? Named(Answer.Absent) : "";
         return late.Length > 0
             ? $"The change is made, but not all live nodes have applied it yet: {late}. "
                 + "They will, before they take part in anything that needs it."

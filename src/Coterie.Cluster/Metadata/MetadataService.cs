@@ -152,7 +152,7 @@ public sealed class MetadataService : IMetadataView, IMetadataChanger, IEpochGat
             }
 
             var (outcome, entry) = await _proposer.DecideAsync(change.At(_time.GetUtcNow(), _log.Current.FormatLevel), cancellationToken);
-            return new ChangeResult(outcome, entry is null ? null : await AnnounceAsync(outcome.Metadata, entry, change is RoleChange { MayRevokeAccess: true }, cancellationToken));
+            return new ChangeResult(outcome, entry is null ? null : await AnnounceAsync(outcome.Metadata, entry, change is RoleChange { MayRevokeAccess: true } or AlterTable { StartsFeed: true }, cancellationToken));
         }
         finally
         {
@@ -223,7 +223,7 @@ public sealed class MetadataService : IMetadataView, IMetadataChanger, IEpochGat
         var metadata = _log.Current;
         if (_log.Entry(metadata.Epoch) is { } last)
         {
-            await AnnounceAsync(metadata, last, takesAway: false, _stopping.Token);
+            await AnnounceAsync(metadata, last, concernsDead: false, _stopping.Token);
         }
 
         return mayTakeOver ? await DecidedAtAsync(new TakeOver([], [])) : null;
@@ -241,9 +241,9 @@ public sealed class MetadataService : IMetadataView, IMetadataChanger, IEpochGat
         }
     }
 
-    private Task<string?> AnnounceAsync(ClusterMetadata metadata, byte[] entry, bool takesAway, CancellationToken cancellationToken)
+    private Task<string?> AnnounceAsync(ClusterMetadata metadata, byte[] entry, bool concernsDead, CancellationToken cancellationToken)
     {
         var others = metadata.Nodes.Values.Where(node => node.Id != _self.Id).ToList();
-        return _announcer.AnnounceAsync(metadata.Epoch, entry, others, takesAway, cancellationToken);
+        return _announcer.AnnounceAsync(metadata.Epoch, entry, others, concernsDead, cancellationToken);
     }
 }

@@ -189,4 +189,7 @@ public enum Verb : byte
     /// <summary>Increments counters on one of their replicas, which then writes its new sums to all replicas. Since format level 5.</summary>
     [Message(IsPlaced = true)]
     Count = 100,
+
+    /// <summary>Names a replica's pending rows to the sequencer of a feed's shard. Since format level 9.</summary>
+    FeedOffer = 110,
 }

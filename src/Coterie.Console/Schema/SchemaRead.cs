@@ -74,6 +74,11 @@ internal static class SchemaRead
             options["timestamps"] = CqlText.Text("server");
         }
 
+        if (Extension(row, "feed") is { } feed)
+        {
+            options["feed"] = feed;
+        }
+
         if (Extension(row, "conflicts") is { } conflicts)
         {
             options["conflicts"] = CqlText.Text(conflicts);

@@ -32,7 +32,7 @@ internal sealed class TableIndex(IMetadataView metadata, bool alsoDropped = fals
             var tables = new Dictionary<StorageId, (KeyspaceSchema, TableSchema)>();
             foreach (var keyspace in (alsoDropped ? metadata.Stored : metadata.Keyspaces).Values)
             {
-                foreach (var table in keyspace.Tables.Values)
+                foreach (var table in keyspace.TablesInUse)
                 {
                     tables[table.StorageId] = (keyspace, table);
                 }

@@ -179,7 +179,7 @@ public sealed class ReadCoordinator : IReadCoordinator, IAsyncDisposable
         var tables = new HashSet<uint>();
         foreach (var keyspace in after.Keyspaces.Values)
         {
-            foreach (var table in keyspace.Tables.Values)
+            foreach (var table in keyspace.TablesInUse)
             {
                 tables.Add(table.StorageId.Value);
             }

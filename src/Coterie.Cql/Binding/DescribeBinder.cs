@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Coterie.Cql.Describing;
 using Coterie.Cql.Plans;
 using Coterie.Cql.Syntax;
+using Coterie.Model.Feeds;
 using Coterie.Model.Schema;
 
 namespace Coterie.Cql.Binding;
@@ -48,7 +49,8 @@ internal sealed class DescribeBinder
 
     private IEnumerable<Described> InKeyspace(KeyspaceSchema keyspace, string name)
     {
-        if (_describe.Kind is DescribedKind.Table or DescribedKind.Any && keyspace.Tables.TryGetValue(name, out var table))
+        if (_describe.Kind is DescribedKind.Table or DescribedKind.Any
+            && (keyspace.Tables.GetValueOrDefault(name) ?? Feed.ViewNamed(keyspace, name)) is { } table)
         {
             return WithIndexes(table);
         }
@@ -119,7 +121,7 @@ internal sealed class DescribeBinder
         table.Keyspace,
         "table",
         CqlText.Name(table.Name),
-        () => _scope.System.IsVirtualKeyspace(table.Keyspace) ? CreateTableText.OfVirtual(table, _describe.WithInternals)
+        () => _scope.System.IsVirtualKeyspace(table.Keyspace) || table.PartOf is not null ? CreateTableText.OfVirtual(table, _describe.WithInternals)
             : table.Options.Items is not null ? CreateTableText.OfItems(table, _describe.WithInternals)
             : CreateTableText.Of(table, _describe.WithInternals));
 

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Coterie.Cql.Json;
 using Coterie.Cql.Plans;
 using Coterie.Cql.Syntax;
+using Coterie.Model.Ids;
 using Coterie.Model.Schema;
 using Coterie.Model.Types;
 
@@ -14,6 +15,7 @@ internal sealed class ModificationBinder
     private readonly MarkerList _markers;
     private readonly TermBinder _terms;
     private readonly Condition? _condition;
+    private readonly IdSource _ids;
 
     private ModificationBinder(TableSchema table, ModificationStatement statement, Scope scope)
     {
@@ -21,6 +23,7 @@ internal sealed class ModificationBinder
         _markers = new MarkerList(table.Keyspace, table.Name, statement.FirstMarker, statement.MarkerCount);
         _terms = new TermBinder(_markers, scope.Ids, scope.TypesOf(table.Keyspace), table);
         _condition = statement.Condition;
+        _ids = scope.Ids;
     }
 
     public static ModificationPlan Bind(ModificationStatement statement, Scope scope)
@@ -252,6 +255,7 @@ internal sealed class ModificationBinder
         return new DeletionPlan
         {
             Table = _table,
+            Ids = _ids,
             Partitions = where.Partitions,
             Rows = where.Rows,
             Stamps = Stamps(delete.Using),
@@ -310,6 +314,7 @@ internal sealed class ModificationBinder
     private RowWritePlan Plan(PartitionKeys partitions, ClusteringFilter? rows, List<ColumnWrite> writes, bool writesMarker, UsingClause clause, bool isDeletion = false) => new()
     {
         Table = _table,
+        Ids = _ids,
         Partitions = partitions,
         Rows = rows,
         StaticWrites = InOrder(writes, ColumnKind.Static),

@@ -100,6 +100,7 @@ internal static class SchemaBinder
         }
 
         var options = TableOptionsBinder.Bind(create.Options, out var id);
+        options = options.Feed is { IsOn: false } ? options with { Feed = null } : options;
         var table = new TableSchema(keyspace, create.Table.Name, id ?? scope.Ids.NextGuid(), default, columns.DrainToImmutable(), options);
         return Plan(new CreateTable(table, create.IfNotExists), "CREATED", keyspace, create.Table.Name);
     }

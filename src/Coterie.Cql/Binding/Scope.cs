@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Coterie.Cql.Plans;
 using Coterie.Cql.Syntax;
+using Coterie.Model.Feeds;
 using Coterie.Model.Metadata;
 using Coterie.Model.Schema;
 using Coterie.Model.Types;
@@ -43,8 +44,14 @@ internal sealed class Scope(ClusterMetadata metadata, ISystemSchema system, stri
             throw CqlInvalidException.UnknownName($"Keyspace '{inKeyspace}' does not exist");
         }
 
-        return found ?? throw CqlInvalidException.UnknownName($"table {inKeyspace}.{name.Name} does not exist");
+        return found ?? throw (FeedTable(name) is null
+            ? CqlInvalidException.UnknownName($"table {inKeyspace}.{name.Name} does not exist")
+            : new CqlInvalidException($"Table {inKeyspace}.{name.Name} shows a feed, and can only be read"));
     }
+
+    /// <summary>One of the read-only tables of a feed; null if the name is not of such a table.</summary>
+    public TableSchema? FeedTable(TableName name) =>
+        Metadata.Keyspaces.TryGetValue(KeyspaceOf(name), out var found) ? Feed.ViewNamed(found, name.Name) : null;
 
     /// <summary>A binder that resolves type names in this keyspace.</summary>
     public TypeBinder TypesOf(string inKeyspace) => new(inKeyspace, (Metadata.Keyspaces.GetValueOrDefault(inKeyspace) ?? NoKeyspace).Types);

@@ -19,10 +19,10 @@ internal sealed class SelectBinder
     private SelectBinder(SelectStatement select, Scope scope)
     {
         _select = select;
-        _table = scope.Table(select.Table);
+        _table = scope.FeedTable(select.Table) ?? scope.Table(select.Table);
         _markers = new MarkerList(_table.Keyspace, _table.Name, 0, select.MarkerCount);
         _terms = new TermBinder(_markers, scope.Ids, scope.TypesOf(_table.Keyspace), _table);
-        _replicasFilter = !scope.System.IsSystemKeyspace(_table.Keyspace);
+        _replicasFilter = !scope.System.IsSystemKeyspace(_table.Keyspace) && _table.PartOf is null;
 
         // Virtual tables are small, so they can be scanned without ALLOW FILTERING.
         _isVirtual = scope.System.IsVirtualKeyspace(_table.Keyspace);

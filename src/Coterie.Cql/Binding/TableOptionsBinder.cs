@@ -1,6 +1,9 @@
 using System.Collections.Immutable;
+using System.Globalization;
 using Coterie.Cql.Plans;
 using Coterie.Cql.Syntax;
+using Coterie.Model;
+using Coterie.Model.Feeds;
 using Coterie.Model.Schema;
 
 namespace Coterie.Cql.Binding;
@@ -42,6 +45,7 @@ internal static class TableOptionsBinder
         "read_repair" => bound with { ReadRepair = ReadRepairOf(option) },
         "timestamps" => bound with { Timestamps = TimestampsOf(option) },
         "conflicts" => bound with { Conflicts = ConflictsOf(option) },
+        "feed" => bound with { Feed = FeedOf(option) },
         TableOptions.SpeculativeRetryName => WithSpeculativeRetry(bound, OptionValues.SpeculativeRetry(option)),
         _ when KeptOptions.TryCheck(option) => bound with { Extra = bound.Extra.SetItem(option.Name, option.Text) },
         _ => throw new CqlSyntaxException($"Unknown property '{option.Name}'"),
@@ -68,6 +72,17 @@ internal static class TableOptionsBinder
         "ADD_WINS" => ConflictRule.AddWins,
         _ => throw OptionValues.Invalid(option, "'last_write_wins' or 'add_wins'"),
     };
+
+    private static FeedOptions FeedOf(OptionSyntax option)
+    {
+        var given = OptionValues.Map(option);
+        var feed = new FeedOptions(IsOn: given.Count > 0, Take("shards", Limits.FeedShardsMax), Take("keep_seconds", StampTerms.TimeToLiveSecondsMax));
+        return given.Count == 0 ? feed : throw OptionValues.Invalid(option, "a map of 'shards' and 'keep_seconds', or {} for no feed");
+
+        int Take(string name, int greatest) => !given.Remove(name, out var text) ? 0
+            : int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) && number >= 1 && number <= greatest ? number
+            : throw OptionValues.Invalid(option, $"valid: '{name}' must be from 1 to {greatest}");
+    }
 
     private static TimestampSource TimestampsOf(OptionSyntax option) => option.Value?.Text.ToUpperInvariant() switch
     {

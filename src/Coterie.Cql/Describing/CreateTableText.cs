@@ -103,6 +103,11 @@ internal static class CreateTableText
         {
             yield return "conflicts = 'add_wins'";
         }
+
+        if (options.Feed is { IsOn: true } feed)
+        {
+            yield return $"feed = {feed.Text}";
+        }
     }
 
     private static string Comment(TableOptions options) => $"comment = {CqlText.Text(options.Comment)}";

@@ -109,6 +109,6 @@ internal sealed class DeletionPlan : KeyedPlan
         }
 
         row.Finish();
-        mutations.Add(Table, partitionKey, cells.Created, entryKey, mutations.RowBuffer.WrittenSpan);
+        mutations.Add(this, partitionKey, cells.Created, entryKey, mutations.RowBuffer.WrittenSpan);
     }
 }

@@ -1,4 +1,6 @@
 using System.Buffers;
+using Coterie.Model.Ids;
+using Coterie.Model.Mutations;
 using Coterie.Model.Reads;
 using Coterie.Model.Schema;
 using Coterie.Model.Time;
@@ -15,6 +17,8 @@ internal abstract class KeyedPlan : ModificationPlan
 
     public required StampTerms Stamps { get; init; }
 
+    public required IdSource Ids { get; init; }
+
     /// <summary>The IF condition; null if the write is unconditional.</summary>
     public RowCondition? Condition { get; init; }
 
@@ -26,6 +30,9 @@ internal abstract class KeyedPlan : ModificationPlan
 
     /// <summary>The timestamp that replaces the client's or the clock's in an add-wins table.</summary>
     private WriteTimestamp AddWinsTimestamp => this is DeletionPlan ? AddWins.Deleted : AddWins.Inserted;
+
+    /// <summary>The mark for a new mutation; null unless the table's feed is on.</summary>
+    public FeedMark? NextMark() => Table.Options.Feed is { IsOn: true } feed ? new FeedMark(feed.Id, Ids.NextGuid()) : null;
 
     public sealed override void AppendTo(MutationSet mutations, BoundValues values, in StampContext stamp, IReadOnlyList<PartitionRows> prior)
     {

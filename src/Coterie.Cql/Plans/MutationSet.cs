@@ -1,5 +1,6 @@
 using System.Buffers;
 using Coterie.Model.Keys;
+using Coterie.Model.Mutations;
 using Coterie.Model.Schema;
 using Coterie.Model.Time;
 
@@ -52,16 +53,17 @@ public sealed class MutationSet(Action<long> charge)
 
     public Token Token(int index) => Used(index).Token;
 
-    /// <summary>The encoded mutation (<see cref="Model.Mutations.MutationWriter"/>). Valid until <see cref="Clear"/>.</summary>
+    /// <summary>The encoded mutation (<see cref="MutationWriter"/>). Valid until <see cref="Clear"/>.</summary>
     public ReadOnlyMemory<byte> Encoded(int index) => Used(index).Encoded();
 
     /// <summary>Whether the mutation holds counter increments, which a replica must turn into sums before storing.</summary>
     public bool IsIncrement(int index) => Used(index).IsIncrement;
 
     /// <summary>Adds an entry to the partition's mutation.</summary>
+    /// <param name="plan">The statement that writes the entry.</param>
     /// <param name="isIncrement">True for a counter increment. A partition's increments form a separate mutation.</param>
     /// <exception cref="CqlInvalidException">A size limit is exceeded.</exception>
-    public void Add(TableSchema table, ReadOnlySpan<byte> partitionKey, CreationTime created, ReadOnlySpan<byte> entryKey, ReadOnlySpan<byte> row, bool isIncrement = false)
+    internal void Add(KeyedPlan plan, ReadOnlySpan<byte> partitionKey, CreationTime created, ReadOnlySpan<byte> entryKey, ReadOnlySpan<byte> row, bool isIncrement = false)
     {
         var charged = Math.Max(Bytes, UnchargedBytes);
         Bytes += entryKey.Length + row.Length;
@@ -73,10 +75,10 @@ public sealed class MutationSet(Action<long> charge)
         // Each byte is held twice: in the mutation's entries and in its encoded form.
         charge(2 * Math.Max(0, Bytes - charged));
         var token = Partitioner.TokenOf(partitionKey);
-        var found = Find(table, token, partitionKey, isIncrement);
+        var found = Find(plan.Table, token, partitionKey, isIncrement);
         if (found < 0)
         {
-            found = Begin(table, token, partitionKey, created, isIncrement);
+            found = Begin(plan.Table, token, partitionKey, created, isIncrement, plan.NextMark());
         }
 
         _mutations[found].Add(entryKey, row);
@@ -144,14 +146,14 @@ public sealed class MutationSet(Action<long> charge)
         return -1;
     }
 
-    private int Begin(TableSchema table, Token token, ReadOnlySpan<byte> partitionKey, CreationTime created, bool isIncrement)
+    private int Begin(TableSchema table, Token token, ReadOnlySpan<byte> partitionKey, CreationTime created, bool isIncrement, FeedMark? mark)
     {
         if (Count == _mutations.Count)
         {
             _mutations.Add(new PartitionMutation());
         }
 
-        _mutations[Count].Begin(table, token, partitionKey, created, isIncrement);
+        _mutations[Count].Begin(table, token, partitionKey, created, isIncrement, mark);
         if (Count == LinearSearchMax)
         {
             for (var i = 0; i < Count; i++)

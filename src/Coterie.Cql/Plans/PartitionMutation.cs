@@ -27,7 +27,7 @@ internal sealed class PartitionMutation
     public bool IsOf(TableSchema table, Token token, ReadOnlySpan<byte> partitionKey) =>
         Token == token && Table.StorageId == table.StorageId && _partitionKey.WrittenSpan.SequenceEqual(partitionKey);
 
-    public void Begin(TableSchema table, Token token, ReadOnlySpan<byte> partitionKey, CreationTime created, bool isIncrement)
+    public void Begin(TableSchema table, Token token, ReadOnlySpan<byte> partitionKey, CreationTime created, bool isIncrement, FeedMark? mark)
     {
         IsIncrement = isIncrement;
         _table = table;
@@ -37,7 +37,7 @@ internal sealed class PartitionMutation
         _partitionKey.ResetWrittenCount();
         _partitionKey.Write(partitionKey);
         _encoded.ResetWrittenCount();
-        _ = new MutationWriter(_encoded, table.StorageId, token, created, partitionKey);
+        _ = new MutationWriter(_encoded, table.StorageId, token, created, partitionKey, mark);
     }
 
     public void Add(ReadOnlySpan<byte> entryKey, ReadOnlySpan<byte> row)
@@ -48,9 +48,10 @@ internal sealed class PartitionMutation
             throw new CqlInvalidException($"A row of {row.Length} bytes is over the limit of {Limits.RowBytesMax}");
         }
 
-        if (_encoded.WrittenCount + entryKey.Length + row.Length + OverheadMax > Limits.MutationBytesMax)
+        var (bytesMax, of) = Table.Options.Feed is { IsOn: true } ? (Limits.FeedWriteBytesMax, " of a table with a feed") : (Limits.MutationBytesMax, "");
+        if (_encoded.WrittenCount + entryKey.Length + row.Length + OverheadMax > bytesMax)
         {
-            throw new CqlInvalidException($"The writes to one partition are over the limit of {Limits.MutationBytesMax} bytes");
+            throw new CqlInvalidException($"The writes to one partition{of} are over the limit of {bytesMax} bytes");
         }
 
         if (++_entries > Limits.MutationEntriesMax)

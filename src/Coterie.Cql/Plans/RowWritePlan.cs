@@ -145,7 +145,7 @@ internal sealed class RowWritePlan : KeyedPlan
         if (!row.IsEmpty)
         {
             row.Finish();
-            mutations.Add(Table, partitionKey, cells.Created, entryKey, mutations.RowBuffer.WrittenSpan, isIncrement: Table.IsCounter && !IsDeletion);
+            mutations.Add(this, partitionKey, cells.Created, entryKey, mutations.RowBuffer.WrittenSpan, isIncrement: Table.IsCounter && !IsDeletion);
         }
     }
 }

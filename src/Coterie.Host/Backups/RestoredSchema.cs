@@ -16,7 +16,9 @@ internal sealed class RestoredSchema(IMetadataChanger changer, Func<ClusterMetad
     {
         var (table, name) = (step.Table.Schema, step.Target);
         await CreateKeyspaceAsync(from.Keyspaces[table.Keyspace], cancellationToken);
-        var options = table.Options with { Comment = CanMark ? step.Mark.Comment : step.Table.Comment };
+
+        // The restored table has no feed: its numbers would start again, and readers would take their old cursors for valid.
+        var options = table.Options with { Comment = CanMark ? step.Mark.Comment : step.Table.Comment, Feed = null };
         await ChangeAsync(new CreateTable(new TableSchema(table.Keyspace, name, step.Id, default, table.Columns, options), IfNotExists: true), cancellationToken);
 
         // Check the table's id and types again: restoring earlier tables may have taken a long time since the plan was validated.
@@ -60,7 +62,7 @@ internal sealed class RestoredSchema(IMetadataChanger changer, Func<ClusterMetad
 
         if (CanMark)
         {
-            await ChangeAsync(new AlterTable(table.Keyspace, name, IfExists: false, new SetTableOptions(table.Options with { Comment = comment }, GivenOptions.Comment)), cancellationToken);
+            await ChangeAsync(new AlterTable(table.Keyspace, name, IfExists: false, new SetTableOptions(table.Options with { Comment = comment, Feed = null }, GivenOptions.Comment)), cancellationToken);
         }
     }
 

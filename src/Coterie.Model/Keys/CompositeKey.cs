@@ -18,4 +18,12 @@ public static class CompositeKey
         span[part.Length + 2] = 0;
         destination.Advance(part.Length + 3);
     }
+
+    /// <summary>Takes the first value off a composite key.</summary>
+    public static ReadOnlySpan<byte> ReadPart(scoped ref ReadOnlySpan<byte> rest)
+    {
+        var part = rest.Slice(2, BinaryPrimitives.ReadUInt16BigEndian(rest));
+        rest = rest[(part.Length + 3)..];
+        return part;
+    }
 }

@@ -1,7 +1,9 @@
 using System.Buffers;
 using System.Buffers.Binary;
+using System.Collections.Immutable;
 using Coterie.Model.Pooling;
 using Coterie.Model.Schema;
+using Coterie.Model.Types;
 
 namespace Coterie.Model.Keys;
 
@@ -72,6 +74,29 @@ public static class EntryKey
         {
             PooledArray.Return(inverted);
         }
+    }
+
+    /// <summary>Appends the clustering values of a bound as the fields of a tuple.</summary>
+    /// <returns>Whether the bound lies after the rows that begin with these values, instead of before them.</returns>
+    /// <exception cref="MalformedDataException">The bytes are not a bound.</exception>
+    public static bool ReadBound(ImmutableArray<ColumnSchema> clustering, ReadOnlySpan<byte> bound, IBufferWriter<byte> destination)
+    {
+        var value = new ArrayBufferWriter<byte>();
+        var rest = bound[1..];
+        for (var i = 0; i < clustering.Length && rest is not ([] or [AfterAll] or [0]); i++)
+        {
+            var ascending = rest.ToArray();
+            if (clustering[i].Descending)
+            {
+                InvertingWriter.Invert(rest, ascending);
+            }
+
+            value.ResetWrittenCount();
+            rest = rest[OrderedValue.ReadOfBound(clustering[i].Type, ascending, value)..];
+            FieldsType.WriteField(destination, value.WrittenSpan);
+        }
+
+        return !rest.IsEmpty;
     }
 
     /// <summary>Writes the key of a range tombstone from the bound <paramref name="start"/> to the bound <paramref name="end"/>.</summary>

@@ -36,6 +36,12 @@ internal static class OrderedValue
         }
     }
 
+    /// <summary>Like <see cref="Read"/>, for a value in a bound, where a decimal may stand for all of its spellings.</summary>
+    public static int ReadOfBound(CqlType type, ReadOnlySpan<byte> source, IBufferWriter<byte> destination) =>
+        type is DecimalType number && source is [Present, .. var digits]
+            ? 1 + number.DecodeBound(digits, destination)
+            : Read(type, source, destination);
+
     /// <summary>Detects an escaped empty string, which is invalid: the only encoding of an empty value is a lead byte.</summary>
     private static bool IsEscapedEmpty(ReadOnlySpan<byte> source) => source.StartsWith((ReadOnlySpan<byte>)[0x00, 0x01]);
 }

@@ -115,6 +115,6 @@ public sealed record ClusterMetadata
     private static ImmutableSortedDictionary<string, KeyspaceSchema> StoredOf(ImmutableSortedDictionary<string, KeyspaceSchema> keyspaces, ImmutableSortedDictionary<string, KeyspaceSchema> dropped)
     {
         var all = keyspaces.AddRange(dropped);
-        return all.SetItems(all.Where(static pair => !pair.Value.Dropped.IsEmpty).Select(static pair => KeyValuePair.Create(pair.Key, pair.Value.Stored())));
+        return all.SetItems(all.Select(static pair => KeyValuePair.Create(pair.Key, pair.Value.Stored())));
     }
 }

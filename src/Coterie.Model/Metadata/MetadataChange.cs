@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Net;
+using Coterie.Model.Feeds;
 using Coterie.Model.Formats;
 using Coterie.Model.Items;
 using Coterie.Model.Schema;
@@ -51,6 +52,7 @@ public sealed record DropKeyspace(string Name, bool IfExists) : DroppingChange;
 public sealed record CreateTable(TableSchema Table, bool IfNotExists) : MetadataChange
 {
     public override FormatLevel LeastLevel => Table.IsAddWins ? AddWins.Since
+        : Table.Feed is not null ? FeedOptions.Since
         : Table.Options.Items is not null ? ItemRole.Since
         : Table.Columns.Select(static column => column.Type.LeastLevel).DefaultIfEmpty().Max();
 }
@@ -61,7 +63,15 @@ public sealed record AlterTable(string Keyspace, string Name, bool IfExists, Tab
     /// <summary>The format level that introduced ALTER TABLE and the record of dropped columns.</summary>
     public static FormatLevel Since { get; } = new(4);
 
-    public override FormatLevel LeastLevel => Alteration is AddColumns add ? add.Columns.Select(static column => column.Type.LeastLevel).Append(Since).Max() : Since;
+    public override FormatLevel LeastLevel => Alteration switch
+    {
+        AddColumns add => add.Columns.Select(static column => column.Type.LeastLevel).Append(Since).Max(),
+        SetTableOptions { Values.Feed: not null } => FeedOptions.Since,
+        _ => Since,
+    };
+
+    /// <summary>Whether the change turns a feed on. Until a node has applied it, the writes that the node coordinates are not marked.</summary>
+    public bool StartsFeed => Alteration is SetTableOptions { Values.Feed.IsOn: true };
 
     /// <summary>Sets the drop time of dropped columns. From format level 9, a time given in the statement keeps its microseconds.</summary>
     public override MetadataChange At(DateTimeOffset now, FormatLevel level) => Alteration is DropColumns drop && (drop.DroppedAt is null || level < new FormatLevel(9))

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Coterie.Model.Feeds;
 using Coterie.Model.Items;
 using Coterie.Model.Metadata.Access;
 using Coterie.Model.Metadata.Drops;
@@ -21,6 +22,12 @@ public static class MetadataTransition
         if (outcome.Changed && metadata.FormatLevel >= ItemRole.Since && !ReferenceEquals(outcome.Metadata.Keyspaces, metadata.Keyspaces))
         {
             outcome = WithItemTables(next, outcome.Metadata, change);
+        }
+
+        if (outcome.Changed && !ReferenceEquals(outcome.Metadata.Keyspaces, metadata.Keyspaces))
+        {
+            var (complete, problem) = FeedTransition.Complete(outcome.Metadata);
+            outcome = problem is null ? outcome with { Metadata = complete } : Refused(next, ChangeRefusal.Invalid, problem);
         }
 
         if (outcome.Changed && !metadata.Roles.IsEmpty)
@@ -325,9 +332,23 @@ public static class MetadataTransition
             return UnknownKeyspace(metadata, truncate.Keyspace);
         }
 
-        return keyspace.Tables.TryGetValue(truncate.Name, out var table)
-            ? WithNewStorageId(metadata, DropTransition.Keep(keyspace, table, metadata.Epoch, truncate.DroppedAt, isTruncated: true), table)
-            : UnknownTable(metadata, truncate.Keyspace, truncate.Name);
+        if (!keyspace.Tables.TryGetValue(truncate.Name, out var table))
+        {
+            return UnknownTable(metadata, truncate.Keyspace, truncate.Name);
+        }
+
+        if (table.Options.Feed is { IsOn: true })
+        {
+            return Refused(
+                metadata,
+                ChangeRefusal.Invalid,
+                $"Table {table.Keyspace}.{table.Name} cannot be truncated while its feed is on: the feed's readers would keep the rows. "
+                + "Delete them, or turn the feed off first");
+        }
+
+        // The feed stays with the table, not with its old rows.
+        var old = table.WithOptions(table.Options with { Feed = null });
+        return WithNewStorageId(metadata, DropTransition.Keep(keyspace, old, metadata.Epoch, truncate.DroppedAt, isTruncated: true), table);
     }
 
     private static ChangeOutcome Change(ClusterMetadata metadata, string name, bool ifExists, Func<KeyspaceSchema, (KeyspaceSchema Changed, string? Problem)> change)

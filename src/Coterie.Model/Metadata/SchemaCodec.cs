@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Collections.Immutable;
+using Coterie.Model.Feeds;
 using Coterie.Model.Items;
 using Coterie.Model.Schema;
 using Coterie.Model.Types;
@@ -26,6 +27,9 @@ internal static class SchemaCodec
 
     /// <summary>A flag in the same byte, since format level 9: this is an add-wins table.</summary>
     private const byte AddWinsFlag = 0x40;
+
+    /// <summary>A flag in the same byte, since format level 9: the feed's options follow the others.</summary>
+    private const byte FeedFlag = 0x20;
     private const int LeastColumnBytes = 12;
     private const int LeastTableBytes = 48;
     private const int LeastDroppedBytes = 19;
@@ -332,7 +336,7 @@ internal static class SchemaCodec
         writer.WriteInt32(options.DefaultTimeToLiveSeconds);
         writer.WriteByte((byte)options.ReadRepair);
         writer.WriteByte((byte)((byte)options.Timestamps | (options.Items is null ? 0 : ItemsFlag)
-            | (options.Conflicts == ConflictRule.AddWins ? AddWinsFlag : 0)));
+            | (options.Conflicts == ConflictRule.AddWins ? AddWinsFlag : 0) | (options.Feed is null ? 0 : FeedFlag)));
         writer.WriteByte((byte)options.SpeculativeRetry.Kind);
         writer.WriteInt64(BitConverter.DoubleToInt64Bits(options.SpeculativeRetry.Value));
         writer.WriteInt32(options.Extra.Count);
@@ -346,6 +350,8 @@ internal static class SchemaCodec
         {
             ItemTableCodec.Write(writer, items);
         }
+
+        options.Feed?.Write(writer);
     }
 
     internal static TableOptions ReadOptions(ref ByteReader reader)
@@ -358,7 +364,7 @@ internal static class SchemaCodec
             DefaultTimeToLiveSeconds = reader.ReadInt32(),
             ReadRepair = (ReadRepair)AtMost(reader.ReadByte(), (byte)ReadRepair.None, "read repair"),
             Timestamps = (TimestampSource)AtMost(
-                (byte)((timestamps = reader.ReadByte()) & ~(ItemsFlag | AddWinsFlag)), (byte)TimestampSource.Server, "timestamps"),
+                (byte)((timestamps = reader.ReadByte()) & ~(ItemsFlag | AddWinsFlag | FeedFlag)), (byte)TimestampSource.Server, "timestamps"),
             Conflicts = (timestamps & AddWinsFlag) == 0 ? ConflictRule.LastWriteWins : ConflictRule.AddWins,
             SpeculativeRetry = new SpeculativeRetry(
                 (SpeculativeRetryKind)AtMost(reader.ReadByte(), (byte)SpeculativeRetryKind.Percentile, "speculative retry"),
@@ -373,7 +379,12 @@ internal static class SchemaCodec
             extra.Add(last, reader.ReadString(Limits.StatementBytesMax, "option"));
         }
 
-        return options with { Extra = extra.ToImmutable(), Items = (timestamps & ItemsFlag) == 0 ? null : ItemTableCodec.Read(ref reader) };
+        return options with
+        {
+            Extra = extra.ToImmutable(),
+            Items = (timestamps & ItemsFlag) == 0 ? null : ItemTableCodec.Read(ref reader),
+            Feed = (timestamps & FeedFlag) == 0 ? null : FeedOptions.Read(ref reader),
+        };
     }
 
     private static byte AtMost(byte value, byte most, string what) =>

@@ -117,6 +117,9 @@ internal static class SchemaDigest
         properties.Add("read_repair", options.ReadRepair, defaults.ReadRepair);
         properties.Add("timestamps", options.Timestamps, defaults.Timestamps);
         properties.Add("conflicts", options.Conflicts, defaults.Conflicts);
+        properties.Add("feed", options.Feed?.IsOn ?? false, false);
+        properties.Add("feed shards", options.Feed?.Shards ?? 0, 0);
+        properties.Add("feed keep_seconds", options.Feed?.KeepSeconds ?? 0, 0);
         properties.Add("speculative_retry", options.SpeculativeRetry.Kind, defaults.SpeculativeRetry.Kind);
         properties.Add("speculative_retry value", options.SpeculativeRetry.Value, defaults.SpeculativeRetry.Value);
         foreach (var (name, value) in options.Extra)

@@ -13,6 +13,8 @@ internal static class TableAlterations
         AddColumns add => Add(table, add),
         DropColumns drop => Drop(table, drop),
         RenameColumns rename => Rename(table, rename),
+        SetTableOptions { Values.Feed.Shards: > 0 and var shards } when table.Options.Feed is { } feed && feed.Shards != shards =>
+            (table, $"The feed of table {table.Keyspace}.{table.Name} has {feed.Shards} shards, and that cannot be changed"),
         SetTableOptions set => (Set(table, Merge(table.Options, set)), null),
         _ => (table, $"Unknown alteration {alteration.GetType().Name}"),
     };
@@ -29,6 +31,7 @@ internal static class TableAlterations
             ReadRepair = given.HasFlag(GivenOptions.ReadRepair) ? values.ReadRepair : options.ReadRepair,
             Timestamps = given.HasFlag(GivenOptions.Timestamps) ? values.Timestamps : options.Timestamps,
             SpeculativeRetry = given.HasFlag(GivenOptions.SpeculativeRetry) ? values.SpeculativeRetry : options.SpeculativeRetry,
+            Feed = values.Feed is { } feed ? options.Feed?.With(feed) ?? (feed.IsOn ? feed : null) : options.Feed,
             Extra = (given.HasFlag(GivenOptions.SpeculativeRetry) ? options.Extra.Remove(TableOptions.SpeculativeRetryName) : options.Extra).SetItems(values.Extra),
         };
     }

@@ -1,4 +1,5 @@
 using Coterie.Model.Keys;
+using Coterie.Model.Metadata;
 using Coterie.Model.Rows;
 using Coterie.Model.Time;
 using Coterie.Model.Wire;
@@ -21,7 +22,7 @@ public ref struct MutationReader
 
         _reader = new ByteReader(mutation);
         var format = _reader.ReadByte();
-        if (format != MutationWriter.Format)
+        if (format is not (MutationWriter.Format or MutationWriter.MarkedFormat))
         {
             throw new MalformedDataException($"mutation format {format}; this node reads {MutationWriter.Format}");
         }
@@ -34,7 +35,19 @@ public ref struct MutationReader
         {
             throw new MalformedDataException("mutation without a partition key");
         }
+
+        Encoded = mutation;
+        if (format == MutationWriter.MarkedFormat)
+        {
+            Mark = new FeedMark(new StorageId(_reader.ReadUInt32()), _reader.ReadGuid());
+        }
     }
+
+    /// <summary>The whole mutation.</summary>
+    public ReadOnlySpan<byte> Encoded { get; }
+
+    /// <summary>Null unless the table had a feed when the mutation was created. Repairs are never marked.</summary>
+    public FeedMark? Mark { get; }
 
     public StorageId Table { get; }
 

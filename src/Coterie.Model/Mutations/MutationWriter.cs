@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Buffers.Binary;
+using Coterie.Model.Metadata;
 using Coterie.Model.Time;
 using Coterie.Model.Wire;
 
@@ -13,18 +14,27 @@ public readonly ref struct MutationWriter
 {
     internal const byte Format = 1;
 
+    /// <summary>The format with a <see cref="FeedMark"/>, since format level 9. In a Raft log, 0 and 2 begin other commands.</summary>
+    internal const byte MarkedFormat = 3;
+
     private readonly IBufferWriter<byte> _destination;
 
-    public MutationWriter(IBufferWriter<byte> destination, StorageId table, Token token, CreationTime created, ReadOnlySpan<byte> partitionKey)
+    public MutationWriter(
+        IBufferWriter<byte> destination, StorageId table, Token token, CreationTime created, ReadOnlySpan<byte> partitionKey, FeedMark? mark = null)
     {
         Check.Request(partitionKey.Length is > 0 and <= Limits.PartitionKeyBytesMax);
         _destination = destination;
-        destination.WriteByte(Format);
+        destination.WriteByte(mark is null ? Format : MarkedFormat);
         destination.WriteUInt32(table.Value);
         destination.WriteInt64(token.Value);
         destination.WriteInt64(created.Milliseconds);
         destination.WriteUInt16((ushort)partitionKey.Length);
         destination.Write(partitionKey);
+        if (mark is var (feed, write))
+        {
+            destination.WriteUInt32(feed.Value);
+            destination.WriteGuid(write);
+        }
     }
 
     private MutationWriter(IBufferWriter<byte> destination) => _destination = destination;

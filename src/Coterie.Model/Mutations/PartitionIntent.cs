@@ -76,7 +76,7 @@ public sealed record PartitionIntent(string Keyspace, Guid Attempt, ReadOnlyMemo
         row.SimpleColumn(Column, cell);
         row.Finish();
         var reader = new MutationReader(Mutation.Span);
-        var writer = new MutationWriter(result, reader.Table, reader.Token, now, reader.PartitionKey);
+        var writer = new MutationWriter(result, reader.Table, reader.Token, now, reader.PartitionKey, withWrites ? reader.Mark : null);
         writer.Entry(EntryKey.Static, bytes.WrittenSpan);
         while (withWrites && reader.MoveNext())
         {

@@ -85,9 +85,17 @@ public sealed record KeyspaceSchema(
     /// <summary>The tables visible to clients, which excludes those for DynamoDB index entries and transaction records.</summary>
     public IEnumerable<TableSchema> VisibleTables => Tables.Values.Where(static table => !ItemSchema.IsInternal(table));
 
-    /// <summary>Returns the keyspace with all stored tables: <see cref="Dropped"/> is merged into <see cref="Tables"/>.</summary>
-    public KeyspaceSchema Stored() => Dropped.IsEmpty ? this
-        : this with { Tables = Tables.AddRange(Dropped.Select(static pair => KeyValuePair.Create(pair.Key, pair.Value.Table))), Dropped = NothingDropped };
+    /// <summary>The tables that are not dropped, with the hidden tables of their feeds.</summary>
+    public IEnumerable<TableSchema> TablesInUse => Tables.Values.SelectMany(WithHidden);
+
+    /// <summary>Returns the keyspace with all stored tables in <see cref="Tables"/>: also the dropped ones, and the hidden ones of feeds.</summary>
+    public KeyspaceSchema Stored()
+    {
+        var all = TablesInUse.Concat(Dropped.Values.SelectMany(static dropped => WithHidden(dropped.Table))).ToList();
+        return all.Count == Tables.Count
+            ? this
+            : this with { Tables = all.ToImmutableSortedDictionary(static table => table.Name, static table => table, StringComparer.Ordinal), Dropped = NothingDropped };
+    }
 
     public KeyspaceSchema WithName(string name) => this with
     {
@@ -96,4 +104,6 @@ public sealed record KeyspaceSchema(
         Dropped = Dropped.SetItems(Dropped.Select(pair => KeyValuePair.Create(pair.Key, pair.Value with { Table = pair.Value.Table.WithName(name, pair.Key) }))),
         Types = Types.SetItems(Types.Select(pair => KeyValuePair.Create(pair.Key, (UserType)pair.Value.In(name)))),
     };
+
+    private static IEnumerable<TableSchema> WithHidden(TableSchema table) => table.Feed is { } feed ? [table, feed.Pending, feed.Log] : [table];
 }

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Coterie.Model.Feeds;
 using Coterie.Model.Items;
 
 namespace Coterie.Model.Schema;
@@ -68,6 +69,9 @@ public sealed record TableOptions
 
     /// <summary>The table's role in the DynamoDB API; null for a plain CQL table.</summary>
     public ItemRole? Items { get; init; }
+
+    /// <summary>Null if the table has never had a change feed. In ALTER TABLE, null if the option is not given.</summary>
+    public FeedOptions? Feed { get; init; }
 
     public ImmutableSortedDictionary<string, string> Extra { get; init; } = ImmutableSortedDictionary.Create<string, string>(StringComparer.Ordinal);
 }

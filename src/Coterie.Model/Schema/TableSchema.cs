@@ -1,5 +1,6 @@
 using System.Collections.Frozen;
 using System.Collections.Immutable;
+using Coterie.Model.Feeds;
 using Coterie.Model.Mutations;
 using Coterie.Model.Types;
 
@@ -36,6 +37,7 @@ public sealed class TableSchema
         Lists = Columns.Where(static column => column.Type is ListType { IsMultiCell: true }).Select(static column => column.Id).ToFrozenSet();
         CanBeHeld = Statics.Concat(Regulars).All(static column => column.Id != PartitionIntent.Column);
         IsCounter = Statics.Concat(Regulars).Any(static column => column.IsCounter) || Dropped.Values.Any(static column => column.Type is CounterType);
+        Feed = options.Feed is { } feed ? new Feed(this, feed) : null;
     }
 
     public string Keyspace { get; }
@@ -68,6 +70,12 @@ public sealed class TableSchema
 
     /// <summary>Whether this is an <see cref="AddWins"/> table.</summary>
     public bool IsAddWins => Options.Conflicts == ConflictRule.AddWins;
+
+    /// <summary>The table's change feed, even if it is turned off; null if it has never had one.</summary>
+    public Feed? Feed { get; }
+
+    /// <summary>The feed that this table is derived from; null for a table of the metadata.</summary>
+    public Feed? PartOf { get; init; }
 
     /// <summary>Whether the column id reserved for write intents is free. False only once 65,536 columns have been added.</summary>
     public bool CanBeHeld { get; }

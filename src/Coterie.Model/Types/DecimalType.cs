@@ -72,6 +72,30 @@ internal sealed class DecimalType() : NativeType("decimal", 0x0006, allowsEmpty:
         return end + ScaleBytes;
     }
 
+    /// <summary>Decodes a value in a bound. Its scale may be missing, or the least or greatest there is; it then gets the least that fits.</summary>
+    internal int DecodeBound(ReadOnlySpan<byte> source, IBufferWriter<byte> destination)
+    {
+        var kind = source.IsEmpty ? (byte)0 : source[0];
+        var end = kind == Zero ? 1 : FindEnd(source, kind) + 1;
+        if (source.Length >= end + ScaleBytes && BinaryPrimitives.ReadInt32BigEndian(source[end..]) is not (0 or -1))
+        {
+            return DecodeOrdered(source, destination);
+        }
+
+        var scale = 0L;
+        if (kind != Zero)
+        {
+            var flip = kind == Negative ? -1 : 0;
+            var digits = (2 * (end - 2 - sizeof(long))) - (((byte)(source[end - 2] ^ flip) - 1) % 10 == 0 ? 1 : 0);
+            scale = digits - (BinaryPrimitives.ReadInt64BigEndian(source[1..]) ^ long.MinValue ^ flip);
+        }
+
+        byte[] whole = [.. source[..end], .. new byte[ScaleBytes]];
+        BinaryPrimitives.WriteInt32BigEndian(whole.AsSpan(end), (int)Math.Max(scale, int.MinValue) ^ int.MinValue);
+        DecodeOrdered(whole, destination);
+        return Math.Min(source.Length, whole.Length);
+    }
+
     private protected override void ValidatePresent(ReadOnlySpan<byte> value)
     {
         if (value.Length <= ScaleBytes)

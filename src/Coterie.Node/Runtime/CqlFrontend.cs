@@ -5,6 +5,7 @@ using Coterie.Server.Cql.Execution;
 using Coterie.Server.Cql.Prepared;
 using Coterie.Server.Cql.SystemTables;
 using Coterie.Server.Cql.Tracing;
+using Coterie.Server.Feeds;
 
 namespace Coterie.Node.Runtime;
 
@@ -49,7 +50,11 @@ internal sealed class CqlFrontend : IAsyncDisposable
             Fatal = node.Fail,
             Stopping = stopping,
         };
-        Dynamo = new DynamoRuntime(node, cluster, execution with { Coordinators = (coordinator.Router with { RetriesAfterTruncate = false }).All });
+        var byStorageId = (coordinator.Router with { RetriesAfterTruncate = false }).All;
+        Dynamo = new DynamoRuntime(node, cluster, execution with { Coordinators = byStorageId });
+        Sequencers = new FeedSequencers(execution with { Coordinators = node.Parts.FeedCoordinators(byStorageId) });
+        node.Start(Sequencers);
+        replica.FeedOffers.Set(Sequencers);
         IRequestDispatcher dispatcher = new RequestDispatcher(execution, Dynamo.Batches);
         if (node.Parts.Traces is { PerSecond: > 0 and var perSecond })
         {
@@ -70,6 +75,9 @@ internal sealed class CqlFrontend : IAsyncDisposable
 
     /// <summary>The DynamoDB API, which shares CQL's execution services. The node disposes of it once no request is waiting.</summary>
     public DynamoRuntime Dynamo { get; }
+
+    /// <summary>Numbers the writes of feeds. The node disposes of it with <see cref="Dynamo"/>.</summary>
+    public FeedSequencers Sequencers { get; }
 
     public PreparedStatements Prepared { get; } = new();
 

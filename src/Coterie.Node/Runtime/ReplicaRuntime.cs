@@ -2,6 +2,7 @@ using Coterie.Cluster.Transport;
 using Coterie.Coordinator.Contention;
 using Coterie.Replica;
 using Coterie.Replica.Deletes;
+using Coterie.Replica.Feeds;
 using Coterie.Replica.Hints;
 using Coterie.Replica.Indexes;
 using Coterie.Replica.Local;
@@ -58,6 +59,9 @@ internal sealed class ReplicaRuntime : IAsyncDisposable
         var reads = new ReadHandler(replica, guards, node.Engine, node.Rows, node.Notes, node.CreateLogger<ReadHandler>());
         cluster.Messenger.Register(reads, Verb.Read);
         node.Writer.Followers = [writes, RegisterPaxos(reads, out _recall)];
+        Feeds = new FeedOutboxes(cluster.Context, node.Engine, node.Start, node.Options.FeedOutboxBytes);
+        node.Writer.Listeners = [node.Rows, node.Notes, Feeds];
+        cluster.Messenger.Register(FeedOffers, Verb.FeedOffer);
         Groups = RegisterGroups(groupTables, closed, out _raftMembership);
         _ranges = new RangeCleaner(cluster.Metadata, deletes, node.Engine, node.Writer, node.Time, node.CreateLogger<RangeCleaner>());
         Progress = new RingProgressHandler(cluster.Metadata, deletes.Index);
@@ -81,6 +85,12 @@ internal sealed class ReplicaRuntime : IAsyncDisposable
 
     /// <summary>The handler of counter increments. It is set later, because it needs a write coordinator.</summary>
     public LateHandler Counts { get; } = new();
+
+    /// <summary>Offers this node's pending rows to the sequencers of their feeds.</summary>
+    public FeedOutboxes Feeds { get; }
+
+    /// <summary>The handler of other nodes' offers. It is set later, because it needs the coordinators.</summary>
+    public LateHandler FeedOffers { get; } = new();
 
     /// <summary>Stores unfinished logged batches on this node.</summary>
     public BatchHandler Batches { get; }
@@ -124,10 +134,12 @@ internal sealed class ReplicaRuntime : IAsyncDisposable
         _node.Start(_sizes);
         _node.Start(_ranges);
         _node.Start(_raftMembership);
+        _node.Start(Feeds);
     }
 
     public async ValueTask DisposeAsync()
     {
+        await Feeds.DisposeAsync();
         await _raftMembership.DisposeAsync();
         await _ranges.DisposeAsync();
         await _sizes.DisposeAsync();

@@ -1,4 +1,5 @@
 using Coterie.Model.Deletes;
+using Coterie.Model.Feeds;
 using Coterie.Model.Keys;
 using Coterie.Model.Mutations;
 using Coterie.Model.Pooling;
@@ -6,7 +7,7 @@ using Coterie.Storage;
 
 namespace Coterie.Replica.Mutations;
 
-/// <summary>Turns an encoded mutation into operations on the storage engine's keys.</summary>
+/// <summary>Turns an encoded mutation into operations on the storage engine's keys. A marked one also gets its feed's pending row.</summary>
 internal static class MutationBatch
 {
     /// <param name="reader">A reader of a validated mutation, positioned before its first entry.</param>
@@ -15,6 +16,15 @@ internal static class MutationBatch
     public static void Add(StorageBatch batch, MutationReader reader, PooledBuffer key, bool isRepair = false)
     {
         batch.NoteCreated(reader.Created.Milliseconds);
+        if (reader.Mark is { } mark)
+        {
+            key.Clear();
+            PendingRow.WriteKey(reader, mark, key);
+            var rowAt = key.Length;
+            PendingRow.WriteRow(reader, key);
+            batch.Merge(StorageArea.Data, key.Span[..rowAt], key.Span[rowAt..]);
+        }
+
         key.Clear();
         DataKey.WritePartition(reader.Table, reader.Token, reader.PartitionKey, key);
         var prefix = key.Length;

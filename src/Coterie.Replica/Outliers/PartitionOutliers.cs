@@ -81,7 +81,8 @@ public sealed partial class PartitionOutliers
     /// <returns>The outlier if it should be logged; otherwise null.</returns>
     private Outlier? Note(OutlierList list, StorageId table, ReadOnlySpan<byte> partitionKey, long value, double share = 0)
     {
-        if (_tables.Find(table) is not { } schema)
+        // A feed's hidden tables have hot partitions and many tombstones by design.
+        if (_tables.Find(table) is not { PartOf: null } schema)
         {
             return null;
         }

@@ -67,7 +67,9 @@ internal sealed class EntriesWrite(
     {
         foreach (var entry in entries)
         {
-            if (entry.Kind == RaftEntryKind.Command && GroupCommand.IsWrite(entry.Payload.Span) && tables.IsNotYetKnown(new MutationReader(GroupCommand.MutationOf(entry.Payload.Span)).Table))
+            if (entry.Kind == RaftEntryKind.Command && GroupCommand.IsWrite(entry.Payload.Span)
+                && new MutationReader(GroupCommand.MutationOf(entry.Payload.Span)) is var mutation
+                && (tables.IsNotYetKnown(mutation.Table) || tables.IsNotYetKnown(mutation.Mark.GetValueOrDefault().Feed)))
             {
                 return false;
             }

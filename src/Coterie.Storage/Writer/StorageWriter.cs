@@ -21,7 +21,6 @@ public sealed partial class StorageWriter : IStorageWriter
     private readonly IStorageEngine _engine;
     private readonly StorageWriterOptions _options;
     private readonly MerkleLeaves? _leaves;
-    private readonly IReadOnlyList<IWriteListener> _listeners;
     private readonly ILogger _logger;
     private readonly Channel<IPendingWrite> _queue;
     private readonly AsyncSignal _queued = new();
@@ -56,7 +55,7 @@ public sealed partial class StorageWriter : IStorageWriter
         _engine = engine;
         _options = options;
         _leaves = leaves;
-        _listeners = listeners ?? [];
+        Listeners = listeners ?? [];
         _logger = logger;
         _queue = Channel.CreateBounded<IPendingWrite>(new BoundedChannelOptions(options.QueuedWritesMax) { SingleReader = true });
     }
@@ -66,6 +65,9 @@ public sealed partial class StorageWriter : IStorageWriter
     /// <see cref="WriteResult.Failed"/>, and new ones are rejected.
     /// </summary>
     public Action<StorageFailedException>? EngineFailed { get; set; }
+
+    /// <summary>Components that are notified of each batch. One that is added later may see only the end of a batch.</summary>
+    public IReadOnlyList<IWriteListener> Listeners { get; set; }
 
     /// <summary>Components that add derived operations to each batch. Set them before the first write.</summary>
     public IReadOnlyList<IBatchFollower> Followers { get; set; } = [];
@@ -230,7 +232,7 @@ public sealed partial class StorageWriter : IStorageWriter
             }
 
             _batch.IsSynced = _options.Sync == SyncMode.Group || _batch.MustBeSynced || Volatile.Read(ref _isSyncDue);
-            foreach (var listener in _listeners)
+            foreach (var listener in Listeners)
             {
                 listener.BeginWrite(_batch);
             }
@@ -265,7 +267,7 @@ public sealed partial class StorageWriter : IStorageWriter
 
     private void NotifyEndWrite(bool isApplied)
     {
-        foreach (var listener in _listeners)
+        foreach (var listener in Listeners)
         {
             listener.EndWrite(_batch, isApplied);
         }

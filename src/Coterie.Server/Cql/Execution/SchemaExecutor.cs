@@ -1,3 +1,4 @@
+using Coterie.Cluster.Metadata;
 using Coterie.Cql.Plans;
 using Coterie.Model.Metadata;
 using Coterie.Model.Metadata.Access;
@@ -20,6 +21,12 @@ internal sealed class SchemaExecutor(CqlServices services)
 
         var result = await services.Metadata.ChangeAsync(Owned(request, plan.Change), services.Stopping);
         ThrowIfRefused(result.Outcome, plan);
+        if (plan.Change is AlterTable { StartsFeed: true } && result.Warning is { } unconfirmed)
+        {
+            throw new MetadataUnavailableException(
+                $"The feed is on, but may miss writes through nodes that have not confirmed that. Repeat the statement until it succeeds. {unconfirmed}");
+        }
+
         request.Warnings = [.. new[] { plan.Warning, Shortage(result.Outcome.Metadata, plan.Change), result.Warning }.OfType<string>()];
         Answer.Begin(request);
         if (plan.ChangeType is { } change && result.Outcome.Changed)

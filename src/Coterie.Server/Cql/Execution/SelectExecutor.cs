@@ -8,6 +8,7 @@ using Coterie.Model.Reads;
 using Coterie.Protocol;
 using Coterie.Server.Cql.Connections;
 using Coterie.Server.Cql.Messages;
+using Coterie.Server.Feeds;
 
 namespace Coterie.Server.Cql.Execution;
 
@@ -120,7 +121,8 @@ internal sealed class SelectExecutor(CqlServices services)
         var table = statement.Compiled.Table!;
         if (statement.Compiled.Keyspace is not null)
         {
-            return services.Coordinators.Reads.ReadAsync(RequestOf(request, statement, command, requirement));
+            var read = RequestOf(request, statement, command, requirement);
+            return table.PartOf is null ? services.Coordinators.Reads.ReadAsync(read) : new(new FeedReader(services, read).ReadAsync());
         }
 
         return table.Keyspace == SystemKeyspaces.Traces

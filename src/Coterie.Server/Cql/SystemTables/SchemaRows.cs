@@ -116,6 +116,11 @@ internal static class SchemaRows
             yield return new("conflicts", "add_wins");
         }
 
+        if (table.Options.Feed is { IsOn: true } feed)
+        {
+            yield return new("feed", feed.Text);
+        }
+
         if (table.Options.Items is not null)
         {
             yield return new(ItemSchema.Extension, ItemSchema.NameOf(table));

@@ -1,0 +1,74 @@
+using System.Collections.Immutable;
+using System.IO.Hashing;
+using System.Text;
+using Coterie.Model.Ids;
+using Coterie.Model.Metadata;
+using Coterie.Model.Schema;
+
+namespace Coterie.Model.Feeds;
+
+/// <summary>
+/// A table's change feed: two hidden tables that store it, and two read-only tables that show it. All four are derived from the table, so
+/// they follow its columns, its drop and its undrop. See docs/decisions/0033-change-feed.md.
+/// </summary>
+public sealed class Feed
+{
+    /// <summary>The hidden tables' longest grace period. Every write leaves a tombstone, so they should be swept soon.</summary>
+    private static readonly TimeSpan GraceMax = TimeSpan.FromMinutes(10);
+
+    private FeedRecords? _records;
+    private TableSchema? _shards;
+
+    internal Feed(TableSchema table, FeedOptions options)
+    {
+        (Table, Options) = (table, options);
+        Pending = Derive(":pending", options.Id, [.. table.PartitionKey.Select(Numbered), .. PendingRow.Columns]);
+        Log = Derive(":log", new StorageId(options.Id.Value + 1), FeedLogKeys.Columns);
+
+        static ColumnSchema Numbered(ColumnSchema column) => column with { Name = $"key{column.Position + 1}" };
+    }
+
+    public TableSchema Table { get; }
+
+    public FeedOptions Options { get; }
+
+    /// <summary>The hidden table of writes that have no numbers yet (<see cref="PendingRow"/>).</summary>
+    public TableSchema Pending { get; }
+
+    /// <summary>The hidden table of numbered writes (<see cref="FeedLogKeys"/>).</summary>
+    public TableSchema Log { get; }
+
+    /// <summary>The read-only table <c>TABLE_feed</c>.</summary>
+    public FeedRecords Records => _records ??= new FeedRecords(this);
+
+    /// <summary>The read-only table <c>TABLE_feed_shards</c>, with each shard's oldest and newest number.</summary>
+    public TableSchema Shards => _shards ??= Derive(FeedNames.ShardsSuffix, Log.StorageId, FeedNames.ShardColumns);
+
+    /// <summary>The feeds of the tables that are not dropped, including feeds that are turned off.</summary>
+    public static IEnumerable<Feed> AllOf(ClusterMetadata metadata) =>
+        metadata.Keyspaces.Values.SelectMany(static keyspace => keyspace.Tables.Values).Select(static table => table.Feed).OfType<Feed>();
+
+    /// <summary>Finds one of the two read-only tables of a feed by its name; null if there is none.</summary>
+    public static TableSchema? ViewNamed(KeyspaceSchema keyspace, string name)
+    {
+        return Of(FeedNames.RecordsSuffix)?.Records.Schema ?? Of(FeedNames.ShardsSuffix)?.Shards;
+
+        Feed? Of(string suffix) =>
+            name.EndsWith(suffix, StringComparison.Ordinal) ? keyspace.Tables.GetValueOrDefault(name[..^suffix.Length])?.Feed : null;
+    }
+
+    /// <summary>The shard of a partition. Shards divide the tokens into equal ranges, whatever the ring is.</summary>
+    public int ShardOf(Token token) => (int)Math.BigMul((ulong)(token.Value ^ long.MinValue), (ulong)Options.Shards, out _);
+
+    /// <summary>The tokens of a shard: those above <c>After</c>, up to <c>Last</c>.</summary>
+    public (Token After, Token Last) TokensOf(int shard) => (shard == 0 ? Token.Minimum : LastOf(shard - 1), LastOf(shard));
+
+    internal TableSchema Derive(string suffix, StorageId storageId, ImmutableArray<ColumnSchema> columns)
+    {
+        var id = new Guid(XxHash128.Hash([.. Table.Id.ToByteArray(bigEndian: true), .. Encoding.UTF8.GetBytes(suffix)]), bigEndian: true);
+        var options = new TableOptions { GcGrace = Table.Options.GcGrace < GraceMax ? Table.Options.GcGrace : GraceMax };
+        return new TableSchema(Table.Keyspace, Table.Name + suffix, id, storageId, columns, options) { PartOf = this };
+    }
+
+    private Token LastOf(int shard) => new((long)(ulong)((((UInt128)(shard + 1) << 64) - 1) / (uint)Options.Shards) ^ long.MinValue);
+}

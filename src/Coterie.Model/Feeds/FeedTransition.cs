@@ -1,0 +1,62 @@
+using Coterie.Model.Ids;
+using Coterie.Model.Metadata;
+using Coterie.Model.Schema;
+
+namespace Coterie.Model.Feeds;
+
+/// <summary>Checks the feeds after a change of the schema, and gives new ones their defaults and storage ids. Pure and total.</summary>
+internal static class FeedTransition
+{
+    /// <returns>The metadata with complete feeds, or why the change must be refused.</returns>
+    public static (ClusterMetadata Metadata, string? Problem) Complete(ClusterMetadata metadata)
+    {
+        var feeds = 0;
+        foreach (var keyspace in metadata.Keyspaces.Values)
+        {
+            foreach (var table in keyspace.Tables.Values.Where(static table => table.Options.Feed is not null))
+            {
+                if (Problem(keyspace, table) is { } problem)
+                {
+                    return (metadata, $"Table {table.Keyspace}.{table.Name} cannot have a feed{problem}");
+                }
+
+                if (++feeds > Limits.FeedsMax || metadata.NextStorageId >= uint.MaxValue - 2)
+                {
+                    return (metadata, $"The cluster would have more than {Limits.FeedsMax} tables that have had a feed, the most allowed");
+                }
+
+                metadata = table.Options.Feed!.Id == default ? WithNewFeed(metadata, table) : metadata;
+            }
+        }
+
+        return (metadata, null);
+    }
+
+    private static string? Problem(KeyspaceSchema keyspace, TableSchema table)
+    {
+        if (table.IsCounter)
+        {
+            return ": it has counters, whose increments cannot be replayed";
+        }
+
+        if (table.Columns.FirstOrDefault(static column => column.Name.StartsWith(FeedNames.Prefix, StringComparison.Ordinal)) is { } column)
+        {
+            return $" and a column {Quoted.Of(column.Name)}: names that begin with {FeedNames.Prefix} are reserved for the feed";
+        }
+
+        string[] names = [table.Name + FeedNames.RecordsSuffix, table.Name + FeedNames.ShardsSuffix];
+        return Array.Find(names, keyspace.Tables.ContainsKey) is { } taken ? $" beside a table {taken}: the feed needs that name" : null;
+    }
+
+    private static ClusterMetadata WithNewFeed(ClusterMetadata metadata, TableSchema table)
+    {
+        var feed = new FeedOptions(IsOn: true, FeedOptions.DefaultShards, FeedOptions.DefaultKeepSeconds).With(table.Options.Feed!);
+        table = table.WithOptions(table.Options with { Feed = feed with { Id = new StorageId(metadata.NextStorageId) } });
+        var keyspace = metadata.Keyspaces[table.Keyspace];
+        return metadata with
+        {
+            Keyspaces = metadata.Keyspaces.SetItem(keyspace.Name, keyspace with { Tables = keyspace.Tables.SetItem(table.Name, table) }),
+            NextStorageId = metadata.NextStorageId + 2,
+        };
+    }
+}

@@ -1,0 +1,219 @@
+using System.Buffers;
+using Coterie.Cluster;
+using Coterie.Cluster.Transport;
+using Coterie.Model;
+using Coterie.Model.Feeds;
+using Coterie.Model.Ids;
+using Coterie.Model.Keys;
+using Coterie.Model.Messages;
+using Coterie.Model.Threading;
+using Coterie.Model.Wire;
+using Coterie.Replica.Merkle;
+using Coterie.Storage;
+
+namespace Coterie.Replica.Feeds;
+
+/// <summary>Offers this replica's pending rows of one shard to the shard's sequencer, until they are deleted.</summary>
+/// <remarks>
+/// Rows are noted as they are written, so tombstones cost nothing here. The store is scanned only for rows that could not be noted: those
+/// from before the start, and those that arrived while the queue was full.
+/// </remarks>
+/// <param name="bytesMax">Returns the memory that the queue may take.</param>
+internal sealed class ShardOutbox(Feed feed, int shard, ClusterContext cluster, IStorageEngine engine, Func<long> bytesMax) : BackgroundLoop
+{
+    private const int ScanRowsMax = 4 * FeedOffer.RowsMax;
+    private const int ScanBytesMax = 4 * FeedOffer.BytesEnough;
+
+    /// <summary>The pause after an offer that was not full. It lets writes share a batch.</summary>
+    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(10);
+    private static readonly TimeSpan RetryPauseMax = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan OfferTimeout = TimeSpan.FromSeconds(3);
+
+    private readonly TrackedLock _lock = new();
+    private readonly PendingQueue _queue = new(repeatAfter: cluster.Time.TimestampFrequency);
+    private readonly KeyRange _range = KeyRange.OfTokens(feed.Options.Id, feed.TokensOf(shard).After, feed.TokensOf(shard).Last);
+
+    /// <summary>The rows that arrived unnoted since the last scan began. Null if there were none.</summary>
+    private Unnoted? _missed = new(0, cluster.Time.GetTimestamp());
+
+    /// <summary>The rows that the running scan has yet to find, and where it continues. Null if no scan runs.</summary>
+    private (Unnoted Rows, byte[] From)? _scan;
+
+    /// <summary>The writes that wait here, estimated while a scan is due, and when the oldest arrived.</summary>
+    public (long Writes, long? Since) Backlog()
+    {
+        using (_lock.Enter())
+        {
+            Unnoted?[] unnoted = [_missed, _scan?.Rows];
+            var oldest = unnoted.Where(static rows => rows?.Count > 0).Select(static rows => rows?.Since).Append(_queue.OldestArrival).Min();
+            return (_queue.Count + unnoted.Sum(static rows => Math.Max(0, rows?.Count ?? 0)), oldest);
+        }
+    }
+
+    /// <summary>Notes that a pending row or its deletion has been stored. Called on the writer loop.</summary>
+    public void Stored(ReadOnlySpan<byte> key, ReadOnlySpan<byte> row)
+    {
+        bool wakes;
+        using (_lock.Enter())
+        {
+            wakes = !_queue.HasNew;
+            if (PendingRow.IsDeleted(row))
+            {
+                _queue.Remove(key);
+                wakes &= _missed is not null || _scan is not null;
+            }
+            else if (_queue.Bytes < bytesMax() / 2)
+            {
+                // The other half is for the rows that a scan finds, which have waited longer.
+                _queue.Add(key, row.Length, cluster.Time.GetTimestamp());
+            }
+            else
+            {
+                _missed = new Unnoted((_missed?.Count ?? 0) + 1, _missed?.Since ?? cluster.Time.GetTimestamp());
+            }
+        }
+
+        if (wakes)
+        {
+            Signal();
+        }
+    }
+
+    protected override async Task RunAsync()
+    {
+        for (var failures = 0; !Stopping.IsCancellationRequested;)
+        {
+            var scans = await ScanAsync();
+            var rows = await NextOfferAsync();
+            if (rows.Count == 0)
+            {
+                await WaitAsync(scans ? TimeSpan.Zero : UntilRepeat());
+            }
+            else if (await OfferAsync(rows, failures))
+            {
+                failures = 0;
+                var isFull = rows.Count == FeedOffer.RowsMax || rows.Sum(static row => row.Bytes) >= FeedOffer.BytesEnough;
+                await Task.Delay(isFull ? TimeSpan.Zero : Pause, cluster.Time, Stopping);
+            }
+            else
+            {
+                var pause = Pause * (1 << Math.Min(failures++, 8));
+                await Task.Delay(pause < RetryPauseMax ? pause : RetryPauseMax, cluster.Time, Stopping);
+            }
+        }
+    }
+
+    private TimeSpan? UntilRepeat()
+    {
+        using (_lock.Enter())
+        {
+            var now = cluster.Time.GetTimestamp();
+            return _queue.RepeatAt is { } due ? cluster.Time.GetElapsedTime(now, Math.Max(now, due)) : null;
+        }
+    }
+
+    /// <summary>Takes the next rows to offer. A row is looked up before it is repeated, since its deletion may have arrived before it.</summary>
+    private async Task<List<(byte[] Key, int Bytes)>> NextOfferAsync()
+    {
+        List<byte[]> repeats;
+        using (_lock.Enter())
+        {
+            repeats = _queue.Repeats(cluster.Time.GetTimestamp());
+        }
+
+        var gone = repeats.Count > 0 && StorageWork<List<byte[]>>.TryRun(engine, () => repeats.FindAll(IsGone)) is { } lookup ? await lookup : [];
+        using (_lock.Enter())
+        {
+            gone.ForEach(key => _queue.Remove(key));
+            return _queue.Take(repeats, cluster.Time.GetTimestamp());
+        }
+    }
+
+    private bool IsGone(byte[] key)
+    {
+        var row = new ArrayBufferWriter<byte>();
+        return engine.Get(StorageArea.Data, key, row, cachedOnly: false) != GetResult.Found || PendingRow.IsDeleted(row.WrittenSpan);
+    }
+
+    /// <summary>Sends the offer to the first live replica of the shard's head, or after failures to a later one. Any node may act as sequencer.</summary>
+    private async Task<bool> OfferAsync(List<(byte[] Key, int Bytes)> rows, int failures)
+    {
+        var head = Partitioner.TokenOf(FeedLogKeys.HeadOf(shard).Span);
+        List<NodeId> alive = [.. (cluster.Maps.For(feed.Table.Keyspace)?.Lookup(head).Nodes ?? []).Where(cluster.Liveness.IsAlive)];
+        var sequencer = alive.Count > 0 ? alive[failures % alive.Count] : cluster.Self;
+        var offer = new FeedOffer(feed.Options.Id, shard, rows).ToBytes();
+        if ((await cluster.Messenger.AskAsync(sequencer, Verb.FeedOffer, offer, OfferTimeout, Stopping)).Status == ReplyStatus.Ok)
+        {
+            return true;
+        }
+
+        using (_lock.Enter())
+        {
+            _queue.Return(rows);
+        }
+
+        return false;
+    }
+
+    /// <summary>Takes the next step of a scan, if one is due and the queue has room. Returns whether it did.</summary>
+    private async Task<bool> ScanAsync()
+    {
+        byte[] from;
+        using (_lock.Enter())
+        {
+            if (_scan is null && _missed is { } missed)
+            {
+                (_scan, _missed) = ((missed, _range.Lower), null);
+            }
+
+            if (_scan is not { } scan || _queue.Bytes >= bytesMax())
+            {
+                return false;
+            }
+
+            from = scan.From;
+        }
+
+        if (StorageWork<(List<(byte[], int)>, byte[]?)>.TryRun(engine, () => Scan(from)) is not { } step)
+        {
+            await Task.Delay(Pause, cluster.Time, Stopping);
+            return true;
+        }
+
+        var (found, next) = await step;
+        using (_lock.Enter())
+        {
+            var rows = _scan!.Value.Rows;
+            var added = found.Count(row => _queue.Add(row.Item1, row.Item2, rows.Since));
+            _scan = next is null ? null : (rows with { Count = rows.Count - added }, next);
+        }
+
+        return true;
+    }
+
+    /// <returns>The live rows, and the key at which to continue; null at the end.</returns>
+    private (List<(byte[], int)> Found, byte[]? Next) Scan(byte[] from)
+    {
+        var found = new List<(byte[], int)>();
+        using var cursor = engine.ScanOnce(StorageArea.Data, from, _range.Upper);
+        for (var (rows, bytes) = (0, 0); cursor.MoveNext(); rows++)
+        {
+            if (rows == ScanRowsMax || found.Count == FeedOffer.RowsMax || bytes > ScanBytesMax)
+            {
+                return (found, cursor.Key.ToArray());
+            }
+
+            bytes += cursor.Key.Length + cursor.Value.Length;
+            if (!PendingRow.IsDeleted(cursor.Value))
+            {
+                found.Add((cursor.Key.ToArray(), cursor.Value.Length));
+            }
+        }
+
+        return (found, null);
+    }
+
+    /// <summary>Rows that are in the store but not in the queue.</summary>
+    /// <param name="Since">When the first of them arrived.</param>
+    private readonly record struct Unnoted(long Count, long Since);
+}

@@ -1,0 +1,96 @@
+using Coterie.Coordinator;
+using Coterie.Coordinator.Reads;
+using Coterie.Coordinator.Writes;
+using Coterie.Model.Consistency;
+using Coterie.Model.Feeds;
+using Coterie.Model.Ids;
+using Coterie.Model.Keys;
+using Coterie.Model.Reads;
+using Coterie.Model.Rows;
+using Coterie.Model.Schema;
+using Coterie.Model.Time;
+
+namespace Coterie.Server.Feeds;
+
+/// <summary>Reads and writes a feed's hidden tables through the ordinary coordinators, at QUORUM unless a read has a client's level.</summary>
+internal sealed class FeedRows(ExecutionServices services, KeyspaceSchema keyspace, Feed feed)
+{
+    private readonly ReplicaRequirement _quorum = Requirements.Of(keyspace, services.LocalDatacenter)[(int)ConsistencyLevel.Quorum];
+
+    public Feed Feed => feed;
+
+    public bool IsLeaderBased => keyspace.IsLeaderBased;
+
+    public CreationTime Now => new(services.Time.GetUtcNow().ToUnixTimeMilliseconds());
+
+    /// <summary>The time against which records expire.</summary>
+    public long NowSeconds => (services.ExpiryTime ?? services.Time).GetUtcNow().ToUnixTimeSeconds();
+
+    /// <summary>The value of a row of either table; null if it is deleted or has expired.</summary>
+    public ReadOnlyMemory<byte>? ValueOf(RowEntry entry)
+    {
+        var row = new RowReader(entry.Row.Span);
+        return row.MoveNext() && row.Cell.IsLive(NowSeconds) && entry.Row.Span.Overlaps(row.Cell.Value, out var at)
+            ? entry.Row.Slice(at, row.Cell.Value.Length)
+            : default(ReadOnlyMemory<byte>?);
+    }
+
+    public ReadCommand CommandOf(TableSchema table, ReadOnlyMemory<byte> partitionKey, IReadOnlyList<RowSlice> slices, int limit, bool isLiveOnly = false) => new()
+    {
+        Table = table.StorageId,
+        NowSeconds = NowSeconds,
+        PartitionKey = partitionKey,
+        Token = Partitioner.TokenOf(partitionKey.Span),
+        Slices = slices,
+        Limit = limit,
+        IsLiveOnly = isLiveOnly,
+    };
+
+    /// <param name="client">The client's read whose consistency level applies; null for QUORUM.</param>
+    /// <param name="withDeletions">Whether deleted rows are returned too.</param>
+    public ValueTask<ReadOutcome> ReadAsync(TableSchema table, ReadCommand command, ReadRequest? client = null, bool withDeletions = false) =>
+        services.Coordinators.Reads.ReadAsync(
+            new ReadRequest(keyspace, table, command, client?.Requirement ?? _quorum, services.Timeouts.Read, WantReport: false)
+            {
+                AnyReplica = client?.AnyReplica ?? false,
+                WithDeletions = withDeletions,
+            });
+
+    /// <exception cref="FeedUnavailableException">The write may not be on a majority.</exception>
+    public async Task WriteAsync(TableSchema table, Token token, ReadOnlyMemory<byte> mutation)
+    {
+        var request = new WriteRequest(keyspace, table, token, mutation, _quorum, services.Timeouts.WriteOf(mutation.Length), WantReport: false);
+        FeedUnavailableException.ThrowUnlessSuccess((await services.Coordinators.Writes.WriteAsync(request)).Outcome);
+    }
+
+    /// <summary>Writes to the log if the rows that are read are as expected.</summary>
+    /// <exception cref="FeedUnavailableException">The outcome is not known.</exception>
+    public async Task<bool> WriteIfAsync(ReadCommand read, Func<IReadOnlyList<PartitionRows>, bool> isExpected, ReadOnlyMemory<byte> mutation)
+    {
+        var written = await services.Coordinators.ConditionalWrites.WriteAsync(
+            new ConditionalRequest(keyspace, feed.Log, read, Decide, ExpectsNothing: false, services.Timeouts.WriteOf(mutation.Length))
+            {
+                SerialRequirement = _quorum,
+                Requirement = _quorum,
+                KeepsTimestamps = true,
+            });
+        FeedUnavailableException.ThrowUnlessSuccess(written.Outcome);
+        return written.IsApplied;
+
+        ReadOnlyMemory<byte>? Decide(IReadOnlyList<PartitionRows> rows) => isExpected(rows) ? mutation : default(ReadOnlyMemory<byte>?);
+    }
+}
+
+/// <summary>A request for a feed's hidden tables has failed.</summary>
+internal sealed class FeedUnavailableException(RequestOutcome outcome) : Exception($"A request for a feed's rows ended as {outcome.Result}")
+{
+    public RequestOutcome Outcome => outcome;
+
+    public static void ThrowUnlessSuccess(in RequestOutcome outcome)
+    {
+        if (!outcome.IsSuccess)
+        {
+            throw new FeedUnavailableException(outcome);
+        }
+    }
+}

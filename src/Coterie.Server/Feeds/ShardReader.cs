@@ -1,0 +1,126 @@
+using Coterie.Coordinator.Reads;
+using Coterie.Model.Feeds;
+using Coterie.Model.Reads;
+using Coterie.Protocol;
+
+namespace Coterie.Server.Feeds;
+
+/// <summary>Reads one shard's records for one client's read. It returns only unbroken runs of numbers, however stale its replicas are.</summary>
+internal sealed class ShardReader(FeedRows rows, int shard, ReadRequest client)
+{
+    /// <summary>A read ends once it has fetched this much.</summary>
+    private const int BytesEnough = 1024 * 1024;
+    private const int FirstRows = 4;
+    private const int RowsMax = 256;
+
+    private readonly ShardLog _log = new(rows, shard);
+    private readonly FeedRecordWriter _writer = new(rows.Feed);
+    private int _rows;
+    private long _numbers;
+    private long _bytes;
+
+    public List<RowEntry> Records { get; } = [];
+
+    public bool HasEnoughBytes => _bytes >= BytesEnough;
+
+    /// <summary>Adds the records from one number on, as far as they follow each other, until there are <paramref name="limit"/> in all.</summary>
+    /// <param name="first">Null to begin at the oldest record that is kept.</param>
+    /// <returns>Whether it has reached <paramref name="last"/>.</returns>
+    /// <exception cref="ClientErrorException">The first record has expired, or the number before it has not been given yet.</exception>
+    public async Task<bool> ReadAsync(long? first, long last, int limit)
+    {
+        var from = first ?? (await BoundsAsync()).Oldest;
+        var next = await RunAsync(from, last, limit, client);
+        if (next > from || from > last || Records.Count >= limit || HasEnoughBytes)
+        {
+            return next > last;
+        }
+
+        // There may be nothing new, but the replicas may also be stale, or the cursor invalid.
+        if ((await _log.PositionAsync(client)).Last == from - 1 || await TryPositionAsync() is not { } head)
+        {
+            return false;
+        }
+
+        if (from > head.Last + 1)
+        {
+            throw Refusal(from, $"is beyond the shard's newest record, {head.Last}: it is of another table, or of an earlier one with this name");
+        }
+
+        // Only the head's batch can be unpublished.
+        next = await RunAsync(from, last, limit, level: null);
+        return next > from || from > head.Last || (from >= head.First && _log.IsKept(head)) ? next > last
+            : first is null ? await ReadAsync(null, last, limit)
+            : throw Refusal(from, $"is before the oldest record that is kept: records expire after {rows.Feed.Options.KeepSeconds} seconds");
+    }
+
+    /// <summary>Finds the numbers that are kept, at QUORUM. If none is, <c>Oldest</c> is the next to be given.</summary>
+    public async Task<(long Oldest, long Newest)> BoundsAsync()
+    {
+        // A binary search, since records expire in their order. All before the head's batch are published.
+        var head = await _log.PositionAsync();
+        var (low, high) = _log.IsKept(head) ? (1L, head.First) : (head.Last + 1, head.Last + 1);
+        for (var number = low; low < high; number = low + ((high - low) / 2))
+        {
+            (low, high) = await _log.RowsFromAsync(number, 1) switch
+            {
+                [] => (FeedLogKeys.LastOf(FeedLogKeys.SegmentOf(number)) + 1, high),
+                [var row, ..] when !_log.IsKept(row) => (row.Last + 1, high),
+                [var row, ..] => (row.First > number ? row.First : low, Math.Min(high, row.First)),
+            };
+        }
+
+        return (high, head.Last);
+    }
+
+    /// <summary>Reads the position at QUORUM. Null if that fails, since a client that asked for less must not get the error.</summary>
+    private async Task<FeedBatch?> TryPositionAsync()
+    {
+        try
+        {
+            return await _log.PositionAsync();
+        }
+        catch (FeedUnavailableException)
+        {
+            return null;
+        }
+    }
+
+    /// <param name="level">The client's read whose consistency level applies; null for QUORUM.</param>
+    /// <returns>The first number that it has not added.</returns>
+    private async Task<long> RunAsync(long next, long last, int limit, ReadRequest? level)
+    {
+        last = Math.Min(last, next + (limit - Records.Count) - 1);
+        while (next <= last && !HasEnoughBytes)
+        {
+            var (wanted, segment) = (RowsFor(last - next + 1), FeedLogKeys.SegmentOf(next));
+            var found = await _log.RowsFromAsync(next, wanted, level);
+            foreach (var row in found.TakeWhile(_ => next <= last && !HasEnoughBytes))
+            {
+                if (row.First > next || !_log.IsKept(row))
+                {
+                    return next;
+                }
+
+                _writer.Add(row, next, last, Records);
+                (_rows, _numbers, _bytes) = (_rows + 1, _numbers + (row.Last - row.First + 1), _bytes + row.Bytes);
+                next = Math.Min(row.Last, last) + 1;
+            }
+
+            if (found.Count < wanted && FeedLogKeys.SegmentOf(next) == segment)
+            {
+                break;
+            }
+        }
+
+        return next;
+    }
+
+    /// <summary>Estimates from the rows so far how many more hold that many records. A row has from one to thousands.</summary>
+    private int RowsFor(long records) => _rows == 0
+        ? (int)Math.Min(records, FirstRows)
+        : (int)Math.Min(RowsMax, 1 + Math.Min(records * _rows / _numbers, (BytesEnough - _bytes) * _rows / _bytes));
+
+    private ClientErrorException Refusal(long number, string why) =>
+        ClientErrorException.Invalid($"Feed cursor {number - 1} of {rows.Feed.Table.Keyspace}.{rows.Feed.Table.Name}, shard {shard}, {why}");
+}

@@ -1,0 +1,94 @@
+using System.IO.Hashing;
+using Coterie.Model;
+using Coterie.Model.Feeds;
+
+namespace Coterie.Server.Feeds;
+
+/// <summary>Moves pending rows into one shard's log, one round at a time. Several nodes may do so at once.</summary>
+/// <remarks>
+/// Invariant: pending rows are read only after the head's batch is <i>finished</i>, which means published and then deleted from the pending
+/// rows. The compare-and-set succeeds only if that batch is still the head. So no write is appended twice, and only the head's batch can be
+/// unpublished. Its pending rows are then still offered, and whichever node gets that offer finishes it.
+/// </remarks>
+internal sealed class ShardSequencer(int shard, TimeProvider time)
+{
+    private const int AttemptsMax = 3;
+
+    /// <summary>Recent keys are forgotten before a replica repeats an offer, which it does only if it has missed the deletion.</summary>
+    private static readonly TimeSpan RecentHalfLife = TimeSpan.FromMilliseconds(400);
+
+    /// <summary>The position of the head, if this node has finished its batch.</summary>
+    private FeedBatch? _finished;
+
+    // Every replica offers a row. The hashes of keys that were just appended save reading them again.
+    private HashSet<UInt128> _recent = [];
+    private HashSet<UInt128> _lessRecent = [];
+    private long _recentSince;
+
+    /// <summary>Whether the row was appended a moment ago.</summary>
+    public bool IsRecent(UInt128 key) => _recent.Contains(key) || _lessRecent.Contains(key);
+
+    /// <summary>Forgets the keys that are no longer recent.</summary>
+    public void Age()
+    {
+        var age = time.GetElapsedTime(_recentSince);
+        if (age >= RecentHalfLife)
+        {
+            (_lessRecent, _recent, _recentSince) = (age < 1.25 * RecentHalfLife ? _recent : [], [], time.GetTimestamp());
+        }
+    }
+
+    /// <summary>Appends the pending rows with these keys, as far as they can be read and fit into a batch.</summary>
+    /// <returns>False if other sequencers kept taking the numbers.</returns>
+    /// <exception cref="FeedUnavailableException">A request failed.</exception>
+    public async Task<bool> AppendAsync(FeedRows rows, IReadOnlyCollection<byte[]> keys)
+    {
+        var (log, pending) = (new ShardLog(rows, shard), new PendingWrites(rows));
+        for (var attempt = 0; attempt < AttemptsMax; attempt++)
+        {
+            if (_finished is null && await log.HeadAsync() is { } found)
+            {
+                await FinishAsync(log, pending, found, []);
+            }
+
+            if (_finished is not { } head)
+            {
+                continue;
+            }
+
+            var (writes, deleted) = await pending.ReadAsync(keys);
+            if (writes.Count == 0)
+            {
+                await pending.DeleteAsync(deleted);
+                return true;
+            }
+
+            _finished = null;
+            var batch = head.Next(Fitting(writes), rows.NowSeconds);
+            if (await log.TryAppendAsync(batch))
+            {
+                await FinishAsync(log, pending, batch, deleted);
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    /// <summary>The first writes, up to the size of the largest one that is allowed.</summary>
+    private static List<ReadOnlyMemory<byte>> Fitting(List<ReadOnlyMemory<byte>> writes)
+    {
+        var bytes = 0L;
+        return [.. writes.TakeWhile((write, i) => (bytes += write.Length) <= Limits.FeedWriteBytesMax || i == 0)];
+    }
+
+    /// <param name="deleted">Rows that are deleted already, but not on the replica that offered them.</param>
+    private async Task FinishAsync(ShardLog log, PendingWrites pending, FeedBatch batch, List<byte[]> deleted)
+    {
+        await log.PublishAsync(batch);
+        var keys = batch.Writes.Select(PendingWrites.KeyOf).ToList();
+        await pending.DeleteAsync(keys.Concat(deleted));
+        _recent.UnionWith(keys.Select(static key => XxHash128.HashToUInt128(key)));
+        _finished = batch with { Writes = [] };
+    }
+}
