@@ -2,7 +2,6 @@ using System.Collections.Immutable;
 using Coterie.Cql.Json;
 using Coterie.Cql.Plans;
 using Coterie.Cql.Syntax;
-using Coterie.Model.Ids;
 using Coterie.Model.Schema;
 using Coterie.Model.Types;
 

@@ -2,7 +2,6 @@ using System.Collections.Immutable;
 using System.Globalization;
 using Coterie.Cql.Plans;
 using Coterie.Cql.Syntax;
-using Coterie.Model;
 using Coterie.Model.Feeds;
 using Coterie.Model.Schema;
 

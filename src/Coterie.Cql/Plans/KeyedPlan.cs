@@ -1,5 +1,4 @@
 using System.Buffers;
-using Coterie.Model.Ids;
 using Coterie.Model.Mutations;
 using Coterie.Model.Reads;
 using Coterie.Model.Schema;

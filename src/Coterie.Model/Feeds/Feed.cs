@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using System.IO.Hashing;
 using System.Text;
-using Coterie.Model.Ids;
 using Coterie.Model.Metadata;
 using Coterie.Model.Schema;
 

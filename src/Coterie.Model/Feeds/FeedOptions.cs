@@ -1,6 +1,5 @@
 using System.Buffers;
 using Coterie.Model.Formats;
-using Coterie.Model.Ids;
 using Coterie.Model.Metadata;
 using Coterie.Model.Wire;
 

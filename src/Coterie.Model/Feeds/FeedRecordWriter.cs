@@ -1,7 +1,6 @@
 using System.Buffers;
 using System.Buffers.Binary;
 using System.Text;
-using Coterie.Model.Ids;
 using Coterie.Model.Keys;
 using Coterie.Model.Mutations;
 using Coterie.Model.Reads;

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using Coterie.Model.Ids;
 using Coterie.Model.Keys;
 using Coterie.Model.Mutations;
 using Coterie.Model.Rows;

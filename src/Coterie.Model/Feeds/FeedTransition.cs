@@ -1,4 +1,3 @@
-using Coterie.Model.Ids;
 using Coterie.Model.Metadata;
 using Coterie.Model.Schema;
 

@@ -1,6 +1,5 @@
 using System.Buffers;
 using Coterie.Model.Feeds;
-using Coterie.Model.Ids;
 using Coterie.Model.Keys;
 using Coterie.Model.Wire;
 

@@ -1,5 +1,3 @@
-using Coterie.Model.Ids;
-
 namespace Coterie.Model.Mutations;
 
 /// <summary>Marks a mutation for its table's change feed. A replica that applies the mutation also writes its <see cref="Feeds.PendingRow"/>.</summary>

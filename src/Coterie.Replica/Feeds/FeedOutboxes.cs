@@ -1,7 +1,5 @@
 using Coterie.Cluster;
-using Coterie.Model;
 using Coterie.Model.Feeds;
-using Coterie.Model.Ids;
 using Coterie.Model.Keys;
 using Coterie.Model.Metadata;
 using Coterie.Storage;

@@ -1,9 +1,7 @@
 using System.Buffers;
 using Coterie.Cluster;
 using Coterie.Cluster.Transport;
-using Coterie.Model;
 using Coterie.Model.Feeds;
-using Coterie.Model.Ids;
 using Coterie.Model.Keys;
 using Coterie.Model.Messages;
 using Coterie.Model.Threading;
@@ -83,11 +81,11 @@ internal sealed class ShardOutbox(Feed feed, int shard, ClusterContext cluster, 
     {
         for (var failures = 0; !Stopping.IsCancellationRequested;)
         {
-            var scans = await ScanAsync();
+            var untilScan = await ScanAsync();
             var rows = await NextOfferAsync();
             if (rows.Count == 0)
             {
-                await WaitAsync(scans ? TimeSpan.Zero : UntilRepeat());
+                await WaitAsync(untilScan ?? UntilRepeat());
             }
             else if (await OfferAsync(rows, failures))
             {
@@ -121,10 +119,10 @@ internal sealed class ShardOutbox(Feed feed, int shard, ClusterContext cluster, 
             repeats = _queue.Repeats(cluster.Time.GetTimestamp());
         }
 
-        var gone = repeats.Count > 0 && StorageWork<List<byte[]>>.TryRun(engine, () => repeats.FindAll(IsGone)) is { } lookup ? await lookup : [];
+        var gone = repeats.Count > 0 ? await TryReadAsync(() => repeats.FindAll(IsGone)) : null;
         using (_lock.Enter())
         {
-            gone.ForEach(key => _queue.Remove(key));
+            gone?.ForEach(key => _queue.Remove(key));
             return _queue.Take(repeats, cluster.Time.GetTimestamp());
         }
     }
@@ -155,8 +153,9 @@ internal sealed class ShardOutbox(Feed feed, int shard, ClusterContext cluster, 
         return false;
     }
 
-    /// <summary>Takes the next step of a scan, if one is due and the queue has room. Returns whether it did.</summary>
-    private async Task<bool> ScanAsync()
+    /// <summary>Takes the next step of a scan, if one is due and the queue has room.</summary>
+    /// <returns>The time until the next step; null if there is none until the loop is signalled.</returns>
+    private async Task<TimeSpan?> ScanAsync()
     {
         byte[] from;
         using (_lock.Enter())
@@ -168,31 +167,42 @@ internal sealed class ShardOutbox(Feed feed, int shard, ClusterContext cluster, 
 
             if (_scan is not { } scan || _queue.Bytes >= bytesMax())
             {
-                return false;
+                return null;
             }
 
             from = scan.From;
         }
 
-        if (StorageWork<(List<(byte[], int)>, byte[]?)>.TryRun(engine, () => Scan(from)) is not { } step)
+        if (await TryReadAsync(() => Scan(from)) is not var (found, next))
         {
-            await Task.Delay(Pause, cluster.Time, Stopping);
-            return true;
+            return RetryPauseMax;
         }
 
-        var (found, next) = await step;
         using (_lock.Enter())
         {
             var rows = _scan!.Value.Rows;
-            var added = found.Count(row => _queue.Add(row.Item1, row.Item2, rows.Since));
+            var added = found.Count(row => _queue.Add(row.Key, row.Bytes, rows.Since));
             _scan = next is null ? null : (rows with { Count = rows.Count - added }, next);
         }
 
-        return true;
+        return TimeSpan.Zero;
     }
 
-    /// <returns>The live rows, and the key at which to continue; null at the end.</returns>
-    private (List<(byte[], int)> Found, byte[]? Next) Scan(byte[] from)
+    /// <returns>Null if the engine is too busy, or the rows are damaged. The rows that are noted must still be offered then.</returns>
+    private async Task<T?> TryReadAsync<T>(Func<T> read)
+        where T : class
+    {
+        try
+        {
+            return StorageWork<T>.TryRun(engine, read) is { } reading ? await reading : null;
+        }
+        catch (Exception e) when (e is StorageCorruptException or StorageFailedException)
+        {
+            return null;
+        }
+    }
+
+    private ScanStep Scan(byte[] from)
     {
         var found = new List<(byte[], int)>();
         using var cursor = engine.ScanOnce(StorageArea.Data, from, _range.Upper);
@@ -200,7 +210,7 @@ internal sealed class ShardOutbox(Feed feed, int shard, ClusterContext cluster, 
         {
             if (rows == ScanRowsMax || found.Count == FeedOffer.RowsMax || bytes > ScanBytesMax)
             {
-                return (found, cursor.Key.ToArray());
+                return new ScanStep(found, cursor.Key.ToArray());
             }
 
             bytes += cursor.Key.Length + cursor.Value.Length;
@@ -210,8 +220,11 @@ internal sealed class ShardOutbox(Feed feed, int shard, ClusterContext cluster, 
             }
         }
 
-        return (found, null);
+        return new ScanStep(found, null);
     }
+
+    /// <param name="Next">The key at which the scan continues; null at its end.</param>
+    private sealed record ScanStep(List<(byte[] Key, int Bytes)> Found, byte[]? Next);
 
     /// <summary>Rows that are in the store but not in the queue.</summary>
     /// <param name="Since">When the first of them arrived.</param>

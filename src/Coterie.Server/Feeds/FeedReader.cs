@@ -2,7 +2,6 @@ using System.Buffers.Binary;
 using Coterie.Coordinator;
 using Coterie.Coordinator.Reads;
 using Coterie.Model.Feeds;
-using Coterie.Model.Ids;
 using Coterie.Model.Keys;
 using Coterie.Model.Reads;
 using Coterie.Protocol;

@@ -3,7 +3,6 @@ using Coterie.Coordinator.Reads;
 using Coterie.Coordinator.Writes;
 using Coterie.Model.Consistency;
 using Coterie.Model.Feeds;
-using Coterie.Model.Ids;
 using Coterie.Model.Keys;
 using Coterie.Model.Reads;
 using Coterie.Model.Rows;

@@ -1,8 +1,6 @@
 using System.IO.Hashing;
 using Coterie.Cluster.Transport;
-using Coterie.Model;
 using Coterie.Model.Feeds;
-using Coterie.Model.Ids;
 using Coterie.Model.Messages;
 using Coterie.Model.Metadata;
 using Coterie.Model.Threading;

@@ -1,5 +1,4 @@
 using System.IO.Hashing;
-using Coterie.Model;
 using Coterie.Model.Feeds;
 
 namespace Coterie.Server.Feeds;

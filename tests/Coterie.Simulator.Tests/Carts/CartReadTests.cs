@@ -23,7 +23,8 @@ public sealed class CartReadTests
     [Quick]
     public void Reads_of_ten_lines_scan_at_most_twice_as_much_after_ten_thousand_have_come_and_gone()
     {
-        var steps = new StepCount();
+        // Seeds run side by side, each on its own thread.
+        using var steps = new ThreadLocal<long>();
         Script.Run(new SimulatedClusterOptions { Engine = engine => new CountingEngine(engine, steps) }, script =>
         {
             var random = script.Cluster.Simulation.RandomStream("lines");
@@ -123,13 +124,8 @@ public sealed class CartReadTests
 
     private static int[] Ints(CqlAnswer answer) => [.. answer.Rows.Select(static row => BinaryPrimitives.ReadInt32BigEndian(row[0]))];
 
-    private sealed class StepCount
-    {
-        public long Value { get; set; }
-    }
-
     /// <summary>Counts lookups of the shopper's rows and moves of cursors over them, on all nodes. A seek is one move.</summary>
-    private sealed class CountingEngine(IStorageEngine inner, StepCount steps) : WrappedEngine(inner)
+    private sealed class CountingEngine(IStorageEngine inner, ThreadLocal<long> steps) : WrappedEngine(inner)
     {
         public override GetResult Get(StorageArea area, ReadOnlySpan<byte> key, IBufferWriter<byte> destination, bool cachedOnly)
         {
@@ -147,7 +143,7 @@ public sealed class CartReadTests
             area == StorageArea.Data && key.IndexOf("shopper"u8) >= 0;
     }
 
-    private sealed class CountingCursor(IStorageCursor cursor, StepCount steps) : IStorageCursor
+    private sealed class CountingCursor(IStorageCursor cursor, ThreadLocal<long> steps) : IStorageCursor
     {
         public ReadOnlySpan<byte> Key => cursor.Key;
 

@@ -53,6 +53,9 @@ public sealed record SimulatedClusterOptions
     /// <summary>Wraps the coordinators that serve a node's DynamoDB requests, to plant a mistake in indexes or transactions.</summary>
     public Func<SimulatedNode, Coordinators, Coordinators> ItemCoordinators { get; init; } = static (_, own) => own;
 
+    /// <summary>Wraps the coordinators of a node's sequencers, to plant a mistake in feeds.</summary>
+    public Func<SimulatedNode, Coordinators, Coordinators> FeedCoordinators { get; init; } = static (_, own) => own;
+
     /// <summary>Whether a starting node learns that its machine went down with unsynced writes. False is a planted mistake.</summary>
     public bool NoticesLoss { get; init; } = true;
 

@@ -272,6 +272,7 @@ public sealed class SimulatedNode
         MayHaveLostWrites = _options.NoticesLoss && _mark is { HasLost: true },
         Passwords = new SimulatedRole(),
         ItemCoordinators = own => _options.ItemCoordinators(this, own),
+        FeedCoordinators = own => _options.FeedCoordinators(this, own),
         Options = options,
     };
 

@@ -10,7 +10,7 @@ using Coterie.Simulator.Cluster;
 
 namespace Coterie.Simulator.Mistakes;
 
-/// <summary>Forwards item reads and writes to a node's coordinators. A planted mistake overrides the methods it breaks.</summary>
+/// <summary>Forwards reads and writes to a node's coordinators. A planted mistake overrides the methods it breaks.</summary>
 public abstract class WrappedCoordinators(SimulatedNode node, Coordinators inner) : IReadCoordinator, IWriteCoordinator, IConditionalWriteCoordinator
 {
     private DynamoCatalog? _catalog;

@@ -105,6 +105,11 @@ public static class MemberRuns
     /// <summary>All at once: ranges move, tombstones are swept, and disks are lost.</summary>
     public static CartRun LostDiskCarts { get; } = WithLostDisks(Carts);
 
+    /// <summary>Feeds whose pending rows and logs move, while disks are lost.</summary>
+    public static FeedRun Feeds { get; } = WithLostDisks(Of(new FeedRun { Workload = new() { Partitions = 60 } }));
+
+    public static FeedRun LeaderFeeds { get; } = WithLostDisks(Of(FeedRun.Leaders));
+
     /// <summary>Nodes die or hang and are removed or replaced, while others join, leave or are removed too.</summary>
     public static RegisterRun Removals { get; } = Removing(Registers);
 

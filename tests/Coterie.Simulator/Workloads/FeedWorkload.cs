@@ -1,0 +1,147 @@
+using Coterie.Simulator.Checkers;
+using Coterie.Simulator.Client;
+using Coterie.Simulator.Cluster;
+using Coterie.Simulator.Kernel;
+using static Coterie.Simulator.Workloads.RegisterWorkloadOptions;
+
+namespace Coterie.Simulator.Workloads;
+
+/// <summary>
+/// Clients whose clocks are an hour apart write to a table with a feed, plainly, conditionally and in batches. Each also follows the feed
+/// with cursors of its own, through any node.
+/// </summary>
+public sealed class FeedWorkload
+{
+    private const int Shards = 2;
+    private const int ClientCount = 4;
+    private const int Rows = 4;
+
+    private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(3);
+
+    private readonly SimulatedCluster _cluster;
+    private readonly FeedWorkloadOptions _options;
+    private readonly SeededRandom _random;
+    private readonly FeedHistory _history;
+    private readonly long[,] _cursors = new long[ClientCount, Shards];
+    private readonly List<Write> _writes = [];
+
+    public FeedWorkload(SimulatedCluster cluster, FeedWorkloadOptions options)
+    {
+        (_cluster, _options, _random) = (cluster, options, cluster.Simulation.RandomStream("feed"));
+        _history = new FeedHistory(Shards, isOrdered: options.IsLeaderBased, allowsRepeats: LosesTombstones);
+        Clients = new ClientPool(cluster.Simulation, cluster.CqlAddresses, _random, ClientCount, network: 26, TimeSpan.FromHours(1));
+    }
+
+    private enum Fate
+    {
+        Unknown,
+        NotApplied,
+        OnOneDisk,
+        OnMajority,
+    }
+
+    public ClientPool Clients { get; }
+
+    /// <summary>The first violation that waiting cannot mend; null if there is none.</summary>
+    public string? Wrong => _history.Wrong ?? Clients.Wrong;
+
+    private bool LosesTombstones => _options is { IsSwept: true, IsLeaderBased: false };
+
+    private long DisksLost => _cluster.Probes["fault: emptied"];
+
+    public void CreateTable(Replication replication, TimeSpan limit) => Clients.Prepare(
+    [
+        $"CREATE KEYSPACE IF NOT EXISTS sim WITH replication = {replication} AND consistency = '{(_options.IsLeaderBased ? "global" : "eventual")}'",
+        $"CREATE TABLE IF NOT EXISTS sim.t (p int, c int, v int, s set<int>, PRIMARY KEY (p, c)) WITH feed = {{'shards': {Shards}}}"
+        + (_options.IsSwept ? " AND gc_grace_seconds = 60" : ""),
+    ],
+    limit);
+
+    public void Start() => Clients.Start((connection, client) => _random.Chance(0.3) ? FollowAsync(connection, client) : WriteAsync(connection, client), _options.ThinkTime);
+
+    /// <summary>Reads the whole feed and the table of a healed cluster. Returns what the feed still lacks; null if nothing.</summary>
+    public string? ReadBack(TimeSpan limit)
+    {
+        for (var shard = 0; shard < Shards; shard++)
+        {
+            Observe(shard, 0, Clients.Insist($"SELECT JSON * FROM sim.t_feed WHERE feed_shard = {shard} AND feed_seq > 0", Quorum, limit));
+        }
+
+        var unequal = Enumerable.Range(0, _options.Partitions).Where(IsComparable).Select(partition => Difference(partition, limit));
+        return _writes.Select(Violation).Concat(unequal).FirstOrDefault(static wrong => wrong is not null);
+    }
+
+    private string? Violation(Write write) => (write.Fate, _history.Has(write.Number)) switch
+    {
+        (Fate.NotApplied, true) => $"write {write.Number} was not applied, and is in the feed",
+        (Fate.OnMajority or Fate.OnOneDisk, false) when !MayBeLost(write) => $"the feed misses write {write.Number} to partition {write.Partition}",
+        _ => null,
+    };
+
+    private bool MayBeLost(Write write) => write.Fate is Fate.OnOneDisk or Fate.Unknown && write.DisksLost != DisksLost;
+
+    /// <summary>If the only copy of a write has lost its disk, the table and the feed may each lack it.</summary>
+    private bool IsComparable(int partition) => _options.IsLeaderBased || !_writes.Exists(write => write.Partition == partition && MayBeLost(write));
+
+    private string? Difference(int partition, TimeSpan limit)
+    {
+        var rows = Clients.Insist($"SELECT JSON p, c, v, s FROM sim.t WHERE p = {partition}", All, limit)?.Rows ?? [];
+        var (table, merged) = (string.Join("; ", rows.Select(static row => FeedRecord.RowOf(row[0]!))), string.Join("; ", FeedRecord.Merge(_history.Of(partition))));
+        _cluster.Probes.Hit("partition compared with its records");
+        return table == merged ? null : $"the records of partition {partition} give {merged}, and the table has {table}";
+    }
+
+    private async Task FollowAsync(CqlClient connection, int client)
+    {
+        var shard = _random.Next(Shards);
+        var cursor = _cursors[client, shard];
+        var select = $"SELECT JSON * FROM sim.t_feed WHERE feed_shard = {shard} AND feed_seq > {cursor} LIMIT {_random.Next(1, 60)}";
+        var answer = await Clients.QueryAsync(connection, new CqlRequest(select, _random.Chance(0.7) ? One : Quorum), RequestTimeout);
+        Observe(shard, cursor, answer);
+        _cursors[client, shard] = Math.Min(cursor + answer.Rows.Count, _history.NewestOf(shard));
+    }
+
+    private void Observe(int shard, long cursor, CqlAnswer? answer) => _history.Observe(shard, cursor, (answer?.Rows ?? []).Select(static row => FeedRecord.Parse(row[0]!)));
+
+    private async Task WriteAsync(CqlClient connection, int client)
+    {
+        var first = NewWrite(_random.Next(_options.Partitions));
+        var (kind, level) = (_random.NextDouble(), first.Partition % 2 == 0 ? Quorum : _random.Chance(0.5) || _options.IsLeaderBased ? One : Any);
+        var isConditional = kind < 0.15;
+        Write[] writes = kind is >= 0.15 and < 0.3 ? [first, NewWrite((first.Partition + 2) % _options.Partitions)] : [first];
+        var statement = isConditional ? $"UPDATE sim.t SET v = {first.Number} WHERE p = {first.Partition} AND c = {_random.Next(Rows)} IF v != null"
+            : writes is [_, var second] ? $"BEGIN {(_random.Chance(0.5) && !_options.IsLeaderBased ? "UNLOGGED " : "")}BATCH {Change(first)}; {Change(second)} APPLY BATCH"
+            : Change(first);
+        var answer = await Clients.QueryAsync(connection, new CqlRequest(statement, isConditional ? Quorum : level, Clients.Stamp(client)), RequestTimeout);
+        var fate = answer.Outcome != CqlOutcome.Ok || (level == Any && LosesTombstones) ? Fate.Unknown
+            : isConditional && answer.Rows[0][0] is [0] ? Fate.NotApplied
+            : isConditional || level == Quorum || _options.IsLeaderBased ? Fate.OnMajority
+            : Fate.OnOneDisk;
+        Array.ForEach(writes, write => write.Fate = fate);
+    }
+
+    private Write NewWrite(int partition)
+    {
+        _writes.Add(new Write(_writes.Count + 1, partition, DisksLost));
+        return _writes[^1];
+    }
+
+    private string Change(Write write)
+    {
+        var (number, partition, row) = (write.Number, $"WHERE p = {write.Partition}", _random.Next(Rows));
+        return _random.Next(LosesTombstones ? 6 : 10) switch
+        {
+            < 3 => $"UPDATE sim.t SET v = {number} {partition} AND c = {row}",
+            < 6 => $"UPDATE sim.t SET s = s + {{{number}}} {partition} AND c = {row}",
+            < 8 => $"UPDATE sim.t SET s = s - {{-{number}, {string.Join(", ", Enumerable.Range(Math.Max(1, number - 20), 20))}}} {partition} AND c = {row}",
+            < 9 => $"DELETE FROM sim.t {partition} AND c IN (-{number}, {row})",
+            _ => $"DELETE FROM sim.t {partition} AND c > -{number} AND c < {row}",
+        };
+    }
+
+    /// <param name="DisksLost">How many disks had been lost when it was sent.</param>
+    private sealed record Write(int Number, int Partition, long DisksLost)
+    {
+        public Fate Fate { get; set; }
+    }
+}
