@@ -133,6 +133,12 @@ public sealed class StoryTests(ConsoleInBrowser console)
         await Expect(page.Page.Locator("[data-cart='phone ordinary'] .is-lost")).ToHaveTextAsync("coffee");
         await Expect(page.Page.Locator("[data-cart='phone addWins'] .story-item:not(.is-lost)")).ToHaveTextAsync(["coffee", "sugar"]);
         await PageChecks.AreRightAsync(page, "story-cart");
+
+        await PressAsync(page, "6 The feed");
+        await StepToAsync(page, "next");
+        await Expect(page.Page.Locator("[data-reader=byTime] .is-lost")).ToContainTextAsync("coffee");
+        await Expect(page.Page.Locator("[data-reader=byFeed] .story-item")).ToHaveTextAsync(["#1 tea", "#2 milk", "#3 coffee", "#4 sugar"]);
+        await PageChecks.AreRightAsync(page, "story-feed");
     }
 
     [Fact]

@@ -65,6 +65,26 @@ public sealed class ChapterTests
         Assert.Equal(("coffee", ""), (Words(run.Lost!.Ordinary), Words(run.Lost.AddWins)));
     });
 
+    [Fact]
+    public void Only_the_reader_by_time_misses_the_late_write() => Check("feed", FeedStory.Record(), static run =>
+    {
+        FeedStep[] steps = [run.Start, run.Cut, run.Later, run.Heal, run.Next];
+        Assert.Equal(
+            [
+                "tea / tea / tea",
+                "tea / tea / tea coffee",
+                "tea milk / tea milk / tea coffee",
+                "tea coffee milk / tea coffee milk / tea coffee milk",
+                "tea coffee milk sugar / tea coffee milk sugar / tea coffee milk sugar",
+            ],
+            steps.Select(static step => string.Join(" / ", step.Stored.Select(Items))));
+        Assert.Equal(["tea", "tea", "tea milk", "tea milk", "tea milk sugar"], steps.Select(static step => Items(step.ByTime)));
+        Assert.Equal(["tea", "tea", "tea milk", "tea milk coffee", "tea milk coffee sugar"], steps.Select(static step => Items(step.ByFeed)));
+        Assert.Equal([1, 2, 3, 4], run.Next.ByFeed.Select(static row => row.Position));
+
+        static string Items(IEnumerable<StoryRow> rows) => Words(rows.Select(static row => row.Item));
+    });
+
     private static string Words(IEnumerable<string> items) => string.Join(' ', items);
 
     private static void Check<T>(string chapter, T fresh, Action<T> check)

@@ -8,14 +8,14 @@ using Coterie.Simulator.Workloads;
 namespace Coterie.Simulator.Stories;
 
 /// <summary>
-/// The nodes and the client with which a chapter of the player is recorded. Every node is a replica. Hints are off, and so is
-/// background repair by default, so that only the mechanism of the chapter moves data.
+/// The nodes and the client with which a chapter of the player is recorded. Every node is a replica. Hints and background
+/// repair are off by default, so that only the mechanism of the chapter moves data.
 /// </summary>
 internal sealed class StoryCluster
 {
     public static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(90);
 
-    public StoryCluster(int nodes, bool repairs = false, Func<SimulatedNode, IStreamTampering>? observer = null)
+    public StoryCluster(int nodes, bool repairs = false, Func<SimulatedNode, IStreamTampering>? observer = null, bool hints = false)
     {
         Cluster = new SimulatedCluster(1, new SimulatedClusterOptions
         {
@@ -24,7 +24,7 @@ internal sealed class StoryCluster
             Configure = options => options with
             {
                 Repair = options.Repair with { Enabled = repairs },
-                Hints = options.Hints with { Window = TimeSpan.Zero },
+                Hints = hints ? options.Hints : options.Hints with { Window = TimeSpan.Zero },
             },
         });
         Client = new SimulatedMachine(Simulation, "client", 100, new IPAddress([10, 0, 1, 1]), new SimulatedClock()).Start();
@@ -43,11 +43,11 @@ internal sealed class StoryCluster
     public static string NameOf(SimulatedNode node) => ((char)('A' + node.Number - 1)).ToString();
 
     /// <summary>Creates a keyspace with one table, whose name is <c>t</c>.</summary>
-    public void Create(string keyspace, string columns, string keyspaceOptions = "")
+    public void Create(string keyspace, string columns, string keyspaceOptions = "", string tableOptions = "")
     {
         var replication = new Replication(Nodes.Count);
         Ask(Nodes[0], $"CREATE KEYSPACE {keyspace} WITH replication = {replication} {keyspaceOptions}", ConsistencyLevel.One);
-        Ask(Nodes[0], $"CREATE TABLE {keyspace}.t ({columns})", ConsistencyLevel.One);
+        Ask(Nodes[0], $"CREATE TABLE {keyspace}.t ({columns}) {tableOptions}", ConsistencyLevel.One);
         Require(Cluster.AwaitPaxos(MaxWait), "the nodes do not agree on the schema");
     }
 
