@@ -11,9 +11,11 @@ public static class ShopApplication
     {
         builder.Services.AddCoterie("shop", options => options.Keyspace ??= "shop");
         builder.Services.AddCoterieCache("sessions").AddSession().AddSingleton<Store>();
+        builder.Services.AddSingleton<Sales>().AddHostedService(services => services.GetRequiredService<Sales>());
 
         var app = builder.Build();
         await app.Services.GetRequiredService<Store>().CreateSchemaAsync();
+        await app.Services.GetRequiredService<Sales>().CreateSchemaAsync();
         app.UseExceptionHandler(new ExceptionHandlerOptions
         {
             StatusCodeSelector = error => error switch { NotAppliedException => 503, UnknownOutcomeException => 504, InvalidRequestException => 400, _ => 500 },
@@ -28,6 +30,7 @@ public static class ShopApplication
             var orders = await store.OrdersAsync(await CustomerAsync(http), page, http.RequestAborted);
             return new { Orders = orders.Rows, Next = orders.NextToken };
         });
+        app.MapGet("/sales", (Sales sales, CancellationToken cancellation) => sales.ReadAsync(cancellation));
         app.MapPost("/cart/{product}", async (HttpContext http, Store store, string product) =>
         {
             if (!Store.Prices.ContainsKey(product))

@@ -6,6 +6,7 @@ using Coterie.Cli.Bench;
 using Coterie.Cli.Certificates;
 using Coterie.Cli.Cql;
 using Coterie.Cli.Dev;
+using Coterie.Cli.Feeds;
 using Coterie.Cli.Formats;
 using Coterie.Cli.Lab;
 using Coterie.Cli.Members;
@@ -43,6 +44,7 @@ internal static class Commands
         FormatCommand.Create(),
         QuorumCommand.Create(),
         CqlCommand.Create(),
+        FeedCommand.Create(),
         RoleCommand.Create(),
         AccessKeyCommand.Create(),
         CertCommand.Create(),

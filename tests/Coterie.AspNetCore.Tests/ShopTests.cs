@@ -3,6 +3,7 @@ using System.Net;
 using System.Net.Http.Json;
 using Coterie.Clients;
 using Coterie.Clients.Carts;
+using Coterie.Clients.Feeds;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.DataProtection;
 using Microsoft.AspNetCore.Hosting;
@@ -19,7 +20,7 @@ public sealed class ShopTests
 
     /// <summary>The client's span for the batch begins after the cart has been read, and before the order is sent. The node dies then.</summary>
     [Fact]
-    public async Task A_node_that_is_killed_in_the_middle_of_a_checkout_costs_no_order_no_session_and_no_later_addition()
+    public async Task A_node_that_is_killed_in_the_middle_of_a_checkout_costs_no_order_no_sale_no_session_and_no_later_addition()
     {
         await using var cluster = await PatientCluster.StartAsync();
         var builder = WebApplication.CreateBuilder();
@@ -44,7 +45,7 @@ public sealed class ShopTests
             {
                 ShouldListenTo = static source => source.Name == CoterieClient.TelemetryName,
                 Sample = static (ref _) => ActivitySamplingResult.AllData,
-                ActivityStarted = span => killed ??= span.DisplayName == "BATCH" ? victim.KillAsync() : null,
+                ActivityStarted = span => _ = span.DisplayName == "BATCH" ? killed ??= victim.KillAsync() : null,
             };
             ActivitySource.AddActivityListener(listener);
 
@@ -60,6 +61,25 @@ public sealed class ShopTests
         var orders = await browser.GetFromJsonAsync<OrderPage>("/orders", Cancel);
         Assert.Equal([7.70m, 7.70m, 7.70m], orders!.Orders.Select(static order => order.Total));
         Assert.Equal(HttpStatusCode.BadRequest, (await browser.GetAsync("/orders?page=AAAA", Cancel)).StatusCode);
+
+        // Writing the same lines again gives new records, as a repeat does. The last of them has another price, and an old timestamp.
+        // All orders are of one customer, so only one shard has records.
+        var db = app.Services.GetRequiredService<CoterieClient>();
+        var (customer, id, lines) = await db.QueryFirstOrDefaultAsync<(string, Guid, Dictionary<Guid, Item>)>($"SELECT customer, id, lines FROM orders", Cancel);
+        await db.ExecuteAsync($"UPDATE orders SET lines = lines + {lines} WHERE customer = {customer} AND id = {id}", Cancel);
+        var late = lines.ToDictionary(static line => line.Key, static line => line.Value with { Price = 0 });
+        await db.ExecuteAsync($"UPDATE orders USING TIMESTAMP 1 SET lines = lines + {late} WHERE customer = {customer} AND id = {id}", Cancel);
+        using var limit = new CancellationTokenSource(TimeSpan.FromMinutes(3));
+        var last = await new FeedReader<Order>(db, "orders").FollowAsync(static _ => 0, limit.Token).FirstAsync(static record => record.Timestamp == 1);
+        while (await db.QueryFirstOrDefaultAsync<long>($"SELECT sum(checkpoint) FROM feed_leases", Cancel) < last.Number
+            || await db.QueryFirstOrDefaultAsync<long>($"SELECT count(*) FROM sales", Cancel) < 6)
+        {
+            await Task.Delay(50, limit.Token);
+        }
+
+        var sales = await browser.GetFromJsonAsync<ProductSales[]>("/sales", Cancel);
+        Assert.Equal([new("coffee", 3, 12.60m), new("tea", 3, 10.50m)], sales!.OrderBy(static one => one.Product, StringComparer.Ordinal));
+        await app.StopAsync(Cancel);
 
         async Task<CartLine[]> CartAsync() => (await browser.GetFromJsonAsync<CartLine[]>("/cart", Cancel))!;
 

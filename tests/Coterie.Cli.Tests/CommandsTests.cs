@@ -28,6 +28,8 @@ public sealed class CommandsTests
     [InlineData("cql -k", "-k")]
     [InlineData("cql -k a;b", "not the name of a keyspace")]
     [InlineData("cql -e a -f b", "cannot be used together")]
+    [InlineData("feed", "See 'coterie help feed'.")]
+    [InlineData("feed orders", "not of the form KEYSPACE.TABLE")]
     [InlineData("repair shop.cart more", "KEYSPACE.TABLE")]
     [InlineData("repair shop.", "KEYSPACE.TABLE")]
     [InlineData("backup --to a --keep 0", "at least 1")]

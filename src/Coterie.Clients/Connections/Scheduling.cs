@@ -17,4 +17,8 @@ internal static class Scheduling
     /// <summary>Continues on the thread pool if the caller has a context or scheduler of its own. Otherwise it continues at once.</summary>
     public static ConfiguredTaskAwaitable LeaveContext() =>
         Task.CompletedTask.ConfigureAwait(IsOwn ? ConfigureAwaitOptions.None : ConfigureAwaitOptions.ForceYielding);
+
+    /// <summary>Waits until the task has ended in any way, and does not return to the caller's context.</summary>
+    public static ConfiguredTaskAwaitable IgnoreErrors(Task task) =>
+        task.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | (IsOwn ? ConfigureAwaitOptions.ContinueOnCapturedContext : ConfigureAwaitOptions.None));
 }

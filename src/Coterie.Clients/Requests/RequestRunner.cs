@@ -28,14 +28,18 @@ internal sealed class RequestRunner : IDisposable
 
     /// <summary>Sends a query. A write is refused, because an error in mapping its rows would hide that it was applied.</summary>
     public ValueTask<T> QueryAsync<T>(CqlStatement statement, RequestOptions options, byte[]? pagingState, ResponseParser<T> parse, CancellationToken cancellationToken) =>
-        SendAsync(statement, options, pagingState, parse, mustRead: true, cancellationToken);
+        SendAsync(statement, options, pagingState, parse, mustRead: true, isTraced: true, cancellationToken);
 
     public ValueTask<T> ExecuteAsync<T>(CqlStatement statement, RequestOptions options, byte[]? pagingState, ResponseParser<T> parse, CancellationToken cancellationToken) =>
-        SendAsync(statement, options, pagingState, parse, mustRead: false, cancellationToken);
+        SendAsync(statement, options, pagingState, parse, mustRead: false, isTraced: true, cancellationToken);
+
+    /// <summary>Sends a query that is repeated many times a second. It gets no span, which would crowd the application's traces.</summary>
+    public ValueTask<T> PollAsync<T>(CqlStatement statement, RequestOptions options, ResponseParser<T> parse, CancellationToken cancellationToken) =>
+        SendAsync(statement, options, null, parse, mustRead: true, isTraced: false, cancellationToken);
 
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     private async ValueTask<T> SendAsync<T>(
-        CqlStatement statement, RequestOptions options, byte[]? pagingState, ResponseParser<T> parse, bool mustRead, CancellationToken cancellationToken)
+        CqlStatement statement, RequestOptions options, byte[]? pagingState, ResponseParser<T> parse, bool mustRead, bool isTraced, CancellationToken cancellationToken)
     {
         await Scheduling.LeaveContext();
         var run = new Execution(this, new Request(statement, Statements), options, pagingState);
@@ -44,7 +48,7 @@ internal sealed class RequestRunner : IDisposable
             throw new InvalidRequestException("The statement is not a query; use ExecuteAsync or ExecuteIfAsync");
         }
 
-        var activity = Telemetry.Begin(run);
+        var activity = isTraced ? Telemetry.Begin(run) : null;
         var hasPermit = false;
         try
         {

@@ -98,6 +98,12 @@ internal static partial class Telemetry
     [LoggerMessage(4, LogLevel.Debug, "Retrying a request that failed at {Node}: {Reason}")]
     public static partial void Retrying(this ILogger log, IPEndPoint? node, string reason);
 
+    [LoggerMessage(6, LogLevel.Warning, "A feed is delayed by a failed request, which will be repeated: {Reason}")]
+    public static partial void FeedDelayed(this ILogger log, string reason);
+
+    [LoggerMessage(7, LogLevel.Warning, "Cannot release the leases of a feed, so they will expire: {Reason}")]
+    public static partial void LeasesNotReleased(this ILogger log, string reason);
+
     [LoggerMessage(5, LogLevel.Warning, "The server warns: {Warning}")]
     private static partial void ServerWarned(this ILogger log, string warning);
 

@@ -1,0 +1,135 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Runtime.CompilerServices;
+using Coterie.Clients.Connections;
+using Coterie.Clients.Mapping;
+using Coterie.Model.Feeds;
+
+namespace Coterie.Clients.Feeds;
+
+/// <summary>Follows the changes of a table that has a feed. It is thread-safe, and needs Coterie.</summary>
+/// <remarks>
+/// An enumeration has no end. While the cluster is unavailable or overloaded, it logs a warning and keeps trying. It holds at most two pages
+/// of each shard.
+/// </remarks>
+/// <typeparam name="T">
+/// A row type with members for the wanted columns of the table, and for any <c>feed_</c> columns. A record has only the values that were
+/// written, so all members outside the partition key should accept null.
+/// </typeparam>
+/// <param name="db">The client.</param>
+/// <param name="table">The table's name, without quotes.</param>
+/// <param name="keyspace">The table's keyspace, without quotes; null for the client's default keyspace.</param>
+/// <param name="options">The options of all reads, such as a consistency level or a page size.</param>
+public sealed class FeedReader<[DynamicallyAccessedMembers(TypeShape.Members)] T>(
+    CoterieClient db, string table, string? keyspace = null, RequestOptions? options = null)
+{
+    private readonly RequestOptions _options = options ?? RequestOptions.Default;
+    private readonly ResultLayouts _heads = new();
+
+    internal CoterieClient Db => db;
+
+    internal string Table => table;
+
+    internal string Keyspace { get; } = keyspace ?? db.Runner.Topology.Keyspace
+        ?? throw new ArgumentException("The client has no default keyspace, so the table's must be given", nameof(keyspace));
+
+    internal ResponseParser<(T[] Rows, byte[]? PagingState)> RowsParser { get; init; } = ResultReader<T>.Rows;
+
+    /// <summary>Returns the oldest and the newest number of each shard, in the order of the shards.</summary>
+    /// <exception cref="InvalidRequestException">The table does not exist, or has no feed.</exception>
+    public async Task<IReadOnlyList<FeedShard>> ShardsAsync(CancellationToken cancellationToken = default)
+    {
+        var rows = db.QueryAsync<(int Shard, long Oldest, long Newest)>(
+            $"SELECT feed_shard, oldest, newest FROM {new CqlName(Keyspace)}.{new CqlName(table + FeedNames.ShardsSuffix)}", _options, cancellationToken);
+        var shards = await rows.ToListAsync(cancellationToken).ConfigureAwait(Scheduling.IsOwn);
+        return [.. shards.Order().Select(static row => new FeedShard(row.Shard, row.Oldest, row.Newest))];
+    }
+
+    /// <summary>Returns the records of one shard in their order, as they come.</summary>
+    /// <param name="shard">The shard, from 0.</param>
+    /// <param name="after">The number of the last record that was handled, or 0. Null starts at the oldest record that is kept.</param>
+    /// <param name="cancellationToken">Ends the enumeration.</param>
+    /// <exception cref="FeedCursorException">The next record has expired, or the cursor is beyond the newest.</exception>
+    public IAsyncEnumerable<FeedRecord<T>> FollowAsync(int shard, long? after, CancellationToken cancellationToken = default) =>
+        MergeAsync([(shard, after)], cancellationToken);
+
+    /// <summary>Returns the records of all shards as they come. Those of one shard are in their order.</summary>
+    /// <param name="after">
+    /// Gives each shard's cursor when the enumeration begins: <c>shard => shard.Newest</c> for new changes only, null for all that are kept, or
+    /// a number that you have stored.
+    /// </param>
+    /// <param name="cancellationToken">Ends the enumeration.</param>
+    /// <exception cref="FeedCursorException">A shard's next record has expired, or its cursor is beyond the newest.</exception>
+    public async IAsyncEnumerable<FeedRecord<T>> FollowAsync(Func<FeedShard, long?> after, [EnumeratorCancellation] CancellationToken cancellationToken = default)
+    {
+        var shards = await db.RetryAsync(() => ShardsAsync(cancellationToken), cancellationToken).ConfigureAwait(Scheduling.IsOwn);
+        await foreach (var record in MergeAsync([.. shards.Select(shard => (shard.Shard, after(shard)))], cancellationToken).ConfigureAwait(Scheduling.IsOwn))
+        {
+            yield return record;
+        }
+    }
+
+    /// <summary>Reads one page of the records after a cursor.</summary>
+    internal async Task<(FeedRecord<T>[] Records, bool HasMore)> ReadAsync(int shard, long? after, CancellationToken cancellationToken)
+    {
+        var select = $"SELECT * FROM {new CqlName(Keyspace)}.{new CqlName(table + FeedNames.RecordsSuffix)} WHERE feed_shard = ?";
+        try
+        {
+            var statement = after is null ? CqlStatement.FromText(select, shard) : CqlStatement.FromText($"{select} AND feed_seq > ?", shard, after);
+            return await db.Runner.PollAsync(statement, _options, Parse, cancellationToken);
+        }
+        catch (InvalidRequestException e) when (e.Message.StartsWith("Feed cursor", StringComparison.Ordinal))
+        {
+            throw new FeedCursorException(e.Message, e.InnerException);
+        }
+    }
+
+    private (FeedRecord<T>[] Records, bool HasMore) Parse(Response response, ResultLayouts layouts)
+    {
+        var (heads, next) = ResultReader<Head>.Rows(response, _heads);
+        var records = heads.Zip(RowsParser(response, layouts).Rows, static (head, row) =>
+            new FeedRecord<T>(head.FeedShard, head.FeedSeq, head.FeedId, head.Operation(), head.FeedTimestamp, row));
+        return ([.. records], next is not null);
+    }
+
+    private async IAsyncEnumerable<FeedRecord<T>> MergeAsync((int Shard, long? After)[] cursors, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        var pollers = cursors.ToDictionary(static cursor => cursor.Shard, cursor => new ShardPoller<T>(this, cursor.Shard, cursor.After));
+        var pages = pollers.Values.Select(poller => poller.NextAsync(stop.Token)).ToList();
+        try
+        {
+            while (true)
+            {
+                var first = await Task.WhenAny(pages).ConfigureAwait(Scheduling.IsOwn);
+                var records = await first;
+
+                // The shard goes to the end of the list, so that its backlog does not hold up the others.
+                pages.Remove(first);
+                pages.Add(pollers[records[0].Shard].NextAsync(stop.Token));
+                foreach (var record in records)
+                {
+                    cancellationToken.ThrowIfCancellationRequested();
+                    yield return record;
+                }
+            }
+        }
+        finally
+        {
+            stop.Cancel();
+            await Scheduling.IgnoreErrors(Task.WhenAll(pages));
+        }
+    }
+
+    private sealed record Head(int FeedShard, long FeedSeq, Guid FeedId, string FeedOp, long FeedTimestamp)
+    {
+        public FeedOperation Operation() => FeedOp switch
+        {
+            "insert" => FeedOperation.Insert,
+            "update" => FeedOperation.Update,
+            "delete" => FeedOperation.Delete,
+            "delete_range" => FeedOperation.DeleteRange,
+            "delete_partition" => FeedOperation.DeletePartition,
+            _ => throw new ConversionException("feed_op", $"This version of the client does not know the operation '{FeedOp}'"),
+        };
+    }
+}

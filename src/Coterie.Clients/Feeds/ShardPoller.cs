@@ -1,0 +1,49 @@
+using System.Diagnostics.CodeAnalysis;
+using Coterie.Clients.Connections;
+using Coterie.Clients.Mapping;
+
+namespace Coterie.Clients.Feeds;
+
+/// <summary>Holds the cursor of one shard, and decides when to read the shard again.</summary>
+internal sealed class ShardPoller<[DynamicallyAccessedMembers(TypeShape.Members)] T>(FeedReader<T> feed, int shard, long? after)
+{
+    private const double PauseMillisecondsMin = 10;
+    private const double PauseMillisecondsMax = 200;
+
+    private bool _readsAtOnce = true;
+
+    /// <summary>Waits for the next records, and returns at least one.</summary>
+    public async Task<FeedRecord<T>[]> NextAsync(CancellationToken cancellationToken)
+    {
+        await Scheduling.LeaveContext();
+        var time = feed.Db.Runner.Topology.Environment.Time;
+        var began = time.GetTimestamp();
+        while (true)
+        {
+            if (!_readsAtOnce)
+            {
+                // The shortest pause applies for a second after a record, and the longest after twenty.
+                var pause = Math.Clamp(time.GetElapsedTime(began).TotalMilliseconds / 100, PauseMillisecondsMin, PauseMillisecondsMax);
+                await Task.Delay(TimeSpan.FromMilliseconds(pause), time, cancellationToken);
+            }
+
+            (var records, _readsAtOnce) = await feed.Db.RetryAsync(() => ReadAsync(cancellationToken), cancellationToken);
+            if (records is [.., var last])
+            {
+                after = last.Number;
+                return records;
+            }
+        }
+    }
+
+    private async Task<(FeedRecord<T>[] Records, bool HasMore)> ReadAsync(CancellationToken cancellationToken)
+    {
+        // An empty shard gets a cursor now. Otherwise its first records could expire unnoticed during an outage.
+        if (after is null && (await feed.ShardsAsync(cancellationToken)).ElementAtOrDefault(shard) is { } kept && kept.Oldest > kept.Newest)
+        {
+            after = kept.Newest;
+        }
+
+        return await feed.ReadAsync(shard, after, cancellationToken);
+    }
+}
