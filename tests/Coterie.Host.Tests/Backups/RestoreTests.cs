@@ -159,6 +159,21 @@ public sealed class RestoreTests : IAsyncLifetime
         static string Removing(string tag) => $"DELETE FROM s.cart WHERE k = 1 AND line = {tag}";
     }
 
+    /// <summary>A feed that began again at 1 would let readers take their old cursors for valid.</summary>
+    [Fact]
+    public async Task A_table_with_a_feed_is_restored_without_it_and_can_get_a_new_one()
+    {
+        await RunAsync("CREATE TABLE s.log (k int PRIMARY KEY) WITH feed = {'shards': 2}", "INSERT INTO s.log (k) VALUES (1)");
+        await BackUpAsync("one");
+
+        Assert.Null((await RestoreAsync(new RestoreRequest(Backups, ["s.log"], Replace: true))).Failure);
+
+        Assert.Equal(1, await CountAsync("s.log"));
+        Assert.Contains("does not exist", (await Assert.ThrowsAnyAsync<Exception>(() => CountAsync("s.log_feed"))).Message, StringComparison.Ordinal);
+        await RunAsync("ALTER TABLE s.log WITH feed = {'shards': 3}");
+        Assert.Equal(0, await CountAsync("s.log_feed"));
+    }
+
     /// <summary>Simulates a restore from the backup <c>one</c> that was interrupted while filling <c>s.b</c>.</summary>
     private async Task<RestoreRequest> BreakOffAsync(params string[] tables)
     {

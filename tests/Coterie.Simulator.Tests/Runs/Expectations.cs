@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Coterie.Simulator.Kernel;
 using Coterie.Simulator.Runs;
 
@@ -6,6 +7,9 @@ namespace Coterie.Simulator.Tests.Runs;
 /// <summary>Assertions that run a simulation over several seeds.</summary>
 internal static class Expectations
 {
+    /// <summary>The seeds that have passed in this process. A run is deterministic, so the mistakes planted in it can share one run without them.</summary>
+    private static readonly ConcurrentDictionary<(ClusterRun Run, ulong Seed), bool> Passed = [];
+
     /// <summary>Asserts that no seed finds a violation, and that the seeds together hit every listed probe.</summary>
     /// <param name="run">The simulation to run for each seed.</param>
     /// <param name="seeds">The number of seeds in the long tier.</param>
@@ -17,6 +21,7 @@ internal static class Expectations
         {
             var report = run.Run(seed);
             campaign.Add(report);
+            Passed[(run, seed)] = report.Wrong is null;
             return report.Wrong is null ? report.Simulation : throw new SimulationViolationException(report.Wrong);
         });
         TestContext.Current.TestOutputHelper?.WriteLine(campaign.Describe());
@@ -51,8 +56,9 @@ internal static class Expectations
         TestContext.Current.TestOutputHelper?.WriteLine($"found by seed {seed}: {wrong!.Split('\n')[0]}");
         for (var same = Tier.IsLong ? 1 : seed.Value; same <= seed; same++)
         {
-            var clean = asItShouldBe.Run(same);
-            Assert.True(clean.Wrong is null, $"seed {same} without the mistake: {clean.Wrong}");
+            var clean = Passed.GetValueOrDefault((asItShouldBe, same)) ? null : asItShouldBe.Run(same).Wrong;
+            Assert.True(clean is null, $"seed {same} without the mistake: {clean}");
+            Passed[(asItShouldBe, same)] = true;
         }
     }
 }

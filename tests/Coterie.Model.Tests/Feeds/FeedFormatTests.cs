@@ -1,0 +1,89 @@
+using System.Buffers;
+using Coterie.Model.Feeds;
+using Coterie.Model.Ids;
+using Coterie.Model.Messages;
+using Coterie.Model.Metadata;
+using Coterie.Model.Mutations;
+using Coterie.Model.Schema;
+using Coterie.Model.Time;
+using Coterie.Model.Types;
+using Coterie.Model.Wire;
+
+namespace Coterie.Model.Tests.Feeds;
+
+/// <summary>Checks the bytes of feeds against docs/formats.md.</summary>
+public sealed class FeedFormatTests
+{
+    private const string Id = "00000000000040008000000000000009";
+
+    /// <summary>Deletes the partition <c>61</c> of table 7 at timestamp 5, and is marked for feed 8.</summary>
+    private const string Mutation = $"03 00000007 0000000000000001 0000000000000002 0001 61 00000008 {Id} 01 10 03 020A02 00";
+    private const string PendingKey = "00000008 8000000000000001 61 0001 40 40 8000000000000005 40 40000000000000008000000000000009";
+
+    [Fact]
+    public void A_marked_mutation_and_its_pending_row_match_their_golden_bytes()
+    {
+        var (mutation, key, row) = (new ArrayBufferWriter<byte>(), new ArrayBufferWriter<byte>(), new ArrayBufferWriter<byte>());
+        var mark = new FeedMark(new StorageId(8), Guid.Parse(Id));
+        var writer = new MutationWriter(mutation, new StorageId(7), new Token(1), new CreationTime(2), "a"u8, mark);
+        writer.Entry([0x10], Bytes("020A02"));
+        writer.Finish();
+        Assert.Equal(Bytes(Mutation), mutation.WrittenSpan);
+
+        var reader = new MutationReader(mutation.WrittenSpan);
+        PendingRow.WriteKey(reader, reader.Mark!.Value, key);
+        PendingRow.WriteRow(reader, row);
+        Assert.Equal(Bytes(PendingKey), key.WrittenSpan);
+        Assert.Equal(Bytes($"00 00 10 02 33 {Mutation}"), row.WrittenSpan);
+    }
+
+    [Fact]
+    public void A_batch_and_the_keys_of_the_log_match_their_golden_bytes()
+    {
+        var bytes = new FeedBatch(1, 2, 9, []).Next([Bytes(Mutation)], nowSeconds: 4).ToBytes();
+        Assert.Equal(Bytes($"01 0000000000000003 0000000000000003 0000000000000009 33 {Mutation}"), bytes);
+        Assert.Equal(bytes, FeedBatch.Read(bytes).ToBytes());
+        Assert.Equal(Bytes("0004 00000002 00 0008 FFFFFFFFFFFFFFFF 00"), FeedLogKeys.HeadOf(2).Span);
+        Assert.Equal([0, 1], new long[] { 16_384, 16_385 }.Select(FeedLogKeys.SegmentOf));
+    }
+
+    [Fact]
+    public void An_offer_matches_its_golden_bytes_and_names_only_pending_rows_of_its_feed()
+    {
+        var offer = new FeedOffer(new StorageId(8), 2, [(Bytes(PendingKey), 56)]);
+        Assert.Equal(Bytes($"00000008 0002 01 2A {PendingKey} 38"), offer.ToBytes());
+        Assert.Equal(offer.ToBytes(), FeedOffer.Read(offer.ToBytes()).ToBytes());
+        Assert.Throws<MalformedDataException>(() => FeedOffer.Read((offer with { Feed = new StorageId(7) }).ToBytes()));
+    }
+
+    [Fact]
+    public void The_option_follows_the_other_options_of_a_table()
+    {
+        var change = new CreateTable(FeedOf(shards: 3).Table, IfNotExists: false);
+        Assert.EndsWith("01" + "0003" + "0000003C" + "00000008", Convert.ToHexString(MetadataCodec.Encode(change)), StringComparison.Ordinal);
+        Assert.Equal(new(9), change.LeastLevel);
+    }
+
+    [Fact]
+    public void The_shards_of_a_feed_divide_the_tokens_without_gaps()
+    {
+        foreach (var feed in Enumerable.Range(1, Limits.FeedShardsMax).Select(FeedOf))
+        {
+            var last = Token.Minimum;
+            for (var shard = 0; shard < feed.Options.Shards; shard++)
+            {
+                Assert.Equal(last, feed.TokensOf(shard).After);
+                Assert.Equal(shard, feed.ShardOf(new Token(last.Value + 1)));
+                Assert.Equal(shard, feed.ShardOf(last = feed.TokensOf(shard).Last));
+            }
+
+            Assert.Equal(long.MaxValue, last.Value);
+        }
+    }
+
+    private static Feed FeedOf(int shards) => new TableSchema(
+        "k", "t", Guid.Empty, new StorageId(7), [new ColumnSchema("p", ColumnKind.PartitionKey, NativeType.Text, 0, false, default)],
+        new TableOptions { Feed = new FeedOptions(IsOn: true, shards, KeepSeconds: 60) { Id = new StorageId(8) } }).Feed!;
+
+    private static byte[] Bytes(string hex) => Convert.FromHexString(hex.Replace(" ", "", StringComparison.Ordinal));
+}
