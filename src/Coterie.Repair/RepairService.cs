@@ -69,7 +69,7 @@ public sealed class RepairService : BackgroundLoop
         .. from target in Targets()
            where !target.IsAlone
            let state = _parts.Counters.StateOf(target.Key)
-           group state by (target.Table.Keyspace, target.Table.Name, target.Peer) into pair
+           group state by (target.Table.Keyspace, Name: target.Table.OwnerName, target.Peer) into pair
            select new RepairPair(
                pair.Key.Keyspace,
                pair.Key.Name,
@@ -223,7 +223,7 @@ public sealed class RepairService : BackgroundLoop
             var targets = Targets();
             ForgetAllBut(targets);
             targets = targets.FindAll(target => !target.IsAlone && !target.IsRelay &&
-                (run.Keyspace is null || target.Table.Keyspace == run.Keyspace) && (run.Table is null || target.Table.Name == run.Table));
+                (run.Keyspace is null || target.Table.Keyspace == run.Keyspace) && (run.Table is null || target.Table.OwnerName == run.Table));
             run.PartsTotal = targets.Count;
             foreach (var target in targets)
             {

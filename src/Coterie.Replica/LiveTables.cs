@@ -75,7 +75,7 @@ public sealed class LiveTables(IMetadataView metadata)
             {
                 foreach (var table in keyspace.Tables.Values)
                 {
-                    var isInUse = metadata.Table(keyspace.Name, (table.PartOf?.Table ?? table).Name) is not null;
+                    var isInUse = metadata.Table(keyspace.Name, table.OwnerName) is not null;
                     tables.Add(table.StorageId.Value, new KeptTable(table, keyspace.IsLeaderBased, isInUse));
                 }
             }

@@ -14,7 +14,7 @@ internal sealed class PartitionScan(RangeReader reader, CoordinatorCounters coun
         {
             var stop = result.StoppedAfter;
             progress.Add(result, hasMore: stop is not null);
-            if (stop is null || progress.IsFull)
+            if (stop is null || progress.IsFull || (command.EndsAfterOnePage && progress.Live > 0))
             {
                 var partitions = progress.Finish();
                 return new ReadOutcome(result.Outcome, partitions, stop is null && !progress.WasCut, context.Report?.Build(result.Outcome.Required));

@@ -4,9 +4,9 @@ using Coterie.Model.Wire;
 namespace Coterie.Model.Feeds;
 
 /// <summary>Writes whose records have the consecutive numbers from <paramref name="First"/> to <paramref name="Last"/>. Format: docs/formats.md.</summary>
-/// <param name="AppendedAt">In Unix seconds. It never falls from one batch to the next, so records expire in their order.</param>
+/// <param name="AppendedAt">In Unix seconds. Like <paramref name="ExpiresAt"/>, it never falls from one batch to the next, so records expire in their order.</param>
 /// <param name="Writes">Marked mutations. Empty in a shard's position, which only has the numbers.</param>
-public sealed record FeedBatch(long First, long Last, long AppendedAt, IReadOnlyList<ReadOnlyMemory<byte>> Writes) : IWritable
+public sealed record FeedBatch(long First, long Last, long AppendedAt, long ExpiresAt, IReadOnlyList<ReadOnlyMemory<byte>> Writes) : IWritable
 {
     private const byte Format = 1;
 
@@ -14,7 +14,7 @@ public sealed record FeedBatch(long First, long Last, long AppendedAt, IReadOnly
     private const int RowBytes = 32 * 1024;
 
     /// <summary>The position of a shard that has no records yet.</summary>
-    public static FeedBatch None { get; } = new(1, 0, 0, []);
+    public static FeedBatch None { get; } = new(1, 0, 0, 0, []);
 
     public int Bytes => Writes.Sum(static write => write.Length);
 
@@ -24,7 +24,7 @@ public sealed record FeedBatch(long First, long Last, long AppendedAt, IReadOnly
     {
         var reader = new ByteReader(source.Span);
         var (format, writes) = (reader.ReadByte(), new List<ReadOnlyMemory<byte>>());
-        var batch = new FeedBatch(reader.ReadInt64(), reader.ReadInt64(), reader.ReadInt64(), writes);
+        var batch = new FeedBatch(reader.ReadInt64(), reader.ReadInt64(), reader.ReadInt64(), reader.ReadInt64(), writes);
         while (format == Format && reader.Remaining > 0)
         {
             var length = reader.ReadBlock(Limits.MutationBytesMax, "write of a feed").Length;
@@ -40,6 +40,7 @@ public sealed record FeedBatch(long First, long Last, long AppendedAt, IReadOnly
         destination.WriteInt64(First);
         destination.WriteInt64(Last);
         destination.WriteInt64(AppendedAt);
+        destination.WriteInt64(ExpiresAt);
         foreach (var write in Writes)
         {
             destination.WriteBlock(write.Span);
@@ -47,8 +48,8 @@ public sealed record FeedBatch(long First, long Last, long AppendedAt, IReadOnly
     }
 
     /// <summary>Numbers the writes that follow this batch.</summary>
-    public FeedBatch Next(IReadOnlyList<ReadOnlyMemory<byte>> writes, long nowSeconds) =>
-        new(Last + 1, Last + writes.Sum(static write => FeedRecords.CountOf(write.Span)), Math.Max(AppendedAt, nowSeconds), writes);
+    public FeedBatch Next(IReadOnlyList<ReadOnlyMemory<byte>> writes, long nowSeconds, int keepSeconds) =>
+        Next(writes) with { AppendedAt = Math.Max(AppendedAt, nowSeconds), ExpiresAt = Math.Max(ExpiresAt, nowSeconds + keepSeconds) };
 
     /// <summary>Divides the batch into rows of the log. Every node that finishes the batch must get the same rows.</summary>
     public IEnumerable<FeedBatch> Rows()
@@ -60,9 +61,12 @@ public sealed record FeedBatch(long First, long Last, long AppendedAt, IReadOnly
             bytes += Writes[i].Length;
             if (bytes >= RowBytes || i == Writes.Count - 1)
             {
-                yield return row = row.Next(writes, AppendedAt);
+                yield return row = row.Next(writes);
                 (writes, bytes) = ([], 0);
             }
         }
     }
+
+    private FeedBatch Next(IReadOnlyList<ReadOnlyMemory<byte>> writes) =>
+        this with { First = Last + 1, Last = Last + writes.Sum(static write => FeedRecords.CountOf(write.Span)), Writes = writes };
 }

@@ -13,29 +13,39 @@ namespace Coterie.Model.Feeds;
 /// <summary>Turns the writes in a feed's log into rows of its <see cref="FeedRecords"/>, by the table's current columns. For one read.</summary>
 public sealed class FeedRecordWriter(Feed feed)
 {
+    public const int BytesEnough = 1024 * 1024;
+
     private readonly FeedRecords _columns = feed.Records;
     private readonly ArrayBufferWriter<byte> _encoded = new();
     private readonly ArrayBufferWriter<byte> _value = new();
     private readonly List<string> _deleted = [];
     private readonly List<string> _replaced = [];
+    private long _bytes;
     private RowWriter _row;
     private WriteTimestamp _timestamp;
 
-    /// <summary>Adds the batch's records with the numbers from <paramref name="first"/> to <paramref name="last"/>.</summary>
+    /// <summary>Whether the records so far are enough for one read. They can be far larger than their writes, since each has the key.</summary>
+    public bool IsFull => _bytes >= BytesEnough;
+
+    /// <summary>Adds the batch's records with the numbers from <paramref name="first"/> to <paramref name="last"/>, until it is full.</summary>
+    /// <returns>The first number that it has not added.</returns>
     /// <exception cref="MalformedDataException">The batch is damaged.</exception>
-    public void Add(FeedBatch batch, long first, long last, List<RowEntry> records)
+    public long Add(FeedBatch batch, long first, long last, List<RowEntry> records)
     {
         var number = batch.First;
         foreach (var write in batch.Writes)
         {
-            for (var entry = new MutationReader(write.Span); number <= last && entry.MoveNext();)
+            for (var entry = new MutationReader(write.Span); number <= last && !IsFull && entry.MoveNext();)
             {
                 if (FeedRecords.IsRecord(entry) && number++ >= first)
                 {
                     records.Add(new RowEntry(FeedLogKeys.RowOf(number - 1), Encode(entry)));
+                    _bytes += records[^1].Row.Length;
                 }
             }
         }
+
+        return Math.Max(first, number);
     }
 
     private static ReadOnlySpan<byte> OperationOf(EntryKind kind, in RowReader row) => kind switch

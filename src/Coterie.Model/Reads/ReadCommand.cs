@@ -77,6 +77,9 @@ public sealed class ReadCommand
     /// </summary>
     public bool IsLiveOnly { get; init; }
 
+    /// <summary>Whether a read of one partition ends with the first page that has a live row, which bounds its size. Not sent to replicas.</summary>
+    public bool EndsAfterOnePage { get; init; }
+
     /// <summary>The table's schema if it has dropped columns; otherwise null. The coordinator uses it to hide rows that have only dropped columns, which
     /// replicas count as live. Not sent to replicas.</summary>
     public TableSchema? DroppedFrom { get; init; }

@@ -77,6 +77,9 @@ public sealed class TableSchema
     /// <summary>The feed that this table is derived from; null for a table of the metadata.</summary>
     public Feed? PartOf { get; init; }
 
+    /// <summary>The name under which permissions, repairs and reports know the table: for a part of a feed, that of the feed's table.</summary>
+    public string OwnerName => PartOf?.Table.Name ?? Name;
+
     /// <summary>Whether the column id reserved for write intents is free. False only once 65,536 columns have been added.</summary>
     public bool CanBeHeld { get; }
 

@@ -33,6 +33,9 @@ internal sealed class PendingQueue(long repeatAfter)
     /// <summary>When the oldest row arrived; null if there is none.</summary>
     public long? OldestArrival => _entries.Values.Min(static node => (long?)node.Value.ArrivedAt);
 
+    /// <summary>The memory that a key takes in the queue.</summary>
+    public static int BytesOf(ReadOnlySpan<byte> key) => EntryBytes + key.Length;
+
     /// <param name="bytes">The size of the row.</param>
     /// <returns>False if the key is there already.</returns>
     public bool Add(ReadOnlySpan<byte> key, int bytes, long arrivedAt)
@@ -44,7 +47,7 @@ internal sealed class PendingQueue(long repeatAfter)
         }
 
         _new.AddLast(node);
-        Bytes += EntryBytes + key.Length;
+        Bytes += BytesOf(key);
         return true;
     }
 
@@ -53,7 +56,7 @@ internal sealed class PendingQueue(long repeatAfter)
         if (_entries.Remove(XxHash128.HashToUInt128(key), out var node))
         {
             node.List!.Remove(node);
-            Bytes -= EntryBytes + key.Length;
+            Bytes -= BytesOf(key);
         }
     }
 

@@ -44,7 +44,7 @@ internal sealed class ShardOutbox(Feed feed, int shard, ClusterContext cluster, 
         {
             Unnoted?[] unnoted = [_missed, _scan?.Rows];
             var oldest = unnoted.Where(static rows => rows?.Count > 0).Select(static rows => rows?.Since).Append(_queue.OldestArrival).Min();
-            return (_queue.Count + unnoted.Sum(static rows => Math.Max(0, rows?.Count ?? 0)), oldest);
+            return (_queue.Count + unnoted.Sum(static rows => rows?.Count ?? 0), oldest);
         }
     }
 
@@ -158,6 +158,7 @@ internal sealed class ShardOutbox(Feed feed, int shard, ClusterContext cluster, 
     private async Task<TimeSpan?> ScanAsync()
     {
         byte[] from;
+        long room;
         using (_lock.Enter())
         {
             if (_scan is null && _missed is { } missed)
@@ -170,10 +171,10 @@ internal sealed class ShardOutbox(Feed feed, int shard, ClusterContext cluster, 
                 return null;
             }
 
-            from = scan.From;
+            (from, room) = (scan.From, bytesMax() - _queue.Bytes);
         }
 
-        if (await TryReadAsync(() => Scan(from)) is not var (found, next))
+        if (await TryReadAsync(() => Scan(from, room)) is not var (found, next))
         {
             return RetryPauseMax;
         }
@@ -182,7 +183,10 @@ internal sealed class ShardOutbox(Feed feed, int shard, ClusterContext cluster, 
         {
             var rows = _scan!.Value.Rows;
             var added = found.Count(row => _queue.Add(row.Key, row.Bytes, rows.Since));
-            _scan = next is null ? null : (rows with { Count = rows.Count - added }, next);
+            _scan = next is null ? null : (rows with { Count = Math.Max(0, rows.Count - added) }, next);
+
+            // The scan also finds rows that were missed after it began.
+            _missed = _missed is { } later ? later with { Count = Math.Max(0, later.Count - Math.Max(0, added - rows.Count)) } : null;
         }
 
         return TimeSpan.Zero;
@@ -202,13 +206,13 @@ internal sealed class ShardOutbox(Feed feed, int shard, ClusterContext cluster, 
         }
     }
 
-    private ScanStep Scan(byte[] from)
+    private ScanStep Scan(byte[] from, long room)
     {
         var found = new List<(byte[], int)>();
         using var cursor = engine.ScanOnce(StorageArea.Data, from, _range.Upper);
         for (var (rows, bytes) = (0, 0); cursor.MoveNext(); rows++)
         {
-            if (rows == ScanRowsMax || found.Count == FeedOffer.RowsMax || bytes > ScanBytesMax)
+            if (rows == ScanRowsMax || found.Count == FeedOffer.RowsMax || bytes > ScanBytesMax || room <= 0)
             {
                 return new ScanStep(found, cursor.Key.ToArray());
             }
@@ -217,6 +221,7 @@ internal sealed class ShardOutbox(Feed feed, int shard, ClusterContext cluster, 
             if (!PendingRow.IsDeleted(cursor.Value))
             {
                 found.Add((cursor.Key.ToArray(), cursor.Value.Length));
+                room -= PendingQueue.BytesOf(cursor.Key);
             }
         }
 

@@ -60,7 +60,7 @@ internal sealed class AccessControl(IMetadataView metadata)
             case SelectPlan select:
                 if (!IsOpen(select.Table))
                 {
-                    Demand(authority, Permissions.Select, Resource.OfTable(select.Table.Keyspace, (select.Table.PartOf?.Table ?? select.Table).Name));
+                    Demand(authority, Permissions.Select, Resource.OfTable(select.Table.Keyspace, select.Table.OwnerName));
                 }
 
                 break;

@@ -34,6 +34,7 @@ internal sealed class FeedRows(ExecutionServices services, KeyspaceSchema keyspa
             : default(ReadOnlyMemory<byte>?);
     }
 
+    /// <summary>Rows can have megabytes, so the command may return fewer than the limit although there are more.</summary>
     public ReadCommand CommandOf(TableSchema table, ReadOnlyMemory<byte> partitionKey, IReadOnlyList<RowSlice> slices, int limit, bool isLiveOnly = false) => new()
     {
         Table = table.StorageId,
@@ -43,6 +44,7 @@ internal sealed class FeedRows(ExecutionServices services, KeyspaceSchema keyspa
         Slices = slices,
         Limit = limit,
         IsLiveOnly = isLiveOnly,
+        EndsAfterOnePage = true,
     };
 
     /// <param name="client">The client's read whose consistency level applies; null for QUORUM.</param>

@@ -20,24 +20,25 @@ internal sealed class ShardLog(FeedRows rows, int shard)
 
     private readonly ReadOnlyMemory<byte> _head = FeedLogKeys.HeadOf(shard);
 
-    private int KeepSeconds => rows.Feed.Options.KeepSeconds;
-
-    /// <summary>Whether the batch is within the feed's current <c>keep_seconds</c>, which may be less than when it was written.</summary>
-    public bool IsKept(FeedBatch batch) => batch.AppendedAt + KeepSeconds > rows.NowSeconds;
+    /// <summary>Whether the batch may be read. The feed's <c>keep_seconds</c> may be less now than when it was written.</summary>
+    public bool IsKept(FeedBatch batch) => Math.Min(batch.ExpiresAt, batch.AppendedAt + rows.Feed.Options.KeepSeconds) > rows.NowSeconds;
 
     /// <summary>Reads the numbers of the latest batch, without its writes.</summary>
     /// <param name="client">The client's read whose consistency level applies; null for QUORUM.</param>
-    public async Task<FeedBatch> PositionAsync(ReadRequest? client = null) => (await ReadAsync(_head, PositionOnly, 1, client)).LastOrDefault(FeedBatch.None);
+    public async Task<FeedBatch> PositionAsync(ReadRequest? client = null) =>
+        (await ReadAsync(_head, PositionOnly, 1, client)).Rows.LastOrDefault(FeedBatch.None);
 
-    /// <summary>Reads the latest batch. It has no writes once they have expired. Null if its two rows are of different batches.</summary>
+    /// <summary>Reads the latest batch. It has no writes once they have expired. Null unless its two rows were read together.</summary>
     public async Task<FeedBatch?> HeadAsync()
     {
-        var found = await ReadAsync(_head, [RowSlice.All], 2, client: null);
-        return found is [var position, var batch] && position.First != batch.First ? null : found.LastOrDefault(FeedBatch.None);
+        var (found, isAll) = await ReadAsync(_head, [RowSlice.All], 2, client: null);
+        return found is [var position, var batch] ? position.First == batch.First ? batch : null
+            : isAll ? found.LastOrDefault(FeedBatch.None)
+            : null;
     }
 
     /// <summary>Reads rows of the number's segment in order, from the row that has the number or else from the next one that is left.</summary>
-    public Task<List<FeedBatch>> RowsFromAsync(long number, int limit, ReadRequest? client = null) => ReadAsync(
+    public Task<(List<FeedBatch> Rows, bool IsAll)> RowsFromAsync(long number, int limit, ReadRequest? client = null) => ReadAsync(
         FeedLogKeys.PartitionOf(shard, FeedLogKeys.SegmentOf(number)), [RowSlice.All with { Start = FeedLogKeys.RowOf(number) }], limit, client);
 
     /// <summary>Makes the batch the head, unless another batch has taken its numbers.</summary>
@@ -72,6 +73,23 @@ internal sealed class ShardLog(FeedRows rows, int shard)
         }
     }
 
+    private static ReadOnlySpan<byte> RowOf(FeedBatch batch, WriteTimestamp timestamp, bool expires)
+    {
+        var value = batch.ToBytes();
+        var encoded = new ArrayBufferWriter<byte>(value.Length + 128);
+        var row = new RowWriter(encoded);
+        row.SimpleColumn(default, new Cell
+        {
+            Kind = expires ? CellKind.Expiring : CellKind.Plain,
+            Timestamp = timestamp,
+            Value = value,
+            TtlSeconds = (int)Math.Clamp(batch.ExpiresAt - batch.AppendedAt, 1, int.MaxValue),
+            ExpiresAtSeconds = batch.ExpiresAt,
+        });
+        row.Finish();
+        return encoded.WrittenSpan;
+    }
+
     private Task PublishAsync(ReadOnlyMemory<byte> segment, IEnumerable<FeedBatch> parts)
     {
         var mutation = new ArrayBufferWriter<byte>();
@@ -88,28 +106,12 @@ internal sealed class ShardLog(FeedRows rows, int shard)
     private MutationWriter Begin(ArrayBufferWriter<byte> destination, ReadOnlyMemory<byte> partitionKey) =>
         new(destination, rows.Feed.Log.StorageId, Partitioner.TokenOf(partitionKey.Span), rows.Now, partitionKey.Span);
 
-    private ReadOnlySpan<byte> RowOf(FeedBatch batch, WriteTimestamp timestamp, bool expires)
-    {
-        var value = batch.ToBytes();
-        var encoded = new ArrayBufferWriter<byte>(value.Length + 128);
-        var row = new RowWriter(encoded);
-        row.SimpleColumn(default, new Cell
-        {
-            Kind = expires ? CellKind.Expiring : CellKind.Plain,
-            Timestamp = timestamp,
-            Value = value,
-            TtlSeconds = KeepSeconds,
-            ExpiresAtSeconds = batch.AppendedAt + KeepSeconds,
-        });
-        row.Finish();
-        return encoded.WrittenSpan;
-    }
-
-    private async Task<List<FeedBatch>> ReadAsync(ReadOnlyMemory<byte> partitionKey, RowSlice[] slices, int limit, ReadRequest? client)
+    private async Task<(List<FeedBatch> Rows, bool IsAll)> ReadAsync(
+        ReadOnlyMemory<byte> partitionKey, RowSlice[] slices, int limit, ReadRequest? client)
     {
         var read = await rows.ReadAsync(rows.Feed.Log, rows.CommandOf(rows.Feed.Log, partitionKey, slices, limit), client);
         FeedUnavailableException.ThrowUnlessSuccess(read.Outcome);
-        return [.. BatchesIn(read.Partitions)];
+        return ([.. BatchesIn(read.Partitions)], read.Exhausted);
     }
 
     private IEnumerable<FeedBatch> BatchesIn(IReadOnlyList<PartitionRows> found) =>

@@ -8,8 +8,6 @@ namespace Coterie.Server.Feeds;
 /// <summary>Reads one shard's records for one client's read. It returns only unbroken runs of numbers, however stale its replicas are.</summary>
 internal sealed class ShardReader(FeedRows rows, int shard, ReadRequest client)
 {
-    /// <summary>A read ends once it has fetched this much.</summary>
-    private const int BytesEnough = 1024 * 1024;
     private const int FirstRows = 4;
     private const int RowsMax = 256;
 
@@ -21,7 +19,7 @@ internal sealed class ShardReader(FeedRows rows, int shard, ReadRequest client)
 
     public List<RowEntry> Records { get; } = [];
 
-    public bool HasEnoughBytes => _bytes >= BytesEnough;
+    public bool HasEnoughBytes => _writer.IsFull;
 
     /// <summary>Adds the records from one number on, as far as they follow each other, until there are <paramref name="limit"/> in all.</summary>
     /// <param name="first">Null to begin at the oldest record that is kept.</param>
@@ -29,29 +27,21 @@ internal sealed class ShardReader(FeedRows rows, int shard, ReadRequest client)
     /// <exception cref="ClientErrorException">The first record has expired, or the number before it has not been given yet.</exception>
     public async Task<bool> ReadAsync(long? first, long last, int limit)
     {
-        var from = first ?? (await BoundsAsync()).Oldest;
-        var next = await RunAsync(from, last, limit, client);
-        if (next > from || from > last || Records.Count >= limit || HasEnoughBytes)
+        if (first is { } given)
         {
-            return next > last;
+            return await TryReadAsync(given, last, limit) ?? throw Expired(given);
         }
 
-        // There may be nothing new, but the replicas may also be stale, or the cursor invalid.
-        if ((await _log.PositionAsync(client)).Last == from - 1 || await TryPositionAsync() is not { } head)
+        // The oldest record may expire between the search and the read.
+        for (var tried = 0L; ;)
         {
-            return false;
+            var (oldest, _) = await BoundsAsync();
+            tried = oldest > tried ? oldest : throw Expired(oldest);
+            if (await TryReadAsync(oldest, last, limit) is { } hasReachedLast)
+            {
+                return hasReachedLast;
+            }
         }
-
-        if (from > head.Last + 1)
-        {
-            throw Refusal(from, $"is beyond the shard's newest record, {head.Last}: it is of another table, or of an earlier one with this name");
-        }
-
-        // Only the head's batch can be unpublished.
-        next = await RunAsync(from, last, limit, level: null);
-        return next > from || from > head.Last || (from >= head.First && _log.IsKept(head)) ? next > last
-            : first is null ? await ReadAsync(null, last, limit)
-            : throw Refusal(from, $"is before the oldest record that is kept: records expire after {rows.Feed.Options.KeepSeconds} seconds");
     }
 
     /// <summary>Finds the numbers that are kept, at QUORUM. If none is, <c>Oldest</c> is the next to be given.</summary>
@@ -62,7 +52,7 @@ internal sealed class ShardReader(FeedRows rows, int shard, ReadRequest client)
         var (low, high) = _log.IsKept(head) ? (1L, head.First) : (head.Last + 1, head.Last + 1);
         for (var number = low; low < high; number = low + ((high - low) / 2))
         {
-            (low, high) = await _log.RowsFromAsync(number, 1) switch
+            (low, high) = (await _log.RowsFromAsync(number, 1)).Rows switch
             {
                 [] => (FeedLogKeys.LastOf(FeedLogKeys.SegmentOf(number)) + 1, high),
                 [var row, ..] when !_log.IsKept(row) => (row.Last + 1, high),
@@ -73,16 +63,37 @@ internal sealed class ShardReader(FeedRows rows, int shard, ReadRequest client)
         return (high, head.Last);
     }
 
-    /// <summary>Reads the position at QUORUM. Null if that fails, since a client that asked for less must not get the error.</summary>
-    private async Task<FeedBatch?> TryPositionAsync()
+    /// <returns>Whether it has reached <paramref name="last"/>. Null if the first record is no longer kept.</returns>
+    private async Task<bool?> TryReadAsync(long from, long last, int limit)
     {
+        var next = await RunAsync(from, last, limit, client);
+        if (next > from || from > last || Records.Count >= limit || HasEnoughBytes)
+        {
+            return next > last;
+        }
+
+        // There may be nothing new, but the replicas may also be stale, or the cursor invalid.
+        if ((await _log.PositionAsync(client)).Last == from - 1)
+        {
+            return false;
+        }
+
         try
         {
-            return await _log.PositionAsync();
+            var head = await _log.PositionAsync();
+            if (from > head.Last + 1)
+            {
+                throw Refusal(from, $"is beyond the shard's newest record, {head.Last}: it is of another table, or of an earlier one with this name");
+            }
+
+            // Only the head's batch can be unpublished.
+            next = await RunAsync(from, last, limit, level: null);
+            return next > from || from > head.Last || (from >= head.First && _log.IsKept(head)) ? next > last : null;
         }
         catch (FeedUnavailableException)
         {
-            return null;
+            // The client may have asked for less than a quorum. It gets what is certain, and asks again.
+            return false;
         }
     }
 
@@ -93,8 +104,8 @@ internal sealed class ShardReader(FeedRows rows, int shard, ReadRequest client)
         last = Math.Min(last, next + (limit - Records.Count) - 1);
         while (next <= last && !HasEnoughBytes)
         {
-            var (wanted, segment) = (RowsFor(last - next + 1), FeedLogKeys.SegmentOf(next));
-            var found = await _log.RowsFromAsync(next, wanted, level);
+            var segment = FeedLogKeys.SegmentOf(next);
+            var (found, isAll) = await _log.RowsFromAsync(next, RowsFor(last - next + 1), level);
             foreach (var row in found.TakeWhile(_ => next <= last && !HasEnoughBytes))
             {
                 if (row.First > next || !_log.IsKept(row))
@@ -102,12 +113,11 @@ internal sealed class ShardReader(FeedRows rows, int shard, ReadRequest client)
                     return next;
                 }
 
-                _writer.Add(row, next, last, Records);
+                next = _writer.Add(row, next, last, Records);
                 (_rows, _numbers, _bytes) = (_rows + 1, _numbers + (row.Last - row.First + 1), _bytes + row.Bytes);
-                next = Math.Min(row.Last, last) + 1;
             }
 
-            if (found.Count < wanted && FeedLogKeys.SegmentOf(next) == segment)
+            if ((isAll || found.Count == 0) && FeedLogKeys.SegmentOf(next) == segment)
             {
                 break;
             }
@@ -119,7 +129,10 @@ internal sealed class ShardReader(FeedRows rows, int shard, ReadRequest client)
     /// <summary>Estimates from the rows so far how many more hold that many records. A row has from one to thousands.</summary>
     private int RowsFor(long records) => _rows == 0
         ? (int)Math.Min(records, FirstRows)
-        : (int)Math.Min(RowsMax, 1 + Math.Min(records * _rows / _numbers, (BytesEnough - _bytes) * _rows / _bytes));
+        : (int)Math.Min(RowsMax, 1 + Math.Min(records * _rows / _numbers, FeedRecordWriter.BytesEnough * (long)_rows / _bytes));
+
+    private ClientErrorException Expired(long number) =>
+        Refusal(number, $"is before the oldest record that is kept: records expire after {rows.Feed.Options.KeepSeconds} seconds");
 
     private ClientErrorException Refusal(long number, string why) =>
         ClientErrorException.Invalid($"Feed cursor {number - 1} of {rows.Feed.Table.Keyspace}.{rows.Feed.Table.Name}, shard {shard}, {why}");

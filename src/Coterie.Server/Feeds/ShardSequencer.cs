@@ -63,7 +63,7 @@ internal sealed class ShardSequencer(int shard, TimeProvider time)
             }
 
             _finished = null;
-            var batch = head.Next(Fitting(writes), rows.NowSeconds);
+            var batch = head.Next(Fitting(writes), rows.NowSeconds, rows.Feed.Options.KeepSeconds);
             if (await log.TryAppendAsync(batch))
             {
                 await FinishAsync(log, pending, batch, deleted);

@@ -40,8 +40,8 @@ public sealed class FeedFormatTests
     [Fact]
     public void A_batch_and_the_keys_of_the_log_match_their_golden_bytes()
     {
-        var bytes = new FeedBatch(1, 2, 9, []).Next([Bytes(Mutation)], nowSeconds: 4).ToBytes();
-        Assert.Equal(Bytes($"01 0000000000000003 0000000000000003 0000000000000009 33 {Mutation}"), bytes);
+        var bytes = new FeedBatch(1, 2, 9, 10, []).Next([Bytes(Mutation)], nowSeconds: 4, keepSeconds: 7).ToBytes();
+        Assert.Equal(Bytes($"01 0000000000000003 0000000000000003 0000000000000009 000000000000000B 33 {Mutation}"), bytes);
         Assert.Equal(bytes, FeedBatch.Read(bytes).ToBytes());
         Assert.Equal(Bytes("0004 00000002 00 0008 FFFFFFFFFFFFFFFF 00"), FeedLogKeys.HeadOf(2).Span);
         Assert.Equal([0, 1], new long[] { 16_384, 16_385 }.Select(FeedLogKeys.SegmentOf));

@@ -67,6 +67,32 @@ public sealed class FeedCursorTests : FeedNode
     }
 
     [Fact]
+    public async Task Records_expire_in_order_whatever_happens_to_keep_seconds()
+    {
+        await CreateAsync(rows: 2);
+        await Client.RunAsync("ALTER TABLE k.t WITH feed = {'keep_seconds': 10}");
+        await WriteAsync(2);
+        await AwaitRecordsAsync("k.t", 4);
+        await Client.RunAsync("ALTER TABLE k.t WITH feed = {'keep_seconds': 1000}");
+        Expiry.Advance(TimeSpan.FromSeconds(50));
+        Assert.Equal([1, 2, 3, 4], await LongsAsync(Numbers));
+
+        Expiry.Advance(TimeSpan.FromSeconds(50));
+        Assert.Equal([5, 4], await LongsAsync(Bounds));
+        Assert.Contains("is before the oldest", await RefusalAsync($"{Numbers} AND feed_seq > 2"), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_small_write_whose_records_repeat_a_long_key_is_read_in_pages_of_bounded_size()
+    {
+        const int Rows = 400;
+        await Client.RunAsync($"CREATE TABLE k.t (p blob, c int, PRIMARY KEY (p, c)) WITH {OneShard}");
+        (await Client.QueryAsync($"DELETE FROM k.t WHERE p = ? AND c IN ({string.Join(", ", Enumerable.Range(0, Rows))})", new byte[60_000])).ExpectVoid();
+        await AwaitRecordsAsync("k.t", Rows);
+        Assert.Equal([288, Rows - 288], (await PagesAsync(Numbers, pageSize: 1000)).Select(static page => page.Count));
+    }
+
+    [Fact]
     public async Task Pages_cover_all_shards_and_a_partition_stays_in_one()
     {
         await Client.RunAsync("CREATE TABLE k.t (p int, c int, PRIMARY KEY (p, c)) WITH feed = {'shards': 7}");

@@ -49,9 +49,9 @@ public sealed class MistakenSequencer(SimulatedNode node, Coordinators inner, Se
 
     public override ValueTask<ReadOutcome> ReadAsync(ReadRequest request) => base.ReadAsync((mistake, IsPending(request.Table)) switch
     {
-        (SequencerMistake.LeavesLastBatchUnfinished, false) => request with { Command = request.Command.With(null, limit: 1) },
+        (SequencerMistake.LeavesLastBatchUnfinished, false) => request with { Command = OfRow(request.Command, FeedLogKeys.PositionRow) },
         (SequencerMistake.ReadsPendingRowsAtOne, true) => request with { Requirement = new ReplicaRequirement(RequirementScope.Anywhere, 1) },
-        (SequencerMistake.SkipsEarlierRows, true) => request with { Command = LastRowOf(request.Command) },
+        (SequencerMistake.SkipsEarlierRows, true) => request with { Command = OfRow(request.Command, request.Command.Slices[0].End[..^1]) },
         _ => request,
     });
 
@@ -78,13 +78,13 @@ public sealed class MistakenSequencer(SimulatedNode node, Coordinators inner, Se
         return request.Decide([new PartitionRows { Token = default, PartitionKey = default, Rows = [new(FeedLogKeys.PositionRow, encoded.WrittenMemory)] }]);
     }).FirstOrDefault(static mutation => mutation is not null);
 
-    private static ReadCommand LastRowOf(ReadCommand command) => new()
+    private static ReadCommand OfRow(ReadCommand command, ReadOnlyMemory<byte> row) => new()
     {
         Table = command.Table,
         NowSeconds = command.NowSeconds,
         PartitionKey = command.PartitionKey,
         Token = command.Token,
-        Slices = [RowSlice.Of(command.Slices[0].End[..^1])],
+        Slices = [RowSlice.Of(row)],
         Limit = command.Limit,
     };
 }
