@@ -22,6 +22,13 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has not yet recovered all the data that it lost"
           description: "Until then it answers no reads of that data. See docs/guide/repair.md."
+      - alert: CoterieFeedBehind
+        expr: coterie_feed_backlog_oldest_seconds > 60
+        for: 5m
+        labels: { severity: ticket }
+        annotations:
+          summary: "The change feed of {{ $labels.keyspace }}.{{ $labels.table }} is {{ $value | humanizeDuration }} behind on {{ $labels.instance }}"
+          description: "Its readers get the writes late. Start the nodes that are down, or reduce the load. See docs/guide/feed.md."
       - alert: CoterieOverloaded
         expr: rate(coterie_cql_overloaded_total[5m]) > 0.01 * rate(coterie_cql_requests_total[5m])
         for: 10m

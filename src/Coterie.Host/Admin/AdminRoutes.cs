@@ -76,6 +76,7 @@ internal static class AdminRoutes
         {
             Tables = ClusterReports.Tables(node.Metadata, node.Repair?.Pairs() ?? [], time.GetUtcNow()),
             Groups = ClusterReports.Groups(node.Groups),
+            Feeds = [.. node.FeedBacklogs.Select(static feed => new FeedReport(feed.Keyspace, feed.Table, feed.Writes, feed.Age.TotalSeconds))],
             Incomplete = node.Incomplete ?? 0,
             Moving = ClusterReports.Moving(node.Metadata, await ProgressAsync(node, gone)),
             JoinObstacle = node.JoinObstacle,

@@ -41,6 +41,7 @@ internal sealed class NodeMeter : IDisposable
         AddTransport();
         RepairMeter.Add(_meter, node);
         GroupMeter.Add(_meter, node);
+        FeedMeter.Add(_meter, node);
         PartitionMeter.Add(_meter, node);
         if (certificates is not null)
         {

@@ -35,6 +35,9 @@ public sealed record StatusReport(
 
     /// <summary>When the reporting node's certificate or one of its issuers expires. Null if it has no certificate.</summary>
     public DateTimeOffset? CertificateEnds { get; init; }
+
+    /// <summary>The reporting node's backlog of each change feed. Null if its version has no feeds.</summary>
+    public IReadOnlyList<FeedReport>? Feeds { get; init; }
 }
 
 /// <summary>A cluster node as the reporting node sees it. Other nodes may see it differently.</summary>
@@ -61,6 +64,10 @@ public sealed record MovingReport(string Step, int All, int Ready)
 /// <summary>The hints that the reporting node stores for one other node.</summary>
 /// <param name="OldestSeconds">The age of the oldest hint.</param>
 public sealed record HintsReport(long Count, long Bytes, double OldestSeconds);
+
+/// <summary>The writes that the reporting node has stored and that are not in their table's change feed yet.</summary>
+/// <param name="OldestSeconds">How long the oldest has waited, at most since the node's start. 0 if there are none.</param>
+public sealed record FeedReport(string Keyspace, string Table, long Writes, double OldestSeconds);
 
 public sealed record TableReport(string Keyspace, string Table, IReadOnlyList<PairReport> Pairs);
 
