@@ -80,6 +80,8 @@ switch (args.FirstOrDefault())
         return await FailoverCase.RunAsync();
     case "carts":
         return await CartsCase.RunAsync();
+    case "feed":
+        return await FeedCase.RunAsync(Math.Max(1, number ?? 2));
     case "serial":
         await SerialCase.RunAsync(number ?? 300_000);
         break;
@@ -90,7 +92,7 @@ switch (args.FirstOrDefault())
             "cases: marks [PAIRS], survey, drift [ROWS], drift-one-partition [ROWS], refill [ROWS], join [ROWS], grow [ROWS], "
             + "steady [SECONDS], handoff [WRITES], idle [SECONDS], conditional [SECONDS [KIND ...]], sweep [ROWS], keeper [ROWS], "
             + "count [ROWS], memory [ROWS], index [ROWS], size, values, disk [ROWS], day [MINUTES], events [MINUTES], tls [SECONDS], dynamodb [SECONDS], "
-            + "test-cluster [CLUSTERS], allocation, client [ROWS], messages, connections, rest, stop, failover, carts, serial [ROWS], overload [SECONDS]");
+            + "test-cluster [CLUSTERS], allocation, client [ROWS], messages, connections, rest, stop, failover, carts, feed [SECONDS], serial [ROWS], overload [SECONDS]");
         return 64;
 }
 

@@ -1,0 +1,233 @@
+using System.Diagnostics;
+using Coterie.Clients;
+using Coterie.Processes.Fixtures;
+
+namespace Coterie.Bench;
+
+/// <summary>Measures what a change feed costs, how soon its readers get a write, and how both change with a dead node or a large backlog.</summary>
+/// <param name="turn">The length of one turn of writes. All other durations and counts are multiples of it.</param>
+internal sealed class FeedCase(BenchCluster cluster, CoterieClient db, TimeSpan turn)
+{
+    private const int Rounds = 3;
+    private const int IdleTables = 10;
+    private const int IdleWindows = 7;
+    private const int RecordsPerTurnSecond = 5_000;
+
+    private const double WriteRatioMin = 0.3;
+    private const double ReadRatioMin = 5;
+    private const double MedianMillisecondsMax = 50;
+    private const double P99MillisecondsMax = 250;
+    private const double PauseMillisecondsMax = 2_000;
+
+    /// <summary>The CPU time a second below which three nodes count as idle, as in <see cref="RestCase"/>.</summary>
+    private const double IdleMillisecondsMax = 45;
+
+    // These two compare figures that should be equal, and allow for their noise.
+    private const double IdleExcessMax = 5;
+    private const double GrowthMax = 1.25;
+
+    /// <summary>The caches are small, so that filling them does not count as growth.</summary>
+    private static readonly string[] Settings = ["--Storage:BlockCache=64MiB", "--Storage:RowCache=16MiB"];
+
+    private bool _hasMissed;
+
+    /// <returns>1 if an aim is missed.</returns>
+    public static async Task<int> RunAsync(int seconds)
+    {
+        await using var cluster = await BenchCluster.StartAsync(Settings);
+        await using var db = Connect(cluster);
+        var run = new FeedCase(cluster, db, TimeSpan.FromSeconds(seconds));
+        await run.IdleAsync();
+        await run.RatesAsync();
+        var followed = await FeedTable.CreateAsync(db, "k", "followed");
+        await run.DelayAsync(followed);
+
+        // This needs a first node whose memory has reached its working size, so it comes before that node is killed.
+        await run.GrowthAsync(seconds * RecordsPerTurnSecond);
+        await run.PausesAsync(followed);
+        return run._hasMissed ? 1 : 0;
+    }
+
+    private static CoterieClient Connect(BenchCluster cluster) => new($"Contact Points={string.Join(',', cluster.Servers)};Timeout=60;Max Attempts=20");
+
+    /// <summary>Compares with a second cluster at the same time, so that other load on the machine affects both equally.</summary>
+    private async Task IdleAsync()
+    {
+        await using var plain = await BenchCluster.StartAsync(Settings);
+        await using var plainDb = Connect(plain);
+        for (var i = 0; i < IdleTables; i++)
+        {
+            await (await FeedTable.CreateAsync(plainDb, "k", $"idle{i}", hasFeed: false)).WriteManyAsync(10);
+            var table = await FeedTable.CreateAsync(db, "k", $"idle{i}");
+            await table.WriteManyAsync(10);
+            await table.CatchUpAsync();
+        }
+
+        // New processes go on compiling their code for a while.
+        await Polling.UntilAsync("the nodes are idle", TimeSpan.Zero, async () =>
+            await UsageAsync(2 * turn) is { With: <= IdleMillisecondsMax, Without: <= IdleMillisecondsMax });
+        var windows = new List<(double With, double Without)>();
+        while (windows.Count < IdleWindows)
+        {
+            windows.Add(await UsageAsync(2 * turn));
+        }
+
+        var (with, without) = (Figures.Median(windows.Select(static one => one.With)), Figures.Median(windows.Select(static one => one.Without)));
+        Report(with - without <= IdleExcessMax, $"three idle nodes with {IdleTables} tables: {with:F1} ms of CPU a second with feeds, {without:F1} without");
+
+        async Task<(double With, double Without)> UsageAsync(TimeSpan window)
+        {
+            var before = (With: cluster.CpuSeconds(), Without: plain.CpuSeconds());
+            await Task.Delay(window);
+            return ((cluster.CpuSeconds() - before.With) * 1000 / window.TotalSeconds, (plain.CpuSeconds() - before.Without) * 1000 / window.TotalSeconds);
+        }
+    }
+
+    private async Task RatesAsync()
+    {
+        var (table, writes) = await WriteRateAsync("leaderless", "k", onePartition: false, WriteRatioMin);
+        var watch = Stopwatch.StartNew();
+        var reads = (await Task.WhenAll(Enumerable.Range(0, FeedTable.Shards).Select(ReadAllAsync))).Sum() / watch.Elapsed.TotalSeconds;
+        Report(reads >= ReadRatioMin * writes, $"reading a backlog of {table.Written} records: {reads:F0} a second, {reads / writes:F1} times the writes with a feed");
+
+        await cluster.CreateLeaderBasedAsync("g");
+        await WriteRateAsync("leader-based", "g", onePartition: false, ratioMin: 0);
+        await WriteRateAsync("leader-based, one partition", "g", onePartition: true, ratioMin: 0);
+
+        async Task<long> ReadAllAsync(int shard)
+        {
+            var records = 0L;
+            while (await table.ReadAsync(shard) is { Count: > 0 } ids)
+            {
+                records += ids.Count;
+            }
+
+            return records;
+        }
+    }
+
+    /// <summary>Writes to a table with a feed and to one without. They take turns, and the first round warms up.</summary>
+    private async Task<(FeedTable Table, double Rate)> WriteRateAsync(string what, string keyspace, bool onePartition, double ratioMin)
+    {
+        var name = onePartition ? "one" : "many";
+        var table = await FeedTable.CreateAsync(db, keyspace, name, hasFeed: true, onePartition);
+        var plain = await FeedTable.CreateAsync(db, keyspace, $"{name}_plain", hasFeed: false, onePartition);
+        var rounds = new List<(double With, double Without)>();
+        for (var round = 0; round <= Rounds; round++)
+        {
+            rounds.Add((await RateAsync(table), await RateAsync(plain)));
+        }
+
+        rounds.RemoveAt(0);
+        var (with, without) = (Figures.Median(rounds.Select(static one => one.With)), Figures.Median(rounds.Select(static one => one.Without)));
+        var ratio = Figures.Median(rounds.Select(static one => one.With / one.Without));
+        Report(ratio >= ratioMin, $"writes a second, {what}: {with:F0} with a feed, {without:F0} without, median ratio {ratio:F2}");
+        return (table, with);
+
+        async Task<double> RateAsync(FeedTable to)
+        {
+            var (before, watch) = (to.Written, Stopwatch.StartNew());
+            await to.WriteWhileAsync(() => watch.Elapsed < turn);
+            await (to == table ? to.CatchUpAsync() : Task.CompletedTask);
+            return (to.Written - before) / watch.Elapsed.TotalSeconds;
+        }
+    }
+
+    private async Task DelayAsync(FeedTable table)
+    {
+        await FeedDelays.MeasureAsync(table, Task.Delay(turn));
+        var calm = await FeedDelays.MeasureAsync(table, Task.Delay(5 * turn));
+        Report(
+            calm.Median < MedianMillisecondsMax && calm.P99 < P99MillisecondsMax,
+            $"from acknowledgement to reader at 1,000 writes a second: median {calm.Median:F0} ms, p99 {calm.P99:F0} ms");
+    }
+
+    /// <summary>Kills each node in turn, and so each shard's sequencer once.</summary>
+    private async Task PausesAsync(FeedTable table)
+    {
+        for (var node = 0; node < 3; node++)
+        {
+            var pause = (await FeedDelays.MeasureAsync(table, KillAsync(node))).LongestPause;
+            Report(pause < PauseMillisecondsMax, $"longest pause of a shard while node {node + 1} is killed: {pause:F0} ms");
+            await cluster.StartNodeAsync(node, Settings);
+            await RecoverAsync();
+        }
+
+        async Task KillAsync(int node)
+        {
+            await Task.Delay(turn / 2);
+            await cluster.KillAsync(node);
+            await Task.Delay(2 * turn);
+        }
+    }
+
+    /// <summary>Measures the first node only, because the others' figures would include their restarts.</summary>
+    private async Task GrowthAsync(int records)
+    {
+        var table = await FeedTable.CreateAsync(db, "k", "growing");
+        var parts = new List<Cost>();
+        while (parts.Count < 10)
+        {
+            parts.Add(await CostAsync(records, WriteAsync));
+        }
+
+        Compare($"the first and the last three tenths of a run of {10 * records} records", Cost.MedianOf(parts[..3]), Cost.MedianOf(parts[^3..]));
+        Compare($"a backlog of {records} and of {10 * records} records", await CostAsync(records, DrainAsync), await CostAsync(10 * records, DrainAsync));
+
+        async Task<double> WriteAsync(int count)
+        {
+            var before = FirstNodeCpuSeconds();
+            await table.WriteManyAsync(count);
+            await table.CatchUpAsync();
+            return FirstNodeCpuSeconds() - before;
+        }
+
+        async Task<double> DrainAsync(int count)
+        {
+            await Task.WhenAll(cluster.KillAsync(1), cluster.KillAsync(2));
+            await table.WriteManyAsync(count, Consistency.One);
+            var before = FirstNodeCpuSeconds();
+            await Task.WhenAll(cluster.StartNodeAsync(1, Settings), cluster.StartNodeAsync(2, Settings));
+            await RecoverAsync();
+            await table.CatchUpAsync();
+            return FirstNodeCpuSeconds() - before;
+        }
+
+        void Compare(string what, Cost first, Cost second) => Report(
+            second.Microseconds <= GrowthMax * first.Microseconds && second.Megabytes <= GrowthMax * first.Megabytes,
+            $"{what}, on node 1: {first.Microseconds:F0} and {second.Microseconds:F0} µs each, {first.Megabytes:F0} and {second.Megabytes:F0} MB");
+    }
+
+    /// <param name="run">Passes that many records through the feed, and returns the CPU seconds.</param>
+    private async Task<Cost> CostAsync(int records, Func<int, Task<double>> run)
+    {
+        var (running, most) = (run(records), 0L);
+        do
+        {
+            most = Math.Max(most, ProcessFigures.Memory(cluster.ProcessId(0)));
+        }
+        while (await Task.WhenAny(running, Task.Delay(50)) != running);
+        return new Cost(await running / records * 1e6, most / 1e6);
+    }
+
+    private double FirstNodeCpuSeconds() => ProcessFigures.CpuSeconds(cluster.ProcessId(0));
+
+    /// <summary>Waits until the nodes see each other, have delivered their hints, and are connected to the client.</summary>
+    private Task RecoverAsync() => Polling.UntilAsync("the cluster has recovered", TimeSpan.FromMilliseconds(500), async () =>
+        db.Nodes.All(static node => node.IsConnected)
+        && await cluster.MetricAsync("coterie_node_up") == 3 * 3
+        && await cluster.MetricAsync("coterie_hints_waiting") == 0);
+
+    private void Report(bool isMet, FormattableString figures)
+    {
+        _hasMissed |= !isMet;
+        Console.WriteLine(FormattableString.Invariant(figures) + (isMet ? "" : " (misses its aim)"));
+    }
+
+    /// <summary>The CPU time for each record, and the peak memory.</summary>
+    private sealed record Cost(double Microseconds, double Megabytes)
+    {
+        public static Cost MedianOf(List<Cost> costs) =>
+            new(Figures.Median(costs.Select(static one => one.Microseconds)), Figures.Median(costs.Select(static one => one.Megabytes)));
+    }
+}
