@@ -1,5 +1,6 @@
 using System.IO.Hashing;
 using Coterie.Model.Feeds;
+using Coterie.Model.Messages;
 
 namespace Coterie.Server.Feeds;
 
@@ -13,8 +14,11 @@ internal sealed class ShardSequencer(int shard, TimeProvider time)
 {
     private const int AttemptsMax = 3;
 
-    /// <summary>Recent keys are forgotten before a replica repeats an offer, which it does only if it has missed the deletion.</summary>
-    private static readonly TimeSpan RecentHalfLife = TimeSpan.FromMilliseconds(400);
+    /// <summary>Recent keys cover the offers that can be waiting, which were made before the last few rounds.</summary>
+    private const int RecentEnough = 4 * FeedOffer.RowsMax;
+
+    /// <summary>Recent keys are also forgotten in time, since a replica that has missed a deletion offers the row until it is read again.</summary>
+    private static readonly TimeSpan RecentFor = TimeSpan.FromSeconds(2);
 
     /// <summary>The position of the head, if this node has finished its batch.</summary>
     private FeedBatch? _finished;
@@ -30,10 +34,9 @@ internal sealed class ShardSequencer(int shard, TimeProvider time)
     /// <summary>Forgets the keys that are no longer recent.</summary>
     public void Age()
     {
-        var age = time.GetElapsedTime(_recentSince);
-        if (age >= RecentHalfLife)
+        if (_recent.Count >= RecentEnough || time.GetElapsedTime(_recentSince) >= RecentFor)
         {
-            (_lessRecent, _recent, _recentSince) = (age < 1.25 * RecentHalfLife ? _recent : [], [], time.GetTimestamp());
+            (_lessRecent, _recent, _recentSince) = (_recent, [], time.GetTimestamp());
         }
     }
 
