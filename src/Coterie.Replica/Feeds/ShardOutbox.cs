@@ -23,7 +23,7 @@ internal sealed class ShardOutbox(Feed feed, int shard, ClusterContext cluster, 
     private const int ScanBytesMax = 4 * FeedOffer.BytesEnough;
 
     /// <summary>The pause after an offer that was not full. It lets writes share a batch.</summary>
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(5);
+    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(10);
     private static readonly TimeSpan RetryPauseMax = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan OfferTimeout = TimeSpan.FromSeconds(3);
 
