@@ -59,6 +59,32 @@ public sealed class FeedOutageTests
         Assert.All(script.Cluster.Nodes, static one => Assert.Equal(0, one.Node!.FeedBacklogs.Single().Writes));
     });
 
+    /// <summary>Each node is the sequencer of some shard, and is killed while rounds are running.</summary>
+    [Fact]
+    public void A_killed_node_pauses_a_feed_for_less_than_two_seconds() => Script.Run(new(), static script =>
+    {
+        var (cluster, simulation, key) = (script.Cluster, script.Cluster.Simulation, 0);
+        script.Must(Keyspace, $"{Table} WITH feed = {{'shards': 8}}");
+        var writers = new ClientPool(simulation, cluster.CqlAddresses, simulation.RandomStream("writers"), count: 4, network: 27);
+        writers.Start((connection, _) => writers.QueryAsync(connection, Insert(++key, Quorum), TimeSpan.FromSeconds(3)), TimeSpan.FromMilliseconds(20));
+        foreach (var node in cluster.Nodes)
+        {
+            script.Wait(0.5);
+            node.Crash(silent: false);
+            for (var look = 0; look < 60; look++)
+            {
+                script.Wait(0.05);
+                Assert.All(cluster.Nodes.Where(other => other != node), static other => Assert.InRange(other.Node!.FeedBacklogs.Single().Age.TotalSeconds, 0, 2));
+            }
+
+            node.Start();
+            cluster.AwaitServing(Script.Limit);
+            script.Wait(2);
+        }
+
+        writers.Stop(Script.Limit);
+    });
+
     /// <summary>A replica that was away for the first records gets the later ones first, since there are no hints.</summary>
     [Fact]
     public void A_stale_replica_shows_no_record_behind_a_gap() =>
