@@ -47,11 +47,18 @@ public sealed class CounterTests
     [Fact]
     public void Ids_count_once_while_the_replication_changes() => MemberRuns.CounterIds.MustHold(8);
 
-    /// <summary>An increment whose id was folded away counts twice only on a replica that missed the id's tombstone, so the test cuts links often.</summary>
+    /// <summary>
+    /// An increment whose id was folded away counts twice only if it is retried on a replica that missed the id's tombstone. So links are
+    /// cut often, and clients retry soon.
+    /// </summary>
     [Fact]
     public void Ids_forgotten_while_clients_still_retry_are_found()
     {
-        var run = CounterRun.Insisting with { Faults = CounterRun.Insisting.Faults with { Cut = 12, CutOneWay = 20 } };
+        var run = CounterRun.Insisting with
+        {
+            Faults = CounterRun.Insisting.Faults with { Cut = 12, CutOneWay = 20 },
+            Workload = CounterRun.Insisting.Workload with { Clients = 12, RequestTimeout = TimeSpan.FromMilliseconds(300) },
+        };
         (run with { Cluster = run.Cluster with { Configure = static options => CounterRun.Kept(options, TimeSpan.Zero) } }).MustBeFound(run, 20, TooLittle, TooMuch);
     }
 
