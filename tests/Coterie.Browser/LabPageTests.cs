@@ -7,15 +7,20 @@ namespace Coterie.Browser;
 /// <summary>End-to-end tests of the lab page. Each test has its own cluster, since it takes nodes down.</summary>
 public sealed class LabPageTests : IAsyncLifetime
 {
-    /// <summary>A script that waits until the timeline shades a finished pause in writes that overlaps the second after the last fault.</summary>
+    /// <summary>
+    /// A script that waits until the timeline shades a finished pause in writes, between the last fault's mark and a second after the script
+    /// began. The mark is set when the fault is requested, and a busy node may take seconds to carry it out.
+    /// </summary>
     private const string GroundAtFaultEnds = """
         (svg, patience) => new Promise((done, failed) => {
           const end = performance.now() + patience;
+          let delay;
           const look = () => {
             const at = [...svg.querySelector(".fault").getAttribute("d").matchAll(/M([\d.]+) /g)].map(m => Number(m[1])).at(-1);
+            delay ??= 600 - at;
             const grounds = [...svg.querySelectorAll(".ground")].map(ground => ground.getAttribute("d")).join("");
             const found = [...grounds.matchAll(/M([\d.]+) \d+V0H([\d.]+)V/g)]
-              .some(m => Number(m[1]) < at + 10 && Number(m[2]) > at && Number(m[2]) < 599);
+              .some(m => Number(m[1]) < at + delay + 10 && Number(m[2]) > at && Number(m[2]) < 599);
             if (found) return done();
             if (performance.now() > end) return failed(new Error(`the fault is at ${at}, the grounds are ${grounds}`));
             requestAnimationFrame(look);
@@ -47,10 +52,10 @@ public sealed class LabPageTests : IAsyncLifetime
 
         // The pause in writes may end between two page updates, so look for it in the timeline, which keeps showing it.
         var leader = await TakeLeaderAsync(page, take, taken, bringBack);
+        await Expect(State(page, leader)).ToHaveTextAsync(taken);
         await page.Page.Locator(".stream.r .bars").EvaluateAsync(GroundAtFaultEnds, ConsoleInBrowser.TimeoutMs);
         await ExpectProgressAsync(page, "w");
         await ExpectProgressAsync(page, "c");
-        await Expect(State(page, leader)).ToHaveTextAsync(taken);
         await Expect(Button(page, take == "Pause" ? "Cut off" : "Pause", leader)).ToBeDisabledAsync();
         await Expect(LastAway(page)).ToHaveTextAsync("ongoing");
         Assert.NotEqual(leader, await LeaderAsync(page));

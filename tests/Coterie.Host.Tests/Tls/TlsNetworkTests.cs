@@ -262,12 +262,16 @@ public sealed class TlsNetworkTests : IDisposable
         // Each connection gets a reply, so each has held a handshake permit.
         foreach (var connection in left)
         {
-            await connection.Input.ReadAsync().AsTask().WaitAsync(Deadline);
+            connection.Input.AdvanceTo((await connection.Input.ReadAsync().AsTask().WaitAsync(Deadline)).Buffer.End);
         }
 
         Assert.True(await IsServedAsync(Network(Node("b", authority, authority), PeerTls.Offered)));
+
+        // All handshakes end before the clock goes on. Otherwise a slow server would spread them over many periods of the log.
+        _time.Advance(TimeSpan.FromMinutes(1));
         foreach (var connection in left)
         {
+            await Record.ExceptionAsync(() => connection.Input.CopyToAsync(Stream.Null)).AsTask().WaitAsync(Deadline);
             await connection.DisposeAsync();
         }
 
