@@ -90,28 +90,48 @@ results="$root/artifacts/results/$tier"
 rm -rf "$results"
 mkdir -p "$results"
 
-# Runs a suite, and prints a line for each of its tests as results.sh describes.
-run() {
-    # A suite that hangs fails by its name. Tests and the nodes that they start live for seconds: compiling their code again soon, or profiling it, costs more than it saves.
-    local limited=(timeout --foreground --kill-after=30 2700) brief=(env DOTNET_EnableWriteXorExecute=0 DOTNET_TC_CallCountThreshold=300) filters=() status
+# A suite that hangs fails by its name. Tests and the nodes that they start live for seconds: compiling their code again soon, or profiling it, costs more than it saves.
+limited=(timeout --foreground --kill-after=30 "$([[ $tier == long ]] && say 10800 || say 2700)")
+brief=(env DOTNET_EnableWriteXorExecute=0 DOTNET_TC_CallCountThreshold=300)
+
+# Runs this tier's tests of project $1. $2: an xunit query for their namespaces; $3: the name of the report. The rest is a command to run them with.
+run_project() {
+    local trait traits=() filters=() status
     case $tier in
-        quick) filters=(-filter '/[(tier!=integration)&(tier!=long)]' -filter '/[(tier=quick)&(tier!=long)]') ;;
-        integration) filters=(-filter '/[(tier=integration)&(tier!=quick)&(tier!=long)]') ;;
-        both) filters=(-filter '/[tier!=long]') ;;
-        long) limited=(timeout --foreground --kill-after=30 10800) ;;
+        quick) traits=('(tier!=integration)&(tier!=long)' '(tier=quick)&(tier!=long)') ;;
+        integration) traits=('(tier=integration)&(tier!=quick)&(tier!=long)') ;;
+        both) traits=('tier!=long') ;;
     esac
 
+    for trait in "${traits[@]}"; do filters+=(-filter "/*/$2/[$trait]"); done
+
+    # Tests that compute, and start no nodes, collect their garbage seldom.
+    [[ $1 =~ Processes|Browser ]] || brief+=(DOTNET_GCgen0size=0x4000000 DOTNET_TC_CallCountingDelayMs=0)
+    "${@:4}" "${limited[@]}" "${brief[@]}" dotnet exec "artifacts/bin/$1/release/$1.dll" -noLogo -noColor -longRunning 300 -result-junit "$results/$3.xml" "${filters[@]}"
+    status=$?
+    junit_results "$results/$3.xml"
+    return $status
+}
+
+# Simulations with one seed each are many minutes of work for one thread, and do not depend on real time. Two processes run them, on the CPU time that the other suites leave.
+runs_in_background() { [[ $1 == Coterie.Simulator.Tests && $tier =~ integration|both ]]; }
+
+run_in_halves() {
+    local first status=0
+    run_project "$1" '(*.Member*)|(*.Items)' "$1.1" nice -n 19 >"$results/$1.1.out" 2>&1 &
+    first=$!
+    run_project "$1" '(!*.Member*)&(!*.Items)' "$1.2" nice -n 19 || status=1
+    wait $first || status=1
+    cat "$results/$1.1.out"
+    return $status
+}
+
+# Runs a suite, and prints a line for each of its tests as results.sh describes.
+run() {
     case $1 in
         Bench.*) check_aloud "bench ${1#*.}" "${limited[@]}" artifacts/bin/Coterie.Bench/release/Coterie.Bench "${1#*.}"; finish ;;
         Soak.*) tests/Soak/run.sh "${1#*.}" ;;
-        Coterie.*)
-            # Tests that compute, and start no nodes, collect their garbage seldom.
-            [[ $1 =~ Processes|Browser ]] || brief+=(DOTNET_GCgen0size=0x4000000 DOTNET_TC_CallCountingDelayMs=0)
-            "${limited[@]}" "${brief[@]}" dotnet exec "artifacts/bin/$1/release/$1.dll" -noLogo -noColor -longRunning 300 -result-junit "$results/$1.xml" "${filters[@]}"
-            status=$?
-            junit_results "$results/$1.xml"
-            return $status
-            ;;
+        Coterie.*) if runs_in_background "$1"; then run_in_halves "$1"; else run_project "$1" '*' "$1"; fi ;;
         *.*) "${limited[@]}" "${brief[@]}" "tests/${1%.*}/run.sh" "${1#*.}" ;;
         *) "${limited[@]}" "${brief[@]}" "tests/$1/run.sh" ;;
     esac
@@ -121,14 +141,14 @@ result='^\[(passed|failed|skipped)\] '
 
 # Runs a suite into its log. One that ends badly without a failed test, or has no tests, counts as a failure itself.
 run_logged() {
-    local log="$results/$1.log" begun=$SECONDS status
-    (run "$1") >"$log" 2>&1 </dev/null
+    local log="$results/$1.log" begun=$SECONDS TIMEFORMAT='%0U + %0S' cpu status
+    cpu="$({ time (run "$1") >"$log" 2>&1 </dev/null; } 2>&1)"
     status=$?
     if ! grep -qaE "$result" "$log" || { [[ $status -ne 0 ]] && ! grep -qa '^\[failed\] ' "$log"; }; then
         say "[failed] 0 $1 did not run to its end (exit status $status)" >>"$log"
     fi
 
-    say "== $1, $((SECONDS - begun)) s: $(counts "$log")"
+    say "== $1, $((SECONDS - begun)) s, $((cpu)) s of CPU: $(counts "$log")"
     if grep -qa '^\[failed\] ' "$log" || [[ $1 =~ ^(Bench|Soak) ]]; then grep -vaE "$result" "$log"; fi
     return 0
 }

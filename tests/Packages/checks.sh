@@ -10,6 +10,15 @@ refuses() {
     grep -qE -- "$1" <<<"$said"
 }
 
+# A command must succeed, and print what the regular expression $1 matches. It does not write into a pipe, which grep might close before the command has ended.
+prints() {
+    local said status
+    said="$("${@:2}")"
+    status=$?
+    say "$said"
+    [[ $status -eq 0 ]] && grep -qE -- "$1" <<<"$said"
+}
+
 # Runs a command again and again until it succeeds, for so many seconds at most ($1). The last try says why it does not.
 within() {
     local end=$((SECONDS + $1))

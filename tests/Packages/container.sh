@@ -14,7 +14,6 @@ ip address add 10.0.0.1/32 dev lo
 
 block() { code "$root/docs/guide/deploy.md" bash "$1"; }
 cql() { podman exec "$1" coterie cql "${@:2}"; }
-reads() { "$@" | grep -q 42; }
 stops() {
     podman stop "$1" && [[ "$(podman inspect --format '{{.State.ExitCode}}' "$1")" == 0 ]] && podman logs "$1" 2>&1 | tail -n 1 | grep ' Stopped$'
 }
@@ -48,7 +47,7 @@ check "it answers" bash -e -c "$(block 6 | tail -n 1)"
 check "it takes a write" cql coterie -e "CREATE KEYSPACE k WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 1}; CREATE TABLE k.t (id int PRIMARY KEY); INSERT INTO k.t (id) VALUES (42)"
 check "it stops in order" stops coterie
 check "it starts again" podman start coterie
-check "what was written is there" within 60 reads cql coterie -e "SELECT * FROM k.t"
+check "what was written to the container is there" within 60 prints 42 cql coterie -e "SELECT * FROM k.t"
 check "it stops in order again" stops coterie
 
 check "one for tests starts on a network of containers" bash -e -c "$(block 7)"
@@ -59,7 +58,7 @@ check "it stops in order, too" stops db
 check "a server is set up" is_set_up
 check "it starts with the same data" podman run --detach --name server --network host --volume coterie:/var/lib/coterie --volume "$work/server:/etc/coterie:ro" localhost/coterie
 check "it becomes healthy, too" within 60 podman healthcheck run server
-check "it serves over TLS, and with a password" within 60 reads asks "a secret"
+check "it serves over TLS, and with a password" within 60 prints 42 asks "a secret"
 check "with a wrong one it does not" refuses 'password are incorrect' asks "a guess"
 check "it stops in order, as all others" stops server
 

@@ -5,6 +5,9 @@ set -uo pipefail
 root="$(cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/../.." && pwd)"
 source "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/checks.sh"
 
+# Time is not the subject here, so the nodes get timeouts that a busy machine does not reach.
+export COTERIE__Timeouts__Write=25s COTERIE__Timeouts__Read=25s COTERIE__Timeouts__Range=25s
+
 can_hide() { [[ $(id -u) -eq 0 ]] && unshare --mount --net true 2>/dev/null; }
 no_namespaces="needs root, and namespaces for mounts and networks"
 
@@ -74,7 +77,7 @@ if [[ "${1:-}" != --inside ]]; then
     dev=$!
     check "it starts a cluster" start_dev
     check "the cluster takes a write" tool/coterie cql --contact 127.0.91.1 -e "CREATE KEYSPACE k WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 3}; CREATE TABLE k.t (id int PRIMARY KEY); INSERT INTO k.t (id) VALUES (42)"
-    check "and gives it back" bash -c 'tool/coterie cql --contact 127.0.91.1 -e "SELECT * FROM k.t" | grep -q 42'
+    check "and gives it back" prints 42 tool/coterie cql --contact 127.0.91.1 -e "SELECT * FROM k.t"
     check "the .NET client's examples run with the packed libraries" "$root/tests/Packages/dotnet-guide.sh" "$root" "$folder" "$version"
     check "it stops in order" stop_dev
 
@@ -216,7 +219,7 @@ sed -i 's/"rack1"/"rack1" /' /etc/coterie/coterie.json
 check "it is upgraded" upgrade
 check "what the operator has configured stays" grep -q '"rack1" ' /etc/coterie/coterie.json
 check "it runs again" start
-check "what was written is there" bash -c 'coterie cql -e "SELECT * FROM k.t" | grep -q 42'
+check "what was written is there" prints 42 coterie cql -e "SELECT * FROM k.t"
 check "it stops in order again" stop
 check "it is removed" dpkg -r coterie
 check "the command is gone" bash -c '! test -e /usr/bin/coterie'

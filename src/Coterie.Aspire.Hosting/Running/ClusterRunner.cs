@@ -146,8 +146,10 @@ internal sealed class ClusterRunner(
             PersistentData.EnsureFits(directory, resource.Nodes.Count);
         }
 
+        // An app host starts all its programs at once. On so busy a machine, the first statements of an init script can take seconds.
+        var settings = new Dictionary<string, string> { ["ClusterName"] = resource.Name, ["Timeouts:Write"] = "20s", ["Timeouts:Read"] = "20s", ["Timeouts:Range"] = "20s" };
         return new CoterieCluster(
-            new CoterieClusterOptions { Nodes = resource.Nodes.Count, Settings = new Dictionary<string, string> { ["ClusterName"] = resource.Name } },
+            new CoterieClusterOptions { Nodes = resource.Nodes.Count, Settings = settings },
             resource.DataDirectory,
             index => new ResourceLogs(logs.GetLogger(resource.Nodes[index]), LogLevel.Information));
     }

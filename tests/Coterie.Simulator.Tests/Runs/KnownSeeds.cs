@@ -16,10 +16,11 @@ internal static class KnownSeeds
     /// <summary>Returns the first seed that finds the current test's mistake, trying the known seed first. Null if none does.</summary>
     public static ulong? Find(int count, Func<ulong, bool> finds)
     {
-        var known = Read();
-        var found = Search(known.GetValueOrDefault(Test, 1UL), count, finds);
+        var found = Search(Read().GetValueOrDefault(Test, 1UL), count, finds);
         if (found is { } seed && Environment.GetEnvironmentVariable("COTERIE_REWRITE") is { Length: > 0 })
         {
+            // Read it again: another process may have recorded seeds during the search.
+            var known = Read();
             known[Test] = seed;
             File.WriteAllLines(FilePath, known.Select(static pair => string.Create(CultureInfo.InvariantCulture, $"{pair.Value} {pair.Key}")));
         }
