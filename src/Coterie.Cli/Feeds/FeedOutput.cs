@@ -26,12 +26,12 @@ internal sealed class FeedOutput(bool isJson) : IDisposable
 
         // The table's own columns come before those that the feed adds.
         var values = record.Row.Columns!.Zip(record.Row.Rows[0], static (column, value) => (column.Name, column.Type, Value: value))
-            .Where(static one => one.Value is not null && one.Name is not (FeedNames.Shard or FeedNames.Sequence or "feed_id"))
+            .Where(static one => one.Value is not null && one.Name is not (FeedNames.Shard or FeedNames.Sequence or FeedNames.Id))
             .OrderBy(static one => one.Name.StartsWith(FeedNames.Prefix, StringComparison.Ordinal))
             .Select(static one => (one.Name, Text: ValueText.Format(one.Type, one.Value)))
             .ToList();
-        var operation = values.Find(static one => one.Name == "feed_op").Text;
-        var rest = values.Where(static one => one.Name != "feed_op").Select(static one => $"{ValueText.Escape(one.Name)}={one.Text}");
+        var operation = values.Find(static one => one.Name == FeedNames.Operation).Text;
+        var rest = values.Where(static one => one.Name != FeedNames.Operation).Select(static one => $"{ValueText.Escape(one.Name)}={one.Text}");
         _output.WriteLine($"{record.Shard}:{record.Number} {operation} {string.Join(' ', rest)}");
     }
 

@@ -92,7 +92,7 @@ public sealed class FeedProcessor<[DynamicallyAccessedMembers(TypeShape.Members)
         return (leases, tableId);
     }
 
-    /// <exception cref="NotAppliedException">The table is dropped, or the node has not heard of it yet.</exception>
+    /// <exception cref="NotAppliedException">The table is dropped, or the node does not have its schema yet.</exception>
     private async Task<Guid> TableIdAsync(CancellationToken cancellationToken) => await feed.Db.QueryFirstOrDefaultAsync<Guid?>(
         $"SELECT id FROM system_schema.tables WHERE keyspace_name = {feed.Keyspace} AND table_name = {feed.Table}", cancellationToken)
         ?? throw new NotAppliedException($"The node does not know the table {feed.Keyspace}.{feed.Table}");

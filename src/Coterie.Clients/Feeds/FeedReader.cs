@@ -129,7 +129,7 @@ public sealed class FeedReader<[DynamicallyAccessedMembers(TypeShape.Members)] T
             "delete" => FeedOperation.Delete,
             "delete_range" => FeedOperation.DeleteRange,
             "delete_partition" => FeedOperation.DeletePartition,
-            _ => throw new ConversionException("feed_op", $"This version of the client does not know the operation '{FeedOp}'"),
+            _ => throw new ConversionException(FeedNames.Operation, $"This version of the client does not know the operation '{FeedOp}'"),
         };
     }
 }

@@ -15,6 +15,8 @@ public static class FeedNames
 
     public const string Shard = "feed_shard";
     public const string Sequence = "feed_seq";
+    public const string Id = "feed_id";
+    public const string Operation = "feed_op";
     public const string Oldest = "oldest";
     public const string Newest = "newest";
 

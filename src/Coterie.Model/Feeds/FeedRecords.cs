@@ -19,7 +19,7 @@ public sealed class FeedRecords
     internal FeedRecords(Feed feed)
     {
         var table = feed.Table;
-        (Id, Operation, Timestamp) = (Add("feed_id", NativeType.Uuid), Add("feed_op", NativeType.Text), Add("feed_timestamp", NativeType.BigInt));
+        (Id, Operation, Timestamp) = (Add(FeedNames.Id, NativeType.Uuid), Add(FeedNames.Operation, NativeType.Text), Add("feed_timestamp", NativeType.BigInt));
         (TimeToLive, Expiry) = (Add("feed_ttl", NativeType.Int), Add("feed_expires_at", NativeType.Timestamp));
         PartitionKey = [.. table.PartitionKey.Select(column => Add(column.Name, column.Type))];
         Clustering = [.. table.Clustering.Select(column => Add(column.Name, column.Type))];

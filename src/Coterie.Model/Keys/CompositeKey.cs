@@ -19,6 +19,9 @@ public static class CompositeKey
         destination.Advance(part.Length + 3);
     }
 
+    /// <summary>Whether the bytes begin with a whole value.</summary>
+    public static bool HasPart(ReadOnlySpan<byte> rest) => rest.Length >= 3 && rest.Length >= BinaryPrimitives.ReadUInt16BigEndian(rest) + 3;
+
     /// <summary>Takes the first value off a composite key.</summary>
     public static ReadOnlySpan<byte> ReadPart(scoped ref ReadOnlySpan<byte> rest)
     {

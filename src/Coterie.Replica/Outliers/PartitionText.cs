@@ -1,4 +1,4 @@
-using System.Buffers.Binary;
+using Coterie.Model.Keys;
 using Coterie.Model.Schema;
 using Coterie.Model.Types;
 
@@ -17,14 +17,10 @@ internal static class PartitionText
         var parts = new List<string>(table.PartitionKey.Length);
         foreach (var column in table.PartitionKey)
         {
-            // Each component has a length prefix and one trailing byte.
-            if (key.Length < sizeof(ushort) || BinaryPrimitives.ReadUInt16BigEndian(key) is var length && key.Length <= sizeof(ushort) + length)
+            if (CompositeKey.HasPart(key))
             {
-                break;
+                parts.Add($"{column.Name} = {LoggedValue.Of(column.Type, CompositeKey.ReadPart(ref key))}");
             }
-
-            parts.Add($"{column.Name} = {LoggedValue.Of(column.Type, key.Slice(sizeof(ushort), length))}");
-            key = key[(sizeof(ushort) + length + 1)..];
         }
 
         return Cut(string.Join(", ", parts));

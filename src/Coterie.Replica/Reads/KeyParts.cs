@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.Buffers.Binary;
 using Coterie.Model.Keys;
 using Coterie.Model.Schema;
 
@@ -19,10 +18,10 @@ internal sealed class KeyParts(TableSchema table)
 
         for (; position > 0; position--)
         {
-            partitionKey = partitionKey[(sizeof(ushort) + BinaryPrimitives.ReadUInt16BigEndian(partitionKey) + 1)..];
+            CompositeKey.ReadPart(ref partitionKey);
         }
 
-        return partitionKey.Slice(sizeof(ushort), BinaryPrimitives.ReadUInt16BigEndian(partitionKey));
+        return CompositeKey.ReadPart(ref partitionKey);
     }
 
     public ReadOnlySpan<byte> OfRow(ReadOnlySpan<byte> entryKey, int position)

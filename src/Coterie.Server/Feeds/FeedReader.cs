@@ -1,5 +1,4 @@
 using System.Buffers.Binary;
-using Coterie.Coordinator;
 using Coterie.Coordinator.Reads;
 using Coterie.Model.Feeds;
 using Coterie.Model.Keys;
@@ -12,8 +11,6 @@ namespace Coterie.Server.Feeds;
 /// <summary>Answers a read of one of a feed's read-only tables as replicas would, so that projection, paging and LIMIT work as for any table.</summary>
 internal sealed class FeedReader(ExecutionServices services, ReadRequest request)
 {
-    private static readonly RequestOutcome Success = new(RequestResult.Success, 1, 1, 0, DataPresent: true);
-
     private readonly FeedRows _rows = new(services, request.Keyspace, request.Table.PartOf!);
     private readonly ReadCommand _command = request.Command;
 
@@ -88,11 +85,11 @@ internal sealed class FeedReader(ExecutionServices services, ReadRequest request
             partitions.Add(new PartitionRows { Token = token, PartitionKey = key, Rows = reader.Records, Limited = isLimited });
             if (left == 0 || (reader.HasEnoughBytes && !isLimited))
             {
-                return new ReadOutcome(Success, partitions, Exhausted: false, null) { StoppedAfter = left == 0 ? null : new(token, key, newest.EntryKey) };
+                return new ReadOutcome(SystemTableReader.Success, partitions, Exhausted: false, null) { StoppedAfter = left == 0 ? null : new(token, key, newest.EntryKey) };
             }
         }
 
-        return new ReadOutcome(Success, partitions, Exhausted: true, null);
+        return new ReadOutcome(SystemTableReader.Success, partitions, Exhausted: true, null);
     }
 
     /// <summary>The ranges of numbers that the command asks of a shard, after its resume point. A range without a start begins at the oldest.</summary>

@@ -13,7 +13,7 @@ public sealed class SecuredClientTests : IDisposable
     public void Dispose() => _directory.Dispose();
 
     [Fact]
-    public async Task The_client_logs_in_over_TLS_and_says_why_it_cannot()
+    public async Task The_client_and_the_feed_command_log_in_over_TLS_and_the_client_says_why_it_cannot()
     {
         var (node, maker) = (NodeConfiguration.Cluster(_directory.Path, 1)[0], new CertificateMaker(TimeProvider.System));
         using var authority = maker.MakeAuthority("one", TimeSpan.FromDays(2));
@@ -37,6 +37,15 @@ public sealed class SecuredClientTests : IDisposable
         Assert.Contains("certificate", (await Assert.ThrowsAsync<InvalidRequestException>(() => AskAsync($"Root Certificate={root};{login}"))).Message, StringComparison.Ordinal);
         await Assert.ThrowsAsync<IOException>(() => AskAsync($"Client Certificate={Write("bad.pem", "nothing")}"));
         Assert.Contains("requires TLS", (await Assert.ThrowsAsync<InvalidRequestException>(() => AskAsync(login))).Message, StringComparison.Ordinal);
+
+        // The command gives the client connections of its own.
+        string[] options = ["--contact", $"{node.Cql}", "--authority", root, "--certificate", _directory["own"], "--user", "root", "--password-file", Write("password", "of;root\n")];
+        const string Statements = "CREATE KEYSPACE k WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 1}; "
+            + "CREATE TABLE k.t (id int PRIMARY KEY) WITH feed = {'shards': 1}; INSERT INTO k.t (id) VALUES (42)";
+        Assert.Equal(0, (await CoterieCommand.RunAsync(["cql", "-e", Statements, .. options])).ExitCode);
+        await using var feed = CoterieProcess.Start(["feed", "k.t", "--from-oldest", .. options]);
+        Assert.StartsWith("0:1 insert id=42", await feed.LineAsync("id="), StringComparison.Ordinal);
+        feed.Signal(PosixSignalNumber.Interrupt);
 
         Task<NotAppliedException> RefusedAsync(string settings) => Assert.ThrowsAsync<NotAppliedException>(() => AskAsync(settings));
 

@@ -106,6 +106,20 @@ public sealed class FeedOutageTests
             Assert.Empty(script.Must(new CqlRequest($"{Keys} WHERE feed_shard = 0 AND feed_seq > 0", One), node: 2).Rows);
         });
 
+    /// <summary>The log has 4 MB, in rows of about 40 KB.</summary>
+    [Fact]
+    public void A_read_of_one_record_fetches_only_a_few_rows_of_the_log() => Script.Run(new(), static script =>
+    {
+        script.Must(Keyspace, $"CREATE TABLE k.t (p bigint PRIMARY KEY, v text) {Feed}");
+        script.Must([.. Enumerable.Range(0, 100).Select(static key => $"INSERT INTO k.t (p, v) VALUES ({key}, '{new string('v', 40_000)}')")]);
+        script.Wait(2);
+        var before = Received();
+        Assert.Equal([7], script.Longs("SELECT feed_seq FROM k.t_feed WHERE feed_shard = 0 AND feed_seq > 6 LIMIT 1"));
+        Assert.InRange(Received() - before, 1, 200_000);
+
+        long Received() => script.Cluster.Nodes.Sum(static node => node.Node!.Messenger!.Counters.BytesReceived.Value);
+    });
+
     /// <summary>The fourth node coordinates the writes, and keeps hints for the third until the pending rows' tombstones are swept.</summary>
     [Fact]
     [Long]

@@ -22,6 +22,10 @@ public sealed class FeedTests
     public void A_feed_gets_writes_that_existed_only_as_hints() => FeedRun.SingleCopies.MustHold(8, Compared, "hint replayed");
 
     [Fact]
+    public void The_clients_processors_skip_no_record_while_they_and_the_nodes_are_killed() =>
+        RunCatalog.Find("client-feed").MustHold(12, "record processed", "record processed again");
+
+    [Fact]
     [Long]
     public void A_feed_keeps_its_guarantees_in_two_data_centres() => FeedRun.TwoDatacenters.MustHold(6, Compared);
 

@@ -42,7 +42,7 @@ public sealed partial class DotNetClients(SimulatedCluster cluster, ClientKind k
         };
         try
         {
-            var result = await ClientOf(process).Runner.ExecuteAsync(
+            var result = await Of(process).Runner.ExecuteAsync(
                 CqlStatement.FromText(Number().Replace(request.Statement, "?"), values), options, request.PagingState, static (response, _) => response.ToResult(), default);
             return new CqlAnswer(CqlOutcome.Ok, "", [.. result.Rows.Select(static row => Array.ConvertAll(row, static value => value?.ToArray()))])
             {
@@ -55,10 +55,7 @@ public sealed partial class DotNetClients(SimulatedCluster cluster, ClientKind k
         }
     }
 
-    [GeneratedRegex(@"(?<=\b[a-z] = )\d+\b")]
-    private static partial Regex Number();
-
-    private CoterieClient ClientOf(SimulatedProcess process)
+    public CoterieClient Of(SimulatedProcess process)
     {
         if (!_clients.TryGetValue(process, out var client))
         {
@@ -72,6 +69,9 @@ public sealed partial class DotNetClients(SimulatedCluster cluster, ClientKind k
 
         return client;
     }
+
+    [GeneratedRegex(@"(?<=\b[a-z] = )\d+\b")]
+    private static partial Regex Number();
 
     /// <summary>Counts the client's log events as situations.</summary>
     private sealed class Situations(Probes probes) : ILoggerFactory, ILogger

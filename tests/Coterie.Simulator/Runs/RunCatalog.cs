@@ -166,6 +166,7 @@ public static class RunCatalog
         ["client-appends"] = new LeaderAppendRun { Client = ClientKind.DotNet },
         ["client-collections"] = new CollectionRun { Client = ClientKind.DotNet },
         ["client-rows"] = new RowRun { Client = ClientKind.DotNet },
+        ["client-feed"] = new FeedRun { Workload = new() { HasProcessors = true } },
         ["client-members"] = MemberRuns.Registers with { Client = ClientKind.DotNet },
         ["missed-range-deletion"] = new MissedRangeDeletionRun(),
         ["steady"] = new SteadyRun(),

@@ -22,6 +22,7 @@ public sealed class FeedWorkload
     private readonly FeedWorkloadOptions _options;
     private readonly SeededRandom _random;
     private readonly FeedHistory _history;
+    private readonly FeedProcessors? _processors;
     private readonly long[,] _cursors = new long[ClientCount, Shards];
     private readonly List<Write> _writes = [];
 
@@ -29,6 +30,7 @@ public sealed class FeedWorkload
     {
         (_cluster, _options, _random) = (cluster, options, cluster.Simulation.RandomStream("feed"));
         _history = new FeedHistory(Shards, isOrdered: options.IsLeaderBased, allowsRepeats: LosesTombstones);
+        _processors = options.HasProcessors ? new FeedProcessors(cluster, Shards) : null;
         Clients = new ClientPool(cluster.Simulation, cluster.CqlAddresses, _random, ClientCount, network: 26, TimeSpan.FromHours(1));
     }
 
@@ -43,7 +45,7 @@ public sealed class FeedWorkload
     public ClientPool Clients { get; }
 
     /// <summary>The first violation that waiting cannot mend; null if there is none.</summary>
-    public string? Wrong => _history.Wrong ?? Clients.Wrong;
+    public string? Wrong => _history.Wrong ?? _processors?.Wrong ?? Clients.Wrong;
 
     private bool LosesTombstones => _options is { IsSwept: true, IsLeaderBased: false };
 
@@ -57,7 +59,11 @@ public sealed class FeedWorkload
     ],
     limit);
 
-    public void Start() => Clients.Start((connection, client) => _random.Chance(0.3) ? FollowAsync(connection, client) : WriteAsync(connection, client), _options.ThinkTime);
+    public void Start()
+    {
+        _processors?.Start();
+        Clients.Start((connection, client) => _random.Chance(0.3) ? FollowAsync(connection, client) : WriteAsync(connection, client), _options.ThinkTime);
+    }
 
     /// <summary>Reads the whole feed and the table of a healed cluster. Returns what the feed still lacks; null if nothing.</summary>
     public string? ReadBack(TimeSpan limit)
@@ -68,7 +74,9 @@ public sealed class FeedWorkload
         }
 
         var unequal = Enumerable.Range(0, _options.Partitions).Where(IsComparable).Select(partition => Difference(partition, limit));
-        return _writes.Select(Violation).Concat(unequal).FirstOrDefault(static wrong => wrong is not null);
+        var behind = Enumerable.Range(0, Shards).Where(shard => _processors?.HandledOf(shard) < _history.NewestOf(shard))
+            .Select(static shard => $"the processors have not reached the end of shard {shard}");
+        return _writes.Select(Violation).Concat(behind).Concat(unequal).FirstOrDefault(static wrong => wrong is not null);
     }
 
     private string? Violation(Write write) => (write.Fate, _history.Has(write.Number)) switch

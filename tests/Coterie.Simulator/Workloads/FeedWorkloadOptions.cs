@@ -4,6 +4,9 @@ public sealed record FeedWorkloadOptions
 {
     public bool IsLeaderBased { get; init; }
 
+    /// <summary>Whether <see cref="FeedProcessors"/> follow the feed too.</summary>
+    public bool HasProcessors { get; init; }
+
     /// <summary>The number of partitions. The even ones are written at QUORUM, and the odd ones at ONE and ANY.</summary>
     public int Partitions { get; init; } = 16;
 

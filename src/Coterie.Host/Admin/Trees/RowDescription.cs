@@ -120,14 +120,9 @@ internal static class RowDescription
         var values = new List<string>();
         foreach (var column in table.PartitionKey)
         {
-            var length = key.Length < sizeof(ushort) ? int.MaxValue : BinaryPrimitives.ReadUInt16BigEndian(key);
-            if (length > key.Length - sizeof(ushort) - 1)
-            {
-                throw new MalformedDataException("a partition key with fewer columns than the table has");
-            }
-
-            values.Add(Value(column.Type, key.Slice(sizeof(ushort), length)));
-            key = key[(sizeof(ushort) + length + 1)..];
+            values.Add(CompositeKey.HasPart(key)
+                ? Value(column.Type, CompositeKey.ReadPart(ref key))
+                : throw new MalformedDataException("a partition key with fewer columns than the table has"));
         }
 
         return $"({string.Join(", ", values)})";

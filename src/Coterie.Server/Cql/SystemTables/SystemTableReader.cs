@@ -17,6 +17,9 @@ namespace Coterie.Server.Cql.SystemTables;
 internal sealed class SystemTableReader(
     NodeInfo own, long startedAtSeconds, MemberSchemas schemas, NodeTables tables, Func<IReadOnlyList<CqlConnection>> connections, Func<NodeId, bool> isAnnounced) : ISystemSchema
 {
+    /// <summary>The outcome of a read that this node answers with rows that it generates.</summary>
+    public static readonly RequestOutcome Success = new(RequestResult.Success, 1, 1, 0, DataPresent: true);
+
     private static readonly Dictionary<(string Keyspace, string Table), Func<SystemSource, IEnumerable<SystemRow>>> Rows = new()
     {
         [(SystemKeyspaces.System, "local")] = NodeRows.Local,
@@ -87,8 +90,6 @@ internal sealed class SystemTableReader(
     /// <c>system.local</c>.</summary>
     private ClusterMetadata WithOwn(ClusterMetadata metadata) =>
         metadata.Nodes.ContainsKey(own.Id) ? metadata : metadata with { Nodes = metadata.Nodes.Add(own.Id, own) };
-
-    private static RequestOutcome Success => new(RequestResult.Success, 1, 1, 0, true);
 
     /// <summary>Groups rows into partitions in storage order: by token, partition key, then entry key.</summary>
     private static IEnumerable<(Token Token, ReadOnlyMemory<byte> PartitionKey, List<RowEntry> Rows)> Partitions(TableSchema table, IEnumerable<SystemRow> rows)
