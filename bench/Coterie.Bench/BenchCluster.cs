@@ -204,13 +204,13 @@ internal sealed class BenchCluster : IAsyncDisposable
         return result.ExitCode == 0 ? JsonDocument.Parse(result.Output).RootElement : throw new InvalidOperationException(result.Output + result.Error);
     }
 
-    /// <summary>The sum of a metric over all its labels and all running nodes.</summary>
-    public async Task<double> MetricAsync(string name)
+    /// <summary>The sum of a metric over all its labels and all running nodes, or the given one.</summary>
+    public async Task<double> MetricAsync(string name, int? node = null)
     {
         var sum = 0.0;
         for (var i = 0; i < 3; i++)
         {
-            if (_processes[i] is null)
+            if (_processes[i] is null || (node ?? i) != i)
             {
                 continue;
             }

@@ -161,7 +161,7 @@ internal sealed class FeedCase(BenchCluster cluster, CoterieClient db, TimeSpan 
         }
     }
 
-    /// <summary>Measures the first node only, because the others' figures would include their restarts.</summary>
+    /// <summary>Measures the first node only, which has the backlog.</summary>
     private async Task GrowthAsync(int records)
     {
         var table = await FeedTable.CreateAsync(db, "k", "growing");
@@ -182,15 +182,24 @@ internal sealed class FeedCase(BenchCluster cluster, CoterieClient db, TimeSpan 
             return FirstNodeCpuSeconds() - before;
         }
 
+        // The others are paused, not killed, since the fixed cost of two starts would be charged to the records of a small backlog.
         async Task<double> DrainAsync(int count)
         {
-            await Task.WhenAll(cluster.KillAsync(1), cluster.KillAsync(2));
+            SignalOthers(PosixSignalNumber.Stop);
+            await Polling.UntilAsync("the others count as down", TimeSpan.FromMilliseconds(200), async () =>
+                db.Nodes.Count(static node => node.IsConnected) == 1 && await cluster.MetricAsync("coterie_node_up", node: 0) == 1);
             await table.WriteManyAsync(count, Consistency.One);
             var before = FirstNodeCpuSeconds();
-            await Task.WhenAll(cluster.StartNodeAsync(1, Settings), cluster.StartNodeAsync(2, Settings));
+            SignalOthers(PosixSignalNumber.Continue);
             await RecoverAsync();
             await table.CatchUpAsync();
             return FirstNodeCpuSeconds() - before;
+        }
+
+        void SignalOthers(PosixSignalNumber signal)
+        {
+            Signals.Send(cluster.ProcessId(1), signal);
+            Signals.Send(cluster.ProcessId(2), signal);
         }
 
         void Compare(string what, Cost first, Cost second) => Report(

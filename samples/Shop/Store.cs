@@ -22,8 +22,10 @@ public sealed class Store(CoterieClient db)
         await db.ExecuteAsync($$"""CREATE KEYSPACE IF NOT EXISTS shop WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 3}""");
         await Carts.CreateTableAsync();
         await db.ExecuteAsync($"CREATE TYPE IF NOT EXISTS item (product text, price decimal)");
-        await db.ExecuteAsync(
-            $$"""CREATE TABLE IF NOT EXISTS orders (customer text, id uuid, lines map<uuid, frozen<item>>, PRIMARY KEY (customer, id)) WITH feed = {'shards': 4}""");
+        await db.ExecuteAsync($$"""
+            CREATE TABLE IF NOT EXISTS orders (customer text, id uuid, lines map<uuid, frozen<item>>, PRIMARY KEY (customer, id))
+            WITH feed = {'shards': 4, 'keep_seconds': 7776000}
+            """);
     }
 
     public Task<Page<Order>> OrdersAsync(string customer, string? page, CancellationToken cancellation) =>

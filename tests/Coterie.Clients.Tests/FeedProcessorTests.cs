@@ -131,23 +131,55 @@ public sealed class FeedProcessorTests(Database database) : IAsyncLifetime
         Assert.Equal((1, 1), (first.Handled.Count, second.Handled.Count));
     }
 
-    /// <summary>The handler waits, so the old instance reads nothing more, and only the table's id can show it the replacement.</summary>
+    [Fact]
+    public async Task A_start_that_is_not_valid_is_refused_and_not_stored()
+    {
+        await CreateAsync(shards: 2);
+        var processor = new FeedProcessor<Row>(Feed, "p") { Start = static shard => shard.Shard };
+
+        var error = await Assert.ThrowsAsync<FeedCursorException>(() => processor.RunAsync(static (_, _) => Task.CompletedTask, Cancel));
+
+        Assert.Contains("cannot start at 1 in shard 1", error.Message, StringComparison.Ordinal);
+        Assert.Empty(await LeasesAsync());
+    }
+
+    [Fact]
+    public async Task Deleted_checkpoints_end_the_run()
+    {
+        await CreateAsync(shards: 1, "AND consistency = 'global'");
+        var instance = Start();
+        await UntilAsync(async () => await LeasesAsync() is [(not null, _)]);
+        var tableId = await Db.QueryFirstOrDefaultAsync<Guid>($"SELECT table_id FROM {_keyspace}.feed_leases", Cancel);
+        await Db.ExecuteAsync($"DELETE FROM {_keyspace}.feed_leases WHERE processor = 'p' AND table_id = {tableId}", Cancel);
+
+        await UntilAsync(() => instance.Run.IsCompleted, mayEnd: true);
+        Assert.Contains("checkpoints were deleted", (await Assert.ThrowsAsync<FeedCursorException>(() => instance.Run)).Message, StringComparison.Ordinal);
+    }
+
+    /// <summary>The handler waits, so the old instance is not reading while the table is replaced, and only the table's id can show that.</summary>
     [Fact]
     public async Task Checkpoints_do_not_apply_to_a_new_table_of_the_same_name()
     {
         await CreateAsync(shards: 1);
-        await InsertAsync(0, 3);
-        var old = Start(handle: static (record, stop) => record.Number < 3 ? Task.CompletedTask : Task.Delay(Timeout.Infinite, stop));
+        await InsertAsync(0, 5);
+        await Feed.FollowAsync(0, 0, Cancel).Take(5).CountAsync();
+        var replaced = new TaskCompletionSource();
+        var old = Start(
+            new(new FeedReader<Row>(Db, "t", Feed.Keyspace, new RequestOptions { PageSize = 1 }), "p") { Interval = Often, LeaseDuration = Day },
+            (record, stop) => record.Number < 3 ? Task.CompletedTask : replaced.Task.WaitAsync(stop));
         await UntilAsync(async () => await LeasesAsync() is [(_, 2)]);
         await Db.ExecuteAsync($"DROP TABLE {_keyspace}.t", Cancel);
         await CreateAsync(shards: 1);
-        await InsertAsync(10, 4);
+        await InsertAsync(10, 6);
+        await Feed.FollowAsync(0, 0, Cancel).Take(6).CountAsync();
+        replaced.SetResult();
 
         await UntilAsync(() => old.Run.IsCompleted, mayEnd: true);
-        await Assert.ThrowsAsync<FeedCursorException>(() => old.Run);
+        await Assert.ThrowsAnyAsync<CoterieException>(() => old.Run);
+        Assert.All(old.Handled, static id => Assert.InRange(id, 0, 4));
         _instances.Remove(old);
         var fresh = Start();
-        await UntilAsync(() => fresh.Handled.Count == 4);
+        await UntilAsync(() => fresh.Handled.Count == 6);
     }
 
     [Theory]

@@ -67,6 +67,40 @@ public sealed class FeedTests(Database database) : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Columns_named_like_those_of_the_feed_do_not_replace_them()
+    {
+        var table = await database.TableAsync("""("feedId" text, "FeedSeq" bigint, "FeedShard" int, PRIMARY KEY ("feedId", "FeedSeq")) WITH feed = {'shards': 1}""");
+        await Db.ExecuteAsync($"""INSERT INTO {table} ("feedId", "FeedSeq", "FeedShard") VALUES ('a', 1500, 9)""", Cancel);
+
+        var record = await new FeedReader<object>(Db, Unquoted(table)).FollowAsync(0, 0, _limit.Token).FirstAsync();
+
+        Assert.Equal((0, 1), (record.Shard, record.Number));
+    }
+
+    /// <summary>The reader holds two pages, so it is not reading while the table is replaced.</summary>
+    [Fact]
+    public async Task A_reader_does_not_continue_in_a_new_table_of_the_same_name()
+    {
+        var (table, feed) = await CreateAsync(shards: 1);
+        await InsertAsync(Db, table, 0, 9);
+        await feed.FollowAsync(0, 0, _limit.Token).Take(9).CountAsync();
+        await using var records = feed.FollowAsync(0, 0, _limit.Token).GetAsyncEnumerator();
+        await records.MoveNextAsync();
+        await Db.ExecuteAsync($"DROP TABLE {table}", Cancel);
+        await Db.ExecuteAsync(CqlStatement.FromText($"CREATE TABLE {table} {Columns} WITH feed = {{'shards': 1}}"), Cancel);
+        await InsertAsync(Db, table, 100, 9);
+        await feed.FollowAsync(0, 0, _limit.Token).Take(9).CountAsync();
+
+        await Assert.ThrowsAnyAsync<CoterieException>(async () =>
+        {
+            while (await records.MoveNextAsync())
+            {
+                Assert.InRange(records.Current.Row.P, 0, 8);
+            }
+        });
+    }
+
+    [Fact]
     public async Task A_reader_continues_after_a_failed_request()
     {
         var (table, feed) = await CreateAsync(shards: 1);

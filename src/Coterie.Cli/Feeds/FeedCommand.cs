@@ -24,17 +24,20 @@ internal static class FeedCommand
         contact.AddTo(command);
         table.Validators.Add(static result =>
         {
-            if (result.Tokens is [{ Value: var name }] && name.Split('.') is not [{ Length: > 0 }, { Length: > 0 }])
+            if (result.Tokens is [{ Value: var name }] && NamesIn(name) is not [{ Length: > 0 }, { Length: > 0 }])
             {
                 result.AddError($"'{name}' is not of the form KEYSPACE.TABLE");
             }
         });
         command.SetAction((result, cancellationToken) => contact.RunAsync(
             result,
-            server => RunAsync(server, result.GetValue(table)!.Split('.'), result.GetValue(fromOldest), result.GetValue(json)),
+            server => RunAsync(server, NamesIn(result.GetValue(table)!), result.GetValue(fromOldest), result.GetValue(json)),
             cancellationToken));
         return command;
     }
+
+    /// <summary>Names are taken as they are spelled, with or without quotes.</summary>
+    private static string[] NamesIn(string text) => text.Replace("\"", "", StringComparison.Ordinal).Split('.');
 
     private static async Task<int> RunAsync(CqlServer server, string[] names, bool fromOldest, bool isJson)
     {

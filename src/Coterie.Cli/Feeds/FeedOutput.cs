@@ -26,7 +26,7 @@ internal sealed class FeedOutput(bool isJson) : IDisposable
 
         // The table's own columns come before those that the feed adds.
         var values = record.Row.Columns!.Zip(record.Row.Rows[0], static (column, value) => (column.Name, column.Type, Value: value))
-            .Where(static one => one.Value is not null && one.Name is not (FeedNames.Shard or FeedNames.Sequence or FeedNames.Id))
+            .Where(static one => one.Value is not null && one.Name is not (FeedNames.Shard or FeedNames.Sequence or FeedNames.Id or FeedNames.TableId))
             .OrderBy(static one => one.Name.StartsWith(FeedNames.Prefix, StringComparison.Ordinal))
             .Select(static one => (one.Name, Text: ValueText.Format(one.Type, one.Value)))
             .ToList();

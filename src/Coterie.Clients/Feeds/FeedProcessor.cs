@@ -39,7 +39,7 @@ public sealed class FeedProcessor<[DynamicallyAccessedMembers(TypeShape.Members)
     /// After a <see cref="NotAppliedException"/> or an <see cref="UnknownOutcomeException"/>, the record comes again. Any other exception ends the run.
     /// </param>
     /// <param name="cancellationToken">Stops the instance. The task then completes without an error.</param>
-    /// <exception cref="FeedCursorException">The records after a checkpoint have expired, or the table was dropped and created again.</exception>
+    /// <exception cref="FeedCursorException">A start is not valid, the checkpoints were deleted, the records after one have expired, or the table was replaced.</exception>
     public async Task RunAsync(Func<FeedRecord<T>, CancellationToken, Task> handle, CancellationToken cancellationToken)
     {
         ArgumentException.ThrowIfNullOrEmpty(name);
@@ -49,15 +49,15 @@ public sealed class FeedProcessor<[DynamicallyAccessedMembers(TypeShape.Members)
         await Scheduling.LeaveContext();
         try
         {
-            var (leases, tableId) = await feed.Db.RetryAsync(() => OpenAsync(cancellationToken), cancellationToken);
-            var instance = new ProcessorInstance(feed.Db.Runner.Topology, leases, LeaseDuration, WorkAsync, CheckTableAsync);
-            await instance.RunAsync(Interval, cancellationToken);
+            var leases = await feed.Db.RetryAsync(() => OpenAsync(cancellationToken), cancellationToken);
+            await new ProcessorInstance(feed.Db.Runner.Topology, leases, LeaseDuration, WorkAsync).RunAsync(Interval, cancellationToken);
 
-            async Task CheckTableAsync()
+            async Task WorkAsync(ShardWorker worker, CancellationToken stop)
             {
-                if (await TableIdAsync(CancellationToken.None) != tableId)
+                await foreach (var record in feed.MergeAsync([(worker.Shard, worker.Handled)], leases.TableId, stop))
                 {
-                    throw new FeedCursorException($"The table {feed.Keyspace}.{feed.Table} was replaced, so the checkpoints of {name} are not valid");
+                    await handle(record, stop);
+                    worker.Handled = record.Number;
                 }
             }
         }
@@ -65,32 +65,28 @@ public sealed class FeedProcessor<[DynamicallyAccessedMembers(TypeShape.Members)
         {
             // This is the orderly stop.
         }
-
-        async Task WorkAsync(ShardWorker worker, CancellationToken stop)
-        {
-            await foreach (var record in feed.FollowAsync(worker.Shard, worker.Handled, stop))
-            {
-                await handle(record, stop);
-                worker.Handled = record.Number;
-            }
-        }
     }
 
-    /// <summary>Gives each shard a checkpoint, unless it has one.</summary>
-    private async Task<(LeaseTable Leases, Guid TableId)> OpenAsync(CancellationToken cancellationToken)
+    /// <summary>Gives each shard a checkpoint, unless it has one. None is stored unless all are valid, since a stored one overrides the start.</summary>
+    private async Task<LeaseTable> OpenAsync(CancellationToken cancellationToken)
     {
         var shards = await feed.ShardsAsync(cancellationToken);
-        var tableId = await TableIdAsync(cancellationToken);
         var id = new byte[16];
         feed.Db.Runner.Topology.Environment.Random.NextBytes(id);
-        var leases = new LeaseTable(feed.Db, _table, name, tableId, new Guid(id));
-        foreach (var shard in shards)
+        var leases = new LeaseTable(feed.Db, _table, name, await TableIdAsync(cancellationToken), new Guid(id));
+        var stored = await leases.ReadAsync(cancellationToken);
+        foreach (var (shard, start) in shards.ExceptBy(stored.Select(static lease => lease.Shard), static shard => shard.Shard).Select(StartOf).ToList())
         {
-            await leases.AddAsync(shard.Shard, Start(shard));
+            await leases.AddAsync(shard, start);
         }
 
-        return (leases, tableId);
+        return leases;
     }
+
+    private (int Shard, long Start) StartOf(FeedShard shard) => Start(shard) is var start && start >= shard.Oldest - 1 && start <= shard.Newest
+        ? (shard.Shard, start)
+        : throw new FeedCursorException(
+            $"The processor {name} cannot start at {start} in shard {shard.Shard} of {feed.Keyspace}.{feed.Table}: {nameof(Start)} must return {shard.Oldest - 1} to {shard.Newest}");
 
     /// <exception cref="NotAppliedException">The table is dropped, or the node does not have its schema yet.</exception>
     private async Task<Guid> TableIdAsync(CancellationToken cancellationToken) => await feed.Db.QueryFirstOrDefaultAsync<Guid?>(

@@ -1,3 +1,4 @@
+using System.ComponentModel.DataAnnotations.Schema;
 using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
 using Coterie.Clients.Connections;
@@ -48,9 +49,9 @@ public sealed class FeedReader<[DynamicallyAccessedMembers(TypeShape.Members)] T
     /// <param name="shard">The shard, from 0.</param>
     /// <param name="after">The number of the last record that was handled, or 0. Null starts at the oldest record that is kept.</param>
     /// <param name="cancellationToken">Ends the enumeration.</param>
-    /// <exception cref="FeedCursorException">The next record has expired, or the cursor is beyond the newest.</exception>
+    /// <exception cref="FeedCursorException">The next record has expired, the cursor is beyond the newest, or the table was replaced.</exception>
     public IAsyncEnumerable<FeedRecord<T>> FollowAsync(int shard, long? after, CancellationToken cancellationToken = default) =>
-        MergeAsync([(shard, after)], cancellationToken);
+        MergeAsync([(shard, after)], tableId: null, cancellationToken);
 
     /// <summary>Returns the records of all shards as they come. Those of one shard are in their order.</summary>
     /// <param name="after">
@@ -58,18 +59,19 @@ public sealed class FeedReader<[DynamicallyAccessedMembers(TypeShape.Members)] T
     /// a number that you have stored.
     /// </param>
     /// <param name="cancellationToken">Ends the enumeration.</param>
-    /// <exception cref="FeedCursorException">A shard's next record has expired, or its cursor is beyond the newest.</exception>
+    /// <exception cref="FeedCursorException">A shard's next record has expired, its cursor is beyond the newest, or the table was replaced.</exception>
     public async IAsyncEnumerable<FeedRecord<T>> FollowAsync(Func<FeedShard, long?> after, [EnumeratorCancellation] CancellationToken cancellationToken = default)
     {
         var shards = await db.RetryAsync(() => ShardsAsync(cancellationToken), cancellationToken).ConfigureAwait(Scheduling.IsOwn);
-        await foreach (var record in MergeAsync([.. shards.Select(shard => (shard.Shard, after(shard)))], cancellationToken).ConfigureAwait(Scheduling.IsOwn))
+        var records = MergeAsync([.. shards.Select(shard => (shard.Shard, after(shard)))], tableId: null, cancellationToken);
+        await foreach (var record in records.ConfigureAwait(Scheduling.IsOwn))
         {
             yield return record;
         }
     }
 
     /// <summary>Reads one page of the records after a cursor.</summary>
-    internal async Task<(FeedRecord<T>[] Records, bool HasMore)> ReadAsync(int shard, long? after, CancellationToken cancellationToken)
+    internal async Task<Page> ReadAsync(int shard, long? after, CancellationToken cancellationToken)
     {
         var select = $"SELECT * FROM {new CqlName(Keyspace)}.{new CqlName(table + FeedNames.RecordsSuffix)} WHERE feed_shard = ?";
         try
@@ -83,18 +85,12 @@ public sealed class FeedReader<[DynamicallyAccessedMembers(TypeShape.Members)] T
         }
     }
 
-    private (FeedRecord<T>[] Records, bool HasMore) Parse(Response response, ResultLayouts layouts)
-    {
-        var (heads, next) = ResultReader<Head>.Rows(response, _heads);
-        var records = heads.Zip(RowsParser(response, layouts).Rows, static (head, row) =>
-            new FeedRecord<T>(head.FeedShard, head.FeedSeq, head.FeedId, head.Operation(), head.FeedTimestamp, row));
-        return ([.. records], next is not null);
-    }
-
-    private async IAsyncEnumerable<FeedRecord<T>> MergeAsync((int Shard, long? After)[] cursors, [EnumeratorCancellation] CancellationToken cancellationToken)
+    /// <param name="tableId">The table that the cursors belong to; null for that of each shard's first record.</param>
+    internal async IAsyncEnumerable<FeedRecord<T>> MergeAsync(
+        (int Shard, long? After)[] cursors, Guid? tableId, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        var pollers = cursors.ToDictionary(static cursor => cursor.Shard, cursor => new ShardPoller<T>(this, cursor.Shard, cursor.After));
+        var pollers = cursors.ToDictionary(static cursor => cursor.Shard, cursor => new ShardPoller<T>(this, cursor.Shard, cursor.After, tableId));
         var pages = pollers.Values.Select(poller => poller.NextAsync(stop.Token)).ToList();
         try
         {
@@ -120,16 +116,33 @@ public sealed class FeedReader<[DynamicallyAccessedMembers(TypeShape.Members)] T
         }
     }
 
-    private sealed record Head(int FeedShard, long FeedSeq, Guid FeedId, string FeedOp, long FeedTimestamp)
+    private Page Parse(Response response, ResultLayouts layouts)
     {
-        public FeedOperation Operation() => FeedOp switch
+        var (heads, next) = ResultReader<Head>.Rows(response, _heads);
+        var records = heads.Zip(RowsParser(response, layouts).Rows, static (head, row) =>
+            new FeedRecord<T>(head.Shard, head.Number, head.Id, head.Operation(), head.Timestamp, row));
+        return new Page([.. records], heads.FirstOrDefault()?.TableId, HasMore: next is not null);
+    }
+
+    internal sealed record Page(FeedRecord<T>[] Records, Guid? TableId, bool HasMore);
+
+    /// <summary>The columns have their exact names, because the table may have similar ones, such as <c>"FeedSeq"</c>.</summary>
+    private sealed record Head(
+        [property: Column(FeedNames.Shard)] int Shard,
+        [property: Column(FeedNames.Sequence)] long Number,
+        [property: Column(FeedNames.TableId)] Guid TableId,
+        [property: Column(FeedNames.Id)] Guid Id,
+        [property: Column(FeedNames.Operation)] string Op,
+        [property: Column(FeedNames.Timestamp)] long Timestamp)
+    {
+        public FeedOperation Operation() => Op switch
         {
             "insert" => FeedOperation.Insert,
             "update" => FeedOperation.Update,
             "delete" => FeedOperation.Delete,
             "delete_range" => FeedOperation.DeleteRange,
             "delete_partition" => FeedOperation.DeletePartition,
-            _ => throw new ConversionException(FeedNames.Operation, $"This version of the client does not know the operation '{FeedOp}'"),
+            _ => throw new ConversionException(FeedNames.Operation, $"This version of the client does not know the operation '{Op}'"),
         };
     }
 }

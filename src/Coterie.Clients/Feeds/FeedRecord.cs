@@ -25,8 +25,11 @@ public enum FeedOperation
 /// <param name="Number">The position in the shard, from 1. It is the cursor from which to continue.</param>
 /// <param name="Id">The write's id. All records of a write have the same, and so does a repeat.</param>
 /// <param name="Operation">What the write did.</param>
-/// <param name="Timestamp">The write's timestamp, in microseconds since 1970. In a leaderless keyspace, a later record may have an earlier one.</param>
-/// <param name="Row">The key and the values that were written. Other columns are null.</param>
+/// <param name="Timestamp">
+/// The write's timestamp, in microseconds since 1970. In a leaderless keyspace, a later record may have an earlier one. In an add-wins table,
+/// it is 1 for an insert and 2 for a deletion.
+/// </param>
+/// <param name="Row">The key and the values that were written. Other columns are null, and other collections empty.</param>
 public sealed record FeedRecord<T>(int Shard, long Number, Guid Id, FeedOperation Operation, long Timestamp, T Row);
 
 /// <summary>The records that a shard keeps.</summary>

@@ -17,12 +17,14 @@ internal sealed class LeaseTable(CoterieClient db, string table, string processo
 
     public Guid Instance => instance;
 
+    public Guid TableId => tableId;
+
     public static CqlStatement Definition(string table) => CqlStatement.FromText(
         $"CREATE TABLE IF NOT EXISTS {table} (processor text, table_id uuid, shard int, owner uuid, checkpoint bigint, beats map<uuid, bigint> STATIC, "
         + "PRIMARY KEY ((processor, table_id), shard))");
 
     public ValueTask<List<Lease>> ReadAsync(CancellationToken cancellationToken) => db
-        .QueryAsync<Lease>(CqlStatement.FromText($"SELECT * FROM {table} {Partition}", processor, tableId), Serial, cancellationToken)
+        .QueryAsync<Lease>(CqlStatement.FromText($"SELECT * FROM {table} {Partition} AND shard >= 0", processor, tableId), Serial, cancellationToken)
         .ToListAsync(cancellationToken);
 
     public Task<bool> AddAsync(int shard, long checkpoint) =>

@@ -9,9 +9,7 @@ namespace Coterie.Clients.Feeds;
 /// Each instance raises a counter in every round. One whose counter another has seen unchanged for the lease's duration is removed, so only
 /// elapsed times are compared. The shards are dealt to the remaining instances in the order of their ids.
 /// </remarks>
-/// <param name="checkTable">Throws if the feed is no longer the one that the checkpoints belong to.</param>
-internal sealed class ProcessorInstance(
-    Topology topology, LeaseTable leases, TimeSpan duration, Func<ShardWorker, CancellationToken, Task> work, Func<Task> checkTable)
+internal sealed class ProcessorInstance(Topology topology, LeaseTable leases, TimeSpan duration, Func<ShardWorker, CancellationToken, Task> work)
 {
     private readonly TimeProvider _time = topology.Environment.Time;
     private readonly Dictionary<int, ShardWorker> _workers = [];
@@ -45,7 +43,7 @@ internal sealed class ProcessorInstance(
 
     private async Task RoundAsync(CancellationToken cancellationToken)
     {
-        // The progress is noted before the table is checked, so that no checkpoint counts records of another table.
+        // A worker that ends during the round keeps its place until the next one, which looks at its error.
         var progress = _workers.ToDictionary(static one => one.Key, static one => (HasEnded: one.Value.Task.IsCompleted, one.Value.Handled));
         foreach (var (shard, _) in progress.Where(static one => one.Value.HasEnded))
         {
@@ -61,7 +59,6 @@ internal sealed class ProcessorInstance(
             }
         }
 
-        await checkTable();
         var renewed = _time.GetTimestamp();
         await leases.RenewAsync();
         foreach (var worker in _workers.Values)
@@ -70,7 +67,7 @@ internal sealed class ProcessorInstance(
         }
 
         var all = await leases.ReadAsync(cancellationToken);
-        var live = await LiveAsync(all[0].Beats);
+        var live = await LiveAsync(all is [var first, ..] ? first.Beats : throw new FeedCursorException("The processor's checkpoints were deleted"));
         foreach (var lease in all)
         {
             var (isOwned, isAssigned) = (lease.Owner == leases.Instance, live.Count > 0 && live[lease.Shard % live.Count] == leases.Instance);
@@ -130,7 +127,6 @@ internal sealed class ProcessorInstance(
         workers.ForEach(static worker => worker.Dispose());
         try
         {
-            await checkTable();
             foreach (var worker in workers)
             {
                 await leases.SaveAsync(worker.Shard, worker.Handled, releases: true);
@@ -138,7 +134,7 @@ internal sealed class ProcessorInstance(
 
             await leases.LeaveAsync();
         }
-        catch (CoterieException e) when (e is not FeedCursorException)
+        catch (CoterieException e)
         {
             topology.Log.LeasesNotReleased(e.Message);
         }

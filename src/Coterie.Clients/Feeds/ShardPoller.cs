@@ -5,7 +5,7 @@ using Coterie.Clients.Mapping;
 namespace Coterie.Clients.Feeds;
 
 /// <summary>Holds the cursor of one shard, and decides when to read the shard again.</summary>
-internal sealed class ShardPoller<[DynamicallyAccessedMembers(TypeShape.Members)] T>(FeedReader<T> feed, int shard, long? after)
+internal sealed class ShardPoller<[DynamicallyAccessedMembers(TypeShape.Members)] T>(FeedReader<T> feed, int shard, long? after, Guid? tableId)
 {
     private const double PauseMillisecondsMin = 10;
     private const double PauseMillisecondsMax = 200;
@@ -27,16 +27,18 @@ internal sealed class ShardPoller<[DynamicallyAccessedMembers(TypeShape.Members)
                 await Task.Delay(TimeSpan.FromMilliseconds(pause), time, cancellationToken);
             }
 
-            (var records, _readsAtOnce) = await feed.Db.RetryAsync(() => ReadAsync(cancellationToken), cancellationToken);
+            (var records, var readFrom, _readsAtOnce) = await feed.Db.RetryAsync(() => ReadAsync(cancellationToken), cancellationToken);
             if (records is [.., var last])
             {
                 after = last.Number;
-                return records;
+                return (tableId ??= readFrom) == readFrom
+                    ? records
+                    : throw new FeedCursorException($"The table {feed.Keyspace}.{feed.Table} was dropped and created again, so its cursors are not valid");
             }
         }
     }
 
-    private async Task<(FeedRecord<T>[] Records, bool HasMore)> ReadAsync(CancellationToken cancellationToken)
+    private async Task<FeedReader<T>.Page> ReadAsync(CancellationToken cancellationToken)
     {
         // An empty shard gets a cursor now. Otherwise its first records could expire unnoticed during an outage.
         if (after is null && (await feed.ShardsAsync(cancellationToken)).ElementAtOrDefault(shard) is { } kept && kept.Oldest > kept.Newest)

@@ -17,6 +17,8 @@ public static class FeedNames
     public const string Sequence = "feed_seq";
     public const string Id = "feed_id";
     public const string Operation = "feed_op";
+    public const string Timestamp = "feed_timestamp";
+    public const string TableId = "feed_table_id";
     public const string Oldest = "oldest";
     public const string Newest = "newest";
 

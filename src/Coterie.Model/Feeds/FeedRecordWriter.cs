@@ -63,6 +63,8 @@ public sealed class FeedRecordWriter(Feed feed)
         _encoded.ResetWrittenCount();
         (_row, _timestamp) = (new RowWriter(_encoded), timestamp);
         Span<byte> id = stackalloc byte[16];
+        feed.Table.Id.TryWriteBytes(id, bigEndian: true, out _);
+        Put(_columns.TableId, id);
         entry.Mark.GetValueOrDefault().Write.TryWriteBytes(id, bigEndian: true, out _);
         Put(_columns.Id, id);
         Put(_columns.Operation, OperationOf(kind, source));

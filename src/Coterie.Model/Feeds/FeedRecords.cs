@@ -19,7 +19,8 @@ public sealed class FeedRecords
     internal FeedRecords(Feed feed)
     {
         var table = feed.Table;
-        (Id, Operation, Timestamp) = (Add(FeedNames.Id, NativeType.Uuid), Add(FeedNames.Operation, NativeType.Text), Add("feed_timestamp", NativeType.BigInt));
+        (TableId, Id) = (Add(FeedNames.TableId, NativeType.Uuid), Add(FeedNames.Id, NativeType.Uuid));
+        (Operation, Timestamp) = (Add(FeedNames.Operation, NativeType.Text), Add(FeedNames.Timestamp, NativeType.BigInt));
         (TimeToLive, Expiry) = (Add("feed_ttl", NativeType.Int), Add("feed_expires_at", NativeType.Timestamp));
         PartitionKey = [.. table.PartitionKey.Select(column => Add(column.Name, column.Type))];
         Clustering = [.. table.Clustering.Select(column => Add(column.Name, column.Type))];
@@ -36,6 +37,8 @@ public sealed class FeedRecords
     }
 
     public TableSchema Schema { get; }
+
+    internal ColumnId TableId { get; }
 
     internal ColumnId Id { get; }
 

@@ -37,7 +37,7 @@ public sealed class FeedCommandTests(SharedCluster shared)
     {
         await CreateAsync("piped");
         using var limit = new CancellationTokenSource(TimeSpan.FromMinutes(3));
-        using var feed = Process.Start(CoterieCommand.StartInfo(CoterieCommand.Path, ["feed", "shared.piped", "--json", "--from-oldest", "--contact", Contact]))!;
+        using var feed = Process.Start(CoterieCommand.StartInfo(CoterieCommand.Path, ["feed", "shared.\"piped\"", "--json", "--from-oldest", "--contact", Contact]))!;
         try
         {
             var record = JsonElement.Parse((await feed.StandardOutput.ReadLineAsync(limit.Token))!);

@@ -50,7 +50,7 @@ public abstract class FeedNode : IAsyncLifetime
     /// <summary>The records as <c>name=value</c> pairs without the nulls, and without the columns that differ from run to run.</summary>
     protected async Task<List<string>> RecordsAsync(string table, params string[] without)
     {
-        string[] hidden = ["feed_shard", "feed_seq", "feed_id", "feed_expires_at", .. without];
+        string[] hidden = ["feed_shard", "feed_seq", "feed_id", "feed_table_id", "feed_expires_at", .. without];
         return [.. (await Client.RunAsync($"SELECT JSON * FROM {table}_feed")).Rows().Rows.Select(row => string.Join(' ', JsonNode.Parse(row[0])!.AsObject()
             .Where(column => column.Value is not null && !hidden.Contains(column.Key))
             .Select(static column => $"{column.Key.Replace("feed_", "", StringComparison.Ordinal)}={column.Value!.ToJsonString().Replace("\"", "", StringComparison.Ordinal)}")))];

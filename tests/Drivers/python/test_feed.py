@@ -22,6 +22,6 @@ def test_each_kind_of_record_is_read_with_a_prepared_statement(session, keyspace
         session.execute(statement)
         [record] = wait_until(lambda cursor=cursor: list(session.execute(read, (0, cursor))), 60, f"no record of {statement}")
         found = {name: value for name, value in record._asdict().items() if value is not None}
-        assert found.pop("feed_id") and found.pop("feed_timestamp")
+        assert found.pop("feed_id") and found.pop("feed_table_id") and found.pop("feed_timestamp")
         assert ("feed_ttl" in found) == bool(found.pop("feed_expires_at", None))
         assert found == {"feed_shard": 0, "feed_seq": cursor + 1, "p": 1, **expected}
