@@ -90,9 +90,12 @@ results="$root/artifacts/results/$tier"
 rm -rf "$results"
 mkdir -p "$results"
 
-# A suite that hangs fails by its name. Tests and the nodes that they start live for seconds: compiling their code again soon, or profiling it, costs more than it saves.
+# A suite that hangs fails by its name.
 limited=(timeout --foreground --kill-after=30 "$([[ $tier == long ]] && say 10800 || say 2700)")
+
+# Tests and the nodes that they start live for seconds: compiling their code again soon costs more than it saves. The numbers are hexadecimal.
 brief=(env DOTNET_EnableWriteXorExecute=0 DOTNET_TC_CallCountThreshold=300)
+[[ $tier == long ]] || brief+=(DOTNET_TC_CallCountingDelayMs=2000)
 
 # Runs this tier's tests of project $1. $2: an xunit query for their namespaces; $3: the name of the report. The rest is a command to run them with.
 run_project() {
@@ -142,7 +145,7 @@ result='^\[(passed|failed|skipped)\] '
 # Runs a suite into its log. One that ends badly without a failed test, or has no tests, counts as a failure itself.
 run_logged() {
     local log="$results/$1.log" begun=$SECONDS TIMEFORMAT='%0U + %0S' cpu status
-    cpu="$({ time (run "$1") >"$log" 2>&1 </dev/null; } 2>&1)"
+    cpu="$({ time { (run "$1") >"$log" 2>&1 </dev/null; }; } 2>&1)"
     status=$?
     if ! grep -qaE "$result" "$log" || { [[ $status -ne 0 ]] && ! grep -qa '^\[failed\] ' "$log"; }; then
         say "[failed] 0 $1 did not run to its end (exit status $status)" >>"$log"

@@ -15,7 +15,10 @@ imports() { /usr/bin/python3 -c "import $1" 2>/dev/null; }
 # Prints the Debian packages that suite $1 lacks. Only root can use those for file systems and containers; other users skip their tests.
 lacking() {
     case "$1" in
-        Coterie.Browser) has chromium chromium-browser google-chrome || say chromium ;;
+        Coterie.Browser)
+            has chromium-headless-shell chromium chromium-browser google-chrome && return
+            if grep -qx ID=debian /etc/os-release; then say chromium-headless-shell; else say chromium; fi
+            ;;
         Coterie.Processes) [[ $EUID -ne 0 ]] || has mkfs.btrfs || say btrfs-progs ;;
         Drivers*)
             lacking Stored

@@ -24,7 +24,8 @@ public sealed class ConsoleInBrowser : IAsyncLifetime
     /// <summary>The timeout for page expectations. It allows for node restarts while other tests run.</summary>
     public const int TimeoutMs = 120_000;
 
-    private static readonly string[] Names = ["chromium", "chromium-browser", "google-chrome"];
+    /// <summary>The headless shell comes first. The whole browser renders its own toolbar for each page that a test opens.</summary>
+    private static readonly string[] Names = ["chromium-headless-shell", "chromium", "chromium-browser", "google-chrome"];
 
     private readonly TemporaryDirectory _directory = new();
     private readonly IPAddress _first = Addresses.First();
@@ -120,6 +121,6 @@ public sealed class ConsoleInBrowser : IAsyncLifetime
     {
         var places = (Environment.GetEnvironmentVariable("PATH") ?? "").Split(':');
         return Names.SelectMany(name => places.Select(place => Path.Combine(place, name))).FirstOrDefault(File.Exists)
-            ?? throw new InvalidOperationException("These tests need Chromium; on Debian: apt-get install chromium");
+            ?? throw new InvalidOperationException("These tests need Chromium; on Debian: apt-get install chromium-headless-shell");
     }
 }

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Diagnostics;
 using System.Net;
 using System.Text;
 using Coterie.Clients.Cql;
@@ -86,6 +87,7 @@ internal static class Client
 internal static class Until
 {
     private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan PauseMax = TimeSpan.FromSeconds(2);
 
     public static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(50);
 
@@ -94,14 +96,15 @@ internal static class Until
     public static async Task TrueAsync(string what, Func<Task<bool>> condition)
     {
         using var maxWait = new CancellationTokenSource(MaxWait);
-        while (!await condition())
+        for (var began = Stopwatch.GetTimestamp(); !await condition(); began = Stopwatch.GetTimestamp())
         {
             if (maxWait.IsCancellationRequested)
             {
                 throw new TimeoutException($"Not within {MaxWait.TotalSeconds} s: {what}");
             }
 
-            await Task.Delay(Pause);
+            // A condition that starts a process would otherwise keep a core busy.
+            await Task.Delay(TimeSpan.FromTicks(Math.Clamp(2 * Stopwatch.GetElapsedTime(began).Ticks, Pause.Ticks, PauseMax.Ticks)));
         }
     }
 }

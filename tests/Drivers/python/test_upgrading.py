@@ -12,7 +12,7 @@ from load import Load
 
 REPLICATION = "{'class': 'SimpleStrategy', 'replication_factor': 3}"
 
-NEWEST_LEVEL = 8
+NEWEST_LEVEL = 9
 
 
 @pytest.mark.parametrize("version, level", [("0.9.0", 8)])
