@@ -120,7 +120,8 @@ run_project() {
 runs_in_background() { [[ $1 == Coterie.Simulator.Tests && $tier =~ integration|both ]]; }
 
 run_in_halves() {
-    local first status=0
+    # They wait for the other suites, so they get more time.
+    local first status=0 limited=(timeout --foreground --kill-after=30 4800)
     run_project "$1" '(*.Member*)|(*.Items)' "$1.1" nice -n 19 >"$results/$1.1.out" 2>&1 &
     first=$!
     run_project "$1" '(!*.Member*)&(!*.Items)' "$1.2" nice -n 19 || status=1

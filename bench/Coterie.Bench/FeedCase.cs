@@ -8,7 +8,8 @@ namespace Coterie.Bench;
 /// <param name="turn">The length of one turn of writes. All other durations and counts are multiples of it.</param>
 internal sealed class FeedCase(BenchCluster cluster, CoterieClient db, TimeSpan turn)
 {
-    private const int Rounds = 3;
+    private const int WarmUpRounds = 2;
+    private const int Rounds = 9;
     private const int IdleTables = 10;
     private const int IdleWindows = 7;
     private const int RecordsPerTurnSecond = 5_000;
@@ -85,14 +86,14 @@ internal sealed class FeedCase(BenchCluster cluster, CoterieClient db, TimeSpan 
 
     private async Task RatesAsync()
     {
-        var (table, writes) = await WriteRateAsync("leaderless", "k", onePartition: false, WriteRatioMin);
+        var (table, writes) = await WriteRateAsync("leaderless", "k", onePartition: false);
         var watch = Stopwatch.StartNew();
         var reads = (await Task.WhenAll(Enumerable.Range(0, FeedTable.Shards).Select(ReadAllAsync))).Sum() / watch.Elapsed.TotalSeconds;
         Report(reads >= ReadRatioMin * writes, $"reading a backlog of {table.Written} records: {reads:F0} a second, {reads / writes:F1} times the writes with a feed");
 
         await cluster.CreateLeaderBasedAsync("g");
-        await WriteRateAsync("leader-based", "g", onePartition: false, ratioMin: 0);
-        await WriteRateAsync("leader-based, one partition", "g", onePartition: true, ratioMin: 0);
+        await WriteRateAsync("leader-based", "g", onePartition: false);
+        await WriteRateAsync("leader-based, one partition", "g", onePartition: true);
 
         async Task<long> ReadAllAsync(int shard)
         {
@@ -106,22 +107,22 @@ internal sealed class FeedCase(BenchCluster cluster, CoterieClient db, TimeSpan 
         }
     }
 
-    /// <summary>Writes to a table with a feed and to one without. They take turns, and the first round warms up.</summary>
-    private async Task<(FeedTable Table, double Rate)> WriteRateAsync(string what, string keyspace, bool onePartition, double ratioMin)
+    /// <summary>Writes to a table with a feed and to one without. They take turns.</summary>
+    private async Task<(FeedTable Table, double Rate)> WriteRateAsync(string what, string keyspace, bool onePartition)
     {
         var name = onePartition ? "one" : "many";
         var table = await FeedTable.CreateAsync(db, keyspace, name, hasFeed: true, onePartition);
         var plain = await FeedTable.CreateAsync(db, keyspace, $"{name}_plain", hasFeed: false, onePartition);
         var rounds = new List<(double With, double Without)>();
-        for (var round = 0; round <= Rounds; round++)
+        for (var round = 0; round < WarmUpRounds + Rounds; round++)
         {
             rounds.Add((await RateAsync(table), await RateAsync(plain)));
         }
 
-        rounds.RemoveAt(0);
+        rounds.RemoveRange(0, WarmUpRounds);
         var (with, without) = (Figures.Median(rounds.Select(static one => one.With)), Figures.Median(rounds.Select(static one => one.Without)));
         var ratio = Figures.Median(rounds.Select(static one => one.With / one.Without));
-        Report(ratio >= ratioMin, $"writes a second, {what}: {with:F0} with a feed, {without:F0} without, median ratio {ratio:F2}");
+        Report(ratio >= WriteRatioMin, $"writes a second, {what}: {with:F0} with a feed, {without:F0} without, median ratio {ratio:F2}");
         return (table, with);
 
         async Task<double> RateAsync(FeedTable to)
@@ -135,7 +136,7 @@ internal sealed class FeedCase(BenchCluster cluster, CoterieClient db, TimeSpan 
 
     private async Task DelayAsync(FeedTable table)
     {
-        await FeedDelays.MeasureAsync(table, Task.Delay(turn));
+        await WarmUpAsync(table);
         var calm = await FeedDelays.MeasureAsync(table, Task.Delay(5 * turn));
         Report(
             calm.Median < MedianMillisecondsMax && calm.P99 < P99MillisecondsMax,
@@ -151,6 +152,7 @@ internal sealed class FeedCase(BenchCluster cluster, CoterieClient db, TimeSpan 
             Report(pause < PauseMillisecondsMax, $"longest pause of a shard while node {node + 1} is killed: {pause:F0} ms");
             await cluster.StartNodeAsync(node, Settings);
             await RecoverAsync();
+            await WarmUpAsync(table);
         }
 
         async Task KillAsync(int node)
@@ -161,17 +163,22 @@ internal sealed class FeedCase(BenchCluster cluster, CoterieClient db, TimeSpan 
         }
     }
 
+    /// <summary>A node compiles its code for the first half minute under this load, and takes most of a core for it.</summary>
+    private Task<FeedDelays> WarmUpAsync(FeedTable table) => FeedDelays.MeasureAsync(table, Task.Delay(12 * turn));
+
     /// <summary>Measures the first node only, which has the backlog.</summary>
     private async Task GrowthAsync(int records)
     {
         var table = await FeedTable.CreateAsync(db, "k", "growing");
         var parts = new List<Cost>();
+
+        // Each part is long enough to include flushes of the store.
         while (parts.Count < 10)
         {
-            parts.Add(await CostAsync(records, WriteAsync));
+            parts.Add(await CostAsync(4 * records, WriteAsync));
         }
 
-        Compare($"the first and the last three tenths of a run of {10 * records} records", Cost.MedianOf(parts[..3]), Cost.MedianOf(parts[^3..]));
+        Compare($"the first and the last three tenths of a run of {40 * records} records", Cost.MedianOf(parts[..3]), Cost.MedianOf(parts[^3..]));
         Compare($"a backlog of {records} and of {10 * records} records", await CostAsync(records, DrainAsync), await CostAsync(10 * records, DrainAsync));
 
         async Task<double> WriteAsync(int count)
