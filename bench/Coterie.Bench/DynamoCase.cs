@@ -16,12 +16,15 @@ internal static class DynamoCase
     private const int Rows = 10_000;
     private const int Port = 8000;
     private const int ValueBytes = 100;
+    private const string Streamed = "stream of both images";
+    private const double StreamedRatioAim = 0.25;
+    private const double RecordMillisecondsAim = 100;
 
     private static readonly string Value = $$"""{"S":"{{new string('x', ValueBytes)}}"}""";
 
     private delegate Task<(double Rate, double Median)> Load(int clients, TimeSpan duration);
 
-    /// <returns>1 if an increment was lost or counted twice.</returns>
+    /// <returns>1 if an increment was lost or counted twice, or a stream has missed an aim.</returns>
     public static async Task<int> RunAsync(int seconds)
     {
         await using var cluster = await BenchCluster.StartAsync(static (nodes, _) =>
@@ -35,7 +38,8 @@ internal static class DynamoCase
         });
         IPEndPoint[] servers = [.. cluster.Servers.Select(static server => new IPEndPoint(server.Address, Port))];
         await CreateAsync(cluster, servers[0]);
-        var (added, fresh) = (0L, (long)Rows);
+        var (added, fresh, streamedRatio) = (0L, (long)Rows, 0.0);
+        var stream = await StreamLoad.CreateAsync(servers, "streamed");
         var put = Items("PutItem", static _ => Put("plain", Random.Shared.Next(Rows)));
         var compared = "UPDATE g.w SET value = ? WHERE id = ? IF v = 1";
         (string Name, Load Own, string Beside, Load Other)[] pairs =
@@ -49,6 +53,7 @@ internal static class DynamoCase
             ("index: same key", Items("PutItem", static _ => Unmoved(Random.Shared.Next(Rows))), "PutItem", put),
             ("index: other key", Items("PutItem", static _ => Put("indexed", -1 - Random.Shared.Next(Rows), Random.Shared.Next())), "PutItem", put),
             ("transaction of two", Items("TransactWriteItems", Transaction), "two PutItem", TwoPutsAsync),
+            (Streamed, StreamedAsync, "PutItem", put),
         ];
 
         await Task.WhenAll(servers.Select(async (server, first) =>
@@ -75,13 +80,26 @@ internal static class DynamoCase
                 CultureInfo.InvariantCulture,
                 $"{name,-24}{Median(static one => one.Own),10:F0}{calm.Own.Median,8:F2}   {beside,-20}"
                 + $"{Median(static one => one.Other),10:F0}{calm.Other.Median,8:F2}{Median(static one => one.Own / one.Other),8:F2}"));
+            streamedRatio = name == Streamed ? Median(static one => one.Own / one.Other) : streamedRatio;
 
             double Median(Func<(double Own, double Other), double> figure) => Figures.Median(rounds.Select(figure));
         }
 
         var sum = JsonNode.Parse(await DynamoLoad.AskAsync(servers[0], "GetItem", $$"""{"TableName":"plain","Key":{{Key(-1)}},"ConsistentRead":true}"""))!["Item"]!["n"]!["N"]!.GetValue<string>();
         Console.WriteLine($"{added} additions were acknowledged, and the item says {sum}");
-        return sum == added.ToString(CultureInfo.InvariantCulture) ? 0 : 1;
+        var delays = await stream.DelaysAsync(TimeSpan.FromSeconds(2 * seconds));
+        Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"""
+            stream: {streamedRatio:F2} of the rate without one (aim: {StreamedRatioAim}); at {delays.Count / (2 * seconds)} puts a second, a record is read
+            {Figures.Median(delays):F0} ms after its put began (median; aim: {RecordMillisecondsAim}), p99 {delays[delays.Count * 99 / 100]:F0} ms
+            """));
+        return sum == added.ToString(CultureInfo.InvariantCulture) && streamedRatio >= StreamedRatioAim && Figures.Median(delays) <= RecordMillisecondsAim ? 0 : 1;
+
+        // Every put changes an item that most likely exists, and the time includes that until the last one has its number.
+        async Task<(double, double)> StreamedAsync(int clients, TimeSpan duration)
+        {
+            var (rate, median, all) = await DynamoLoad.RunAsync(servers, clients, duration, "PutItem", _ => Put("streamed", Random.Shared.Next(Rows), Interlocked.Increment(ref fresh)));
+            return (rate * duration / (duration + await stream.CatchUpAsync(all)), median);
+        }
 
         Load Items(string operation, Func<int, string> body) => async (clients, duration) =>
         {

@@ -42,9 +42,9 @@ internal static class DynamoLoad
         return (delays.Sum(static own => own.Count) / duration.TotalSeconds, Figures.Median(delays.SelectMany(static own => own)), all);
     }
 
-    private sealed class Connection(Socket socket) : IDisposable
+    public sealed class Connection(Socket socket) : IDisposable
     {
-        private readonly byte[] _answer = new byte[16 * 1024];
+        private byte[] _answer = new byte[16 * 1024];
 
         public static async Task<Connection> OpenAsync(IPEndPoint server)
         {
@@ -56,10 +56,12 @@ internal static class DynamoLoad
         /// <param name="body">Must be ASCII.</param>
         public async ValueTask<ReadOnlyMemory<byte>> AskAsync(string operation, string body)
         {
+            var target = operation.Contains('.', StringComparison.Ordinal) ? operation : $"DynamoDB_20120810.{operation}";
             await socket.SendAsync(Encoding.ASCII.GetBytes(
-                $"POST / HTTP/1.1\r\nHost: bench\r\nContent-Type: application/x-amz-json-1.0\r\nX-Amz-Target: DynamoDB_20120810.{operation}\r\nContent-Length: {body.Length}\r\n\r\n{body}"));
+                $"POST / HTTP/1.1\r\nHost: bench\r\nContent-Type: application/x-amz-json-1.0\r\nX-Amz-Target: {target}\r\nContent-Length: {body.Length}\r\n\r\n{body}"));
             for (var length = 0; ;)
             {
+                Array.Resize(ref _answer, length < _answer.Length ? _answer.Length : 2 * length);
                 length += await socket.ReceiveAsync(_answer.AsMemory(length)) is > 0 and var more ? more : throw new IOException("The node has closed the connection.");
                 if (BodyStart(_answer.AsSpan(0, length)) is { } start)
                 {

@@ -373,8 +373,11 @@ public static class Limits
     /// <summary>Shards of one feed.</summary>
     public const int FeedShardsMax = 64;
 
-    /// <summary>Tables that have had a feed. Each has two hidden tables.</summary>
+    /// <summary>Feeds and streams, including those that are turned off. Each has two hidden tables.</summary>
     public const int FeedsMax = 200;
+
+    /// <summary>Streams of one DynamoDB table: the open one, and those that were closed within the last day.</summary>
+    public const int ItemStreamsMax = 16;
 
     /// <summary>Nesting depth of lists and maps in an item, as in DynamoDB.</summary>
     public const int ItemDepthMax = 32;

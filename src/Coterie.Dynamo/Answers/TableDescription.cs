@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Coterie.Dynamo.Requests;
+using Coterie.Dynamo.Streams;
 using Coterie.Dynamo.Tables;
 using Coterie.Model.Items;
 
@@ -21,7 +22,7 @@ public static class TableDescription
             ["TableName"] = table.Name,
             ["TableArn"] = table.ArnIn(scope.Region),
             ["TableId"] = table.Schema.Id.ToString(),
-            ["TableStatus"] = isDeleted ? "DELETING" : "ACTIVE",
+            ["TableStatus"] = isDeleted ? "DELETING" : definition.OpenStream is { SettledAt: null } ? "UPDATING" : "ACTIVE",
             ["ItemCount"] = rows,
             ["TableSizeBytes"] = bytes,
             ["DeletionProtectionEnabled"] = definition.IsProtected,
@@ -37,6 +38,7 @@ public static class TableDescription
             description["BillingModeSummary"] = new JsonObject { ["BillingMode"] = "PAY_PER_REQUEST", ["LastUpdateToPayPerRequestDateTime"] = created };
         }
 
+        StreamSettings.Describe(table, scope, description);
         if (isDeleted)
         {
             return description;
@@ -83,7 +85,7 @@ public static class TableDescription
         return description;
     }
 
-    private static JsonArray Of(ItemKeySchema key) => new([.. key.All.Select(static (part, place) => new JsonObject { ["AttributeName"] = part.Name, ["KeyType"] = place == 0 ? "HASH" : "RANGE" })]);
+    internal static JsonArray Of(ItemKeySchema key) => new([.. key.All.Select(static (part, place) => new JsonObject { ["AttributeName"] = part.Name, ["KeyType"] = place == 0 ? "HASH" : "RANGE" })]);
 
     private static void Describe(Throughput throughput, JsonObject owner, bool isActive)
     {

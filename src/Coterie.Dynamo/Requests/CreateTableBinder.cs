@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Coterie.Dynamo.Plans;
+using Coterie.Dynamo.Streams;
 using Coterie.Dynamo.Tables;
 using Coterie.Model.Items;
 using Coterie.Model.Metadata;
@@ -39,6 +40,7 @@ internal static class CreateTableBinder
             Class = TableParts.ClassOf(request) ?? TableClass.NotGiven,
             Throughput = Throughputs.Of(request, "table", isProvisioned),
             Indexes = indexes,
+            Streams = StreamSettings.OfNewTable(request, mode, scope),
             Tags = tags,
         };
         var keyspace = KeyspaceOf(mode, scope.Catalog.Metadata);

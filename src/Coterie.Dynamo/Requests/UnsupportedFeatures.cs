@@ -5,7 +5,6 @@ namespace Coterie.Dynamo.Requests;
 /// <summary>Rejects, by name, DynamoDB features that Coterie or one of its table modes does not support.</summary>
 internal static class UnsupportedFeatures
 {
-    private const string NoStreams = "there is no change feed";
     private const string Backups = "use coterie backup and coterie restore";
     private const string Replicas = "set the replication of the keyspace in CQL";
     private const string Roles = "grant permissions to roles in CQL";
@@ -16,7 +15,7 @@ internal static class UnsupportedFeatures
     private static readonly (string Word, string Instead)[] Operations =
     [
         ("ExecuteStatement", "read with CQL in place of PartiQL"), ("ExecuteTransaction", "use TransactWriteItems in place of PartiQL"),
-        ("Stream", NoStreams), ("GetRecords", NoStreams), ("GetShardIterator", NoStreams),
+        ("Kinesis", "read the table's own stream"),
         ("Backup", Backups), ("Restore", Backups), ("Export", Backups), ("Import", Backups),
         ("AutoScaling", NoThrottling), ("GlobalTable", Replicas), ("ResourcePolicy", Roles),
         ("ContributorInsights", "the node's /api/partitions shows hot partitions"), ("Vector", NoVectors),
@@ -35,16 +34,6 @@ internal static class UnsupportedFeatures
     /// <summary>Rejects unsupported parameters of CreateTable and UpdateTable.</summary>
     public static void CheckTable(Fields request)
     {
-        if (request["StreamSpecification"]?.Required("StreamEnabled").AsBoolean() == true)
-        {
-            throw DynamoException.NotSupported("StreamSpecification", NoStreams);
-        }
-
-        if (request["StreamSpecification"]?.Has("StreamViewType") == true)
-        {
-            throw ItemParser.Invalid("StreamViewType must not be specified when StreamEnabled is false");
-        }
-
         if (request["SSESpecification"]?["Enabled"]?.AsBoolean() == true)
         {
             throw DynamoException.NotSupported("SSESpecification", "encrypt the file system of the data directory");

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Coterie.Dynamo.Plans;
+using Coterie.Dynamo.Streams;
 using Coterie.Dynamo.Tables;
 using Coterie.Model.Items;
 
@@ -28,12 +29,7 @@ internal static class UpdateTableBinder
         }
 
         var (changes, billing, tableClass) = (IndexChanges(request), Throughputs.IsProvisioned(request), TableParts.ClassOf(request));
-        var table = scope.Table(request);
-        if (request.Has("StreamSpecification"))
-        {
-            throw DynamoException.Validation($"Table has no stream to disable: TableName: {table.Name}");
-        }
-
+        var (stream, table) = (StreamSettings.In(request), scope.Table(request));
         var now = table.Definition;
         var isProvisioned = billing ?? now.Throughput.Provisioned is not null;
         return new AlterTablePlan(table, now with
@@ -42,6 +38,7 @@ internal static class UpdateTableBinder
             Throughput = Throughputs.Of(request, "table", isProvisioned, now.Throughput),
             IsProtected = request["DeletionProtectionEnabled"]?.AsBoolean() ?? now.IsProtected,
             Indexes = Indexes(changes, request, table, isProvisioned),
+            Streams = stream?.ApplyTo(table, scope) ?? now.Streams,
         });
     }
 

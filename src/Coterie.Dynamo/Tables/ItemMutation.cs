@@ -5,12 +5,14 @@ using Coterie.Model.Items;
 using Coterie.Model.Mutations;
 using Coterie.Model.Rows;
 using Coterie.Model.Time;
+using Coterie.Model.Wire;
 
 namespace Coterie.Dynamo.Tables;
 
 /// <summary>
 /// Builds a mutation of items in one partition, and the resulting index changes. <see cref="Added"/> must be written before the items, so
-/// that no item is ever missing an entry; <see cref="Dropped"/> may be deleted after them.
+/// that no item is ever missing an entry; <see cref="Dropped"/> may be deleted after them. If the table has a stream, the
+/// mutation carries a record of each change.
 /// </summary>
 /// <param name="timestamp">The write timestamp. A Raft leader or Paxos replaces it with its own.</param>
 public sealed class ItemMutation(DynamoTable table, WriteTimestamp timestamp, CreationTime created)
@@ -19,6 +21,11 @@ public sealed class ItemMutation(DynamoTable table, WriteTimestamp timestamp, Cr
 
     /// <summary>The rows after this mutation, each with a lower bound on its new version.</summary>
     private readonly List<ItemRow> _after = [];
+
+    private readonly List<byte[]> _records = [];
+
+    /// <summary>The size of the stream's records so far.</summary>
+    public int RecordBytes { get; private set; }
 
     public List<RowKey> Added { get; } = [];
 
@@ -51,7 +58,23 @@ public sealed class ItemMutation(DynamoTable table, WriteTimestamp timestamp, Cr
     /// <param name="before">The row being replaced. It is needed only for index maintenance.</param>
     /// <param name="next">The new content, whose index entries are computed here. Null leaves the row unchanged.</param>
     /// <returns>The row's content after the write.</returns>
-    public StoredItem Add(ItemRow before, StoredItem? next)
+    public StoredItem Add(ItemRow before, StoredItem? next) => AddLast(before, next is null ? null : Step(before, next).Stored);
+
+    /// <summary>Records one of several changes that are written as one, by <see cref="AddLast"/>.</summary>
+    /// <returns>The row as the next change sees it.</returns>
+    public ItemRow Step(ItemRow before, StoredItem next)
+    {
+        if (table.Definition.OpenStream is { } stream && ItemChange.Of(before.Key.Attributes, before.Stored.Item, next, stream.Images) is { } change)
+        {
+            _records.Add(change.ToBytes());
+            RecordBytes += _records[^1].Length;
+        }
+
+        return before with { Stored = next };
+    }
+
+    /// <summary>Like <see cref="Add"/>, for the result of steps that are recorded already.</summary>
+    public StoredItem AddLast(ItemRow before, StoredItem? next)
     {
         _after.Add(next is null ? before : before with { Stored = Write(before, next), Version = before.Version + 1 });
         return _after[^1].Stored;
@@ -65,12 +88,17 @@ public sealed class ItemMutation(DynamoTable table, WriteTimestamp timestamp, Cr
     /// <summary>Completes and returns the mutation, which is empty if nothing is written. Call it only once.</summary>
     public ReadOnlyMemory<byte> Finish()
     {
-        if (!IsEmpty)
+        if (IsEmpty)
         {
-            MutationWriter.Resume(_mutation).Finish();
+            return default;
         }
 
-        return _mutation.WrittenMemory;
+        MutationWriter.Resume(_mutation).Finish();
+
+        // The mark needs no id: the leader's timestamp tells the write from all others of its partition.
+        return table.Definition.OpenStream is { } stream
+            ? AttachedRecords.Attach(_mutation.WrittenSpan, new FeedMark(stream.Feed.Id, Write: default), _records)
+            : _mutation.WrittenMemory;
     }
 
     private StoredItem Write(ItemRow before, StoredItem next)

@@ -17,8 +17,9 @@ internal sealed class RestoredSchema(IMetadataChanger changer, Func<ClusterMetad
         var (table, name) = (step.Table.Schema, step.Target);
         await CreateKeyspaceAsync(from.Keyspaces[table.Keyspace], cancellationToken);
 
-        // The restored table has no feed: its numbers would start again, and readers would take their old cursors for valid.
-        var options = table.Options with { Comment = CanMark ? step.Mark.Comment : step.Table.Comment, Feed = null };
+        // The restored table has no feed or stream: its numbers would start again, and readers would take their old cursors for valid.
+        var role = table.Options.Items is ItemTable items ? items with { Streams = [] } : table.Options.Items;
+        var options = table.Options with { Comment = CanMark ? step.Mark.Comment : step.Table.Comment, Feed = null, Items = role };
         await ChangeAsync(new CreateTable(new TableSchema(table.Keyspace, name, step.Id, default, table.Columns, options), IfNotExists: true), cancellationToken);
 
         // Check the table's id and types again: restoring earlier tables may have taken a long time since the plan was validated.

@@ -8,7 +8,8 @@ namespace Coterie.Model.Feeds;
 
 /// <summary>
 /// A table's change feed: two hidden tables that store it, and two read-only tables that show it. All four are derived from the table, so
-/// they follow its columns, its drop and its undrop. See docs/decisions/0033-change-feed.md.
+/// they follow its columns, its drop and its undrop. A DynamoDB stream is a feed without the read-only tables. See
+/// docs/decisions/0033-change-feed.md.
 /// </summary>
 public sealed class Feed
 {
@@ -18,11 +19,12 @@ public sealed class Feed
     private FeedRecords? _records;
     private TableSchema? _shards;
 
-    internal Feed(TableSchema table, FeedOptions options)
+    /// <param name="infix">Tells the hidden tables from those of the table's other feeds.</param>
+    internal Feed(TableSchema table, FeedOptions options, string infix = "")
     {
         (Table, Options) = (table, options);
-        Pending = Derive(":pending", options.Id, [.. table.PartitionKey.Select(Numbered), .. PendingRow.Columns]);
-        Log = Derive(":log", new StorageId(options.Id.Value + 1), FeedLogKeys.Columns);
+        Pending = Derive($"{infix}:pending", options.Id, [.. table.PartitionKey.Select(Numbered), .. PendingRow.Columns]);
+        Log = Derive($"{infix}:log", new StorageId(options.Id.Value + 1), FeedLogKeys.Columns);
 
         static ColumnSchema Numbered(ColumnSchema column) => column with { Name = $"key{column.Position + 1}" };
     }
@@ -43,9 +45,9 @@ public sealed class Feed
     /// <summary>The read-only table <c>TABLE_feed_shards</c>, with each shard's oldest and newest number.</summary>
     public TableSchema Shards => _shards ??= Derive(FeedNames.ShardsSuffix, Log.StorageId, FeedNames.ShardColumns);
 
-    /// <summary>The feeds of the tables that are not dropped, including feeds that are turned off.</summary>
+    /// <summary>The feeds and streams of the tables that are not dropped, including those that are turned off.</summary>
     public static IEnumerable<Feed> AllOf(ClusterMetadata metadata) =>
-        metadata.Keyspaces.Values.SelectMany(static keyspace => keyspace.Tables.Values).Select(static table => table.Feed).OfType<Feed>();
+        metadata.Keyspaces.Values.SelectMany(static keyspace => keyspace.Tables.Values).SelectMany(static table => table.Feeds);
 
     /// <summary>Finds one of the two read-only tables of a feed by its name; null if there is none.</summary>
     public static TableSchema? ViewNamed(KeyspaceSchema keyspace, string name)

@@ -11,10 +11,8 @@ using Coterie.Model.Types;
 namespace Coterie.Model.Feeds;
 
 /// <summary>Turns the writes in a feed's log into rows of its <see cref="FeedRecords"/>, by the table's current columns. For one read.</summary>
-public sealed class FeedRecordWriter(Feed feed)
+public sealed class FeedRecordWriter(Feed feed) : IRecordSink
 {
-    public const int BytesEnough = 1024 * 1024;
-
     private readonly FeedRecords _columns = feed.Records;
     private readonly ArrayBufferWriter<byte> _encoded = new();
     private readonly ArrayBufferWriter<byte> _value = new();
@@ -24,13 +22,14 @@ public sealed class FeedRecordWriter(Feed feed)
     private RowWriter _row;
     private WriteTimestamp _timestamp;
 
-    /// <summary>Whether the records so far are enough for one read. They can be far larger than their writes, since each has the key.</summary>
-    public bool IsFull => _bytes >= BytesEnough;
+    public List<RowEntry> Records { get; } = [];
 
-    /// <summary>Adds the batch's records with the numbers from <paramref name="first"/> to <paramref name="last"/>, until it is full.</summary>
-    /// <returns>The first number that it has not added.</returns>
-    /// <exception cref="MalformedDataException">The batch is damaged.</exception>
-    public long Add(FeedBatch batch, long first, long last, List<RowEntry> records)
+    public int Count => Records.Count;
+
+    /// <summary>Counts the bytes of the records. They can be far larger than their writes, since each has the key.</summary>
+    public bool IsFull => _bytes >= IRecordSink.BytesEnough;
+
+    public long Add(FeedBatch batch, long first, long last)
     {
         var number = batch.First;
         foreach (var write in batch.Writes)
@@ -39,8 +38,8 @@ public sealed class FeedRecordWriter(Feed feed)
             {
                 if (FeedRecords.IsRecord(entry) && number++ >= first)
                 {
-                    records.Add(new RowEntry(FeedLogKeys.RowOf(number - 1), Encode(entry)));
-                    _bytes += records[^1].Row.Length;
+                    Records.Add(new RowEntry(FeedLogKeys.RowOf(number - 1), Encode(entry)));
+                    _bytes += Records[^1].Row.Length;
                 }
             }
         }

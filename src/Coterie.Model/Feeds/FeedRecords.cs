@@ -68,8 +68,14 @@ public sealed class FeedRecords
     /// <summary>How many numbers a mutation takes. Part of the storage format.</summary>
     public static int CountOf(ReadOnlySpan<byte> mutation)
     {
+        var reader = new MutationReader(mutation);
+        if (AttachedRecords.CountOf(reader) is { } attached)
+        {
+            return attached;
+        }
+
         var count = 0;
-        for (var reader = new MutationReader(mutation); reader.MoveNext();)
+        while (reader.MoveNext())
         {
             count += IsRecord(reader) ? 1 : 0;
         }

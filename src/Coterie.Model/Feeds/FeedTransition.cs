@@ -1,3 +1,4 @@
+using Coterie.Model.Items;
 using Coterie.Model.Metadata;
 using Coterie.Model.Schema;
 
@@ -12,19 +13,19 @@ internal static class FeedTransition
         var feeds = 0;
         foreach (var keyspace in metadata.Keyspaces.Values)
         {
-            foreach (var table in keyspace.Tables.Values.Where(static table => table.Options.Feed is not null))
+            foreach (var table in keyspace.Tables.Values.Where(static table => !table.Feeds.IsEmpty))
             {
-                if (Problem(keyspace, table) is { } problem)
+                if (table.Feed is not null && Problem(keyspace, table) is { } problem)
                 {
                     return (metadata, $"Table {table.Keyspace}.{table.Name} cannot have a feed{problem}");
                 }
 
-                if (++feeds > Limits.FeedsMax || metadata.NextStorageId >= uint.MaxValue - 2)
+                if ((feeds += table.Feeds.Length) > Limits.FeedsMax || metadata.NextStorageId >= uint.MaxValue - 2)
                 {
-                    return (metadata, $"The cluster would have more than {Limits.FeedsMax} tables that have had a feed, the most allowed");
+                    return (metadata, $"The cluster would have more than {Limits.FeedsMax} feeds and streams, counting those that are turned off, the most allowed");
                 }
 
-                metadata = table.Options.Feed!.Id == default ? WithNewFeed(metadata, table) : metadata;
+                metadata = table.Feeds[^1].Options.Id == default ? WithNewFeed(metadata, table) : metadata;
             }
         }
 
@@ -49,8 +50,13 @@ internal static class FeedTransition
 
     private static ClusterMetadata WithNewFeed(ClusterMetadata metadata, TableSchema table)
     {
-        var feed = new FeedOptions(IsOn: true, FeedOptions.DefaultShards, FeedOptions.DefaultKeepSeconds).With(table.Options.Feed!);
-        table = table.WithOptions(table.Options with { Feed = feed with { Id = new StorageId(metadata.NextStorageId) } });
+        var feed = new FeedOptions(IsOn: true, FeedOptions.DefaultShards, FeedOptions.DefaultKeepSeconds).With(table.Feeds[^1].Options) with
+        {
+            Id = new StorageId(metadata.NextStorageId),
+        };
+        table = table.WithOptions(table.Options.Items is ItemTable { Streams: [.. var earlier, var stream] } items
+            ? table.Options with { Items = items with { Streams = [.. earlier, stream with { Feed = feed }] } }
+            : table.Options with { Feed = feed });
         var keyspace = metadata.Keyspaces[table.Keyspace];
         return metadata with
         {

@@ -70,14 +70,14 @@ public static class ItemCodec
             entries[i] = new EntryMark(reader.ReadInt64(), reader.ReadInt64());
         }
 
-        var item = (flags & ItemFlag) == 0 ? null : ReadItem(ref reader, cell, key, 1);
+        var item = (flags & ItemFlag) == 0 ? null : ReadItem(ref reader, cell, key);
         var hold = (flags & IntentFlag) == 0 ? null
-            : new ItemIntent(ReadText(ref reader), reader.ReadGuid(), (flags & IntentWritesFlag) != 0, (flags & IntentItemFlag) == 0 ? null : ReadItem(ref reader, cell, key, 1));
+            : new ItemIntent(ReadText(ref reader), reader.ReadGuid(), (flags & IntentWritesFlag) != 0, (flags & IntentItemFlag) == 0 ? null : ReadItem(ref reader, cell, key));
         reader.ExpectEnd("the item");
         return new StoredItem(item) { Entries = ImmutableCollectionsMarshal.AsImmutableArray(entries), Intent = hold };
     }
 
-    private static void WriteItem(IBufferWriter<byte> destination, Item item, Item key)
+    internal static void WriteItem(IBufferWriter<byte> destination, Item item, Item key)
     {
         destination.WriteVariable((uint)(item.Count - key.Count));
         foreach (var (name, value) in item)
@@ -126,7 +126,7 @@ public static class ItemCodec
         }
     }
 
-    private static Item ReadItem(ref ByteReader reader, ReadOnlyMemory<byte> cell, Item key, int depth)
+    internal static Item ReadItem(ref ByteReader reader, ReadOnlyMemory<byte> cell, Item key, int depth = 1)
     {
         var count = reader.ReadCount(reader.Remaining, "attributes");
         var attributes = new Dictionary<string, ItemValue>(count + key.Count);

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Coterie.Model.Feeds;
 using Coterie.Model.Formats;
 using Coterie.Model.Metadata;
 
@@ -29,6 +30,12 @@ public sealed record ItemTable(string Name, DateTimeOffset CreatedAt) : ItemRole
     public Throughput Throughput { get; init; }
 
     public ImmutableArray<ItemIndex> Indexes { get; init; } = [];
+
+    /// <summary>The streams that can be read, oldest first. Only the last can be on.</summary>
+    public ImmutableArray<ItemStream> Streams { get; init; } = [];
+
+    /// <summary>The stream that gets the table's changes; null if none is on.</summary>
+    public ItemStream? OpenStream => Streams is [.., { Feed.IsOn: true } open] ? open : null;
 
     /// <summary>The TTL attribute, which holds an item's expiry time in Unix seconds. Null if TTL is off.</summary>
     public string? ExpiryAttribute { get; init; }
@@ -94,5 +101,5 @@ public readonly record struct Capacity(long Reads, long Writes);
 /// <summary>Replaces a DynamoDB table's settings, unless the table has changed since <see cref="ItemTable.Version"/> was read.</summary>
 public sealed record ChangeItemTable(string Keyspace, string Name, Guid Id, ItemTable Next) : MetadataChange
 {
-    public override FormatLevel LeastLevel => ItemRole.Since;
+    public override FormatLevel LeastLevel => Next.Streams.IsEmpty ? ItemRole.Since : FeedOptions.Since;
 }

@@ -12,6 +12,8 @@ internal static class ItemTableCodec
     private const byte OfEntries = 2;
     private const int Protected = 0x01;
     private const int ClassShift = 1;
+    private const int ClassMask = 0x06;
+    private const int HasStreams = 0x80;
     private const int HasProvisioned = 0x01;
     private const int HasCeiling = 0x02;
     private const int HasWarm = 0x04;
@@ -59,7 +61,7 @@ internal static class ItemTableCodec
         writer.WriteInt32(table.Filled);
         writer.WriteInt32(table.Settled);
         writer.WriteBoolean(table.IsAgreed);
-        writer.WriteByte((byte)((table.IsProtected ? Protected : 0) | ((int)table.Class << ClassShift)));
+        writer.WriteByte((byte)((table.IsProtected ? Protected : 0) | ((int)table.Class << ClassShift) | (table.Streams.IsEmpty ? 0 : HasStreams)));
         WriteThroughput(writer, table.Throughput);
         writer.WriteString(table.ExpiryAttribute ?? "");
         writer.WriteInt32(table.Tags.Count);
@@ -74,6 +76,15 @@ internal static class ItemTableCodec
         {
             WriteIndex(writer, index);
         }
+
+        if (!table.Streams.IsEmpty)
+        {
+            writer.WriteInt32(table.Streams.Length);
+            foreach (var stream in table.Streams)
+            {
+                stream.Write(writer);
+            }
+        }
     }
 
     private static ItemTable ReadTable(ref ByteReader reader) => new(ReadText(ref reader), reader.ReadTime())
@@ -83,20 +94,21 @@ internal static class ItemTableCodec
         Filled = reader.ReadInt32(),
         Settled = reader.ReadInt32(),
         IsAgreed = reader.ReadBoolean("agreed"),
-        IsProtected = ReadProtected(ref reader, out var tableClass),
-        Class = tableClass,
+        IsProtected = ReadProtected(ref reader, out var flags),
+        Class = (TableClass)((flags & ClassMask) >> ClassShift),
         Throughput = ReadThroughput(ref reader),
         ExpiryAttribute = ReadText(ref reader) is { Length: > 0 } attribute ? attribute : null,
         Tags = ReadTags(ref reader),
         Indexes = ReadAll(ref reader, Limits.ItemIndexesMax, ReadIndex),
+        Streams = (flags & HasStreams) == 0 ? [] : ReadAll(ref reader, Limits.ItemStreamsMax, ItemStream.Read) is [_, ..] streams ? streams
+            : throw new MalformedDataException("an empty list of streams"),
     };
 
-    /// <summary>Reads the deletion protection flag and the table class, which share a byte.</summary>
-    private static bool ReadProtected(ref ByteReader reader, out TableClass tableClass)
+    /// <summary>Reads the deletion protection flag, whose byte also has the table class and says which parts follow.</summary>
+    private static bool ReadProtected(ref ByteReader reader, out byte flags)
     {
-        var both = reader.ReadByte();
-        tableClass = (TableClass)(both >> ClassShift);
-        return Enum.IsDefined(tableClass) ? (both & Protected) != 0 : throw new MalformedDataException($"a table of class {(byte)tableClass}");
+        flags = reader.ReadByte();
+        return Enum.IsDefined((TableClass)((flags & ~HasStreams) >> ClassShift)) ? (flags & Protected) != 0 : throw new MalformedDataException($"a table with the flags {flags}");
     }
 
     private static ImmutableSortedDictionary<string, string> ReadTags(ref ByteReader reader)

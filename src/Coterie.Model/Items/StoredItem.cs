@@ -8,6 +8,12 @@ public sealed record StoredItem(Item? Item)
 {
     public static StoredItem Nothing { get; } = new((Item?)null);
 
+    /// <summary>Nothing, as what expiry writes.</summary>
+    public static StoredItem Expired { get; } = Nothing with { HasExpired = true };
+
+    /// <summary>Not stored: it only tells a stream why the item is removed.</summary>
+    public bool HasExpired { get; private init; }
+
     /// <summary>The item's valid index entries. Any other entry that points to the item is ignored.</summary>
     public ImmutableArray<EntryMark> Entries { get; init; } = [];
 

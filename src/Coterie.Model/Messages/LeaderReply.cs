@@ -18,7 +18,7 @@ public enum LeaderVerdict : byte
     /// <summary>Another leader overwrote the request's log entry, so the write was not applied and never will be.</summary>
     Displaced = 3,
 
-    /// <summary>The table or the Raft group does not exist on this node any more.</summary>
+    /// <summary>The table or the Raft group does not exist on this node any more, or the write was built for an earlier state of the table's stream.</summary>
     Stale = 4,
 
     /// <summary>The compare-and-set found different rows, which the reply contains. Nothing was done.</summary>

@@ -22,7 +22,7 @@ public ref struct MutationReader
 
         _reader = new ByteReader(mutation);
         var format = _reader.ReadByte();
-        if (format is not (MutationWriter.Format or MutationWriter.MarkedFormat))
+        if (format is not (MutationWriter.Format or MutationWriter.MarkedFormat or MutationWriter.AttachedFormat))
         {
             throw new MalformedDataException($"mutation format {format}; this node reads {MutationWriter.Format}");
         }
@@ -37,9 +37,10 @@ public ref struct MutationReader
         }
 
         Encoded = mutation;
-        if (format == MutationWriter.MarkedFormat)
+        if (format != MutationWriter.Format)
         {
             Mark = new FeedMark(new StorageId(_reader.ReadUInt32()), _reader.ReadGuid());
+            Attached = format == MutationWriter.AttachedFormat ? _reader.ReadBlock(mutation.Length, "attached records") : default;
         }
     }
 
@@ -48,6 +49,9 @@ public ref struct MutationReader
 
     /// <summary>Null unless the table had a feed when the mutation was created. Repairs are never marked.</summary>
     public FeedMark? Mark { get; }
+
+    /// <summary>The encoded <see cref="AttachedRecords"/>; empty in a mutation of CQL.</summary>
+    public ReadOnlySpan<byte> Attached { get; }
 
     public StorageId Table { get; }
 
@@ -93,6 +97,7 @@ public ref struct MutationReader
             throw new MalformedDataException("the token of a mutation is not that of its partition key");
         }
 
+        _ = AttachedRecords.CountOf(reader);
         var entries = 0;
         while (reader.MoveNext())
         {

@@ -31,7 +31,7 @@ public static class MutationShift
     public static void Write(ReadOnlySpan<byte> mutation, long microseconds, IReadOnlySet<ColumnId> lists, IBufferWriter<byte> destination)
     {
         var reader = new MutationReader(mutation);
-        var writer = new MutationWriter(destination, reader.Table, reader.Token, reader.Created, reader.PartitionKey, reader.Mark);
+        var writer = new MutationWriter(destination, reader.Table, reader.Token, reader.Created, reader.PartitionKey, reader.Mark, reader.Attached);
         var row = new ArrayBufferWriter<byte>();
         while (reader.MoveNext())
         {

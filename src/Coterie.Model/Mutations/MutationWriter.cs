@@ -17,14 +17,18 @@ public readonly ref struct MutationWriter
     /// <summary>The format with a <see cref="FeedMark"/>, since format level 9. In a Raft log, 0 and 2 begin other commands.</summary>
     internal const byte MarkedFormat = 3;
 
+    /// <summary>The format with a mark and <see cref="AttachedRecords"/>, also since level 9.</summary>
+    internal const byte AttachedFormat = 4;
+
     private readonly IBufferWriter<byte> _destination;
 
     public MutationWriter(
-        IBufferWriter<byte> destination, StorageId table, Token token, CreationTime created, ReadOnlySpan<byte> partitionKey, FeedMark? mark = null)
+        IBufferWriter<byte> destination, StorageId table, Token token, CreationTime created, ReadOnlySpan<byte> partitionKey,
+        FeedMark? mark = null, ReadOnlySpan<byte> attached = default)
     {
         Check.Request(partitionKey.Length is > 0 and <= Limits.PartitionKeyBytesMax);
         _destination = destination;
-        destination.WriteByte(mark is null ? Format : MarkedFormat);
+        destination.WriteByte(mark is null ? Format : attached.IsEmpty ? MarkedFormat : AttachedFormat);
         destination.WriteUInt32(table.Value);
         destination.WriteInt64(token.Value);
         destination.WriteInt64(created.Milliseconds);
@@ -34,6 +38,10 @@ public readonly ref struct MutationWriter
         {
             destination.WriteUInt32(feed.Value);
             destination.WriteGuid(write);
+            if (!attached.IsEmpty)
+            {
+                destination.WriteBlock(attached);
+            }
         }
     }
 

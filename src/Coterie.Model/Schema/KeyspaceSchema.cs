@@ -105,5 +105,5 @@ public sealed record KeyspaceSchema(
         Types = Types.SetItems(Types.Select(pair => KeyValuePair.Create(pair.Key, (UserType)pair.Value.In(name)))),
     };
 
-    private static IEnumerable<TableSchema> WithHidden(TableSchema table) => table.Feed is { } feed ? [table, feed.Pending, feed.Log] : [table];
+    private static IEnumerable<TableSchema> WithHidden(TableSchema table) => [table, .. table.Feeds.SelectMany(static feed => new[] { feed.Pending, feed.Log })];
 }

@@ -1,6 +1,7 @@
 using System.Collections.Frozen;
 using System.Collections.Immutable;
 using Coterie.Model.Feeds;
+using Coterie.Model.Items;
 using Coterie.Model.Mutations;
 using Coterie.Model.Types;
 
@@ -38,6 +39,9 @@ public sealed class TableSchema
         CanBeHeld = Statics.Concat(Regulars).All(static column => column.Id != PartitionIntent.Column);
         IsCounter = Statics.Concat(Regulars).Any(static column => column.IsCounter) || Dropped.Values.Any(static column => column.Type is CounterType);
         Feed = options.Feed is { } feed ? new Feed(this, feed) : null;
+        Feeds = options.Items is ItemTable items ? [.. items.Streams.Select(stream => new Feed(this, stream.Feed, $":stream{stream.Feed.Id.Value}"))]
+            : Feed is null ? []
+            : [Feed];
     }
 
     public string Keyspace { get; }
@@ -73,6 +77,9 @@ public sealed class TableSchema
 
     /// <summary>The table's change feed, even if it is turned off; null if it has never had one.</summary>
     public Feed? Feed { get; }
+
+    /// <summary>The <see cref="Feed"/> of a CQL table, or the feed of each of a DynamoDB table's streams.</summary>
+    public ImmutableArray<Feed> Feeds { get; }
 
     /// <summary>The feed that this table is derived from; null for a table of the metadata.</summary>
     public Feed? PartOf { get; init; }

@@ -5,12 +5,13 @@ using Coterie.Server;
 using Coterie.Server.Cql.Execution;
 using Coterie.Server.Dynamo;
 using Coterie.Server.Dynamo.Items;
+using Coterie.Server.Dynamo.Streams;
 
 namespace Coterie.Node.Runtime;
 
 /// <summary>
-/// Wires DynamoDB's API: its request handler and the loops that maintain its tables. The loops start with the first such table, on every
-/// node, even those that do not listen for this API.
+/// Wires DynamoDB's API: its request handler and the loops that maintain its tables. The loops start with the first table that can need
+/// them, on every node, even those that do not listen for this API.
 /// </summary>
 internal sealed class DynamoRuntime : IAsyncDisposable
 {
@@ -19,8 +20,9 @@ internal sealed class DynamoRuntime : IAsyncDisposable
     private readonly BackgroundLoop[] _loops;
     private readonly TrackedLock _gate = new();
 
-    /// <summary>The task that starts the loops; null until they are needed.</summary>
-    private Task? _started;
+    /// <summary>The loops that are not needed yet.</summary>
+    private readonly List<BackgroundLoop> _waiting;
+    private readonly List<Task> _starts = [];
 
     public DynamoRuntime(NodeContext node, ClusterRuntime cluster, ExecutionServices services)
     {
@@ -29,7 +31,9 @@ internal sealed class DynamoRuntime : IAsyncDisposable
         var parts = new LoopParts(items, cluster.Metadata, cluster.Liveness, cluster.Self, cluster.EpochOf, node.Time);
         Frontend = new DynamoFrontend(services, items, node.Options.DynamoMode, SizeOf);
         Batches = new LeaderBatches(services, items);
-        _loops = [items.Sweeper, new ItemBackfiller(parts, services.Timeouts.LongestWrite), new ItemExpiry(parts, node.Parts.ExpiryTime ?? node.Time)];
+        var expiryTime = node.Parts.ExpiryTime ?? node.Time;
+        _loops = [items.Sweeper, new ItemBackfiller(parts, services.Timeouts.LongestWrite), new ItemExpiry(parts, expiryTime), new StreamSettler(parts, expiryTime)];
+        _waiting = [.. _loops];
         cluster.Metadata.Changed += StartIfNeeded;
         StartIfNeeded(cluster.Metadata.Current, cluster.Metadata.Current);
     }
@@ -44,10 +48,10 @@ internal sealed class DynamoRuntime : IAsyncDisposable
         _cluster.Metadata.Changed -= StartIfNeeded;
         using (_gate.Enter())
         {
-            _started ??= Task.CompletedTask;
+            _waiting.Clear();
         }
 
-        await _started;
+        await Task.WhenAll(_starts);
         foreach (var loop in _loops)
         {
             await loop.DisposeAsync();
@@ -58,18 +62,20 @@ internal sealed class DynamoRuntime : IAsyncDisposable
     {
         using (_gate.Enter())
         {
-            if (_started is null && after.Keyspaces.Values.Any(static keyspace => keyspace.Tables.Values.Any(static table => table.Options.Items is not null)))
+            var tables = after.Keyspaces.Values.SelectMany(static keyspace => keyspace.Tables.Values).Where(static table => table.Options.Items is not null);
+            if (_waiting.FindAll(loop => tables.Any(table => loop is not StreamSettler || !table.Feeds.IsEmpty)) is [_, ..] needed)
             {
-                _started = StartAsync();
+                _waiting.RemoveAll(needed.Contains);
+                _starts.Add(StartAsync(needed));
             }
         }
     }
 
-    private async Task StartAsync()
+    private async Task StartAsync(List<BackgroundLoop> loops)
     {
         // Yield, so that the loops start outside the metadata change handler, which must be quick.
         await Task.Yield();
-        Array.ForEach(_loops, _node.Start);
+        loops.ForEach(_node.Start);
     }
 
     /// <summary>

@@ -16,7 +16,7 @@ internal static class MutationBatch
     public static void Add(StorageBatch batch, MutationReader reader, PooledBuffer key, bool isRepair = false)
     {
         batch.NoteCreated(reader.Created.Milliseconds);
-        if (reader.Mark is { } mark)
+        if (reader.Mark is { } mark && AttachedRecords.CountOf(reader) != 0)
         {
             key.Clear();
             PendingRow.WriteKey(reader, mark, key);

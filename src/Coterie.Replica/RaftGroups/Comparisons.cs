@@ -125,9 +125,9 @@ internal sealed class Comparisons(MemberContext member, Proposals proposals, Act
             return;
         }
 
-        if (proposals.HasMoved(held.Mutation))
+        if (proposals.RefusalOf(held.Mutation) is { } refusal)
         {
-            proposals.Decide(held.Reply, LeaderVerdict.Moved);
+            proposals.Decide(held.Reply, refusal);
         }
         else if (status != ReplyStatus.Ok || body.Length <= ReadReply.HorizonBytes)
         {

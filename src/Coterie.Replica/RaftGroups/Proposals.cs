@@ -1,4 +1,5 @@
 using Coterie.Cluster.Transport;
+using Coterie.Model.Items;
 using Coterie.Model.Messages;
 using Coterie.Model.Mutations;
 using Coterie.Raft;
@@ -52,9 +53,9 @@ internal sealed class Proposals(MemberContext member, Waiters waiters)
             return;
         }
 
-        if (HasMoved(mutation))
+        if (RefusalOf(mutation) is { } refusal)
         {
-            Decide(reply, LeaderVerdict.Moved);
+            Decide(reply, refusal);
             return;
         }
 
@@ -71,12 +72,18 @@ internal sealed class Proposals(MemberContext member, Waiters waiters)
         }
     }
 
-    /// <summary>Whether another group owns the mutation's partition or is about to. If so, the write is not proposed, so that all writes to the partition
-    /// precede the split entry in the log.</summary>
-    public bool HasMoved(ReadOnlySpan<byte> mutation)
+    /// <summary>Why the write must not be proposed; null if it may be.</summary>
+    /// <returns>
+    /// Moved if another group owns the partition or is about to, so that all writes to the partition precede the split entry in the log.
+    /// Stale if the write was built before its table's stream was turned on or off, so that a stream has an unbroken part of the log.
+    /// </returns>
+    public LeaderVerdict? RefusalOf(ReadOnlySpan<byte> mutation)
     {
         var reader = new MutationReader(mutation);
-        return member.Parts.Tables.Find(reader.Table) is { } table && !member.Parts.GroupTables.Owns(member.Store.Group, table, reader.Token);
+        return member.Parts.Tables.Find(reader.Table) is not { } table ? null
+            : !member.Parts.GroupTables.Owns(member.Store.Group, table, reader.Token) ? LeaderVerdict.Moved
+            : table.Options.Items is ItemTable items && items.OpenStream?.Feed.Id != reader.Mark?.Feed ? LeaderVerdict.Stale
+            : null;
     }
 
     /// <summary>Replies once this member has confirmed that it still leads, and has applied all earlier commits.</summary>

@@ -3,6 +3,7 @@ using Coterie.Cluster.Metadata;
 using Coterie.Dynamo;
 using Coterie.Dynamo.Answers;
 using Coterie.Dynamo.Plans;
+using Coterie.Dynamo.Streams;
 using Coterie.Dynamo.Tables;
 using Coterie.Model.Schema;
 using Coterie.Protocol;
@@ -43,7 +44,7 @@ public sealed class DynamoFrontend
             for (var attempt = 0; attempt < AttemptsMax; attempt++)
             {
                 var plan = await CompileAsync(request);
-                kind = plan is ReadsPlan or PagePlan ? RequestKind.Read : plan is WritesPlan ? RequestKind.Write : RequestKind.Other;
+                kind = plan is ReadsPlan or PagePlan or ShardPlan ? RequestKind.Read : plan is WritesPlan ? RequestKind.Write : RequestKind.Other;
                 CheckAccess(request, plan);
                 if (await (kind == RequestKind.Other ? ChangeAsync(request, plan) : RunLimitedAsync(request, plan)) is { } answer)
                 {
@@ -134,6 +135,8 @@ public sealed class DynamoFrontend
             case TransactWritePlan transaction:
                 await _parts.Transactions.WriteAsync(transaction);
                 return transaction.Answer();
+            case ShardPlan shard:
+                return await _parts.Streams.ReadAsync(shard);
             default:
                 throw new BrokenRequestException($"nothing executes a {plan.GetType().Name}");
         }

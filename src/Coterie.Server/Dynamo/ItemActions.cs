@@ -8,37 +8,39 @@ using Coterie.Server.Dynamo.Transactions;
 namespace Coterie.Server.Dynamo;
 
 /// <summary>Executes a put, an update or a delete of one item.</summary>
-internal sealed class ItemActions(ItemWriter writer, ItemIntents intents)
+internal sealed class ItemActions(ItemTables tables, ItemWriter writer, ItemIntents intents)
 {
     /// <returns>The item before the action (null for a blind write) and after it.</returns>
     /// <exception cref="DynamoException">The action failed, for example because it depends on an item that has a write intent.</exception>
     public async Task<(Item? Before, Item? After)> ApplyAsync(ItemAction action)
     {
-        if (action.IsBlind)
+        if (action.IsBlind && writer.TryPutBlind(action.Table, action.Key, action.Item) is { } put)
         {
-            await writer.PutAsync(action.Table, action.Key, action.Item);
+            await put;
             return (null, action.Item);
         }
 
+        // A wrong guess costs no more than the read that a right one saves, unless index entries are written ahead.
+        var guesses = action.ExpectsNothing || (action is { IsBlind: true, Kind: ActionKind.Put, Table.Indexes.IsEmpty: true, Table.Definition.OpenStream: not null });
         for (var attempt = 0; attempt < ItemIntents.ConflictsMax; attempt++)
         {
-            (ItemRow? seen, Item? after) = (null, null);
+            (ItemRow? seen, Item? after, var isHeld) = (null, null, false);
             await writer.ChangeAsync(
                 action.Table,
                 action.Key,
                 row =>
                 {
-                    seen = row;
-                    after = row.Stored.Intent is null ? action.Apply(row.Stored.Item) : null;
-                    return row.Stored.Intent is not null || (after is null && row.Stored.IsNothing) ? null : new StoredItem(after);
+                    (seen, isHeld) = (row, row.Stored.Intent is not null && !ReplacesIntents(action));
+                    after = isHeld ? null : action.Apply(row.Stored.Item);
+                    return isHeld || (after is null && row.Stored.IsNothing) ? null : new StoredItem(after);
                 },
-                action.ExpectsNothing);
-            if (seen!.Stored.Intent is null)
+                guesses);
+            if (!isHeld)
             {
-                return (seen.Stored.Item, after);
+                return (action.IsBlind ? null : seen!.Stored.Item, after);
             }
 
-            if (!await intents.TryClearAsync(action.Table, seen))
+            if (!await intents.TryClearAsync(action.Table, seen!))
             {
                 break;
             }
@@ -46,4 +48,7 @@ internal sealed class ItemActions(ItemWriter writer, ItemIntents intents)
 
         throw DynamoException.Conflict();
     }
+
+    /// <summary>An intent may be of a committed transaction. A stream needs the record of that change, so the intent must be applied first.</summary>
+    private bool ReplacesIntents(ItemAction action) => action.IsBlind && tables.Current(action.Table).Definition.OpenStream is null;
 }

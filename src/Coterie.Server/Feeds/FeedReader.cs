@@ -27,6 +27,10 @@ internal sealed class FeedReader(ExecutionServices services, ReadRequest request
         {
             return new ReadOutcome(failed.Outcome, [], Exhausted: false, null);
         }
+        catch (InvalidCursorException invalid)
+        {
+            throw ClientErrorException.Invalid(invalid.Message);
+        }
     }
 
     /// <summary>The shards that the command reads, in the order of their tokens.</summary>
@@ -47,7 +51,7 @@ internal sealed class FeedReader(ExecutionServices services, ReadRequest request
 
     private async Task<SystemRow> BoundsAsync(int shard)
     {
-        var (oldest, newest) = await new ShardReader(_rows, shard, request).BoundsAsync();
+        var (oldest, newest) = await new ShardReader(_rows, shard, new FeedRecordWriter(_rows.Feed), request).BoundsAsync();
         return new SystemRow
         {
             [FeedNames.Shard] = SystemValue.Int(shard),
@@ -66,7 +70,8 @@ internal sealed class FeedReader(ExecutionServices services, ReadRequest request
         var (partitions, left) = (new List<PartitionRows>(), _command.Limit);
         foreach (var (number, key, token) in Shards())
         {
-            var (reader, limit) = (new ShardReader(_rows, number, request), Math.Min(left, _command.PartitionLimit));
+            var writer = new FeedRecordWriter(_rows.Feed);
+            var (reader, limit) = (new ShardReader(_rows, number, writer, request), Math.Min(left, _command.PartitionLimit));
             foreach (var (first, last) in RangesOf(token))
             {
                 if (!await reader.ReadAsync(first, last, limit))
@@ -75,15 +80,15 @@ internal sealed class FeedReader(ExecutionServices services, ReadRequest request
                 }
             }
 
-            if (reader.Records is not [.., var newest])
+            if (writer.Records is not [.., var newest])
             {
                 continue;
             }
 
-            left -= reader.Records.Count;
-            var isLimited = reader.Records.Count == _command.PartitionLimit;
-            partitions.Add(new PartitionRows { Token = token, PartitionKey = key, Rows = reader.Records, Limited = isLimited });
-            if (left == 0 || (reader.HasEnoughBytes && !isLimited))
+            left -= writer.Records.Count;
+            var isLimited = writer.Records.Count == _command.PartitionLimit;
+            partitions.Add(new PartitionRows { Token = token, PartitionKey = key, Rows = writer.Records, Limited = isLimited });
+            if (left == 0 || (writer.IsFull && !isLimited))
             {
                 return new ReadOutcome(SystemTableReader.Success, partitions, Exhausted: false, null) { StoppedAfter = left == 0 ? null : new(token, key, newest.EntryKey) };
             }

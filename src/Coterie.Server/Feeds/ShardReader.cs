@@ -1,30 +1,27 @@
 using Coterie.Coordinator.Reads;
 using Coterie.Model.Feeds;
-using Coterie.Model.Reads;
-using Coterie.Protocol;
 
 namespace Coterie.Server.Feeds;
 
 /// <summary>Reads one shard's records for one client's read. It returns only unbroken runs of numbers, however stale its replicas are.</summary>
-internal sealed class ShardReader(FeedRows rows, int shard, ReadRequest client)
+/// <param name="client">The client's read whose consistency level applies; null for QUORUM.</param>
+internal sealed class ShardReader(FeedRows rows, int shard, IRecordSink records, ReadRequest? client)
 {
     private const int FirstRows = 4;
     private const int RowsMax = 256;
 
     private readonly ShardLog _log = new(rows, shard);
-    private readonly FeedRecordWriter _writer = new(rows.Feed);
     private int _rows;
     private long _numbers;
     private long _bytes;
 
-    public List<RowEntry> Records { get; } = [];
-
-    public bool HasEnoughBytes => _writer.IsFull;
+    /// <summary>The number at which the last read ended: the first that it has not added.</summary>
+    public long Next { get; private set; }
 
     /// <summary>Adds the records from one number on, as far as they follow each other, until there are <paramref name="limit"/> in all.</summary>
     /// <param name="first">Null to begin at the oldest record that is kept.</param>
     /// <returns>Whether it has reached <paramref name="last"/>.</returns>
-    /// <exception cref="ClientErrorException">The first record has expired, or the number before it has not been given yet.</exception>
+    /// <exception cref="InvalidCursorException">The first record has expired, or the number before it has not been given yet.</exception>
     public async Task<bool> ReadAsync(long? first, long last, int limit)
     {
         if (first is { } given)
@@ -66,8 +63,8 @@ internal sealed class ShardReader(FeedRows rows, int shard, ReadRequest client)
     /// <returns>Whether it has reached <paramref name="last"/>. Null if the first record is no longer kept.</returns>
     private async Task<bool?> TryReadAsync(long from, long last, int limit)
     {
-        var next = await RunAsync(from, last, limit, client);
-        if (next > from || from > last || Records.Count >= limit || HasEnoughBytes)
+        var next = Next = await RunAsync(from, last, limit, client);
+        if (next > from || from > last || records.Count >= limit || records.IsFull)
         {
             return next > last;
         }
@@ -87,7 +84,7 @@ internal sealed class ShardReader(FeedRows rows, int shard, ReadRequest client)
             }
 
             // Only the head's batch can be unpublished.
-            next = await RunAsync(from, last, limit, level: null);
+            next = Next = await RunAsync(from, last, limit, level: null);
             return next > from || from > head.Last || (from >= head.First && _log.IsKept(head)) ? next > last : null;
         }
         catch (FeedUnavailableException)
@@ -101,19 +98,19 @@ internal sealed class ShardReader(FeedRows rows, int shard, ReadRequest client)
     /// <returns>The first number that it has not added.</returns>
     private async Task<long> RunAsync(long next, long last, int limit, ReadRequest? level)
     {
-        last = Math.Min(last, next + (limit - Records.Count) - 1);
-        while (next <= last && !HasEnoughBytes)
+        last = Math.Min(last, next + (limit - records.Count) - 1);
+        while (next <= last && !records.IsFull)
         {
             var segment = FeedLogKeys.SegmentOf(next);
             var (found, isAll) = await _log.RowsFromAsync(next, RowsFor(last - next + 1), level);
-            foreach (var row in found.TakeWhile(_ => next <= last && !HasEnoughBytes))
+            foreach (var row in found.TakeWhile(_ => next <= last && !records.IsFull))
             {
                 if (row.First > next || !_log.IsKept(row))
                 {
                     return next;
                 }
 
-                next = _writer.Add(row, next, last, Records);
+                next = records.Add(row, next, last);
                 (_rows, _numbers, _bytes) = (_rows + 1, _numbers + (row.Last - row.First + 1), _bytes + row.Bytes);
             }
 
@@ -127,13 +124,19 @@ internal sealed class ShardReader(FeedRows rows, int shard, ReadRequest client)
     }
 
     /// <summary>Estimates from the rows so far how many more hold that many records. A row has from one to thousands.</summary>
-    private int RowsFor(long records) => _rows == 0
-        ? (int)Math.Min(records, FirstRows)
-        : (int)Math.Min(RowsMax, 1 + Math.Min(records * _rows / _numbers, FeedRecordWriter.BytesEnough * (long)_rows / _bytes));
+    private int RowsFor(long count) => _rows == 0
+        ? (int)Math.Min(count, FirstRows)
+        : (int)Math.Min(RowsMax, 1 + Math.Min(count * _rows / _numbers, IRecordSink.BytesEnough * (long)_rows / _bytes));
 
-    private ClientErrorException Expired(long number) =>
-        Refusal(number, $"is before the oldest record that is kept: records expire after {rows.Feed.Options.KeepSeconds} seconds");
+    private InvalidCursorException Expired(long number) =>
+        Refusal(number, $"is before the oldest record that is kept: records expire after {rows.Feed.Options.KeepSeconds} seconds", hasExpired: true);
 
-    private ClientErrorException Refusal(long number, string why) =>
-        ClientErrorException.Invalid($"Feed cursor {number - 1} of {rows.Feed.Table.Keyspace}.{rows.Feed.Table.Name}, shard {shard}, {why}");
+    private InvalidCursorException Refusal(long number, string why, bool hasExpired = false) =>
+        new($"Feed cursor {number - 1} of {rows.Feed.Table.Keyspace}.{rows.Feed.Table.Name}, shard {shard}, {why}", hasExpired);
+}
+
+/// <summary>A read begins before a shard's oldest record, or beyond its newest.</summary>
+internal sealed class InvalidCursorException(string message, bool hasExpired) : Exception(message)
+{
+    public bool HasExpired => hasExpired;
 }

@@ -77,9 +77,7 @@ internal sealed class ItemLeftovers(SimulatedCluster cluster, DynamoClients clie
         where dead != 0
         select $"index {index.Definition.Name} has {dead} entries that are not swept").ToList().FirstOrDefault();
 
-    private static List<string> Texts(IEnumerable<JsonNode> items) => [.. items.Select(static item => $"{ItemRequests.PlaceOf(item)} [{ItemRequests.TrailOf(item)}]").Order(StringComparer.Ordinal)];
-
-    private List<JsonNode> Scan(string members)
+    public List<JsonNode> Scan(string members)
     {
         List<JsonNode> items = [];
         for (var start = ""; start is not null;)
@@ -91,6 +89,8 @@ internal sealed class ItemLeftovers(SimulatedCluster cluster, DynamoClients clie
 
         return items;
     }
+
+    private static List<string> Texts(IEnumerable<JsonNode> items) => [.. items.Select(static item => $"{ItemRequests.PlaceOf(item)} [{ItemRequests.TrailOf(item)}]").Order(StringComparer.Ordinal)];
 
     /// <summary>Decodes a table's item cells. A cell does not contain its key, so a dummy key is used; no check depends on it.</summary>
     private IEnumerable<StoredItem> Cells(DynamoTable table) =>

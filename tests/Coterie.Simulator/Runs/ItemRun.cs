@@ -8,7 +8,8 @@ namespace Coterie.Simulator.Runs;
 
 /// <summary>
 /// Runs a DynamoDB table under faults. The requests must be strictly serializable, and each transaction token must apply once. After
-/// healing, all transactions must finish, each index must match its table, and dead index entries must be swept.
+/// healing, all transactions must finish, each index must match its table, and dead index entries must be swept. Streams must hold
+/// every change once (<see cref="StreamChecker"/>).
 /// </summary>
 public sealed record ItemRun : ClusterRun
 {
@@ -17,6 +18,9 @@ public sealed record ItemRun : ClusterRun
 
     /// <summary>Longer than the minute for which a sweep spares an index entry whose write may be in flight.</summary>
     private static readonly TimeSpan SweepLimit = TimeSpan.FromMinutes(2);
+
+    /// <summary>The time allowed for the last changes to get their numbers.</summary>
+    private static readonly TimeSpan StreamLimit = TimeSpan.FromSeconds(20);
 
     public ItemWorkloadOptions Workload { get; init; } = new();
 
@@ -34,9 +38,14 @@ public sealed record ItemRun : ClusterRun
         workload.RepeatTransactions(HealLimit);
         workload.ReadBack(HealLimit);
         (report.Succeeded, report.Failed) = (workload.Clients.Succeeded, workload.Clients.Failed);
-        report.Wrong = workload.History.Check(isOrdered: Workload.Mode != TableMode.Eventual) ?? open ?? remains.ForgottenToken(workload.Tokens) ?? remains.Hold()
+        report.Wrong = (workload.Follower is { } follower ? remains.Await(() => CheckStreams(workload, follower, remains), StreamLimit) : null)
+            ?? workload.History.Check(isOrdered: Workload.Mode != TableMode.Eventual) ?? open ?? remains.ForgottenToken(workload.Tokens) ?? remains.Hold()
             ?? (Workload.HasIndexes ? CheckIndexes(cluster, remains) : null);
     }
+
+    private static string? CheckStreams(ItemWorkload workload, StreamFollower follower, ItemLeftovers remains) => workload.Clients.Run(follower.CatchUpAsync)
+        ? new StreamChecker(follower, workload.History).Check(remains.Scan("'ConsistentRead':true"))
+        : "the streams cannot be read";
 
     private static string? CheckIndexes(SimulatedCluster cluster, ItemLeftovers remains)
     {

@@ -42,6 +42,15 @@ public static class ItemRuns
 
     public static ItemRun CrowdedAgreedIndexes { get; } = In(TableMode.Agreed, CrowdedIndexes);
 
+    /// <summary>A stream of items that are written singly and in transactions, while an index is filled.</summary>
+    public static ItemRun Stream { get; } = Indexes with { Cluster = Indexes.Cluster with { Nodes = 5 }, Workload = Indexes.Workload with { HasStream = true } };
+
+    /// <summary>Streams that are turned off and on, with clocks that are an hour apart.</summary>
+    public static ItemRun SwitchedStreams { get; } = Items with { Workload = new() { HasStream = true, SwitchShare = 0.02 } };
+
+    /// <summary>Has enough clients for changes of an item to be combined at a node.</summary>
+    public static ItemRun CrowdedStream { get; } = Crowded with { Workload = Crowded.Workload with { HasStream = true, Clients = 10 }, Span = TimeSpan.FromSeconds(3) };
+
     private static ItemRun In(TableMode mode, ItemRun run) => run with { Workload = run.Workload with { Mode = mode } };
 
     private static ItemRun ClocksApart(ItemRun run, TimeSpan apart) => run with

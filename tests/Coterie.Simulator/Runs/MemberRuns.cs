@@ -71,6 +71,8 @@ public static class MemberRuns
     /// <summary>Items with indexes and transactions, whose Raft groups split and move.</summary>
     public static ItemRun Items { get; } = WithLostDisks(Of(ItemRuns.Indexes));
 
+    public static ItemRun Streams { get; } = WithLostDisks(Of(ItemRuns.Indexes with { Workload = ItemRuns.Stream.Workload with { SwitchShare = 0.005 } }));
+
     public static ItemRun AgreedItems { get; } = Of(ItemRuns.AgreedIndexes);
 
     /// <summary>Two data centres. A range that moves to a data centre without a copy is fetched only once for all its new replicas there.</summary>

@@ -16,6 +16,10 @@ internal sealed class ItemHistory
 
     public IReadOnlyList<int> Rounds => [.. _rounds.Keys];
 
+    /// <summary>Each write of one item that was or may have been applied.</summary>
+    public IEnumerable<(int Round, ItemOperation Operation, ItemStep Step)> Writes =>
+        from round in _rounds from operation in round.Value from step in operation.Steps where step.Effect != ItemEffect.None select (round.Key, operation, step);
+
     /// <summary>The id of the item's latest write, as far as clients have seen.</summary>
     public int LastOf(int round, int key) => _lastSeen.GetValueOrDefault((round, key));
 
@@ -48,7 +52,7 @@ internal sealed class ItemHistory
 
     private string? Unwritten()
     {
-        var written = (from round in _rounds from operation in round.Value from step in operation.Steps where step.Effect != ItemEffect.None select (round.Key, step.Key, operation.Id)).ToHashSet();
+        var written = Writes.Select(static write => (write.Round, write.Step.Key, write.Operation.Id)).ToHashSet();
         return (from seen in _glimpses
                 where !ItemStep.IdsOf(seen.Trail).All(id => written.Contains((seen.Round, seen.Key, id)))
                 select $"round {seen.Round}: a value that nobody wrote, or whose write was refused: item {seen.Key} [{seen.Trail}]").FirstOrDefault();

@@ -16,6 +16,7 @@ internal static class ItemRequests
     public const string Local = "by_pr";
     public const string Global = "by_gr";
     public const string Added = "by_r";
+    public const string StreamOn = "'StreamEnabled':true,'StreamViewType':'NEW_AND_OLD_IMAGES'";
     public const int Keys = 4;
     public const int Ranks = 5;
     public const int Groups = 3;
@@ -32,10 +33,11 @@ internal static class ItemRequests
     public static bool IsWhole(JsonNode item) => TrailOf(item) is var trail && ItemStep.LastOf(trail) is var id
         && NumberOf(item, "w") == id && NumberOf(item, "n") == ItemStep.IdsOf(trail).Count() && NumberOf(item, "r") == id % Ranks && (item["g"] is null ? null : NumberOf(item, "g")) == GroupOf(id);
 
-    public static string CreateTable(TableMode mode, bool hasIndexes)
+    public static string CreateTable(TableMode mode, bool hasIndexes, bool hasStream = false)
     {
         var hasGlobal = hasIndexes && mode == TableMode.Global;
         return $"{{{Named},'BillingMode':'PAY_PER_REQUEST','Tags':[{{'Key':'coterie:consistency','Value':'{mode.ToString().ToLowerInvariant()}'}}],{Schema("p", "s")},"
+            + (hasStream ? $"'StreamSpecification':{{{StreamOn}}}," : "")
             + Defined(hasGlobal ? "psrg" : hasIndexes ? "psr" : "ps")
             + (hasIndexes ? $",'LocalSecondaryIndexes':[{Index(Local, "p", "r")}]" : "")
             + (hasGlobal ? $",'GlobalSecondaryIndexes':[{Index(Global, "g", "r")}]}}" : "}");

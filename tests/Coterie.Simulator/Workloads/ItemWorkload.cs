@@ -32,9 +32,12 @@ internal sealed class ItemWorkload
     {
         (_cluster, _options, _random) = (cluster, options, cluster.Simulation.RandomStream("items"));
         Clients = new DynamoClients(cluster, _random, options.Clients);
+        Follower = options.HasStream ? new StreamFollower(cluster, Clients, _random, options.SwitchShare) : null;
     }
 
     public DynamoClients Clients { get; }
+
+    public StreamFollower? Follower { get; }
 
     public ItemHistory History { get; } = new();
 
@@ -50,7 +53,7 @@ internal sealed class ItemWorkload
     /// <param name="span">How long the workload will run.</param>
     public void Start(TimeSpan span, TimeSpan limit)
     {
-        Clients.Insist("CreateTable", ItemRequests.CreateTable(_options.Mode, _options.HasIndexes), limit, allowed: "ResourceInUseException");
+        Clients.Insist("CreateTable", ItemRequests.CreateTable(_options.Mode, _options.HasIndexes, _options.HasStream), limit, allowed: "ResourceInUseException");
         _cluster.AwaitPaxos(limit);
         _addIndexAt = HasGlobalIndexes ? Now + _random.Between(span / 8, span * 0.75) : TimeSpan.MaxValue;
         Clients.Start(ActAsync, _options.ThinkTime);
@@ -81,6 +84,7 @@ internal sealed class ItemWorkload
     {
         var (round, key) = ((int)(Now / _options.Round), _random.Next(ItemRequests.Keys));
         return Now >= _addIndexAt ? AddIndexAsync(client)
+            : Follower is not null && _random.Chance(0.25) ? Follower.ActAsync(client)
             : _random.Chance(_options.TransactionShare) ? _random.Chance(0.7) ? TransactWriteAsync(client, round) : TransactGetAsync(client, round)
             : _options.HasIndexes && _random.Chance(0.25) ? QueryAsync(client, round, key)
             : _random.Chance(0.4) ? GetAsync(client, round, key)

@@ -24,6 +24,12 @@ public sealed record ItemWorkloadOptions
     /// <summary>The fraction of local index queries that are consistent.</summary>
     public double ConsistentQueryShare { get; init; } = 0.7;
 
+    /// <summary>Whether the table starts with a stream of both images, which the clients follow.</summary>
+    public bool HasStream { get; init; }
+
+    /// <summary>The fraction of the requests for streams that turn the stream off and a new one on.</summary>
+    public double SwitchShare { get; init; }
+
     /// <summary>False is a planted mistake: any replica answers the reads that are checked as consistent.</summary>
     public bool ReadsConsistently { get; init; } = true;
 }

@@ -11,6 +11,8 @@ if (!process.env.COTERIE_CLUSTER) {
 // Before any SDK is loaded, so that none looks for an account.
 Object.assign(process.env, { AWS_EC2_METADATA_DISABLED: 'true', AWS_CONFIG_FILE: devNull, AWS_SHARED_CREDENTIALS_FILE: devNull, AWS_SDK_JS_SUPPRESS_MAINTENANCE_MODE_MESSAGE: '1' });
 const { ConditionalCheckFailedException, DynamoDB, waitUntilTableExists } = await import('@aws-sdk/client-dynamodb');
+const { DynamoDBStreams } = await import('@aws-sdk/client-dynamodb-streams');
+const { default: StreamReader } = await import('dynamodb-stream');
 const { DynamoDBDocument, paginateQuery } = await import('@aws-sdk/lib-dynamodb');
 
 const [{ dynamodb: endpoint }] = JSON.parse(process.env.COTERIE_CLUSTER).nodes;
@@ -21,12 +23,13 @@ const documents = DynamoDBDocument.from(new DynamoDB(settings));
 after(() => [client, documents].forEach((one) => one.destroy()));
 
 /** The key is the names and types of one or two attributes. */
-async function createTable(TableName, key) {
+async function createTable(TableName, key, more = {}) {
   await client.createTable({
     TableName,
     BillingMode: 'PAY_PER_REQUEST',
     AttributeDefinitions: Object.entries(key).map(([AttributeName, AttributeType]) => ({ AttributeName, AttributeType })),
     KeySchema: Object.keys(key).map((AttributeName, place) => ({ AttributeName, KeyType: place ? 'RANGE' : 'HASH' })),
+    ...more,
   });
   await waitUntilTableExists({ client, maxWaitTime: 60 }, { TableName });
   return TableName;
@@ -129,4 +132,28 @@ test('rate-limiter-flexible makes its table and lets exactly its points through'
   assert.equal(tries.filter(({ value }) => value).length, 9);
   assert.deepEqual(tries.map(({ value, reason }) => (value ?? reason).consumedPoints).sort((a, b) => a - b), Array.from({ length: 29 }, (_, n) => n + 2));
   assert.equal((await client.describeTimeToLive({ TableName: limiter.tableName })).TimeToLiveDescription.TimeToLiveStatus, 'ENABLED');
+});
+
+test('dynamodb-stream follows a stream through client-dynamodb-streams, until its shards are closed', async (t) => {
+  const TableName = await createTable('Followed', { id: 'S' }, { StreamSpecification: { StreamEnabled: true, StreamViewType: 'NEW_AND_OLD_IMAGES' } });
+  const streams = new DynamoDBStreams(settings);
+  t.after(() => streams.destroy());
+  const { Streams: [{ StreamArn }] } = await streams.listStreams({ TableName });
+  const reader = new StreamReader(streams, StreamArn, (item) => item.v?.S);
+  const seen = [];
+  reader.on('insert record', (now) => seen.push(`insert ${now}`));
+  reader.on('modify record', (now, old) => seen.push(`modify ${old} to ${now}`));
+  reader.on('remove record', (old) => seen.push(`remove ${old}`));
+  await reader.fetchStreamState();
+
+  await documents.put({ TableName, Item: { id: 'cart', v: 'tea' } });
+  await documents.put({ TableName, Item: { id: 'cart', v: 'coffee' } });
+  await documents.delete({ TableName, Key: { id: 'cart' } });
+  await client.updateTable({ TableName, StreamSpecification: { StreamEnabled: false } });
+  for (const end = Date.now() + 120_000; Object.keys(reader.getShardState()).length > 0;) {
+    assert.ok(Date.now() < end, 'the shards were not closed');
+    await reader.fetchStreamRecords();
+  }
+
+  assert.deepEqual(seen, ['insert tea', 'modify tea to coffee', 'remove coffee']);
 });

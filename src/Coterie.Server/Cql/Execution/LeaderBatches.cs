@@ -33,7 +33,7 @@ internal sealed class LeaderBatches(ExecutionServices services, ItemParts items)
                 default,
                 items.Rows.NowSeconds + (long)Math.Ceiling(2 * maxWait.TotalSeconds),
                 [.. parts.Select(static part => (part.Partition.Table.StorageId, TransactionRecord.KeyOfPartition(part.Partition.Key)))]);
-            await items.Writer.PutAsync(records, TransactionRecord.KeyOf(records, record.Name), record.ToItem());
+            await items.Writer.TryPutBlind(records, TransactionRecord.KeyOf(records, record.Name), record.ToItem())!;
             if (!await TryHoldAsync(parts, () => services.Time.GetElapsedTime(began) < maxWait)
                 || await items.Intents.DecideAsync(records, record, TransactionState.Committed) is not { HasCommitted: true })
             {

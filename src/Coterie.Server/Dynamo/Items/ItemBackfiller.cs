@@ -20,7 +20,7 @@ internal sealed class ItemBackfiller(LoopParts parts, TimeSpan longestWrite) : T
     protected override async Task VisitAsync(DynamoTable table)
     {
         var (id, generation, metadata) = (table.Schema.StorageId, table.Definition.Generation, Parts.Metadata.Current);
-        if (Parts.Alive() is not [var first, ..] || first != Parts.Self)
+        if (!Parts.IsFirstAlive())
         {
             _progress.Remove(id);
             return;
@@ -36,7 +36,7 @@ internal sealed class ItemBackfiller(LoopParts parts, TimeSpan longestWrite) : T
         if (isFirstPass || (progress.KnownToAllAt is { } since && Parts.Time.GetElapsedTime(since) > longestWrite))
         {
             await PassAsync(table, progress);
-            await NoteAsync(table, definition => definition with { Filled = generation, Settled = isFirstPass ? definition.Settled : generation });
+            await Parts.Items.Tables.ChangeAsync(table, definition => definition with { Filled = generation, Settled = isFirstPass ? definition.Settled : generation });
             progress.Cursor = null;
         }
     }
@@ -76,15 +76,6 @@ internal sealed class ItemBackfiller(LoopParts parts, TimeSpan longestWrite) : T
         {
             await Parts.Items.Writer.AmendEventualAsync(Parts.Items.Tables.Current(table), row, row.Stored);
         }
-    }
-
-    private async Task NoteAsync(DynamoTable table, Func<ItemTable, ItemTable> note)
-    {
-        do
-        {
-            table = Parts.Items.Tables.Current(table);
-        }
-        while (await Parts.Items.Tables.TryChangeAsync(table, note(table.Definition)) is null);
     }
 
     /// <param name="Epoch">A metadata epoch at which this generation of the table's definition was already in effect.</param>

@@ -62,7 +62,7 @@ internal sealed class ItemExpiry(LoopParts parts, TimeProvider expiryTime) : Tab
         }
 
         await WriteAllAsync(seen.Where(static row => row.Stored.Intent is not null), row => items.Intents.TryClearAsync(table, row));
-        await new ItemRewriter(items.Writer, table, row => row.Stored.Intent is null && IsExpired(current, row, now) ? StoredItem.Nothing : null).ChangeAsync(seen);
+        await new ItemRewriter(items.Writer, table, row => row.Stored.Intent is null && IsExpired(current, row, now) ? StoredItem.Expired : null).ChangeAsync(seen);
     }
 
     /// <summary>Writes the rows, a few per partition at a time. A partition's compare-and-sets run one by one, and could time out in a long queue.</summary>

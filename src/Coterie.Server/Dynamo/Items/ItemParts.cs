@@ -1,3 +1,4 @@
+using Coterie.Server.Dynamo.Streams;
 using Coterie.Server.Dynamo.Transactions;
 
 namespace Coterie.Server.Dynamo.Items;
@@ -14,8 +15,9 @@ internal sealed class ItemParts
         Intents = new ItemIntents(services, Tables, Rows, Writer, Partitions);
         Sweeper = new EntrySweeper(Rows, Writer, services.Time);
         Reads = new ItemReader(Rows, Intents, Sweeper);
-        Actions = new ItemActions(Writer, Intents);
+        Actions = new ItemActions(Tables, Writer, Intents);
         Transactions = new ItemTransactions(services, Tables, Rows, Writer, Intents);
+        Streams = new StreamReads(services);
     }
 
     public ItemTables Tables { get; }
@@ -35,4 +37,6 @@ internal sealed class ItemParts
     public ItemActions Actions { get; }
 
     public ItemTransactions Transactions { get; }
+
+    public StreamReads Streams { get; }
 }

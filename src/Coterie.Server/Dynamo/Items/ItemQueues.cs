@@ -10,8 +10,11 @@ namespace Coterie.Server.Dynamo.Items;
 /// sees at most one contending write per node, however many clients there are. (Flat combining: Hendler, Incze, Shavit and Tzafrir, SPAA
 /// 2010.)
 /// </summary>
-internal sealed class ItemQueues(Func<DynamoTable, IReadOnlyList<ItemKey>, Func<ItemRow[], StoredItem?[]>, bool, Task> compareAndSet)
+internal sealed class ItemQueues(Func<DynamoTable, IReadOnlyList<ItemKey>, bool, Action<ItemRow[], ItemMutation>, Task> compareAndSet)
 {
+    /// <summary>Each change has its own record in a stream. At this size, the remaining changes wait for the next compare-and-set.</summary>
+    private const int RecordBytesEnough = 1024 * 1024;
+
     private readonly TrackedLock _gate = new();
 
     /// <summary>The items with a write in progress, and the changes queued behind it.</summary>
@@ -39,17 +42,20 @@ internal sealed class ItemQueues(Func<DynamoTable, IReadOnlyList<ItemKey>, Func<
     /// <summary>Writes batches until the item's queue is empty. Never throws: errors go to the waiters.</summary>
     private async Task DrainAsync(DynamoTable table, ItemKey key, List<Waiter> batch, bool expectsNothing)
     {
-        for (; batch.Count > 0; batch = TakeNext(key), expectsNothing = false)
+        for (; batch.Count > 0; batch = batch.Count > 0 ? batch : TakeNext(key), expectsNothing = false)
         {
+            (var taken, Exception? failure) = (batch.Count, null);
             try
             {
-                await compareAndSet(table, [key], rows => [Apply(batch, rows[0])], expectsNothing);
-                batch.ForEach(static waiter => waiter.Finish(null));
+                await compareAndSet(table, [key], expectsNothing, (rows, mutation) => taken = Apply(batch, rows[0], mutation));
             }
             catch (Exception e)
             {
-                batch.ForEach(waiter => waiter.Finish(e));
+                (taken, failure) = (batch.Count, e);
             }
+
+            batch[..taken].ForEach(waiter => waiter.Finish(failure));
+            batch.RemoveRange(0, taken);
         }
     }
 
@@ -67,15 +73,17 @@ internal sealed class ItemQueues(Func<DynamoTable, IReadOnlyList<ItemKey>, Func<
         }
     }
 
-    private static StoredItem? Apply(List<Waiter> batch, ItemRow row)
+    /// <returns>How many of the changes it has applied.</returns>
+    private static int Apply(List<Waiter> batch, ItemRow row, ItemMutation mutation)
     {
-        StoredItem? last = null;
-        foreach (var waiter in batch)
+        (var taken, ItemRow? last) = (0, null);
+        for (; taken < batch.Count && mutation.RecordBytes < RecordBytesEnough; taken++)
         {
-            last = waiter.Apply(last is null ? row : row with { Stored = last }) ?? last;
+            last = batch[taken].Apply(last ?? row) is { } next ? mutation.Step(last ?? row, next) : last;
         }
 
-        return last;
+        mutation.AddLast(row, last?.Stored);
+        return taken;
     }
 
     private sealed class Waiter(Func<ItemRow, StoredItem?> change) : TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously)

@@ -137,13 +137,15 @@ internal sealed class ItemRows(ExecutionServices services)
     {
         if (!outcome.IsSuccess)
         {
-            throw outcome.Result switch
-            {
-                RequestResult.Unavailable => DynamoException.Unavailable($"Fewer than {outcome.Required} replicas are up, or they have not elected a leader yet"),
-                RequestResult.Overloaded => DynamoException.Throttled("The cluster is overloaded"),
-                RequestResult.Failure => DynamoException.Internal("Replicas refused the request; its table may have just been deleted"),
-                _ => DynamoException.Internal("Too few replicas answered in time. A write may still be applied"),
-            };
+            throw ErrorOf(outcome);
         }
     }
+
+    public static DynamoException ErrorOf(in RequestOutcome failure) => failure.Result switch
+    {
+        RequestResult.Unavailable => DynamoException.Unavailable($"Fewer than {failure.Required} replicas are up, or they have not elected a leader yet"),
+        RequestResult.Overloaded => DynamoException.Throttled("The cluster is overloaded"),
+        RequestResult.Failure => DynamoException.Internal("Replicas refused the request; its table may have just been deleted, or had its stream turned on or off"),
+        _ => DynamoException.Internal("Too few replicas answered in time. A write may still be applied"),
+    };
 }

@@ -64,6 +64,16 @@ internal sealed class ItemTables(ExecutionServices services)
         return outcome.Changed ? new DynamoCatalog(outcome.Metadata).Find(table.Schema.StorageId) : null;
     }
 
+    /// <summary>Changes a table's current definition, however often that takes.</summary>
+    public async Task ChangeAsync(DynamoTable table, Func<ItemTable, ItemTable> change)
+    {
+        do
+        {
+            table = Current(table);
+        }
+        while (await TryChangeAsync(table, change(table.Definition)) is null);
+    }
+
     public async Task<DynamoTable> DeleteAsync(DynamoTable table)
     {
         await ChangeAsync(new DropTable(table.Schema.Keyspace, table.Schema.Name, IfExists: false), table.Name);

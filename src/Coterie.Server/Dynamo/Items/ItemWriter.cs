@@ -16,17 +16,18 @@ internal sealed class ItemWriter
     public ItemWriter(ExecutionServices services, ItemTables tables, ItemRows rows)
     {
         (_services, _tables, _rows) = (services, tables, rows);
-        _queues = new ItemQueues(ChangeAsync);
+        _queues = new ItemQueues(CompareAndSetAsync);
     }
 
-    /// <summary>Overwrites the item unconditionally, including any write intent.</summary>
+    /// <summary>Overwrites the item, including any write intent, without a compare-and-set.</summary>
     /// <param name="item">Null to delete the item.</param>
-    public Task PutAsync(DynamoTable table, ItemKey key, Item? item)
+    /// <returns>Null, writing nothing, if the table needs a compare-and-set: for Paxos, its indexes or its stream.</returns>
+    public Task? TryPutBlind(DynamoTable table, ItemKey key, Item? item)
     {
         var (current, next) = (_tables.Current(table), new StoredItem(item));
         return current.Mode == TableMode.Eventual ? PutEventualAsync(current, key, next)
-            : current is { Mode: TableMode.Global, Indexes.IsEmpty: true } ? WriteBlindAsync(current, ItemRow.Unread(key), next, new WriteTimestamp(0))
-            : ChangeAsync(current, key, row => row.Stored.IsNothing && item is null ? null : next);
+            : current is { Mode: TableMode.Global, Indexes.IsEmpty: true, Definition.OpenStream: null } ? WriteBlindAsync(current, ItemRow.Unread(key), next, new WriteTimestamp(0))
+            : null;
     }
 
     /// <summary>Changes an item atomically. Not for eventual tables.</summary>
@@ -34,7 +35,19 @@ internal sealed class ItemWriter
     public Task ChangeAsync(DynamoTable table, ItemKey key, Func<ItemRow, StoredItem?> change, bool expectsNothing = false) => _queues.ChangeAsync(table, key, change, expectsNothing);
 
     /// <summary>Changes several items of one partition atomically. Not for eventual tables.</summary>
-    public async Task ChangeAsync(DynamoTable table, IReadOnlyList<ItemKey> keys, Func<ItemRow[], StoredItem?[]> change, bool expectsNothing = false)
+    public Task ChangeAsync(DynamoTable table, IReadOnlyList<ItemKey> keys, Func<ItemRow[], StoredItem?[]> change, bool expectsNothing = false) =>
+        CompareAndSetAsync(table, keys, expectsNothing, (rows, mutation) =>
+        {
+            foreach (var (row, next) in rows.Zip(change(rows)))
+            {
+                mutation.Add(row, next);
+            }
+        });
+
+    /// <summary>Writes an eventual table's item just above the version that was read, so any later put or delete wins.</summary>
+    public Task AmendEventualAsync(DynamoTable table, ItemRow row, StoredItem next) => WriteBlindAsync(table, row, next, AmendmentOf(row.Version));
+
+    private async Task CompareAndSetAsync(DynamoTable table, IReadOnlyList<ItemKey> keys, bool expectsNothing, Action<ItemRow[], ItemMutation> fill)
     {
         table = _tables.Current(table);
         var timestamp = table.Mode == TableMode.Global ? new WriteTimestamp(0) : WriteTimestamp.Unstamped;
@@ -48,20 +61,15 @@ internal sealed class ItemWriter
 
         ReadOnlyMemory<byte> Decide(ItemRow[] rows)
         {
-            decided = new ItemMutation(table, timestamp, _rows.Now);
-            foreach (var (row, next) in rows.Zip(change(rows)))
-            {
-                decided.Add(row, next);
-            }
-
-            return decided.Finish() is { Length: <= Limits.MutationBytesMax } mutation ? mutation : throw DynamoException.Validation("The items of one partition are too large for one transaction");
+            fill(rows, decided = new ItemMutation(table, timestamp, _rows.Now));
+            var mutation = decided.Finish();
+            return mutation.Length <= (decided.RecordBytes > 0 ? Limits.FeedWriteBytesMax : Limits.MutationBytesMax)
+                ? mutation
+                : throw DynamoException.Validation("The items of one partition are too large for one transaction");
         }
 
         Task WriteAheadAsync() => _rows.AddEntriesAsync(table, decided!.Added.FindAll(ahead.Add));
     }
-
-    /// <summary>Writes an eventual table's item just above the version that was read, so any later put or delete wins.</summary>
-    public Task AmendEventualAsync(DynamoTable table, ItemRow row, StoredItem next) => WriteBlindAsync(table, row, next, AmendmentOf(row.Version));
 
     /// <summary>The timestamp for expiring or rewriting an item in place: just above its version, so that any later put of the item still wins.</summary>
     private static WriteTimestamp AmendmentOf(long version) => new(version + 1);

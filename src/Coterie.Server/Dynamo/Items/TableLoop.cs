@@ -14,6 +14,9 @@ internal sealed record LoopParts(ItemParts Items, IMetadataView Metadata, ILiven
 {
     /// <summary>The members that this node sees as up, in order. If nodes disagree, some work is harmlessly done twice.</summary>
     public List<NodeId> Alive() => [.. Metadata.Current.Nodes.Keys.Where(node => node == Self || Liveness.IsAlive(node))];
+
+    /// <summary>Whether this node should do the work that needs only one.</summary>
+    public bool IsFirstAlive() => Alive() is [var first, ..] && first == Self;
 }
 
 /// <summary>Periodically visits the DynamoDB tables that need work. If no table needs work, the loop sleeps until the metadata changes.</summary>

@@ -16,8 +16,15 @@ internal sealed class ItemTransactions(ExecutionServices services, ItemTables ta
         var partitions = Partition.AllOf([.. plan.Actions.Select(static action => (action.Table, action.Key))]);
         if (plan.Token is null && partitions.Count == 1)
         {
-            await ApplyAsync(plan, partitions, record: null);
-            return;
+            try
+            {
+                await ApplyAsync(plan, partitions, record: null);
+                return;
+            }
+            catch (DynamoException e) when (e.Type == DynamoException.ValidationType && partitions[0].Table.Definition.OpenStream is not null)
+            {
+                // The stream's records are too large for one write. Write intents can be applied a few at a time.
+            }
         }
 
         var (records, attempt) = (await tables.RecordsOfAsync(plan.Actions[0].Table.Keyspace.Name), services.Cluster.Ids.NextGuid());
