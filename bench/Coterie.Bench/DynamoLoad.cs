@@ -56,9 +56,8 @@ internal static class DynamoLoad
         /// <param name="body">Must be ASCII.</param>
         public async ValueTask<ReadOnlyMemory<byte>> AskAsync(string operation, string body)
         {
-            var target = operation.Contains('.', StringComparison.Ordinal) ? operation : $"DynamoDB_20120810.{operation}";
             await socket.SendAsync(Encoding.ASCII.GetBytes(
-                $"POST / HTTP/1.1\r\nHost: bench\r\nContent-Type: application/x-amz-json-1.0\r\nX-Amz-Target: {target}\r\nContent-Length: {body.Length}\r\n\r\n{body}"));
+                $"POST / HTTP/1.1\r\nHost: bench\r\nContent-Type: application/x-amz-json-1.0\r\nX-Amz-Target: DynamoDB_20120810.{operation}\r\nContent-Length: {body.Length}\r\n\r\n{body}"));
             for (var length = 0; ;)
             {
                 Array.Resize(ref _answer, length < _answer.Length ? _answer.Length : 2 * length);

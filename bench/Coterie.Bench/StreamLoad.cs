@@ -8,7 +8,6 @@ namespace Coterie.Bench;
 /// <summary>A table with a stream of both images, and the readers of its shards.</summary>
 internal sealed class StreamLoad(IPEndPoint[] servers, string table, string[] shards)
 {
-    private const string Prefix = "DynamoDBStreams_20120810.";
     private const int Writers = 10;
 
     /// <summary>Ten writers that each put this often make 1,000 puts a second.</summary>
@@ -23,7 +22,7 @@ internal sealed class StreamLoad(IPEndPoint[] servers, string table, string[] sh
             {"TableName":"{{{table}}}","BillingMode":"PAY_PER_REQUEST","KeySchema":[{"AttributeName":"id","KeyType":"HASH"}],
              "AttributeDefinitions":[{"AttributeName":"id","AttributeType":"N"}],"StreamSpecification":{"StreamEnabled":true,"StreamViewType":"NEW_AND_OLD_IMAGES"}}
             """))!["TableDescription"]!["LatestStreamArn"];
-        var shards = JsonNode.Parse(await DynamoLoad.AskAsync(servers[0], Prefix + "DescribeStream", $$"""{"StreamArn":"{{arn}}"}"""))!["StreamDescription"]!["Shards"]!;
+        var shards = JsonNode.Parse(await DynamoLoad.AskAsync(servers[0], "DescribeStream", $$"""{"StreamArn":"{{arn}}"}"""))!["StreamDescription"]!["Shards"]!;
         return new StreamLoad(servers, table, [.. shards.AsArray().Select(shard => $$"""{"StreamArn":"{{arn}}","ShardId":"{{shard!["ShardId"]}}","ShardIteratorType":"LATEST"}""")]);
     }
 
@@ -68,7 +67,7 @@ internal sealed class StreamLoad(IPEndPoint[] servers, string table, string[] sh
             List<double> delays = [];
             while (!puts.IsCompleted || Volatile.Read(ref read) < (await puts).Sum())
             {
-                var page = JsonNode.Parse((await client.AskAsync(Prefix + "GetRecords", $$"""{"ShardIterator":"{{iterator}}"}""")).Span)!;
+                var page = JsonNode.Parse((await client.AskAsync("GetRecords", $$"""{"ShardIterator":"{{iterator}}"}""")).Span)!;
                 var sent = page["Records"]!.AsArray().Select(static record => long.Parse((string)record!["dynamodb"]!["NewImage"]!["at"]!["N"]!, CultureInfo.InvariantCulture)).ToList();
                 delays.AddRange(sent.Select(static at => Stopwatch.GetElapsedTime(at).TotalMilliseconds));
                 Interlocked.Add(ref read, sent.Count);
@@ -81,5 +80,5 @@ internal sealed class StreamLoad(IPEndPoint[] servers, string table, string[] sh
     }
 
     private Task<string[]> LatestAsync() =>
-        Task.WhenAll(shards.Select(async shard => (string)JsonNode.Parse(await DynamoLoad.AskAsync(servers[0], Prefix + "GetShardIterator", shard))!["ShardIterator"]!));
+        Task.WhenAll(shards.Select(async shard => (string)JsonNode.Parse(await DynamoLoad.AskAsync(servers[0], "GetShardIterator", shard))!["ShardIterator"]!));
 }

@@ -16,7 +16,7 @@ public static class DynamoCompiler
     /// <summary>The memory that one JSON token takes in the parsed document and the objects built from it.</summary>
     public const int TokenBytes = 80;
 
-    /// <param name="operation">The operation name without the API version prefix, such as <c>PutItem</c>. Operations on streams keep their own prefix.</param>
+    /// <param name="operation">The operation name without the API version prefix, such as <c>PutItem</c>.</param>
     /// <exception cref="DynamoException">The request is rejected.</exception>
     public static DynamoPlan Compile(string operation, ReadOnlyMemory<byte> body, DynamoScope scope)
     {
@@ -44,10 +44,10 @@ public static class DynamoCompiler
             "TagResource" => TagBinder.Tag,
             "UntagResource" => TagBinder.Untag,
             "ListTagsOfResource" => TagBinder.List,
-            "DynamoDBStreams_20120810.ListStreams" => StreamBinder.List,
-            "DynamoDBStreams_20120810.DescribeStream" => StreamBinder.Describe,
-            "DynamoDBStreams_20120810.GetShardIterator" => StreamBinder.GetIterator,
-            "DynamoDBStreams_20120810.GetRecords" => StreamBinder.GetRecords,
+            "ListStreams" => StreamBinder.List,
+            "DescribeStream" => StreamBinder.Describe,
+            "GetShardIterator" => StreamBinder.GetIterator,
+            "GetRecords" => StreamBinder.GetRecords,
             _ => throw UnsupportedFeatures.Operation(operation),
         };
         using var json = Parse(body);

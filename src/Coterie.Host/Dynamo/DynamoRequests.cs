@@ -16,7 +16,6 @@ namespace Coterie.Host.Dynamo;
 /// <param name="gate">Verifies request signatures. Null if authentication is off.</param>
 internal sealed class DynamoRequests(CoterieNode node, SignatureGate? gate)
 {
-    private const string TargetPrefix = "DynamoDB_20120810.";
     private const string JsonType = "application/x-amz-json-1.0";
 
     /// <summary>Memory budgets for request bodies and for the objects parsed from them. Each budget is large enough for the largest request.</summary>
@@ -69,8 +68,8 @@ internal sealed class DynamoRequests(CoterieNode node, SignatureGate? gate)
             var login = gate?.Admit(claim!, context.Request, from, body.Bytes.Span);
             var memory = DynamoCompiler.MemoryFor(body.Bytes.Span);
             charged = memory == 0 || _objects.TryTake(memory) ? memory : throw RequestBody.Overloaded();
-            var target = context.Request.Headers["X-Amz-Target"].ToString();
-            var operation = HttpMethods.IsPost(context.Request.Method) && target.StartsWith("DynamoDB", StringComparison.Ordinal) ? target.Replace(TargetPrefix, "", StringComparison.Ordinal) : "";
+            var target = HttpMethods.IsPost(context.Request.Method) ? context.Request.Headers["X-Amz-Target"].ToString() : "";
+            var operation = target.Split('.', 2) is ["DynamoDB_20120810" or "DynamoDBStreams_20120810", var name] ? name : target.Contains('.', StringComparison.Ordinal) ? target : "";
             return await Frontend.AnswerAsync(new DynamoRequest(
                 operation, body.Bytes, login, from, context.Request.Host.Value ?? "",
                 SignatureClaim.RegionIn(context.Request.Headers.Authorization.ToString())));

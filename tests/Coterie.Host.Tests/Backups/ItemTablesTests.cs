@@ -92,6 +92,7 @@ public sealed class ItemTablesTests : IAsyncLifetime
     [InlineData("orders_then", false, "orders_then")]
     public async Task A_restored_table_has_its_items_and_its_index(string? name, bool replaces, string restored)
     {
+        await AskAsync("UpdateTable", """{"TableName": "orders", "StreamSpecification": {"StreamEnabled": true, "StreamViewType": "KEYS_ONLY"}}""");
         var backups = _directory.CreateSubdirectory("backups").FullName;
         var backup = await _admin.PostAsync(Admin, "/backup", new BackupRequest(backups, "one"), BackupJson.Default.BackupRequest, BackupJson.Default.RunBegun, Cancel);
         await Until.TrueAsync("the backup has ended", async () => (await _admin.GetAsync(Admin, $"/backup/{backup.Id}", BackupJson.Default.BackupProgress, Cancel)).Done);
@@ -103,6 +104,7 @@ public sealed class ItemTablesTests : IAsyncLifetime
 
         Assert.Null(progress!.Failure);
         Assert.Equal(["1.5", "2"], await BoughtAsync(restored));
+        Assert.Null((await AskAsync("DescribeTable", $$"""{"TableName": "{{restored}}"}"""))["Table"]!["LatestStreamArn"]);
     }
 
     [Fact]

@@ -11,8 +11,6 @@ public abstract class StreamNode : FeedNode
     /// <summary>The stream that was opened last.</summary>
     protected string Arn { get; private set; } = "";
 
-    protected static string Streams(string operation) => $"DynamoDBStreams_20120810.{operation}";
-
     protected static string Key(int c) => $"'p':{{'S':'one'}},'c':{{'N':'{c}'}}";
 
     protected static string Item(int c, string value) => $"{Named},'Item':{{{Key(c)},'v':{{'S':'{value}'}}}}";
@@ -56,7 +54,7 @@ public abstract class StreamNode : FeedNode
         {
             for (var iterator = await IteratorAsync(shard, "TRIM_HORIZON"); iterator is not null;)
             {
-                var page = await OkAsync(Streams("GetRecords"), $"'ShardIterator':'{iterator}'");
+                var page = await OkAsync("GetRecords", $"'ShardIterator':'{iterator}'");
                 records.AddRange(page["Records"]!.AsArray()!);
                 iterator = (string?)page["NextShardIterator"];
             }
@@ -82,15 +80,15 @@ public abstract class StreamNode : FeedNode
     protected async Task<List<string>> ShardsAsync(string arn) => [.. (await DescribeAsync(arn))["Shards"]!.AsArray().Select(shard => $"'StreamArn':'{arn}','ShardId':'{shard!["ShardId"]}'")];
 
     protected async Task<string> IteratorAsync(string shard, string type, string? sequence = null) =>
-        (string)(await OkAsync(Streams("GetShardIterator"), Place(shard, type, sequence)))["ShardIterator"]!;
+        (string)(await OkAsync("GetShardIterator", Place(shard, type, sequence)))["ShardIterator"]!;
 
-    protected async Task<List<JsonNode>> RecordsAsync(string iterator) => [.. (await OkAsync(Streams("GetRecords"), $"'ShardIterator':'{iterator}'"))["Records"]!.AsArray()!];
+    protected async Task<List<JsonNode>> RecordsAsync(string iterator) => [.. (await OkAsync("GetRecords", $"'ShardIterator':'{iterator}'"))["Records"]!.AsArray()!];
 
     protected async Task<string> ValuesAsync(string iterator) => string.Concat((await RecordsAsync(iterator)).Select(static record => record["dynamodb"]!["NewImage"]!["v"]!["S"]));
 
-    protected async Task<List<string>> ListAsync() => [.. (await OkAsync(Streams("ListStreams"), Named))["Streams"]!.AsArray().Select(static stream => (string)stream!["StreamArn"]!)];
+    protected async Task<List<string>> ListAsync() => [.. (await OkAsync("ListStreams", Named))["Streams"]!.AsArray().Select(static stream => (string)stream!["StreamArn"]!)];
 
-    protected async Task<JsonNode> DescribeAsync(string arn) => (await OkAsync(Streams("DescribeStream"), $"'StreamArn':'{arn}'"))["StreamDescription"]!;
+    protected async Task<JsonNode> DescribeAsync(string arn) => (await OkAsync("DescribeStream", $"'StreamArn':'{arn}'"))["StreamDescription"]!;
 
     protected Task<JsonNode> PutAsync(int c, string value) => OkAsync("PutItem", Item(c, value));
 

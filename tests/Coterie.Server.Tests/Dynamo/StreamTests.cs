@@ -69,7 +69,7 @@ public sealed class StreamTests : StreamNode
         Assert.Equal("abcd", await ValuesAsync(await IteratorAsync(shard, "TRIM_HORIZON")));
         Assert.Equal("bcd", await ValuesAsync(await IteratorAsync(shard, "AT_SEQUENCE_NUMBER", second)));
         Assert.Equal("cd", await ValuesAsync(await IteratorAsync(shard, "AFTER_SEQUENCE_NUMBER", second)));
-        Assert.Equal("ValidationException", await ErrorAsync(Streams("GetShardIterator"), Place(shard, "AT_SEQUENCE_NUMBER", "100000000000000000099")));
+        Assert.Equal("ValidationException", await ErrorAsync("GetShardIterator", Place(shard, "AT_SEQUENCE_NUMBER", "100000000000000000099")));
     }
 
     [Fact]
@@ -86,8 +86,8 @@ public sealed class StreamTests : StreamNode
         Expiry.Advance(TimeSpan.FromHours(2));
 
         Assert.Equal("b", await ValuesAsync(horizon));
-        Assert.Equal("TrimmedDataAccessException", await ErrorAsync(Streams("GetRecords"), $"'ShardIterator':'{atFirst}'"));
-        Assert.Equal("TrimmedDataAccessException", await ErrorAsync(Streams("GetShardIterator"), Place(shard, "AT_SEQUENCE_NUMBER", first)));
+        Assert.Equal("TrimmedDataAccessException", await ErrorAsync("GetRecords", $"'ShardIterator':'{atFirst}'"));
+        Assert.Equal("TrimmedDataAccessException", await ErrorAsync("GetShardIterator", Place(shard, "AT_SEQUENCE_NUMBER", first)));
     }
 
     [Fact]
@@ -107,7 +107,7 @@ public sealed class StreamTests : StreamNode
         Assert.Equal(["MODIFY 1 old b"], (await CloseAndReadAsync()).Select(Summary));
         Expiry.Advance(TimeSpan.FromHours(2));
         await UntilAsync(async () => (await ListAsync()).SequenceEqual([Arn]));
-        Assert.Equal("ResourceNotFoundException", await ErrorAsync(Streams("DescribeStream"), $"'StreamArn':'{closed}'"));
+        Assert.Equal("ResourceNotFoundException", await ErrorAsync("DescribeStream", $"'StreamArn':'{closed}'"));
     }
 
     [Fact]
@@ -116,7 +116,7 @@ public sealed class StreamTests : StreamNode
         await StartAsync();
         await PutAsync(1, "a");
         await OkAsync("DeleteTable", Named);
-        Assert.Equal("ResourceNotFoundException", await ErrorAsync(Streams("DescribeStream"), $"'StreamArn':'{Arn}'"));
+        Assert.Equal("ResourceNotFoundException", await ErrorAsync("DescribeStream", $"'StreamArn':'{Arn}'"));
         var undrop = new UndropTable(DroppedThing.Find(Cluster.Nodes[0].Metadata, "dynamodb.orders")!.Name, "dynamodb", "orders", Guid.NewGuid());
         await Cluster.Nodes[0].MetadataChanger!.ChangeAsync(undrop, TestContext.Current.CancellationToken);
         await PutAsync(1, "b");

@@ -37,7 +37,6 @@ internal sealed class FollowedShard(string id)
 /// <param name="switchShare">The fraction of its actions that turn the stream off or on.</param>
 internal sealed class StreamFollower(SimulatedCluster cluster, DynamoClients clients, SeededRandom random, double switchShare)
 {
-    private const string Prefix = "DynamoDBStreams_20120810.";
     private const int SwitchesMax = 8;
 
     private int _switches;
@@ -82,11 +81,11 @@ internal sealed class StreamFollower(SimulatedCluster cluster, DynamoClients cli
 
     private async Task<bool> FindAsync(DynamoClient client)
     {
-        var listed = await AskAsync(client, "ListStreams", $"{{{ItemRequests.Named}}}");
+        var listed = await clients.AskAsync(client, "ListStreams", $"{{{ItemRequests.Named}}}");
         var isComplete = listed.IsOk;
         foreach (var arn in listed.Body["Streams"]?.AsArray().Select(static stream => (string)stream!["StreamArn"]!) ?? [])
         {
-            if ((await AskAsync(client, "DescribeStream", $"{{'StreamArn':'{arn}'}}")).Body["StreamDescription"] is not { } described)
+            if ((await clients.AskAsync(client, "DescribeStream", $"{{'StreamArn':'{arn}'}}")).Body["StreamDescription"] is not { } described)
             {
                 isComplete = false;
                 continue;
@@ -118,7 +117,7 @@ internal sealed class StreamFollower(SimulatedCluster cluster, DynamoClients cli
     private async Task<int?> ReadAsync(DynamoClient client, FollowedStream stream, FollowedShard shard, int limit)
     {
         if (((random.Chance(0.7) ? shard.Iterator : null) ?? await IteratorAsync(client, stream, shard)) is not var (iterator, read)
-            || await AskAsync(client, "GetRecords", $"{{'ShardIterator':'{iterator}','Limit':{limit}}}") is not { IsOk: true, Body: var page })
+            || await clients.AskAsync(client, "GetRecords", $"{{'ShardIterator':'{iterator}','Limit':{limit}}}") is not { IsOk: true, Body: var page })
         {
             return null;
         }
@@ -154,9 +153,7 @@ internal sealed class StreamFollower(SimulatedCluster cluster, DynamoClients cli
     {
         var (read, isAfter) = (shard.Records.Count, random.Chance(0.5));
         var place = read == 0 ? "'TRIM_HORIZON'" : $"'{(isAfter ? "AFTER" : "AT")}_SEQUENCE_NUMBER','SequenceNumber':'{shard.Records[^1]["dynamodb"]!["SequenceNumber"]}'";
-        var reply = await AskAsync(client, "GetShardIterator", $"{{'StreamArn':'{stream.Arn}','ShardId':'{shard.Id}','ShardIteratorType':{place}}}");
+        var reply = await clients.AskAsync(client, "GetShardIterator", $"{{'StreamArn':'{stream.Arn}','ShardId':'{shard.Id}','ShardIteratorType':{place}}}");
         return reply.IsOk ? ((string)reply.Body["ShardIterator"]!, read == 0 || isAfter ? read : read - 1) : null;
     }
-
-    private Task<DynamoReply> AskAsync(DynamoClient client, string operation, string json) => clients.AskAsync(client, Prefix + operation, json);
 }
