@@ -15,6 +15,9 @@ internal sealed class MetadataRefresh(
     private long _begun;
     private long _ended = time.GetTimestamp();
 
+    /// <summary>Whether the last query caught up with a majority of the voters.</summary>
+    public bool HasSucceeded { get; private set; }
+
     /// <summary>Waits for the next query of the voters, and catches up if they know a later epoch. Always returns in bounded time.</summary>
     public async Task RunAsync()
     {
@@ -37,6 +40,7 @@ internal sealed class MetadataRefresh(
     {
         using var maxWait = new CancellationTokenSource(MaxWait, time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(maxWait.Token, stopping);
+        var missing = int.MaxValue;
         try
         {
             var rest = Pause - time.GetElapsedTime(_ended);
@@ -49,7 +53,7 @@ internal sealed class MetadataRefresh(
             var metadata = log.Current;
             var voters = metadata.Voters;
             var others = voters.Where(voter => !voter.Equals(self.NameIn(metadata))).ToList();
-            var missing = (voters.Length / 2) + 1 - (voters.Length - others.Count);
+            missing = (voters.Length / 2) + 1 - (voters.Length - others.Count);
             if (missing > 0)
             {
                 await Task.WhenAll(others.Select(async voter =>
@@ -66,6 +70,6 @@ internal sealed class MetadataRefresh(
             // The caller checks the metadata to see whether it changed.
         }
 
-        _ended = time.GetTimestamp();
+        (_ended, HasSucceeded) = (time.GetTimestamp(), missing <= 0);
     }
 }

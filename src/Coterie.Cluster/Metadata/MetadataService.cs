@@ -102,6 +102,9 @@ public sealed class MetadataService : IMetadataView, IMetadataChanger, IEpochGat
         return !ReferenceEquals(before, _log.Current);
     }
 
+    /// <summary>False if the last <see cref="RefreshAsync"/> failed, so that this node may still lack an acknowledged change.</summary>
+    public bool IsRefreshed() => _refresh.HasSucceeded;
+
     /// <summary>Call before a node that lost its store resumes its id. The node then abstains from epochs in which it may already have voted.</summary>
     public static Task ForgetAsync(IMetadataStore store) => VoterRecovery.BeginAsync(store);
 

@@ -75,6 +75,12 @@ public sealed class DynamoFrontend
         catch (DynamoException e) when (e.Type == DynamoException.NotFoundType)
         {
             await _services.Metadata.RefreshAsync();
+            if (request.Operation is "DescribeStream" or "GetShardIterator" or "GetRecords" && !_services.Metadata.IsRefreshed())
+            {
+                // Readers take a missing stream for the end of their work, and do not ask again.
+                throw DynamoException.Unavailable("This node does not know the stream, and cannot update its metadata");
+            }
+
             if (ReferenceEquals(scope.Catalog, _parts.Tables.Catalog))
             {
                 throw;
