@@ -1,3 +1,4 @@
+using Coterie.Dynamo.Tables;
 using Coterie.Simulator.Mistakes;
 using Coterie.Simulator.Runs;
 using Coterie.Simulator.Tests.Runs;
@@ -23,6 +24,20 @@ public sealed class StreamTests
 
     [Fact]
     public void Streams_keep_their_guarantees_during_membership_changes() => MemberRuns.Streams.MustHold(1);
+
+    [Fact]
+    [Quick]
+    public void A_node_that_is_cut_off_does_not_report_a_new_stream_as_missing()
+    {
+        var table = new OneTable(TableMode.Global, new());
+        var (simulation, alone) = (table.Cluster.Simulation, table.Cluster.Nodes[2]);
+        simulation.Network.CutBothWays(alone.Machine.Address, table.Cluster.Nodes[0].Machine.Address);
+        simulation.Network.CutBothWays(alone.Machine.Address, table.Cluster.Nodes[1].Machine.Address);
+        var arn = table.Do("UpdateTable", "'StreamSpecification': {'StreamEnabled': true, 'StreamViewType': 'KEYS_ONLY'}")["TableDescription"]!["LatestStreamArn"];
+
+        var reply = simulation.Run(alone.Machine.Process!, () => OneTable.AskAsync(alone, "DescribeStream", $"'StreamArn': '{arn}'"), TimeSpan.FromSeconds(30));
+        Assert.Equal("ServiceUnavailable", reply.Error);
+    }
 
     [Fact]
     public void Combined_changes_that_share_a_record_are_found() => MustBeFound(Crowded, StreamMistake.KeepsLastOfCombinedChanges, OldImage, NoRecord);

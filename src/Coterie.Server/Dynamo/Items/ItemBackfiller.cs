@@ -1,5 +1,4 @@
 using Coterie.Dynamo.Tables;
-using Coterie.Model.Items;
 using Coterie.Model.Reads;
 
 namespace Coterie.Server.Dynamo.Items;

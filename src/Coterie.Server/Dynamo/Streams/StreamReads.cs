@@ -19,14 +19,14 @@ internal sealed class StreamReads(ExecutionServices services)
 
         // For an iterator, reading its first record checks that the number is valid and has not expired.
         var reader = new ShardReader(RowsOf(start.Stream), start.Shard, page, client: null);
-        await Converted(reader.ReadAsync(start.Next == ShardPosition.Oldest ? null : start.Next, start.End ?? long.MaxValue, (plan as RecordsPlan)?.Limit ?? 1));
+        await ConvertAsync(reader.ReadAsync(start.Next == ShardPosition.Oldest ? null : start.Next, start.End ?? long.MaxValue, (plan as RecordsPlan)?.Limit ?? 1));
         return (plan as IteratorPlan)?.Answer(start.Next) ?? page.Answer(reader.Next);
     }
 
     /// <summary>The last number that the shard has given.</summary>
-    public async Task<long> NewestAsync(DynamoStream stream, int shard) => (await Converted(new ShardLog(RowsOf(stream), shard).PositionAsync())).Last;
+    public async Task<long> NewestAsync(DynamoStream stream, int shard) => (await ConvertAsync(new ShardLog(RowsOf(stream), shard).PositionAsync())).Last;
 
-    private static async Task<T> Converted<T>(Task<T> read)
+    private static async Task<T> ConvertAsync<T>(Task<T> read)
     {
         try
         {
