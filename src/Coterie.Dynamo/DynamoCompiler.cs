@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Coterie.Dynamo.PartiQL;
 using Coterie.Dynamo.Plans;
 using Coterie.Dynamo.Requests;
 using Coterie.Dynamo.Streams;
@@ -32,6 +33,9 @@ public static class DynamoCompiler
             "BatchWriteItem" => BatchBinder.Write,
             "TransactGetItems" => TransactionBinder.Get,
             "TransactWriteItems" => TransactionBinder.Write,
+            "ExecuteStatement" => StatementBinder.Execute,
+            "BatchExecuteStatement" => StatementBinder.Batch,
+            "ExecuteTransaction" => StatementBinder.Transaction,
             "CreateTable" => CreateTableBinder.Bind,
             "UpdateTable" => UpdateTableBinder.Bind,
             "DeleteTable" => TableBinder.Delete,
@@ -64,12 +68,14 @@ public static class DynamoCompiler
     public static long MemoryFor(ReadOnlySpan<byte> body)
     {
         var reader = new Utf8JsonReader(body, new JsonReaderOptions { MaxDepth = JsonDepthMax });
-        var tokens = 0L;
+        var (tokens, isStatement) = (0L, false);
         try
         {
             while (body.Length > SmallBytesMax && reader.Read())
             {
-                tokens++;
+                // The text of a PartiQL statement is parsed into tokens too. An escaped name may be "Statement".
+                tokens += isStatement ? Math.Clamp(reader.ValueSpan.Length, 1, DynamoLimits.StatementLengthMax) : 1;
+                isStatement = reader.TokenType == JsonTokenType.PropertyName && (reader.ValueIsEscaped || reader.ValueSpan.SequenceEqual("Statement"u8));
             }
         }
         catch (JsonException)

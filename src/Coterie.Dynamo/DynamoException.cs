@@ -7,6 +7,7 @@ public sealed class DynamoException(string type, string message, int status = 40
 {
     public const string ValidationType = "ValidationException";
     public const string ConditionFailedType = "ConditionalCheckFailedException";
+    public const string DuplicateType = "DuplicateItemException";
     public const string ConflictType = "TransactionConflictException";
     public const string NotFoundType = "ResourceNotFoundException";
     public const string AccessDeniedType = "AccessDeniedException";
@@ -26,11 +27,15 @@ public sealed class DynamoException(string type, string message, int status = 40
     /// <summary>True if retrying the same request shortly may succeed.</summary>
     public bool IsTransient => Status >= 500 || Type is ThrottlingType or ConflictType;
 
-    /// <summary>The code for this error in a transaction's CancellationReasons.</summary>
+    /// <summary>The code for this error in a transaction's CancellationReasons, or in the response to one statement of a batch.</summary>
     public string ReasonCode => Type switch
     {
         ConditionFailedType => "ConditionalCheckFailed",
         ConflictType => "TransactionConflict",
+        DuplicateType => "DuplicateItem",
+        NotFoundType => "ResourceNotFound",
+        ThrottlingType => "ThrottlingError",
+        _ when Status >= 500 => "InternalServerError",
         _ => "ValidationError",
     };
 

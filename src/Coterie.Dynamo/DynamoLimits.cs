@@ -43,6 +43,15 @@ public static class DynamoLimits
 
     public const int TokenLengthMax = 36;
 
+    public const int StatementLengthMax = 8_192;
+
+    public const int BatchStatementsMax = 25;
+
+    /// <summary>The maximum number of keys and key ranges that the WHERE clause of one SELECT names.</summary>
+    public const int KeyRangesMax = 100;
+
+    public const int NextTokenLengthMax = 32_768;
+
     public const int GlobalIndexesMax = 20;
 
     public const int LocalIndexesMax = 5;

@@ -18,7 +18,7 @@ public sealed partial class FuzzTests
         "\"\"", "\"\\ud800\"", "\"\\u0000\"", "\"/w==\"", "\"1e-999999999999\"", "\"arn::table/\"", "\"a[2147483648]\"",
     ];
 
-    private static readonly string[] OddWords = ["", "(", ")", ",", ".", "[0]", "#", ":", " NOT ", " AND ", " IN ", "size(", " + ", "é", "\\ud800", "\\"];
+    private static readonly string[] OddWords = ["", "(", ")", ",", ".", "[0]", "#", ":", " NOT ", " AND ", " IN ", "size(", " + ", "'", "?", "<<", "{", "--", "/*", "é", "\\ud800", "\\"];
 
     public static TheoryData<string> Files => [.. typeof(FuzzTests).Assembly.GetManifestResourceNames()];
 
@@ -118,7 +118,9 @@ public sealed partial class FuzzTests
             BatchWritePlan batch => batch.Answer([.. batch.Actions.Select(static (_, place) => new BatchPart(null, place % 2 == 0))]),
             TransactGetPlan transaction => transaction.Answer([.. transaction.Reads.Select(_ => item)]),
             TransactWritePlan transaction => Commit(transaction, item),
-            PagePlan page when item is not null => Fill(new Page(page), item),
+            PagePlan page when item is not null => Fill(page, item).Answer(),
+            SelectPlan select when item is not null => Select(select, item),
+            StatementBatchPlan batch => batch.Answer([.. batch.Statements.Select(one => new StatementOutcome(item, one.Action?.Apply(item), one.Refusal))]),
             _ => (DynamoAnswer?)null,
         };
         if (answer is { Body: var body })
@@ -137,10 +139,22 @@ public sealed partial class FuzzTests
         return plan.Answer();
     }
 
-    private static DynamoAnswer Fill(Page page, Item item)
+    private static DynamoAnswer Select(SelectPlan plan, Item item)
     {
+        List<Page> pages = [];
+        while (plan.Next(pages) is { } part)
+        {
+            pages.Add(Fill(part, item));
+        }
+
+        return plan.Answer(pages);
+    }
+
+    private static Page Fill(PagePlan plan, Item item)
+    {
+        var page = new Page(plan);
         page.Add(item);
-        return page.Answer();
+        return page;
     }
 
     private static void IgnoreRefusal(Action action)

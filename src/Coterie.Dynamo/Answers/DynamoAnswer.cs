@@ -38,7 +38,7 @@ public readonly record struct DynamoAnswer(int Status, ReadOnlyMemory<byte> Body
                 WriteReasons(writer, reasons);
             }
         },
-        error.Status) with { IsError = (error.Reasons ?? [error]).Any(static reason => reason is { Type: not DynamoException.ConditionFailedType }) };
+        error.Status) with { IsError = (error.Reasons ?? [error]).Any(static reason => reason is { Type: not (DynamoException.ConditionFailedType or DynamoException.DuplicateType) }) };
 
     /// <param name="writeMembers">Writes the members of the top-level JSON object.</param>
     internal static DynamoAnswer Of(Action<Utf8JsonWriter> writeMembers, int status = Ok)
@@ -54,20 +54,27 @@ public readonly record struct DynamoAnswer(int Status, ReadOnlyMemory<byte> Body
         return new DynamoAnswer(status, body.WrittenMemory);
     }
 
+    /// <summary>Writes the outcome of one part of a transaction or a batch, as a JSON object.</summary>
+    /// <param name="reason">Null if the part did not fail.</param>
+    internal static void WriteReason(Utf8JsonWriter writer, DynamoException? reason)
+    {
+        writer.WriteStartObject();
+        writer.WriteString("Code", reason?.ReasonCode ?? "None");
+        if (reason is not null)
+        {
+            writer.WriteString("Message", reason.Message);
+            WriteErrorItem(writer, reason);
+        }
+
+        writer.WriteEndObject();
+    }
+
     private static void WriteReasons(Utf8JsonWriter writer, IReadOnlyList<DynamoException?> reasons)
     {
         writer.WriteStartArray("CancellationReasons");
         foreach (var reason in reasons)
         {
-            writer.WriteStartObject();
-            writer.WriteString("Code", reason?.ReasonCode ?? "None");
-            if (reason is not null)
-            {
-                writer.WriteString("Message", reason.Message);
-                WriteErrorItem(writer, reason);
-            }
-
-            writer.WriteEndObject();
+            WriteReason(writer, reason);
         }
 
         writer.WriteEndArray();

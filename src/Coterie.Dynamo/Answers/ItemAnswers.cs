@@ -25,7 +25,12 @@ public static class ItemAnswers
     /// <param name="before">The item before the write. Null if it did not exist or was not read.</param>
     public static DynamoAnswer Answer(this WritePlan plan, Item? before, Item? after) => DynamoAnswer.Of(writer =>
     {
-        if (plan.Action.Returned(before, after) is { } returned)
+        var returned = plan.Action.Returned(before, after);
+        if (plan.IsOfStatements)
+        {
+            WriteItems(writer, "Items", returned is null ? [] : [returned]);
+        }
+        else if (returned is not null)
         {
             writer.WriteItem("Attributes", returned);
         }
@@ -129,6 +134,11 @@ public static class ItemAnswers
 
     public static DynamoAnswer Answer(this TransactWritePlan plan) => DynamoAnswer.Of(writer =>
     {
+        if (plan.IsOfStatements)
+        {
+            WriteItems(writer, "Responses", []);
+        }
+
         ConsumedCapacity.WriteAll(writer, plan, plan.Actions.SelectMany(UnitsConsumedBy));
         CollectionMetrics.WriteAll(writer, plan);
     });
@@ -136,7 +146,7 @@ public static class ItemAnswers
     /// <summary>Estimates the consumed capacity from the request alone, without the previous item.</summary>
     private static IEnumerable<ConsumedUnits> UnitsConsumedBy(ItemAction action) => ConsumedCapacity.OfWrite(action.Table, before: null, action.Item);
 
-    private static void WriteItems(Utf8JsonWriter writer, string property, IEnumerable<Item> items)
+    internal static void WriteItems(Utf8JsonWriter writer, string property, IEnumerable<Item> items)
     {
         writer.WriteStartArray(property);
         foreach (var item in items)

@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using System.Text.Json.Nodes;
-using Coterie.Dynamo.Expressions;
 using Coterie.Dynamo.Tables;
 using Coterie.Model.Items;
 using Coterie.Model.Metadata.Access;
@@ -67,6 +66,9 @@ public abstract record WritesPlan(ImmutableArray<ItemAction> Actions) : DynamoPl
     /// <summary>Estimates table sizes for item collection metrics. Null if the request does not ask for them.</summary>
     internal Func<TableSchema, (long Rows, long Bytes)>? SizeOf { get; init; }
 
+    /// <summary>True if the writes are PartiQL statements, whose responses have another form.</summary>
+    internal bool IsOfStatements { get; init; }
+
     public override IEnumerable<(Permissions, Resource)> Needs =>
         Actions.Where(static action => action.Kind != ActionKind.Check).Select(static action => (Permissions.Modify, action.Table.Resource))
             .Concat(Actions.Where(static action => action.Reveals).Select(static action => (Permissions.Select, action.Table.Resource)));
@@ -85,8 +87,6 @@ public sealed record ItemRead(DynamoTable Table, ItemKey Key, bool IsConsistent)
     /// <summary>The table as the request named it: by its name or by its ARN.</summary>
     internal string Named { get; init; } = Table.Name;
 
-    /// <summary>The attributes to return, or null for all.</summary>
-    internal PathTree? Projection { get; init; }
-
-    internal Item Project(Item item) => Projection?.Project(item) ?? item;
+    /// <summary>Projects the item to the requested attributes.</summary>
+    internal Func<Item, Item> Project { get; init; } = static item => item;
 }

@@ -44,6 +44,9 @@ public sealed record ItemAction(ActionKind Kind, DynamoTable Table, ItemKey Key)
     /// <summary>True if the error for a failed condition includes the item.</summary>
     internal bool ReturnsItemOnFailure { get; init; }
 
+    /// <summary>True for PartiQL's INSERT, whose failed condition is reported as a duplicate.</summary>
+    internal bool IsInsert { get; init; }
+
     /// <summary>True if the response reveals something about the stored item.</summary>
     internal bool Reveals => Condition is not null || Returns != ReturnValues.None;
 
@@ -54,7 +57,9 @@ public sealed record ItemAction(ActionKind Kind, DynamoTable Table, ItemKey Key)
     {
         if (Condition?.Holds(before ?? Item.Empty) == false)
         {
-            throw DynamoException.ConditionFailed(ReturnsItemOnFailure ? before : null);
+            throw IsInsert
+                ? new DynamoException(DynamoException.DuplicateType, "Duplicate primary key exists in table")
+                : DynamoException.ConditionFailed(ReturnsItemOnFailure ? before : null);
         }
 
         if (Update is null)

@@ -16,6 +16,9 @@ public sealed record PagePlan(DynamoTable Table, DynamoIndex? Index, ReadCommand
     /// <summary>The maximum number of items to evaluate, whether or not they pass the filter.</summary>
     internal int Limit { get; init; }
 
+    /// <summary>The size of the evaluated items at which the page ends.</summary>
+    internal int BytesMax { get; init; } = DynamoLimits.PageBytesMax;
+
     internal Condition? Filter { get; init; }
 
     /// <summary>True if the request needs attributes that its local index does not project.</summary>
@@ -34,11 +37,11 @@ public sealed class Page(PagePlan plan)
 
     private Item? _last;
 
-    public bool IsFull => Scanned == plan.Limit || Bytes >= DynamoLimits.PageBytesMax;
+    public bool IsFull => Scanned == plan.Limit || Bytes >= plan.BytesMax;
 
     /// <summary>The number of rows to read next: enough to fill the page, estimated from the item sizes so far.</summary>
     public int Wanted => (int)Math.Min(
-        plan.Limit - Scanned, Scanned == 0 ? FirstRows : Math.Min(Math.Min(RowsMax, (long)FirstRows * Scanned), 1 + ((long)(DynamoLimits.PageBytesMax - Bytes) * Scanned / Bytes)));
+        plan.Limit - Scanned, Scanned == 0 ? FirstRows : Math.Min(Math.Min(RowsMax, (long)FirstRows * Scanned), 1 + ((long)(plan.BytesMax - Bytes) * Scanned / Bytes)));
 
     internal PagePlan Plan => plan;
 

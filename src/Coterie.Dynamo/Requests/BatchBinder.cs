@@ -56,7 +56,7 @@ internal static class BatchBinder
             : tables;
     }
 
-    private static void CheckDistinct(List<ItemKey> keys)
+    public static void CheckDistinct(List<ItemKey> keys)
     {
         if (keys.Distinct().Count() < keys.Count)
         {

@@ -52,11 +52,14 @@ internal static class ItemBinder
 /// <summary>A parsed read, validated as far as is possible without its table.</summary>
 internal readonly record struct ParsedRead(Item Key, PathTree? Projection, bool IsConsistent)
 {
+    /// <summary>Makes the returned item from the stored one.</summary>
+    public Func<Item, Item> Project { get; init; } = Projection is null ? static item => item : Projection.Project;
+
     public ItemRead Bind(DynamoTable table)
     {
         var key = table.ExactKey(Key);
         table.CheckPaths(Projection?.All);
-        return new ItemRead(table, key, IsConsistent) { Projection = Projection };
+        return new ItemRead(table, key, IsConsistent) { Project = Project };
     }
 }
 
@@ -64,6 +67,10 @@ internal readonly record struct ParsedRead(Item Key, PathTree? Projection, bool 
 /// <param name="Given">The item for a put; otherwise the key.</param>
 internal sealed record ParsedAction(ActionKind Kind, Item Given, Update? Update = null, Condition? Condition = null, bool ReturnsItemOnFailure = false)
 {
+    public bool IsInsert { get; init; }
+
+    public static bool WantsItemOnFailure(Fields request) => request.Choice("ReturnValuesOnConditionCheckFailure", "NONE", "ALL_OLD") == "ALL_OLD";
+
     public static ParsedAction Of(ActionKind kind, Fields request)
     {
         var clauses = new Clauses(request);
@@ -71,17 +78,17 @@ internal sealed record ParsedAction(ActionKind Kind, Item Given, Update? Update 
         {
             Update = kind == ActionKind.Update ? clauses.Update() : null,
             Condition = clauses.Condition(),
-            ReturnsItemOnFailure = request.Choice("ReturnValuesOnConditionCheckFailure", "NONE", "ALL_OLD") == "ALL_OLD",
+            ReturnsItemOnFailure = WantsItemOnFailure(request),
         };
         clauses.Finish();
         return parsed;
     }
 
     /// <summary>Parses only the item or key, without a condition or update.</summary>
-    public static ParsedAction Blind(ActionKind kind, Fields request) =>
-        ItemParser.Item(request.Required(kind == ActionKind.Put ? "Item" : "Key")) is { Size: <= DynamoLimits.ItemBytesMax } given
-            ? new ParsedAction(kind, given)
-            : throw DynamoException.Validation("Item size has exceeded the maximum allowed size");
+    public static ParsedAction Blind(ActionKind kind, Fields request) => Blind(kind, ItemParser.Item(request.Required(kind == ActionKind.Put ? "Item" : "Key")));
+
+    public static ParsedAction Blind(ActionKind kind, Item given) =>
+        given.Size <= DynamoLimits.ItemBytesMax ? new ParsedAction(kind, given) : throw DynamoException.Validation("Item size has exceeded the maximum allowed size");
 
     public ItemAction Bind(DynamoTable table)
     {
@@ -99,6 +106,6 @@ internal sealed record ParsedAction(ActionKind Kind, Item Given, Update? Update 
 
         return table.Key.All.FirstOrDefault(part => Update?.Paths.Children.ContainsKey(new PathStep(part.Name)) == true) is { } updated
             ? throw ItemParser.Invalid($"Cannot update attribute {Quoted.Of(updated.Name)}. This attribute is part of the key")
-            : new ItemAction(Kind, table, key) { Item = isPut ? Given : null, Update = Update, Condition = Condition, ReturnsItemOnFailure = ReturnsItemOnFailure };
+            : new ItemAction(Kind, table, key) { Item = isPut ? Given : null, Update = Update, Condition = Condition, ReturnsItemOnFailure = ReturnsItemOnFailure, IsInsert = IsInsert };
     }
 }

@@ -67,7 +67,7 @@ internal static class ItemParser
     /// <summary>Returns the elements of a list or set, rejecting more than any item could hold.</summary>
     private static IReadOnlyList<Fields> Elements(Fields content) => content.Elements(0, DynamoLimits.ItemBytesMax);
 
-    private static ItemNumber Number(string text)
+    public static ItemNumber Number(string text)
     {
         try
         {

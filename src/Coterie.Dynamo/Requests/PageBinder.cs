@@ -32,6 +32,13 @@ internal sealed class PageBinder
         _table.CheckPaths(Paths);
     }
 
+    /// <summary>Creates a binder from the clauses of a PartiQL statement.</summary>
+    public PageBinder(DynamoTable table, DynamoIndex? index, Condition? filter, PathTree? projection, bool isConsistent, Item? start)
+    {
+        (_table, _index, _filter, _projection, _isConsistent, _start, _limit) = (table, index, filter, projection, isConsistent, start, int.MaxValue);
+        _table.CheckPaths(Paths);
+    }
+
     /// <summary>All attribute paths that the filter and the projection read.</summary>
     private IEnumerable<AttributePath> Paths => (_filter?.Paths ?? []).Concat(_projection?.All ?? []);
 
@@ -50,12 +57,16 @@ internal sealed class PageBinder
             throw DynamoException.Validation($"Filter Expression can only contain non-primary key attributes: Primary key attribute: {Quoted.Of(keyed.Attribute)}");
         }
 
+        return Query(binder, partition, slice, isReversed: request["ScanIndexForward"]?.AsBoolean() == false, scope);
+    }
+
+    public static PagePlan Query(PageBinder binder, ReadOnlyMemory<byte> partition, RowSlice slice, bool isReversed, DynamoScope scope)
+    {
         if (binder._index is { Definition.IsGlobal: true } index && binder._filter?.Paths.FirstOrDefault(path => !index.Projects(path.Attribute)) is { } unseen)
         {
             throw ItemParser.Invalid($"Secondary index {index.Definition.Name} does not project one or more filter attributes: [{Quoted.Of(unseen.Attribute)}]");
         }
 
-        var isReversed = request["ScanIndexForward"]?.AsBoolean() == false;
         var start = binder.Start(isReversed);
         var isOneItem = binder._index is null && binder.Key.Range is null;
         if (start is not null && isOneItem)
@@ -87,7 +98,11 @@ internal sealed class PageBinder
     public static PagePlan Scan(Fields request, DynamoScope scope)
     {
         var (after, last) = Segment(request);
-        var binder = new PageBinder(request, scope, new Clauses(request), "ScanFilter");
+        return Scan(new PageBinder(request, scope, new Clauses(request), "ScanFilter"), after, last, scope);
+    }
+
+    public static PagePlan Scan(PageBinder binder, Token after, Token last, DynamoScope scope)
+    {
         var start = binder.Start(isReversed: false);
         if (start is not null && (start.Token.Value <= after.Value || start.Token.Value > last.Value))
         {
@@ -119,7 +134,7 @@ internal sealed class PageBinder
         return (Token.Border(segment, total), Token.Border(segment + 1, total));
     }
 
-    private static DynamoIndex IndexOf(DynamoTable table, string name) => table.Indexes.FirstOrDefault(index => index.Definition.Name == name) switch
+    public static DynamoIndex IndexOf(DynamoTable table, string name) => table.Indexes.FirstOrDefault(index => index.Definition.Name == name) switch
     {
         null => throw DynamoException.Validation($"The table does not have the specified index: {name}"),
         { IsFilled: false } => throw DynamoException.Validation($"Cannot read from backfilling secondary index: {name}"),

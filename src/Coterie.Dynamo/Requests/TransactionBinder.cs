@@ -16,24 +16,36 @@ internal static class TransactionBinder
     {
         var parts = Parts(request).Select(static part => part.Required("Get"))
             .Select(static get => (Read: new ParsedRead(ItemParser.Item(get.Required("Key")), ItemBinder.Projection(get), IsConsistent: true), Given: get)).ToList();
-        var reads = BindAll(parts, scope, static (read, table) => read.Bind(table));
-        Check([.. reads.Select(static read => (read.Table, read.Key))], "TransactGetItems");
+        return Get(parts.ConvertAll(part => (part.Read, scope.Table(part.Given))), "TransactGetItems");
+    }
+
+    public static TransactGetPlan Get(List<(ParsedRead Read, DynamoTable Table)> parts, string operation)
+    {
+        var reads = BindAll(parts, static (read, table) => read.Bind(table));
+        Check([.. reads.Select(static read => (read.Table, read.Key))], operation);
         return new TransactGetPlan(reads);
     }
 
     public static TransactWritePlan Write(Fields request, DynamoScope scope)
     {
-        var token = request["ClientRequestToken"]?.AsString(1, DynamoLimits.TokenLengthMax);
-        var parts = Parts(request).Select(Parse).ToList();
+        var (token, parts) = (Token(request), Parts(request).Select(Parse).ToList());
+        return Write(parts.ConvertAll(part => (part.Action, scope.Table(part.Given))), token, request.Required("TransactItems"), "TransactWriteItems");
+    }
+
+    /// <param name="given">The parts as the request gave them. A request that repeats the token must give the same.</param>
+    public static TransactWritePlan Write(List<(ParsedAction Action, DynamoTable Table)> parts, string? token, Fields given, string operation)
+    {
         if (parts.Sum(static part => part.Action.Given.Size + (part.Action.Update?.GivenBytes ?? 0)) > DynamoLimits.TransactionBytesMax)
         {
             throw DynamoException.Validation("Transaction request cannot be larger than 4 MB");
         }
 
-        var actions = BindAll(parts, scope, static (action, table) => action.Bind(table));
-        Check([.. actions.Select(static action => (action.Table, action.Key))], "TransactWriteItems");
-        return new TransactWritePlan(actions, token, token is null ? default : request.Required("TransactItems").Hash());
+        var actions = BindAll(parts, static (action, table) => action.Bind(table));
+        Check([.. actions.Select(static action => (action.Table, action.Key))], operation);
+        return new TransactWritePlan(actions, token, token is null ? default : given.Hash());
     }
+
+    public static string? Token(Fields request) => request["ClientRequestToken"]?.AsString(1, DynamoLimits.TokenLengthMax);
 
     private static IReadOnlyList<Fields> Parts(Fields request) => request.Required("TransactItems").Elements(1, DynamoLimits.TransactionItemsMax);
 
@@ -54,15 +66,14 @@ internal static class TransactionBinder
     }
 
     /// <summary>Binds each part to its table. As in DynamoDB, only the first invalid part gets a cancellation reason.</summary>
-    private static ImmutableArray<T> BindAll<TPart, T>(List<(TPart Parsed, Fields Given)> parts, DynamoScope scope, Func<TPart, DynamoTable, T> bind)
+    private static ImmutableArray<T> BindAll<TPart, T>(List<(TPart Parsed, DynamoTable Table)> parts, Func<TPart, DynamoTable, T> bind)
     {
-        var tables = parts.ConvertAll(part => scope.Table(part.Given));
         var bound = new T[parts.Count];
         for (var i = 0; i < parts.Count; i++)
         {
             try
             {
-                bound[i] = bind(parts[i].Parsed, tables[i]);
+                bound[i] = bind(parts[i].Parsed, parts[i].Table);
             }
             catch (DynamoException reason) when (!reason.IsOfEmptyKey)
             {

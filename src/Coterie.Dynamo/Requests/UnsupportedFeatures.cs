@@ -14,7 +14,6 @@ internal static class UnsupportedFeatures
     /// <summary>Advice for unsupported operations, keyed by a substring of the operation name. The first match wins.</summary>
     private static readonly (string Word, string Instead)[] Operations =
     [
-        ("ExecuteStatement", "read with CQL in place of PartiQL"), ("ExecuteTransaction", "use TransactWriteItems in place of PartiQL"),
         ("Kinesis", "read the table's own stream"),
         ("Backup", Backups), ("Restore", Backups), ("Export", Backups), ("Import", Backups),
         ("AutoScaling", NoThrottling), ("GlobalTable", Replicas), ("ResourcePolicy", Roles),

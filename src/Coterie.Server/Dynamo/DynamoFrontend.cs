@@ -44,7 +44,9 @@ public sealed class DynamoFrontend
             for (var attempt = 0; attempt < AttemptsMax; attempt++)
             {
                 var plan = await CompileAsync(request);
-                kind = plan is ReadsPlan or PagePlan or ShardPlan ? RequestKind.Read : plan is WritesPlan ? RequestKind.Write : RequestKind.Other;
+                kind = plan is WritesPlan or StatementBatchPlan { Writes: true } ? RequestKind.Write
+                    : plan is ReadsPlan or PagePlan or ShardPlan or SelectPlan or StatementBatchPlan ? RequestKind.Read
+                    : RequestKind.Other;
                 CheckAccess(request, plan);
                 if (await (kind == RequestKind.Other ? ChangeAsync(request, plan) : RunLimitedAsync(request, plan)) is { } answer)
                 {
@@ -70,7 +72,13 @@ public sealed class DynamoFrontend
         var scope = ScopeOf(request);
         try
         {
-            return DynamoCompiler.Compile(request.Operation, request.Body, scope);
+            var plan = DynamoCompiler.Compile(request.Operation, request.Body, scope);
+            if (plan is not StatementBatchPlan { NamesMissingTable: true })
+            {
+                return plan;
+            }
+
+            await _services.Metadata.RefreshAsync();
         }
         catch (DynamoException e) when (e.Type == DynamoException.NotFoundType)
         {
@@ -85,9 +93,9 @@ public sealed class DynamoFrontend
             {
                 throw;
             }
-
-            return DynamoCompiler.Compile(request.Operation, request.Body, ScopeOf(request));
         }
+
+        return DynamoCompiler.Compile(request.Operation, request.Body, ScopeOf(request));
     }
 
     /// <summary>Refreshes the metadata, which may lag the replicas'. Returns a not-found error if the request's table is deleted; else null.</summary>
@@ -132,6 +140,10 @@ public sealed class DynamoFrontend
                 return write.Answer(before, after);
             case PagePlan page:
                 return (await _parts.Reads.FillAsync(page)).Answer();
+            case SelectPlan select:
+                return select.Answer(await _parts.Reads.FillAsync(select));
+            case StatementBatchPlan batch:
+                return batch.Answer(await ItemBatch.RunAsync(batch, _parts.Reads, _parts.Actions));
             case BatchGetPlan batch:
                 return batch.Answer(await ItemBatch.RunAsync(batch.Reads, _parts.Reads.GetAsync));
             case BatchWritePlan batch:

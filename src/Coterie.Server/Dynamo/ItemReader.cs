@@ -16,6 +16,17 @@ internal sealed class ItemReader(ItemRows rows, ItemIntents intents, EntrySweepe
 
     public Task<Page> FillAsync(PagePlan plan) => plan.Index is { } index ? FillFromIndexAsync(plan, index) : FillFromTableAsync(plan);
 
+    public async Task<List<Page>> FillAsync(SelectPlan plan)
+    {
+        List<Page> pages = [];
+        while (plan.Next(pages) is { } part)
+        {
+            pages.Add(await FillAsync(part));
+        }
+
+        return pages;
+    }
+
     private async Task<Page> FillFromTableAsync(PagePlan plan)
     {
         var (page, cursor) = (new Page(plan), new RowCursor(rows, plan.Table, plan.Table.Schema, plan.Read, plan.IsConsistent));

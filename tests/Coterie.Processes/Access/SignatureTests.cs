@@ -34,6 +34,19 @@ public sealed class SignatureTests : IDisposable
         ("UpdateItem", Key + """, "UpdateExpression": "REMOVE colour", "ReturnValues": "ALL_NEW" """, true, true),
         ("DeleteItem", Key + """, "ReturnValues": "ALL_OLD" """, true, true),
         ("TransactWriteItems", $$$""" "TransactItems": [{"Put": { {{{Item}}}, {{{Condition}}} }}] """, true, true),
+        ("ExecuteStatement", """ "Statement": "SELECT * FROM carts" """, true, false),
+        ("ExecuteStatement", """ "Statement": "INSERT INTO carts VALUE {'id': 'b'}" """, true, true),
+        ("ExecuteStatement", """ "Statement": "UPDATE carts SET n = 1 WHERE id = 'b'" """, true, true),
+        ("ExecuteStatement", """ "Statement": "DELETE FROM carts WHERE id = 'c'" """, false, true),
+        ("ExecuteStatement", """ "Statement": "DELETE FROM carts WHERE id = 'c' AND n = 1" """, true, true),
+        ("ExecuteStatement", """ "Statement": "DELETE FROM carts WHERE id = 'c' RETURNING ALL OLD *" """, true, true),
+        ("BatchExecuteStatement", """ "Statements": [{"Statement": "SELECT * FROM carts WHERE id = 'c'"}] """, true, false),
+        ("BatchExecuteStatement", """ "Statements": [{"Statement": "DELETE FROM carts WHERE id = 'c'"}] """, false, true),
+        ("BatchExecuteStatement", """ "Statements": [{"Statement": "nonsense"}, {"Statement": "UPDATE carts SET n = 1 WHERE id = 'c'"}] """, true, true),
+        ("ExecuteTransaction", """ "TransactStatements": [{"Statement": "SELECT * FROM carts WHERE id = 'c'"}] """, true, false),
+        ("ExecuteTransaction", """ "TransactStatements": [{"Statement": "EXISTS(SELECT * FROM carts WHERE id = 'kept' AND n IS MISSING)"}] """, true, false),
+        ("ExecuteTransaction", """ "TransactStatements": [{"Statement": "DELETE FROM carts WHERE id = 'c'"}] """, false, true),
+        ("ExecuteTransaction", """ "TransactStatements": [{"Statement": "INSERT INTO carts VALUE {'id': 'd'}"}] """, true, true),
     ];
 
     private readonly TemporaryDirectory _directory = new();
@@ -68,6 +81,7 @@ public sealed class SignatureTests : IDisposable
     {
         await using var cluster = await SignedCluster.StartAsync(1, _directory.Path);
         Assert.Equal(Done, await cluster.Root.OutcomeAsync("CreateTable", Table("carts")));
+        Assert.Equal(Done, await cluster.Root.OutcomeAsync("PutItem", """{"TableName": "carts", "Item": {"id": {"S": "kept"}}}"""));
         var app = await cluster.NewRoleAsync("app");
         foreach (var (select, modify) in new[] { (false, false), (true, false), (false, true), (true, true) })
         {

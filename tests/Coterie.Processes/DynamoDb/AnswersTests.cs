@@ -108,7 +108,12 @@ public sealed class AnswersTests(AnswersTests.ThreeNodes nodes) : IClassFixture<
     /// <summary>Fetches all pages, including those of later scan segments, and merges them into one response.</summary>
     private async Task<(string? Error, JsonObject Answer)> AllPagesAsync(Exchange exchange, JsonObject request)
     {
-        var (rows, last, start) = exchange.Operation == "ListTables" ? ("TableNames", "LastEvaluatedTableName", "ExclusiveStartTableName") : ("Items", "LastEvaluatedKey", "ExclusiveStartKey");
+        var (rows, last, start) = exchange.Operation switch
+        {
+            "ListTables" => ("TableNames", "LastEvaluatedTableName", "ExclusiveStartTableName"),
+            "ExecuteStatement" => ("Items", "NextToken", "NextToken"),
+            _ => ("Items", "LastEvaluatedKey", "ExclusiveStartKey"),
+        };
         var whole = new JsonObject();
         while (true)
         {
@@ -119,7 +124,7 @@ public sealed class AnswersTests(AnswersTests.ThreeNodes nodes) : IClassFixture<
             }
 
             Assert.InRange(page[rows]?.AsArray().Count ?? 0, 0, (int?)request["Limit"] ?? int.MaxValue);
-            foreach (var (name, part) in page.Where(member => member.Key != last))
+            foreach (var (name, part) in page.Where(member => member.Key != last && member.Key != "LastEvaluatedKey"))
             {
                 whole[name] = whole[name] switch
                 {
