@@ -40,14 +40,6 @@ public sealed class RefusalTests
     public void One_index_too_many_exceeds_a_limit() =>
         Assert.Equal(DynamoException.LimitType, Refusal("UpdateTable", Definitions + ", 'GlobalSecondaryIndexUpdates': [{'Create': {'IndexName': 'more', " + ByG + "}}]").Type);
 
-    [Fact]
-    public void A_key_of_several_hash_attributes_is_refused_by_name()
-    {
-        const string Index = "{'IndexName': 'both', 'KeySchema': [{'AttributeName': 'g', 'KeyType': 'HASH'}, {'AttributeName': 'c', 'KeyType': 'HASH'}], 'Projection': {'ProjectionType': 'ALL'}}";
-        var refusal = Refusal("UpdateTable", Definitions + ", 'GlobalSecondaryIndexUpdates': [{'Create': " + Index + "}]");
-        Assert.StartsWith("Coterie does not support several HASH or RANGE attributes", refusal.Message, StringComparison.Ordinal);
-    }
-
     private DynamoPlan Compile(string operation, string members) => _catalog.Compile(operation, TestCatalog.Json($"{{'TableName': 'things', {members}}}"));
 
     private DynamoException Refusal(string operation, string members) => Assert.Throws<DynamoException>(() => Compile(operation, members));

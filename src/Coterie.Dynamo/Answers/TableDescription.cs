@@ -85,7 +85,7 @@ public static class TableDescription
         return description;
     }
 
-    internal static JsonArray Of(ItemKeySchema key) => new([.. key.All.Select(static (part, place) => new JsonObject { ["AttributeName"] = part.Name, ["KeyType"] = place == 0 ? "HASH" : "RANGE" })]);
+    internal static JsonArray Of(ItemKeySchema key) => new([.. key.All.Select((part, place) => new JsonObject { ["AttributeName"] = part.Name, ["KeyType"] = place < key.Hashes.Length ? "HASH" : "RANGE" })]);
 
     private static void Describe(Throughput throughput, JsonObject owner, bool isActive)
     {

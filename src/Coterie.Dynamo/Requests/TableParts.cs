@@ -53,30 +53,41 @@ internal sealed class TableParts
         }
     }
 
-    public ItemKeySchema Key(Fields owner)
+    /// <param name="isGlobal">Whether the owner is a global index, whose key can have several hash and range attributes.</param>
+    public ItemKeySchema Key(Fields owner, bool isGlobal = false)
     {
-        var parts = owner.Required("KeySchema").Elements(1, 2).Select((element, place) =>
-        {
-            var (name, expected) = (NameIn(element), place == 0 ? "HASH" : "RANGE");
-            return element.Required("KeyType").AsChoice("HASH", "RANGE") != expected ? throw DynamoException.Validation($"Invalid KeySchema: element {place + 1} is not a {expected} key type")
-                : _defined.TryGetValue(name, out var kind) ? new KeyAttribute(name, kind)
-                : throw ItemParser.Invalid($"Some index key attributes are not defined in AttributeDefinitions: {Quoted.Of(name)}");
-        }).ToList();
-        return parts is [var hash, var range] && hash.Name == range.Name
-            ? throw DynamoException.Validation("Both the Hash Key and the Range Key element in the KeySchema have the same name")
-            : new ItemKeySchema(parts[0], parts.ElementAtOrDefault(1));
+        var elements = owner.Required("KeySchema").Elements(1, isGlobal ? 2 * ItemKeySchema.AttributesMax : 2)
+            .Select(static element => (Name: NameIn(element), IsHash: element.Required("KeyType").AsChoice("HASH", "RANGE") == "HASH")).ToList();
+        var hashes = elements.TakeWhile(static element => element.IsHash).Count();
+        var problem = hashes == 0 ? DynamoException.Validation("Invalid KeySchema: The first KeySchemaElement is not a HASH key type")
+            : hashes > 1 && !isGlobal ? DynamoException.Validation("Invalid KeySchema: The second KeySchemaElement is not a RANGE key type")
+            : elements.DistinctBy(static element => element.Name).Count() < elements.Count ? SameName(isPair: (hashes, elements.Count) == (1, 2))
+            : elements.Skip(hashes).Any(static element => element.IsHash) ? ItemParser.Invalid("All HASH key attributes must precede RANGE key attributes in the KeySchema")
+            : hashes > ItemKeySchema.AttributesMax ? TooMany("HASH")
+            : elements.Count - hashes > ItemKeySchema.AttributesMax ? TooMany("RANGE")
+            : null;
+        ImmutableArray<KeyAttribute> all = problem is null ? [.. elements.Select(element => AttributeOf(element.Name))] : throw problem;
+        return new ItemKeySchema(all[..hashes], all[hashes..]);
+
+        static DynamoException SameName(bool isPair) => DynamoException.Validation(isPair
+            ? "Both the Hash Key and the Range Key element in the KeySchema have the same name"
+            : "The KeySchema contains multiple key attributes with the same name");
+
+        static DynamoException TooMany(string type) => ItemParser.Invalid($"The KeySchema exceeds the maximum allowed number of {type} key attributes");
     }
 
     public ItemIndex Index(Fields given, bool isGlobal, bool isProvisioned)
     {
         var name = IndexNameIn(given);
-        if (isGlobal && given.Required("KeySchema").Elements().CountBy(static element => element.Required("KeyType").AsChoice("HASH", "RANGE")).Any(static type => type.Value > 1))
+        return new ItemIndex(name, isGlobal, Key(given, isGlobal), Projected(given.Required("Projection")))
         {
-            throw DynamoException.NotSupported($"several HASH or RANGE attributes in the key of index {name}", "join their values into one attribute");
-        }
-
-        return new ItemIndex(name, isGlobal, Key(given), Projected(given.Required("Projection"))) { Throughput = isGlobal ? Throughputs.Of(given, $"index {name}", isProvisioned) : default };
+            Throughput = isGlobal ? Throughputs.Of(given, $"index {name}", isProvisioned) : default,
+        };
     }
+
+    private KeyAttribute AttributeOf(string name) => _defined.TryGetValue(name, out var kind)
+        ? new KeyAttribute(name, kind)
+        : throw ItemParser.Invalid($"Some index key attributes are not defined in AttributeDefinitions: {Quoted.Of(name)}");
 
     private static ImmutableArray<string>? Projected(Fields projection)
     {

@@ -25,7 +25,7 @@ public sealed class DynamoIndex(DynamoTable table, ItemIndex definition, TableSc
     internal IndexEntry Read(RowKey entry, WriteTimestamp written)
     {
         var columns = entry.Columns();
-        var key = table.KeyOf(DynamoTable.AttributesOf(table.Key, columns.AsSpan(definition.Key.All.Length)));
+        var key = table.KeyOf(DynamoTable.AttributesOf(table.Key, columns.AsSpan(1 + definition.Key.Ranges.Length)));
         return new IndexEntry(this, entry, key, new EntryMark(Id, BinaryPrimitives.ReadInt64BigEndian(columns[^1].Span)), written);
     }
 
@@ -40,11 +40,12 @@ public sealed class DynamoIndex(DynamoTable table, ItemIndex definition, TableSc
         var last = new byte[sizeof(long)];
         BinaryPrimitives.WriteInt64BigEndian(last, basis);
         ReadOnlyMemory<byte>[] columns = [.. definition.Key.All.Concat(table.Key.All).Select(part => item[part.Name]!.ToColumn()), last];
-        return new RowKey(entries, columns[0], RowKey.EntryOf(entries, columns.AsSpan(1)));
+        var hashes = definition.Key.Hashes.Length;
+        return new RowKey(entries, RowKey.PartitionOf(columns.AsSpan(0, hashes)), RowKey.EntryOf(entries, columns.AsSpan(hashes)));
     }
 
     /// <summary>Whether the item has the index's key.</summary>
-    internal bool Has([NotNullWhen(true)] Item? item) => item is not null && definition.Key.All.All(part => item[part.Name] is { } value && KeyValues.Fits(definition.Key, part, value));
+    internal bool Has([NotNullWhen(true)] Item? item) => item is not null && KeyValues.Fit(definition.Key, item);
 
     /// <summary>
     /// Returns the index entries that a row needs. A local index supports consistent reads, so it also needs an entry for the item in a

@@ -89,6 +89,7 @@ public sealed class DynamoTable
                 if (item[part.Name] is { } value && !value.Equals(before?[part.Name]))
                 {
                     KeyValues.Check(key, part, value, name);
+                    KeyValues.CheckTotal(key, part, item);
                 }
             }
         }

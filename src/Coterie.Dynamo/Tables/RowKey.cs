@@ -27,6 +27,23 @@ public sealed class RowKey : IEquatable<RowKey>
 
     internal ResumePoint After => new(Token, Partition, Entry);
 
+    /// <summary>Returns the partition key of the rows whose partition key columns have these values.</summary>
+    internal static ReadOnlyMemory<byte> PartitionOf(ReadOnlySpan<ReadOnlyMemory<byte>> values)
+    {
+        if (values is [var only])
+        {
+            return only;
+        }
+
+        var key = new ArrayBufferWriter<byte>();
+        foreach (var value in values)
+        {
+            CompositeKey.WritePart(key, value.Span);
+        }
+
+        return key.WrittenSpan.ToArray();
+    }
+
     /// <summary>Returns the entry key prefix of the rows whose leading clustering columns have these values.</summary>
     internal static byte[] EntryOf(TableSchema table, params ReadOnlySpan<ReadOnlyMemory<byte>> clustering)
     {
@@ -40,7 +57,7 @@ public sealed class RowKey : IEquatable<RowKey>
         return key.WrittenSpan.ToArray();
     }
 
-    /// <summary>Returns the values of all key columns, partition key first.</summary>
+    /// <summary>Returns the whole partition key, then the value of each clustering column.</summary>
     internal ReadOnlyMemory<byte>[] Columns()
     {
         var columns = new ReadOnlyMemory<byte>[1 + Table.Clustering.Length];

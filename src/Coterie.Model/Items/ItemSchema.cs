@@ -47,7 +47,7 @@ public static class ItemSchema
     {
         ImmutableArray<ColumnSchema> columns =
         [
-            .. KeyColumns(key.All),
+            .. KeyColumns(key),
             new(Free("item"), ColumnKind.Regular, NativeType.Blob, 0, false, ItemColumn),
             new(Free("expires"), ColumnKind.Regular, NativeType.BigInt, 0, false, ExpiryColumn),
         ];
@@ -61,24 +61,27 @@ public static class ItemSchema
     /// <summary>Builds an index's table, which has only key columns: index key, item key and <see cref="EntryMark.Basis"/>.</summary>
     internal static TableSchema EntriesOf(TableSchema table, ItemIndex index, string name, StorageId storageId)
     {
-        string[] ofIndex = ["index_hash", "index_range"], ofItem = ["item_hash", "item_range"];
-        var keys = KeyColumns([.. index.Key.All.Zip(ofIndex, Named), .. KeyOf(table).All.Zip(ofItem, Named)]);
-        var basis = new ColumnSchema("basis", ColumnKind.Clustering, NativeType.BigInt, keys.Length - 1, false, default);
+        var item = KeyOf(table);
+        var key = new ItemKeySchema(
+            [.. Named(index.Key.Hashes, "index_hash")],
+            [.. Named(index.Key.Ranges, "index_range"), .. Named(item.Hashes, "item_hash"), .. Named(item.Ranges, "item_range")]);
+        var basis = new ColumnSchema("basis", ColumnKind.Clustering, NativeType.BigInt, key.Ranges.Length, false, default);
         var id = new Guid(XxHash128.Hash([.. table.Id.ToByteArray(bigEndian: true), .. Encoding.UTF8.GetBytes(name)]), bigEndian: true);
-        return new TableSchema(table.Keyspace, name, id, storageId, [.. keys, basis], OptionsOf(new ItemEntries(table.Id, index.Name, index.Generation)));
+        return new TableSchema(table.Keyspace, name, id, storageId, [.. KeyColumns(key), basis], OptionsOf(new ItemEntries(table.Id, index.Name, index.Generation)));
 
-        static KeyAttribute Named(KeyAttribute attribute, string column) => attribute with { Name = column };
+        static IEnumerable<KeyAttribute> Named(ImmutableArray<KeyAttribute> attributes, string column) =>
+            attributes.Select((attribute, place) => attribute with { Name = place == 0 ? column : $"{column}_{place + 1}" });
     }
 
     internal static string Stem(string name) => name[..Math.Min(name.Length, StemLengthMax)];
 
     private static TableOptions OptionsOf(ItemRole role) => new() { Timestamps = TimestampSource.Server, Items = role };
 
-    private static ImmutableArray<ColumnSchema> KeyColumns(ImmutableArray<KeyAttribute> attributes) =>
-    [
-        .. attributes.Select(static (attribute, place) =>
-            new ColumnSchema(attribute.Name, place == 0 ? ColumnKind.PartitionKey : ColumnKind.Clustering, TypeOf(attribute.Kind), Math.Max(place - 1, 0), false, default)),
-    ];
+    private static IEnumerable<ColumnSchema> KeyColumns(ItemKeySchema key) =>
+        Columns(key.Hashes, ColumnKind.PartitionKey).Concat(Columns(key.Ranges, ColumnKind.Clustering));
+
+    private static IEnumerable<ColumnSchema> Columns(ImmutableArray<KeyAttribute> attributes, ColumnKind kind) =>
+        attributes.Select((attribute, place) => new ColumnSchema(attribute.Name, kind, TypeOf(attribute.Kind), place, false, default));
 
     private static NativeType TypeOf(ItemKind kind) => kind switch
     {

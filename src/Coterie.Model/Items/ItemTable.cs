@@ -10,6 +10,9 @@ public abstract record ItemRole
 {
     /// <summary>The format level that introduced DynamoDB tables.</summary>
     public static FormatLevel Since { get; } = new(8);
+
+    /// <summary>The lowest format level that can store this role.</summary>
+    public virtual FormatLevel LeastLevel => Since;
 }
 
 /// <summary>The settings of a table that stores DynamoDB items.</summary>
@@ -50,6 +53,8 @@ public sealed record ItemTable(string Name, DateTimeOffset CreatedAt) : ItemRole
 
     /// <summary>The latest <see cref="Generation"/> whose second backfill has finished, covering writes by nodes that learned of it late.</summary>
     public int Settled { get; init; }
+
+    public override FormatLevel LeastLevel => Indexes.Any(static index => index.Key.IsMultiAttribute) ? ItemKeySchema.MultiAttributeSince : Since;
 }
 
 /// <summary>Marks a table that stores a secondary index's entries, all of which can be rebuilt from the items.</summary>
@@ -71,17 +76,6 @@ public sealed record ItemIndex(string Name, bool IsGlobal, ItemKeySchema Key, Im
     public int Generation { get; init; } = New;
 }
 
-/// <param name="Range">The sort key; null if there is none.</param>
-public sealed record ItemKeySchema(KeyAttribute Hash, KeyAttribute? Range)
-{
-    public ImmutableArray<KeyAttribute> All { get; } = Range is null ? [Hash] : [Hash, Range];
-
-    public bool Has(string attribute) => Hash.Name == attribute || Range?.Name == attribute;
-}
-
-[System.Diagnostics.CodeAnalysis.SuppressMessage("Naming", "CA1711", Justification = "An attribute is what DynamoDB calls it.")]
-public sealed record KeyAttribute(string Name, ItemKind Kind);
-
 /// <summary>DynamoDB's table class. It affects pricing there, and is only reported here.</summary>
 public enum TableClass : byte
 {
@@ -101,5 +95,5 @@ public readonly record struct Capacity(long Reads, long Writes);
 /// <summary>Replaces a DynamoDB table's settings, unless the table has changed since <see cref="ItemTable.Version"/> was read.</summary>
 public sealed record ChangeItemTable(string Keyspace, string Name, Guid Id, ItemTable Next) : MetadataChange
 {
-    public override FormatLevel LeastLevel => Next.Streams.IsEmpty ? ItemRole.Since : FeedOptions.Since;
+    public override FormatLevel LeastLevel => Next.LeastLevel;
 }

@@ -127,7 +127,7 @@ internal static class ItemTableCodec
     private static void WriteIndex(IBufferWriter<byte> writer, ItemIndex index)
     {
         writer.WriteString(index.Name);
-        writer.WriteBoolean(index.IsGlobal);
+        writer.WriteByte((byte)(index.IsGlobal ? index.Key.Hashes.Length : 0));
         writer.WriteInt32(index.Key.All.Length);
         foreach (var attribute in index.Key.All)
         {
@@ -149,15 +149,20 @@ internal static class ItemTableCodec
         writer.WriteInt32(index.Generation);
     }
 
-    private static ItemIndex ReadIndex(ref ByteReader reader) => new(
-        ReadText(ref reader),
-        reader.ReadBoolean("global"),
-        ReadAll(ref reader, 2, ReadAttribute) is [var hash, ..] key ? new ItemKeySchema(hash, key.ElementAtOrDefault(1)) : throw new MalformedDataException("an index without a key"),
-        reader.ReadBoolean("projected") ? ReadAll(ref reader, Limits.ItemProjectedMax, ReadText) : null)
+    private static ItemIndex ReadIndex(ref ByteReader reader)
     {
-        Throughput = ReadThroughput(ref reader),
-        Generation = reader.ReadInt32(),
-    };
+        var (name, globalHashes) = (ReadText(ref reader), reader.ReadByte());
+        var (hashes, most) = globalHashes == 0 ? (1, 1) : (globalHashes, ItemKeySchema.AttributesMax);
+        var all = ReadAll(ref reader, hashes + most, ReadAttribute);
+        var key = hashes <= Math.Min(all.Length, most)
+            ? new ItemKeySchema(all[..hashes], all[hashes..])
+            : throw new MalformedDataException($"an index with {hashes} hash attributes in a key of {all.Length}");
+        return new ItemIndex(name, globalHashes > 0, key, reader.ReadBoolean("projected") ? ReadAll(ref reader, Limits.ItemProjectedMax, ReadText) : null)
+        {
+            Throughput = ReadThroughput(ref reader),
+            Generation = reader.ReadInt32(),
+        };
+    }
 
     private static KeyAttribute ReadAttribute(ref ByteReader reader) =>
         new(ReadText(ref reader), (ItemKind)reader.ReadByte() is var kind && kind.IsScalar ? kind : throw new MalformedDataException($"a key of kind {(byte)kind}"));

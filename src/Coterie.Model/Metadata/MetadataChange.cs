@@ -2,7 +2,6 @@ using System.Collections.Immutable;
 using System.Net;
 using Coterie.Model.Feeds;
 using Coterie.Model.Formats;
-using Coterie.Model.Items;
 using Coterie.Model.Schema;
 using Coterie.Model.Types;
 
@@ -53,7 +52,7 @@ public sealed record CreateTable(TableSchema Table, bool IfNotExists) : Metadata
 {
     public override FormatLevel LeastLevel => Table.IsAddWins ? AddWins.Since
         : !Table.Feeds.IsEmpty ? FeedOptions.Since
-        : Table.Options.Items is not null ? ItemRole.Since
+        : Table.Options.Items is { } items ? items.LeastLevel
         : Table.Columns.Select(static column => column.Type.LeastLevel).DefaultIfEmpty().Max();
 }
 

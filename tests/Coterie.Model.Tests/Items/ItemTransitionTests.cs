@@ -91,7 +91,7 @@ public sealed class ItemTransitionTests
         Assert.All(names, static name => Assert.Null(SchemaNames.TableProblem(ItemSchema.CqlName(name), ItemRole.Since)));
     }
 
-    private static CreateTable Create(string keyspace, ItemTable table) => new(ItemSchema.TableOf(keyspace, new Guid(8, 0, 0, new byte[8]), Key, table), false);
+    internal static CreateTable Create(string keyspace, ItemTable table) => new(ItemSchema.TableOf(keyspace, new Guid(8, 0, 0, new byte[8]), Key, table), false);
 
     private static TableSchema Table(ClusterMetadata metadata) => metadata.Table(ItemSchema.Keyspace, "orders")!;
 
