@@ -43,6 +43,8 @@ public static class DynamoCompiler
             "ListTables" => TableBinder.List,
             "UpdateTimeToLive" => TableBinder.UpdateExpiry,
             "DescribeTimeToLive" => TableBinder.DescribeExpiry,
+            "UpdateContinuousBackups" => ReportedSettingsBinder.UpdateRecovery,
+            "DescribeContinuousBackups" => ReportedSettingsBinder.DescribeRecovery,
             "DescribeLimits" => TableBinder.DescribeLimits,
             "DescribeEndpoints" => TableBinder.DescribeEndpoints,
             "TagResource" => TagBinder.Tag,

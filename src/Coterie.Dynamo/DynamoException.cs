@@ -10,6 +10,7 @@ public sealed class DynamoException(string type, string message, int status = 40
     public const string DuplicateType = "DuplicateItemException";
     public const string ConflictType = "TransactionConflictException";
     public const string NotFoundType = "ResourceNotFoundException";
+    public const string TableNotFoundType = "TableNotFoundException";
     public const string AccessDeniedType = "AccessDeniedException";
     public const string LimitType = "LimitExceededException";
     public const string ThrottlingType = "ThrottlingException";
@@ -52,7 +53,10 @@ public sealed class DynamoException(string type, string message, int status = 40
     /// <summary>An error for a DynamoDB feature that Coterie does not support.</summary>
     public static DynamoException NotSupported(string what, string instead) => Validation($"Coterie does not support {what}: {instead}");
 
-    public static DynamoException NotFound(string table) => new(NotFoundType, $"Requested resource not found: Table: {Quoted.Of(table)} not found");
+    /// <summary>The error for a missing table in a request for items, in which DynamoDB does not name the table.</summary>
+    public static DynamoException NotFound() => new(NotFoundType, "Requested resource not found");
+
+    public static DynamoException NotFound(string table) => new(NotFoundType, $"Requested resource not found: Table: {table} not found");
 
     public static DynamoException InUse(string message) => new("ResourceInUseException", message);
 

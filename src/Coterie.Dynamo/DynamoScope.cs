@@ -20,18 +20,45 @@ public sealed record DynamoScope(DynamoCatalog Catalog, DateTimeOffset Now, IdSo
     /// <summary>The region that the request was signed for. It appears in ARNs, and means nothing else.</summary>
     public string Region { get; init; } = LocalRegion;
 
+    public AcceptedSettings Accepted { get; init; }
+
+    /// <summary>Validates a table name, and returns it.</summary>
+    internal static string CheckName(string name) => Violated(name) is [_, ..] broken ? throw Violations.Of(name, "tableName", broken) : name;
+
     /// <summary>Validates a table or index name, and returns it.</summary>
-    internal static string CheckName(string name) =>
-        name.Length is >= NameLengthMin and <= DynamoLimits.NameLengthMax && name.All(static letter => char.IsAsciiLetterOrDigit(letter) || letter is '_' or '-' or '.')
-            ? name
-            : throw ItemParser.Invalid($"The name '{Model.Quoted.Of(name)}' must be {NameLengthMin} to {DynamoLimits.NameLengthMax} characters long and satisfy the pattern [a-zA-Z0-9_.-]+");
+    internal static string CheckName(Fields given) =>
+        given.AsString() is var name && Violated(name) is [_, ..] broken ? throw Violations.Of(name, given.Path, broken) : name;
 
     /// <summary>Returns the table name in an ARN, or null if the text is not a table ARN.</summary>
     internal static string? NameInArn(string text) =>
         text.StartsWith("arn:", StringComparison.Ordinal) && text.IndexOf(ArnTable, StringComparison.Ordinal) is >= 0 and var at ? text[(at + ArnTable.Length)..] : null;
 
-    internal DynamoTable Table(Fields request) => Table(request.Required("TableName").AsString());
+    /// <summary>Returns the table of a request for items.</summary>
+    internal DynamoTable Table(Fields request) => Table(NameIn(request));
 
     /// <param name="name">The table's name or ARN.</param>
-    internal DynamoTable Table(string name) => Catalog.Find(NameInArn(name) ?? name) ?? throw DynamoException.NotFound(CheckName(NameInArn(name) ?? name));
+    internal DynamoTable Table(string name) => Table(name, static _ => DynamoException.NotFound());
+
+    /// <summary>Returns the table of a request that describes, changes or deletes the table itself.</summary>
+    internal DynamoTable ManagedTable(Fields request) => Table(NameIn(request), DynamoException.NotFound);
+
+    /// <param name="name">The table's name or ARN.</param>
+    /// <param name="missing">Creates the error for a valid name that no table has.</param>
+    internal DynamoTable Table(string name, Func<string, DynamoException> missing) =>
+        Catalog.Find(NameInArn(name) ?? name) ?? throw missing(CheckName(NameInArn(name) ?? name));
+
+    private static string NameIn(Fields request) => request.Required("TableName").AsString(1, int.MaxValue);
+
+    /// <summary>Returns the constraints that a name violates, in DynamoDB's order.</summary>
+    private static string[] Violated(string name)
+    {
+        var fitsPattern = name.Length > 0 && name.All(static letter => char.IsAsciiLetterOrDigit(letter) || letter is '_' or '-' or '.');
+        string?[] constraints =
+        [
+            name.Length > DynamoLimits.NameLengthMax ? Violations.AtMost("length", DynamoLimits.NameLengthMax) : null,
+            fitsPattern ? null : "satisfy regular expression pattern: [a-zA-Z0-9_.-]+",
+            name.Length < NameLengthMin ? Violations.AtLeast("length", NameLengthMin) : null,
+        ];
+        return [.. constraints.OfType<string>()];
+    }
 }

@@ -24,6 +24,8 @@ internal sealed class TestCatalog : IdSource
         _catalog = new(ClusterMetadata.Empty with { Nodes = ImmutableSortedDictionary<NodeId, NodeInfo>.Empty.Add(node.Id, node), FormatLevel = FormatLevel.Newest });
     }
 
+    public ClusterMetadata Metadata => _catalog.Metadata;
+
     /// <summary>JSON with single quotes in place of double ones.</summary>
     public static byte[] Json(string text) => Encoding.UTF8.GetBytes(text.Replace('\'', '"'));
 

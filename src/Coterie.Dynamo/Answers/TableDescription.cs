@@ -38,6 +38,13 @@ public static class TableDescription
             description["BillingModeSummary"] = new JsonObject { ["BillingMode"] = "PAY_PER_REQUEST", ["LastUpdateToPayPerRequestDateTime"] = created };
         }
 
+        if (definition.Reported.IsEncrypted)
+        {
+            description["SSEDescription"] = definition.Reported.KmsKey is { } key
+                ? new JsonObject { ["Status"] = "ENABLED", ["SSEType"] = "KMS", ["KMSMasterKeyArn"] = ArnOf(key, scope.Region) }
+                : new JsonObject { ["Status"] = "ENABLED" };
+        }
+
         StreamSettings.Describe(table, scope, description);
         if (isDeleted)
         {
@@ -84,6 +91,11 @@ public static class TableDescription
 
         return description;
     }
+
+    /// <param name="key">The ARN, alias or id of a KMS key.</param>
+    private static string ArnOf(string key, string region) => key.StartsWith("arn:", StringComparison.Ordinal)
+        ? key
+        : $"arn:aws:kms:{region}:000000000000:{(key.StartsWith("alias/", StringComparison.Ordinal) ? "" : "key/")}{key}";
 
     internal static JsonArray Of(ItemKeySchema key) => new([.. key.All.Select((part, place) => new JsonObject { ["AttributeName"] = part.Name, ["KeyType"] = place < key.Hashes.Length ? "HASH" : "RANGE" })]);
 

@@ -16,7 +16,7 @@ internal static class CreateTableBinder
     public static CreateTablePlan Bind(Fields request, DynamoScope scope)
     {
         UnsupportedFeatures.CheckTable(request);
-        var named = request.Required("TableName").AsString();
+        var named = request["TableName"]?.AsString() ?? throw DynamoException.Validation("The parameter 'TableName' is required but was not present in the request");
         var name = DynamoScope.CheckName(DynamoScope.NameInArn(named) ?? named);
         var parts = new TableParts(request.Required("AttributeDefinitions"));
         var (key, isProvisioned) = (parts.Key(request), Throughputs.IsProvisioned(request) ?? true);
@@ -30,7 +30,9 @@ internal static class CreateTableBinder
         TableParts.CheckIndexes(indexes, mode);
         if (parts.Defined.Keys.Any(defined => !key.Has(defined) && !indexes.Any(index => index.Key.Has(defined))))
         {
-            throw ItemParser.Invalid("Some AttributeDefinitions are not used by the key of the table or of an index");
+            throw ItemParser.Invalid(indexes.IsEmpty
+                ? "Number of attributes in KeySchema does not exactly match number of attributes defined in AttributeDefinitions"
+                : "Some AttributeDefinitions are not used by the key of the table or of an index");
         }
 
         var table = new ItemTable(name, DateTimeOffset.FromUnixTimeMilliseconds(scope.Now.ToUnixTimeMilliseconds()))
@@ -39,6 +41,7 @@ internal static class CreateTableBinder
             IsProtected = request["DeletionProtectionEnabled"]?.AsBoolean() ?? false,
             Class = TableParts.ClassOf(request) ?? TableClass.NotGiven,
             Throughput = Throughputs.Of(request, "table", isProvisioned),
+            Reported = ReportedSettingsBinder.WithEncryption(request, scope),
             Indexes = indexes,
             Streams = StreamSettings.OfNewTable(request, mode, scope),
             Tags = tags,
@@ -49,8 +52,12 @@ internal static class CreateTableBinder
             : throw DynamoException.InUse($"Table already exists: {name}");
     }
 
-    private static ItemIndex Local(ItemIndex index, ItemKeySchema key) => key.Range is null || index.Key.Range is null || index.Key.Hash != key.Hash
-        ? throw ItemParser.Invalid($"The local index {index.Name} needs the hash key of the table, and both need a range key")
+    private static ItemIndex Local(ItemIndex index, ItemKeySchema key) =>
+        key.Range is null ? throw ItemParser.Invalid("Table KeySchema does not have a range key, which is required when specifying a LocalSecondaryIndex")
+        : index.Key.Range is null ? throw ItemParser.Invalid($"Index KeySchema does not have a range key for index: {index.Name}")
+        : index.Key.Hash != key.Hash ? throw ItemParser.Invalid(
+            $"Index KeySchema does not have the same leading hash key as table KeySchema for index: {index.Name}. "
+            + $"index hash key: {index.Key.Hash.Name}, table hash key: {key.Hash.Name}")
         : index;
 
     /// <summary>Returns the mode's keyspace if it exists; otherwise a new one with up to three replicas per data centre.</summary>

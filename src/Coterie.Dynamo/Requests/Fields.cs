@@ -9,9 +9,14 @@ namespace Coterie.Dynamo.Requests;
 /// A JSON value in a request. As in DynamoDB, null means absent, unknown members are ignored, a wrong JSON type is a serialization error,
 /// and a missing or invalid value is a validation error.
 /// </summary>
-/// <param name="name">The value's name, for error messages.</param>
-internal readonly struct Fields(JsonElement json, string name)
+internal readonly struct Fields(JsonElement json, RequestRoot root)
 {
+    /// <param name="name">The name of the outermost value, for error messages.</param>
+    public Fields(JsonElement json, string name)
+        : this(json, new RequestRoot(json, name))
+    {
+    }
+
     /// <summary>Returns the named member, or null if it is absent.</summary>
     public Fields? this[string member]
     {
@@ -19,7 +24,7 @@ internal readonly struct Fields(JsonElement json, string name)
         {
             try
             {
-                return Of(JsonValueKind.Object).TryGetProperty(member, out var value) && value.ValueKind != JsonValueKind.Null ? new Fields(value, member) : null;
+                return Of(JsonValueKind.Object).TryGetProperty(member, out var value) && value.ValueKind != JsonValueKind.Null ? new Fields(value, root) : null;
             }
             catch (InvalidOperationException)
             {
@@ -33,10 +38,17 @@ internal readonly struct Fields(JsonElement json, string name)
     /// <summary>The raw JSON as the client sent it.</summary>
     public ReadOnlySpan<byte> Raw => JsonMarshal.GetRawUtf8Value(json);
 
+    /// <summary>The value's place in the request, for error messages.</summary>
+    public string Path => root.PathOf(json);
+
+    /// <summary>The value as an error message shows it: a string without its quotes, anything else as JSON.</summary>
+    private string Shown => json.ValueKind == JsonValueKind.String ? AsString() : Encoding.UTF8.GetString(Raw[..Math.Min(Raw.Length, Violations.ShownMax + 1)]);
+
+    private string Name => Quoted.Of(root.NameOf(json));
+
     public bool Has(string member) => this[member] is not null;
 
-    public Fields Required(string member) => this[member] ?? throw DynamoException.Validation(
-        $"1 validation error detected: Value null at '{member}' failed to satisfy constraint: Member must not be null");
+    public Fields Required(string member) => this[member] ?? throw Violations.Of(null, root.PathOf(json, member), "not be null");
 
     /// <summary>Returns a member that must be one of the allowed strings, or null if it is absent.</summary>
     public string? Choice(string member, params ReadOnlySpan<string> allowed) => this[member]?.AsChoice(allowed);
@@ -56,7 +68,8 @@ internal readonly struct Fields(JsonElement json, string name)
         }
     }
 
-    public string AsString(int lengthMin, int lengthMax) => AsString() is var text && text.Length >= lengthMin && text.Length <= lengthMax ? text : throw Length(lengthMin, lengthMax);
+    public string AsString(int lengthMin, int lengthMax) =>
+        AsString() is var text && text.Length >= lengthMin && text.Length <= lengthMax ? text : throw Outside("length", text.Length, lengthMin, lengthMax);
 
     public byte[] AsBytes()
     {
@@ -66,7 +79,7 @@ internal readonly struct Fields(JsonElement json, string name)
         }
         catch (Exception e) when (e is FormatException or InvalidOperationException)
         {
-            throw DynamoException.Serialization($"'{Quoted.Of(name)}' is not valid Base64");
+            throw DynamoException.Serialization($"'{Name}' is not valid Base64");
         }
     }
 
@@ -76,16 +89,16 @@ internal readonly struct Fields(JsonElement json, string name)
         : json.ValueKind == JsonValueKind.True || Of(JsonValueKind.False).GetBoolean();
 
     public long AsNumber(long least, long most) => !Of(JsonValueKind.Number).TryGetDouble(out var number) || number < least || number > most
-        ? throw Violated($"have value between {least} and {most}")
+        ? throw Outside("value", number, least, most)
         : (long)number;
 
     public IReadOnlyList<Fields> Elements(int countMin = 0, int countMax = int.MaxValue)
     {
         var count = Of(JsonValueKind.Array).GetArrayLength();
-        var elements = count >= countMin && count <= countMax ? new List<Fields>(count) : throw Length(countMin, countMax);
+        var elements = count >= countMin && count <= countMax ? new List<Fields>(count) : throw Outside("length", count, countMin, countMax);
         foreach (var element in json.EnumerateArray())
         {
-            elements.Add(new Fields(element, name));
+            elements.Add(new Fields(element, root));
         }
 
         return elements;
@@ -98,8 +111,7 @@ internal readonly struct Fields(JsonElement json, string name)
         {
             foreach (var member in json.EnumerateObject())
             {
-                var key = member.Name;
-                members.Add((key, new Fields(member.Value, key)));
+                members.Add((member.Name, new Fields(member.Value, root)));
             }
         }
         catch (InvalidOperationException)
@@ -118,8 +130,7 @@ internal readonly struct Fields(JsonElement json, string name)
         return hash.GetHashAndReset();
     }
 
-    public DynamoException Violated(string constraint) =>
-        DynamoException.Validation($"1 validation error detected: Value at '{Quoted.Of(name)}' failed to satisfy constraint: Member must {constraint}");
+    public DynamoException Violated(string constraint) => Violations.Of(Shown, Path, constraint);
 
     private void AppendTo(IncrementalHash hash)
     {
@@ -136,10 +147,11 @@ internal readonly struct Fields(JsonElement json, string name)
         void Append(string text) => hash.AppendData(Encoding.UTF8.GetBytes($"{text.Length}:{text}"));
     }
 
-    private DynamoException Length(int least, int most) => Violated(most == int.MaxValue ? $"have length greater than or equal to {least}" : $"have length between {least} and {most}");
+    private DynamoException Outside(string measure, double given, long least, long most) =>
+        Violated(given < least ? Violations.AtLeast(measure, least) : Violations.AtMost(measure, most));
 
-    private DynamoException NotUnicode() => DynamoException.Serialization($"'{Quoted.Of(name)}' has text that is not valid Unicode");
+    private DynamoException NotUnicode() => DynamoException.Serialization($"'{Name}' has text that is not valid Unicode");
 
     private JsonElement Of(JsonValueKind kind) => json.ValueKind == kind ? json
-        : throw DynamoException.Serialization($"'{Quoted.Of(name)}' is a JSON {json.ValueKind}, where {(kind == JsonValueKind.False ? "Boolean" : kind)} is expected");
+        : throw DynamoException.Serialization($"'{Name}' is a JSON {json.ValueKind}, where {(kind == JsonValueKind.False ? "Boolean" : kind)} is expected");
 }

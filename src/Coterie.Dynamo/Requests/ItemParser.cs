@@ -59,9 +59,22 @@ internal static class ItemParser
     private static ItemValue Set(ItemKind kind, IReadOnlyList<Fields> elements)
     {
         var set = ItemValue.OfSet(kind, elements.Select(element => Value(kind.Element, element, 1)));
-        return elements.Count == 0 ? throw Invalid($"A set of type {kind} may not be empty")
-            : set.Elements.Length < elements.Count ? throw Invalid("Input collection contains duplicates")
-            : set;
+        return elements.Count == 0 ? throw EmptySet(kind) : set.Elements.Length < elements.Count ? throw Duplicates(kind, elements) : set;
+    }
+
+    // The odd grammar and spacing of these two messages are DynamoDB's.
+    private static DynamoException EmptySet(ItemKind kind) =>
+        Invalid(kind == ItemKind.BS ? "Binary sets should not be empty" : $"An {(kind == ItemKind.SS ? "string" : "number")} set  may not be empty");
+
+    private static DynamoException Duplicates(ItemKind kind, IReadOnlyList<Fields> elements)
+    {
+        var shown = Violations.Bounded(string.Join(", ", elements.Take(Violations.ShownMax).Select(static element => element.AsString())));
+        return Invalid(kind switch
+        {
+            ItemKind.SS => $"Input collection [{shown}] contains duplicates.",
+            ItemKind.BS => $"Input collection [{shown}]of type BS contains duplicates.",
+            _ => "Input collection contains duplicates",
+        });
     }
 
     /// <summary>Returns the elements of a list or set, rejecting more than any item could hold.</summary>
@@ -75,7 +88,7 @@ internal static class ItemParser
         }
         catch (Exception e) when (e is FormatException or OverflowException)
         {
-            throw DynamoException.Validation($"{e.Message}: {Quoted.Of(text)}");
+            throw DynamoException.Validation(e is FormatException ? $"{e.Message}: {Quoted.Of(text)}" : e.Message);
         }
     }
 }

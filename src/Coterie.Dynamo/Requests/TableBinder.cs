@@ -12,14 +12,14 @@ internal static class TableBinder
     private const int TableUnitsMax = 40_000;
     private const int EndpointMinutes = 24 * 60;
 
-    public static DeleteTablePlan Delete(Fields request, DynamoScope scope) => new(scope.Table(request));
+    public static DeleteTablePlan Delete(Fields request, DynamoScope scope) => new(scope.ManagedTable(request));
 
-    public static AnsweredPlan Describe(Fields request, DynamoScope scope) => new(new() { ["Table"] = TableDescription.Of(scope.Table(request), scope) });
+    public static AnsweredPlan Describe(Fields request, DynamoScope scope) => new(new() { ["Table"] = TableDescription.Of(scope.ManagedTable(request), scope) });
 
     public static AnsweredPlan List(Fields request, DynamoScope scope)
     {
         var limit = (int)(request["Limit"]?.AsNumber(1, DynamoLimits.ListedTablesMax) ?? DynamoLimits.ListedTablesMax);
-        var after = request["ExclusiveStartTableName"] is { } start ? DynamoScope.CheckName(start.AsString()) : "";
+        var after = request["ExclusiveStartTableName"] is { } start ? DynamoScope.CheckName(start) : "";
         var names = scope.Catalog.Names.Where(name => string.CompareOrdinal(name, after) > 0).ToList();
         var answer = new JsonObject { ["TableNames"] = TableDescription.ArrayOf(names.Take(limit)) };
         if (names.Count > limit)
@@ -34,7 +34,7 @@ internal static class TableBinder
     {
         var given = request.Required("TimeToLiveSpecification");
         var (attribute, isOn) = (given.Required("AttributeName").AsString(1, DynamoLimits.NameLengthMax), given.Required("Enabled").AsBoolean());
-        var table = scope.Table(request);
+        var table = scope.ManagedTable(request);
         var now = table.Definition.ExpiryAttribute;
         return now is not null && now != attribute ? throw DynamoException.Validation("TimeToLive is active on a different AttributeName")
             : isOn == now is not null ? throw DynamoException.Validation($"TimeToLive is already {(isOn ? "enabled" : "disabled")}")
@@ -46,7 +46,7 @@ internal static class TableBinder
 
     public static AnsweredPlan DescribeExpiry(Fields request, DynamoScope scope) => new(new()
     {
-        ["TimeToLiveDescription"] = scope.Table(request).Definition.ExpiryAttribute is { } attribute
+        ["TimeToLiveDescription"] = scope.ManagedTable(request).Definition.ExpiryAttribute is { } attribute
             ? new JsonObject { ["TimeToLiveStatus"] = "ENABLED", ["AttributeName"] = attribute }
             : new JsonObject { ["TimeToLiveStatus"] = "DISABLED" },
     });

@@ -17,7 +17,7 @@ internal sealed class TableParts
         foreach (var definition in definitions?.Elements() ?? [])
         {
             var name = NameIn(definition);
-            if (!_defined.TryAdd(name, ItemKinds.Parse(definition.Required("AttributeType").AsChoice("S", "N", "B"))!.Value))
+            if (!_defined.TryAdd(name, ItemKinds.Parse(definition.Required("AttributeType").AsChoice("B", "N", "S"))!.Value))
             {
                 throw ItemParser.Invalid($"Duplicate AttributeName in AttributeDefinitions: {Quoted.Of(name)}");
             }
@@ -34,7 +34,7 @@ internal sealed class TableParts
         _ => TableClass.InfrequentAccess,
     };
 
-    public static string IndexNameIn(Fields owner) => DynamoScope.CheckName(owner.Required("IndexName").AsString());
+    public static string IndexNameIn(Fields owner) => DynamoScope.CheckName(owner.Required("IndexName"));
 
     /// <summary>Validates the constraints that apply to a table's indexes as a whole.</summary>
     public static void CheckIndexes(ImmutableArray<ItemIndex> indexes, TableMode mode)

@@ -53,7 +53,9 @@ internal static class TagBinder
     };
 
     private static DynamoTable Resource(Fields request, DynamoScope scope) =>
-        DynamoScope.NameInArn(request.Required("ResourceArn").AsString()) is { } name ? scope.Table(name) : throw DynamoException.Validation("Invalid TableArn");
+        DynamoScope.NameInArn(request.Required("ResourceArn").AsString()) is { } name
+            ? scope.Table(name, DynamoException.NotFound)
+            : throw DynamoException.Validation("Invalid TableArn");
 
     private static string Text(Fields given, int lengthMin, int lengthMax) =>
         given.AsString(lengthMin, lengthMax) is var text && text.EnumerateRunes().All(static letter =>

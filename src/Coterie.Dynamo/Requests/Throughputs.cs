@@ -29,7 +29,9 @@ internal static class Throughputs
             : new Throughput(null, given?[OnDemand] is { } ceiling ? CeilingOf(ceiling, now?.Ceiling ?? default) : now?.Ceiling);
         if (given?.Has(isProvisioned ? OnDemand : Provisioned) == true)
         {
-            throw ItemParser.Invalid($"{(isProvisioned ? OnDemand : Provisioned)} cannot be specified for the {owner} when BillingMode is {(isProvisioned ? "PROVISIONED" : "PAY_PER_REQUEST")}");
+            throw ItemParser.Invalid(isProvisioned
+                ? $"{OnDemand} cannot be specified{For(owner)} when BillingMode is PROVISIONED"
+                : $"Neither ReadCapacityUnits nor WriteCapacityUnits can be specified{For(owner)} when BillingMode is PAY_PER_REQUEST");
         }
 
         // Warm throughput never goes down.
@@ -40,11 +42,13 @@ internal static class Throughputs
         long Raised(string rate, long least) => given?[Warm]?[rate]?.AsNumber(least, long.MaxValue) ?? least;
     }
 
+    private static string For(string owner) => owner == "table" ? "" : $" for the {owner}";
+
     private static Capacity ProvisionedOf(Fields? given, string owner, Capacity? now)
     {
         if (given is not { } rates)
         {
-            return now ?? throw ItemParser.Invalid($"ReadCapacityUnits and WriteCapacityUnits must both be specified for the {owner} when BillingMode is PROVISIONED");
+            return now ?? throw ItemParser.Invalid($"ReadCapacityUnits and WriteCapacityUnits must both be specified{For(owner)} when BillingMode is PROVISIONED");
         }
 
         var next = new Capacity(rates.Required("ReadCapacityUnits").AsNumber(1, long.MaxValue), rates.Required("WriteCapacityUnits").AsNumber(1, long.MaxValue));

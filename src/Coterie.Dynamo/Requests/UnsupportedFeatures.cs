@@ -33,11 +33,6 @@ internal static class UnsupportedFeatures
     /// <summary>Rejects unsupported parameters of CreateTable and UpdateTable.</summary>
     public static void CheckTable(Fields request)
     {
-        if (request["SSESpecification"]?["Enabled"]?.AsBoolean() == true)
-        {
-            throw DynamoException.NotSupported("SSESpecification", "encrypt the file system of the data directory");
-        }
-
         if (Array.Find(TableParameters, one => request.Has(one.Parameter)) is ({ } parameter, var instead))
         {
             throw DynamoException.NotSupported(parameter, instead);

@@ -29,7 +29,7 @@ internal static class UpdateTableBinder
         }
 
         var (changes, billing, tableClass) = (IndexChanges(request), Throughputs.IsProvisioned(request), TableParts.ClassOf(request));
-        var (stream, table) = (StreamSettings.In(request), scope.Table(request));
+        var (stream, table) = (StreamSettings.In(request), scope.ManagedTable(request));
         var now = table.Definition;
         var isProvisioned = billing ?? now.Throughput.Provisioned is not null;
         return new AlterTablePlan(table, now with
@@ -37,6 +37,7 @@ internal static class UpdateTableBinder
             Class = tableClass ?? now.Class,
             Throughput = Throughputs.Of(request, "table", isProvisioned, now.Throughput),
             IsProtected = request["DeletionProtectionEnabled"]?.AsBoolean() ?? now.IsProtected,
+            Reported = ReportedSettingsBinder.WithEncryption(request, scope, now.Reported),
             Indexes = Indexes(changes, request, table, isProvisioned),
             Streams = stream?.ApplyTo(table, scope) ?? now.Streams,
         });

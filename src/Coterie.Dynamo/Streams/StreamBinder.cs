@@ -19,7 +19,7 @@ internal static class StreamBinder
     public static AnsweredPlan List(Fields request, DynamoScope scope)
     {
         var (limit, after) = (LimitOf(request, ListedMax), request["ExclusiveStartStreamArn"] is { } start ? DynamoStream.NameIn(ArnOf(start)) : "");
-        var tables = request.Has("TableName") ? [scope.Table(request)] : scope.Catalog.Names.Select(name => scope.Catalog.Find(name)!);
+        var tables = request.Has("TableName") ? [scope.ManagedTable(request)] : scope.Catalog.Names.Select(name => scope.Catalog.Find(name)!);
         var streams = tables.SelectMany(DynamoStream.AllOf).Where(stream => string.CompareOrdinal(stream.Name, after) > 0)
             .OrderBy(static stream => stream.Name, StringComparer.Ordinal).ToList();
         var answer = new JsonObject { ["Streams"] = new JsonArray([.. streams.Take(limit).Select(stream => Summary(stream, scope))]) };

@@ -4,6 +4,7 @@ using System.Net;
 using Coterie.Cluster.Drops;
 using Coterie.Cluster.Formats;
 using Coterie.Coordinator.Hints;
+using Coterie.Dynamo;
 using Coterie.Dynamo.Tables;
 using Coterie.Host.Access;
 using Coterie.Host.Dynamo;
@@ -220,7 +221,26 @@ public static class HostOptionsReader
     {
         var (address, mode) = (settings.Address("DynamoDb:Address"), settings.Choice("DynamoDb:Consistency", TableMode.Global));
         CheckReach(settings, "DynamoDb:Address", address, insecure ? null : MissingForClients(needsLogin, tls));
-        return address is null ? null : new DynamoOptions(address, tls.Clients == ClientTls.Required, mode);
+        var origins = Origins(settings, needsLogin);
+        var (isEncrypted, acceptsAll) = (settings.Boolean("DynamoDb:EncryptedAtRest", false), settings.Boolean("DynamoDb:AcceptUnsupportedSettings", false));
+        var accepted = acceptsAll ? AcceptedSettings.All : isEncrypted ? AcceptedSettings.Encryption : AcceptedSettings.None;
+        return address is null ? null : new DynamoOptions(address, tls.Clients == ClientTls.Required, mode) { Origins = origins, Accepted = accepted };
+    }
+
+    private static IReadOnlyList<string> Origins(SettingReader settings, bool needsLogin)
+    {
+        const string Key = "DynamoDb:AllowedOrigins";
+        var origins = settings.Texts(Key, Parse, "is not * or a scheme and a host with an optional port, as in https://shop.example");
+        if (!needsLogin && origins.Contains(AllowedOrigins.Any))
+        {
+            settings.Doubt(Key, "lets every web page read and change all tables, because Authentication:Enabled is false");
+        }
+
+        return origins;
+
+        static string? Parse(string text) => text == AllowedOrigins.Any ? text
+            : AllowedOrigins.OriginOf(text) is { } origin && new Uri(text).PathAndQuery is "/" or "" ? origin
+            : null;
     }
 
     private static KeyFile? ReadKeyFile(SettingReader settings, bool isNeeded)

@@ -162,20 +162,9 @@ internal sealed class SettingReader(IReadOnlyDictionary<string, Setting> setting
     /// <summary>Reads an optional address. Returns null if it is absent or invalid.</summary>
     public IPEndPoint? Address(string key) => Find(key, out var setting) ? Address(key, setting) : null;
 
-    /// <summary>Reads addresses from a JSON list or from a comma-separated string, the form used in the environment and on the command line.</summary>
     public ImmutableArray<AddressName> Addresses(string key, bool isRequired)
     {
-        var found = new List<(string Key, Setting Setting)>();
-        if (Find(key, out var whole) && whole.Value.Length > 0)
-        {
-            found.AddRange(whole.Value.Split(',', StringSplitOptions.TrimEntries).Select(part => (key, whole with { Value = part })));
-            KnowList(key, _ => { });
-        }
-        else
-        {
-            KnowList(key, item => found.Add(item));
-        }
-
+        var found = Items(key);
         if (found.Count == 0 && isRequired)
         {
             problems.Add($"{key} is missing");
@@ -186,6 +175,24 @@ internal sealed class SettingReader(IReadOnlyDictionary<string, Setting> setting
         }
 
         return [.. found.Select(item => Name(item.Key, item.Setting)).OfType<AddressName>()];
+    }
+
+    /// <param name="parse">Returns an item in its normal form, or null if it is invalid.</param>
+    /// <param name="problem">Describes an invalid item.</param>
+    public IReadOnlyList<string> Texts(string key, Func<string, string?> parse, string problem)
+    {
+        return Items(key).Select(Parsed).OfType<string>().ToArray();
+
+        string? Parsed((string Key, Setting Setting) item)
+        {
+            var text = parse(item.Setting.Value);
+            if (text is null)
+            {
+                Report(item.Key, item.Setting, problem);
+            }
+
+            return text;
+        }
     }
 
     public void Report(string key, string problem) => problems.Add(Line(key, problem));
@@ -207,6 +214,23 @@ internal sealed class SettingReader(IReadOnlyDictionary<string, Setting> setting
             var near = Spelling.Nearest(key, _known);
             problems.Add($"{setting.Source}: {key} is not a known key{(near is null ? "" : $"; did you mean {near}?")}");
         }
+    }
+
+    /// <summary>Reads a JSON list or a comma-separated string, the form used in the environment and on the command line.</summary>
+    private List<(string Key, Setting Setting)> Items(string key)
+    {
+        var found = new List<(string Key, Setting Setting)>();
+        if (Find(key, out var whole) && whole.Value.Length > 0)
+        {
+            found.AddRange(whole.Value.Split(',', StringSplitOptions.TrimEntries).Select(part => (key, whole with { Value = part })));
+            KnowList(key, _ => { });
+        }
+        else
+        {
+            KnowList(key, item => found.Add(item));
+        }
+
+        return found;
     }
 
     private void KnowList(string key, Action<(string Key, Setting Setting)> visit)

@@ -14,13 +14,14 @@ namespace Coterie.Host.Dynamo;
 
 /// <summary>The DynamoDB API's HTTP layer: reads the body within limits, calls the node, and adds the headers that SDKs expect.</summary>
 /// <param name="gate">Verifies request signatures. Null if authentication is off.</param>
-internal sealed class DynamoRequests(CoterieNode node, SignatureGate? gate)
+internal sealed class DynamoRequests(CoterieNode node, SignatureGate? gate, DynamoOptions options)
 {
     private const string JsonType = "application/x-amz-json-1.0";
 
     /// <summary>Memory budgets for request bodies and for the objects parsed from them. Each budget is large enough for the largest request.</summary>
     private readonly RequestBudget _budget = new(4L * DynamoLimits.RequestBytesMax);
     private readonly RequestBudget _objects = new((long)DynamoLimits.RequestTokensMax * DynamoCompiler.TokenBytes);
+    private readonly AllowedOrigins _origins = new(options.Origins);
     private readonly string _run = Guid.NewGuid().ToString("N")[..16];
     private long _count;
 
@@ -29,6 +30,11 @@ internal sealed class DynamoRequests(CoterieNode node, SignatureGate? gate)
     public async Task AnswerAsync(HttpContext context)
     {
         var (request, response) = (context.Request, context.Response);
+        if (_origins.Admit(request, response.Headers))
+        {
+            return;
+        }
+
         if (HttpMethods.IsGet(request.Method) && !IsFromForeignPage(request))
         {
             await AnswerGetAsync(context);
@@ -42,12 +48,19 @@ internal sealed class DynamoRequests(CoterieNode node, SignatureGate? gate)
             node.Counters.Server.Errors.Increment();
         }
 
+        var body = answer.Body;
+        if (ContentCoding.ForResponse(request.Headers.AcceptEncoding is [var accepted, ..] ? accepted : null, body.Length) is { } coding)
+        {
+            body = coding.Compress(body.Span);
+            response.Headers.ContentEncoding = coding.Name;
+        }
+
         response.StatusCode = answer.Status;
         response.ContentType = JsonType;
-        response.ContentLength = answer.Body.Length;
+        response.ContentLength = body.Length;
         response.Headers["x-amzn-RequestId"] = string.Create(CultureInfo.InvariantCulture, $"{_run}{Interlocked.Increment(ref _count):x16}");
-        response.Headers["x-amz-crc32"] = Crc32.HashToUInt32(answer.Body.Span).ToString(CultureInfo.InvariantCulture);
-        await response.Body.WriteAsync(answer.Body);
+        response.Headers["x-amz-crc32"] = Crc32.HashToUInt32(body.Span).ToString(CultureInfo.InvariantCulture);
+        await response.Body.WriteAsync(body);
     }
 
     private async Task<DynamoAnswer> TakeAsync(HttpContext context)
@@ -57,7 +70,10 @@ internal sealed class DynamoRequests(CoterieNode node, SignatureGate? gate)
         {
             if (IsFromForeignPage(context.Request))
             {
-                throw new DynamoException(DynamoException.AccessDeniedType, "Without authentication, requests from web pages are refused", StatusCodes.Status403Forbidden);
+                throw new DynamoException(
+                    DynamoException.AccessDeniedType,
+                    "Without authentication, requests from web pages are refused unless DynamoDb:AllowedOrigins lists their origin",
+                    StatusCodes.Status403Forbidden);
             }
 
             // Check readiness first: a starting node has no keys yet, and must not report a valid key as unknown.
@@ -66,13 +82,20 @@ internal sealed class DynamoRequests(CoterieNode node, SignatureGate? gate)
             var claim = gate?.CheckHeaders(context.Request, from);
             await body.ReadAsync(context.Request);
             var login = gate?.Admit(claim!, context.Request, from, body.Bytes.Span);
+
+            // Inflate after the signature check: the signature covers the bytes as sent, and an unsigned body must not cost more than its size.
+            if (ContentCoding.OfRequest(context.Request.Headers.ContentEncoding.ToString()) is { } coding)
+            {
+                body.Inflate(coding);
+            }
+
             var memory = DynamoCompiler.MemoryFor(body.Bytes.Span);
             charged = memory == 0 || _objects.TryTake(memory) ? memory : throw RequestBody.Overloaded();
             var target = HttpMethods.IsPost(context.Request.Method) ? context.Request.Headers["X-Amz-Target"].ToString() : "";
             var operation = target.Split('.', 2) is ["DynamoDB_20120810" or "DynamoDBStreams_20120810", var name] ? name : target.Contains('.', StringComparison.Ordinal) ? target : "";
             return await Frontend.AnswerAsync(new DynamoRequest(
                 operation, body.Bytes, login, from, context.Request.Host.Value ?? "",
-                SignatureClaim.RegionIn(context.Request.Headers.Authorization.ToString())));
+                SignatureClaim.RegionIn(context.Request.Headers.Authorization.ToString()), options.Accepted));
         }
         catch (DynamoException refusal)
         {
@@ -85,11 +108,11 @@ internal sealed class DynamoRequests(CoterieNode node, SignatureGate? gate)
         }
     }
 
-    /// <summary>Detects requests from non-local web pages when authentication is off. The Host header proves nothing, because of DNS rebinding and because SDKs
+    /// <summary>Detects requests from unlisted, non-local web pages when authentication is off. The Host header proves nothing, because of DNS rebinding and because SDKs
     /// may send any host name. Only browsers send Origin or Referer, and a page cannot forge those headers.</summary>
     private bool IsFromForeignPage(HttpRequest request) =>
         gate is null && (request.Headers.Origin.FirstOrDefault() ?? request.Headers.Referer.FirstOrDefault()) is { } page
-            && !(Uri.TryCreate(page, UriKind.Absolute, out var origin) && origin.IsLoopback);
+            && !(Uri.TryCreate(page, UriKind.Absolute, out var origin) && origin.IsLoopback) && !_origins.Contains(page);
 
     /// <summary>
     /// Serves load balancer probes as ScyllaDB's Alternator does: <c>/</c> reports whether the node is serving, and <c>/localnodes</c>

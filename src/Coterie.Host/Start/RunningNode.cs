@@ -156,10 +156,15 @@ internal sealed partial class RunningNode : IAsyncDisposable
                 _signatures = new SignatureGate(() => _node.Metadata, options.KeyFile!, new SignatureLog(_node.Counters.Server, audit, time, logging.CreateLogger<SignatureGate>()), time);
             }
 
+            if (dynamo.Accepted == AcceptedSettings.All)
+            {
+                LogAcceptsUnsupported();
+            }
+
             // Kestrel's body limit is above the API's, so that the client receives the API's own error for a large request.
             var secured = dynamo.IsSecured ? certificates : null;
             _dynamo = new HttpServer(
-                dynamo.Address, new DynamoRequests(_node, _signatures).AnswerAsync, listen => secured?.Serve(listen),
+                dynamo.Address, new DynamoRequests(_node, _signatures, dynamo).AnswerAsync, listen => secured?.Serve(listen),
                 4L * DynamoLimits.RequestBytesMax, descriptors.DynamoConnections, logging);
             _remote.Add(_dynamo);
         }
@@ -343,6 +348,12 @@ internal sealed partial class RunningNode : IAsyncDisposable
         Message = "The store of the new cluster, with all writes that it has acknowledged, was set aside as {Aside}. "
             + "This node now rejoins its cluster through {Member}")]
     private partial void LogSecondCluster(string aside, IPEndPoint member);
+
+    [LoggerMessage(
+        Level = LogLevel.Warning,
+        Message = "DynamoDb:AcceptUnsupportedSettings is true: tables accept and report encryption and point-in-time recovery, "
+            + "but neither has any effect. Use this only for development")]
+    private partial void LogAcceptsUnsupported();
 
     [LoggerMessage(Level = LogLevel.Error, Message = "Could not record the state the store was left in: {Reason}")]
     private partial void LogStopNotNoted(string reason);

@@ -155,8 +155,8 @@ public readonly record struct ItemNumber : IComparable<ItemNumber>
 
     private static ItemNumber InRange(Int128 digits, long exponent) => (new ItemNumber(digits, 0).Precision - 1 + exponent) switch
     {
-        > MagnitudeMax => throw new OverflowException("Number overflow: the magnitude of a number must be below 1e126"),
-        < MagnitudeMin => throw new OverflowException("Number underflow: the magnitude of a number must be at least 1e-130"),
+        > MagnitudeMax => throw new OverflowException("Number overflow. Attempting to store a number with magnitude larger than supported range"),
+        < MagnitudeMin => throw new OverflowException("Number underflow. Attempting to store a number with magnitude smaller than supported range"),
         _ => new ItemNumber(digits, (int)exponent),
     };
 
@@ -196,5 +196,5 @@ public readonly record struct ItemNumber : IComparable<ItemNumber>
 
     private static FormatException NoNumber() => new("The parameter cannot be converted to a numeric value");
 
-    private static OverflowException TooManyDigits() => new($"A number can have at most {DigitsMax} significant digits");
+    private static OverflowException TooManyDigits() => new($"Attempting to store more than {DigitsMax} significant digits in a Number");
 }

@@ -32,6 +32,8 @@ public sealed record ItemTable(string Name, DateTimeOffset CreatedAt) : ItemRole
 
     public Throughput Throughput { get; init; }
 
+    public ReportedSettings Reported { get; init; }
+
     public ImmutableArray<ItemIndex> Indexes { get; init; } = [];
 
     /// <summary>The streams that can be read, oldest first. Only the last can be on.</summary>
@@ -54,7 +56,10 @@ public sealed record ItemTable(string Name, DateTimeOffset CreatedAt) : ItemRole
     /// <summary>The latest <see cref="Generation"/> whose second backfill has finished, covering writes by nodes that learned of it late.</summary>
     public int Settled { get; init; }
 
-    public override FormatLevel LeastLevel => Indexes.Any(static index => index.Key.IsMultiAttribute) ? ItemKeySchema.MultiAttributeSince : Since;
+    public override FormatLevel LeastLevel => !Streams.IsEmpty ? FeedOptions.Since
+        : Reported != default ? ReportedSettings.Since
+        : Indexes.Any(static index => index.Key.IsMultiAttribute) ? ItemKeySchema.MultiAttributeSince
+        : Since;
 }
 
 /// <summary>Marks a table that stores a secondary index's entries, all of which can be rebuilt from the items.</summary>

@@ -13,6 +13,7 @@ internal static class ItemTableCodec
     private const int Protected = 0x01;
     private const int ClassShift = 1;
     private const int ClassMask = 0x06;
+    private const int HasReported = 0x40;
     private const int HasStreams = 0x80;
     private const int HasProvisioned = 0x01;
     private const int HasCeiling = 0x02;
@@ -61,7 +62,8 @@ internal static class ItemTableCodec
         writer.WriteInt32(table.Filled);
         writer.WriteInt32(table.Settled);
         writer.WriteBoolean(table.IsAgreed);
-        writer.WriteByte((byte)((table.IsProtected ? Protected : 0) | ((int)table.Class << ClassShift) | (table.Streams.IsEmpty ? 0 : HasStreams)));
+        writer.WriteByte((byte)(
+            (table.IsProtected ? Protected : 0) | ((int)table.Class << ClassShift) | (table.Reported == default ? 0 : HasReported) | (table.Streams.IsEmpty ? 0 : HasStreams)));
         WriteThroughput(writer, table.Throughput);
         writer.WriteString(table.ExpiryAttribute ?? "");
         writer.WriteInt32(table.Tags.Count);
@@ -75,6 +77,13 @@ internal static class ItemTableCodec
         foreach (var index in table.Indexes)
         {
             WriteIndex(writer, index);
+        }
+
+        if (table.Reported != default)
+        {
+            writer.WriteBoolean(table.Reported.IsEncrypted);
+            writer.WriteString(table.Reported.KmsKey ?? "");
+            writer.WriteByte(table.Reported.RecoveryDays);
         }
 
         if (!table.Streams.IsEmpty)
@@ -100,15 +109,21 @@ internal static class ItemTableCodec
         ExpiryAttribute = ReadText(ref reader) is { Length: > 0 } attribute ? attribute : null,
         Tags = ReadTags(ref reader),
         Indexes = ReadAll(ref reader, Limits.ItemIndexesMax, ReadIndex),
+        Reported = (flags & HasReported) != 0 ? ReadReported(ref reader) : default,
         Streams = (flags & HasStreams) == 0 ? [] : ReadAll(ref reader, Limits.ItemStreamsMax, ItemStream.Read) is [_, ..] streams ? streams
             : throw new MalformedDataException("an empty list of streams"),
     };
+
+    private static ReportedSettings ReadReported(ref ByteReader reader) =>
+        new(reader.ReadBoolean("encrypted"), ReadText(ref reader) is { Length: > 0 } key ? key : null, reader.ReadByte());
 
     /// <summary>Reads the deletion protection flag, whose byte also has the table class and says which parts follow.</summary>
     private static bool ReadProtected(ref ByteReader reader, out byte flags)
     {
         flags = reader.ReadByte();
-        return Enum.IsDefined((TableClass)((flags & ~HasStreams) >> ClassShift)) ? (flags & Protected) != 0 : throw new MalformedDataException($"a table with the flags {flags}");
+        return Enum.IsDefined((TableClass)((flags & ~(HasReported | HasStreams)) >> ClassShift))
+            ? (flags & Protected) != 0
+            : throw new MalformedDataException($"a table with the flags {flags}");
     }
 
     private static ImmutableSortedDictionary<string, string> ReadTags(ref ByteReader reader)

@@ -51,7 +51,7 @@ public sealed record DropKeyspace(string Name, bool IfExists) : DroppingChange;
 public sealed record CreateTable(TableSchema Table, bool IfNotExists) : MetadataChange
 {
     public override FormatLevel LeastLevel => Table.IsAddWins ? AddWins.Since
-        : !Table.Feeds.IsEmpty ? FeedOptions.Since
+        : Table.Feed is not null ? FeedOptions.Since
         : Table.Options.Items is { } items ? items.LeastLevel
         : Table.Columns.Select(static column => column.Type.LeastLevel).DefaultIfEmpty().Max();
 }

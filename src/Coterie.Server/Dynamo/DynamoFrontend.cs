@@ -19,7 +19,8 @@ namespace Coterie.Server.Dynamo;
 /// <param name="Login">The role that signed the request. Null if authentication is off.</param>
 /// <param name="Endpoint">The host and port that the client connected to.</param>
 /// <param name="Region">The region in the request's signature, or null if it has none.</param>
-public readonly record struct DynamoRequest(string Operation, ReadOnlyMemory<byte> Body, Login? Login, IPEndPoint From, string Endpoint, string? Region = null);
+public readonly record struct DynamoRequest(
+    string Operation, ReadOnlyMemory<byte> Body, Login? Login, IPEndPoint From, string Endpoint, string? Region = null, AcceptedSettings Accepted = default);
 
 /// <summary>The entry point of the DynamoDB API. It compiles a request, checks its role's permissions and runs the plan.</summary>
 public sealed class DynamoFrontend
@@ -80,7 +81,7 @@ public sealed class DynamoFrontend
 
             await _services.Metadata.RefreshAsync();
         }
-        catch (DynamoException e) when (e.Type == DynamoException.NotFoundType)
+        catch (DynamoException e) when (e.Type is DynamoException.NotFoundType or DynamoException.TableNotFoundType)
         {
             await _services.Metadata.RefreshAsync();
             if (request.Operation is "DescribeStream" or "GetShardIterator" or "GetRecords" && !_services.Metadata.IsRefreshed())
@@ -114,7 +115,11 @@ public sealed class DynamoFrontend
     }
 
     private DynamoScope ScopeOf(in DynamoRequest request) =>
-        new(_parts.Tables.Catalog, _services.Time.GetUtcNow(), _services.Cluster.Ids, _defaultMode, _sizeOf, request.Endpoint) { Region = request.Region ?? DynamoScope.LocalRegion };
+        new(_parts.Tables.Catalog, _services.Time.GetUtcNow(), _services.Cluster.Ids, _defaultMode, _sizeOf, request.Endpoint)
+        {
+            Region = request.Region ?? DynamoScope.LocalRegion,
+            Accepted = request.Accepted,
+        };
 
     private void CheckAccess(in DynamoRequest request, DynamoPlan plan)
     {

@@ -1,3 +1,7 @@
+using System.IO.Compression;
+using System.IO.Hashing;
+using System.Net;
+using System.Text;
 using System.Text.Json.Nodes;
 using Coterie.Testing;
 
@@ -14,7 +18,14 @@ public sealed class DynamoRequestsTests : IAsyncLifetime
     {
         _cluster = await PatientCluster.StartAsync(new CoterieClusterOptions
         {
-            Nodes = 1, InMemory = true, Settings = new Dictionary<string, string> { ["DynamoDb:Address"] = _http.BaseAddress!.Authority },
+            Nodes = 1,
+            InMemory = true,
+            Settings = new Dictionary<string, string>
+            {
+                ["DynamoDb:Address"] = _http.BaseAddress!.Authority,
+                ["DynamoDb:AllowedOrigins"] = "https://shop.example",
+                ["DynamoDb:AcceptUnsupportedSettings"] = "true",
+            },
         });
         await AskAsync("CreateTable", """
             {"TableName": "orders", "BillingMode": "PAY_PER_REQUEST", "KeySchema": [{"AttributeName": "id", "KeyType": "HASH"}], "AttributeDefinitions": [{"AttributeName": "id", "AttributeType": "N"}]}
@@ -37,6 +48,18 @@ public sealed class DynamoRequestsTests : IAsyncLifetime
 
         Assert.Equal($"arn:aws:dynamodb:{region}:000000000000:table/orders", arn);
         Assert.NotNull((await AskAsync("ListTagsOfResource", $$"""{"ResourceArn": "{{arn}}"}"""))["Tags"]);
+    }
+
+    [Fact]
+    public async Task Accepted_settings_are_stored_with_the_table()
+    {
+        await AskAsync("UpdateTable", """{"TableName": "orders", "SSESpecification": {"Enabled": true}}""");
+        await AskAsync("UpdateContinuousBackups", """{"TableName": "orders", "PointInTimeRecoverySpecification": {"PointInTimeRecoveryEnabled": true}}""");
+        var table = await AskAsync("DescribeTable", """{"TableName": "orders"}""");
+        var backups = await AskAsync("DescribeContinuousBackups", """{"TableName": "orders"}""");
+
+        Assert.Equal("ENABLED", (string?)table["Table"]!["SSEDescription"]!["Status"]);
+        Assert.Equal(35, (int?)backups["ContinuousBackupsDescription"]!["PointInTimeRecoveryDescription"]!["RecoveryPeriodInDays"]);
     }
 
     [Fact]
@@ -71,6 +94,8 @@ public sealed class DynamoRequestsTests : IAsyncLifetime
     [InlineData("Origin", "http://localhost.page.example", false)]
     [InlineData("Referer", "http://page.example:8000/a", false)]
     [InlineData("Origin", "http://localhost:3000", true)]
+    [InlineData("Origin", "https://shop.example", true)]
+    [InlineData("Referer", "https://shop.example/cart", true)]
     [InlineData("Host", "coterie:8000", true)]
     public async Task A_foreign_web_page_is_refused_and_a_host_name_is_not(string header, string value, bool isAnswered)
     {
@@ -78,6 +103,50 @@ public sealed class DynamoRequestsTests : IAsyncLifetime
         using var nodes = await _http.GetAsync("/localnodes", Cancel);
 
         Assert.Equal((isAnswered, isAnswered), ((await AskAsync("ListTables", "{}"))["TableNames"] is not null, nodes.IsSuccessStatusCode));
+    }
+
+    [Theory]
+    [InlineData("https://shop.example", HttpStatusCode.OK)]
+    [InlineData("https://page.example", HttpStatusCode.Forbidden)]
+    public async Task A_preflight_succeeds_only_for_a_listed_origin(string origin, HttpStatusCode status)
+    {
+        using var request = new HttpRequestMessage(HttpMethod.Options, "/") { Headers = { { "Origin", origin }, { "Access-Control-Request-Method", "POST" } } };
+        using var response = await _http.SendAsync(request, Cancel);
+
+        Assert.Equal((status, status == HttpStatusCode.OK), (response.StatusCode, response.Headers.Contains("Access-Control-Allow-Methods")));
+    }
+
+    [Theory]
+    [InlineData("gzip")]
+    [InlineData("deflate")]
+    public async Task An_item_travels_compressed_both_ways_and_the_checksum_covers_the_bytes_as_sent(string coding)
+    {
+        var item = $$$"""{"id": {"N": "1"}, "note": {"S": "{{{new string('n', 5000)}}}"}}""";
+        _http.DefaultRequestHeaders.Add("Accept-Encoding", coding);
+        using var put = await SendAsync("PutItem", coding, ContentCodingTests.Compressed(coding, Encoding.UTF8.GetBytes($$"""{"TableName": "orders", "Item": {{item}}}""")));
+        using var get = await SendAsync("GetItem", "identity", """{"TableName": "orders", "Key": {"id": {"N": "1"}}, "ConsistentRead": true}"""u8.ToArray());
+        var sent = await get.Content.ReadAsByteArrayAsync(Cancel);
+        using Stream inflated = coding == "gzip" ? new GZipStream(new MemoryStream(sent), CompressionMode.Decompress) : new ZLibStream(new MemoryStream(sent), CompressionMode.Decompress);
+
+        Assert.Equal("{}", await put.Content.ReadAsStringAsync(Cancel));
+        Assert.Equal([coding], get.Content.Headers.ContentEncoding);
+        Assert.Equal([$"{Crc32.HashToUInt32(sent)}"], get.Headers.GetValues("x-amz-crc32"));
+        Assert.True(JsonNode.DeepEquals(JsonNode.Parse(item), JsonNode.Parse(inflated)!["Item"]));
+    }
+
+    [Fact]
+    public async Task An_unknown_content_coding_is_refused_by_name()
+    {
+        using var response = await SendAsync("ListTables", "br", "{}"u8.ToArray());
+
+        Assert.Equal(HttpStatusCode.InternalServerError, response.StatusCode);
+        Assert.Contains("'br' is not supported", await response.Content.ReadAsStringAsync(Cancel), StringComparison.Ordinal);
+    }
+
+    private async Task<HttpResponseMessage> SendAsync(string operation, string coding, byte[] body)
+    {
+        using var content = new ByteArrayContent(body) { Headers = { { "X-Amz-Target", $"DynamoDB_20120810.{operation}" }, { "Content-Encoding", coding } } };
+        return await _http.PostAsync("/", content, Cancel);
     }
 
     private async Task<JsonNode> AskAsync(string operation, string json, string? authorization = null)

@@ -1,6 +1,7 @@
 using System.Collections;
 using System.Net;
 using System.Security.Cryptography.X509Certificates;
+using Coterie.Dynamo;
 using Coterie.Dynamo.Tables;
 using Coterie.Host.Access;
 using Coterie.Host.Certificates;
@@ -36,6 +37,30 @@ public sealed class DynamoSettingsTests : IDisposable
     }
 
     [Theory]
+    [InlineData(AcceptedSettings.Encryption, "--DynamoDb:EncryptedAtRest=true")]
+    [InlineData(AcceptedSettings.All, "--DynamoDb:AcceptUnsupportedSettings=true")]
+    [InlineData(AcceptedSettings.All, "--DynamoDb:EncryptedAtRest=true", "--DynamoDb:AcceptUnsupportedSettings=true")]
+    public void The_operator_chooses_which_table_settings_are_accepted(AcceptedSettings accepted, params string[] settings) =>
+        Assert.Equal(accepted, Read([Local, .. settings]).Dynamo!.Accepted);
+
+    [Fact]
+    public void Origins_are_read_as_browsers_send_them()
+    {
+        Assert.Equal(["https://shop.example", "http://localhost:3000"], Read(Local, "--DynamoDb:AllowedOrigins=HTTPS://Shop.example:443/, http://localhost:3000").Dynamo!.Origins);
+        Assert.Equal(["capacitor://localhost"], Read(Local, "--DynamoDb:AllowedOrigins:0=capacitor://localhost").Dynamo!.Origins);
+    }
+
+    [Fact]
+    public void Allowing_every_origin_without_authentication_gives_a_warning()
+    {
+        Assert.NotNull(HostOptionsReader.Read(null, new Hashtable(), [.. Node, Local, "--DynamoDb:AllowedOrigins=*"], [], out var targets));
+        Assert.Contains("lets every web page read and change all tables", Assert.Single(targets.Doubts), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("'shop.example' is not * or a scheme and a host", Local, "--DynamoDb:AllowedOrigins=shop.example")]
+    [InlineData("is not * or a scheme and a host", Local, "--DynamoDb:AllowedOrigins=https://shop.example/cart")]
+    [InlineData("is not * or a scheme and a host", Local, "--DynamoDb:AllowedOrigins=https://*.example")]
     [InlineData("DynamoDb:Consistency 'strong'", Local, "--DynamoDb:Consistency=strong")]
     [InlineData("is already used by another address setting", "--DynamoDb:Address=127.0.0.1:9042")]
     [InlineData("stands for every interface", "--DynamoDb:Address=0.0.0.0:8000")]

@@ -47,7 +47,7 @@ public sealed class AnswersTests(AnswersTests.ThreeNodes nodes) : IClassFixture<
     {
         foreach (var table in _tables)
         {
-            if ((await SendAsync("DeleteTable", new JsonObject { ["TableName"] = table })).Error == "ValidationException 400")
+            if ((await SendAsync("DeleteTable", new JsonObject { ["TableName"] = table })).Error?.StartsWith("ValidationException", StringComparison.Ordinal) == true)
             {
                 await SendAsync("UpdateTable", new JsonObject { ["TableName"] = table, ["DeletionProtectionEnabled"] = false });
                 await SendAsync("DeleteTable", new JsonObject { ["TableName"] = table });
@@ -152,7 +152,7 @@ public sealed class AnswersTests(AnswersTests.ThreeNodes nodes) : IClassFixture<
 
     private Task<(string? Error, JsonObject Answer)> SendAsync(string operation, JsonObject request) => SendAsync(operation, request.ToJsonString(Unescaped));
 
-    /// <returns>The error's type and HTTP status (null on success), and the response without the error's type and message.</returns>
+    /// <returns>The error's type, HTTP status and message (null on success), and the response without the error's type and message.</returns>
     private async Task<(string? Error, JsonObject Answer)> SendAsync(string operation, string body)
     {
         using var request = new HttpRequestMessage(HttpMethod.Post, "/") { Content = new StringContent(body, Encoding.UTF8, "application/x-amz-json-1.0") };
@@ -166,8 +166,9 @@ public sealed class AnswersTests(AnswersTests.ThreeNodes nodes) : IClassFixture<
             return (null, answer);
         }
 
-        Assert.NotEmpty((string?)(answer["message"] ?? answer["Message"]) ?? "");
-        var error = $"{((string)answer["__type"]!).Split('#')[1]} {(int)response.StatusCode}";
+        var message = (string?)(answer["message"] ?? answer["Message"]) ?? "";
+        Assert.NotEmpty(message);
+        var error = $"{((string)answer["__type"]!).Split('#')[1]} {(int)response.StatusCode} {message}";
         Array.ForEach(["__type", "message", "Message"], name => answer.Remove(name));
         return (error, answer);
     }

@@ -5,7 +5,7 @@ using System.Text.RegularExpressions;
 namespace Coterie.Processes.DynamoDb;
 
 /// <summary>A request and DynamoDB's response, read from a file in <c>Answers/</c>. The README.md there describes the format.</summary>
-/// <param name="Error">The expected error's type and HTTP status, or null for success.</param>
+/// <param name="Error">The expected error's type, HTTP status and optionally its message, or null for success.</param>
 internal sealed partial record Exchange(int Line, Dictionary<string, string> Options, string Operation, string Request, string? Error, string Answer)
 {
     private static readonly string[] KnownOptions = ["raw", "pages", "segments", "until", "unordered", "save"];
@@ -37,16 +37,13 @@ internal sealed partial record Exchange(int Line, Dictionary<string, string> Opt
         static IEnumerable<JsonNode?> Copies(JsonNode? element) => element is JsonObject form && form["$times"] is { } times
             ? Enumerable.Range(0, (int)times).Select(number => JsonNode.Parse(form["$of"]!.ToJsonString().Replace("$n", $"{number}", StringComparison.Ordinal)))
             : [element];
-
-        static string Repeated(string text) =>
-            Run().Replace(text, static run => string.Concat(Enumerable.Repeat(run.Groups[1].Value, int.Parse(run.Groups[2].Value, CultureInfo.InvariantCulture))));
     }
 
     /// <summary>Returns true if the response matches the expected one in everything that DynamoDB guarantees.</summary>
     public bool IsAnsweredBy(string? error, JsonObject answer)
     {
         var whole = SpellOut(Answer, new Dictionary<string, string>());
-        return error == Error && Fits(whole, answer, "");
+        return IsExpected(error) && Fits(whole, answer, "");
 
         bool Fits(JsonNode? expected, JsonNode? got, string name) => (expected, got) switch
         {
@@ -68,6 +65,21 @@ internal sealed partial record Exchange(int Line, Dictionary<string, string> Opt
             || (Operation == "BatchGetItem" && whole["Responses"]?[name] is not null);
     }
 
+    /// <param name="error">The type, status and message of the error received, or null for success.</param>
+    private bool IsExpected(string? error)
+    {
+        if (Error is null || error is null)
+        {
+            return Error == error;
+        }
+
+        var expected = Repeated(Error.Count(static letter => letter == ' ') > 1 ? Error : $"{Error} ...");
+        return Regex.IsMatch(error, $@"\A{string.Join(".*", expected.Split("...").Select(Regex.Escape))}\z", RegexOptions.Singleline);
+    }
+
+    private static string Repeated(string text) =>
+        Run().Replace(text, static run => string.Concat(Enumerable.Repeat(run.Groups[1].Value, int.Parse(run.Groups[2].Value, CultureInfo.InvariantCulture))));
+
     private static Exchange Parse(string block, int line)
     {
         var parts = Parts().Match(block);
@@ -84,7 +96,7 @@ internal sealed partial record Exchange(int Line, Dictionary<string, string> Opt
     [GeneratedRegex(@"^#.*\n", RegexOptions.Multiline)]
     private static partial Regex Comment();
 
-    [GeneratedRegex(@"\A(?:@ (?<option>\w+) ?(?<value>.*)\n)*(?<operation>\w+)(?<request>(?s:.*?))\n--\n(?:error (?<error>\S+ \d+).*\n)?(?<answer>(?s:.*))\z")]
+    [GeneratedRegex(@"\A(?:@ (?<option>\w+) ?(?<value>.*)\n)*(?<operation>\w+)(?<request>(?s:.*?))\n--\n(?:error (?<error>\S+ \d+.*)\n)?(?<answer>(?s:.*))\z")]
     private static partial Regex Parts();
 
     [GeneratedRegex(@"<(.)\*(\d+)>")]
