@@ -64,7 +64,7 @@ public sealed class PartiQLTests
     [InlineData("SELECT * FROM a.b.c", "at most 2 components")]
     [InlineData("SELECT * FROM global WHERE a = MISSING", "MISSING must be compared using IS operator")]
     [InlineData("SELECT * FROM global WHERE a < TRUE", "operator or function: <, operand type: BOOL")]
-    [InlineData("SELECT * FROM global WHERE a = 1e999", "1e999")]
+    [InlineData("SELECT * FROM global WHERE a = 1e999", "Number overflow")]
     [InlineData("SELECT * FROM global WHERE a = ?", "Number of parameters in request and statement don't match.")]
     [InlineData("SELECT * FROM global ORDER BY c", "Must have WHERE clause")]
     [InlineData("SELECT * FROM global WHERE p = 1 OR a = 1 ORDER BY c", "at least one non-optional hash key condition")]

@@ -82,7 +82,7 @@ public abstract class StreamNode : FeedNode
     protected async Task<string> IteratorAsync(string shard, string type, string? sequence = null) =>
         (string)(await OkAsync("GetShardIterator", Place(shard, type, sequence)))["ShardIterator"]!;
 
-    protected async Task<List<JsonNode>> RecordsAsync(string iterator) => [.. (await OkAsync("GetRecords", $"'ShardIterator':'{iterator}'"))["Records"]!.AsArray()!];
+    protected async Task<List<JsonNode>> RecordsAsync(string iterator) => [.. (await OkAsync("GetRecords", $"'ShardIterator':'{iterator}'"))["Records"]!.AsArray().OfType<JsonNode>()];
 
     protected async Task<string> ValuesAsync(string iterator) => string.Concat((await RecordsAsync(iterator)).Select(static record => record["dynamodb"]!["NewImage"]!["v"]!["S"]));
 

@@ -11,7 +11,7 @@ internal sealed class StreamChecker(StreamFollower follower, ItemHistory history
     /// <returns>A description of the violation, or null if there is none.</returns>
     public string? Check(List<JsonNode> items)
     {
-        var streams = follower.Streams.Values.ToList();
+        var streams = follower.Found.Values.ToList();
         return streams.Select((stream, place) => Order(stream) ?? Images(stream, isFirst: place == 0) ?? Missing(stream, isFirst: place == 0))
             .Append(Unwritten(streams))
             .Append(streams.SkipLast(1).Any(static stream => stream.Shards.Any(static shard => !shard.HasEnded)) ? "a stream that is off has not ended" : null)

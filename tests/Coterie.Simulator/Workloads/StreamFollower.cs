@@ -41,14 +41,14 @@ internal sealed class StreamFollower(SimulatedCluster cluster, DynamoClients cli
 
     private int _switches;
 
-    public SortedDictionary<string, FollowedStream> Streams { get; } = new(StringComparer.Ordinal);
+    public SortedDictionary<string, FollowedStream> Found { get; } = new(StringComparer.Ordinal);
 
     public Task ActAsync(DynamoClient client)
     {
         NoteOpen();
-        return Streams.Count == 0 || random.Chance(0.2) ? FindAsync(client)
+        return Found.Count == 0 || random.Chance(0.2) ? FindAsync(client)
             : _switches < SwitchesMax && random.Chance(switchShare) ? SwitchAsync(client)
-            : ReadAsync(client, Streams.Values.ElementAt(random.Next(Streams.Count)));
+            : ReadAsync(client, Found.Values.ElementAt(random.Next(Found.Count)));
     }
 
     /// <summary>Lists the streams and reads each shard to its end, as far as it is known.</summary>
@@ -56,7 +56,7 @@ internal sealed class StreamFollower(SimulatedCluster cluster, DynamoClients cli
     {
         var isComplete = await FindAsync(client);
         NoteOpen();
-        foreach (var (stream, shard) in Streams.Values.SelectMany(static stream => stream.Shards.Select(shard => (stream, shard))).ToList())
+        foreach (var (stream, shard) in Found.Values.SelectMany(static stream => stream.Shards.Select(shard => (stream, shard))).ToList())
         {
             int? added;
             do
@@ -73,7 +73,7 @@ internal sealed class StreamFollower(SimulatedCluster cluster, DynamoClients cli
     private void NoteOpen()
     {
         if (cluster.Newest.Table(ItemSchema.Keyspace, ItemRequests.Table)?.Options.Items is ItemTable { OpenStream: not null, Streams.Length: var count }
-            && Streams.Values.ElementAtOrDefault(count - 1) is { } open)
+            && Found.Values.ElementAtOrDefault(count - 1) is { } open)
         {
             open.OpenAt = cluster.Simulation.Now;
         }
@@ -91,9 +91,9 @@ internal sealed class StreamFollower(SimulatedCluster cluster, DynamoClients cli
                 continue;
             }
 
-            Streams.TryAdd(arn, new FollowedStream(arn, described["Shards"]!.AsArray().Select(static shard => (string)shard!["ShardId"]!)));
+            Found.TryAdd(arn, new FollowedStream(arn, described["Shards"]!.AsArray().Select(static shard => (string)shard!["ShardId"]!)));
             cluster.Probes.Hit($"stream {described["StreamStatus"]}");
-            Streams[arn].EnabledAt ??= (string?)described["StreamStatus"] == "ENABLED" ? cluster.Simulation.Now : null;
+            Found[arn].EnabledAt ??= (string?)described["StreamStatus"] == "ENABLED" ? cluster.Simulation.Now : null;
         }
 
         return isComplete;
