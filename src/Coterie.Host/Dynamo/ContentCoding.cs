@@ -2,7 +2,6 @@ using System.Buffers.Binary;
 using System.Globalization;
 using System.IO.Compression;
 using System.IO.Hashing;
-using Coterie.Dynamo;
 
 namespace Coterie.Host.Dynamo;
 
@@ -23,11 +22,8 @@ internal sealed class ContentCoding
 
     public string Name { get; }
 
-    /// <summary>Returns the coding that a request's Content-Encoding names, or null if the body is not compressed.</summary>
-    /// <exception cref="DynamoException">The coding is not supported.</exception>
-    public static ContentCoding? OfRequest(string header) => header.Length == 0 || header.Equals("identity", StringComparison.OrdinalIgnoreCase)
-        ? null
-        : Named(header) ?? throw DynamoException.Internal($"The Content-Encoding '{Quoted.Of(header)}' is not supported: use gzip or deflate");
+    /// <summary>Returns null for any other name. Some clients send plain JSON with a Content-Encoding such as <c>utf-8</c>, which must keep working.</summary>
+    public static ContentCoding? Named(string name) => Array.Find(All, coding => coding.Name.Equals(name, StringComparison.OrdinalIgnoreCase));
 
     /// <summary>Chooses the coding that Accept-Encoding gives the highest weight, and the first of equals. Null means no compression.</summary>
     public static ContentCoding? ForResponse(string? accepted, int bytes)
@@ -62,8 +58,6 @@ internal sealed class ContentCoding
         ? !inflated.IsEmpty
         : sent.Length > GzipTrailerBytes && BinaryPrimitives.ReadUInt32LittleEndian(sent[^sizeof(uint)..]) is var size && size <= inflated.Length
             && BinaryPrimitives.ReadUInt32LittleEndian(sent[^GzipTrailerBytes..]) == Crc32.HashToUInt32(inflated[^(int)size..]);
-
-    private static ContentCoding? Named(string name) => Array.Find(All, coding => coding.Name.Equals(name, StringComparison.OrdinalIgnoreCase));
 
     /// <summary>Reads the weight as DynamoDB does: from the first parameter, at most 1, and 1 if it is malformed.</summary>
     private static double WeightOf(string[] offer) =>

@@ -84,7 +84,7 @@ internal sealed class DynamoRequests(CoterieNode node, SignatureGate? gate, Dyna
             var login = gate?.Admit(claim!, context.Request, from, body.Bytes.Span);
 
             // Inflate after the signature check: the signature covers the bytes as sent, and an unsigned body must not cost more than its size.
-            if (ContentCoding.OfRequest(context.Request.Headers.ContentEncoding.ToString()) is { } coding)
+            if (ContentCoding.Named(context.Request.Headers.ContentEncoding.ToString()) is { } coding)
             {
                 body.Inflate(coding);
             }

@@ -38,7 +38,7 @@ public sealed class ContentCodingTests
     {
         var digits = new Random(1).GetItems("0123456789abcdef"u8, 100_000);
 
-        Assert.InRange(ContentCoding.OfRequest("gzip")!.Compress(digits).Length, 1, digits.Length * 2 / 3);
+        Assert.InRange(ContentCoding.Named("gzip")!.Compress(digits).Length, 1, digits.Length * 2 / 3);
     }
 
     [Fact]
@@ -108,7 +108,7 @@ public sealed class ContentCodingTests
         try
         {
             await body.ReadAsync(new DefaultHttpContext { Request = { Body = new MemoryStream(sent) } }.Request);
-            body.Inflate(ContentCoding.OfRequest(coding)!);
+            body.Inflate(ContentCoding.Named(coding)!);
             return body;
         }
         catch (DynamoException)

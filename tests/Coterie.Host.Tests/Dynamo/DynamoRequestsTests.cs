@@ -135,12 +135,11 @@ public sealed class DynamoRequestsTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task An_unknown_content_coding_is_refused_by_name()
+    public async Task Plain_JSON_with_an_unknown_content_coding_is_answered_as_in_released_versions()
     {
-        using var response = await SendAsync("ListTables", "br", "{}"u8.ToArray());
+        using var response = await SendAsync("ListTables", "utf-8", "{}"u8.ToArray());
 
-        Assert.Equal(HttpStatusCode.InternalServerError, response.StatusCode);
-        Assert.Contains("'br' is not supported", await response.Content.ReadAsStringAsync(Cancel), StringComparison.Ordinal);
+        Assert.Equal(HttpStatusCode.OK, response.StatusCode);
     }
 
     private async Task<HttpResponseMessage> SendAsync(string operation, string coding, byte[] body)

@@ -1,4 +1,8 @@
+using System.Text;
 using System.Text.Json.Nodes;
+using Coterie.Dynamo;
+using Coterie.Dynamo.Tables;
+using Coterie.Model.Metadata.Access;
 using Coterie.Model.Metadata.Drops;
 
 namespace Coterie.Server.Tests.Dynamo;
@@ -122,6 +126,19 @@ public sealed class StreamTests : StreamNode
         await PutAsync(1, "b");
 
         Assert.Equal(["INSERT 1 new a", "MODIFY 1 old a new b"], (await CloseAndReadAsync()).Select(Summary));
+    }
+
+    [Fact]
+    public async Task Reading_a_shard_needs_SELECT_on_its_table()
+    {
+        await StartAsync();
+        var shard = (await ShardsAsync(Arn))[0];
+        var scope = new DynamoScope(new DynamoCatalog(Cluster.Nodes[0].Metadata), default, null!, default, null!, "");
+        foreach (var (operation, members) in new[] { ("GetShardIterator", Place(shard, "LATEST", null)), ("GetRecords", $"'ShardIterator':'{await IteratorAsync(shard, "LATEST")}'") })
+        {
+            var plan = DynamoCompiler.Compile(operation, Encoding.UTF8.GetBytes($"{{{members.Replace('\'', '"')}}}"), scope);
+            Assert.Equal([(Permissions.Select, Resource.OfTable("dynamodb", "orders"))], plan.Needs);
+        }
     }
 
     [Theory]
