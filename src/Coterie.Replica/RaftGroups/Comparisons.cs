@@ -1,4 +1,6 @@
+using System.IO.Hashing;
 using Coterie.Cluster.Transport;
+using Coterie.Model.Keys;
 using Coterie.Model.Messages;
 using Coterie.Model.Mutations;
 using Coterie.Model.Reads;
@@ -8,13 +10,13 @@ namespace Coterie.Replica.RaftGroups;
 
 /// <summary>A Raft leader's compare-and-sets in progress, and the writes queued behind them on the same partitions. A compare-and-set waits until the log is
 /// applied, then reads, compares and proposes, so no write comes between its read and its log entry. The entry is a plain mutation, which members need not
-/// check again. Guarded by the member's lock, except <see cref="Read"/>.</summary>
+/// check again. Compare-and-sets of different rows share one such turn. Guarded by the member's lock, except <see cref="Read"/>.</summary>
 /// <param name="runLocked">Runs an action under the member's lock, then processes the resulting work.</param>
 internal sealed class Comparisons(MemberContext member, Proposals proposals, Action<Action> runLocked)
 {
     private readonly Dictionary<(StorageId Table, Token Token), Partition> _partitions = [];
     private readonly List<Partition> _awaitApplied = [];
-    private readonly Queue<Partition> _toRead = [];
+    private readonly Queue<(Partition Partition, Held Held)> _toRead = [];
     private long _term;
 
     /// <summary>The number of requests that have been neither answered nor proposed.</summary>
@@ -74,9 +76,10 @@ internal sealed class Comparisons(MemberContext member, Proposals proposals, Act
 
         for (var i = _awaitApplied.Count - 1; i >= 0; i--)
         {
-            if (_awaitApplied[i].ReadableAt <= applied)
+            if (_awaitApplied[i] is var partition && partition.ReadableAt <= applied)
             {
-                _toRead.Enqueue(_awaitApplied[i]);
+                AddIndependent(partition);
+                partition.Running.ForEach(held => _toRead.Enqueue((partition, held)));
                 _awaitApplied.RemoveAt(i);
             }
         }
@@ -87,21 +90,60 @@ internal sealed class Comparisons(MemberContext member, Proposals proposals, Act
     {
         while (true)
         {
-            Partition partition;
-            Held held;
+            (Partition Partition, Held Held) next;
             using (member.Gate.Enter())
             {
-                if (!_toRead.TryDequeue(out partition!))
+                if (!_toRead.TryDequeue(out next))
                 {
                     return;
                 }
-
-                held = partition.Current!;
             }
 
-            var parts = member.Parts;
+            var (parts, (partition, held)) = (member.Parts, next);
             var timeout = parts.Time.GetElapsedTime(parts.Time.GetTimestamp(), held.Deadline);
             parts.Messenger.Send(parts.Self, Verb.Read, held.Read!, timeout > TimeSpan.Zero ? timeout : TimeSpan.Zero, new Comparison(this, partition, held), slot: 0);
+        }
+    }
+
+    /// <summary>Adds the rows that a request reads or writes. Returns false if one is taken already, or if the request involves more than single rows.</summary>
+    /// <param name="taken">Hashes of entry keys. A collision only makes a request wait.</param>
+    private static bool TryTakeRows(Held held, HashSet<ulong> taken)
+    {
+        HashSet<ulong> rows = [];
+        for (var read = new ReadCommandReader(held.Read.AsSpan(1)); read.NextSlice(out var start, out var end);)
+        {
+            if (!RowSlice.IsSingleRow(read.Bytes(start), read.Bytes(end)))
+            {
+                return false;
+            }
+
+            rows.Add(XxHash3.HashToUInt64(read.Bytes(start)));
+        }
+
+        for (var written = new MutationReader(held.Mutation); written.MoveNext();)
+        {
+            if (written.EntryKey[0] != (byte)EntryKind.Row)
+            {
+                return false;
+            }
+
+            rows.Add(XxHash3.HashToUInt64(written.EntryKey));
+        }
+
+        return rows.All(taken.Add);
+    }
+
+    /// <summary>Lets the next compare-and-sets join the turn, as long as none of them can change what another reads.</summary>
+    private void AddIndependent(Partition partition)
+    {
+        HashSet<ulong> taken = [];
+        if (partition.Waiting.Count > 0 && TryTakeRows(partition.Running[0], taken))
+        {
+            var now = member.Parts.Time.GetTimestamp();
+            while (partition.Waiting.TryPeek(out var next) && next.Read is not null && next.Deadline >= now && TryTakeRows(next, taken))
+            {
+                partition.Running.Add(partition.Waiting.Dequeue());
+            }
         }
     }
 
@@ -111,7 +153,7 @@ internal sealed class Comparisons(MemberContext member, Proposals proposals, Act
     /// <summary>Compares the rows that were read, and proposes the write if they match. The caller must hold the lock.</summary>
     private void Compare(Partition partition, Held held, ReplyStatus status, byte[] body)
     {
-        if (!ReferenceEquals(partition.Current, held))
+        if (!partition.Running.Remove(held))
         {
             // The request was refused meanwhile, because this member lost its leadership.
             return;
@@ -147,7 +189,11 @@ internal sealed class Comparisons(MemberContext member, Proposals proposals, Act
 
     private void Next(Partition partition)
     {
-        partition.Current = null;
+        if (partition.Running.Count > 0)
+        {
+            return;
+        }
+
         var now = member.Parts.Time.GetTimestamp();
         while (partition.Waiting.TryDequeue(out var held))
         {
@@ -174,7 +220,7 @@ internal sealed class Comparisons(MemberContext member, Proposals proposals, Act
 
     private void Begin(Partition partition, Held held)
     {
-        partition.Current = held;
+        partition.Running.Add(held);
         partition.ReadableAt = member.Core.Log.LastIndex;
         _awaitApplied.Add(partition);
     }
@@ -183,12 +229,12 @@ internal sealed class Comparisons(MemberContext member, Proposals proposals, Act
     {
         foreach (var partition in _partitions.Values)
         {
-            foreach (var held in partition.Waiting.Append(partition.Current!))
+            foreach (var held in partition.Waiting.Concat(partition.Running))
             {
                 proposals.Decide(held.Reply, LeaderVerdict.NotLeader);
             }
 
-            partition.Current = null;
+            partition.Running.Clear();
         }
 
         _partitions.Clear();
@@ -213,7 +259,8 @@ internal sealed class Comparisons(MemberContext member, Proposals proposals, Act
     {
         public (StorageId Table, Token Token) Key => key;
 
-        public Held? Current { get; set; }
+        /// <summary>The compare-and-sets of the current turn that have not been compared yet.</summary>
+        public List<Held> Running { get; } = [];
 
         public Queue<Held> Waiting { get; } = [];
 

@@ -1,5 +1,6 @@
 using Coterie.Model.Keys;
 using Coterie.Model.Messages;
+using Coterie.Model.Reads;
 using Coterie.Raft;
 
 namespace Coterie.Replica.Tests.RaftGroups;
@@ -74,6 +75,25 @@ public sealed class ComparisonsTests
         _group.Settle();
         Assert.Equal((LeaderVerdict.Done, LeaderVerdict.Unequal), (_leader.AnswerTo(first)!.Value, _leader.AnswerTo(second)!.Value));
         Assert.Equal(1, _leader.Rows);
+    }
+
+    /// <summary>The first reads and writes row 1. The fixture's reads count all rows, so the second succeeds only if it shares the first one's turn.</summary>
+    [Theory]
+    [InlineData(2, EntryKind.Row, 2, LeaderVerdict.Done)]
+    [InlineData(1, EntryKind.Row, 2, LeaderVerdict.Unequal)]
+    [InlineData(2, EntryKind.Row, 1, LeaderVerdict.Unequal)]
+    [InlineData(2, EntryKind.Static, 0, LeaderVerdict.Unequal)]
+    [InlineData(0, EntryKind.Row, 2, LeaderVerdict.Unequal)]
+    public void Comparisons_share_a_turn_only_if_they_involve_different_single_rows(byte readsOrAll, EntryKind kind, byte writes, LeaderVerdict expected)
+    {
+        _leader.Write(Mutation("b", 1));
+        var first = _leader.CompareAndSet(TestMember.HashOf(1), Mutation("a", 1), reads: Row(1));
+        var mutation = kind == EntryKind.Row ? Mutation("a", writes) : ReplicaFixture.Mutation("a", ([(byte)kind], TestData.Value(1, "v")));
+        var second = _leader.CompareAndSet(TestMember.HashOf(1), mutation, reads: readsOrAll == 0 ? RowSlice.All : Row(readsOrAll));
+        _group.Settle();
+        Assert.Equal((LeaderVerdict.Done, expected), (_leader.AnswerTo(first)!.Value, _leader.AnswerTo(second)!.Value));
+
+        static RowSlice Row(byte row) => RowSlice.Of(new byte[] { (byte)EntryKind.Row, row });
     }
 
     [Fact]

@@ -98,7 +98,7 @@ internal sealed class TestMember : IMetadataView, IStorageWriter, IReplyChannel,
         return _requests;
     }
 
-    public ulong CompareAndSet(UInt128 expected, byte[] mutation, OnceWrite? once = null)
+    public ulong CompareAndSet(UInt128 expected, byte[] mutation, OnceWrite? once = null, RowSlice? reads = null)
     {
         var reader = new MutationReader(mutation);
         var read = new ReadCommand
@@ -107,7 +107,7 @@ internal sealed class TestMember : IMetadataView, IStorageWriter, IReplyChannel,
             NowSeconds = 1,
             PartitionKey = reader.PartitionKey.ToArray(),
             Token = reader.Token,
-            Slices = [],
+            Slices = [reads ?? RowSlice.All],
             Limit = 1,
         };
         var body = new ArrayBufferWriter<byte>();

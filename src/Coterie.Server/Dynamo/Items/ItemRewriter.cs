@@ -4,7 +4,7 @@ using Coterie.Model.Items;
 
 namespace Coterie.Server.Dynamo.Items;
 
-/// <summary>Applies one change to many items that were just read. A partition's compare-and-sets are serialized, so all its items go into one compare-and-set.
+/// <summary>Applies one change to many items that were just read. All items of a partition go into one compare-and-set.
 /// If that fails, the items are split in halves, so an item that clients keep writing ends up alone and does not delay its neighbours. Not for eventual
 /// tables.</summary>
 /// <param name="change">Returns a row's new content, or null to leave it unchanged.</param>
