@@ -157,6 +157,7 @@ public sealed class PartiQLTests
     [InlineData("p = 1 AND c IN [1, 3] OR p = 2 AND c <= 1", 4)]
     [InlineData("p = 1 AND (c < 3 OR c BETWEEN 1 AND 3)", 4)]
     [InlineData("p = 1 OR c = 1", 15)]
+    [InlineData("p IN [0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10] AND c IN [0, 1, 2, 3, 4, 5, 6, 7, 8, 9] OR c = 1", 15)]
     public void A_select_reads_only_the_key_ranges_that_it_names(string condition, int read) =>
         Assert.Equal(read, Run(Select($"SELECT * FROM global WHERE {condition}")).Sum(static page => page.Scanned));
 

@@ -31,7 +31,7 @@ internal sealed class KeyRanges(ItemKeySchema key, TableSchema rows)
     public (List<KeyRange> Ranges, bool IsReversed)? Of(Condition? where, ImmutableArray<OrderTerm> order)
     {
         var alternatives = Alternatives(where);
-        if (!alternatives.TrueForAll(terms => _hash.All(part => terms.Any(term => EqualityOn(part, term) is not null))))
+        if (!alternatives.TrueForAll(FixesHash))
         {
             return order.IsEmpty ? null : throw DynamoException.Validation(where is null
                 ? "Must have WHERE clause in the statement when using ORDER BY clause."
@@ -81,11 +81,13 @@ internal sealed class KeyRanges(ItemKeySchema key, TableSchema rows)
         return ByBytes.Compare(both.Start, both.End) < 0 ? both : slice;
     }
 
+    private bool FixesHash(ImmutableArray<Comparison> terms) => _hash.All(part => terms.Any(term => EqualityOn(part, term) is not null));
+
     private bool IsHash(string attribute) => _hash.Any(part => part.Name == attribute);
 
     /// <summary>
     /// Returns the disjunctive normal form of the condition, taking everything but comparisons of key attributes with constants as true.
-    /// The list is cut off when it is too long to be read.
+    /// The list is cut off when it is too long to be read, but keeps an alternative that needs a Scan.
     /// </summary>
     private List<ImmutableArray<Comparison>> Alternatives(Condition? condition)
     {
@@ -96,7 +98,7 @@ internal sealed class KeyRanges(ItemKeySchema key, TableSchema rows)
                 return [.. firsts.SelectMany(_ => seconds, static (first, second) => first.AddRange(second)).Take(DynamoLimits.KeyRangesMax + 1)];
             case Or or:
                 var (left, right) = (Alternatives(or.Left), Alternatives(or.Right));
-                return left is [[]] || right is [[]] ? [[]] : [.. left.Concat(right).Take(DynamoLimits.KeyRangesMax + 1)];
+                return left is [[]] || right is [[]] ? [[]] : [.. left.Concat(right).OrderBy(FixesHash).Take(DynamoLimits.KeyRangesMax + 1)];
             case Comparison comparison when key.All.Any(part => IsOn(part, comparison)) && comparison.Others.All(static other => other is Constant):
                 return comparison.Comparator switch
                 {

@@ -14,7 +14,7 @@ public sealed class RecordPage(ShardPosition start) : IRecordSink
 
     public int Count => _records.Count;
 
-    public bool IsFull => _bytes >= IRecordSink.BytesEnough;
+    public bool IsFull { get; private set; }
 
     public long Add(FeedBatch batch, long first, long last)
     {
@@ -24,11 +24,20 @@ public sealed class RecordPage(ShardPosition start) : IRecordSink
             var seconds = new MutationReader(write.Span).Created.Milliseconds / 1000;
             foreach (var record in AttachedRecords.Of(write).TakeWhile(_ => number <= last && !IsFull))
             {
-                if (number++ >= first)
+                if (number >= first)
                 {
-                    _records.Add((number - 1, seconds, ItemChange.Read(record)));
-                    _bytes += record.Length;
+                    var change = ItemChange.Read(record);
+                    _bytes += change.Size;
+                    IsFull = _bytes > IRecordSink.BytesEnough && Count > 0;
+                    if (IsFull)
+                    {
+                        break;
+                    }
+
+                    _records.Add((number, seconds, change));
                 }
+
+                number++;
             }
         }
 
@@ -72,7 +81,7 @@ public sealed class RecordPage(ShardPosition start) : IRecordSink
         writer.WriteEndObject();
         if (change.Kind == ItemChangeKind.Expire)
         {
-            // Consumers tell expiry start a delete by exactly these values.
+            // Consumers tell expiry from a delete by exactly these values.
             writer.WriteStartObject("userIdentity");
             writer.WriteString("PrincipalId", "dynamodb.amazonaws.com");
             writer.WriteString("Type", "Service");

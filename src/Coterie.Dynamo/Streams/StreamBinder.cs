@@ -37,7 +37,7 @@ internal static class StreamBinder
         var stream = DynamoStream.Find(ArnOf(request.Required("StreamArn")), scope);
 
         // The only filter asks for the children of a shard, and shards never split.
-        var isFiltered = request["ShardFilter"]?.Required("Type").AsChoice("CHILD_SHARDS") is not null;
+        var isFiltered = request["ShardFilter"]?.Choice("Type", "CHILD_SHARDS") is not null;
         var shards = Enumerable.Range(0, isFiltered ? 0 : stream.Definition.Feed.Shards).Where(shard => string.CompareOrdinal(stream.IdOf(shard), after) > 0).ToList();
         var description = Summary(stream, scope);
         description["StreamStatus"] = stream.Status;

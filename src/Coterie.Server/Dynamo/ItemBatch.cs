@@ -24,7 +24,8 @@ internal static class ItemBatch
         }
     }));
 
-    /// <summary>Runs reads or blind writes. As in DynamoDB, one that fails transiently is reported as unprocessed; if all do, the batch fails.</summary>
+    /// <summary>Runs reads or blind writes. As in DynamoDB, one that fails transiently is reported as unprocessed; if all do, the batch fails,
+    /// unless they met a transaction.</summary>
     public static async Task<BatchPart[]> RunAsync<T>(IEnumerable<T> parts, Func<T, Task<Item?>> run)
     {
         DynamoException? failure = null;
@@ -40,6 +41,6 @@ internal static class ItemBatch
                 return default;
             }
         }));
-        return Array.Exists(done, static part => part.IsProcessed) ? done : throw failure!;
+        return Array.Exists(done, static part => part.IsProcessed) || failure!.Type == DynamoException.ConflictType ? done : throw failure;
     }
 }

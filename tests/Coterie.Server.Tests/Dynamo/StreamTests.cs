@@ -59,6 +59,20 @@ public sealed class StreamTests : StreamNode
     }
 
     [Fact]
+    public async Task A_page_ends_before_the_record_that_would_take_it_beyond_a_megabyte()
+    {
+        await StartAsync("NEW_IMAGE");
+        var shard = await ShardWithAsync("a");
+        await Task.WhenAll(Enumerable.Range(2, 3).Select(c => PutAsync(c, new string('x', 400_000))));
+        Assert.Equal(4, (await CloseAndReadAsync()).Count);
+        Assert.Equal(3, (await RecordsAsync(await IteratorAsync(shard, "TRIM_HORIZON"))).Count);
+    }
+
+    [Fact]
+    public async Task A_batch_whose_items_all_meet_transactions_reports_them_as_unprocessed() =>
+        Assert.False(Assert.Single(await Server.Dynamo.ItemBatch.RunAsync([1], static _ => throw DynamoException.Conflict())).IsProcessed);
+
+    [Fact]
     public async Task Each_type_of_iterator_begins_at_its_place()
     {
         await StartAsync();

@@ -9,12 +9,21 @@ namespace Coterie.Server.Dynamo.Streams;
 /// <summary>Reads the shards of streams, at their leaders. Failures are converted to DynamoDB errors.</summary>
 internal sealed class StreamReads(ExecutionServices services)
 {
+    /// <summary>Changes get their numbers after they are acknowledged. A LATEST iterator waits this long, so that it normally begins after them.</summary>
+    private static readonly TimeSpan NumberingTime = TimeSpan.FromMilliseconds(100);
+
     public async Task<DynamoAnswer> ReadAsync(ShardPlan plan)
     {
         var (start, page) = (plan.From, new RecordPage(plan.From));
-        if (plan is IteratorPlan iterator && (iterator.IsLatest || start.Next == ShardPosition.Oldest))
+        if (plan is IteratorPlan { IsLatest: true } latest)
         {
-            return iterator.Answer(iterator.IsLatest ? (start.End ?? await NewestAsync(start.Stream, start.Shard)) + 1 : start.Next);
+            await Task.Delay(NumberingTime, services.Time);
+            return latest.Answer((start.End ?? await NewestAsync(start.Stream, start.Shard)) + 1);
+        }
+
+        if (plan is IteratorPlan oldest && start.Next == ShardPosition.Oldest)
+        {
+            return oldest.Answer(start.Next);
         }
 
         // For an iterator, reading its first record checks that the number is valid and has not expired.
