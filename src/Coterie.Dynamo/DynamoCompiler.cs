@@ -58,8 +58,8 @@ public static class DynamoCompiler
         };
         using var json = Parse(body);
         var request = new Fields(json.RootElement, "the request");
-        var report = request.Choice("ReturnConsumedCapacity", "NONE", "TOTAL", "INDEXES");
-        var wantsSizes = request.Choice("ReturnItemCollectionMetrics", "NONE", "SIZE") == "SIZE";
+        var report = request.Choice("ReturnConsumedCapacity", "INDEXES", "TOTAL", "NONE");
+        var wantsSizes = request.Choice("ReturnItemCollectionMetrics", "SIZE", "NONE") == "SIZE";
         var plan = bind(request, scope);
         plan = wantsSizes && plan is WritesPlan writes ? writes with { SizeOf = scope.SizeOf } : plan;
         return report is null or "NONE" ? plan : plan with { Report = report == "TOTAL" ? CapacityReport.Total : CapacityReport.Indexes };

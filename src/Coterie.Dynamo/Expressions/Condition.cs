@@ -73,7 +73,10 @@ internal sealed record Comparison : Condition
             {
                 (Comparator.BeginsWith, [SizeOf]) => "Incorrect operand type for operator or function; operator or function: begins_with, operand type: N",
                 (Comparator.HasType, [not Constant]) => "The type in attribute_type must be an expression attribute value",
-                (Comparator.HasType, [Constant { Value: var type }]) when type.Kind != ItemKind.S || ItemKinds.Parse(type.Text) is null => "Invalid attribute type name found",
+                (Comparator.HasType, [Constant { Value: var type }]) when type.Kind != ItemKind.S =>
+                    $"Incorrect operand type for operator or function; operator or function: attribute_type, operand type: {type.Kind}",
+                (Comparator.HasType, [Constant { Value.Text: var type }]) when ItemKinds.Parse(type) is null =>
+                    $"Invalid attribute type name found; type: {Quoted.Of(type)}, valid types: {{B,NULL,SS,BOOL,L,BS,N,NS,S,M}}",
                 (Comparator.Between, [Constant low, Constant high]) when low.Value.Kind != high.Value.Kind => "The BETWEEN operator requires same data type for lower and upper bounds",
                 (Comparator.Between, [Constant low, Constant high]) when Order(low.Value, high.Value) > 0 => "The BETWEEN operator requires upper bound to be greater than or equal to lower bound",
                 (_, [AttributePath other]) when other.Equals(subject) =>
@@ -108,7 +111,7 @@ internal sealed record Comparison : Condition
     }
 
     /// <summary>Returns the comparator as it is spelled in an expression.</summary>
-    private static string NameOf(Comparator comparator) => comparator switch
+    public static string NameOf(Comparator comparator) => comparator switch
     {
         Comparator.Equal => "=",
         Comparator.Unequal => "<>",

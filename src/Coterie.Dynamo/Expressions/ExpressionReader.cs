@@ -10,6 +10,7 @@ internal sealed class ExpressionReader
     private readonly string _parameter;
     private readonly string _text;
     private readonly Placeholders _placeholders;
+    private int _previous;
     private int _end;
     private int _operators;
 
@@ -56,7 +57,13 @@ internal sealed class ExpressionReader
 
     public DynamoException Invalid(string reason) => DynamoException.Validation($"Invalid {_parameter}: {reason}");
 
-    public DynamoException SyntaxError() => Invalid($"Syntax error; token: \"{(IsAtEnd ? "<EOF>" : Quoted.Of(Token))}\"");
+    /// <summary>Shows the current token, and the text from the token before it to the one after it.</summary>
+    public DynamoException SyntaxError()
+    {
+        var end = _end;
+        NextToken(ref end);
+        return Invalid($"Syntax error; token: \"{(IsAtEnd ? "<EOF>" : Quoted.Of(Token))}\", near: \"{Quoted.Of(_text.AsSpan(_previous..end))}\"");
+    }
 
     /// <summary>Consumes the given symbol or case-insensitive keyword if it is the current token.</summary>
     public bool TryTake(string token)
@@ -112,7 +119,9 @@ internal sealed class ExpressionReader
     public AttributePath RequirePath(Operand operand, string function) =>
         operand as AttributePath ?? throw Invalid($"Operator or function requires a document path; operator or function: {function}");
 
-    public DynamoException UnknownFunction() => Invalid($"Invalid function name, or the function is not allowed here; function: {Quoted.Of(Token)}");
+    public DynamoException UnknownFunction() => Invalid(Token is "attribute_exists" or "attribute_not_exists" or "attribute_type" or "begins_with" or "contains" or "size" or "if_not_exists" or "list_append"
+        ? $"The function is not allowed to be used this way in an expression; function: {Token}"
+        : $"Invalid function name; function: {Quoted.Of(Token)}");
 
     public Operand PathOrConstant() => Token is [':', ..] ? Constant() : Path();
 
@@ -151,7 +160,7 @@ internal sealed class ExpressionReader
         return value;
     }
 
-    private void Advance() => Token = NextToken(ref _end).ToString();
+    private void Advance() => (_previous, Token) = (_end - Token.Length, NextToken(ref _end).ToString());
 
     /// <param name="end">On entry, the end offset of the previous token; on return, that of the returned token.</param>
     private ReadOnlySpan<char> NextToken(scoped ref int end)

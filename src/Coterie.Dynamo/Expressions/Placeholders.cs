@@ -23,10 +23,10 @@ internal sealed class Placeholders(Fields request)
     public ItemValue? Value(string placeholder) => Use(_values, placeholder);
 
     /// <summary>Rejects unused placeholders. Call this after parsing all of the request's expressions.</summary>
-    public void CheckAllAreUsed()
+    public void CheckAllAreUsed(bool hasExpression)
     {
-        CheckUsed(Names, _names);
-        CheckUsed(Values, _values);
+        CheckUsed(Names, _names, hasExpression);
+        CheckUsed(Values, _values, hasExpression);
     }
 
     private static Dictionary<string, T>? Read<T>(Fields request, string parameter, char sign, Func<Fields, T> read)
@@ -54,11 +54,13 @@ internal sealed class Placeholders(Fields request)
         return all?.GetValueOrDefault(placeholder);
     }
 
-    private void CheckUsed<T>(string parameter, Dictionary<string, T>? all)
+    private void CheckUsed<T>(string parameter, Dictionary<string, T>? all, bool hasExpression)
     {
         if (all?.Keys.Where(key => !_used.Contains(key)).Take(ShownMax).ToList() is { Count: > 0 } unused)
         {
-            throw DynamoException.Validation($"Value provided in {parameter} unused in expressions: keys: {{{string.Join(", ", unused)}}}");
+            throw DynamoException.Validation(hasExpression
+                ? $"Value provided in {parameter} unused in expressions: keys: {{{string.Join(", ", unused)}}}"
+                : $"{parameter} can only be specified when using expressions");
         }
     }
 }

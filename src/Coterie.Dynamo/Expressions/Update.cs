@@ -17,6 +17,9 @@ internal enum UpdateVerb : byte
 /// <param name="Value">Null for <see cref="UpdateVerb.Remove"/>.</param>
 internal sealed record UpdateAction(UpdateVerb Verb, AttributePath Path, Operand? Value)
 {
+    /// <summary>Whether the action comes from <c>AttributeUpdates</c>, which has another message for a wrong type.</summary>
+    public bool IsLegacy { get; init; }
+
     /// <summary>Returns the new value at the path, or null if there is to be none.</summary>
     /// <param name="current">The current value at the path.</param>
     /// <param name="item">The item before the update, which is the state that all actions read.</param>
@@ -33,7 +36,7 @@ internal sealed record UpdateAction(UpdateVerb Verb, AttributePath Path, Operand
             return Verb == UpdateVerb.Add ? value : null;
         }
 
-        Operand.Require(current, value.Kind);
+        _ = IsLegacy && current.Kind != value.Kind ? throw DynamoException.Validation("Type mismatch for attribute to update") : Operand.Require(current, value.Kind);
         return Verb == UpdateVerb.Delete ? ItemValue.OfSet(value.Kind, current.Elements.Except(value.Elements)) is { Elements.IsEmpty: false } left ? left : null
             : value.Kind == ItemKind.N ? Sum.Add(current.Number, value.Number)
             : value.Kind == ItemKind.L ? ItemValue.OfList(current.Elements.AddRange(value.Elements))
@@ -75,7 +78,7 @@ internal sealed class Update
         var written = 0;
         var next = ApplyToMap(Paths, item, item, ref written);
         return next.Size > DynamoLimits.ItemBytesMax ? throw TooLarge()
-            : next.Depth > Limits.ItemDepthMax ? throw DynamoException.Validation("Nesting Levels have exceeded supported limits")
+            : next.Depth > Limits.ItemDepthMax ? throw Requests.ItemParser.TooDeep()
             : next;
     }
 

@@ -30,10 +30,23 @@ internal sealed class UpdateParser(ExpressionReader reader)
     private UpdateAction Action(UpdateVerb verb) => new(verb, reader.Path(), verb switch
     {
         UpdateVerb.Set => Assigned(),
-        UpdateVerb.Add => Typed(reader.Constant(), "ADD", static kind => kind == ItemKind.N || kind.IsSet),
-        UpdateVerb.Delete => Typed(reader.Constant(), "DELETE", static kind => kind.IsSet),
+        UpdateVerb.Add => Delta("ADD", static kind => kind == ItemKind.N || kind.IsSet),
+        UpdateVerb.Delete => Delta("DELETE", static kind => kind.IsSet),
         _ => null,
     });
+
+    /// <summary>Parses the value of ADD or DELETE. Their errors spell out the type.</summary>
+    private Constant Delta(string verb, Func<ItemKind, bool> fits) => reader.Constant() is var constant && fits(constant.Value.Kind) ? constant
+        : throw reader.Invalid($"Incorrect operand type for operator or function; operator: {verb}, operand type: " + constant.Value.Kind switch
+        {
+            ItemKind.S => "STRING",
+            ItemKind.N => "NUMBER",
+            ItemKind.B => "BINARY",
+            ItemKind.BOOL => "BOOLEAN",
+            ItemKind.L => "LIST",
+            ItemKind.M => "MAP",
+            _ => "NULL",
+        });
 
     /// <summary>Parses the equals sign and the value of a SET action.</summary>
     private Operand Assigned()

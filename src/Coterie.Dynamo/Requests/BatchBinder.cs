@@ -35,7 +35,7 @@ internal static class BatchBinder
     {
         var parsed = Tables(request, static asked => asked, DynamoLimits.BatchWritesMax, "BatchWriteItem")
             .SelectMany(static table => table.Parts, static (table, write) => (table.Name, Action: Parse(write))).ToList();
-        var actions = parsed.ConvertAll(one => one.Action.Bind(scope.Table(one.Name)));
+        var actions = parsed.ConvertAll(one => scope.Table(one.Name) is var table && table.HasKeyTypes(one.Action.Given) ? one.Action.Bind(table) : throw KeyValues.Mismatch());
         CheckDistinct(actions.ConvertAll(static action => action.Key));
         return new BatchWritePlan([.. actions]);
     }

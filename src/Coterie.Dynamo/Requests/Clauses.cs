@@ -22,7 +22,7 @@ internal sealed class Clauses(Fields request)
     {
         (not null, not null) => throw Mixed("KeyConditions", "KeyConditionExpression"),
         ({ } reader, _) => ConditionParser.Parse(reader),
-        (_, { } given) when LegacyParameters.Filter(given, isAny: false) is { } condition => condition,
+        (_, { } given) when LegacyParameters.Key(given) is { } condition => condition,
         _ => throw DynamoException.Validation("Either the KeyConditions or KeyConditionExpression parameter must be specified in the request."),
     };
 
@@ -49,7 +49,7 @@ internal sealed class Clauses(Fields request)
             throw Mixed(_legacy, _expression);
         }
 
-        _placeholders.CheckAllAreUsed();
+        _placeholders.CheckAllAreUsed(hasExpression: _expression is not null);
     }
 
     private Condition? Condition(string expressionName, string legacyName, Func<Fields, bool, Condition?> readLegacy)

@@ -40,7 +40,7 @@ internal static class CreateTableBinder
             IsAgreed = mode == TableMode.Agreed,
             IsProtected = request["DeletionProtectionEnabled"]?.AsBoolean() ?? false,
             Class = TableParts.ClassOf(request) ?? TableClass.NotGiven,
-            Throughput = Throughputs.Of(request, "table", isProvisioned),
+            Throughput = Throughputs.Of(request, index: null, isProvisioned),
             Reported = ReportedSettingsBinder.WithEncryption(request, scope),
             Indexes = indexes,
             Streams = StreamSettings.OfNewTable(request, mode, scope),

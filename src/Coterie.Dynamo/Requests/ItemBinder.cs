@@ -30,7 +30,7 @@ internal static class ItemBinder
 
     private static WritePlan Write(ActionKind kind, Fields request, DynamoScope scope)
     {
-        var returns = request.Choice("ReturnValues", "NONE", "ALL_OLD", "UPDATED_OLD", "ALL_NEW", "UPDATED_NEW") switch
+        var returns = request.Choice("ReturnValues", "ALL_NEW", "UPDATED_OLD", "ALL_OLD", "NONE", "UPDATED_NEW") switch
         {
             null or "NONE" => ReturnValues.None,
             "ALL_OLD" => ReturnValues.AllOld,
@@ -69,7 +69,7 @@ internal sealed record ParsedAction(ActionKind Kind, Item Given, Update? Update 
 {
     public bool IsInsert { get; init; }
 
-    public static bool WantsItemOnFailure(Fields request) => request.Choice("ReturnValuesOnConditionCheckFailure", "NONE", "ALL_OLD") == "ALL_OLD";
+    public static bool WantsItemOnFailure(Fields request) => request.Choice("ReturnValuesOnConditionCheckFailure", "ALL_OLD", "NONE") == "ALL_OLD";
 
     public static ParsedAction Of(ActionKind kind, Fields request)
     {

@@ -33,16 +33,17 @@ internal static class ItemParser
             {
                 found = depth > Limits.ItemDepthMax ? throw TooDeep()
                     : found is null ? Value(kind, content, depth)
-                    : throw Invalid("Supplied AttributeValue has more than one datatypes set, must contain exactly one of the supported datatypes");
+                    : throw DynamoException.Validation("Supplied AttributeValue has more than one datatypes set, must contain exactly one of the supported datatypes");
             }
         }
 
-        return found ?? throw Invalid("Supplied AttributeValue is empty, must contain exactly one of the supported datatypes");
+        return found ?? throw DynamoException.Validation("Supplied AttributeValue is empty, must contain exactly one of the supported datatypes");
     }
 
     public static DynamoException Invalid(string reason) => DynamoException.Validation($"One or more parameter values were invalid: {reason}");
 
-    public static DynamoException TooDeep() => DynamoException.Validation("Nesting Levels have exceeded supported limits");
+    public static DynamoException TooDeep() =>
+        DynamoException.Validation("Nesting Levels have exceeded supported limits: Attributes in the item have nested levels beyond supported limit");
 
     private static ItemValue Value(ItemKind kind, Fields content, int depth) => kind switch
     {

@@ -89,6 +89,10 @@ internal static class KeyConditions
             Parts(Comparison.Of(comparator, path, [value], DynamoException.Validation)),
         Comparison { Subject: AttributePath { Steps.Length: 1 } path, Comparator: Comparator.Equal or (>= Comparator.Less and <= Comparator.Between) or Comparator.BeginsWith } comparison
             when comparison.Others.All(static other => other is Constant) => [(path.Attribute, comparison)],
+        Or => throw InvalidOperator("OR"),
+        Not not => throw InvalidOperator(not.Inner is Comparison { Comparator: Comparator.Exists } ? "attribute_not_exists" : "NOT"),
+        Comparison { Comparator: Comparator.Unequal or Comparator.In or > Comparator.BeginsWith } other => throw InvalidOperator(Comparison.NameOf(other.Comparator)),
+        Comparison { Subject: AttributePath { Steps.Length: > 1 } } => throw DynamoException.Validation("KeyConditionExpressions cannot have conditions on nested attributes"),
         _ => throw NotSupported(),
     };
 
@@ -142,6 +146,8 @@ internal static class KeyConditions
         prefix.IsEmpty ? RowKey.EntryOf(rows, value) : RowKey.EntryOf(rows, [.. prefix, value]);
 
     private static DynamoException Missed(KeyAttribute part) => DynamoException.Validation($"Query condition missed key schema element: {Quoted.Of(part.Name)}");
+
+    private static DynamoException InvalidOperator(string name) => DynamoException.Validation($"Invalid operator used in KeyConditionExpression: {name}");
 
     private static DynamoException NotSupported() => DynamoException.Validation("Query key condition not supported");
 }

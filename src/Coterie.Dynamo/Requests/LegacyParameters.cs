@@ -7,7 +7,13 @@ namespace Coterie.Dynamo.Requests;
 /// <summary>Converts legacy (pre-2014) parameters to the same trees as expressions. Their attribute names are never paths.</summary>
 internal static class LegacyParameters
 {
-    /// <summary>Converts <c>QueryFilter</c>, <c>ScanFilter</c> or <c>KeyConditions</c>. Returns null if it is empty.</summary>
+    /// <summary>Converts <c>KeyConditions</c>. Returns null if it is empty.</summary>
+    public static Condition? Key(Fields given) =>
+        given.Members().Exists(static member => member.Value["ComparisonOperator"]?.AsString() is "NE" or "IN" or "NULL" or "NOT_NULL" or "CONTAINS" or "NOT_CONTAINS")
+            ? throw DynamoException.Validation("Attempted conditional constraint is not an indexable operation")
+            : Filter(given, isAny: false);
+
+    /// <summary>Converts <c>QueryFilter</c> or <c>ScanFilter</c>. Returns null if it is empty.</summary>
     public static Condition? Filter(Fields given, bool isAny) => Join([.. given.Members().Select(static member => Compared(PathOf(member.Name), member.Value))], isAny);
 
     /// <summary>Converts <c>Expected</c>. Returns null if it is empty.</summary>
@@ -17,7 +23,13 @@ internal static class LegacyParameters
     public static Update Updates(Fields given) => new([.. given.Members().Select(static member => Action(PathOf(member.Name), member.Value))]);
 
     /// <summary>Converts <c>AttributesToGet</c>.</summary>
-    public static PathTree Projection(Fields given) => PathTree.Of(given.Elements(1).Select(static name => PathOf(name.AsString())), "AttributesToGet");
+    public static PathTree Projection(Fields given)
+    {
+        var names = given.Elements(1).Select(static name => name.AsString()).ToList();
+        return names.CountBy(static name => name).FirstOrDefault(static name => name.Value > 1).Key is { } twice
+            ? throw ItemParser.Invalid($"Duplicate value in attribute name: {Quoted.Of(twice)}")
+            : PathTree.Of(names.Select(PathOf), "AttributesToGet");
+    }
 
     private static AttributePath PathOf(string name) => new(ItemParser.Name(name));
 
@@ -39,7 +51,7 @@ internal static class LegacyParameters
         if (given.Has("ComparisonOperator") || given.Has("AttributeValueList"))
         {
             return exists is not null || (value is not null && given.Has("AttributeValueList"))
-                ? throw ItemParser.Invalid($"Value and Exists cannot be used with ComparisonOperator and AttributeValueList for Attribute: {path}")
+                ? throw Invalid($"{(exists is null ? "Value and AttributeValueList" : "Exists and ComparisonOperator")} cannot be used together")
                 : Compared(path, given, value);
         }
 
@@ -47,8 +59,11 @@ internal static class LegacyParameters
         {
             (true, { } expected) => Of(Comparator.Equal, path, [new Constant(ItemParser.Value(expected))]),
             (false, null) => new Not(Of(Comparator.Exists, path, [])),
-            _ => throw ItemParser.Invalid($"Value must be provided when Exists is true, and only then, for Attribute: {path}"),
+            (false, _) => throw Invalid("Value cannot be used when Exists is false"),
+            _ => throw Invalid($"Value must be provided when Exists is {(exists is null ? "null" : "true")}"),
         };
+
+        DynamoException Invalid(string reason) => ItemParser.Invalid($"{reason} for Attribute: {Quoted.Of(path.Attribute)}");
     }
 
     /// <param name="value">A single value to use in place of <c>AttributeValueList</c>.</param>
@@ -58,9 +73,11 @@ internal static class LegacyParameters
         var listed = value is { } one ? [one] : given["AttributeValueList"]?.Elements() ?? [];
         ImmutableArray<Operand> values = [.. listed.Select(static element => new Constant(ItemParser.Value(element)))];
         var kinds = values.Select(static constant => ((Constant)constant).Value.Kind).Distinct().ToList();
-        if (name is "IN" or "CONTAINS" or "NOT_CONTAINS" && kinds is not ([] or [{ IsScalar: true }]))
+        if (name is not ("EQ" or "NE" or "NULL" or "NOT_NULL") && (kinds is not ([] or [{ IsScalar: true }]) || (name, kinds) is ("BEGINS_WITH", [ItemKind.N])))
         {
-            throw ItemParser.Invalid($"ComparisonOperator {name} is not valid for {string.Join(" and ", kinds)} AttributeValue type");
+            throw ItemParser.Invalid(kinds is [var kind]
+                ? $"ComparisonOperator {name} is not valid for {kind} AttributeValue type"
+                : "AttributeValues inside AttributeValueList must be of same type");
         }
 
         return (name, values.Length) switch
@@ -95,8 +112,8 @@ internal static class LegacyParameters
             ("PUT", _) => UpdateVerb.Set,
             ("ADD", ItemKind.N or ItemKind.L or { IsSet: true }) => UpdateVerb.Add,
             ("DELETE", { IsSet: true }) => UpdateVerb.Delete,
-            var (_, kind) => throw ItemParser.Invalid($"{action} action with value is not supported for the type {kind}"),
+            var (_, kind) => throw ItemParser.Invalid($"{action} action{(action == "DELETE" ? " with value" : "")} is not supported for the type {kind}"),
         };
-        return new UpdateAction(verb, path, value);
+        return new UpdateAction(verb, path, value) { IsLegacy = true };
     }
 }

@@ -23,7 +23,8 @@ internal sealed class PageBinder
     {
         (_filter, _projection, _isConsistent) = (clauses.Filter(legacyFilter), clauses.Projection(), ItemBinder.IsConsistent(request));
         clauses.Finish();
-        _select = request.Choice("Select", "ALL_ATTRIBUTES", "ALL_PROJECTED_ATTRIBUTES", "SPECIFIC_ATTRIBUTES", "COUNT");
+        _select = request.Choice("Select", "SPECIFIC_ATTRIBUTES", "COUNT", "ALL_ATTRIBUTES", "ALL_PROJECTED_ATTRIBUTES");
+        CheckSelect(_select, request.Has("AttributesToGet") ? "AttributesToGet" : _projection is null ? null : "ProjectionExpression");
         _limit = int.CreateSaturating(request["Limit"]?.AsNumber(1, long.MaxValue) ?? int.MaxValue);
         _start = request["ExclusiveStartKey"] is { } start ? ItemParser.Item(start) : null;
         var indexName = request.Has("IndexName") ? TableParts.IndexNameIn(request) : null;
@@ -48,13 +49,20 @@ internal sealed class PageBinder
 
     public static PagePlan Query(Fields request, DynamoScope scope)
     {
+        // Unlike Scan, Query reports this member with its capital and without its value.
+        if (request["Limit"]?.AsNumber(long.MinValue, long.MaxValue) < 1)
+        {
+            throw Violations.Of(null, "Limit", Violations.AtLeast("value", 1));
+        }
+
         var clauses = new Clauses(request);
         var condition = clauses.KeyCondition();
         var binder = new PageBinder(request, scope, clauses, "QueryFilter");
         var (partition, slice) = KeyConditions.Bind(condition, binder.Key, binder.Rows);
         if (binder._filter?.Paths.FirstOrDefault(path => binder.Key.Has(path.Attribute)) is { } keyed)
         {
-            throw DynamoException.Validation($"Filter Expression can only contain non-primary key attributes: Primary key attribute: {Quoted.Of(keyed.Attribute)}");
+            throw DynamoException.Validation(
+                $"{(request.Has("QueryFilter") ? "QueryFilter" : "Filter Expression")} can only contain non-primary key attributes: Primary key attribute: {Quoted.Of(keyed.Attribute)}");
         }
 
         return Query(binder, partition, slice, isReversed: request["ScanIndexForward"]?.AsBoolean() == false, scope);
@@ -76,7 +84,9 @@ internal sealed class PageBinder
 
         if (start is not null && !(start.Partition.Span.SequenceEqual(partition.Span) && Contains(slice, start.Entry.Span)))
         {
-            throw DynamoException.Validation("The provided starting key is outside query boundaries based on provided conditions");
+            throw DynamoException.Validation(start.Partition.Span.SequenceEqual(partition.Span)
+                ? "The provided starting key does not match the range key predicate"
+                : "The provided starting key is outside query boundaries based on provided conditions");
         }
 
         var plan = binder.Plan(new ReadCommand
@@ -106,7 +116,7 @@ internal sealed class PageBinder
         var start = binder.Start(isReversed: false);
         if (start is not null && (start.Token.Value <= after.Value || start.Token.Value > last.Value))
         {
-            throw DynamoException.Validation("The provided starting key is invalid: it does not belong to this Segment of TotalSegments");
+            throw DynamoException.Validation("The provided starting key is invalid: Invalid ExclusiveStartKey. Please use ExclusiveStartKey with correct Segment.");
         }
 
         return binder.Plan(new ReadCommand
@@ -124,20 +134,33 @@ internal sealed class PageBinder
     /// <summary>Returns the token range of a Scan segment. Segments are equal parts of the ring.</summary>
     private static (Token After, Token Last) Segment(Fields request)
     {
-        if (request.Has("Segment") != request.Has("TotalSegments"))
+        var (segment, total) = (request["Segment"]?.AsNumber(0, DynamoLimits.SegmentsMax - 1), request["TotalSegments"]?.AsNumber(1, DynamoLimits.SegmentsMax));
+        var problem = (segment, total) switch
         {
-            throw DynamoException.Validation("Segment and TotalSegments must be given together");
-        }
+            (not null, null) => "The TotalSegments parameter is required but was not present in the request when Segment parameter is present",
+            (null, not null) => "The Segment parameter is required but was not present in the request when parameter TotalSegments is present",
+            _ when segment >= total =>
+                $"The Segment parameter is zero-based and must be less than parameter TotalSegments: Segment: {segment} is not less than TotalSegments: {total}",
+            _ => null,
+        };
+        return problem is null ? (Token.Border(segment ?? 0, total ?? 1), Token.Border(segment + 1 ?? 1, total ?? 1)) : throw DynamoException.Validation(problem);
+    }
 
-        var total = request["TotalSegments"]?.AsNumber(1, DynamoLimits.SegmentsMax) ?? 1;
-        var segment = request["Segment"]?.AsNumber(0, total - 1) ?? 0;
-        return (Token.Border(segment, total), Token.Border(segment + 1, total));
+    /// <param name="projection">The parameter that lists the attributes to return, or null if the request has none.</param>
+    private static void CheckSelect(string? select, string? projection)
+    {
+        if (select is not null && (select == "SPECIFIC_ATTRIBUTES") == projection is null)
+        {
+            throw DynamoException.Validation(projection is null
+                ? "Must specify the AttributesToGet or ProjectionExpression when choosing to get SPECIFIC_ATTRIBUTES"
+                : $"Cannot specify the {projection} when choosing to get {(select == "COUNT" ? "only the Count" : select)}");
+        }
     }
 
     public static DynamoIndex IndexOf(DynamoTable table, string name) => table.Indexes.FirstOrDefault(index => index.Definition.Name == name) switch
     {
         null => throw DynamoException.Validation($"The table does not have the specified index: {name}"),
-        { IsFilled: false } => throw DynamoException.Validation($"Cannot read from backfilling secondary index: {name}"),
+        { IsFilled: false } index => throw DynamoException.Validation($"Cannot read from backfilling {(index.Definition.IsGlobal ? "global" : "local")} secondary index: {name}"),
         var index => index,
     };
 
@@ -152,7 +175,7 @@ internal sealed class PageBinder
         }
 
         var names = Key.All.Concat(_table.Key.All).Select(static part => part.Name).Distinct().ToList();
-        var row = names.Count == key.Count && names.TrueForAll(key.Attributes.ContainsKey) ? _table.KeyOf(key).Row : null;
+        var row = names.Count == key.Count && names.TrueForAll(key.Attributes.ContainsKey) && _table.HasKeyTypes(key) ? _table.KeyOf(key).Row : null;
 
         // An index may hold several entries for this item and index key, which differ only in EntryMark.Basis. Resume after all of them.
         return (row is null || _index is null ? row : _index.EntryOf(key, isReversed ? long.MinValue : long.MaxValue))
@@ -172,14 +195,15 @@ internal sealed class PageBinder
     private Func<Item, Item>? Selection()
     {
         var select = _select ?? (_projection is not null ? "SPECIFIC_ATTRIBUTES" : _index is null ? "ALL_ATTRIBUTES" : "ALL_PROJECTED_ATTRIBUTES");
-        if ((select == "SPECIFIC_ATTRIBUTES") != (_projection is not null))
+        if (_index is { Definition: { IsGlobal: true, Projected: not null, Name: var name } } cut)
         {
-            throw DynamoException.Validation("Select must be SPECIFIC_ATTRIBUTES if ProjectionExpression or AttributesToGet is given, and only then");
-        }
-
-        if (_index is { Definition: { IsGlobal: true, Projected: not null } } cut && (select == "ALL_ATTRIBUTES" || _projection?.Children.Keys.Any(step => !cut.Projects(step.Name!)) == true))
-        {
-            throw ItemParser.Invalid($"Global secondary index {cut.Definition.Name} does not project all the attributes that are asked for");
+            var missing = _projection?.Children.Keys.Select(static step => step.Name!).Where(attribute => !cut.Projects(attribute)).ToList();
+            if (select == "ALL_ATTRIBUTES" || missing is [_, ..])
+            {
+                throw ItemParser.Invalid(missing is null
+                    ? $"Select type ALL_ATTRIBUTES is not supported for global secondary index {name} because its projection type is not ALL"
+                    : $"Global secondary index {name} does not project [{Violations.Bounded(string.Join(", ", missing))}]");
+            }
         }
 
         return select switch
@@ -187,7 +211,7 @@ internal sealed class PageBinder
             "COUNT" => null,
             "ALL_ATTRIBUTES" => static item => item,
             "SPECIFIC_ATTRIBUTES" => _projection!.Project,
-            _ => (_index ?? throw DynamoException.Validation("ALL_PROJECTED_ATTRIBUTES can be used only with an IndexName")).Project,
+            _ => (_index ?? throw DynamoException.Validation("ALL_PROJECTED_ATTRIBUTES can be used only when Querying using an IndexName")).Project,
         };
     }
 }

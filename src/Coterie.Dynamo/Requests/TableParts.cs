@@ -27,11 +27,12 @@ internal sealed class TableParts
     public IReadOnlyDictionary<string, ItemKind> Defined => _defined;
 
     /// <summary>Returns the requested table class, or null if the request gives none.</summary>
-    public static TableClass? ClassOf(Fields request) => request.Choice("TableClass", "STANDARD", "STANDARD_INFREQUENT_ACCESS") switch
+    public static TableClass? ClassOf(Fields request) => request["TableClass"]?.AsString() switch
     {
         null => null,
         "STANDARD" => TableClass.Standard,
-        _ => TableClass.InfrequentAccess,
+        "STANDARD_INFREQUENT_ACCESS" => TableClass.InfrequentAccess,
+        _ => throw DynamoException.Validation("Invalid table-class parameter provided. Please try again with a valid table-class value: [STANDARD, STANDARD_INFREQUENT_ACCESS]."),
     };
 
     public static string IndexNameIn(Fields owner) => DynamoScope.CheckName(owner.Required("IndexName"));
@@ -59,7 +60,8 @@ internal sealed class TableParts
         var elements = owner.Required("KeySchema").Elements(1, isGlobal ? 2 * ItemKeySchema.AttributesMax : 2)
             .Select(static element => (Name: NameIn(element), IsHash: element.Required("KeyType").AsChoice("HASH", "RANGE") == "HASH")).ToList();
         var hashes = elements.TakeWhile(static element => element.IsHash).Count();
-        var problem = hashes == 0 ? DynamoException.Validation("Invalid KeySchema: The first KeySchemaElement is not a HASH key type")
+        var problem = elements.Count > _defined.Count && !owner.Has("IndexName") ? DynamoException.Validation("Invalid KeySchema: Some index key attribute have no definition")
+            : hashes == 0 ? DynamoException.Validation("Invalid KeySchema: The first KeySchemaElement is not a HASH key type")
             : hashes > 1 && !isGlobal ? DynamoException.Validation("Invalid KeySchema: The second KeySchemaElement is not a RANGE key type")
             : elements.DistinctBy(static element => element.Name).Count() < elements.Count ? SameName(isPair: (hashes, elements.Count) == (1, 2))
             : elements.Skip(hashes).Any(static element => element.IsHash) ? ItemParser.Invalid("All HASH key attributes must precede RANGE key attributes in the KeySchema")
@@ -81,19 +83,20 @@ internal sealed class TableParts
         var name = IndexNameIn(given);
         return new ItemIndex(name, isGlobal, Key(given, isGlobal), Projected(given.Required("Projection")))
         {
-            Throughput = isGlobal ? Throughputs.Of(given, $"index {name}", isProvisioned) : default,
+            Throughput = isGlobal ? Throughputs.Of(given, name, isProvisioned) : default,
         };
     }
 
     private KeyAttribute AttributeOf(string name) => _defined.TryGetValue(name, out var kind)
         ? new KeyAttribute(name, kind)
-        : throw ItemParser.Invalid($"Some index key attributes are not defined in AttributeDefinitions: {Quoted.Of(name)}");
+        : throw ItemParser.Invalid(
+            $"Some index key attributes are not defined in AttributeDefinitions. Keys: [{Quoted.Of(name)}], AttributeDefinitions: [{Violations.Bounded(string.Join(", ", _defined.Keys))}]");
 
     private static ImmutableArray<string>? Projected(Fields projection)
     {
-        var type = projection.Required("ProjectionType").AsChoice("ALL", "KEYS_ONLY", "INCLUDE");
+        var type = projection.Choice("ProjectionType", "ALL", "INCLUDE", "KEYS_ONLY") ?? throw ItemParser.Invalid("Unknown ProjectionType: null");
         ImmutableArray<string> names = [.. projection["NonKeyAttributes"]?.Elements(1, ProjectedOfIndexMax).Select(static name => name.AsString(1, DynamoLimits.NameLengthMax)) ?? []];
-        return (type == "INCLUDE") == names.IsEmpty ? throw ItemParser.Invalid("NonKeyAttributes must be specified if ProjectionType is INCLUDE, and only then")
+        return (type == "INCLUDE") == names.IsEmpty ? throw ItemParser.Invalid($"ProjectionType is {type}, but NonKeyAttributes is {(names.IsEmpty ? "not " : "")}specified")
             : names.Distinct().Count() < names.Length ? throw ItemParser.Invalid("Duplicate element in NonKeyAttributes")
             : type == "ALL" ? null : names;
     }

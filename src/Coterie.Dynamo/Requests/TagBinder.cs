@@ -52,10 +52,14 @@ internal static class TagBinder
         var other => throw ItemParser.Invalid($"The tag {ModeTag} is '{Quoted.Of(other)}'; it can be global, eventual or agreed"),
     };
 
-    private static DynamoTable Resource(Fields request, DynamoScope scope) =>
-        DynamoScope.NameInArn(request.Required("ResourceArn").AsString()) is { } name
-            ? scope.Table(name, DynamoException.NotFound)
-            : throw DynamoException.Validation("Invalid TableArn");
+    private static DynamoTable Resource(Fields request, DynamoScope scope)
+    {
+        var arn = request.Required("ResourceArn").AsString();
+        return DynamoScope.NameInArn(arn) is { } name && !name.Contains('/', StringComparison.Ordinal) ? scope.Table(name, DynamoException.NotFound)
+            : throw ItemParser.Invalid(arn.StartsWith("arn:", StringComparison.Ordinal)
+                ? $"Invalid resource arn provided, only a table is accepted. Provided resource arn: {Violations.Bounded(arn)}"
+                : $"ARNs must start with 'arn:': {Quoted.Of(arn)}");
+    }
 
     private static string Text(Fields given, int lengthMin, int lengthMax) =>
         given.AsString(lengthMin, lengthMax) is var text && text.EnumerateRunes().All(static letter =>

@@ -35,9 +35,9 @@ internal static class TransactionBinder
     /// <param name="given">The parts as the request gave them. A request that repeats the token must give the same.</param>
     public static TransactWritePlan Write(List<(ParsedAction Action, DynamoTable Table)> parts, string? token, Fields given, string operation)
     {
-        if (parts.Sum(static part => part.Action.Given.Size + (part.Action.Update?.GivenBytes ?? 0)) > DynamoLimits.TransactionBytesMax)
+        if (parts.Sum(static part => part.Action.Given.Size + (part.Action.Update?.GivenBytes ?? 0)) is > DynamoLimits.TransactionBytesMax and var size)
         {
-            throw DynamoException.Validation("Transaction request cannot be larger than 4 MB");
+            throw DynamoException.Validation($"Transaction payload size cannot exceed 4MB. Payload Size: {size}");
         }
 
         var actions = BindAll(parts, static (action, table) => action.Bind(table));
@@ -53,7 +53,7 @@ internal static class TransactionBinder
     {
         if (Array.FindAll(Kinds, one => part.Has(one.Member)) is not [var (member, kind)])
         {
-            throw DynamoException.Validation("TransactItems can only contain one of ConditionCheck, Put, Update or Delete");
+            throw DynamoException.Validation("TransactItems can only contain one of Check, Put, Update or Delete");
         }
 
         var given = part.Required(member);

@@ -35,7 +35,7 @@ internal static class UpdateTableBinder
         return new AlterTablePlan(table, now with
         {
             Class = tableClass ?? now.Class,
-            Throughput = Throughputs.Of(request, "table", isProvisioned, now.Throughput),
+            Throughput = Throughputs.Of(request, index: null, isProvisioned, now.Throughput),
             IsProtected = request["DeletionProtectionEnabled"]?.AsBoolean() ?? now.IsProtected,
             Reported = ReportedSettingsBinder.WithEncryption(request, scope, now.Reported),
             Indexes = Indexes(changes, request, table, isProvisioned),
@@ -92,14 +92,16 @@ internal static class UpdateTableBinder
             ? [.. indexes.Select(index => index.IsGlobal ? Billed(index, null) : index)]
             : throw DynamoException.LimitExceeded($"Subscriber limit exceeded: a table can have at most {DynamoLimits.GlobalIndexesMax} global secondary indexes");
 
-        ItemIndex Billed(ItemIndex index, Fields? given) => index with { Throughput = Throughputs.Of(given, $"index {index.Name}", isProvisioned, index.Throughput) };
+        ItemIndex Billed(ItemIndex index, Fields? given) => index with { Throughput = Throughputs.Of(given, index.Name, isProvisioned, index.Throughput) };
     }
 
     private static ItemIndex Created(Fields given, Fields request, DynamoTable table, bool isProvisioned)
     {
-        var parts = new TableParts(request.Required("AttributeDefinitions"));
+        var name = TableParts.IndexNameIn(given);
+        var parts = new TableParts(request["AttributeDefinitions"] ?? throw ItemParser.Invalid($"AttributeDefinitions is not specified for index: {name}"));
         return table.KeyAttributes.FirstOrDefault(part => parts.Defined.GetValueOrDefault(part.Name, part.Kind) != part.Kind) is { } redefined
-            ? throw ItemParser.Invalid($"Attribute {Quoted.Of(redefined.Name)} is of type {redefined.Kind}, and cannot be redefined")
+            ? throw ItemParser.Invalid($"Attributes cannot be redefined. Please check that your attribute has the same type as previously defined: {Quoted.Of(redefined.Name)}")
+            : isProvisioned && !given.Has(Throughputs.Provisioned) ? throw ItemParser.Invalid($"Both ReadCapacityUnits and WriteCapacityUnits must be specified for index: {name}")
             : parts.Index(given, isGlobal: true, isProvisioned);
     }
 

@@ -10,8 +10,8 @@ internal static class Violations
     /// <param name="constraints">Each continues the sentence "Member must".</param>
     public static DynamoException Of(string? value, string path, params string[] constraints)
     {
-        // DynamoDB shows no values from a batch.
-        var shown = path.StartsWith("RequestItems", StringComparison.Ordinal) ? "" : value is null ? "null " : $"'{Bounded(value)}' ";
+        // Where DynamoDB keeps a path's capitals, it shows no value.
+        var shown = path is [>= 'A' and <= 'Z', ..] ? "" : value is null ? "null " : $"'{Bounded(value)}' ";
         var errors = constraints.Select(constraint => $"Value {shown}at '{Bounded(path)}' failed to satisfy constraint: Member must {constraint}");
         return DynamoException.Validation($"{constraints.Length} validation error{(constraints.Length > 1 ? "s" : "")} detected: {string.Join("; ", errors)}");
     }

@@ -73,9 +73,10 @@ public sealed class DynamoTable
         : (item?[attribute] is { Kind: ItemKind.N } time ? time.Number.ToWhole() : null) ?? long.MaxValue;
 
     /// <summary>Validates a key from a request, which must contain exactly the key attributes.</summary>
-    internal ItemKey ExactKey(Item key) => key.Count == Key.All.Length && key[Key.Hash.Name]?.Kind == Key.Hash.Kind && (Key.Range is not { } range || key[range.Name]?.Kind == range.Kind)
-        ? KeyOf(key)
-        : throw DynamoException.Validation("The provided key element does not match the schema");
+    internal ItemKey ExactKey(Item key) => key.Count == Key.All.Length && HasKeyTypes(key) ? KeyOf(key) : throw KeyValues.Mismatch();
+
+    /// <summary>Whether the item has each key attribute, with its type.</summary>
+    internal bool HasKeyTypes(Item item) => item[Key.Hash.Name]?.Kind == Key.Hash.Kind && (Key.Range is not { } range || item[range.Name]?.Kind == range.Kind);
 
     internal ItemKey KeyOf(RowKey row) => new(AttributesOf(Key, row.Columns()), row);
 

@@ -38,6 +38,8 @@ internal static class KeyValues
         }
     }
 
+    public static DynamoException Mismatch() => DynamoException.Validation("The provided key element does not match the schema");
+
     private static bool Fit(ImmutableArray<KeyAttribute> parts, Item item, int room)
     {
         foreach (var part in parts)
@@ -70,9 +72,16 @@ internal static class KeyValues
                 : $"Type mismatch for Index Key {name} Expected: {part.Kind} Actual: {value.Kind} IndexName: {index}");
         }
 
-        var place = index is null ? $"Key: {name}" : $"IndexName: {index}, IndexKey: {name}";
-        return value.Size > 0
-            ? ItemParser.Invalid($"Size of key has exceeded the maximum size limit of {BytesMax(key, part)} bytes. {place}")
-            : DynamoException.EmptyKey($"The AttributeValue for a key attribute cannot contain an empty {(part.Kind == ItemKind.S ? "string" : "binary")} value. {place}");
+        var (limit, empty) = (BytesMax(key, part), $"The AttributeValue for a key attribute cannot contain an empty {(part.Kind == ItemKind.S ? "string" : "binary")} value.");
+        return (value.Size, index) switch
+        {
+            (0, null) => DynamoException.EmptyKey($"{empty} Key: {name}"),
+            (0, _) => DynamoException.EmptyKey($"A value specified for a secondary index key is not supported. {empty} IndexName: {index}, IndexKey: {name}"),
+            (_, not null) => ItemParser.Invalid($"Size limit exceeded for Index Key {name} Actual Size: {value.Size} bytes Max Size: {limit} bytes IndexName: {index}"),
+
+            // The missing space is DynamoDB's.
+            _ when key.Hashes.Contains(part) => ItemParser.Invalid($"Size of hashkey has exceeded the maximum size limit of{limit} bytes"),
+            _ => ItemParser.Invalid($"Aggregated size of all range keys has exceeded the size limit of {limit} bytes"),
+        };
     }
 }

@@ -52,7 +52,8 @@ public readonly record struct ItemNumber : IComparable<ItemNumber>
             (digits, exponent) = (shorter, exponent + 1);
         }
 
-        return BigInteger.Abs(digits) < (BigInteger)Powers[DigitsMax] ? InRange((Int128)digits, exponent) : throw TooManyDigits();
+        return BigInteger.Abs(digits) < (BigInteger)Powers[DigitsMax] ? InRange((Int128)digits, exponent)
+            : throw new OverflowException($"Number overflow. Attempting to store a number with more than {DigitsMax} significant digits");
     }
 
     /// <summary>Parses a decimal number with an optional exponent, in linear time. It does no arithmetic on out-of-range numbers.</summary>
@@ -84,7 +85,7 @@ public readonly record struct ItemNumber : IComparable<ItemNumber>
         fraction = whole.IsEmpty ? fraction.TrimStart('0') : fraction;
         if (whole.Length + fraction.Length > DigitsMax)
         {
-            throw TooManyDigits();
+            throw new OverflowException($"Attempting to store more than {DigitsMax} significant digits in a Number");
         }
 
         var digits = Append(Append(0, whole), fraction);
@@ -195,6 +196,4 @@ public readonly record struct ItemNumber : IComparable<ItemNumber>
     }
 
     private static FormatException NoNumber() => new("The parameter cannot be converted to a numeric value");
-
-    private static OverflowException TooManyDigits() => new($"Attempting to store more than {DigitsMax} significant digits in a Number");
 }

@@ -103,7 +103,9 @@ internal static class ItemTransition
     private static string UnusedName(KeyspaceSchema keyspace, string name) => keyspace.Tables.ContainsKey(name) ? UnusedName(keyspace, name + "_") : name;
 
     private static string? Protection(TableSchema? table) =>
-        table?.Options.Items is ItemTable { IsProtected: true } ? $"Table '{ItemSchema.NameOf(table)}' is protected against deletion: turn DeletionProtectionEnabled off first" : null;
+        table?.Options.Items is ItemTable { IsProtected: true }
+            ? $"Resource cannot be deleted as it is currently protected against deletion. Disable deletion protection first. Table: {ItemSchema.NameOf(table)}"
+            : null;
 
     private static KeyspaceSchema With(KeyspaceSchema keyspace, TableSchema table, ItemTable items) =>
         keyspace with { Tables = keyspace.Tables.SetItem(table.Name, table.WithOptions(table.Options with { Items = items })) };

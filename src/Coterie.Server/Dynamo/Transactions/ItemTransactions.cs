@@ -94,7 +94,7 @@ internal sealed class ItemTransactions(ExecutionServices services, ItemTables ta
 
             if (!earlier.Request.Span.SequenceEqual(record.Request.Span))
             {
-                throw new DynamoException("IdempotentParameterMismatchException", "The ClientRequestToken was used for another request in the last ten minutes");
+                throw new DynamoException("IdempotentParameterMismatchException", "Specified idempotent token was used with different request parameters within the idempotency window");
             }
 
             if (!earlier.HasCommitted)
