@@ -16,7 +16,8 @@ internal static class DynamoCase
     private const int Rows = 10_000;
     private const int Port = 8000;
     private const int ValueBytes = 100;
-    private const string Streamed = "stream of both images";
+    private const string Streamed = "stream";
+    private const int StreamedPutsPerSecond = 500;
     private const double StreamedRatioAim = 0.25;
     private const double RecordMillisecondsAim = 100;
 
@@ -38,8 +39,8 @@ internal static class DynamoCase
         });
         IPEndPoint[] servers = [.. cluster.Servers.Select(static server => new IPEndPoint(server.Address, Port))];
         await CreateAsync(cluster, servers[0]);
-        var (added, fresh, streamedRatio) = (0L, (long)Rows, 0.0);
-        var stream = await StreamLoad.CreateAsync(servers, "streamed");
+        var (added, fresh, streamedRatio) = (0L, (long)Rows, double.MaxValue);
+        var (stream, crowded) = (await StreamLoad.CreateAsync(servers, "streamed", "id"), await StreamLoad.CreateAsync(servers, "crowded", "p", "id"));
         var put = Items("PutItem", static _ => Put("plain", Random.Shared.Next(Rows)));
         var compared = "UPDATE g.w SET value = ? WHERE id = ? IF v = 1";
         (string Name, Load Own, string Beside, Load Other)[] pairs =
@@ -53,7 +54,8 @@ internal static class DynamoCase
             ("index: same key", Items("PutItem", static _ => Unmoved(Random.Shared.Next(Rows))), "PutItem", put),
             ("index: other key", Items("PutItem", static _ => Put("indexed", -1 - Random.Shared.Next(Rows), Random.Shared.Next())), "PutItem", put),
             ("transaction of two", Items("TransactWriteItems", Transaction), "two PutItem", TwoPutsAsync),
-            (Streamed, StreamedAsync, "PutItem", put),
+            ($"{Streamed}: one partition", StreamedPuts(crowded), "PutItem", put),
+            ($"{Streamed} of both images", StreamedPuts(stream), "PutItem", put),
         ];
 
         await Task.WhenAll(servers.Select(async (server, first) =>
@@ -80,26 +82,29 @@ internal static class DynamoCase
                 CultureInfo.InvariantCulture,
                 $"{name,-24}{Median(static one => one.Own),10:F0}{calm.Own.Median,8:F2}   {beside,-20}"
                 + $"{Median(static one => one.Other),10:F0}{calm.Other.Median,8:F2}{Median(static one => one.Own / one.Other),8:F2}"));
-            streamedRatio = name == Streamed ? Median(static one => one.Own / one.Other) : streamedRatio;
+            streamedRatio = name.StartsWith(Streamed, StringComparison.Ordinal) ? Math.Min(streamedRatio, Median(static one => one.Own / one.Other)) : streamedRatio;
 
             double Median(Func<(double Own, double Other), double> figure) => Figures.Median(rounds.Select(figure));
         }
 
         var sum = JsonNode.Parse(await DynamoLoad.AskAsync(servers[0], "GetItem", $$"""{"TableName":"plain","Key":{{Key(-1)}},"ConsistentRead":true}"""))!["Item"]!["n"]!["N"]!.GetValue<string>();
         Console.WriteLine($"{added} additions were acknowledged, and the item says {sum}");
-        var delays = await stream.DelaysAsync(TimeSpan.FromSeconds(2 * seconds));
+
+        // The first run compiles the code that reads streams.
+        await stream.DelaysAsync(StreamedPutsPerSecond, TimeSpan.FromSeconds(5 * seconds));
+        var delays = await stream.DelaysAsync(StreamedPutsPerSecond, TimeSpan.FromSeconds(2 * seconds));
         Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"""
-            stream: {streamedRatio:F2} of the rate without one (aim: {StreamedRatioAim}); at {delays.Count / (2 * seconds)} puts a second, a record is read
+            streams: at least {streamedRatio:F2} of the rate without one (aim: {StreamedRatioAim}); at {delays.Count / (2 * seconds)} puts a second, a record is read
             {Figures.Median(delays):F0} ms after its put began (median; aim: {RecordMillisecondsAim}), p99 {delays[delays.Count * 99 / 100]:F0} ms
             """));
         return sum == added.ToString(CultureInfo.InvariantCulture) && streamedRatio >= StreamedRatioAim && Figures.Median(delays) <= RecordMillisecondsAim ? 0 : 1;
 
         // Every put changes an item that most likely exists, and the time includes that until the last one has its number.
-        async Task<(double, double)> StreamedAsync(int clients, TimeSpan duration)
+        Load StreamedPuts(StreamLoad load) => async (clients, duration) =>
         {
-            var (rate, median, all) = await DynamoLoad.RunAsync(servers, clients, duration, "PutItem", _ => Put("streamed", Random.Shared.Next(Rows), Interlocked.Increment(ref fresh)));
-            return (rate * duration / (duration + await stream.CatchUpAsync(all)), median);
-        }
+            var (rate, median, all) = await DynamoLoad.RunAsync(servers, clients, duration, "PutItem", _ => Put(load.Table, Random.Shared.Next(Rows), Interlocked.Increment(ref fresh)));
+            return (rate * duration / (duration + await load.CatchUpAsync(all)), median);
+        };
 
         Load Items(string operation, Func<int, string> body) => async (clients, duration) =>
         {
@@ -165,7 +170,7 @@ internal static class DynamoCase
 
     private static string Key(long id) => $$$"""{"id":{"N":"{{{id}}}"}}""";
 
-    private static string Put(string table, long id, long v = 1) => $$$$"""{"TableName":"{{{{table}}}}","Item":{"id":{"N":"{{{{id}}}}"},"payload":{{{{Value}}}},"v":{"N":"{{{{v}}}}"}}}""";
+    private static string Put(string table, long id, long v = 1) => $$$$"""{"TableName":"{{{{table}}}}","Item":{"p":{"N":"1"},"id":{"N":"{{{{id}}}}"},"payload":{{{{Value}}}},"v":{"N":"{{{{v}}}}"}}}""";
 
     /// <summary>A PutItem request that leaves the item's index key unchanged.</summary>
     private static string Unmoved(long id) => Put("indexed", id, id);

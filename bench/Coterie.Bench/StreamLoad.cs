@@ -10,17 +10,20 @@ internal sealed class StreamLoad(IPEndPoint[] servers, string table, string[] sh
 {
     private const int Writers = 10;
 
-    /// <summary>Ten writers that each put this often make 1,000 puts a second.</summary>
-    private static readonly TimeSpan PutEvery = TimeSpan.FromMilliseconds(10);
     private static readonly TimeSpan PollPause = TimeSpan.FromMilliseconds(10);
 
     private long _changes;
 
-    public static async Task<StreamLoad> CreateAsync(IPEndPoint[] servers, string table)
+    public string Table => table;
+
+    /// <param name="key">The names of the hash attribute and, if there is one, the range attribute. Both are numbers.</param>
+    public static async Task<StreamLoad> CreateAsync(IPEndPoint[] servers, string table, params string[] key)
     {
+        var schema = string.Join(',', key.Zip(["HASH", "RANGE"], static (name, type) => $$"""{"AttributeName":"{{name}}","KeyType":"{{type}}"}"""));
+        var types = string.Join(',', key.Select(static name => $$"""{"AttributeName":"{{name}}","AttributeType":"N"}"""));
         var arn = JsonNode.Parse(await DynamoLoad.AskAsync(servers[0], "CreateTable", $$$"""
-            {"TableName":"{{{table}}}","BillingMode":"PAY_PER_REQUEST","KeySchema":[{"AttributeName":"id","KeyType":"HASH"}],
-             "AttributeDefinitions":[{"AttributeName":"id","AttributeType":"N"}],"StreamSpecification":{"StreamEnabled":true,"StreamViewType":"NEW_AND_OLD_IMAGES"}}
+            {"TableName":"{{{table}}}","BillingMode":"PAY_PER_REQUEST","KeySchema":[{{{schema}}}],
+             "AttributeDefinitions":[{{{types}}}],"StreamSpecification":{"StreamEnabled":true,"StreamViewType":"NEW_AND_OLD_IMAGES"}}
             """))!["TableDescription"]!["LatestStreamArn"];
         var shards = JsonNode.Parse(await DynamoLoad.AskAsync(servers[0], "DescribeStream", $$"""{"StreamArn":"{{arn}}"}"""))!["StreamDescription"]!["Shards"]!;
         return new StreamLoad(servers, table, [.. shards.AsArray().Select(shard => $$"""{"StreamArn":"{{arn}}","ShardId":"{{shard!["ShardId"]}}","ShardIteratorType":"LATEST"}""")]);
@@ -42,7 +45,7 @@ internal sealed class StreamLoad(IPEndPoint[] servers, string table, string[] sh
     }
 
     /// <returns>For each put, the milliseconds from its start until a reader has its record, in ascending order.</returns>
-    public async Task<List<double>> DelaysAsync(TimeSpan duration)
+    public async Task<List<double>> DelaysAsync(int putsPerSecond, TimeSpan duration)
     {
         var (iterators, read) = (await LatestAsync(), 0);
         var puts = Task.WhenAll(Enumerable.Range(0, Writers).Select(PutAsync));
@@ -51,7 +54,7 @@ internal sealed class StreamLoad(IPEndPoint[] servers, string table, string[] sh
         async Task<int> PutAsync(int writer)
         {
             using var client = await DynamoLoad.Connection.OpenAsync(servers[writer % servers.Length]);
-            using var timer = new PeriodicTimer(PutEvery);
+            using var timer = new PeriodicTimer(TimeSpan.FromSeconds(Writers) / putsPerSecond);
             var count = 0;
             for (var watch = Stopwatch.StartNew(); watch.Elapsed < duration && await timer.WaitForNextTickAsync(); count++)
             {
