@@ -36,7 +36,12 @@ internal sealed record UpdateAction(UpdateVerb Verb, AttributePath Path, Operand
             return Verb == UpdateVerb.Add ? value : null;
         }
 
-        _ = IsLegacy && current.Kind != value.Kind ? throw DynamoException.Validation("Type mismatch for attribute to update") : Operand.Require(current, value.Kind);
+        if (IsLegacy && current.Kind != value.Kind)
+        {
+            throw DynamoException.Validation("Type mismatch for attribute to update");
+        }
+
+        Operand.Require(current, value.Kind);
         return Verb == UpdateVerb.Delete ? ItemValue.OfSet(value.Kind, current.Elements.Except(value.Elements)) is { Elements.IsEmpty: false } left ? left : null
             : value.Kind == ItemKind.N ? Sum.Add(current.Number, value.Number)
             : value.Kind == ItemKind.L ? ItemValue.OfList(current.Elements.AddRange(value.Elements))

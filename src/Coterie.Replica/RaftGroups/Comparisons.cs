@@ -136,8 +136,13 @@ internal sealed class Comparisons(MemberContext member, Proposals proposals, Act
     /// <summary>Lets the next compare-and-sets join the turn, as long as none of them can change what another reads.</summary>
     private void AddIndependent(Partition partition)
     {
+        if (partition.Waiting.Count == 0)
+        {
+            return;
+        }
+
         HashSet<ulong> taken = [];
-        if (partition.Waiting.Count > 0 && TryTakeRows(partition.Running[0], taken))
+        if (TryTakeRows(partition.Running[0], taken))
         {
             var now = member.Parts.Time.GetTimestamp();
             while (partition.Waiting.TryPeek(out var next) && next.Read is not null && next.Deadline >= now && TryTakeRows(next, taken))
