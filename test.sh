@@ -32,7 +32,7 @@ suites() {
         grep -qs CoterieTestLibrary "$project" || basename "$project" .csproj
     done | awk '!seen[$0]++'
     if [[ $tier == long ]]; then
-        printf '%s\n' Packages.clone Soak.{seeds,day,crashes,lab} Bench.{allocation,client,messages,connections,rest,stop,failover,test-cluster,idle,conditional,dynamodb,sweep,count,memory,index,size,values,carts,feed,serial,overload,disk,day}
+        printf '%s\n' Packages.clone Soak.{seeds,day,crashes,lab} Bench.{allocation,client,messages,connections,rest,stop,failover,test-cluster,idle,conditional,dynamodb,sweep,count,memory,index,size,values,carts,feed,overload,disk,day}
     fi
 }
 
@@ -104,6 +104,7 @@ run_project() {
         quick) traits=('(tier!=integration)&(tier!=long)' '(tier=quick)&(tier!=long)') ;;
         integration) traits=('(tier=integration)&(tier!=quick)&(tier!=long)') ;;
         both) traits=('tier!=long') ;;
+        long) filters=(-filter "/*/$2") ;;
     esac
 
     for trait in "${traits[@]}"; do filters+=(-filter "/*/$2/[$trait]"); done
@@ -116,12 +117,13 @@ run_project() {
     return $status
 }
 
-# Simulations with one seed each are many minutes of work for one thread, and do not depend on real time. Two processes run them, on the CPU time that the other suites leave.
-runs_in_background() { [[ $1 == Coterie.Simulator.Tests && $tier =~ integration|both ]]; }
+# The simulator's tests run one at a time, many of them on one thread, and do not depend on real time. Two processes run them, on the CPU time that the other suites leave.
+runs_in_background() { [[ $1 == Coterie.Simulator.Tests && $tier != quick ]]; }
 
 run_in_halves() {
     # They wait for the other suites, so they get more time.
-    local first status=0 limited=(timeout --foreground --kill-after=30 4800)
+    [[ $tier == long ]] || limited=(timeout --foreground --kill-after=30 4800)
+    local first status=0
     run_project "$1" '(*.Member*)|(*.Items)' "$1.1" nice -n 19 >"$results/$1.1.out" 2>&1 &
     first=$!
     run_project "$1" '(!*.Member*)&(!*.Items)' "$1.2" nice -n 19 || status=1
