@@ -36,7 +36,7 @@ switch (args.FirstOrDefault())
     case "conditional":
         return await ConditionalCase.RunAsync(number ?? 5, args[Math.Min(2, args.Length)..]);
     case "sweep":
-        return await SweepCase.RunAsync(number ?? 200_000);
+        return await SweepCase.RunAsync(number ?? 1_200_000);
     case "keeper":
         await TreeUpkeepCase.RunAsync(number ?? 2_000_000);
         break;
