@@ -350,7 +350,7 @@ public sealed class PaxosWriteCoordinator : IConditionalWriteCoordinator
                 {
                     rows = ReadReply.Decode(reply.Rows);
                     own = ReadDigest.HashOf(ReadReply.ResponseOf(reply.Rows.Span), DigestForm.Meaning);
-                    newest = NewestTimestamp.Later(newest, rows.Newest());
+                    newest = NewestTimestamp.Later(newest, rows.Value.Newest());
                 }
 
                 areEqual &= (hash ??= own) == own;

@@ -16,7 +16,6 @@ internal class RowProjector(Projection projection, bool staticAlone, bool onePer
 
     private readonly RowSlots? _static = projection.Table.Statics.IsEmpty ? null : new RowSlots(projection, isStatic: true, nowSeconds);
     private readonly RowSlots _row = new(projection, isStatic: false, nowSeconds);
-    private readonly (int Start, int Length)[] _keyParts = new (int, int)[projection.Table.PartitionKey.Length];
     private readonly (int Start, int Length)[] _clustering = projection.Table.Clustering.IsEmpty ? [] : new (int, int)[projection.Table.Clustering.Length];
     private ArrayBufferWriter<byte>? _clusteringBytes;
     private ArrayBufferWriter<byte>? _compared;
@@ -44,7 +43,6 @@ internal class RowProjector(Projection projection, bool staticAlone, bool onePer
     public int Project(PartitionRows partition, int limit, IBufferWriter<byte> destination)
     {
         var staticIsLive = _static is not null && _static.Read(partition.Static);
-        SplitPartitionKey(partition.PartitionKey.Span);
         var (written, live) = (0, 0);
         var most = OnePerPartition ? Math.Min(limit, 1) : limit;
         for (RowsExamined = 0; RowsExamined < partition.Rows.Count && written < most; RowsExamined++)
@@ -147,8 +145,7 @@ internal class RowProjector(Projection projection, bool staticAlone, bool onePer
         switch (column.Kind)
         {
             case ProjectedKind.PartitionKey:
-                var part = _keyParts[column.Source];
-                Wire.WriteBytes(destination, partition.PartitionKey.Span.Slice(part.Start, part.Length));
+                Wire.WriteBytes(destination, CompositeKey.PartAt(partition.PartitionKey.Span, projection.Table.PartitionKey.Length, column.Source));
                 break;
             case ProjectedKind.Clustering:
                 WriteClustering(column.Source, destination);
@@ -195,23 +192,6 @@ internal class RowProjector(Projection projection, bool staticAlone, bool onePer
     }
 
     private RowSlots SlotsOf(int slot) => projection.Slots[slot].Kind == Model.Schema.ColumnKind.Static ? _static! : _row;
-
-    private void SplitPartitionKey(ReadOnlySpan<byte> key)
-    {
-        if (_keyParts.Length == 1)
-        {
-            _keyParts[0] = (0, key.Length);
-            return;
-        }
-
-        var at = 0;
-        for (var i = 0; i < _keyParts.Length; i++)
-        {
-            var length = BinaryPrimitives.ReadUInt16BigEndian(key[at..]);
-            _keyParts[i] = (at + sizeof(ushort), length);
-            at += sizeof(ushort) + length + 1;
-        }
-    }
 
     private void DecodeClustering(ReadOnlySpan<byte> entryKey)
     {

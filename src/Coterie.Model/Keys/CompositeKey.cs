@@ -29,4 +29,15 @@ public static class CompositeKey
         rest = rest[(part.Length + 3)..];
         return part;
     }
+
+    /// <summary>The value at a position of a partition key that has so many columns, which may be one.</summary>
+    public static ReadOnlySpan<byte> PartAt(ReadOnlySpan<byte> key, int columns, int position)
+    {
+        for (; position > 0; position--)
+        {
+            ReadPart(ref key);
+        }
+
+        return columns == 1 ? key : ReadPart(ref key);
+    }
 }

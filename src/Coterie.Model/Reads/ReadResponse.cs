@@ -7,7 +7,7 @@ namespace Coterie.Model.Reads;
 /// Null if the result is complete. Otherwise the last position (inclusive) that the replica covered before it reached its limit on live
 /// rows, bytes or scanned entries. Data after it is unknown, not absent.
 /// </param>
-public sealed record ReadResponse(IReadOnlyList<PartitionRows> Partitions, ResumePoint? StoppedAfter)
+public readonly record struct ReadResponse(IReadOnlyList<PartitionRows> Partitions, ResumePoint? StoppedAfter)
 {
     /// <summary>Whether the replica omitted dead rows or unselected columns. If so, a row that only another replica returned may be deleted.</summary>
     public bool IsBrief { get; init; }

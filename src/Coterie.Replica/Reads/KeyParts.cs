@@ -9,20 +9,7 @@ internal sealed class KeyParts(TableSchema table)
 {
     private readonly ArrayBufferWriter<byte> _value = new(64);
 
-    public ReadOnlySpan<byte> OfPartition(ReadOnlySpan<byte> partitionKey, int position)
-    {
-        if (table.PartitionKey.Length == 1)
-        {
-            return partitionKey;
-        }
-
-        for (; position > 0; position--)
-        {
-            CompositeKey.ReadPart(ref partitionKey);
-        }
-
-        return CompositeKey.ReadPart(ref partitionKey);
-    }
+    public ReadOnlySpan<byte> OfPartition(ReadOnlySpan<byte> partitionKey, int position) => CompositeKey.PartAt(partitionKey, table.PartitionKey.Length, position);
 
     public ReadOnlySpan<byte> OfRow(ReadOnlySpan<byte> entryKey, int position)
     {
