@@ -22,7 +22,7 @@ internal static class DayCase
     /// <summary>The minutes after which the steady state begins: sweeps then remove data as fast as it is written.</summary>
     private const int SettledAfterMinutes = 40;
 
-    /// <summary>The allowed growth factor from the first half of the steady state to the second, as compactions and GCs are irregular.</summary>
+    /// <summary>The factor by which a figure may grow in the steady state, as compactions and GCs are irregular.</summary>
     private const double GrowthMax = 1.2;
 
     /// <returns>1 if disk use, memory or median latency keeps growing.</returns>
@@ -114,7 +114,11 @@ internal static class DayCase
         var (before, after) = (Minute.Median(settled[..(settled.Count / 2)]), Minute.Median(settled[(settled.Count / 2)..]));
         Say("before", before);
         Say(" after", after);
-        return after.Disk <= before.Disk * GrowthMax && after.Memory <= before.Memory * GrowthMax && after.P50 <= before.P50 * GrowthMax;
+
+        // The commit log fills and is deleted about every half hour, so medians of shorter spans would compare only the phases of that cycle.
+        var (earlierPeak, peak) = (minutes.Take(SettledAfterMinutes).Max(static one => one.Disk), settled.Max(static one => one.Disk));
+        Console.WriteLine(FormattableString.Invariant($"most disk use: {earlierPeak:F0} MB in the first {SettledAfterMinutes} minutes, {peak:F0} MB after them"));
+        return peak <= earlierPeak * GrowthMax && after.Memory <= before.Memory * GrowthMax && after.P50 <= before.P50 * GrowthMax;
     }
 
     private static void Say(string what, Minute minute) => Console.WriteLine(string.Create(
