@@ -41,7 +41,7 @@ is_project() { [[ $1 == Coterie.* ]]; }
 has_tests() {
     case $tier in
         quick) is_project "$1" && [[ $1 != Coterie.Browser ]] ;;
-        integration) ! is_project "$1" || grep -rqE --include='*.cs' '\[(assembly: Coterie\.)?Integration\]' "tests/$1" ;;
+        integration) ! is_project "$1" || grep -rqE --include='*.cs' '^ *\[.*\bIntegration\b' "tests/$1" ;;
     esac
 }
 

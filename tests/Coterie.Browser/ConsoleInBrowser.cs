@@ -36,8 +36,8 @@ public sealed class ConsoleInBrowser : IAsyncLifetime
     /// <summary>Whether clients, and therefore console users, must log in.</summary>
     public bool NeedsLogin { get; init; }
 
-    /// <summary>Raises request timeouts for busy machines. Leave it off if a test waits for writes to a cut-off node to fail.</summary>
-    public bool HasLongTimeouts { get; init; }
+    /// <summary>Raises request timeouts for busy machines. Turn it off if a test waits for writes to a cut-off node to fail.</summary>
+    public bool HasLongTimeouts { get; init; } = true;
 
     public string Address => $"http://{_first}:9080/";
 

@@ -36,7 +36,7 @@ public sealed class LabPageTests : IAsyncLifetime
           .map(cell => cell.textContent)
         """;
 
-    private readonly ConsoleInBrowser _console = new();
+    private readonly ConsoleInBrowser _console = new() { HasLongTimeouts = false };
 
     public ValueTask InitializeAsync() => _console.InitializeAsync();
 

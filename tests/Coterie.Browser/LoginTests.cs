@@ -7,7 +7,7 @@ namespace Coterie.Browser;
 /// <summary>Tests the console of a cluster that requires login.</summary>
 public sealed class LoginTests : IAsyncLifetime
 {
-    private readonly ConsoleInBrowser _console = new() { NeedsLogin = true, HasLongTimeouts = true };
+    private readonly ConsoleInBrowser _console = new() { NeedsLogin = true };
 
     public ValueTask InitializeAsync() => _console.InitializeAsync();
 

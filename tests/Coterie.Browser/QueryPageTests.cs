@@ -108,7 +108,7 @@ public sealed class QueryPageTests(ConsoleInBrowser console)
     [Fact]
     public async Task A_node_that_dies_during_a_query_is_reported_and_the_next_node_answers()
     {
-        await using var own = new ConsoleInBrowser { HasLongTimeouts = true };
+        await using var own = new ConsoleInBrowser();
         await own.InitializeAsync();
         await using var page = await OpenAsync(own, "lost");
         await RunAsync(page, "SELECT v FROM lost.t WHERE id = 1");

@@ -6,7 +6,7 @@ namespace Coterie.Browser;
 /// <summary>Tests a trial with a node failure. It needs its own cluster, since every page of a console shows the trial.</summary>
 public sealed class TrialFaultTests : IAsyncLifetime
 {
-    private readonly ConsoleInBrowser _console = new();
+    private readonly ConsoleInBrowser _console = new() { HasLongTimeouts = false };
 
     public ValueTask InitializeAsync() => _console.InitializeAsync();
 

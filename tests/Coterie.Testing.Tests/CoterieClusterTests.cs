@@ -5,7 +5,7 @@ using static Coterie.Testing.Tests.TestCluster;
 
 namespace Coterie.Testing.Tests;
 
-/// <summary>An in-process cluster, started as users start it. Each test must leave the temporary directory empty.</summary>
+/// <summary>Starts and stops in-process clusters. Each test must leave the temporary directory empty.</summary>
 public sealed class CoterieClusterTests : IDisposable
 {
     private const string TemporaryFiles = "TMPDIR";
@@ -26,7 +26,7 @@ public sealed class CoterieClusterTests : IDisposable
     [Fact]
     public async Task A_write_through_one_node_is_read_through_another()
     {
-        await using var cluster = await CoterieCluster.StartAsync(3, Cancel);
+        await using var cluster = await PatientCluster.StartAsync();
         await FillAsync(cluster);
 
         Assert.Equal(3, cluster.ContactPoints.Distinct().Count());
@@ -40,7 +40,7 @@ public sealed class CoterieClusterTests : IDisposable
     [Fact]
     public async Task A_node_that_is_killed_comes_back_with_its_data()
     {
-        await using var cluster = await CoterieCluster.StartAsync(3, Cancel);
+        await using var cluster = await PatientCluster.StartAsync();
         await FillAsync(cluster);
         await using var client = await NodeClient.ConnectAsync(cluster.ContactPoints[1], Cancel);
 
@@ -82,7 +82,7 @@ public sealed class CoterieClusterTests : IDisposable
     [Fact]
     public async Task All_nodes_can_be_stopped_and_started()
     {
-        await using var cluster = await CoterieCluster.StartAsync(3, Cancel);
+        await using var cluster = await PatientCluster.StartAsync();
         await FillAsync(cluster);
 
         await Task.WhenAll(cluster.Nodes.Select(node => node.StopAsync()));
@@ -95,7 +95,7 @@ public sealed class CoterieClusterTests : IDisposable
     [Fact]
     public async Task Concurrent_clusters_are_isolated()
     {
-        var clusters = await Task.WhenAll(Enumerable.Range(0, 4).Select(_ => CoterieCluster.StartAsync(3, Cancel)));
+        var clusters = await Task.WhenAll(Enumerable.Range(0, 4).Select(_ => PatientCluster.StartAsync()));
         try
         {
             await Task.WhenAll(clusters.Select(FillAsync));
