@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.Net;
 using System.Text;
+using Coterie.Clients.Cql;
 using Coterie.Processes.Fixtures;
 using K4os.Compression.LZ4;
 
@@ -14,19 +15,21 @@ public sealed class HeapLimitTests
     private const int Megabyte = 1024 * 1024;
 
     [Fact]
-    [Long]
-    public async Task No_kind_of_request_exhausts_the_heap()
+    [Quick]
+    public Task Many_aggregates_of_a_large_value_are_refused_before_they_exhaust_the_heap() => SurviveAsync(static async (node, client) =>
     {
-        using var directory = new TemporaryDirectory();
-        var node = NodeConfiguration.Cluster(directory.Path, 1)[0];
-        var dynamo = new IPEndPoint(node.Address, 8000);
-        var start = CoterieCommand.StartInfo(CoterieCommand.Path, ["start", "--exit-with-parent", "--config", node.Write(), $"--DynamoDb:Address={dynamo}"]);
-        start.Environment["DOTNET_GCHeapHardLimit"] = "0x30000000";
-        await using var process = new CoterieProcess(start);
-        await process.LineAsync(" Up: ");
-        await using var client = await Client.ConnectAsync(node.Cql);
-        await client.CreateTableAsync(replicas: 1);
+        await SendAllAsync(node.Cql, 1, static _ => Query("INSERT INTO shop.cart (id, v) VALUES (1, ?)", new byte[14 * Megabyte]));
 
+        var refusal = await Assert.ThrowsAsync<CqlErrorException>(() => client.AskAsync($"SELECT {string.Join(',', Enumerable.Repeat("max(v)", 100))} FROM shop.cart WHERE id = 1"));
+
+        // An allocation that fails is also reported as overload, so only the message shows that none has failed.
+        Assert.Contains("too little memory", refusal.Message, StringComparison.Ordinal);
+    });
+
+    [Fact]
+    [Long]
+    public Task No_kind_of_request_exhausts_the_heap() => SurviveAsync(static async (node, client) =>
+    {
         await SendAllAsync(node.Cql, 250, static id => Query($"INSERT INTO shop.cart (id, v) VALUES ({id}, ?)", new byte[4 * Megabyte]));
         await SendAllAsync(node.Cql, 8, static _ => Query($"UPDATE shop.cart SET v = ? WHERE id IN ({string.Join(',', Enumerable.Range(0, 90))})", new byte[Megabyte]));
         await SendAllAsync(node.Cql, 30, static id => (9, Sized(Encoding.UTF8.GetBytes($"SELECT id AS a{id}, [{string.Join(',', Enumerable.Repeat("id+1", 100_000))}] FROM shop.cart"))), atOnce: false);
@@ -35,11 +38,27 @@ public sealed class HeapLimitTests
         await Task.WhenAll(new[] { often, often, often, $"[{often}]" }.Select(selected => SendAllAsync(node.Cql, 4, _ => Query($"SELECT {selected} FROM shop.cart WHERE id = ?", Int(-2)))));
         await SendAllAsync(node.Cql, 1, static _ => Query("INSERT INTO shop.cart (id, v) VALUES (-3, ?)", new byte[14 * Megabyte]));
         await Task.WhenAll(Enumerable.Range(0, 80).Select(_ => SendAllAsync(node.Cql, 1, static _ => Query("SELECT v FROM shop.cart WHERE id = ?", Int(-3)))));
-        await PutLargeItemsAsync(dynamo);
+        await PutLargeItemsAsync(DynamoOf(node));
+    });
+
+    private static async Task SurviveAsync(Func<NodeConfiguration, NodeClient, Task> requests)
+    {
+        using var directory = new TemporaryDirectory();
+        var node = NodeConfiguration.Cluster(directory.Path, 1)[0];
+        var start = CoterieCommand.StartInfo(CoterieCommand.Path, ["start", "--exit-with-parent", "--config", node.Write(), $"--DynamoDb:Address={DynamoOf(node)}"]);
+        start.Environment["DOTNET_GCHeapHardLimit"] = "0x30000000";
+        await using var process = new CoterieProcess(start);
+        await process.LineAsync(" Up: ");
+        await using var client = await Client.ConnectAsync(node.Cql);
+        await client.CreateTableAsync(replicas: 1);
+
+        await requests(node, client);
 
         await client.EventuallyAsync("INSERT INTO shop.cart (id, v) VALUES (-1, 'still here')", Model.Consistency.ConsistencyLevel.One);
         Assert.DoesNotContain(process.Lines, static line => line.Contains("OutOfMemory", StringComparison.Ordinal));
     }
+
+    private static IPEndPoint DynamoOf(NodeConfiguration node) => new(node.Address, 8000);
 
     /// <summary>Sends compressed frames of protocol v4.</summary>
     private static async Task SendAllAsync(IPEndPoint node, int count, Func<int, (byte Opcode, byte[] Body)> request, bool atOnce = true)
