@@ -83,7 +83,7 @@ done
 promtool=()
 if [[ " $* " == *" Packages "* ]] && ! has promtool "$root/artifacts/promtool"; then promtool=(promtool); fi
 
-# Debian 12 has no Ruff. Without it, the linters fail only if there is a Python file to check.
+# Debian 12 has no Ruff. Without it, that linter is skipped.
 ruff=()
 if [[ " $* " == *" Lint "* ]] && ! has ruff "$root/artifacts/ruff/bin/ruff" && has micromamba; then ruff=(ruff); fi
 

@@ -23,6 +23,11 @@ lint() {
 
 PATH="$PATH:$root/artifacts/ruff/bin"
 lint ShellCheck 'sh|bash' 'sh|bash' shellcheck --external-sources --source-path=SCRIPTDIR:.
-lint Ruff py 'python3?' ruff check --no-cache --extend-select ANN --per-file-ignores 'tests/**:ANN'
+if command -v ruff >/dev/null; then
+    lint Ruff py 'python3?' ruff check --no-cache --extend-select ANN --per-file-ignores 'tests/**:ANN'
+else
+    skip "Ruff finds nothing" "ruff is not on the path, and fetching it needs micromamba"
+fi
+
 lint ESLint 'js|mjs|cjs' node tests/Lint/node_modules/.bin/eslint --config tests/Lint/eslint.config.mjs --max-warnings 0
 finish
