@@ -22,8 +22,7 @@ internal sealed class ShardOutbox(Feed feed, int shard, ClusterContext cluster, 
     private const int ScanRowsMax = 4 * FeedOffer.RowsMax;
     private const int ScanBytesMax = 4 * FeedOffer.BytesEnough;
 
-    /// <summary>The pause after an offer that was not full. It lets writes share a batch.</summary>
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(10);
+    private static readonly TimeSpan RetryPauseMin = TimeSpan.FromMilliseconds(10);
     private static readonly TimeSpan RetryPauseMax = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan OfferTimeout = TimeSpan.FromSeconds(3);
 
@@ -90,12 +89,10 @@ internal sealed class ShardOutbox(Feed feed, int shard, ClusterContext cluster, 
             else if (await OfferAsync(rows, failures))
             {
                 failures = 0;
-                var isFull = rows.Count == FeedOffer.RowsMax || rows.Sum(static row => row.Bytes) >= FeedOffer.BytesEnough;
-                await Task.Delay(isFull ? TimeSpan.Zero : Pause, cluster.Time, Stopping);
             }
             else
             {
-                var pause = Pause * (1 << Math.Min(failures++, 8));
+                var pause = RetryPauseMin * (1 << Math.Min(failures++, 8));
                 await Task.Delay(pause < RetryPauseMax ? pause : RetryPauseMax, cluster.Time, Stopping);
             }
         }

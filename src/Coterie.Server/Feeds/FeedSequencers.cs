@@ -16,6 +16,12 @@ internal sealed class FeedSequencers(ExecutionServices services) : BackgroundLoo
     /// <summary>Rounds of different shards that run at once. Their requests share the coordinators' limits with those of clients.</summary>
     private const int RoundsMax = 16;
 
+    /// <summary>
+    /// The wait before a round, for the next offers of the replicas that the last round has answered. Without it, replicas take turns,
+    /// and each offer waits for a whole round while newer rows are in none.
+    /// </summary>
+    private static readonly TimeSpan Gathering = TimeSpan.FromMilliseconds(3);
+
     private readonly TrackedLock _lock = new();
     private readonly Dictionary<(StorageId Feed, int Shard), Shard> _shards = [];
 
@@ -101,6 +107,7 @@ internal sealed class FeedSequencers(ExecutionServices services) : BackgroundLoo
 
     private async Task RunRoundAsync(Shard shard)
     {
+        await Task.Delay(Gathering, services.Time);
         var (offers, keys) = TakeOffers(shard);
         var status = ReplyStatus.Failed;
         try
