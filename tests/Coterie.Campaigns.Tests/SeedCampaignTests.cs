@@ -37,7 +37,7 @@ public sealed class SeedCampaignTests
         Assert.Equal("./coterie-sim", again[0]);
         var (statusAgain, summaryAgain) = Run([.. again[1..], "--json"]);
         Assert.Equal(1, statusAgain);
-        Assert.Equal(failure.GetProperty("what").GetString(), summaryAgain.GetProperty("failures").EnumerateArray().Single().GetProperty("what").GetString());
+        Assert.Equal(WithoutStackFrames(what), WithoutStackFrames(summaryAgain.GetProperty("failures").EnumerateArray().Single().GetProperty("what").GetString()!));
     }
 
     [Fact]
@@ -52,6 +52,9 @@ public sealed class SeedCampaignTests
         Assert.Equal(1, new SeedCampaign(options, output, progress).Run());
         Assert.Contains($"canary, seed {seed}. To run it again: ./coterie-sim --workload canary --seeds {seed}", output.ToString(), StringComparison.Ordinal);
     }
+
+    /// <summary>The frames of a logged exception depend on which methods the JIT has inlined so far, not on the seed.</summary>
+    private static string[] WithoutStackFrames(string report) => [.. report.Split('\n').Where(static line => !line.StartsWith("   at ", StringComparison.Ordinal))];
 
     private static (int Status, JsonElement Summary) Run(params string[] arguments)
     {
