@@ -14,7 +14,9 @@ namespace Coterie.Bench;
 internal static class IndexCase
 {
     private const int Rounds = 5;
-    private const int WriteRounds = 9;
+
+    /// <summary>About one round in five costs twice the usual, with or without an index, so a stable median needs many.</summary>
+    private const int WriteRounds = 45;
     private const int Seconds = 4;
     private const int Asked = 2_000;
     private const int Writers = 8;
