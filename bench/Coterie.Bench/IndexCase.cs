@@ -15,7 +15,7 @@ internal static class IndexCase
 {
     private const int Rounds = 5;
 
-    /// <summary>About one round in five costs twice the usual, with or without an index, so a stable median needs many.</summary>
+    /// <summary>In about one round in three, writes cost far more than usual, with or without an index, so a stable median needs many rounds.</summary>
     private const int WriteRounds = 45;
     private const int Seconds = 4;
     private const int Asked = 2_000;
