@@ -23,6 +23,7 @@ commit_of() {
         0.7.0) echo e5bc4047 ;;
         0.8.0) echo 77875823 ;;
         0.9.0) echo f899c14e ;;
+        0.10.0) echo fce7f1ba ;;
         *) echo "$1" ;;
     esac
 }
