@@ -91,13 +91,20 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has read damaged data"
           description: "It gets the data back from the others by itself. Check the disk."
+      - alert: CoterieNodeSick
+        expr: coterie_sick == 1
+        for: 1m
+        labels: { severity: ticket }
+        annotations:
+          summary: "{{ $labels.instance }} is sick: {{ $labels.cause }}"
+          description: "The other nodes keep working. Mend it before a second node fails; its log has the figures."
       - alert: CoterieClockOff
         expr: abs(coterie_clock_offset_seconds) > 0.5
         for: 5m
         labels: { severity: ticket }
         annotations:
           summary: "The clock of {{ $labels.instance }} is {{ $value }} s off"
-          description: "Clocks decide which of two writes is the later one."
+          description: "The node works by the time of the majority, which protects it only while most clocks are right."
       - alert: CoterieLoginsRefused
         expr: rate(coterie_cql_logins_refused_total[10m]) > 1
         for: 10m

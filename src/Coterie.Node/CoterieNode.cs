@@ -1,4 +1,6 @@
+using Coterie.Cluster.Clocks;
 using Coterie.Cluster.Formats;
+using Coterie.Cluster.Health;
 using Coterie.Cluster.Membership;
 using Coterie.Cluster.Metadata;
 using Coterie.Cluster.Ring;
@@ -51,7 +53,7 @@ public sealed class CoterieNode : IAsyncDisposable
         Watchdog = new Watchdog(() =>
             new[] { _context.Writer.Progress, Liveness?.Progress, _replica?.Groups.Progress }.OfType<ProgressMark>().Concat(TrackedLock.LongWaits));
         var writer = parts.Options.Writer;
-        _sync = writer.Sync == SyncMode.Periodic ? new PeriodicSync(_context.Writer, writer.SyncInterval, parts.Time) : null;
+        _sync = writer.Sync == SyncMode.Periodic ? new PeriodicSync(_context.Writer, writer.SyncInterval, Time) : null;
     }
 
     /// <summary>This node's id, set once startup has loaded or generated it.</summary>
@@ -62,6 +64,14 @@ public sealed class CoterieNode : IAsyncDisposable
 
     /// <summary>Completes with the error if the node hits a fatal one. The node then shuts itself down.</summary>
     public Task<Exception> Failed => _failed.Task;
+
+    /// <summary>The time by which the node works. It stays right if the machine's wall clock goes wrong.</summary>
+    public ClusterClock Time => _context.Time;
+
+    public Sickness Sickness => Liveness?.Health.Sickness ?? Sickness.None;
+
+    /// <summary>Whether the node is so sick that it sends clients to other nodes.</summary>
+    public bool RefusesClients => Liveness?.Health.Refusal is not null;
 
     public Watchdog Watchdog { get; }
 

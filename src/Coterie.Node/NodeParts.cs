@@ -12,6 +12,7 @@ namespace Coterie.Node;
 /// <summary>A node's dependencies: real ones from the host, or simulated ones. The caller disposes of them after the node stops.</summary>
 public sealed record NodeParts
 {
+    /// <summary>The machine's clocks and timers. The node's parts get <see cref="CoterieNode.Time"/> instead.</summary>
     public required TimeProvider Time { get; init; }
 
     /// <summary>The clock for TTL expiry if a request supplies no time. It must never be behind <see cref="Time"/>, which is used if it is null.</summary>

@@ -19,7 +19,7 @@ internal sealed class ElectionTimer(RaftOptions options, Random random)
     }
 
     /// <summary>Advances the timer. Returns true if the election timeout has passed.</summary>
-    public bool Tick() => ++_ticks >= _timeout;
+    public bool Tick(bool isLate) => ++_ticks >= _timeout + (isLate ? 2 * options.ElectionTicks : 0);
 
     /// <summary>Shortens the timeout to a few ticks, because the leader is believed to be gone.</summary>
     public void ExpireSoon()

@@ -66,6 +66,9 @@ public sealed class RaftCore
         }
     }
 
+    /// <summary>Whether this member waits longer than any other before it campaigns, so that it leads only if they cannot.</summary>
+    public bool CampaignsLate { get; set; }
+
     internal RaftRules Rules
     {
         get;
@@ -92,7 +95,7 @@ public sealed class RaftCore
             return;
         }
 
-        if (_timer.Tick() && MayCampaign)
+        if (_timer.Tick(CampaignsLate) && MayCampaign)
         {
             Campaign(isTransfer: false);
         }

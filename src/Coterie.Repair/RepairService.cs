@@ -1,3 +1,4 @@
+using Coterie.Cluster.Clocks;
 using Coterie.Cluster.Transport;
 using Coterie.Model.Deletes;
 using Coterie.Model.Formats;
@@ -279,7 +280,7 @@ public sealed class RepairService : BackgroundLoop
             var session = new ExchangeSession(target.Table.StorageId, rules, target.Group, _parts.Cluster.Self, target.Peer, replicas, _parts.Cluster.Metadata.Current.DigestForm, clock);
             var ring = _parts.Cluster.Metadata.Current.Ring;
             var pace = new Pace(_parts.Cluster.Time, figures, rowsPerSecond, () => ReferenceEquals(ring, _parts.Cluster.Metadata.Current.Ring) || IsCurrent(target), Stopping);
-            var begun = new CreationTime(began.ToUnixTimeMilliseconds());
+            var begun = StartOfExchange();
             var salt = (ulong)_parts.Random.NextInt64();
             if (dryRun)
             {
@@ -321,6 +322,13 @@ public sealed class RepairService : BackgroundLoop
             _parts.Logger.Repaired(target.Table.Keyspace, target.Table.Name, target.Peer, done.RowsDifferent, done.RowsSent);
         }
     }
+
+    /// <summary>
+    /// The time that identifies an exchange and sets its floor and cut. Without a confirmed time it is the uptime, a moment in 1970: the
+    /// exchange then repairs rows, but raises neither.
+    /// </summary>
+    private CreationTime StartOfExchange() =>
+        new(Math.Max(_parts.Cluster.Time.GetConfirmedNow().ToUnixTimeMilliseconds(), (long)Now.TotalMilliseconds));
 
     private void ForgetAllBut(List<RepairTarget> targets) =>
         _parts.Counters.Keep(targets.Select(static target => target.Key).ToHashSet(StringComparer.Ordinal));

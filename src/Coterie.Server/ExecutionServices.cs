@@ -1,4 +1,5 @@
 using Coterie.Cluster;
+using Coterie.Cluster.Membership;
 using Coterie.Cluster.Metadata;
 using Coterie.Coordinator;
 using Coterie.Model.Time;
@@ -13,6 +14,9 @@ internal record ExecutionServices
     public required ClusterContext Cluster { get; init; }
 
     public required MetadataService Metadata { get; init; }
+
+    /// <summary>Knows whether this node is too sick to run requests, or unsure of the time.</summary>
+    public required LivenessMonitor Heartbeats { get; init; }
 
     public required Coordinators Coordinators { get; init; }
 

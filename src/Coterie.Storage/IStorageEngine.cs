@@ -45,6 +45,9 @@ public interface IStorageEngine : IAsyncDisposable
     /// </summary>
     bool TrySchedule(IStorageWork work);
 
+    /// <summary>Reads one block from the disk, past all caches and queues, and then runs the work. Returns false if it cannot.</summary>
+    bool TryProbeDisk(IStorageWork work) => TrySchedule(work);
+
     /// <summary>
     /// The store's format level: no data of a higher level has been written. A program that cannot read this level fails to open the store
     /// (<see cref="StorageTooNewException"/>). A new store has <see cref="FormatLevel.Zero"/>.

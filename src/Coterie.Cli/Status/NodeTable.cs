@@ -71,6 +71,7 @@ internal static class NodeTable
     private static string State(StatusReport? report) => report switch
     {
         null => "no answer",
+        { Sickness: [_, ..] causes } => string.Join(", ", causes),
         { Ready: false } => "not ready",
         { Incomplete: > 0 } => "incomplete",
         _ => "ready",

@@ -101,6 +101,15 @@ internal static class StatusCommand
             Console.WriteLine($"{node.CqlAddress} names only itself in InitialNodes, and would start a second cluster if it lost its disk: replace that key with Join, and name other members");
         }
 
+        foreach (var (node, report) in views)
+        {
+            // A node that is too sick to report its status may still answer heartbeats.
+            if ((report?.Sickness ?? node.Sickness) is [_, ..] causes)
+            {
+                Console.WriteLine($"{node.CqlAddress} is sick: {string.Join(", ", causes)}");
+            }
+        }
+
         foreach (var (node, report) in views.Where(static view => view.Report?.ClockIsOff == true))
         {
             Console.WriteLine(string.Create(

@@ -1,3 +1,4 @@
+using Coterie.Cluster.Clocks;
 using Coterie.Cluster.Metadata;
 using Coterie.Cluster.Ring;
 using Coterie.Model.Metadata.Drops;
@@ -30,7 +31,7 @@ public sealed partial class DroppedDataReaper(
             }
             else if (ActingMember.Is(cluster.Self, cluster.Metadata.Current, cluster.Liveness))
             {
-                var until = cluster.Time.GetUtcNow() - options.KeepFor;
+                var until = cluster.Time.GetConfirmedNow() - options.KeepFor;
                 await TryForgetAsync([.. dropped.TakeWhile(thing => thing.DroppedAt <= until)]);
             }
         }

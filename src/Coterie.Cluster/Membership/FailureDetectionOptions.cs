@@ -26,6 +26,12 @@ public sealed record FailureDetectionOptions
     /// <summary>Caps the recorded intervals, so that one long outage does not make the detector lenient for hours afterwards.</summary>
     public TimeSpan RememberedIntervalMax { get; init; } = TimeSpan.FromSeconds(3);
 
+    /// <summary>The delay from which a disk or a link counts as slow; by default, a tenth of the write timeout.</summary>
+    public TimeSpan? SlowAfter { get; init; }
+
+    /// <summary>A node follows its own wall clock while that is this close to the majority's time.</summary>
+    public TimeSpan ClockTolerance { get; init; } = TimeSpan.FromMilliseconds(500);
+
     /// <summary>Heartbeats answered in a row before a convicted peer counts as alive again.</summary>
     public int AnswersToRevive { get; init; } = 2;
 

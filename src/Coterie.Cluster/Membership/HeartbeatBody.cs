@@ -1,24 +1,36 @@
 using System.Buffers.Binary;
+using Coterie.Cluster.Clocks;
+using Coterie.Cluster.Health;
 using Coterie.Model.Time;
 
 namespace Coterie.Cluster.Membership;
 
-/// <summary>The body of a heartbeat or its reply: 8-byte big-endian fields. The epoch is in the frame (docs/formats.md).</summary>
+/// <summary>The body of a heartbeat or its reply. Older versions send and read only its first fields (docs/formats.md).</summary>
 /// <param name="Latest">The sender's hybrid clock.</param>
-/// <param name="WallClock">The send time in microseconds since the Unix epoch; null if the sender's version omits it.</param>
+/// <param name="Clocks">Null if the sender's version omits them.</param>
 /// <param name="StampCeiling">A bound on all node-assigned timestamps the sender acknowledged; 0 from old versions.</param>
-internal readonly record struct HeartbeatBody(WriteTimestamp Latest, long? WallClock, WriteTimestamp StampCeiling)
+/// <param name="Health">Null if the sender's version omits it.</param>
+internal readonly record struct HeartbeatBody(WriteTimestamp Latest, ClockReading? Clocks, WriteTimestamp StampCeiling, HealthReport? Health)
 {
-    public const int Bytes = 3 * sizeof(long);
+    public const int Bytes = 40;
 
-    /// <summary>The size of the older format, which has only the first field.</summary>
+    /// <summary>The size of the oldest format, which has only the first field.</summary>
     public const int LeastBytes = sizeof(long);
+
+    private const int BytesWithoutHealth = 3 * sizeof(long);
+    private const byte WasConfirmedFlag = 1;
 
     public void Write(Span<byte> destination)
     {
+        var (clocks, health) = (Clocks.GetValueOrDefault(), Health.GetValueOrDefault());
         BinaryPrimitives.WriteInt64BigEndian(destination, Latest.Microseconds);
-        BinaryPrimitives.WriteInt64BigEndian(destination[8..], WallClock.GetValueOrDefault());
+        BinaryPrimitives.WriteInt64BigEndian(destination[8..], clocks.Time);
         BinaryPrimitives.WriteInt64BigEndian(destination[16..], StampCeiling.Microseconds);
+        BinaryPrimitives.WriteInt64BigEndian(destination[24..], clocks.WallClock);
+        destination[32] = clocks.WasConfirmed ? WasConfirmedFlag : (byte)0;
+        destination[33] = (byte)health.Sickness;
+        BinaryPrimitives.WriteUInt16BigEndian(destination[34..], ushort.CreateSaturating(health.BadLinks));
+        BinaryPrimitives.WriteUInt32BigEndian(destination[36..], uint.CreateSaturating(health.DiskDelay.TotalMilliseconds));
     }
 
     /// <exception cref="MalformedDataException">Shorter than a heartbeat.</exception>
@@ -30,8 +42,21 @@ internal readonly record struct HeartbeatBody(WriteTimestamp Latest, long? WallC
         }
 
         var latest = new WriteTimestamp(BinaryPrimitives.ReadInt64BigEndian(body));
-        return body.Length < Bytes
-            ? new HeartbeatBody(latest, null, default)
-            : new HeartbeatBody(latest, BinaryPrimitives.ReadInt64BigEndian(body[8..]), new WriteTimestamp(BinaryPrimitives.ReadInt64BigEndian(body[16..])));
+        if (body.Length < BytesWithoutHealth)
+        {
+            return new HeartbeatBody(latest, null, default, null);
+        }
+
+        var time = BinaryPrimitives.ReadInt64BigEndian(body[8..]);
+        var ceiling = new WriteTimestamp(BinaryPrimitives.ReadInt64BigEndian(body[16..]));
+        if (body.Length < Bytes)
+        {
+            return new HeartbeatBody(latest, new ClockReading(time, WallClock: time, WasConfirmed: false), ceiling, null);
+        }
+
+        var clocks = new ClockReading(time, BinaryPrimitives.ReadInt64BigEndian(body[24..]), (body[32] & WasConfirmedFlag) != 0);
+        var diskDelay = TimeSpan.FromMilliseconds(BinaryPrimitives.ReadUInt32BigEndian(body[36..]));
+        var health = new HealthReport((Sickness)body[33], diskDelay, BinaryPrimitives.ReadUInt16BigEndian(body[34..]));
+        return new HeartbeatBody(latest, clocks, ceiling, health);
     }
 }

@@ -1,3 +1,4 @@
+using System.Net;
 using Microsoft.Extensions.Logging;
 
 namespace Coterie.Cluster.Membership;
@@ -13,14 +14,11 @@ internal static partial class LivenessLog
     [LoggerMessage(LogLevel.Warning, "This node was paused for {Pause}; that time does not count against its peers.")]
     public static partial void OwnPause(ILogger logger, TimeSpan pause);
 
-    [LoggerMessage(
-        LogLevel.Warning,
-        "This node's clock is {Seconds:0.0} s {Where} those of the others: correct it. "
-        + "Until then, data expires at the wrong time, and writes that this node timestamps may take longer.")]
-    public static partial void ClockIsOff(ILogger logger, double seconds, string where);
+    [LoggerMessage(LogLevel.Warning, "{Node} at {Address} is sick: {Causes}.")]
+    public static partial void Sick(ILogger logger, NodeId node, IPEndPoint? address, string causes);
 
-    [LoggerMessage(LogLevel.Information, "This node's clock agrees with those of the others again.")]
-    public static partial void ClockIsRight(ILogger logger);
+    [LoggerMessage(LogLevel.Information, "{Node} at {Address} is healthy again.")]
+    public static partial void Healthy(ILogger logger, NodeId node, IPEndPoint? address);
 
     [LoggerMessage(LogLevel.Error, "A listener for liveness changes failed.")]
     public static partial void ListenerFailed(ILogger logger, Exception exception);

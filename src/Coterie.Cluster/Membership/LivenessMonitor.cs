@@ -1,15 +1,15 @@
-using Coterie.Cluster.Metadata;
+using Coterie.Cluster.Clocks;
+using Coterie.Cluster.Health;
 using Coterie.Cluster.Transport;
 using Coterie.Model.Metadata;
 using Coterie.Model.Threading;
 using Coterie.Model.Time;
-using Microsoft.Extensions.Logging;
 
 namespace Coterie.Cluster.Membership;
 
 /// <summary>
 /// Runs failure detection: sends heartbeats to the watched members, evaluates suspicion and notifies listeners. Every heartbeat and reply
-/// also carries its sender's hybrid clock.
+/// also carries its sender's clocks and health.
 /// </summary>
 /// <remarks>
 /// Each timer pass sends the heartbeats that are due or nearly due. While all peers reply, passes run only for heartbeats. Once a peer has
@@ -24,7 +24,8 @@ public sealed class LivenessMonitor : ILiveness, IRequestHandler, IAsyncDisposab
     private readonly LivenessParts _parts;
     private readonly long _start;
     private readonly TrackedLock _lock = new();
-    private readonly Queue<(NodeId Node, bool Alive)> _pendingEvents = [];
+    private readonly LivenessEvents _events;
+    private readonly TrafficMeter _traffic;
     private readonly TaskCompletionSource _firstRound = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly ITimer _timer;
     private readonly Gossip _gossip;
@@ -35,19 +36,19 @@ public sealed class LivenessMonitor : ILiveness, IRequestHandler, IAsyncDisposab
     private Peer[] _gone = [];
     private volatile bool _watchesAll = true;
     private TimeSpan _nextExchange;
-    private bool _raising;
     private TimeSpan _nextPass;
     private TimeSpan _lastPass;
     private bool _isPassing;
     private volatile bool _stopped;
-    private readonly ClockOffset _clockOffset;
     private long _stampCeiling;
 
     public LivenessMonitor(LivenessParts parts)
     {
         _parts = parts;
         _start = parts.Time.GetTimestamp();
-        _clockOffset = new ClockOffset(parts.Logger);
+        _events = new LivenessEvents((node, isAlive) => Changed?.Invoke(node, isAlive), parts.Logger);
+        _traffic = new TrafficMeter(parts.Traffic);
+        Health = new NodeHealth(parts.SlowAfter, parts.DiskDelay, parts.Logger);
         _gossip = new Gossip(this, parts);
         _timer = parts.Time.CreateTimer(static state => ((LivenessMonitor)state!).OnTimer(), this, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
@@ -59,11 +60,7 @@ public sealed class LivenessMonitor : ILiveness, IRequestHandler, IAsyncDisposab
     /// <summary>The highest bound on acknowledged timestamps that any peer has reported; see <see cref="HeartbeatBody"/>.</summary>
     public WriteTimestamp StampCeiling => new(Volatile.Read(ref _stampCeiling));
 
-    /// <summary>How far this node's wall clock is ahead of its peers' clocks; negative if it is behind.</summary>
-    public TimeSpan ClockOffset => _clockOffset.Value;
-
-    /// <summary>Whether the clock offset is large enough to be logged as a warning.</summary>
-    public bool ClockIsOff => _clockOffset.IsOff;
+    public NodeHealth Health { get; }
 
     /// <summary>The handler for <see cref="Verb.Hearsay"/>.</summary>
     public IRequestHandler Hearsay => _gossip;
@@ -71,6 +68,8 @@ public sealed class LivenessMonitor : ILiveness, IRequestHandler, IAsyncDisposab
     internal WriteTimestamp KnownStampCeiling => new(Math.Max(StampCeiling.Microseconds, _parts.StampCeiling().Microseconds));
 
     internal TimeSpan Now => _parts.Time.GetElapsedTime(_start);
+
+    internal bool IsBusy => _traffic.IsBusy;
 
     public void Start()
     {
@@ -92,6 +91,23 @@ public sealed class LivenessMonitor : ILiveness, IRequestHandler, IAsyncDisposab
         }
 
         return Find(node) is { IsAlive: true };
+    }
+
+    public bool IsHealthy(NodeId node) => node == _parts.Self ? !Health.Sickness.DelaysRequests() : Find(node) is { IsHealthy: true };
+
+    public Sickness SicknessOf(NodeId node) => node == _parts.Self ? Health.Sickness : Find(node)?.Sickness ?? Sickness.None;
+
+    public TimeSpan RoundTripTo(NodeId node) => Find(node)?.SmoothedRoundTrip ?? TimeSpan.Zero;
+
+    /// <summary>Waits while the time is <see cref="ClusterClock.IsInDoubt"/>, which is a second at most.</summary>
+    public async ValueTask SettleTimeAsync()
+    {
+        var pause = _parts.Options.CheckInterval / 4;
+        for (var waited = TimeSpan.Zero; _parts.Time.IsInDoubt && waited < ClusterClock.DoubtMax; waited += pause)
+        {
+            SchedulePassSoon(exchange: false);
+            await Task.Delay(pause, _parts.Time);
+        }
     }
 
     /// <summary>Completes when every member's first heartbeat has succeeded or failed. Liveness is valid only after that.</summary>
@@ -167,9 +183,27 @@ public sealed class LivenessMonitor : ILiveness, IRequestHandler, IAsyncDisposab
         }
     }
 
-    /// <summary>How far a peer's wall clock is ahead of this one.</summary>
-    /// <param name="wallClock">The peer's wall clock, from its reply.</param>
-    internal TimeSpan AheadOfThis(long wallClock, TimeSpan roundTrip) => TimeSpan.FromMicroseconds(wallClock - _parts.Time.Microseconds()) + (roundTrip / 2);
+    /// <param name="roundTrip">The heartbeat's round trip, in whole milliseconds.</param>
+    internal void RecordClocks(NodeId peer, in ClockReading clocks, TimeSpan roundTrip) =>
+        _parts.Time.Record(peer, clocks, _parts.Time.GetTimestamp() - _parts.Time.UnitsOf(roundTrip + TimeSpan.FromMilliseconds(1)));
+
+    /// <summary>Logs a change in what a peer reports about itself. In a large cluster, makes the other members probe a sick peer too.</summary>
+    internal void OnSicknessReported(Peer peer, Sickness sickness)
+    {
+        var address = _parts.Metadata.Current.Nodes.GetValueOrDefault(peer.Id)?.CqlAddress;
+        if (sickness == Sickness.None)
+        {
+            LivenessLog.Healthy(_parts.Logger, peer.Id, address);
+            return;
+        }
+
+        var causes = sickness.Describe();
+        LivenessLog.Sick(_parts.Logger, peer.Id, address, causes);
+        if (!_watchesAll && sickness.DelaysRequests())
+        {
+            _gossip.ReportSilent(peer.Id, Volatile.Read(ref _probed));
+        }
+    }
 
     /// <summary>Acts on a heartbeat's outcome. The outcome was decided under the peer's lock; this method runs outside that lock.</summary>
     internal void OnHeartbeatOutcome(Peer peer, bool revived, bool convicted, bool again)
@@ -177,7 +211,7 @@ public sealed class LivenessMonitor : ILiveness, IRequestHandler, IAsyncDisposab
         if (revived)
         {
             LivenessLog.Alive(_parts.Logger, peer.Id);
-            RaiseChanged(peer.Id, true);
+            _events.Raise(peer.Id, true);
             if (!_watchesAll)
             {
                 // Gossip soon: either node may have missed updates.
@@ -245,7 +279,7 @@ public sealed class LivenessMonitor : ILiveness, IRequestHandler, IAsyncDisposab
         var next = options.HeartbeatInterval;
         foreach (var peer in _probed)
         {
-            if (peer.IsSilent(now))
+            if (peer.IsSilent(now) || peer.HasStalledLately(now))
             {
                 return options.CheckInterval;
             }
@@ -267,6 +301,8 @@ public sealed class LivenessMonitor : ILiveness, IRequestHandler, IAsyncDisposab
             _gossip.State.DiscountPause(late);
         }
 
+        _parts.Time.Update();
+        var isTimeInDoubt = _parts.Time.IsInDoubt;
         foreach (var peer in peers)
         {
             DiscountLarge(peer, now);
@@ -281,8 +317,8 @@ public sealed class LivenessMonitor : ILiveness, IRequestHandler, IAsyncDisposab
                 _parts.Links.Abort(peer.Id);
             }
 
-            // Send a nearly due heartbeat at once, to save a separate pass.
-            if (now >= peer.NextHeartbeat - _parts.Options.CheckInterval)
+            // Send a nearly due heartbeat at once, to save a separate pass. A suspect link or clock needs more samples.
+            if (now >= peer.NextHeartbeat - _parts.Options.CheckInterval || peer.HasStalledLately(now) || isTimeInDoubt)
             {
                 peer.NextHeartbeat = now + _parts.Time.UntilNext(_parts.Options.HeartbeatInterval);
                 SendHeartbeat(peer);
@@ -297,7 +333,9 @@ public sealed class LivenessMonitor : ILiveness, IRequestHandler, IAsyncDisposab
         }
 
         _lastPass = now;
-        _clockOffset.Update(peers.Select(static peer => peer.ClockIsAheadBy).OfType<TimeSpan>());
+        _traffic.Update(now, _peers.Count);
+        List<PeerSigns> signs = [.. peers.Where(static peer => peer.IsWatched).Select(peer => peer.Signs(now))];
+        Health.Update(now, _parts.Time.WallClockError, signs, _watchesAll);
     }
 
     /// <summary>Keeps a heartbeat reply that is delayed behind a large transfer from counting as silence. A dead or unreachable peer is still detected, because
@@ -313,7 +351,7 @@ public sealed class LivenessMonitor : ILiveness, IRequestHandler, IAsyncDisposab
         peer.LargeBytes = bytes;
     }
 
-    private HeartbeatBody OwnBody() => new(_parts.Clock.Latest, _parts.Time.Microseconds(), _parts.StampCeiling());
+    private HeartbeatBody OwnBody() => new(_parts.Clock.Latest, _parts.Time.Read(), _parts.StampCeiling(), Health.Report);
 
     private void SendHeartbeat(Peer peer)
     {
@@ -397,7 +435,7 @@ public sealed class LivenessMonitor : ILiveness, IRequestHandler, IAsyncDisposab
         switch (_gossip.State.LastAnswerOf(peer.Id) is { } heard ? peer.OnGossip(now, heard) : HearsayAdvice.None)
         {
             case HearsayAdvice.Believed:
-                RaiseChanged(peer.Id, true);
+                _events.Raise(peer.Id, true);
                 break;
             case HearsayAdvice.Ask:
                 StartProbing(peer, _parts.Options.SilenceShared);
@@ -407,7 +445,7 @@ public sealed class LivenessMonitor : ILiveness, IRequestHandler, IAsyncDisposab
 
     private void Convicted(Peer peer)
     {
-        RaiseChanged(peer.Id, false);
+        _events.Raise(peer.Id, false);
         if (!_watchesAll)
         {
             _gossip.ReportSilent(peer.Id, Volatile.Read(ref _probed));
@@ -430,7 +468,7 @@ public sealed class LivenessMonitor : ILiveness, IRequestHandler, IAsyncDisposab
 
     private void OnMetadata(ClusterMetadata before, ClusterMetadata after)
     {
-        if (!ReferenceEquals(before.Nodes, after.Nodes) || before.FormatLevel != after.FormatLevel)
+        if (!ReferenceEquals(before.Nodes, after.Nodes) || before.FormatLevel != after.FormatLevel || before.Ring.Gone != after.Ring.Gone)
         {
             Follow(after);
         }
@@ -475,7 +513,8 @@ public sealed class LivenessMonitor : ILiveness, IRequestHandler, IAsyncDisposab
             {
                 if (node != _parts.Self)
                 {
-                    var peer = Find(node) ?? new Peer(this, node, _parts.Options);
+                    var peer = Find(node) ?? new Peer(this, node, _parts.Options, _parts.SlowAfter);
+                    peer.IsLocal = metadata.Nodes[node].Datacenter == metadata.Nodes.GetValueOrDefault(_parts.Self)?.Datacenter;
                     peer.IsWatched = watched.Contains(node);
                     hasNew |= peer.IsWatched && peer.StartProbing(now, TimeSpan.Zero);
                     peers.Add(node, peer);
@@ -491,6 +530,11 @@ public sealed class LivenessMonitor : ILiveness, IRequestHandler, IAsyncDisposab
                 SchedulePass(_parts.Options.CheckInterval);
             }
 
+            if (metadata.IsBootstrapped)
+            {
+                _parts.Time.Follow(watched.Except(metadata.Ring.Gone).ToHashSet());
+            }
+
             if (metadata.IsBootstrapped && peers.Count == 0)
             {
                 _firstRound.TrySetResult();
@@ -499,69 +543,6 @@ public sealed class LivenessMonitor : ILiveness, IRequestHandler, IAsyncDisposab
     }
 
     private Peer? Find(NodeId node) => Volatile.Read(ref _peers).GetValueOrDefault(node);
-
-    /// <summary>
-    /// Queues the change and, unless another caller is already doing so, raises all queued events. Listeners receive them in order, with no
-    /// lock held.
-    /// </summary>
-    private void RaiseChanged(NodeId node, bool alive)
-    {
-        using (_lock.Enter())
-        {
-            _pendingEvents.Enqueue((node, alive));
-            if (_raising)
-            {
-                return;
-            }
-
-            _raising = true;
-        }
-
-        while (TryNextEvent(out var change))
-        {
-            try
-            {
-                LockOrder.CheckNoneHeld();
-                Changed?.Invoke(change.Node, change.Alive);
-            }
-            catch (Exception exception) when (exception is not BrokenInvariantException)
-            {
-                LivenessLog.ListenerFailed(_parts.Logger, exception);
-            }
-        }
-    }
-
-    private bool TryNextEvent(out (NodeId Node, bool Alive) change)
-    {
-        using (_lock.Enter())
-        {
-            _raising = _pendingEvents.TryDequeue(out change);
-            return _raising;
-        }
-    }
-}
-
-/// <summary>The dependencies of <see cref="LivenessMonitor"/>.</summary>
-public sealed record LivenessParts
-{
-    public required NodeId Self { get; init; }
-
-    public required IMessenger Messenger { get; init; }
-
-    public required IPeerLinks Links { get; init; }
-
-    public required IMetadataView Metadata { get; init; }
-
-    public required HybridClock Clock { get; init; }
-
-    /// <summary>Returns an upper bound on all node-assigned timestamps that this node has acknowledged.</summary>
-    public Func<WriteTimestamp> StampCeiling { get; init; } = static () => default;
-
-    public required TimeProvider Time { get; init; }
-
-    public required ILogger Logger { get; init; }
-
-    public FailureDetectionOptions Options { get; init; } = new();
 }
 
 /// <summary>A snapshot of one peer's health, for <c>status</c> and metrics.</summary>

@@ -1,3 +1,4 @@
+using Coterie.Cluster.Health;
 using Coterie.Cluster.Transport;
 using Coterie.Model.Threading;
 
@@ -11,16 +12,19 @@ namespace Coterie.Cluster.Membership;
 /// A probed peer is sent heartbeats, and its replies determine its state. In a large cluster most peers are not probed: they retain their
 /// last state, or become alive when gossip first reports them.
 /// </remarks>
-internal sealed class Peer(LivenessMonitor owner, NodeId id, FailureDetectionOptions options) : IReplySink
+internal sealed class Peer(LivenessMonitor owner, NodeId id, FailureDetectionOptions options, TimeSpan slowAfter) : IReplySink
 {
     private readonly TrackedLock _lock = new();
     private readonly PeerOpinion _opinion = new(options);
+    private readonly RoundTrips _roundTrips = new(slowAfter);
     private volatile bool _isAlive;
+    private volatile bool _hasBadLink;
+    private volatile Sickness _sickness;
     private volatile bool _isProbed;
     private TimeSpan _probeUntil;
     private TimeSpan? _deadSince;
     private TimeSpan? _roundTrip;
-    private TimeSpan? _clockIsAheadBy;
+    private HealthReport? _report;
     private bool _heardOfOnce;
     private int _latestSlot;
 
@@ -28,6 +32,17 @@ internal sealed class Peer(LivenessMonitor owner, NodeId id, FailureDetectionOpt
 
     /// <summary>Read by every request; written under the lock.</summary>
     public bool IsAlive => _isAlive;
+
+    /// <inheritdoc cref="ILiveness.IsHealthy"/>
+    public bool IsHealthy => _isAlive && !_hasBadLink && !_sickness.DelaysRequests();
+
+    /// <summary>What the peer reports about itself; none unless it is alive and being probed.</summary>
+    public Sickness Sickness => _isAlive && _isProbed ? _sickness : Sickness.None;
+
+    public TimeSpan SmoothedRoundTrip => _roundTrips.Smoothed;
+
+    /// <summary>Whether the peer is in this node's data centre.</summary>
+    public bool IsLocal { get; set; }
 
     /// <summary>Whether this node always probes the peer.</summary>
     public bool IsWatched { get; set; }
@@ -49,18 +64,6 @@ internal sealed class Peer(LivenessMonitor owner, NodeId id, FailureDetectionOpt
             using (_lock.Enter())
             {
                 return _heardOfOnce;
-            }
-        }
-    }
-
-    /// <summary>How far the peer's wall clock was ahead at its last reply; null if it is dead or sends no clock.</summary>
-    public TimeSpan? ClockIsAheadBy
-    {
-        get
-        {
-            using (_lock.Enter())
-            {
-                return _opinion.IsAlive ? _clockIsAheadBy : null;
             }
         }
     }
@@ -98,14 +101,14 @@ internal sealed class Peer(LivenessMonitor owner, NodeId id, FailureDetectionOpt
         }
     }
 
-    /// <summary>Stops probing a live peer that has been replying for a while, or a convicted peer that no node has heard from since.</summary>
+    /// <summary>Stops probing a healthy peer that has been replying for a while, or a convicted peer that no node has heard from since.</summary>
     /// <param name="heard">When any node last had a reply from the peer.</param>
     public bool TryStopProbing(TimeSpan now, TimeSpan? heard)
     {
         using (_lock.Enter())
         {
             var isSettled = _isAlive
-                ? now >= _probeUntil && _opinion.Silence(now) < options.HeartbeatInterval * 1.5
+                ? IsHealthy && now >= _probeUntil && _opinion.Silence(now) < options.HeartbeatInterval * 1.5
                 : _deadSince is not null && !IsBack(now, heard);
             if (IsWatched || !_isProbed || !isSettled)
             {
@@ -142,7 +145,7 @@ internal sealed class Peer(LivenessMonitor owner, NodeId id, FailureDetectionOpt
             }
 
             _opinion.AssumeAlive(heard);
-            _isAlive = true;
+            (_isAlive, _hasBadLink) = (true, false);
             return HearsayAdvice.Believed;
         }
     }
@@ -152,21 +155,29 @@ internal sealed class Peer(LivenessMonitor owner, NodeId id, FailureDetectionOpt
         var now = owner.Now;
         var answered = status is ReplyStatus.Ok && body.Length >= HeartbeatBody.LeastBytes;
         var heard = answered ? HeartbeatBody.Read(body) : default;
+        var roundTrip = TimeSpan.FromMilliseconds(Math.Max(0, unchecked(Millisecond(now) - slot)));
+        if (heard.Clocks is { } clocks)
+        {
+            owner.RecordClocks(id, clocks, roundTrip);
+        }
+
         if (answered)
         {
             owner.Observe(heard);
             owner.RecordReply(id, now);
         }
 
-        bool revived = false, again = false, convicted = false;
+        bool revived = false, again = false, convicted = false, isSicknessNew = false;
+        var sickness = heard.Health?.Sickness ?? Sickness.None;
         using (_lock.Enter())
         {
             _heardOfOnce = true;
             if (answered)
             {
                 revived = _opinion.RecordReply(now);
-                _roundTrip = TimeSpan.FromMilliseconds(Math.Max(0, unchecked(Millisecond(now) - slot)));
-                _clockIsAheadBy = heard.WallClock is { } wallClock ? owner.AheadOfThis(wallClock, _roundTrip.Value) : null;
+                _roundTrips.Record(now, roundTrip, owner.IsBusy);
+                isSicknessNew = sickness != _sickness;
+                (_roundTrip, _report, _sickness) = (roundTrip, heard.Health, sickness);
                 again = !_opinion.IsAlive;
             }
             else if (status is ReplyStatus.Unreachable or ReplyStatus.Lost)
@@ -181,6 +192,11 @@ internal sealed class Peer(LivenessMonitor owner, NodeId id, FailureDetectionOpt
             }
 
             Follow(now);
+        }
+
+        if (isSicknessNew)
+        {
+            owner.OnSicknessReported(this, sickness);
         }
 
         owner.OnHeartbeatOutcome(this, revived, convicted, again);
@@ -204,6 +220,23 @@ internal sealed class Peer(LivenessMonitor owner, NodeId id, FailureDetectionOpt
         using (_lock.Enter())
         {
             return _opinion.IsAlive && _opinion.Silence(now) > options.HeartbeatInterval * 1.5;
+        }
+    }
+
+    public bool HasStalledLately(TimeSpan now)
+    {
+        using (_lock.Enter())
+        {
+            return IsWatched && _opinion.IsAlive && _roundTrips.HasStalledLately(now);
+        }
+    }
+
+    public PeerSigns Signs(TimeSpan now)
+    {
+        using (_lock.Enter())
+        {
+            var link = LinkAt(now);
+            return new PeerSigns(link, link == LinkState.Cut ? null : _report, IsLocal);
         }
     }
 
@@ -234,8 +267,14 @@ internal sealed class Peer(LivenessMonitor owner, NodeId id, FailureDetectionOpt
             _deadSince = now;
         }
 
+        _hasBadLink = LinkAt(now) != LinkState.Good;
         _isAlive = _opinion.IsAlive;
     }
+
+    /// <summary>A link counts as cut after two missing replies, well before the peer is convicted. The caller must hold the lock.</summary>
+    private LinkState LinkAt(TimeSpan now) => _roundTrips.IsStalling(now) ? LinkState.Stalling
+        : _opinion.IsAlive && _opinion.Silence(now) - (options.HeartbeatInterval * 2) < slowAfter ? LinkState.Good
+        : LinkState.Cut;
 
     /// <summary>Whether gossip shows a recent reply from the peer that is clearly later than its conviction by this node.</summary>
     private bool IsBack(TimeSpan now, TimeSpan? heard) => heard > _deadSince + options.HeartbeatInterval && now - heard < options.HearsayMax;

@@ -6,12 +6,13 @@ namespace Coterie.Cluster.Metadata;
 
 /// <summary>
 /// Sends a decided entry to every node and waits until all live ones have applied it, so that a write through any node works right after
-/// CREATE TABLE. Waits at most five seconds, and not for nodes considered dead.
+/// CREATE TABLE. Waits at most five seconds, briefly for sick nodes, and not for nodes considered dead.
 /// </summary>
 internal sealed class MetadataAnnouncer(IMessenger messenger, ILiveness liveness, TimeProvider time)
 {
     private static readonly TimeSpan TotalTimeout = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan SickAnswerTimeout = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(100);
 
     /// <summary>Returns a warning that names the nodes that have not applied the entry, or null.</summary>
@@ -50,10 +51,16 @@ internal sealed class MetadataAnnouncer(IMessenger messenger, ILiveness liveness
                     return Answer.Absent;
                 }
 
-                var reply = await messenger.AskAsync(node.Id, Verb.MetadataCommit, body, AnswerTimeout, cancellationToken);
+                var timeout = liveness.IsHealthy(node.Id) ? AnswerTimeout : SickAnswerTimeout;
+                var reply = await messenger.AskAsync(node.Id, Verb.MetadataCommit, body, timeout, cancellationToken);
                 if (reply.Status == ReplyStatus.Ok && MetadataMessages.ReadJustEpoch(reply.Body) >= epoch)
                 {
                     return Answer.Applied;
+                }
+
+                if (!liveness.IsHealthy(node.Id))
+                {
+                    return Answer.Absent;
                 }
 
                 await Task.Delay(RetryPause, time, cancellationToken);
@@ -72,7 +79,7 @@ internal sealed class MetadataAnnouncer(IMessenger messenger, ILiveness liveness
         /// <summary>The node is alive but did not confirm in time.</summary>
         Late,
 
-        /// <summary>The node is considered dead and was not waited for.</summary>
+        /// <summary>The node is considered dead or sick, and was not waited for.</summary>
         Absent,
     }
 }

@@ -15,10 +15,11 @@ namespace Coterie.Cluster.Transport;
 /// <param name="VersionMin">One plus the format level of the sender's cluster or, without one, the lowest it writes.</param>
 /// <param name="VersionMax">The highest format level that the sender reads, plus one.</param>
 /// <param name="ClusterId">None before bootstrap.</param>
-/// <param name="WallClock">Microseconds since the Unix epoch, for measuring clock skew.</param>
+/// <param name="WallClock">The sender's time in microseconds since the Unix epoch, for measuring clock skew.</param>
 /// <param name="SentAt">The sender's monotonic clock, as in <see cref="PeerFrameHeader.SentAt"/>.</param>
 /// <param name="HoldsFormatLevel">Whether the sender is configured to block automatic format level upgrades.</param>
 /// <param name="ListensAt">The sender's peer address; null from versions before 0.3.0, which omit it.</param>
+/// <param name="TimeWasConfirmed">Whether the sender's time continues from one that a majority has confirmed.</param>
 public readonly record struct Handshake(
     ushort VersionMin,
     ushort VersionMax,
@@ -30,13 +31,15 @@ public readonly record struct Handshake(
     long WallClock,
     uint SentAt,
     bool HoldsFormatLevel = false,
-    IPEndPoint? ListensAt = null)
+    IPEndPoint? ListensAt = null,
+    bool TimeWasConfirmed = false)
 {
     /// <summary>The size of the shortest handshake, which has no flags.</summary>
     public const int EncodedBytes = 72;
 
     private const int ChecksumBytes = 4;
     private const byte HoldsFormatLevelFlag = 1;
+    private const byte TimeWasConfirmedFlag = 2;
     private const int FlagsAt = EncodedBytes - ChecksumBytes;
     private const int ListensAtAt = FlagsAt + 1;
     private const int PrefixBytes = 10;
@@ -51,7 +54,9 @@ public readonly record struct Handshake(
     public FormatLevel Speaks => new((ushort)Math.Max(VersionMin - 1, 0));
 
     /// <summary>The encoded size. The flags byte is present only if a flag is set or a field follows it.</summary>
-    private int Size => ListensAt is { } address ? EncodedBytes + 1 + AddressBytes(address) : HoldsFormatLevel ? EncodedBytes + 1 : EncodedBytes;
+    private int Size => ListensAt is { } address ? EncodedBytes + 1 + AddressBytes(address) : Flags != 0 ? EncodedBytes + 1 : EncodedBytes;
+
+    private byte Flags => (byte)((HoldsFormatLevel ? HoldsFormatLevelFlag : 0) | (TimeWasConfirmed ? TimeWasConfirmedFlag : 0));
 
     public static ushort VersionOf(FormatLevel level) => checked((ushort)(level.Number + 1));
 
@@ -71,7 +76,7 @@ public readonly record struct Handshake(
         BinaryPrimitives.WriteUInt32BigEndian(destination[64..], SentAt);
         if (Size > EncodedBytes)
         {
-            destination[FlagsAt] = HoldsFormatLevel ? HoldsFormatLevelFlag : (byte)0;
+            destination[FlagsAt] = Flags;
         }
 
         if (ListensAt is { } address)
@@ -173,7 +178,8 @@ public readonly record struct Handshake(
             BinaryPrimitives.ReadInt64BigEndian(bytes[56..]),
             BinaryPrimitives.ReadUInt32BigEndian(bytes[64..]),
             bytes.Length > EncodedBytes && (bytes[FlagsAt] & HoldsFormatLevelFlag) != 0,
-            bytes.Length > EncodedBytes + 1 ? DecodeAddress(bytes[ListensAtAt..^ChecksumBytes]) : null);
+            bytes.Length > EncodedBytes + 1 ? DecodeAddress(bytes[ListensAtAt..^ChecksumBytes]) : null,
+            bytes.Length > EncodedBytes && (bytes[FlagsAt] & TimeWasConfirmedFlag) != 0);
     }
 
     /// <summary>

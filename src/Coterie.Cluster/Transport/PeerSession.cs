@@ -179,6 +179,7 @@ internal sealed class PeerSession(TransportContext context, PeerLink link, IPEnd
         using var abort = cancellation.Register(static state => ((INetworkConnection)state!).Abort(), connection);
         ThrowIfAborted();
 
+        var askedAt = context.Time.GetTimestamp();
         var ours = context.OwnHandshake(link.Class, HandshakeRefusal.None);
         await context.AsSent(ours).SendAsync(connection.Output, cancellation);
         var theirs = await Handshake.ReceiveAsync(connection.Input, cancellation);
@@ -193,6 +194,11 @@ internal sealed class PeerSession(TransportContext context, PeerLink link, IPEnd
         Peer = theirs.NodeId;
         Theirs = theirs;
         Skew = Handshake.Skew(ours, theirs);
+        if (refusal == HandshakeRefusal.ClockSkew)
+        {
+            context.RecordTime(theirs, askedAt);
+        }
+
         if (refusal != HandshakeRefusal.None)
         {
             link.Refused(refusal, side, ours, theirs);

@@ -1,4 +1,5 @@
 using System.Net;
+using Coterie.Cluster.Clocks;
 using Coterie.Cluster.Metadata;
 using Coterie.Model.Formats;
 using Coterie.Model.Threading;
@@ -59,7 +60,8 @@ internal sealed class TransportContext(MessengerParts parts)
         Time.Microseconds(),
         Clock.WireTime(Clock.Now),
         parts.Formats.Hold,
-        Address);
+        Address,
+        TimeWasConfirmed: Time is ClusterClock { WasConfirmed: true });
 
     /// <summary>Returns the handshake to send, which states the cluster's format level instead of this program's minimum. If a program too new for its cluster
     /// sent its own minimum, the other members would stop permanently (<see cref="CheckReadable"/>). This way, the new program refuses their connections
@@ -75,6 +77,11 @@ internal sealed class TransportContext(MessengerParts parts)
             Announced.Record(theirs.NodeId, address);
         }
     }
+
+    /// <summary>Learns the time from a handshake that was refused for clock skew, since no heartbeat can follow it.</summary>
+    /// <param name="askedAt">A timestamp from before this node's own handshake was sent.</param>
+    public void RecordTime(in Handshake theirs, long askedAt) =>
+        (Time as ClusterClock)?.Record(theirs.NodeId, new ClockReading(theirs.WallClock, theirs.WallClock, theirs.TimeWasConfirmed), askedAt);
 
     /// <summary>Rejects frames from a peer that stayed connected when the cluster's format level rose above the highest level that the peer reads. Such a peer
     /// can never apply the entry that raised the level, and its messages are no longer meaningful.</summary>

@@ -91,7 +91,8 @@ public sealed class BatchCoordinator(ClusterContext cluster, IWriteCoordinator w
             throw new OverLimitException($"A logged batch of {size} bytes is too large: {Limits.BatchRecordBytesMax} are allowed");
         }
 
-        var candidates = BatchHolders.Candidates(cluster.Metadata.Current, cluster.Self, cluster.Liveness.IsAlive, id.GetHashCode());
+        var candidates = cluster.Liveness.Preferred(
+            BatchHolders.Candidates(cluster.Metadata.Current, cluster.Self, cluster.Liveness.IsAlive, id.GetHashCode()));
         var own = cluster.Messenger.AskAsync(cluster.Self, Verb.BatchStore, Encoded(candidates.Count == 0 ? null : candidates[0]), timeout, CancellationToken.None);
         holders.Add(cluster.Self);
         var kept = candidates.Count == 0;

@@ -1,4 +1,5 @@
 using Coterie.Cluster;
+using Coterie.Cluster.Clocks;
 using Coterie.Cluster.Ring;
 using Coterie.Cluster.Transport;
 using Coterie.Coordinator.Hints;
@@ -199,7 +200,7 @@ public sealed class BatchReplayer(ClusterContext cluster, HintStore hints, TimeS
             ends[slot] = await under[slot];
         }
 
-        return BatchReplayCore.EndOf(ends, cluster.Time.GetUtcNow().ToUnixTimeMilliseconds() - formed > (long)GiveUpAge.TotalMilliseconds);
+        return BatchReplayCore.EndOf(ends, cluster.Time.GetConfirmedNow().ToUnixTimeMilliseconds() - formed > (long)GiveUpAge.TotalMilliseconds);
     }
 
     private (string? Keyspace, Token Token, long Created) HeadOf(ReadOnlySpan<byte> mutation)

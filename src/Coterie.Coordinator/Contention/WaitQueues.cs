@@ -41,7 +41,7 @@ public sealed class WaitQueues(ClusterContext cluster, CoordinatorOptions option
 
     private void Remember(ulong queue) => _latest = _contended[queue % (ulong)_contended.Length] = new ContendedQueue(queue, cluster.Time.GetTimestamp());
 
-    private NodeId? QueueHostAmong(IEnumerable<NodeId> replicas) => replicas.Where(cluster.Liveness.IsAlive).Cast<NodeId?>().FirstOrDefault();
+    private NodeId? QueueHostAmong(IEnumerable<NodeId> replicas) => cluster.Liveness.Preferred(replicas) is [var first, ..] ? first : null;
 
     private async Task<bool> JoinAsync(NodeId host, WaitQueueTicket ticket, TimeSpan maxWait)
     {

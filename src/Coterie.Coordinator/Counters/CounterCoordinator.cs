@@ -17,7 +17,7 @@ namespace Coterie.Coordinator.Counters;
 /// replicas.</remarks>
 public sealed class CounterCoordinator(ClusterContext cluster) : IWriteCoordinator
 {
-    private readonly ReplicaLatencies _latencies = new(cluster.Self, cluster.Time);
+    private readonly ReplicaLatencies _latencies = new(cluster.Self, cluster.Liveness, cluster.Time);
     private readonly BoundedPool<RequestState> _pool = new(
         Limits.ReplicaPooledMax,
         () => new RequestState(new SingleReply(cluster.Messenger), new PooledBuffer()));
@@ -31,7 +31,7 @@ public sealed class CounterCoordinator(ClusterContext cluster) : IWriteCoordinat
         var ranked = Rank(replicas, request.Requirement.Scope);
         if (request.IncrementId is { } id)
         {
-            PutOwnerFirst(ranked, id, replicas.Count);
+            PutOwnerFirst(ranked, id, replicas);
         }
 
         var began = cluster.Time.GetTimestamp();
@@ -92,11 +92,11 @@ public sealed class CounterCoordinator(ClusterContext cluster) : IWriteCoordinat
         return ranked[.._latencies.Rank(replicas, alive, ranked)];
     }
 
-    /// <summary>Ranks first the replica that owns this increment id. An owner merges its old ids into the sum only when it gets an increment.</summary>
-    private static void PutOwnerFirst(Span<int> ranked, Guid id, int replicas)
+    /// <summary>Ranks the id's owner first, if it is healthy. An owner merges its old ids into the sum only when it gets an increment.</summary>
+    private void PutOwnerFirst(Span<int> ranked, Guid id, ReplicaSet replicas)
     {
-        var place = replicas == 0 ? -1 : ranked.IndexOf(IdFold.OwnerOf(CounterElement.KeyOf(id), replicas));
-        if (place > 0)
+        var place = replicas.Count == 0 ? -1 : ranked.IndexOf(IdFold.OwnerOf(CounterElement.KeyOf(id), replicas.Count));
+        if (place > 0 && cluster.Liveness.IsHealthy(replicas.Nodes[ranked[place]]))
         {
             (ranked[0], ranked[place]) = (ranked[place], ranked[0]);
         }

@@ -1,4 +1,5 @@
 using System.Buffers;
+using Coterie.Cluster.Clocks;
 using Coterie.Cluster.Ring;
 using Coterie.Coordinator.Writes;
 using Coterie.Model.Consistency;
@@ -26,10 +27,10 @@ internal sealed class IdFolder(CountingParts parts)
     /// <param name="known">The rows being incremented, as read from this node's store.</param>
     public async ValueTask<bool> MakeRoomAsync(KeyspaceSchema keyspace, TableSchema table, ReplicaSet replicas, PartitionRows known)
     {
-        // Use the wall clock: the hybrid clock stays ahead after the wall clock has been set back.
+        // Not the hybrid clock, which stays ahead after the time has been set back.
         var fold = new IdFold(
             replicas.IndexOf(parts.Cluster.Self), replicas.Count,
-            new WriteTimestamp((parts.Cluster.Time.GetUtcNow() - parts.Options.CounterIdsKept).Microseconds()));
+            new WriteTimestamp((parts.Cluster.Time.GetConfirmedNow() - parts.Options.CounterIdsKept).Microseconds()));
         foreach (var row in RowsOf(known))
         {
             var folding = fold.IsDue(row.Row.Span) ? Start(RequestOf(keyspace, table, known, row.EntryKey.ToArray(), fold)) : NotFolded;

@@ -1,3 +1,4 @@
+using Coterie.Cluster.Clocks;
 using Coterie.Cluster.Membership;
 using Coterie.Cluster.Transport;
 using Coterie.Model.Messages;
@@ -161,7 +162,7 @@ public sealed class HintStore : IDisposable
         }
     }
 
-    internal bool IsTooOld(long formed) => _ledger.IsTooOld(formed, _time.GetUtcNow().ToUnixTimeMilliseconds());
+    internal bool IsTooOld(long formed) => _ledger.IsTooOld(formed, _time.GetConfirmedNow().ToUnixTimeMilliseconds());
 
     internal void RecordDeleted(NodeId target, long count, long bytes, long? oldestLeft)
     {

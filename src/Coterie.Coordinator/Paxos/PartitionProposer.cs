@@ -86,9 +86,11 @@ internal sealed class PartitionProposer(ClusterContext cluster, Random random)
         return alive;
     }
 
+    public bool AreAllHealthy(Voters voters) => Array.TrueForAll(voters.Nodes, cluster.Liveness.IsHealthy);
+
     /// <summary>Reads the rows and Paxos state from one replica, preferably the local one, without asking for a promise.</summary>
     public Task<(PromiseOutcome Outcome, PromiseTally Tally)> QueryOneReplicaAsync(Voters voters, ReadOnlyMemory<byte> read, TimeSpan timeout) =>
-        PrepareAsync(new Voters([voters.Nodes[FirstToAsk(voters)]], 1, 1, voters.Placed), Ballot.None, read, withRows: true, timeout);
+        PrepareAsync(new Voters([voters.Nodes[FirstToAsk(voters, ToAsk(voters))]], 1, 1, voters.Placed), Ballot.None, read, withRows: true, timeout);
 
     /// <summary>The Paxos prepare phase: collects promises and accepted proposals from a majority.</summary>
     /// <param name="ballot">If None, only a majority is contacted, and they report their state without promising.</param>
@@ -96,7 +98,8 @@ internal sealed class PartitionProposer(ClusterContext cluster, Random random)
     public async Task<(PromiseOutcome Outcome, PromiseTally Tally)> PrepareAsync(
         Voters voters, Ballot ballot, ReadOnlyMemory<byte> read, bool withRows, TimeSpan timeout)
     {
-        var first = FirstToAsk(voters);
+        var asked = ToAsk(voters);
+        var first = FirstToAsk(voters, asked);
         var round = new PrepareRound(new PromiseTally(voters.Count, voters.Majority) { SlotOfRows = first, Present = voters.Present });
         var isQuestion = ballot == Ballot.None;
         var left = isQuestion ? voters.Majority : voters.Count;
@@ -104,7 +107,7 @@ internal sealed class PartitionProposer(ClusterContext cluster, Random random)
         for (var i = 0; i < voters.Count; i++)
         {
             var slot = (first + i) % voters.Count;
-            if (left == 0 || (isQuestion && !cluster.Liveness.IsAlive(voters.Nodes[slot])))
+            if (left == 0 || !asked.Contains(voters.Nodes[slot]))
             {
                 round.OnReply(slot, ReplyStatus.Unreachable, []);
                 continue;
@@ -128,7 +131,8 @@ internal sealed class PartitionProposer(ClusterContext cluster, Random random)
     public Task<bool> AcceptAsync(Voters voters, Ballot ballot, ExpectedRows? expected, Proposal proposal, TimeSpan timeout, Action? refused = null)
     {
         var isFast = FastBallots.IsFast(ballot);
-        var round = new AcceptRound(voters.Count, isFast ? voters.Count : voters.Majority, (status, body) =>
+        var asked = isFast ? voters.Nodes : ToAsk(voters);
+        var round = new AcceptRound(asked.Length, isFast ? voters.Count : voters.Majority, (status, body) =>
         {
             var reply = PrepareRound.Read(status, body);
             Atomic.Raise(ref _highestRound, reply?.HighestRound ?? 0);
@@ -141,7 +145,7 @@ internal sealed class PartitionProposer(ClusterContext cluster, Random random)
         });
         var maxWait = isFast && timeout > FastTimeout ? FastTimeout : timeout;
         var body = new PartitionAccept(ballot, expected, proposal).ToBytes();
-        foreach (var voter in voters.Nodes)
+        foreach (var voter in asked)
         {
             // The local replica has just supplied the rows, so it need not check them again.
             cluster.Messenger.Send(
@@ -208,7 +212,16 @@ internal sealed class PartitionProposer(ClusterContext cluster, Random random)
         return Task.Delay(TimeSpan.FromMilliseconds(longest * share), cluster.Time);
     }
 
-    /// <summary>The index of the replica that is asked for full rows: this node if it is a replica, else the first live replica.</summary>
-    private int FirstToAsk(Voters voters) =>
-        Array.IndexOf(voters.Nodes, cluster.Self) is >= 0 and var own ? own : Math.Max(0, Array.FindIndex(voters.Nodes, cluster.Liveness.IsAlive));
+    /// <summary>
+    /// The replicas of a round, at least a majority. A sick one is left out if possible: after a split vote among the others, the round
+    /// would wait for it until the request's timeout.
+    /// </summary>
+    private NodeId[] ToAsk(Voters voters) =>
+        !AreAllHealthy(voters) && cluster.Liveness.Preferred(voters.Nodes, voters.Majority) is var preferred && preferred.Count >= voters.Majority
+            ? [.. preferred]
+            : voters.Nodes;
+
+    /// <summary>The index of the replica that is asked for full rows: this node if it takes part, else the first that does.</summary>
+    private int FirstToAsk(Voters voters, NodeId[] asked) =>
+        Math.Max(0, Array.IndexOf(voters.Nodes, asked.Contains(cluster.Self) ? cluster.Self : asked.FirstOrDefault()));
 }

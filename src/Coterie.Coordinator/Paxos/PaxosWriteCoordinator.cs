@@ -98,7 +98,7 @@ public sealed class PaxosWriteCoordinator : IConditionalWriteCoordinator
         /// accepted without it.</summary>
         private bool MayUseFastPath =>
             _tried.Count == 0 && _owner._cluster.Maps.For(_request.Keyspace.Name)?.IsMoving(_request.Read.Token) != true
-                && _owner._proposer.CountAlive(_voters) == _voters.Count;
+                && _owner._proposer.AreAllHealthy(_voters);
 
         public async Task<ConditionalOutcome> RunAsync()
         {

@@ -51,9 +51,9 @@ public sealed class ProposalFinisher(ClusterContext cluster, PaxosCoordinators p
 
     private async Task FinishAsync(PendingPartition pending)
     {
-        // Live replicas finish a proposal after staggered delays, in replica order, so that their ballots do not collide. There is no delay if a request is
+        // Healthy replicas finish a proposal after staggered delays, in replica order, so that their ballots do not collide. There is no delay if a request is
         // waiting for the outcome.
-        if (!Stopping.IsCancellationRequested && ReplicasOf(pending.Key.Span) is { } replicas && pending.Age > PendingAge * (1 + PlaceAmongAlive(replicas)))
+        if (!Stopping.IsCancellationRequested && ReplicasOf(pending.Key.Span) is { } replicas && pending.Age > PendingAge * (1 + PlaceAmongHealthy(replicas)))
         {
             await _paxos.TryFinishAsync(pending.Key, pending.IsLocal, ReplyTimeout);
         }
@@ -65,7 +65,7 @@ public sealed class ProposalFinisher(ClusterContext cluster, PaxosCoordinators p
             && cluster.Maps.For(keyspace.Name)?.Lookup(DataKey.TokenOf(key)) is { } replicas
             && replicas.Contains(cluster.Self) ? replicas : null;
 
-    private int PlaceAmongAlive(ReplicaSet replicas)
+    private int PlaceAmongHealthy(ReplicaSet replicas)
     {
         var place = 0;
         foreach (var node in replicas.Nodes)
@@ -75,7 +75,7 @@ public sealed class ProposalFinisher(ClusterContext cluster, PaxosCoordinators p
                 break;
             }
 
-            place += cluster.Liveness.IsAlive(node) ? 1 : 0;
+            place += cluster.Liveness.IsHealthy(node) ? 1 : 0;
         }
 
         return place;

@@ -59,7 +59,7 @@ internal sealed class LeaderRequests(
     public NodeId? LeaderOf(ReplicaSet members) =>
         SeesElections(members) ? leaders.LeaderOf(members.Group)
         : members.Contains(cluster.Self) && leaders.LeaderOf(members.Group) is { } heard ? heard
-        : _leaders.TryGetValue(members.Group, out var known) ? known
+        : _leaders.TryGetValue(members.Group, out var known) && cluster.Liveness.IsHealthy(known) ? known
         : null;
 
     /// <summary>A read barrier: the leader confirms its leadership and applies all entries that were committed before.</summary>
@@ -218,7 +218,7 @@ internal sealed class LeaderRequests(
         return alive;
     }
 
-    /// <summary>The next member to try: the hinted leader if it is alive, else the next live member in turn. A node that sees the group's elections tries only
+    /// <summary>The next member to try: the hinted leader if it is alive, else the next healthy member in turn. A node that sees the group's elections tries only
     /// the hinted leader. Null if no member is left to try.</summary>
     private NodeId? Next(ReplicaSet members, NodeId? hint, int tried)
     {
@@ -238,10 +238,11 @@ internal sealed class LeaderRequests(
             return null;
         }
 
+        var preferred = cluster.Liveness.Preferred(members.Nodes);
         for (var i = 0; i < members.Count; i++)
         {
             var node = members.Nodes[(tried + i) % members.Count];
-            if (cluster.Liveness.IsAlive(node))
+            if (preferred.Contains(node))
             {
                 return node;
             }

@@ -22,7 +22,7 @@ public sealed class MemberCatchUp
     }
 
     /// <param name="alone">
-    /// The only node to wait for, if it is a member; otherwise all members are awaited. Members that are down or leave meanwhile are
+    /// The only node to wait for, if it is a member; otherwise all members are awaited. Members that are down, sick or leave meanwhile are
     /// skipped, and those that join are included.
     /// </param>
     /// <returns>False on timeout, including when no leader can report the commit index.</returns>
@@ -47,7 +47,7 @@ public sealed class MemberCatchUp
                     ?? (await _requests.BarrierAsync(members, left) is { Result: RequestResult.Success } found ? await CommittedAsync(found.Leader, members, left) : null);
                 isFurther = committed is not null;
             }
-            else if (!_liveness.IsAlive(next) || await _survey.AskAsync(next, members, left) is { } there && there.Applied >= committed)
+            else if (IsSkipped(next, alone) || await _survey.AskAsync(next, members, left) is { } there && there.Applied >= committed)
             {
                 ready.Add(next);
                 isFurther = true;
@@ -87,6 +87,8 @@ public sealed class MemberCatchUp
 
         return false;
     }
+
+    private bool IsSkipped(NodeId member, NodeId? alone) => member == alone ? !_liveness.IsAlive(member) : !_liveness.IsHealthy(member);
 
     /// <summary>The group's commit index; null if the node is not its leader.</summary>
     private async Task<long?> CommittedAsync(NodeId? leader, ReplicaSet members, TimeSpan maxWait) =>

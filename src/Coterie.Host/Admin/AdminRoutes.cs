@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.Json;
+using Coterie.Cluster.Health;
 using Coterie.Cluster.Membership;
 using Coterie.Cluster.Ring;
 using Coterie.Cluster.Transport;
@@ -74,14 +75,16 @@ internal static class AdminRoutes
             node.HintsWaiting, time.GetUtcNow());
         return report with
         {
+            Ready = report.Ready && !node.RefusesClients,
             Tables = ClusterReports.Tables(node.Metadata, node.Repair?.Pairs() ?? [], time.GetUtcNow()),
             Groups = ClusterReports.Groups(node.Groups),
             Feeds = [.. node.FeedBacklogs.Select(static feed => new FeedReport(feed.Keyspace, feed.Table, feed.Writes, feed.Age.TotalSeconds))],
             Incomplete = node.Incomplete ?? 0,
             Moving = ClusterReports.Moving(node.Metadata, await ProgressAsync(node, gone)),
             JoinObstacle = node.JoinObstacle,
-            ClockIsOff = node.Liveness?.ClockIsOff ?? false,
-            ClockOffsetSeconds = Math.Round(node.Liveness?.ClockOffset.TotalSeconds ?? 0, 3),
+            Sickness = node.Sickness.Names(),
+            ClockIsOff = node.Sickness.HasFlag(Sickness.WrongClock),
+            ClockOffsetSeconds = Math.Round(node.Time.WallClockError.TotalSeconds, 3),
         };
     }
 
@@ -130,6 +133,11 @@ internal static class AdminRoutes
         if (!node.IsServing)
         {
             return AdminAnswer.Text(503, "not ready: clients are not served yet");
+        }
+
+        if (node.RefusesClients)
+        {
+            return AdminAnswer.Text(503, $"not ready: this node is sick ({node.Sickness.Describe()})");
         }
 
         if (node.Incomplete is > 0 and var incomplete)

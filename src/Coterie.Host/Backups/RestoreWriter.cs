@@ -108,10 +108,10 @@ internal sealed class RestoreWriter(CoterieNode node, string datacenter, Keyspac
     private ReplicaRequirement RequirementOf(RestoredRows rows)
     {
         var replicas = MapOf(node.Metadata).Lookup(rows.Token);
-        var areAllAlive = !keyspace.IsLeaderBased && node.Liveness is { } liveness && replicas.Nodes.All(liveness.IsAlive);
-        return new ReplicaRequirement(RequirementScope.Anywhere, areAllAlive ? replicas.Count : ReplicaCounts.Majority(replicas.Count))
+        var areAllHealthy = !keyspace.IsLeaderBased && node.Liveness is { } liveness && replicas.Nodes.All(liveness.IsHealthy);
+        return new ReplicaRequirement(RequirementScope.Anywhere, areAllHealthy ? replicas.Count : ReplicaCounts.Majority(replicas.Count))
         {
-            Share = areAllAlive ? ReplicaShare.All : ReplicaShare.Majority,
+            Share = areAllHealthy ? ReplicaShare.All : ReplicaShare.Majority,
         };
     }
 

@@ -113,6 +113,9 @@ internal sealed partial class RunningNode : IAsyncDisposable
             PeersChanged = _peers.Update,
             Options = Translate(_peers.Options(), descriptors) with { HasBeenMember = directory.HasBeenMember && !options.FormNewCluster },
         });
+
+        // Backups, restores, signatures and reports go by the node's time, like the node itself.
+        time = _node.Time;
         _meter = new NodeMeter(_node, _engine, certificates, time);
         _telemetry = traces is null ? null : new NodeTelemetry(options.Telemetry!, traces, _node, _meter, logging.CreateLogger<NodeTelemetry>());
         var routes = AdminRoutes.Create(_node, options, _engine, _meter, certificates, time);

@@ -39,6 +39,7 @@ internal sealed class CqlFrontend : IAsyncDisposable
         {
             Cluster = cluster.Context,
             Metadata = cluster.Metadata,
+            Heartbeats = cluster.Liveness,
             Coordinators = coordinator.Router.All,
             Access = new AccessServices(new AccessControl(cluster.Metadata), Shares, Logins, node.Parts.Passwords, node.Parts.Audit),
             Clock = clock,

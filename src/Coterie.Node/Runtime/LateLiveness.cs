@@ -1,3 +1,4 @@
+using Coterie.Cluster.Health;
 using Coterie.Cluster.Membership;
 
 namespace Coterie.Node.Runtime;
@@ -20,4 +21,10 @@ internal sealed class LateLiveness : ILiveness
     }
 
     public bool IsAlive(NodeId node) => _actual is { } actual && actual.IsAlive(node);
+
+    public bool IsHealthy(NodeId node) => _actual is { } actual && actual.IsHealthy(node);
+
+    public Sickness SicknessOf(NodeId node) => _actual?.SicknessOf(node) ?? Sickness.None;
+
+    public TimeSpan RoundTripTo(NodeId node) => _actual?.RoundTripTo(node) ?? TimeSpan.Zero;
 }

@@ -1,9 +1,11 @@
+using Coterie.Cluster.Clocks;
 using Coterie.Model.Rows;
 using Coterie.Replica.Local;
 using Coterie.Replica.Mutations;
 using Coterie.Replica.Reads;
 using Coterie.Storage;
 using Coterie.Storage.Cache;
+using Coterie.Storage.Delays;
 using Coterie.Storage.Merkle;
 using Coterie.Storage.Writer;
 using Microsoft.Extensions.Logging;
@@ -20,9 +22,17 @@ internal sealed class NodeContext
         Counters = counters;
         Fail = fail;
         Log = CreateLogger<CoterieNode>();
-        Leaves = new MerkleLeaves(parts.Engine, parts.Time, parts.Options.Leaves, CreateLogger<MerkleLeaves>());
+#pragma warning disable RS0030 // The one use of the machine's clock.
+        Time = new ClusterClock(parts.Time, Options.FailureDetection.ClockTolerance, Options.Transport.ClockSkewMax);
+#pragma warning restore RS0030
+        Disk = new DiskDelays(parts.Engine, Time);
+        Leaves = new MerkleLeaves(parts.Engine, Time, parts.Options.Leaves, CreateLogger<MerkleLeaves>());
         Rows = new RowCache(parts.Engine, RowMerge.Merge, parts.Options.RowCacheBytes);
-        Writer = new StorageWriter(parts.Engine, parts.Options.Writer, CreateLogger<StorageWriter>(), Leaves, [Rows, Notes]) { EngineFailed = fail };
+        Writer = new StorageWriter(parts.Engine, parts.Options.Writer, CreateLogger<StorageWriter>(), Leaves, [Rows, Notes])
+        {
+            EngineFailed = fail,
+            Delays = Disk.Commits,
+        };
         State = new LocalState(parts.Engine, Writer);
         Stamps = new ClockStamps(State);
     }
@@ -31,7 +41,9 @@ internal sealed class NodeContext
 
     public NodeOptions Options => Parts.Options;
 
-    public TimeProvider Time => Parts.Time;
+    public ClusterClock Time { get; }
+
+    public DiskDelays Disk { get; }
 
     public IStorageEngine Engine => Parts.Engine;
 

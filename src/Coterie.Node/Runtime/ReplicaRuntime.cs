@@ -231,6 +231,7 @@ internal sealed class ReplicaRuntime : IAsyncDisposable
         };
         var counters = _node.Counters.Replica;
         var members = new GroupMembers(parts, _cluster.Metadata, _cluster.Messenger);
+        _cluster.Liveness.Health.BecameUnhealthy += members.WakeLeaders;
         raftMembership = new RaftMembershipSync(members, parts, _cluster.Metadata, _cluster.Proposals);
         _cluster.Messenger.Register(new RaftHandler(members, counters, _node.CreateLogger<RaftHandler>()), Verb.Raft);
         var leaders = new LeaderHandler(members, _tables, _node.Time, counters, Outliers, _node.CreateLogger<LeaderHandler>());

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Buffers.Binary;
 using System.Globalization;
+using Coterie.Cluster.Clocks;
 using Coterie.Model.Keys;
 using Coterie.Model.Schema;
 using Coterie.Model.Time;
@@ -33,7 +34,7 @@ public sealed class DroppedColumns(IStorageEngine engine, IStorageWriter writer,
     /// <summary>Checks all tables once, and runs the passes that are due.</summary>
     internal async Task StepAsync()
     {
-        var now = time.GetUtcNow();
+        var now = time.GetConfirmedNow();
         foreach (var table in tables.WithDroppedColumns())
         {
             var greatest = table.Dropped.Values.Max(static column => column.Id.Value);

@@ -130,12 +130,12 @@ internal sealed class ShardOutbox(Feed feed, int shard, ClusterContext cluster, 
         return engine.Get(StorageArea.Data, key, row, cachedOnly: false) != GetResult.Found || PendingRow.IsDeleted(row.WrittenSpan);
     }
 
-    /// <summary>Sends the offer to the first live replica of the shard's head, or after failures to a later one. Any node may act as sequencer.</summary>
+    /// <summary>Sends the offer to the first healthy replica of the shard's head, or after failures to a later one. Any node may act as sequencer.</summary>
     private async Task<bool> OfferAsync(List<(byte[] Key, int Bytes)> rows, int failures)
     {
         var head = Partitioner.TokenOf(FeedLogKeys.HeadOf(shard).Span);
-        List<NodeId> alive = [.. (cluster.Maps.For(feed.Table.Keyspace)?.Lookup(head).Nodes ?? []).Where(cluster.Liveness.IsAlive)];
-        var sequencer = alive.Count > 0 ? alive[failures % alive.Count] : cluster.Self;
+        var candidates = cluster.Liveness.Preferred(cluster.Maps.For(feed.Table.Keyspace)?.Lookup(head).Nodes ?? []);
+        var sequencer = candidates.Count > 0 ? candidates[failures % candidates.Count] : cluster.Self;
         var offer = new FeedOffer(feed.Options.Id, shard, rows).ToBytes();
         if ((await cluster.Messenger.AskAsync(sequencer, Verb.FeedOffer, offer, OfferTimeout, Stopping)).Status == ReplyStatus.Ok)
         {

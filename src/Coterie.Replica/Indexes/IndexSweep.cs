@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using Coterie.Cluster.Clocks;
 using Coterie.Model.Keys;
 using Coterie.Model.Pooling;
 using Coterie.Model.Wire;
@@ -57,7 +58,7 @@ internal sealed class IndexSweep(IStorageEngine engine, IStorageWriter writer, I
     private Step Read(TableIndexes index, byte[] from)
     {
         var id = index.Columns[0].Id.Value;
-        var look = new StaleEntryFinder(engine, index, time.GetUtcNow().ToUnixTimeSeconds() - SlowClockSeconds);
+        var look = new StaleEntryFinder(engine, index, Math.Max(0, time.GetConfirmedNow().ToUnixTimeSeconds() - SlowClockSeconds));
         var stale = new List<byte[]>();
         var crowd = new List<(byte[] Entry, int PlaceLength)>(EntriesPerBlock);
         var entries = 0;

@@ -92,6 +92,15 @@ public sealed class GroupMembers : ILeaderView, IAsyncDisposable
         return arrived.ToImmutable();
     }
 
+    /// <summary>Wakes the groups that this node leads, so that even an idle one can hand its leadership over.</summary>
+    public void WakeLeaders()
+    {
+        foreach (var member in _members.Values.Where(member => member.Leader == _parts.Self))
+        {
+            member.WakeUp(_parts.Self);
+        }
+    }
+
     internal GroupMember? Find(GroupId group) => _members.GetValueOrDefault(group);
 
     /// <summary>Whether this node has joined the group under its current member id. A founding member stores no id and counts as joined from the start, except

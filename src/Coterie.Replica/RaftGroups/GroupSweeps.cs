@@ -1,3 +1,4 @@
+using Coterie.Cluster.Clocks;
 using Coterie.Cluster.Metadata;
 using Coterie.Cluster.Ring;
 using Coterie.Model.Deletes;
@@ -39,9 +40,9 @@ public sealed class GroupSweeps(GroupMembers members, LeafSweep sweep, GroupSwee
         }
     }
 
-    /// <summary>The table's horizon by this node's clock alone. It only sets how long tombstones are kept; safety comes from the sweep permit.</summary>
+    /// <summary>The table's horizon by the confirmed time. Cells that expired before it are removed; tombstones also need the sweep permit.</summary>
     private CreationTime HorizonOf(TableSchema table) =>
-        DeletionRules.Of(table, parts.ClockSkewMax).FloorOf(new CreationTime(parts.Time.GetUtcNow().ToUnixTimeMilliseconds()));
+        DeletionRules.Of(table, parts.ClockSkewMax).FloorOf(new CreationTime(parts.Time.GetConfirmedNow().ToUnixTimeMilliseconds()));
 
     private async Task TrySweepAsync(TableSchema table, ReplicaGroup group, AppliedRule rule)
     {

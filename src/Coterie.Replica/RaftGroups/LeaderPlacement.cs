@@ -3,7 +3,7 @@ using System.Collections.Immutable;
 namespace Coterie.Replica.RaftGroups;
 
 /// <summary>Balances Raft leaders over the nodes. The group's id selects a preferred member, which is handed the leadership once it has caught up. A leader
-/// that cannot work (its disk takes no writes, or rows are missing) hands the leadership to any caught-up member.</summary>
+/// that is sick or cannot work (its disk takes no writes, or rows are missing) hands the leadership to any healthy, caught-up member.</summary>
 /// <remarks>Transfers are attempted rarely, because nothing is appended during one: a failed transfer blocks writes for an election timeout.</remarks>
 internal sealed class LeaderPlacement(GroupId group, int self)
 {
@@ -14,35 +14,38 @@ internal sealed class LeaderPlacement(GroupId group, int self)
 
     private int _ticksToAttempt = TicksFirst;
     private int _ticksUnable;
+    private int _ticksSinceAttempt = TicksFirst;
 
     public static int PreferredOf(GroupId group, int members) => (int)(group.Value % (ulong)members);
 
     /// <summary>Called on each tick of a leader. Returns the member to transfer leadership to, or null.</summary>
     /// <param name="isUnable">True if the leader cannot do its work at present.</param>
+    /// <param name="isSick">True if its node is sick. Requests suffer anyway then, so it tries at once and often.</param>
     /// <param name="members">The members that stay in the group, in order.</param>
-    /// <param name="couldLead">Whether a member is alive and caught up.</param>
-    public int? Next(bool isUnable, ImmutableArray<int> members, Func<int, bool> couldLead)
+    /// <param name="couldLead">Whether a member is healthy and caught up.</param>
+    public int? Next(bool isUnable, bool isSick, ImmutableArray<int> members, Func<int, bool> couldLead)
     {
         _ticksUnable = isUnable ? _ticksUnable + 1 : 0;
-        if (_ticksToAttempt > 0)
+        _ticksSinceAttempt = Math.Min(_ticksSinceAttempt + 1, TicksFirst);
+        if (_ticksToAttempt > 0 && !(isSick && _ticksSinceAttempt == TicksFirst))
         {
             _ticksToAttempt--;
             return null;
         }
 
-        var target = Target(members, couldLead);
+        var target = Target(mustLeave: isSick || _ticksUnable >= TicksFirst, members, couldLead);
         if (target is not null)
         {
-            _ticksToAttempt = TicksAfterAttempt;
+            (_ticksToAttempt, _ticksSinceAttempt) = (TicksAfterAttempt, 0);
         }
 
         return target;
     }
 
     /// <summary>Resets the timers. Called on each tick of a member that does not lead.</summary>
-    public void Reset() => (_ticksToAttempt, _ticksUnable) = (TicksFirst, 0);
+    public void Reset() => (_ticksToAttempt, _ticksUnable, _ticksSinceAttempt) = (TicksFirst, 0, TicksFirst);
 
-    private int? Target(ImmutableArray<int> members, Func<int, bool> couldLead)
+    private int? Target(bool mustLeave, ImmutableArray<int> members, Func<int, bool> couldLead)
     {
         var preferred = members[PreferredOf(group, members.Length)];
         if (preferred != self && couldLead(preferred))
@@ -50,7 +53,7 @@ internal sealed class LeaderPlacement(GroupId group, int self)
             return preferred;
         }
 
-        if (_ticksUnable < TicksFirst)
+        if (!mustLeave)
         {
             return null;
         }

@@ -1,3 +1,4 @@
+using Coterie.Cluster.Health;
 using Coterie.Model.Wire;
 using Coterie.Raft;
 using Coterie.Replica.RaftGroups.Restore;
@@ -24,6 +25,8 @@ internal sealed class RaftDriver(
 
     /// <summary>True if no write of a term, vote or entry is pending.</summary>
     public bool IsLogIdle => _isLogIdle && _unsentLog is null;
+
+    private bool IsSick => member.Parts.Liveness.SicknessOf(member.Parts.Self).DelaysRequests();
 
     /// <summary>Decodes and validates a Raft message from a node. Called outside the lock.</summary>
     /// <param name="stamp">The highest timestamp of the message's entries; 0 if there is none.</param>
@@ -59,6 +62,7 @@ internal sealed class RaftDriver(
 
     public void Tick()
     {
+        member.Core.CampaignsLate = IsSick;
         member.Core.Tick();
         if (_unsentLog is { } log)
         {
@@ -80,7 +84,7 @@ internal sealed class RaftDriver(
         var isUnable = _isDiskFull || _unsentLog is not null || member.IsClosed || state.IsStuck;
         var wanted = member.Group.Roster.Wanted;
         var staying = member.Core.Log.Membership.Voters.RemoveAll(memberId => (wanted >> memberId & 1) == 0);
-        if (!staying.IsEmpty && _placement.Next(isUnable, staying, other => member.Core.IsCaughtUp(other) && member.NodeAt(other) is { } node && member.Parts.Liveness.IsAlive(node)) is { } target)
+        if (!staying.IsEmpty && _placement.Next(isUnable, IsSick, staying, CouldLead) is { } target)
         {
             member.Core.TransferLeadership(target);
         }
@@ -133,6 +137,13 @@ internal sealed class RaftDriver(
             LeaderChanges++;
         }
     }
+
+    private bool CouldLead(int other) =>
+        member.Core.IsCaughtUp(other) && member.NodeAt(other) is { } node && member.Parts.Liveness.IsAlive(node) && IsBetterOff(node);
+
+    /// <summary>A sick leader goes by the member's own report, since a bad link between the two may be the leader's fault.</summary>
+    private bool IsBetterOff(NodeId node) =>
+        IsSick ? !member.Parts.Liveness.SicknessOf(node).DelaysRequests() : member.Parts.Liveness.IsHealthy(node);
 
     private void Do(RaftReady output)
     {

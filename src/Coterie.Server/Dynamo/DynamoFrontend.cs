@@ -42,6 +42,12 @@ public sealed class DynamoFrontend
         var (began, kind) = (_services.Time.GetTimestamp(), RequestKind.Other);
         try
         {
+            await _services.Heartbeats.SettleTimeAsync();
+            if (_services.Heartbeats.Health.Refusal is { } refusal)
+            {
+                throw DynamoException.Unavailable(refusal);
+            }
+
             for (var attempt = 0; attempt < AttemptsMax; attempt++)
             {
                 var plan = await CompileAsync(request);

@@ -19,6 +19,8 @@ public sealed partial class RocksEngine : IStorageEngine
     private readonly RocksSettings _settings;
     private readonly ReaderGate _gate = new();
     private readonly ReadPool _reads;
+    private readonly ReadPool _probes = new(threads: 1, queuedMax: 1);
+    private readonly string _probedFile;
     private readonly RocksWriter _writer;
     private readonly RocksFormat _format;
     private readonly RocksSnapshots _snapshots;
@@ -46,6 +48,7 @@ public sealed partial class RocksEngine : IStorageEngine
         _cachedRead = rocksdb_readoptions_create();
         rocksdb_readoptions_set_read_tier(_cachedRead, BlockCacheTier);
         _reads = new ReadPool(options.ReadThreads, options.QueuedReadsMax);
+        _probedFile = Path.Combine(options.Path, "CURRENT");
         _space = new SpaceGuard(options.Path, options.FreeBytesMin, () => Opened.Sum(Unflushed));
         _compactions = new RocksCompactions(db, settings.TableFiles, _families, _space, options.FreeBytesMin, () => Flush());
         _writer = new RocksWriter(db, _families, options.StallMax, _space, _compactions);
@@ -182,6 +185,8 @@ public sealed partial class RocksEngine : IStorageEngine
         return _reads.TrySchedule(work);
     }
 
+    public bool TryProbeDisk(IStorageWork work) => _probes.TrySchedule(new UncachedRead(_probedFile, work));
+
     public ValueTask RaiseFormatAsync(FormatLevel level) => RaiseAsync(level, from: null, before: null);
 
     /// <summary>Like <see cref="RaiseFormatAsync"/>, but first takes a snapshot that the previous program version can run on. That snapshot replaces any left
@@ -279,6 +284,7 @@ public sealed partial class RocksEngine : IStorageEngine
         await _commits.DisposeAsync();
         await _compactions.DisposeAsync();
         await _reads.DisposeAsync();
+        await _probes.DisposeAsync();
         await _gate.CloseAsync();
         Close();
     }

@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using System.Threading.Channels;
 using Coterie.Model.Threading;
+using Coterie.Storage.Delays;
 using Coterie.Storage.Merkle;
 using Microsoft.Extensions.Logging;
 
@@ -71,6 +72,9 @@ public sealed partial class StorageWriter : IStorageWriter
 
     /// <summary>Components that add derived operations to each batch. Set them before the first write.</summary>
     public IReadOnlyList<IBatchFollower> Followers { get; set; } = [];
+
+    /// <summary>Times the commits; null for no timing.</summary>
+    public DelayMeter? Delays { get; init; }
 
     public ProgressMark Progress { get; } = new("the storage writer");
 
@@ -237,9 +241,11 @@ public sealed partial class StorageWriter : IStorageWriter
                 listener.BeginWrite(_batch);
             }
 
+            Delays?.Begin(_batch.Bytes);
             var commit = _engine.CommitAsync(_batch);
             _leaves?.NoteRecent(_batch);
             await commit;
+            Delays?.End(reachedDisk: _batch.IsSynced);
             NotifyEndWrite(isApplied: true);
             _leaves?.OnBatchEnded(durable: true);
             NoteSync(_batch.IsSynced);
@@ -253,6 +259,7 @@ public sealed partial class StorageWriter : IStorageWriter
         }
         catch (StorageFullException exception)
         {
+            Delays?.End(reachedDisk: false);
             NotifyEndWrite(isApplied: false);
             _leaves?.OnBatchEnded(durable: false);
             NoteSpace(exception);

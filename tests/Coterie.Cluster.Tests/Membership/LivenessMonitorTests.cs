@@ -1,3 +1,4 @@
+using Coterie.Cluster.Clocks;
 using Coterie.Cluster.Membership;
 using Coterie.Cluster.Metadata;
 using Coterie.Cluster.Tests.Transport;
@@ -354,7 +355,7 @@ public sealed class LivenessMonitorTests
                 Links = this,
                 Metadata = this,
                 Clock = Clock,
-                Time = wire.Time,
+                Time = new ClusterClock(wire.Time, TimeSpan.FromMilliseconds(500), skewMax: null),
                 Logger = NullLogger.Instance,
             });
         }

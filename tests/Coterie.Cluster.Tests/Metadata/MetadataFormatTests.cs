@@ -1,5 +1,7 @@
 using System.Net;
+using Coterie.Cluster.Clocks;
 using Coterie.Cluster.Consensus.Paxos;
+using Coterie.Cluster.Health;
 using Coterie.Cluster.Membership;
 using Coterie.Cluster.Metadata;
 using Coterie.Model.Formats;
@@ -150,10 +152,12 @@ public sealed class MetadataFormatTests
     public void Heartbeat()
     {
         var body = new byte[HeartbeatBody.Bytes];
-        var heartbeat = new HeartbeatBody(new WriteTimestamp(258), 259, new WriteTimestamp(260));
+        var health = new HealthReport(Sickness.SlowDisk, TimeSpan.FromMilliseconds(262), BadLinks: 3);
+        var heartbeat = new HeartbeatBody(new WriteTimestamp(258), new ClockReading(259, 261, WasConfirmed: true), new WriteTimestamp(260), health);
         heartbeat.Write(body);
-        Assert.Equal(heartbeat, HeartbeatBody.Read(Golden("000000000000010200000000000001030000000000000104", body)));
-        Assert.Equal(new HeartbeatBody(new WriteTimestamp(258), null, default), HeartbeatBody.Read(body.AsSpan(0, HeartbeatBody.LeastBytes)));
+        Assert.Equal(heartbeat, HeartbeatBody.Read(Golden("00000000000001020000000000000103000000000000010400000000000001050102000300000106", body)));
+        Assert.Equal(heartbeat with { Clocks = new(259, 259, WasConfirmed: false), Health = null }, HeartbeatBody.Read(body.AsSpan(0, 24)));
+        Assert.Equal(new HeartbeatBody(new WriteTimestamp(258), null, default, null), HeartbeatBody.Read(body.AsSpan(0, HeartbeatBody.LeastBytes)));
     }
 
     private static byte[] Decided() => Golden($"{Epoch5} 01 00000002 AABB", MetadataMessages.Decided(Epoch, Value));

@@ -53,7 +53,7 @@ public sealed class LeaderPlacementTests
         var placement = Placement(named: 0, self: 0);
         for (var tick = 0; tick < 10 * First; tick++)
         {
-            Assert.Null(placement.Next(isUnable: tick % First != 0, [0, 1, 2], static _ => true));
+            Assert.Null(placement.Next(isUnable: tick % First != 0, isSick: false, [0, 1, 2], static _ => true));
         }
     }
 
@@ -63,7 +63,7 @@ public sealed class LeaderPlacementTests
         var placement = Placement(named: 2, self: 0);
         for (var tick = 0; tick < First - 1; tick++)
         {
-            Assert.Null(placement.Next(isUnable: false, [0, 1, 2], static _ => true));
+            Assert.Null(placement.Next(isUnable: false, isSick: false, [0, 1, 2], static _ => true));
         }
 
         placement.Reset();
@@ -81,7 +81,7 @@ public sealed class LeaderPlacementTests
     {
         for (var ticks = 0; ticks < 3 * AfterAttempt; ticks++)
         {
-            if (placement.Next(isUnable, [0, 1, 2], couldLead) is { } found)
+            if (placement.Next(isUnable, isSick: false, [0, 1, 2], couldLead) is { } found)
             {
                 Assert.Equal(target, found);
                 return ticks;

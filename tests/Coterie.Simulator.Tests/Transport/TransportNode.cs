@@ -1,4 +1,5 @@
 using System.Net;
+using Coterie.Cluster.Clocks;
 using Coterie.Cluster.Membership;
 using Coterie.Cluster.Metadata;
 using Coterie.Cluster.Transport;
@@ -36,7 +37,7 @@ internal sealed class TransportNode : IMetadataView, IEpochGate, IRequestHandler
             Links = Messenger,
             Metadata = this,
             Clock = new HybridClock(process.Time, 0),
-            Time = process.Time,
+            Time = new ClusterClock(process.Time, TimeSpan.FromMilliseconds(500), skewMax: null),
             Logger = NullLogger.Instance,
         });
         Messenger.Register(Liveness, Verb.Heartbeat);

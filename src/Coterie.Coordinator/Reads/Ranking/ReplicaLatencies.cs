@@ -1,16 +1,20 @@
 using System.Collections.Concurrent;
+using Coterie.Cluster.Membership;
 using Coterie.Cluster.Ring;
 
 namespace Coterie.Coordinator.Reads.Ranking;
 
 /// <summary>
 /// Ranks replicas for reads by recent latency. The local replica comes first unless it is much slower, since it needs no network. Ties keep
-/// the placement order.
+/// the placement order. Sick peers come last, however fast they read.
 /// </summary>
-internal sealed class ReplicaLatencies(NodeId local, TimeProvider time)
+internal sealed class ReplicaLatencies(NodeId local, ILiveness liveness, TimeProvider time)
 {
     /// <summary>How many times slower than another replica the local one may be and still rank first.</summary>
     private const double LocalAdvantage = 8;
+
+    /// <summary>More than any latency, in microseconds.</summary>
+    private const double SickPenalty = 1e12;
 
     private readonly ConcurrentDictionary<NodeId, PeerLatency> _peers = new();
 
@@ -52,6 +56,6 @@ internal sealed class ReplicaLatencies(NodeId local, TimeProvider time)
         var score = Of(node).Score(time, now);
 
         // Subtracting 1 makes the local replica rank first when there are no samples yet.
-        return node == local ? (score / LocalAdvantage) - 1 : score;
+        return node == local ? (score / LocalAdvantage) - 1 : liveness.IsHealthy(node) ? score : score + SickPenalty;
     }
 }

@@ -6,7 +6,7 @@ using Coterie.Model.Consistency;
 namespace Coterie.Coordinator.Reads.Repair;
 
 /// <summary>The state machine of a blocking read repair. The client is answered once the required number of replicas have the read's result, so that later
-/// reads at that level cannot go back in time. A replica has the result if it was missing nothing, or has acknowledged all its repairs. If a replica fails, all
+/// reads at that level cannot go back in time. A replica has the result if it was missing nothing, or has acknowledged all its repairs. If one fails or is slow, all
 /// repairs go to a reserve: a replica that took no part in the read and counts toward the same requirement. Pure.</summary>
 /// <remarks>Invariant: while the repair is undecided, a mutation is in flight. Each mutation gets a reply or times out, so the repair ends. A reserve in
 /// another data centre would break the invariant: its reply would decide nothing, and nothing would be left to wait for.</remarks>
@@ -80,6 +80,20 @@ internal sealed class RepairCore
 
         Decide();
         return instead;
+    }
+
+    /// <summary>Returns the slots of the reserves that must be sent all repairs, because the repair is taking long.</summary>
+    /// <param name="reserveMutations">The number of mutations that each of them is sent.</param>
+    public List<int> OnSlow(int reserveMutations)
+    {
+        var needed = IsDecided ? [] : _reserves.FindAll(_tally.Needs);
+        foreach (var slot in needed)
+        {
+            _reserves.Remove(slot);
+            _waiting[slot] = reserveMutations;
+        }
+
+        return needed;
     }
 
     private bool TryTakeReserve(int failed, out int reserve)

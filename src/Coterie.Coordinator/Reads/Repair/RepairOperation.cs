@@ -13,6 +13,9 @@ namespace Coterie.Coordinator.Reads.Repair;
 /// </summary>
 internal sealed class RepairOperation : IReplySink
 {
+    /// <summary>The share of the read's timeout after which the reserves are repaired too.</summary>
+    private const double SlowShare = 0.02;
+
     private readonly ReadRoundSender _rounds;
     private readonly ReplicaSet _replicas;
     private readonly ReadContext _context;
@@ -61,7 +64,7 @@ internal sealed class RepairOperation : IReplySink
     private CreationTime Created { get; }
 
     /// <summary>Sends the repairs. Completes when enough replicas have the result, or no longer can; other repairs continue.</summary>
-    public Task<RequestOutcome> RunAsync()
+    public async Task<RequestOutcome> RunAsync()
     {
         for (var slot = 0; slot < _mutations.Length; slot++)
         {
@@ -72,7 +75,9 @@ internal sealed class RepairOperation : IReplySink
         }
 
         CompleteIfDecided();
-        return _done.Task;
+        using var slow = _rounds.Time.CreateTimer(
+            static state => ((RepairOperation)state!).OnSlow(), this, _context.Timeout * SlowShare, Timeout.InfiniteTimeSpan);
+        return await _done.Task;
     }
 
     public void OnReply(int slot, ReplyStatus status, ReadOnlySpan<byte> body)
@@ -91,13 +96,29 @@ internal sealed class RepairOperation : IReplySink
 
         if (instead >= 0)
         {
-            foreach (var mutation in All())
-            {
-                Send(instead, mutation);
-            }
+            SendAll(instead);
         }
 
         CompleteIfDecided();
+    }
+
+    private void OnSlow()
+    {
+        List<int> reserves;
+        using (_lock.Enter())
+        {
+            reserves = _core.IsDecided ? [] : _core.OnSlow(All().Count);
+        }
+
+        reserves.ForEach(SendAll);
+    }
+
+    private void SendAll(int slot)
+    {
+        foreach (var mutation in All())
+        {
+            Send(slot, mutation);
+        }
     }
 
     private List<byte[]> All() => _all ??= RepairMutations.OfAll(_rows.Missing, _command.Table, Created, _rows.Horizon);

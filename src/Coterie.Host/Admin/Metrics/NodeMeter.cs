@@ -1,5 +1,6 @@
 using System.Diagnostics.Metrics;
 using System.Text;
+using Coterie.Cluster.Health;
 using Coterie.Cluster.Transport;
 using Coterie.Coordinator;
 using Coterie.Coordinator.Hints;
@@ -55,8 +56,10 @@ internal sealed class NodeMeter : IDisposable
         Counter("row_cache_hits", "Rows, and known absent rows, read from memory in one step", () => node.Rows.Lookups.Hits);
         Counter("row_cache_misses", "Rows that had to be read from the store", () => node.Rows.Lookups.Misses);
         _meter.CreateObservableGauge(
-            "coterie.clock_offset_seconds", () => node.Liveness?.ClockOffset.TotalSeconds ?? 0, null,
+            "coterie.clock_offset_seconds", () => node.Time.WallClockError.TotalSeconds, null,
             "How far this node's clock is ahead of the other nodes' clocks; negative if it is behind");
+        Gauge("time_confirmed", "1 while a majority confirms this node's time; otherwise it sweeps nothing", () => node.Time.IsConfirmed ? 1 : 0);
+        _meter.CreateObservableGauge("coterie.sick", SickByCause, null, "1 while this node is sick for that cause");
         Gauge("metadata_epoch", "Epoch of the cluster metadata that this node has", () => node.Metadata.Epoch.Value);
         _meter.CreateObservableGauge("coterie.node.up", NodesUp, null, "Whether this node sees the other node as alive");
         _exporter = new MetricsExporter(_meter, Shows);
@@ -206,6 +209,9 @@ internal sealed class NodeMeter : IDisposable
 
     private void Gauge(string name, string description, Func<long> read) =>
         _meter.CreateObservableGauge($"coterie.{name}", read, null, description);
+
+    private IEnumerable<Measurement<long>> SickByCause() => Sicknesses.Causes.Select(one =>
+        new Measurement<long>(_node.Sickness.HasFlag(one.Cause) ? 1 : 0, new KeyValuePair<string, object?>("cause", one.Name)));
 
     private IEnumerable<Measurement<long>> Incomplete() => _node.Incomplete is { } count ? [new Measurement<long>(count)] : [];
 

@@ -71,7 +71,7 @@ internal static class RepairMeter
     private static IEnumerable<Measurement<double>> SinceEqual(CoterieNode node) =>
     [
         .. from pair in Pairs(node).Take(PairsMax)
-           let since = DateTimeOffset.UtcNow - pair.EqualAt
+           let since = node.Time.GetUtcNow() - pair.EqualAt
            where since is not null
            select new Measurement<double>(
                Math.Max(0, since.GetValueOrDefault().TotalSeconds),

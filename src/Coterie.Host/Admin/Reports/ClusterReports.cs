@@ -1,3 +1,4 @@
+using Coterie.Cluster.Health;
 using Coterie.Cluster.Membership;
 using Coterie.Cluster.Ring;
 using Coterie.Coordinator.Hints;
@@ -25,7 +26,12 @@ internal static class ClusterReports
                 node.CqlAddress.ToString(),
                 node.AdminAddress.ToString(),
                 liveness.IsAlive(node.Id),
-                HintsFor(node.Id, hints, now)) { Membership = Membership.Of(node, metadata), Removed = metadata.Ring.Gone.Contains(node.Id) })
+                HintsFor(node.Id, hints, now))
+            {
+                Membership = Membership.Of(node, metadata),
+                Removed = metadata.Ring.Gone.Contains(node.Id),
+                Sickness = liveness.SicknessOf(node.Id).Names(),
+            })
             .ToList();
         return new StatusReport(
             metadata.ClusterName,

@@ -21,6 +21,9 @@ public sealed record StatusReport(
     /// <summary>Why the reporting node cannot join its cluster yet. Null if the node is already a member, or if nothing has blocked its join.</summary>
     public string? JoinObstacle { get; init; }
 
+    /// <summary>What is wrong with the reporting node: "wrong clock", "slow disk", "bad network". Null from versions before 0.11.0.</summary>
+    public IReadOnlyList<string>? Sickness { get; init; }
+
     /// <summary>How far the reporting node's clock is ahead of the other nodes' clocks; negative if it is behind.</summary>
     public double ClockOffsetSeconds { get; init; }
 
@@ -49,6 +52,9 @@ public sealed record PeerReport(string Id, string Datacenter, string Rack, strin
 
     /// <summary>True if the node was permanently removed and remains a member only until its data is re-replicated.</summary>
     public bool Removed { get; init; }
+
+    /// <summary>What the node's heartbeats report, as in <see cref="StatusReport.Sickness"/>.</summary>
+    public IReadOnlyList<string>? Sickness { get; init; }
 }
 
 /// <summary>The progress of range movement between nodes, as the reporting node sees it.</summary>

@@ -42,6 +42,7 @@ internal sealed class RequestDispatcher : IRequestDispatcher
     {
         try
         {
+            await _services.Heartbeats.SettleTimeAsync();
             using var turn = await _services.Large.TakeAsync(request.Body.Length);
             await DispatchAsync(request);
         }
@@ -168,6 +169,7 @@ internal sealed class RequestDispatcher : IRequestDispatcher
             $"The batch has {request.Statements.Count} statements",
             new TraceSubject("BATCH", request.Keyspace, null, null),
             TraceParameters.Of(request));
+        RefuseIfSick(plan: null);
         return _services.Access.Shares.Of(request.Session.Login) is { } turns ? RunBatchLimitedAsync(turns, request, kind) : _batches.ExecuteMessageAsync(request, kind);
     }
 
@@ -180,9 +182,22 @@ internal sealed class RequestDispatcher : IRequestDispatcher
             TraceParameters.Of(request, statement));
         request.Statement = statement;
         _services.Access.Control.Check(request.Session.Login, statement.Compiled.Plan);
+        RefuseIfSick(statement.Compiled.Plan);
         return _services.Access.Shares.Of(request.Session.Login) is { } turns && RoleLimiters.IsLimited(statement.Compiled.Plan)
             ? RunLimitedAsync(turns, request, statement)
             : RunPlanAsync(request, statement);
+    }
+
+    /// <summary>
+    /// Refuses a request that needs the disk or other nodes, with the one error after which drivers send any statement to the next node.
+    /// </summary>
+    /// <param name="plan">Null for a BATCH message.</param>
+    private void RefuseIfSick(Plan? plan)
+    {
+        if (_services.Heartbeats.Health.Refusal is { } refusal && (plan is null or SchemaPlan or AccessPlan || RoleLimiters.IsLimited(plan)))
+        {
+            throw new ClientErrorException(ErrorCode.Bootstrapping, refusal);
+        }
     }
 
     private async ValueTask RunLimitedAsync(RoleLimiter turns, ClientRequest request, StatementContext statement)

@@ -6,7 +6,7 @@ using Coterie.Model.Metadata;
 namespace Coterie.Server.Cql.SystemTables;
 
 /// <summary>Tracks each member's last known schema version, which drivers poll for schema agreement. A member's messages carry its metadata epoch, and this
-/// node remembers the schema at recent epochs. A member that is down counts as agreeing. That is safe because, after it returns, the member refreshes its
+/// node remembers the schema at recent epochs. A member that is down or sick counts as agreeing. That is safe because, after it returns, the member refreshes its
 /// metadata before reporting any table as unknown.</summary>
 internal sealed class MemberSchemas : IDisposable
 {
@@ -32,7 +32,7 @@ internal sealed class MemberSchemas : IDisposable
     /// <param name="now">This node's current metadata.</param>
     public Guid VersionOf(NodeId member, ClusterMetadata now)
     {
-        if (!_liveness.IsAlive(member))
+        if (!_liveness.IsHealthy(member))
         {
             return now.SchemaVersion;
         }

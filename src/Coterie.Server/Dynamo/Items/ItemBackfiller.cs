@@ -19,7 +19,7 @@ internal sealed class ItemBackfiller(LoopParts parts, TimeSpan longestWrite) : T
     protected override async Task VisitAsync(DynamoTable table)
     {
         var (id, generation, metadata) = (table.Schema.StorageId, table.Definition.Generation, Parts.Metadata.Current);
-        if (!Parts.IsFirstAlive())
+        if (!Parts.IsFirstWorker())
         {
             _progress.Remove(id);
             return;

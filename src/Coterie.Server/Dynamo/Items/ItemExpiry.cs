@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using Coterie.Cluster.Clocks;
 using Coterie.Dynamo.Tables;
 using Coterie.Model.Items;
 using Coterie.Model.Reads;
@@ -7,7 +8,7 @@ using Coterie.Model.Schema;
 namespace Coterie.Server.Dynamo.Items;
 
 /// <summary>
-/// Removes expired items and finishes overdue transactions, finding both through the replicas' index on the expiry time. Each live node
+/// Removes expired items and finishes overdue transactions, finding both through the replicas' index on the expiry time. Each healthy node
 /// scans an equal share of the ring.
 /// </summary>
 /// <param name="expiryTime">The clock by which items expire.</param>
@@ -22,8 +23,8 @@ internal sealed class ItemExpiry(LoopParts parts, TimeProvider expiryTime) : Tab
 
     protected override async Task VisitAsync(DynamoTable table)
     {
-        var (alive, isOfRecords) = (Parts.Alive(), ItemSchema.IsInternal(table.Schema));
-        if (alive.IndexOf(Parts.Self) is not (>= 0 and var place))
+        var (workers, isOfRecords) = (Parts.Workers(), ItemSchema.IsInternal(table.Schema));
+        if (!Parts.Time.IsConfirmed() || workers.IndexOf(Parts.Self) is not (>= 0 and var place))
         {
             return;
         }
@@ -33,8 +34,8 @@ internal sealed class ItemExpiry(LoopParts parts, TimeProvider expiryTime) : Tab
         {
             Table = table.Schema.StorageId,
             NowSeconds = now,
-            Token = Token.Border(place, alive.Count),
-            EndToken = Token.Border(place + 1, alive.Count),
+            Token = Token.Border(place, workers.Count),
+            EndToken = Token.Border(place + 1, workers.Count),
             Slices = [RowSlice.All],
             Limit = RowsAtOnce,
             Filters = [new RowFilter(ColumnKind.Regular, ItemSchema.ExpiryColumn.Value, TestedPart.Value, default, [new ValueRange(BytesOf(now - PastSecondsMax), true, BytesOf(now), false)])],

@@ -12,11 +12,11 @@ namespace Coterie.Server.Dynamo.Items;
 /// <param name="EpochOf">Returns a member's last reported epoch, or null if it has not reported one.</param>
 internal sealed record LoopParts(ItemParts Items, IMetadataView Metadata, ILiveness Liveness, NodeId Self, Func<NodeId, Epoch?> EpochOf, TimeProvider Time)
 {
-    /// <summary>The members that this node sees as up, in order. If nodes disagree, some work is harmlessly done twice.</summary>
-    public List<NodeId> Alive() => [.. Metadata.Current.Nodes.Keys.Where(node => node == Self || Liveness.IsAlive(node))];
+    /// <summary>The members that share the work, in order. If nodes disagree, some work is harmlessly done twice.</summary>
+    public List<NodeId> Workers() => Liveness.Preferred(Metadata.Current.Nodes.Keys);
 
     /// <summary>Whether this node should do the work that needs only one.</summary>
-    public bool IsFirstAlive() => Alive() is [var first, ..] && first == Self;
+    public bool IsFirstWorker() => Workers() is [var first, ..] && first == Self;
 }
 
 /// <summary>Periodically visits the DynamoDB tables that need work. If no table needs work, the loop sleeps until the metadata changes.</summary>

@@ -1,3 +1,4 @@
+using Coterie.Cluster.Clocks;
 using Coterie.Dynamo.Streams;
 using Coterie.Dynamo.Tables;
 using Coterie.Model.Feeds;
@@ -19,13 +20,13 @@ internal sealed class StreamSettler(LoopParts parts, TimeProvider expiryTime) : 
 
     protected override async Task VisitAsync(DynamoTable table)
     {
-        foreach (var stream in Parts.IsFirstAlive() ? DynamoStream.AllOf(table) : [])
+        foreach (var stream in Parts.IsFirstWorker() ? DynamoStream.AllOf(table) : [])
         {
             if (stream.Definition.SettledAt is not { } settled)
             {
                 await SettleAsync(stream);
             }
-            else if (stream.Feed.Options is { IsOn: false } feed && settled.AddSeconds(feed.KeepSeconds) < expiryTime.GetUtcNow())
+            else if (stream.Feed.Options is { IsOn: false } feed && settled.AddSeconds(feed.KeepSeconds) < expiryTime.GetConfirmedNow())
             {
                 await Parts.Items.Tables.ChangeAsync(table, now => now with { Streams = now.Streams.RemoveAll(one => one.Feed == feed) });
             }

@@ -1,0 +1,193 @@
+using Coterie.Model.Consistency;
+using Coterie.Model.Threading;
+using Coterie.Model.Time;
+
+namespace Coterie.Cluster.Clocks;
+
+/// <summary>
+/// A node's only source of time, which no single wall clock can move. The agreed time advances with the monotonic clock, and jumps only
+/// if a majority of the wall clocks is ahead of it, or a majority behind. See docs/decisions/0035-sick-nodes.md.
+/// </summary>
+/// <param name="machine">The machine's own clocks and timers.</param>
+/// <param name="tolerance">While the machine's wall clock is this close to the agreed time it is used instead, being more precise.</param>
+/// <param name="skewMax">How close another node's time must be to confirm this one's; null for no limit.</param>
+public sealed class ClusterClock(TimeProvider machine, TimeSpan tolerance, TimeSpan? skewMax) : TimeProvider
+{
+    private const long None = long.MinValue;
+    private const long SampleAgeMax = 5 * TimeSpan.MicrosecondsPerSecond;
+
+    /// <summary>The range of plausible readings ends a year before the calendar does.</summary>
+    private static readonly long ReadingMax = DateTimeOffset.MaxValue.AddYears(-1).Microseconds();
+
+    private readonly long _start = machine.GetTimestamp();
+    private readonly long _tolerance = tolerance.Ticks / TimeSpan.TicksPerMicrosecond;
+    private readonly long _skewMax = (skewMax ?? TimeSpan.MaxValue).Ticks / TimeSpan.TicksPerMicrosecond;
+    private readonly TrackedLock _lock = new();
+    private readonly Dictionary<NodeId, ClockSample> _samples = [];
+
+    // The other members whose clocks count; null until this node is a member.
+    private IReadOnlySet<NodeId>? _peers;
+
+    // The offset of the agreed time. None before the first confirmation and in a cluster of one: the wall clock is then all there is.
+    private long _agreed = None;
+
+    // The wall clock's offset at the last update, and when it leapt ahead if the peers have not confirmed or refuted that yet.
+    private long _wall;
+    private long _steppedAt = None;
+    private volatile bool _isConfirmed;
+
+    /// <summary>Whether a majority of the members has lately had the same time as this node.</summary>
+    public bool IsConfirmed => _isConfirmed;
+
+    /// <summary>How far the machine's wall clock is ahead of the median of the members' times; negative if it is behind.</summary>
+    public TimeSpan WallClockError { get; private set; }
+
+    /// <summary>
+    /// Whether the wall clock has just leapt ahead, and it is not known yet whether it is right. It is right after the machine was
+    /// suspended, since the monotonic clock stands still meanwhile.
+    /// </summary>
+    public bool IsInDoubt => WasConfirmed && (Volatile.Read(ref _steppedAt) != None || HasLeapt(machine.Microseconds() - Monotonic));
+
+    public override long TimestampFrequency => machine.TimestampFrequency;
+
+    public override TimeZoneInfo LocalTimeZone => machine.LocalTimeZone;
+
+    internal static TimeSpan DoubtMax => TimeSpan.FromSeconds(1);
+
+    internal bool WasConfirmed => Volatile.Read(ref _agreed) != None;
+
+    private long Monotonic => machine.GetElapsedTime(_start).Ticks / TimeSpan.TicksPerMicrosecond;
+
+    public override DateTimeOffset GetUtcNow()
+    {
+        var wall = machine.GetUtcNow();
+        var offset = Volatile.Read(ref _agreed);
+        if (offset == None)
+        {
+            return wall;
+        }
+
+        var agreed = Monotonic + offset;
+        return Math.Abs(wall.Microseconds() - agreed) <= _tolerance ? wall : DateTimeOffset.UnixEpoch + TimeSpan.FromMicroseconds(agreed);
+    }
+
+    public override long GetTimestamp() => machine.GetTimestamp();
+
+    public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
+        machine.CreateTimer(callback, state, dueTime, period);
+
+    internal ClockReading Read() => new(this.Microseconds(), machine.Microseconds(), WasConfirmed);
+
+    /// <summary>Sets the other members whose clocks count.</summary>
+    internal void Follow(IReadOnlySet<NodeId> peers)
+    {
+        using (_lock.Enter())
+        {
+            _peers = peers;
+        }
+
+        Update();
+    }
+
+    /// <summary>Takes a peer's reading from the reply to a heartbeat or handshake.</summary>
+    /// <param name="askedAt">A timestamp from before the request was sent.</param>
+    internal void Record(NodeId peer, in ClockReading reading, long askedAt)
+    {
+        if (reading.Time < 0 || reading.Time > ReadingMax || reading.WallClock < -ReadingMax || reading.WallClock > ReadingMax)
+        {
+            return;
+        }
+
+        using (_lock.Enter())
+        {
+            var (asked, now) = (machine.GetElapsedTime(_start, askedAt).Ticks / TimeSpan.TicksPerMicrosecond, Monotonic);
+            if (_peers?.Contains(peer) == true)
+            {
+                _samples[peer] = new ClockSample(reading, Math.Min(asked, now), now);
+            }
+        }
+
+        Update();
+    }
+
+    /// <summary>Compares the agreed time with the machine's wall clock and the recent samples.</summary>
+    internal void Update()
+    {
+        using (_lock.Enter())
+        {
+            var own = SampleOwn();
+            if (_peers is not { Count: > 0 })
+            {
+                Volatile.Write(ref _agreed, None);
+                (_isConfirmed, WallClockError) = (_peers is not null, TimeSpan.Zero);
+                return;
+            }
+
+            if (WasConfirmed && HasLeapt(own.WallOffsetMin))
+            {
+                // Earlier samples say nothing about the step.
+                _samples.Clear();
+                Volatile.Write(ref _steppedAt, own.AnsweredAt);
+            }
+
+            Volatile.Write(ref _wall, own.WallOffsetMax);
+            foreach (var (peer, sample) in _samples)
+            {
+                if (own.AnsweredAt - sample.AnsweredAt > SampleAgeMax || !_peers.Contains(peer))
+                {
+                    _samples.Remove(peer);
+                }
+            }
+
+            Agree(own, ReplicaCounts.Majority(_peers.Count + 1));
+            WallClockError = ErrorOf(SampleOwn());
+        }
+    }
+
+    private bool HasLeapt(long wallOffset) => wallOffset - Volatile.Read(ref _wall) > _tolerance;
+
+    private ClockSample SampleOwn()
+    {
+        var before = Monotonic;
+        return new ClockSample(Read(), before, Monotonic);
+    }
+
+    private void Agree(ClockSample own, int majority)
+    {
+        var continued = WasConfirmed ? _agreed : ConfirmedByPeers(own.WallOffsetMin);
+        var offset = continued ?? own.WallOffsetMin;
+        var isDecided = false;
+        if (_samples.Count + 1 >= majority)
+        {
+            // A majority of the wall clocks shows at least the earliest time, and a majority at most the latest.
+            var all = _samples.Values.Append(own);
+            var earliest = all.Select(static sample => sample.WallOffsetMin).OrderDescending().ElementAt(majority - 1);
+            var latest = all.Select(static sample => sample.WallOffsetMax).Order().ElementAt(majority - 1);
+            offset = Math.Clamp(offset, earliest, latest);
+            isDecided = latest - earliest <= _tolerance;
+        }
+
+        var isConfirmed = 1 + _samples.Values.Count(sample => Math.Abs(sample.TimeOffsetNearest(offset) - offset) <= _skewMax) >= majority;
+        if (isConfirmed || continued is not null)
+        {
+            Volatile.Write(ref _agreed, offset);
+        }
+
+        _isConfirmed = isConfirmed;
+        if (isDecided || _steppedAt < own.AnsweredAt - (long)DoubtMax.TotalMicroseconds)
+        {
+            Volatile.Write(ref _steppedAt, None);
+        }
+    }
+
+    /// <summary>The offset of a confirmed time that a peer continues; null if no peer has one.</summary>
+    private long? ConfirmedByPeers(long wallOffset) =>
+        _samples.Values.Where(static sample => sample.Reading.WasConfirmed).Min(sample => (long?)sample.TimeOffsetNearest(wallOffset));
+
+    private TimeSpan ErrorOf(ClockSample own)
+    {
+        var wall = own.WallOffsetMin;
+        long[] errors = [.. _samples.Values.Append(own).Select(sample => wall - sample.TimeOffsetNearest(wall)).Order()];
+        return TimeSpan.FromMicroseconds((errors[(errors.Length - 1) / 2] + errors[errors.Length / 2]) / 2);
+    }
+}

@@ -1,0 +1,68 @@
+using Coterie.Model.Consistency;
+
+namespace Coterie.Cluster.Health;
+
+/// <summary>
+/// Decides whether this node is sick, by comparing it with its peers. What affects all nodes alike, such as overload, makes none of them
+/// sick, because no other node would do their work better. Pure.
+/// </summary>
+/// <param name="slowAfter">The delay from which a disk counts as slow.</param>
+internal sealed class Diagnosis(TimeSpan slowAfter)
+{
+    /// <summary>How many times slower than its peers' disks a sick node's disk is.</summary>
+    private const int SlowerBy = 4;
+
+    private static readonly TimeSpan Recovery = TimeSpan.FromSeconds(2);
+
+    // A symptom must last until the peers have had time to notice it too, and to report that.
+    private readonly Symptom _slowDisk = new(onset: TimeSpan.FromMilliseconds(950));
+    private readonly Symptom _badNetwork = new(onset: TimeSpan.FromMilliseconds(1_200));
+
+    public HealthReport Report { get; private set; }
+
+    /// <summary>Whether this node cannot answer in time, while a healthy majority with a node in the same data centre can.</summary>
+    public bool RefusesClients { get; private set; }
+
+    /// <param name="watchesAll">Whether all nodes watch the same members, so that their numbers of bad links can be compared.</param>
+    public void Update(TimeSpan now, bool isClockWrong, TimeSpan diskDelay, IReadOnlyList<PeerSigns> peers, bool watchesAll)
+    {
+        List<HealthReport> reports = [.. peers.Select(static peer => peer.Report).OfType<HealthReport>()];
+        var fasterDisks = reports.Count(report => report.DiskDelay * SlowerBy < diskDelay);
+        var hasSlowDisk = _slowDisk.Update(now, diskDelay > slowAfter && fasterDisks > reports.Count / 2);
+
+        // A dead member costs every node one link. Both ends of a single bad link are sick, since neither can tell which is the cause.
+        var badLinks = peers.Count(static peer => peer.Link != LinkState.Good);
+        var isWorst = reports.Exists(report => report.BadLinks < badLinks) && !reports.Exists(report => report.BadLinks > badLinks);
+        var hasBadNetwork = _badNetwork.Update(now, isWorst && (watchesAll || badLinks > peers.Count / 2));
+
+        var sickness = (isClockWrong ? Sickness.WrongClock : Sickness.None)
+            | (hasSlowDisk ? Sickness.SlowDisk : Sickness.None)
+            | (hasBadNetwork ? Sickness.BadNetwork : Sickness.None);
+        Report = new HealthReport(sickness, diskDelay, badLinks);
+        RefusesClients = (hasSlowDisk || (hasBadNetwork && badLinks == peers.Count)) && CanOthersServe(peers);
+    }
+
+    private static bool CanOthersServe(IReadOnlyList<PeerSigns> peers)
+    {
+        var able = peers.Where(peer => peer.Report is { } report && !report.Sickness.HasFlag(Sickness.SlowDisk) && report.BadLinks < peers.Count);
+        return able.Count() >= ReplicaCounts.Majority(peers.Count + 1) && able.Any(static peer => peer.IsLocal);
+    }
+
+    /// <summary>A condition that counts only once it has lasted, and ends only once it has stayed away.</summary>
+    private sealed class Symptom(TimeSpan onset)
+    {
+        private bool _counts;
+        private TimeSpan? _differsSince;
+
+        public bool Update(TimeSpan now, bool isPresent)
+        {
+            _differsSince = isPresent == _counts ? null : _differsSince ?? now;
+            if (now - _differsSince >= (isPresent ? onset : Recovery))
+            {
+                (_counts, _differsSince) = (isPresent, null);
+            }
+
+            return _counts;
+        }
+    }
+}

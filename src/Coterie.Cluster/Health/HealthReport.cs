@@ -1,0 +1,22 @@
+namespace Coterie.Cluster.Health;
+
+/// <summary>A node's health as its heartbeats carry it: its own verdict, and the figures with which its peers compare theirs.</summary>
+/// <param name="DiskDelay">How long its disk currently takes to sync or read.</param>
+/// <param name="BadLinks">The number of watched members whose replies stall or do not arrive.</param>
+internal readonly record struct HealthReport(Sickness Sickness, TimeSpan DiskDelay, int BadLinks);
+
+/// <summary>What this node knows about the health of a watched member.</summary>
+/// <param name="Report">Null if the link is cut, or if the member's version reports no health.</param>
+/// <param name="IsLocal">Whether the member is in this node's data centre.</param>
+internal readonly record struct PeerSigns(LinkState Link, HealthReport? Report, bool IsLocal);
+
+internal enum LinkState : byte
+{
+    Good,
+
+    /// <summary>Replies arrive, but are late again and again, as with packet loss.</summary>
+    Stalling,
+
+    /// <summary>No replies arrive.</summary>
+    Cut,
+}

@@ -1,0 +1,41 @@
+namespace Coterie.Cluster.Health;
+
+/// <summary>
+/// Judges the link to one peer by the round trips of its heartbeats. TCP turns packet loss into stalls of 200 ms and more, so a link is bad
+/// if it stalls repeatedly. One pause, however long, is one stall. Pure.
+/// </summary>
+/// <param name="slowAfter">A reply that this much delay has held back counts as a stall.</param>
+internal sealed class RoundTrips(TimeSpan slowAfter)
+{
+    private const int StallsOfBadLink = 3;
+
+    /// <summary>Stalls that are further apart than this are unrelated, and a link without one for so long is good again.</summary>
+    private static readonly TimeSpan Memory = TimeSpan.FromSeconds(4);
+
+    // The round trip without delays. It starts at the longest that distance explains, for a link that is bad from the start.
+    private TimeSpan _shortest = TimeSpan.FromMilliseconds(400);
+    private TimeSpan? _lastStall;
+    private int _stalls;
+
+    /// <summary>The moving average; zero before the first reply.</summary>
+    public TimeSpan Smoothed { get; private set; }
+
+    /// <param name="isBusy">Whether this node's traffic explains a delay.</param>
+    public void Record(TimeSpan now, TimeSpan roundTrip, bool isBusy)
+    {
+        Smoothed = Smoothed == TimeSpan.Zero ? roundTrip : Smoothed + ((roundTrip - Smoothed) / 4);
+        _shortest = roundTrip < _shortest ? roundTrip : _shortest;
+
+        // The margin lets a delay of just the threshold count in spite of jitter.
+        var sentAt = now - roundTrip;
+        if (roundTrip - _shortest > slowAfter * 0.9 && !isBusy && !(sentAt < _lastStall))
+        {
+            _stalls = HasStalledLately(sentAt) ? Math.Min(_stalls + 1, StallsOfBadLink) : 1;
+            _lastStall = now;
+        }
+    }
+
+    public bool HasStalledLately(TimeSpan now) => now - _lastStall < Memory;
+
+    public bool IsStalling(TimeSpan now) => _stalls == StallsOfBadLink && HasStalledLately(now);
+}

@@ -1,0 +1,103 @@
+using Coterie.Cluster.Health;
+using Microsoft.Extensions.Logging;
+
+namespace Coterie.Cluster.Tests.Health;
+
+public sealed class NodeHealthTests : ILogger
+{
+    private static readonly PeerSigns Dead = new(LinkState.Cut, null, IsLocal: true);
+
+    private readonly List<string> _log = [];
+    private readonly NodeHealth _health;
+    private TimeSpan _now;
+    private TimeSpan _disk;
+    private TimeSpan _clockError;
+
+    public NodeHealthTests() => _health = new NodeHealth(TimeSpan.FromMilliseconds(200), () => _disk, this);
+
+    private (Sickness Sickness, bool Refuses) Verdict => (_health.Sickness, _health.Refusal is not null);
+
+    [Theory]
+    [InlineData(3_000, 5, 5, true)]
+    [InlineData(150, 1, 1, false)]
+    [InlineData(3_000, 2_000, 3_000, false)]
+    [InlineData(3_000, 5, 3_000, false)]
+    public void A_disk_is_sick_if_it_is_slow_and_much_slower_than_most(int own, int second, int third, bool isSick)
+    {
+        _disk = TimeSpan.FromMilliseconds(own);
+        Run(seconds: 2, Peer(disk: second), Peer(disk: third));
+        Assert.Equal((isSick ? Sickness.SlowDisk : Sickness.None, isSick), Verdict);
+    }
+
+    [Fact]
+    public void A_short_symptom_does_not_count_and_a_short_relief_does_not_either()
+    {
+        foreach (var (disk, seconds, isSick) in new[] { (1, 1, false), (0, 1, false), (1, 1, false), (1, 1, true), (0, 1, true), (0, 2, false) })
+        {
+            _disk = TimeSpan.FromSeconds(disk);
+            Run(seconds, Peer(), Peer());
+            Assert.Equal(isSick, _health.Sickness == Sickness.SlowDisk);
+        }
+    }
+
+    [Fact]
+    public void A_sick_node_keeps_serving_if_its_clients_have_no_better_node()
+    {
+        _disk = TimeSpan.FromSeconds(3);
+        Run(seconds: 2, Peer(badLinks: 1), Dead);
+        Assert.Equal((Sickness.SlowDisk, false), Verdict);
+        Run(seconds: 2, Peer() with { IsLocal = false }, Peer() with { IsLocal = false });
+        Assert.Equal((Sickness.SlowDisk, false), Verdict);
+    }
+
+    [Fact]
+    public void Bad_links_make_sick_only_the_node_that_has_the_most()
+    {
+        Run(seconds: 3, Peer(badLinks: 1), Dead);
+        Assert.Equal((Sickness.None, false), Verdict);
+        Run(seconds: 3, Dead, Dead);
+        Assert.Equal((Sickness.None, false), Verdict);
+        Run(seconds: 3, Stalling(badLinks: 2), Stalling(badLinks: 2));
+        Assert.Equal((Sickness.None, false), Verdict);
+        Run(seconds: 3, Peer(), Stalling(badLinks: 2));
+        Assert.Equal((Sickness.None, false), Verdict);
+        Run(seconds: 3, Peer(), Dead);
+        Assert.Equal((Sickness.BadNetwork, false), Verdict);
+        Run(seconds: 3, Stalling(badLinks: 1), Stalling(badLinks: 1));
+        Assert.Equal((Sickness.BadNetwork, true), Verdict);
+    }
+
+    [Fact]
+    public void A_wrong_clock_is_logged_once_when_it_begins_and_once_when_it_ends()
+    {
+        _clockError = TimeSpan.FromSeconds(-3);
+        Run(seconds: 2, Peer(), Peer());
+        Assert.Equal((Sickness.WrongClock, false), Verdict);
+        _clockError = TimeSpan.FromMilliseconds(20);
+        Run(seconds: 2, Peer(), Peer());
+        Assert.Collection(
+            _log,
+            static line => Assert.Contains("3.0 s behind", line, StringComparison.Ordinal),
+            static line => Assert.Contains("no longer has a wrong clock", line, StringComparison.Ordinal));
+    }
+
+    IDisposable? ILogger.BeginScope<TState>(TState state) => null;
+
+    bool ILogger.IsEnabled(LogLevel logLevel) => true;
+
+    void ILogger.Log<TState>(LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter) =>
+        _log.Add(formatter(state, exception));
+
+    private static PeerSigns Peer(int disk = 1, int badLinks = 0) =>
+        new(LinkState.Good, new HealthReport(Sickness.None, TimeSpan.FromMilliseconds(disk), badLinks), IsLocal: true);
+
+    private static PeerSigns Stalling(int badLinks) => Peer(badLinks: badLinks) with { Link = LinkState.Stalling };
+
+    private void Run(int seconds, params PeerSigns[] peers)
+    {
+        for (var beat = 0; beat < 2 * seconds; beat++)
+        {
+            _health.Update(_now += TimeSpan.FromMilliseconds(500), _clockError, peers, watchesAll: true);
+        }
+    }
+}
