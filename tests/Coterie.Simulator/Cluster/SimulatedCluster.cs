@@ -158,7 +158,8 @@ public sealed class SimulatedCluster
         && Math.Min(copies, _nodes.Count(one => !one.WasToldToLeave && node.Node.Metadata.MemberAt(one.Peer) is not null && !one.WasGivenUp)) is var possible
         && altered.TrueForAll(keyspace => TryChange(node, new AlterKeyspace(keyspace.Name, IfExists: true, new SimpleStrategy(possible), null, null)));
 
-    private static bool TryChange(SimulatedNode? by, MetadataChange change)
+    /// <summary>Starts a metadata change at a node. Returns false if that node is not running.</summary>
+    internal static bool TryChange(SimulatedNode? by, MetadataChange change)
     {
         if (by is not { Node.MetadataChanger: { } changer, Machine.Process: { } process })
         {

@@ -63,6 +63,8 @@ public sealed class SimulatedNode
 
     public MemoryDisk Disk { get; private set; } = new();
 
+    public SlowDisk SlowDisk { get; } = new();
+
     /// <summary>The number of times that the node has lost its whole disk.</summary>
     public int StoresLost { get; private set; }
 
@@ -124,6 +126,7 @@ public sealed class SimulatedNode
     public void HealMachine()
     {
         SyncLatencyMax = null;
+        SlowDisk.SyncDelay = SlowDisk.ReadDelay = TimeSpan.Zero;
         Disk.IsDamaged = null;
         Disk.NoSpace = false;
         Disk.FailNextSync = false;
@@ -196,7 +199,8 @@ public sealed class SimulatedNode
                 _probes.Hit("start after unsynced writes were lost");
             }
 
-            var engine = Engine = _options.Engine(new MemoryEngine(Disk, process.Time, DrawSyncLatency, _options.Merge, Program));
+            var memory = new MemoryEngine(Disk, process.Time, DrawSyncLatency, _options.Merge, Program);
+            var engine = Engine = _options.Engine(SlowDisk.Wrap(memory, process.Time));
             var node = Node = new CoterieNode(Parts(process, engine, options));
             await node.StartAsync(CancellationToken.None);
             _mark = SyncMark.Started(Boot, mode);

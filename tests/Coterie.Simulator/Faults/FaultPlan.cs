@@ -388,7 +388,8 @@ public sealed class FaultPlan
         }
     }
 
-    private void Note(string what)
+    /// <summary>Logs a fault or a repair, and counts it by its first word.</summary>
+    internal void Note(string what)
     {
         Done.Add($"{_cluster.Simulation.Now} {what}");
         _cluster.Probes.Hit($"fault: {what[..what.IndexOf(' ', StringComparison.Ordinal)]}");

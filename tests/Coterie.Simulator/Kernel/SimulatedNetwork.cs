@@ -11,11 +11,18 @@ public sealed class SimulatedNetwork
 {
     private const int FirstPort = 40_000;
 
+    /// <summary>Limits the delay of a chunk to 6.2 s, because healing a link does not shorten the delays already drawn.</summary>
+    private const int RetransmissionsMax = 5;
+
+    /// <summary>Linux's shortest retransmission timeout.</summary>
+    private static readonly TimeSpan RetransmissionTimeout = TimeSpan.FromMilliseconds(200);
+
     private readonly Simulation _simulation;
     private readonly SeededRandom _random;
     private readonly SortedDictionary<string, SimulatedListener> _listeners = new(StringComparer.Ordinal);
     private readonly HashSet<(IPAddress From, IPAddress To)> _cuts = [];
     private readonly Dictionary<(IPAddress From, IPAddress To), TimeSpan> _slow = [];
+    private readonly Dictionary<(IPAddress From, IPAddress To), double> _lossy = [];
     private readonly List<SimulatedConnection> _connections = [];
 
     // Connection resets that are held back by a cut link, each with the action that delivers it once the link is healed.
@@ -66,10 +73,14 @@ public sealed class SimulatedNetwork
     /// <summary>Delays one direction of the link by up to the given time.</summary>
     public void Slow(IPAddress from, IPAddress to, TimeSpan delayMax) => _slow[(from, to)] = delayMax;
 
+    /// <summary>Loses this share of the chunks in one direction. As in TCP, each is sent again after a timeout that doubles.</summary>
+    public void LosePackets(IPAddress from, IPAddress to, double share) => _lossy[(from, to)] = share;
+
     public void Heal(IPAddress from, IPAddress to)
     {
         _cuts.Remove((from, to));
         _slow.Remove((from, to));
+        _lossy.Remove((from, to));
         Retransmit();
     }
 
@@ -77,6 +88,7 @@ public sealed class SimulatedNetwork
     {
         _cuts.Clear();
         _slow.Clear();
+        _lossy.Clear();
         Retransmit();
     }
 
@@ -104,6 +116,17 @@ public sealed class SimulatedNetwork
 
     internal TimeSpan DrawDelay(IPAddress from, IPAddress to)
     {
+        if (_lossy.Count > 0 && _lossy.TryGetValue((from, to), out var share))
+        {
+            var delay = _random.Between(DelayMin, DelayMax);
+            for (var losses = 0; losses < RetransmissionsMax && _random.Chance(share); losses++)
+            {
+                delay += RetransmissionTimeout * (1 << losses);
+            }
+
+            return delay;
+        }
+
         if (_slow.Count > 0 && _slow.TryGetValue((from, to), out var slow))
         {
             return _random.Between(DelayMax, DelayMax + slow);

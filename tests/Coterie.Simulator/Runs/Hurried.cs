@@ -17,6 +17,14 @@ public static class Hurried
         },
     };
 
+    /// <summary>Runs anti-entropy and all sweeps every few seconds. Timeouts and the assumed clock skew stay as in production.</summary>
+    public static NodeOptions Sweeps(NodeOptions options) => options with
+    {
+        Repair = options.Repair with { Interval = TimeSpan.FromSeconds(15) },
+        Groups = options.Groups with { SweepInterval = TimeSpan.FromSeconds(15) },
+        Indexes = options.Indexes with { SweptEntriesMin = 4 },
+    };
+
     /// <summary>Fills new replicas within seconds, and barely waits for further membership changes or for absent nodes.</summary>
     public static NodeOptions Members(NodeOptions options) => options with
     {

@@ -19,7 +19,7 @@ public static class RunCatalog
     /// <summary>Ten nodes join a thousand. It takes minutes per seed, so it is not in All.</summary>
     public const string ManyNodesJoin = "many-nodes-join";
 
-    private static readonly SortedDictionary<string, ClusterRun> Runs = new(StringComparer.Ordinal)
+    private static readonly SortedDictionary<string, ClusterRun> Runs = new(SickNodeRun.Catalog.ToDictionary(), StringComparer.Ordinal)
     {
         ["registers"] = RegisterRuns.InOrder,
         ["registers-clocks-apart"] = RegisterRuns.ClocksApart,

@@ -1,0 +1,150 @@
+using Coterie.Simulator.Cluster;
+using Coterie.Simulator.Kernel;
+
+namespace Coterie.Simulator.Faults;
+
+/// <summary>Gives one node one lasting fault, and ends it.</summary>
+/// <param name="size">The clock step, disk delay or longest pause. Null draws one.</param>
+internal sealed class NodeSickness(SimulatedCluster cluster, SimulatedNode victim, SicknessKind kind, TimeSpan? size)
+{
+    private static readonly TimeSpan[] ClockSteps =
+    [
+        TimeSpan.FromSeconds(2), TimeSpan.FromSeconds(20), TimeSpan.FromMinutes(4), TimeSpan.FromHours(2), TimeSpan.FromDays(2),
+        TimeSpan.FromDays(30), TimeSpan.FromDays(10 * 365),
+    ];
+
+    private static readonly TimeSpan[] DiskDelays = [TimeSpan.FromMilliseconds(100), TimeSpan.FromSeconds(0.7), TimeSpan.FromSeconds(3)];
+    private static readonly TimeSpan[] Pauses = [TimeSpan.FromMilliseconds(100), TimeSpan.FromMilliseconds(500)];
+    private static readonly int[] LossPercentages = [5, 20, 20, 40];
+    private static readonly TimeSpan TimeSlice = TimeSpan.FromMilliseconds(10);
+
+    private readonly SeededRandom _random = cluster.Simulation.RandomStream("sickness");
+    private readonly TimeSpan _healthyOffset = victim.Machine.Clock.Offset;
+    private readonly Func<bool>? _healthyCache = victim.Disk.IsCold;
+    private bool _hasEnded;
+
+    private SimulatedNetwork Network => cluster.Simulation.Network;
+
+    /// <returns>A description of the fault.</returns>
+    public string Begin()
+    {
+        var peers = cluster.Nodes.Where(node => node != victim).ToArray();
+        _random.Shuffle(peers);
+        var coin = _random.Chance(0.5);
+        return kind switch
+        {
+            SicknessKind.Dead => Kill(silent: coin),
+            SicknessKind.ClockAhead => StepClock(Draw(ClockSteps)),
+            SicknessKind.ClockBehind => StepClock(-Draw(ClockSteps)),
+            SicknessKind.ClockAtRestart => Restart(coin ? Draw(ClockSteps) : -Draw(ClockSteps)),
+            SicknessKind.SlowSyncs => DelaySyncs(Draw(DiskDelays)),
+            SicknessKind.HungSyncs => DelaySyncs(TimeSpan.MaxValue),
+            SicknessKind.SlowReads => DelayReads(Draw(DiskDelays)),
+            SicknessKind.SlowProcessor => Throttle(Draw(Pauses)),
+            SicknessKind.PacketLoss => LosePackets(peers, LossPercentages[_random.Next(LossPercentages.Length)]),
+            SicknessKind.CutOff => Cut(peers),
+            SicknessKind.OneWayCut => CutOneWay(peers, isOutgoing: coin),
+            SicknessKind.PartialCut => Cut(peers[.._random.Next(1, peers.Length)]),
+            _ => throw new InvalidOperationException($"The sickness {kind} is not known."),
+        };
+    }
+
+    public void End()
+    {
+        _hasEnded = true;
+        Network.HealAll();
+        victim.HealMachine();
+        victim.Machine.Clock.Offset = _healthyOffset;
+        victim.Disk.IsCold = _healthyCache;
+        if (victim.Machine.Process is null)
+        {
+            victim.Start();
+        }
+    }
+
+    /// <summary>Returns between once and twice one of the sizes.</summary>
+    private TimeSpan Draw(TimeSpan[] sizes) => size ?? (sizes[_random.Next(sizes.Length)] * (1 + _random.NextDouble()));
+
+    private string Kill(bool silent)
+    {
+        victim.Crash(silent);
+        return silent ? "lost power" : "was killed";
+    }
+
+    private string StepClock(TimeSpan step)
+    {
+        victim.Machine.Clock.Offset += step;
+        return $"has a clock that is off by {step}";
+    }
+
+    private string Restart(TimeSpan step)
+    {
+        victim.Crash(silent: false);
+        var stepped = StepClock(step);
+        victim.Start();
+        return $"restarts and {stepped}";
+    }
+
+    private string DelaySyncs(TimeSpan delay)
+    {
+        victim.SlowDisk.SyncDelay = delay;
+        return delay == TimeSpan.MaxValue ? "has a hung disk" : $"needs {delay} for a sync";
+    }
+
+    private string DelayReads(TimeSpan delay)
+    {
+        victim.SlowDisk.ReadDelay = delay;
+        victim.Disk.IsCold = () => _random.Chance(0.5);
+        return $"needs {delay} for a read from its disk";
+    }
+
+    private string Throttle(TimeSpan pauseMax)
+    {
+        var process = victim.Machine.Process!;
+        Pause();
+        return $"runs for {TimeSlice} between pauses of up to {pauseMax}";
+
+        void Pause()
+        {
+            if (!_hasEnded)
+            {
+                process.Pause();
+                Network.After(_random.Between(pauseMax / 2, pauseMax), Resume);
+            }
+        }
+
+        void Resume()
+        {
+            process.Resume();
+            Network.After(TimeSlice, Pause);
+        }
+    }
+
+    private string LosePackets(SimulatedNode[] peers, int percentage)
+    {
+        foreach (var peer in peers)
+        {
+            Network.LosePackets(victim.Machine.Address, peer.Machine.Address, percentage / 100.0);
+            Network.LosePackets(peer.Machine.Address, victim.Machine.Address, percentage / 100.0);
+        }
+
+        return $"loses {percentage} % of its packets";
+    }
+
+    private string Cut(SimulatedNode[] peers)
+    {
+        Array.ForEach(peers, peer => Network.CutBothWays(victim.Machine.Address, peer.Machine.Address));
+        return $"is cut off from {string.Join(", ", peers.Select(static peer => peer.Machine.Name))}";
+    }
+
+    private string CutOneWay(SimulatedNode[] peers, bool isOutgoing)
+    {
+        foreach (var peer in peers)
+        {
+            var (from, to) = isOutgoing ? (victim, peer) : (peer, victim);
+            Network.Cut(from.Machine.Address, to.Machine.Address);
+        }
+
+        return isOutgoing ? "cannot send to its peers" : "cannot receive from its peers";
+    }
+}

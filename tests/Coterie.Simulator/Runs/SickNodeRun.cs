@@ -1,0 +1,71 @@
+using System.Text.Json;
+using Coterie.Raft;
+using Coterie.Simulator.Checkers;
+using Coterie.Simulator.Cluster;
+using Coterie.Simulator.Faults;
+using Coterie.Simulator.Workloads.Mixed;
+
+namespace Coterie.Simulator.Runs;
+
+/// <summary>One node has one lasting fault while every kind of request runs. It must do no more harm than a dead node.</summary>
+public sealed record SickNodeRun : ClusterRun
+{
+    /// <summary>How long requests run at least before the fault, and after the recovery from it.</summary>
+    private static readonly TimeSpan HealthySpan = TimeSpan.FromSeconds(4);
+
+    public SickNodeRun()
+    {
+        Cluster = new() { Configure = Hurried.Sweeps };
+        Faults = FaultOptions.None with { ColdChance = 0.1 };
+        Span = TimeSpan.FromSeconds(25);
+    }
+
+    /// <summary>The runs with a random sickness and with each single one, on three and on five nodes.</summary>
+    public static IEnumerable<KeyValuePair<string, ClusterRun>> Catalog =>
+        from kind in Enum.GetValues<SicknessKind>().Cast<SicknessKind?>().Prepend(null)
+        let name = JsonNamingPolicy.KebabCaseLower.ConvertName($"SickNode{kind}")
+        let run = new SickNodeRun { Kind = kind }
+        from entry in new Dictionary<string, ClusterRun> { [name] = run, [$"{name}-five-nodes"] = run.WithFiveNodes() }
+        select entry;
+
+    /// <summary>The sickness. Null draws one.</summary>
+    public SicknessKind? Kind { get; init; }
+
+    /// <summary>The clock step, disk delay or longest pause. Null draws one.</summary>
+    public TimeSpan? Size { get; init; }
+
+    /// <summary>Chooses the sick node. If null, it is a Raft leader in half of the runs, and any node in the others.</summary>
+    public Func<SimulatedCluster, SimulatedNode>? Victim { get; init; }
+
+    /// <summary>The node that leads the most Raft groups.</summary>
+    public static SimulatedNode Leader(SimulatedCluster cluster) =>
+        cluster.Nodes.MaxBy(static node => node.Node!.Groups.Count(static member => member.Role == RaftRole.Leader))!;
+
+    public SickNodeRun WithFiveNodes() => this with { Cluster = Cluster with { Nodes = 5 } };
+
+    protected override void Run(SimulatedCluster cluster, FaultPlan faults, RunReport report)
+    {
+        var (simulation, random) = (cluster.Simulation, cluster.Simulation.RandomStream("sick node"));
+        var workload = new MixedWorkload(cluster);
+        workload.Start();
+        simulation.RunFor(random.Between(HealthySpan, 2 * HealthySpan));
+
+        var victim = Victim?.Invoke(cluster) ?? (random.Chance(0.5) ? Leader(cluster) : cluster.Nodes[random.Next(cluster.Nodes.Count)]);
+        var kind = Kind ?? (SicknessKind)random.Next(1, Enum.GetValues<SicknessKind>().Length);
+        var role = victim == Leader(cluster) ? "leader" : "node";
+        var sickness = new NodeSickness(cluster, victim, kind, Size);
+        var checker = new SickNodeChecker(victim.Machine.Name, simulation.Now, simulation.Now + Span);
+        var fault = $"{role} {victim.Machine.Name} {sickness.Begin()}";
+        faults.Note($"sickened a node: {fault}");
+        cluster.Probes.Hit($"sickness: {kind}");
+        simulation.RunFor(Span);
+        sickness.End();
+        faults.Note($"mended {victim.Machine.Name}");
+        simulation.RunFor(SickNodeChecker.RecoveryTime + HealthySpan);
+
+        List<string> violations = [.. workload.StopAndCheck(), .. checker.Check(workload.Requests)];
+        report.Succeeded = workload.Requests.Count(static request => request.End == RequestEnd.Succeeded);
+        report.Failed = workload.Requests.Count - report.Succeeded;
+        report.Wrong = violations.Count == 0 ? null : $"{fault}, from {checker.Began} for {Span}\n{string.Join('\n', violations)}";
+    }
+}

@@ -1,0 +1,17 @@
+namespace Coterie.Simulator.Workloads.Mixed;
+
+/// <summary>One part of <see cref="MixedWorkload"/>, with its own tables, requests and checks.</summary>
+internal interface IActivity
+{
+    string Name { get; }
+
+    /// <summary>The mean time between two calls of <see cref="ActAsync"/>. The calls may overlap.</summary>
+    TimeSpan Interval { get; }
+
+    Task PrepareAsync();
+
+    Task ActAsync();
+
+    /// <summary>Reads everything back from a healed cluster. Returns the first wrong answer of the run, or null.</summary>
+    Task<string?> CheckAsync();
+}

@@ -1,0 +1,119 @@
+using Coterie.Dynamo.Tables;
+using Coterie.Simulator.Checkers;
+using Coterie.Simulator.Cluster;
+using Coterie.Simulator.Kernel;
+using static Coterie.Simulator.Workloads.RegisterWorkloadOptions;
+
+namespace Coterie.Simulator.Workloads.Mixed;
+
+/// <summary>Sends every kind of request. Actions start at a steady rate, so requests that hang do not reduce the load.</summary>
+public sealed class MixedWorkload
+{
+    internal const string Leaderless = "leaderless";
+    internal const string LeaderBased = "raft";
+
+    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan FirstElection = TimeSpan.FromSeconds(3);
+
+    /// <summary>The time allowed for hints, anti-entropy and expiry after the last request.</summary>
+    private static readonly TimeSpan Settling = RegisterActivity.ShortLife + TimeSpan.FromSeconds(13);
+
+    private readonly RecordingClient _client;
+    private readonly IActivity[] _activities;
+    private bool _isStopping;
+    private int _running;
+
+    public MixedWorkload(SimulatedCluster cluster)
+    {
+        _client = new RecordingClient(cluster);
+        _activities = ActivitiesOf(_client);
+    }
+
+    public IReadOnlyList<RecordedRequest> Requests => _client.Requests;
+
+    private Simulation Simulation => _client.Cluster.Simulation;
+
+    public void Start()
+    {
+        Simulation.Run(_client.Process, PrepareAsync, Limit);
+        Simulation.RunFor(FirstElection);
+        Array.ForEach(_activities, activity => _client.Process.Post(() => _ = RepeatAsync(activity)));
+    }
+
+    /// <summary>Stops the load and reads everything back. Returns a line for each activity that got a wrong answer.</summary>
+    public List<string> StopAndCheck()
+    {
+        _isStopping = true;
+        Simulation.RunUntil(() => _running == 0, Limit);
+        Simulation.RunFor(Settling);
+        return
+        [
+            .. from activity in _activities
+            let wrong = Simulation.Run(_client.Process, activity.CheckAsync, Limit)
+            where wrong is not null
+            select $"wrong data: {activity.Name}: {wrong}",
+        ];
+    }
+
+    private static IActivity[] ActivitiesOf(RecordingClient client) =>
+    [
+        new RowActivity(client, Leaderless, "at_quorum") { Interval = TimeSpan.FromMilliseconds(400) },
+        new RowActivity(client, Leaderless, "at_one") { WriteLevel = One, ReadLevel = One, Rule = RegisterRule.Real },
+        new RowActivity(client, Leaderless, "server_timestamps") { TableOptions = "timestamps = 'server'" },
+        new RowActivity(client, Leaderless, "scanned") { Access = RowAccess.Scan, TableOptions = "gc_grace_seconds = 60" },
+        new RowActivity(client, Leaderless, "indexed") { Access = RowAccess.Index },
+        new RowActivity(client, Leaderless, "expiring") { Life = RegisterActivity.ShortLife },
+        new RowActivity(client, Leaderless, "conditional") { IsConditional = true, ReadLevel = Serial },
+        new RowActivity(client, Leaderless, "batches") { WritesTwoKeys = true },
+        new RowActivity(client, LeaderBased, "at_quorum"),
+        new RowActivity(client, LeaderBased, "conditional") { IsConditional = true, Access = RowAccess.Scan },
+        new RowActivity(client, LeaderBased, "batches") { WritesTwoKeys = true, ReadLevel = One, Rule = RegisterRule.Real },
+        new ItemActivity(client, "global_items", TableMode.Global),
+        new ItemActivity(client, "agreed_items", TableMode.Agreed),
+
+        // A write to an eventual table succeeds with one replica if it cannot reach a quorum.
+        new ItemActivity(client, "eventual_items", TableMode.Eventual) { Rule = RegisterRule.Real },
+        new ItemActivity(client, "expiring_items", TableMode.Global) { Life = RegisterActivity.ShortLife },
+        new ItemActivity(client, "transacted_items", TableMode.Global) { WritesTwoKeys = true },
+        new CounterActivity(client),
+        new ContentionActivity(client, Leaderless),
+        new ContentionActivity(client, LeaderBased),
+        new FeedActivity(client, Leaderless),
+        new FeedActivity(client, LeaderBased),
+        new SchemaActivity(client),
+    ];
+
+    private async Task PrepareAsync()
+    {
+        await _client.PrepareAsync($"CREATE KEYSPACE {Leaderless} WITH replication = {Replication.Three}");
+        await _client.PrepareAsync($"CREATE KEYSPACE {LeaderBased} WITH replication = {Replication.Three} AND consistency = 'global'");
+        foreach (var activity in _activities)
+        {
+            await activity.PrepareAsync();
+        }
+    }
+
+    private async Task RepeatAsync(IActivity activity)
+    {
+        while (!_isStopping)
+        {
+            _ = ActAsync(activity);
+            await _client.PauseAsync(_client.Random.Between(activity.Interval * 0.5, activity.Interval * 1.5));
+        }
+    }
+
+    private async Task ActAsync(IActivity activity)
+    {
+        _running++;
+        try
+        {
+            await activity.ActAsync();
+        }
+        catch (Exception e)
+        {
+            Simulation.Fail($"the client of {activity.Name} failed: {e}");
+        }
+
+        _running--;
+    }
+}
