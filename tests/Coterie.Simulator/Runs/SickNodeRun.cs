@@ -34,7 +34,7 @@ public sealed record SickNodeRun : ClusterRun
     /// <summary>The clock step, disk delay or longest pause. Null draws one.</summary>
     public TimeSpan? Size { get; init; }
 
-    /// <summary>Chooses the sick node. If null, it is a Raft leader in half of the runs, and any node in the others.</summary>
+    /// <summary>Chooses the sick node. If null, it is a Raft leader for odd seeds, and any node for even ones.</summary>
     public Func<SimulatedCluster, SimulatedNode>? Victim { get; init; }
 
     /// <summary>The node that leads the most Raft groups.</summary>
@@ -50,7 +50,8 @@ public sealed record SickNodeRun : ClusterRun
         workload.Start();
         simulation.RunFor(random.Between(HealthySpan, 2 * HealthySpan));
 
-        var victim = Victim?.Invoke(cluster) ?? (random.Chance(0.5) ? Leader(cluster) : cluster.Nodes[random.Next(cluster.Nodes.Count)]);
+        var anyNode = cluster.Nodes[random.Next(cluster.Nodes.Count)];
+        var victim = Victim?.Invoke(cluster) ?? (simulation.Seed % 2 == 1 ? Leader(cluster) : anyNode);
         var kind = Kind ?? (SicknessKind)random.Next(1, Enum.GetValues<SicknessKind>().Length);
         var role = victim == Leader(cluster) ? "leader" : "node";
         var sickness = new NodeSickness(cluster, victim, kind, Size);

@@ -8,28 +8,28 @@ internal sealed class ContentionActivity(RecordingClient client, string keyspace
 {
     private const int Partitions = 4;
 
+    private readonly List<string> _wrong = [];
     private int _lastRow;
-    private string? _wrong;
 
     public string Name => $"{keyspace}.claims";
 
     public TimeSpan Interval => TimeSpan.FromSeconds(1.5);
 
-    public Task PrepareAsync() => client.PrepareAsync($"CREATE TABLE {Name} (p int, c int, v int, PRIMARY KEY (p, c))");
+    public Task PrepareAsync() => client.PrepareAsync($"CREATE TABLE {Name} (p int, c int, PRIMARY KEY (p, c))");
 
     public async Task ActAsync()
     {
         var (kind, row) = (new RequestClass($"write of {Name}"), ++_lastRow);
-        var answers = await Task.WhenAll(client.Cluster.Nodes.Select(node =>
-            client.QueryAsync(kind, $"INSERT INTO {Name} (p, c, v) VALUES ({row % Partitions}, {row}, {node.Number}) IF NOT EXISTS", node)));
+        var claim = $"INSERT INTO {Name} (p, c) VALUES ({row % Partitions}, {row}) IF NOT EXISTS";
+        var answers = await Task.WhenAll(client.Cluster.Nodes.Select(node => client.QueryAsync(kind, claim, node)));
         var won = answers.Count(static answer => answer.Rows is [[[1], ..]]);
         var lost = answers.Count(static answer => answer.Rows is [[[0], ..]]);
         var unknown = answers.Count(static answer => answer.Outcome is CqlOutcome.Unknown or CqlOutcome.Broken);
         if (won > 1 || (lost > 0 && won + unknown == 0))
         {
-            _wrong ??= $"{won} claims of row {row} won and {lost} lost, at {client.Now}";
+            _wrong.Add($"{won} claims of row {row} won and {lost} lost, at {client.Now}");
         }
     }
 
-    public Task<string?> CheckAsync() => Task.FromResult(_wrong);
+    public Task<IEnumerable<string>> CheckAsync() => Task.FromResult(_wrong.Take(1));
 }

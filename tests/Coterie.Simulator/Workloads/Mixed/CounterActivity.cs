@@ -42,10 +42,10 @@ internal sealed class CounterActivity(RecordingClient client) : IActivity
         await ReadAsync(counter);
     }
 
-    public async Task<string?> CheckAsync()
+    public async Task<IEnumerable<string>> CheckAsync()
     {
         await Task.WhenAll(Enumerable.Range(0, Counters).Select(ReadAsync));
-        return _history.Check();
+        return _history.Check() is { } wrong ? [wrong] : [];
     }
 
     private async Task ReadAsync(int counter)

@@ -49,7 +49,7 @@ internal sealed class FeedActivity(RecordingClient client, string keyspace) : IA
         client.Record(new RequestClass($"delivery by {Name}_feed"), node, written, $"the record of write {write}", end);
     }
 
-    public async Task<string?> CheckAsync()
+    public async Task<IEnumerable<string>> CheckAsync()
     {
         foreach (var node in client.Cluster.Nodes)
         {
@@ -57,13 +57,13 @@ internal sealed class FeedActivity(RecordingClient client, string keyspace) : IA
             {
                 if (await ReadAsync(node, shard, 0) < _history.NewestOf(shard))
                 {
-                    return $"at the end, through {node.Machine.Name}: records of shard {shard} are gone";
+                    return [$"lost: records of shard {shard}, via {node.Machine.Name}"];
                 }
             }
         }
 
         var missing = _acknowledged.Count(write => !_history.Has(write));
-        return _history.Wrong ?? (missing > 0 ? $"the feed misses {missing} of {_acknowledged.Count} writes" : null);
+        return _history.Wrong is { } wrong ? [wrong] : missing > 0 ? [$"the feed misses {missing} of {_acknowledged.Count} writes"] : [];
     }
 
     /// <returns>The number of records after the cursor, or null if the read failed.</returns>

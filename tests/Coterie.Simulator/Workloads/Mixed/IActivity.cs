@@ -12,6 +12,6 @@ internal interface IActivity
 
     Task ActAsync();
 
-    /// <summary>Reads everything back from a healed cluster. Returns the first wrong answer of the run, or null.</summary>
-    Task<string?> CheckAsync();
+    /// <summary>Reads everything back from a healed cluster. Returns a line for each kind of wrong answer in the run.</summary>
+    Task<IEnumerable<string>> CheckAsync();
 }

@@ -40,7 +40,7 @@ public sealed class MixedWorkload
         Array.ForEach(_activities, activity => _client.Process.Post(() => _ = RepeatAsync(activity)));
     }
 
-    /// <summary>Stops the load and reads everything back. Returns a line for each activity that got a wrong answer.</summary>
+    /// <summary>Stops the load and reads everything back. Returns a line for each activity and kind of wrong answer.</summary>
     public List<string> StopAndCheck()
     {
         _isStopping = true;
@@ -49,8 +49,7 @@ public sealed class MixedWorkload
         return
         [
             .. from activity in _activities
-            let wrong = Simulation.Run(_client.Process, activity.CheckAsync, Limit)
-            where wrong is not null
+            from wrong in Simulation.Run(_client.Process, activity.CheckAsync, Limit)
             select $"wrong data: {activity.Name}: {wrong}",
         ];
     }

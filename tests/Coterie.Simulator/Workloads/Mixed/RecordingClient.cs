@@ -94,6 +94,7 @@ internal sealed class RecordingClient
         var connection = _idle[server].TryPop(out var open) ? open : new CqlClient(Process, node.Cql);
         var answer = await connection.QueryAsync(request, Timeout);
         _idle[server].Push(connection);
-        return answer.Text.StartsWith(IsBootstrapping, StringComparison.Ordinal) ? answer with { Outcome = CqlOutcome.Unavailable } : answer;
+        var isRefusal = answer.Text.StartsWith(IsBootstrapping, StringComparison.Ordinal);
+        return isRefusal ? answer with { Outcome = CqlOutcome.Unavailable } : answer;
     }
 }

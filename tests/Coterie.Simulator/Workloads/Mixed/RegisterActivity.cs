@@ -56,22 +56,25 @@ internal abstract class RegisterActivity(RecordingClient client, string name) : 
         }
     }
 
-    public async Task<string?> CheckAsync()
+    public async Task<IEnumerable<string>> CheckAsync()
     {
         var keys = Enumerable.Range(1, _histories.Count).ToList();
-        var wrong = FirstOf(keys.Select(key => Violation(key, _histories[key - 1], Rule)));
+        var findings = keys.ConvertAll(key => Violation("misread", key, _histories[key - 1], Rule));
         foreach (var node in client.Cluster.Nodes)
         {
             foreach (var isConsistent in (bool[])[false, true])
             {
-                if (await ReadAllAsync(node, isConsistent) is { } values && FirstOf(keys.Select(key => AtEnd(key, values))) is { } left)
+                if (await ReadAllAsync(node, isConsistent) is { } values)
                 {
-                    return $"at the end, through {node.Machine.Name}: {left}{(wrong is null ? "" : $"; before that: {wrong}")}";
+                    findings.AddRange(keys.Select(key => AtEnd(key, values, node.Machine.Name)));
                 }
             }
         }
 
-        return wrong;
+        return
+            from finding in findings.OfType<Finding>()
+            group finding by finding.Harm into same
+            select $"{same.Key}: {same.DistinctBy(static one => one.Key).Count()}, first key {same.First().Key}, {same.First().Text}";
     }
 
     /// <returns><see cref="CqlOutcome.Unavailable"/> if the answer promises that nothing was applied.</returns>
@@ -82,24 +85,32 @@ internal abstract class RegisterActivity(RecordingClient client, string name) : 
 
     protected abstract Task<Dictionary<int, int>?> ReadAllAsync(SimulatedNode node, bool isConsistent);
 
-    private static string? FirstOf(IEnumerable<string?> violations) =>
-        violations.OfType<string>().ToList() is [var first, ..] all ? $"{all.Count} keys, first {first}" : null;
+    private static Finding? Violation(string harm, int key, List<RegisterOperation> history, RegisterRule rule)
+    {
+        if (RegisterChecker.Check(history, rule) is not { Read: var read, Why: var why })
+        {
+            return null;
+        }
 
-    private static string? Violation(int key, List<RegisterOperation> history, RegisterRule rule) =>
-        RegisterChecker.Check(history, rule) is { Read: var read, Why: var why }
-            ? $"key {key}, used from {new TimeSpan(history[0].Invoked)}, had {read.Order} at {new TimeSpan(read.Invoked)}: {why}"
-            : null;
+        var (firstUsed, readAt) = (new TimeSpan(history[0].Invoked), new TimeSpan(read.Invoked));
+        return new Finding(harm, key, $"used from {firstUsed}, had {read.Order} at {readAt}: {why}");
+    }
 
-    private string? AtEnd(int key, Dictionary<int, int> values)
+    private Finding? AtEnd(int key, Dictionary<int, int> values, string node)
     {
         if (Life == ShortLife)
         {
-            return values.ContainsKey(key) ? $"key {key} has not expired" : null;
+            return values.ContainsKey(key) ? new Finding("not expired", key, $"via {node}") : null;
         }
 
-        return WritesTwoKeys && values.GetValueOrDefault(key) != values.GetValueOrDefault(-key)
-            ? $"key {key} has a write that was applied in part"
-            : Violation(key, [.. WritesOf(key), ReadOf(key, values, client.Now)], RegisterRule.Recency);
+        if (WritesTwoKeys && values.GetValueOrDefault(key) != values.GetValueOrDefault(-key))
+        {
+            return new Finding("applied in part", key, $"via {node}");
+        }
+
+        var harm = values.ContainsKey(key) ? "wrong at the end" : "lost";
+        var finding = Violation(harm, key, [.. WritesOf(key), ReadOf(key, values, client.Now)], RegisterRule.Recency);
+        return finding is null ? null : finding with { Text = $"via {node}, {finding.Text}" };
     }
 
     private IEnumerable<RegisterOperation> WritesOf(int key) => _histories[key - 1].Where(static one => one.Kind == OperationKind.Write);
@@ -141,4 +152,6 @@ internal abstract class RegisterActivity(RecordingClient client, string name) : 
             _histories[key - 1].Add(ReadOf(key, values, sent));
         }
     }
+
+    private sealed record Finding(string Harm, int Key, string Text);
 }

@@ -40,18 +40,18 @@ internal sealed class SchemaActivity(RecordingClient client) : IActivity
         await Task.WhenAll(client.Cluster.Nodes.Select(node => client.QueryAsync(Repetition, CreateOld, node)));
     }
 
-    public async Task<string?> CheckAsync()
+    public async Task<IEnumerable<string>> CheckAsync()
     {
         var node = client.Cluster.Nodes[0];
         if (DroppedThing.AllOf(node.Node!.Metadata) is not [var dropped])
         {
-            return "the dropped table is gone for good";
+            return ["the dropped table is gone for good"];
         }
 
         SimulatedCluster.TryChange(node, new UndropTable(dropped.Name, Keyspace, "restored", Guid.Empty));
         await client.PauseAsync(TimeSpan.FromSeconds(1));
         var answer = await client.QueryAsync(new RequestClass("read of a restored table"), $"SELECT k FROM {Keyspace}.restored", node);
-        return answer.Rows.Count == 1 ? null : "the row of the dropped table was not restored";
+        return answer.Rows.Count == 1 ? [] : ["the row of the dropped table was not restored"];
     }
 
     private async Task CreateRowsAsync(string table)
@@ -67,7 +67,8 @@ internal sealed class SchemaActivity(RecordingClient client) : IActivity
     {
         if ((await client.AskAsync(Change, "CreateTable", ItemActivity.Definition(table, TableMode.Global), client.AnyNode())).IsOk)
         {
-            var (kind, json) = (new RequestClass("GetItem from a new table"), $"{{'TableName':'{table}','Key':{{{ItemActivity.KeyOf(1)}}}}}");
+            var kind = new RequestClass("GetItem from a new table");
+            var json = $"{{'TableName':'{table}','Key':{{{ItemActivity.KeyOf(1)}}}}}";
             await Task.WhenAll(client.Cluster.Nodes.Select(node => client.AskAsync(kind, "GetItem", json, node)));
         }
     }
