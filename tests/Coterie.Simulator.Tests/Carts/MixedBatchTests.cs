@@ -1,5 +1,6 @@
 using Coterie.Simulator.Client;
 using Coterie.Simulator.Cluster;
+using Coterie.Simulator.Runs;
 using Coterie.Simulator.Tests.Runs;
 using Coterie.Simulator.Workloads;
 
@@ -16,7 +17,7 @@ public sealed class MixedBatchTests
     [InlineData($"BEGIN BATCH {Adding}; {Stamped} APPLY BATCH")]
     [InlineData($"BEGIN UNLOGGED BATCH {Stamped}; {Adding}; {Stamped} APPLY BATCH")]
     public void A_batch_with_a_server_stamped_table_is_not_resent_with_later_timestamps(string batch) =>
-        Script.Run(new SimulatedClusterOptions(), script =>
+        Script.Run(new SimulatedClusterOptions { Configure = OwnClocks.Follow }, script =>
         {
             script.Must(
                 $"CREATE KEYSPACE k WITH replication = {Replication.Three}",

@@ -12,7 +12,10 @@ public sealed class FoldTests
 {
     private const int KeptSeconds = 20;
 
-    private static readonly SimulatedClusterOptions Options = new() { Configure = static options => CounterRun.Kept(Hurried.Members(options), TimeSpan.FromSeconds(KeptSeconds)) };
+    private static readonly SimulatedClusterOptions Options = new()
+    {
+        Configure = static options => CounterRun.Kept(OwnClocks.Follow(Hurried.Members(options)), TimeSpan.FromSeconds(KeptSeconds)),
+    };
 
     [Fact]
     [Quick]

@@ -41,7 +41,7 @@ public sealed class ForeignDataTests
 
     /// <summary>Uses the default clock skew limit. Without the limit the node is admitted: see <see cref="LeaderTests"/>.</summary>
     [Fact]
-    public void A_node_whose_clock_is_an_hour_off_is_kept_out_until_it_is_set() =>
+    public void A_node_whose_clock_is_an_hour_off_is_refused_and_learns_the_time_from_that_handshake() =>
         Seeds.Run(6, static seed => Run(seed, run =>
         {
             var off = seed % 2 == 0 ? TimeSpan.FromHours(1) : TimeSpan.FromHours(-1);
@@ -50,7 +50,9 @@ public sealed class ForeignDataTests
             run.First.Start();
             run.AssertProgress();
             Assert.Contains(nameof(Coterie.Cluster.Transport.HandshakeRefusal.ClockSkew), run.Cluster.Log.Tail(100_000), StringComparison.Ordinal);
-            Assert.DoesNotContain(run.First.Node?.Groups ?? [], static member => member.Role == Raft.RaftRole.Leader);
+            run.Cluster.AwaitServing(TimeSpan.FromSeconds(20));
+            Assert.True(run.First.Node!.Time.IsConfirmed);
+            Assert.Equal(run.Cluster.Nodes[1].Node!.Time.GetUtcNow(), run.First.Node.Time.GetUtcNow(), TimeSpan.FromSeconds(1));
             run.First.Crash(silent: false);
             run.First.Machine.Clock.Offset -= off;
             run.First.Start();

@@ -44,7 +44,11 @@ public sealed record CounterRun : ClusterRun
     };
 
     /// <summary>Like <see cref="Insisting"/>, but clocks briefly jump an hour ahead.</summary>
-    public static CounterRun CorrectedClocks { get; } = Insisting with { Faults = Insisting.Faults with { ClockAhead = 3 } };
+    public static CounterRun CorrectedClocks { get; } = Insisting with
+    {
+        Cluster = Insisting.Cluster with { Configure = static options => OwnClocks.Follow(Insisting.Cluster.Configure(options)) },
+        Faults = Insisting.Faults with { ClockAhead = 3 },
+    };
 
     public CounterWorkloadOptions Workload { get; init; } = new();
 

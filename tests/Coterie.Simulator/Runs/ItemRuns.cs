@@ -55,7 +55,7 @@ public static class ItemRuns
 
     private static ItemRun ClocksApart(ItemRun run, TimeSpan apart) => run with
     {
-        Cluster = run.Cluster with { ClockOffsetMax = apart, Configure = options => run.Cluster.Configure(options) with { Transport = options.Transport with { ClockSkewMax = null } } },
+        Cluster = run.Cluster with { ClockOffsetMax = apart, Configure = options => OwnClocks.WithAnySkew(run.Cluster.Configure(options)) },
         Faults = new() { ClockStepMax = apart },
     };
 }

@@ -13,7 +13,7 @@ public sealed record LeaderAppendRun : ClusterRun
     public LeaderAppendRun()
     {
         var apart = TimeSpan.FromHours(1);
-        Cluster = new() { ClockOffsetMax = apart, Configure = static options => options with { Transport = options.Transport with { ClockSkewMax = null } } };
+        Cluster = new() { ClockOffsetMax = apart, Configure = OwnClocks.WithAnySkew };
         Faults = new() { ClockStepMax = apart };
     }
 

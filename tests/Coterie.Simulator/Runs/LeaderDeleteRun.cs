@@ -53,9 +53,8 @@ public sealed record LeaderDeleteRun : ClusterRun
         report.Wrong = workload.Check() ?? report.Wrong;
     }
 
-    private static NodeOptions Configure(NodeOptions options) => options with
+    private static NodeOptions Configure(NodeOptions options) => OwnClocks.WithAnySkew(options) with
     {
-        Transport = options.Transport with { ClockSkewMax = null },
         Groups = options.Groups with { LogBytesMax = 4096, SweepInterval = TimeSpan.FromMilliseconds(500) },
     };
 

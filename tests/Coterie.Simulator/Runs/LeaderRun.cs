@@ -20,7 +20,7 @@ public sealed record LeaderRun : ClusterRun
     public LeaderRun()
     {
         var apart = TimeSpan.FromHours(1);
-        Cluster = new() { ClockOffsetMax = apart, Configure = static options => options with { Transport = options.Transport with { ClockSkewMax = null } } };
+        Cluster = new() { ClockOffsetMax = apart, Configure = OwnClocks.WithAnySkew };
         Faults = new() { ClockStepMax = apart };
     }
 

@@ -17,7 +17,7 @@ public sealed record PaxosRun : ClusterRun
     public PaxosRun()
     {
         var apart = TimeSpan.FromHours(1);
-        Cluster = new() { ClockOffsetMax = apart, Configure = static options => options with { Transport = options.Transport with { ClockSkewMax = null } } };
+        Cluster = new() { ClockOffsetMax = apart, Configure = OwnClocks.WithAnySkew };
         Faults = new() { ClockStepMax = apart };
     }
 

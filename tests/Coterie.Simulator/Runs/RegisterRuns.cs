@@ -22,6 +22,7 @@ public static class RegisterRuns
 
     public static RegisterRun ServerTimestamps { get; } = new()
     {
+        Cluster = new() { Configure = OwnClocks.Follow },
         Workload = new() { Timestamps = TimestampSource.Server, WriteShare = 0.7 },
         // A backward clock step must exceed a node's downtime. Otherwise the clock would catch up before the restart, and nothing would be tested.
         Faults = new() { ClockStep = 8, KillAll = 2, ClockStepMax = TimeSpan.FromSeconds(30) },
