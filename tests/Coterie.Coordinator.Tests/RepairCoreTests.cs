@@ -31,6 +31,15 @@ public sealed class RepairCoreTests
     public void Only_a_replica_of_the_same_data_centre_stands_in_for_another(string datacenters, ConsistencyLevel level, string marks, params string[] script) =>
         Play(datacenters, level, marks, script);
 
+    [Theory]
+    [InlineData("aaa", ConsistencyLevel.Quorum, "=1x", "slow>2.", "2k>=")]
+    [InlineData("aaa", ConsistencyLevel.Quorum, "=1x", "slow>2.", "2f>.", "1k>=")]
+    [InlineData("aaa", ConsistencyLevel.Quorum, "11x", "slow>2.", "2k>.", "0k>=")]
+    [InlineData("aaa", ConsistencyLevel.Quorum, "=1.", "slow>.", "1k>=")]
+    [InlineData("aaabbb", ConsistencyLevel.EachQuorum, "==x=1x", "slow>5.", "5k>=")]
+    public void A_slow_repair_also_goes_to_a_reserve(string datacenters, ConsistencyLevel level, string marks, params string[] script) =>
+        Play(datacenters, level, marks, script);
+
     private static void Play(string datacenters, ConsistencyLevel level, string marks, string[] script)
     {
         var core = new RepairCore(
@@ -43,7 +52,11 @@ public sealed class RepairCoreTests
         {
             var (happens, follows) = (step[..step.IndexOf('>', StringComparison.Ordinal)], step[(step.IndexOf('>', StringComparison.Ordinal) + 1)..]);
             var instead = -1;
-            if (happens != "begin")
+            if (happens == "slow")
+            {
+                instead = core.OnSlow(reserveMutations: 1).SingleOrDefault(-1);
+            }
+            else if (happens != "begin")
             {
                 instead = core.OnReply(happens[0] - '0', happens[1] == 'k' ? ReplyStatus.Ok : ReplyStatus.Failed, reserveMutations: 1);
             }

@@ -12,9 +12,13 @@ internal sealed class RoundTrips(TimeSpan slowAfter)
     /// <summary>Stalls that are further apart than this are unrelated, and a link without one for so long is good again.</summary>
     private static readonly TimeSpan Memory = TimeSpan.FromSeconds(4);
 
+    /// <summary>How long a link still counts as stalling if no reply arrives, as when TCP backs off after repeated losses.</summary>
+    private static readonly TimeSpan SilenceMax = TimeSpan.FromSeconds(20);
+
     // The round trip without delays. It starts at the longest that distance explains, for a link that is bad from the start.
     private TimeSpan _shortest = TimeSpan.FromMilliseconds(400);
     private TimeSpan? _lastStall;
+    private TimeSpan _lastReply;
     private int _stalls;
 
     /// <summary>The moving average; zero before the first reply.</summary>
@@ -28,14 +32,18 @@ internal sealed class RoundTrips(TimeSpan slowAfter)
 
         // The margin lets a delay of just the threshold count in spite of jitter.
         var sentAt = now - roundTrip;
-        if (roundTrip - _shortest > slowAfter * 0.9 && !isBusy && !(sentAt < _lastStall))
+        var isLate = roundTrip - _shortest > slowAfter * 0.9 && !isBusy && !(sentAt < _lastStall);
+        var endsBackoff = IsStalling(now) && now - _lastReply > Memory / 2;
+        if (isLate || endsBackoff)
         {
-            _stalls = HasStalledLately(sentAt) ? Math.Min(_stalls + 1, StallsOfBadLink) : 1;
+            _stalls = HasStalledLately(now) ? Math.Min(_stalls + 1, StallsOfBadLink) : 1;
             _lastStall = now;
         }
+
+        _lastReply = now;
     }
 
-    public bool HasStalledLately(TimeSpan now) => now - _lastStall < Memory;
+    public bool HasStalledLately(TimeSpan now) => _lastReply - _lastStall < Memory && now - _lastReply < SilenceMax;
 
     public bool IsStalling(TimeSpan now) => _stalls == StallsOfBadLink && HasStalledLately(now);
 }

@@ -70,6 +70,14 @@ public sealed class LeaderPlacementTests
         Assert.Equal(First, TicksUntil(placement, 2, isUnable: false, static _ => true));
     }
 
+    [Fact]
+    public void A_sick_leader_transfers_at_once_and_tries_again_every_second()
+    {
+        var placement = Placement(named: 0, self: 0);
+        var attempts = Enumerable.Range(0, 50).Where(_ => placement.Next(isUnable: false, isSick: true, [0, 1, 2], static one => one == 2) == 2);
+        Assert.Equal([0, First, 2 * First], attempts.ToList());
+    }
+
     private static GroupId ReplicaGroup(int number) =>
         GroupId.Of([.. Nodes[..2], new NodeId(new Guid(number, 1, 0, new byte[8]))]);
 

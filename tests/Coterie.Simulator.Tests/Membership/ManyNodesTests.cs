@@ -63,6 +63,19 @@ public sealed class ManyNodesTests
     }
 
     [Fact]
+    public void Every_node_avoids_a_member_with_a_slow_disk_until_it_recovers()
+    {
+        var cluster = Bootstrapped(ManyNodesRun.Of(Nodes));
+        var sick = cluster.Nodes[7];
+        sick.SyncLatencyMax = TimeSpan.FromSeconds(60);
+        Assert.True(cluster.Simulation.RunUntil(() => !cluster.Nodes.Any(SeesItHealthy), TimeSpan.FromSeconds(5)));
+        sick.SyncLatencyMax = null;
+        Assert.True(cluster.Simulation.RunUntil(() => cluster.Nodes.All(SeesItHealthy), TimeSpan.FromSeconds(70)));
+
+        bool SeesItHealthy(SimulatedNode node) => node.Node!.Liveness!.IsHealthy(sick.Node!.Id);
+    }
+
+    [Fact]
     public void Two_partitioned_data_centres_each_know_which_nodes_are_reachable()
     {
         var cluster = Bootstrapped(ManyNodesRun.Of(Nodes) with { Datacenters = 2 });

@@ -71,13 +71,17 @@ public sealed class RegisterMistakeTests
 
     [Fact]
     public void Replicas_that_do_not_report_newer_timestamps_are_found() =>
-        (RegisterRuns.ServerTimestamps with { Cluster = new() { Tampering = static _ => FrameMistakes.NewerTimestampsAreNotReported() } })
-            .MustBeFound(RegisterRuns.ServerTimestamps, 20, "stamped");
+        (RegisterRuns.ServerTimestamps with
+        {
+            Cluster = RegisterRuns.ServerTimestamps.Cluster with { Tampering = static _ => FrameMistakes.NewerTimestampsAreNotReported() },
+        }).MustBeFound(RegisterRuns.ServerTimestamps, 20, "stamped");
 
     [Fact]
     public void A_ceiling_of_stamps_that_is_forgotten_is_found() =>
-        (RegisterRuns.ServerTimestamps with { Cluster = new() { Engine = static engine => new ForgetfulEngine(engine, "node/stamp-ceiling") } })
-            .MustBeFound(RegisterRuns.ServerTimestamps, 40, "stamped");
+        (RegisterRuns.ServerTimestamps with
+        {
+            Cluster = RegisterRuns.ServerTimestamps.Cluster with { Engine = static engine => new ForgetfulEngine(engine, "node/stamp-ceiling") },
+        }).MustBeFound(RegisterRuns.ServerTimestamps, 40, "stamped");
 
     /// <summary>A write that timed out is allowed to apply late, so no checker fails. Instead, the probe for expired requests is never hit.</summary>
     [Fact]
