@@ -1,3 +1,5 @@
+using Coterie.Model.Schema;
+
 namespace Coterie.Cql;
 
 /// <summary>The text is not valid CQL, or names an unknown option. Drivers see SyntaxError (0x2000).</summary>
@@ -19,12 +21,16 @@ public sealed class CqlSyntaxException : Exception
 public sealed class CqlInvalidException(string message) : Exception(message)
 {
     /// <summary>
-    /// True if the statement names an unknown keyspace, table or column. A caller whose metadata may be stale should refresh it before
-    /// reporting the error.
+    /// True if the statement needs a keyspace, table, column, type, field, index or role that the metadata lacks. The caller must confirm
+    /// its metadata before reporting the error.
     /// </summary>
     public bool IsUnknownName { get; private init; }
 
     public static CqlInvalidException UnknownName(string message) => new(message) { IsUnknownName = true };
+
+    /// <summary>The error for a column or index that a table lacks. A system table, which has no storage id, never gains one.</summary>
+    internal static CqlInvalidException MissingIn(TableSchema table, string message) =>
+        new(message) { IsUnknownName = table.StorageId != default };
 }
 
 /// <summary>The operation is forbidden for all users. Drivers see Unauthorized (0x2100).</summary>

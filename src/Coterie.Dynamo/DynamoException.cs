@@ -28,6 +28,9 @@ public sealed class DynamoException(string type, string message, int status = 40
     /// <summary>True if retrying the same request shortly may succeed.</summary>
     public bool IsTransient => Status >= 500 || Type is ThrottlingType or ConflictType;
 
+    /// <summary>True if newer metadata may make the request valid. The node must confirm its metadata before reporting the error.</summary>
+    public bool DependsOnMetadata { get; init; } = type is NotFoundType or TableNotFoundType;
+
     /// <summary>The code for this error in a transaction's CancellationReasons, or in the response to one statement of a batch.</summary>
     public string ReasonCode => Type switch
     {
@@ -45,6 +48,9 @@ public sealed class DynamoException(string type, string message, int status = 40
 
     public static DynamoException Validation(string message) => new(ValidationType, message);
 
+    /// <summary>An error for an index that does not exist, or is not filled yet.</summary>
+    public static DynamoException NoIndex(string message) => new(ValidationType, message) { DependsOnMetadata = true };
+
     public static DynamoException EmptyKey(string reason) => new(ValidationType, $"One or more parameter values are not valid. {reason}") { IsOfEmptyKey = true };
 
     /// <summary>An error for malformed JSON, or for a value of the wrong JSON type.</summary>
@@ -58,7 +64,7 @@ public sealed class DynamoException(string type, string message, int status = 40
 
     public static DynamoException NotFound(string table) => new(NotFoundType, $"Requested resource not found: Table: {table} not found");
 
-    public static DynamoException InUse(string message) => new("ResourceInUseException", message);
+    public static DynamoException InUse(string message) => new("ResourceInUseException", message) { DependsOnMetadata = true };
 
     public static DynamoException LimitExceeded(string message) => new(LimitType, message);
 

@@ -82,6 +82,10 @@ public sealed class CoterieNode : IAsyncDisposable
 
     public IMetadataChanger? MetadataChanger => _cluster?.Metadata;
 
+    /// <inheritdoc cref="MetadataService.ConfirmAsync"/>
+    public Task ConfirmMetadataAsync(string answer) =>
+        _cluster?.Metadata.ConfirmAsync(answer) ?? throw new MetadataUnavailableException("this node is starting or stopping");
+
     /// <summary>Manages the cluster's format level. Null before startup.</summary>
     public FormatLevelUpgrader? Formats => _cluster?.Formats;
 

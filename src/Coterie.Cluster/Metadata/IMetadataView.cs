@@ -26,4 +26,8 @@ public interface IMetadataChanger
 public sealed record ChangeResult(ChangeOutcome Outcome, string? Warning);
 
 /// <summary>Thrown when a majority of the metadata log's voters cannot be reached.</summary>
-public sealed class MetadataUnavailableException(string message) : Exception(message);
+public sealed class MetadataUnavailableException(string message) : Exception(message)
+{
+    /// <summary>Set if the request ended before anything was proposed, so that another node may be tried.</summary>
+    public VoterCount? Unconfirmed { get; init; }
+}

@@ -56,8 +56,13 @@ internal sealed class MetadataCatchUp(
     }
 
     /// <summary>Pulls all entries from this address. Returns false if there was no reply or they could not be applied.</summary>
-    public Task<bool> FromAsync(IPEndPoint from, CancellationToken cancellationToken) =>
-        PullAsync((body, token) => new VotersByIdentity(messenger, log.Current).AskAsync(from, Verb.MetadataPull, body, AnswerTimeout, token), cancellationToken);
+    public Task<bool> FromAsync(IPEndPoint from, CancellationToken cancellationToken) => FromAsync(from, Epoch.Zero, cancellationToken);
+
+    /// <summary>Pulls all entries from this address. Also returns false if that node has not applied the given epoch.</summary>
+    public Task<bool> FromAsync(IPEndPoint from, Epoch applied, CancellationToken cancellationToken) => PullAsync(
+        (body, token) => new VotersByIdentity(messenger, log.Current).AskAsync(from, Verb.MetadataPull, body, AnswerTimeout, token),
+        applied,
+        cancellationToken);
 
     /// <summary>Waits for the running pull. Call after <c>stopping</c> has been cancelled.</summary>
     public Task StoppedAsync()
@@ -74,7 +79,7 @@ internal sealed class MetadataCatchUp(
         using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, stopping);
         try
         {
-            await PullAsync((body, token) => messenger.AskAsync(from, Verb.MetadataPull, body, AnswerTimeout, token), either.Token);
+            await PullAsync((body, token) => messenger.AskAsync(from, Verb.MetadataPull, body, AnswerTimeout, token), Epoch.Zero, either.Token);
             var metadata = log.Current;
             foreach (var peer in metadata.IsBootstrapped ? metadata.Nodes.Values.Select(node => node.PeerAddress) : metadata.Voters)
             {
@@ -95,7 +100,8 @@ internal sealed class MetadataCatchUp(
         }
     }
 
-    private async Task<bool> PullAsync(Func<byte[], CancellationToken, Task<ReplyQueue.Reply>> ask, CancellationToken cancellationToken)
+    private async Task<bool> PullAsync(
+        Func<byte[], CancellationToken, Task<ReplyQueue.Reply>> ask, Epoch applied, CancellationToken cancellationToken)
     {
         try
         {
@@ -141,7 +147,7 @@ internal sealed class MetadataCatchUp(
 
                 if (entries.Count == 0 || log.Current.Epoch >= theirs)
                 {
-                    return log.Current.Epoch >= theirs;
+                    return log.Current.Epoch >= theirs && theirs >= applied;
                 }
             }
         }

@@ -1,34 +1,53 @@
+using System.Net;
 using Coterie.Cluster.Consensus;
+using Coterie.Cluster.Membership;
+using Coterie.Model.Consistency;
 
 namespace Coterie.Cluster.Metadata;
 
-/// <summary>Asks the voters for a later epoch when a request names something unknown to this node. An acknowledged change is known to all nodes that were alive
-/// at the time, so replies from a majority (counting this node) suffice. Waiting callers share the next query, and queries are spaced out, so the load on the
-/// voters stays bounded however many requests name things that do not exist.</summary>
+/// <summary>
+/// Confirms this node's metadata with a majority of the voters, and catches up if they know a later epoch. A schema change is acknowledged
+/// only once a majority has applied it, so confirmed metadata has every change that was acknowledged before.
+/// </summary>
 internal sealed class MetadataRefresh(
-    MetadataLog log, MetadataCatchUp catchUp, MetadataIdentity self, TimeProvider time, CancellationToken stopping)
+    MetadataLog log, MetadataCatchUp catchUp, MetadataIdentity self, ILiveness liveness, TimeProvider time, CancellationToken stopping)
 {
-    private static readonly TimeSpan MaxWait = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(4);
+
+    /// <summary>Voters that are considered dead are asked too, because they may just have come back. They get only this long.</summary>
+    private static readonly TimeSpan MaxWaitForDead = TimeSpan.FromMilliseconds(500);
+
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(20);
 
     private readonly FifoAsyncLock _mutex = new();
     private long _begun;
     private long _ended = time.GetTimestamp();
+    private VoterCount _last;
 
-    /// <summary>Whether the last query caught up with a majority of the voters.</summary>
-    public bool HasSucceeded { get; private set; }
-
-    /// <summary>Waits for the next query of the voters, and catches up if they know a later epoch. Always returns in bounded time.</summary>
-    public async Task RunAsync()
+    /// <summary>
+    /// Waits for the next query of the voters. Callers share it, and queries are spaced out, so the load on the voters stays bounded
+    /// however many requests name things that do not exist.
+    /// </summary>
+    public async Task<VoterCount> AskSharedAsync()
     {
         var seen = Volatile.Read(ref _begun);
         await _mutex.EnterAsync(CancellationToken.None);
         try
         {
-            if (Volatile.Read(ref _begun) == seen && !stopping.IsCancellationRequested)
+            if (Volatile.Read(ref _begun) == seen)
             {
-                await AskAsync();
+                var rest = Pause - time.GetElapsedTime(_ended);
+                if (rest > TimeSpan.Zero && log.Current.Nodes.Count > 1 && !stopping.IsCancellationRequested)
+                {
+                    await Task.Delay(rest, time, CancellationToken.None);
+                }
+
+                Interlocked.Increment(ref _begun);
+                _last = await AskAsync(Epoch.Zero);
+                _ended = time.GetTimestamp();
             }
+
+            return _last;
         }
         finally
         {
@@ -36,40 +55,45 @@ internal sealed class MetadataRefresh(
         }
     }
 
-    private async Task AskAsync()
+    /// <summary>Asks the voters until a majority has answered, counting this node, or until that has become unlikely.</summary>
+    /// <param name="applied">A voter counts only once it has applied this epoch.</param>
+    public async Task<VoterCount> AskAsync(Epoch applied)
     {
-        using var maxWait = new CancellationTokenSource(MaxWait, time);
+        var metadata = log.Current;
+        var others = metadata.Voters.Where(voter => !voter.Equals(self.NameIn(metadata))).ToList();
+        var (own, majority) = (metadata.Voters.Length - others.Count, ReplicaCounts.Majority(metadata.Voters.Length));
+        var answered = own;
+        using var maxWait = new CancellationTokenSource(IsMajorityAlive() ? MaxWait : MaxWaitForDead, time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(maxWait.Token, stopping);
-        var missing = int.MaxValue;
         try
         {
-            var rest = Pause - time.GetElapsedTime(_ended);
-            if (rest > TimeSpan.Zero)
-            {
-                await Task.Delay(rest, time, either.Token);
-            }
-
-            Interlocked.Increment(ref _begun);
-            var metadata = log.Current;
-            var voters = metadata.Voters;
-            var others = voters.Where(voter => !voter.Equals(self.NameIn(metadata))).ToList();
-            missing = (voters.Length / 2) + 1 - (voters.Length - others.Count);
-            if (missing > 0)
-            {
-                await Task.WhenAll(others.Select(async voter =>
-                {
-                    if (await catchUp.FromAsync(voter, either.Token) && Interlocked.Decrement(ref missing) == 0)
-                    {
-                        maxWait.Cancel();
-                    }
-                }));
-            }
+            await (own >= majority || stopping.IsCancellationRequested ? Task.CompletedTask : Task.WhenAll(others.Select(AskOneAsync)));
         }
         catch (OperationCanceledException)
         {
-            // The caller checks the metadata to see whether it changed.
+            // A majority has answered, or the time is up.
         }
 
-        (_ended, HasSucceeded) = (time.GetTimestamp(), missing <= 0);
+        return new VoterCount(metadata.Voters.Length, answered);
+
+        bool IsMajorityAlive() => own + others.Count(voter => metadata.MemberAt(voter) is { } id && liveness.IsAlive(id)) >= majority;
+
+        async Task AskOneAsync(IPEndPoint voter)
+        {
+            while (!await catchUp.FromAsync(voter, applied, either.Token))
+            {
+                if (!IsMajorityAlive())
+                {
+                    return;
+                }
+
+                await Task.Delay(Pause, time, either.Token);
+            }
+
+            if (Interlocked.Increment(ref answered) == majority)
+            {
+                maxWait.Cancel();
+            }
+        }
     }
 }

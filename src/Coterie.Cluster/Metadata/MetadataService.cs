@@ -62,7 +62,7 @@ public sealed class MetadataService : IMetadataView, IMetadataChanger, IEpochGat
             Broken?.Invoke(problem);
         };
         _catchUp = new MetadataCatchUp(_log, io.Messenger, self, io.Time, logger, _stopping.Token);
-        _refresh = new MetadataRefresh(_log, _catchUp, self, io.Time, _stopping.Token);
+        _refresh = new MetadataRefresh(_log, _catchUp, self, liveness, io.Time, _stopping.Token);
         _proposer = new MetadataProposer(self.Id, _log, _catchUp, io, logger, _stopping.Token);
         _announcer = new MetadataAnnouncer(io.Messenger, liveness, io.Time);
         _recovery = new VoterRecovery(store);
@@ -94,16 +94,17 @@ public sealed class MetadataService : IMetadataView, IMetadataChanger, IEpochGat
     /// <exception cref="IOException">The metadata could not be made durable.</exception>
     internal Task JoinAsync(ClusterMetadata metadata) => _log.JumpAsync(metadata);
 
-    /// <summary>Asks the voters for metadata changes that this node has missed. Returns true if there were any.</summary>
-    public async Task<bool> RefreshAsync()
+    /// <summary>Fetches every acknowledged change that this node has missed. Call it before saying that something does not exist.</summary>
+    /// <param name="answer">What the client would be told from the present metadata, for the error's message.</param>
+    /// <exception cref="MetadataUnavailableException">No majority of the voters has answered.</exception>
+    public async Task ConfirmAsync(string? answer = null)
     {
-        var before = _log.Current;
-        await _refresh.RunAsync();
-        return !ReferenceEquals(before, _log.Current);
+        if (await _refresh.AskSharedAsync() is { IsMajority: false } count)
+        {
+            var known = answer is null ? "" : $". As far as it knows: {answer}";
+            throw new MetadataUnavailableException($"This node may have missed changes, because {count}{known}") { Unconfirmed = count };
+        }
     }
-
-    /// <summary>False if the last <see cref="RefreshAsync"/> failed, so that this node may still lack an acknowledged change.</summary>
-    public bool IsRefreshed() => _refresh.HasSucceeded;
 
     /// <summary>Call before a node that lost its store resumes its id. The node then abstains from epochs in which it may already have voted.</summary>
     public static Task ForgetAsync(IMetadataStore store) => VoterRecovery.BeginAsync(store);
@@ -155,7 +156,8 @@ public sealed class MetadataService : IMetadataView, IMetadataChanger, IEpochGat
             }
 
             var (outcome, entry) = await _proposer.DecideAsync(change.At(_time.GetUtcNow(), _log.Current.FormatLevel), cancellationToken);
-            return new ChangeResult(outcome, entry is null ? null : await AnnounceAsync(outcome.Metadata, entry, change is RoleChange { MayRevokeAccess: true } or AlterTable { StartsFeed: true }, cancellationToken));
+            var warning = entry is null ? null : await AnnounceAsync(outcome.Metadata, entry, ConcernsDead(change), cancellationToken);
+            return new ChangeResult(outcome, warning);
         }
         finally
         {
@@ -163,16 +165,58 @@ public sealed class MetadataService : IMetadataView, IMetadataChanger, IEpochGat
         }
     }
 
+    /// <summary>
+    /// Makes a client's change of the schema or the roles. Unlike <see cref="ChangeAsync"/>, it proposes nothing without a majority, and
+    /// adds no entry for a change that has no effect.
+    /// </summary>
+    /// <exception cref="MetadataUnavailableException">No majority of the voters has answered.</exception>
+    public async Task<ChangeResult> ChangeSchemaAsync(MetadataChange change, CancellationToken cancellationToken)
+    {
+        if (await _refresh.AskAsync(Epoch.Zero) is { IsMajority: false } before)
+        {
+            throw new MetadataUnavailableException($"Nothing was changed, because {before}") { Unconfirmed = before };
+        }
+
+        // A change without an effect may repeat one that has not reached all nodes, so it announces the last entry again.
+        var current = _log.Current;
+        var result = OutcomeIfNoEffect(current, change) is { } outcome && _log.Entry(current.Epoch) is { } last
+            ? new ChangeResult(outcome, await AnnounceAsync(current, last, ConcernsDead(change), cancellationToken))
+            : await ChangeAsync(change, cancellationToken);
+
+        // The announcement does not wait for nodes that are considered dead, and those may be the majority.
+        return await _refresh.AskAsync(result.Outcome.Metadata.Epoch) is { IsMajority: false } after
+            ? throw new MetadataUnavailableException($"{after}. The change may still take effect")
+            : result;
+    }
+
     public async ValueTask DisposeAsync()
     {
         _stopping.Cancel();
         await _proposer.StoppedAsync();
         await _recalling;
-        await _refresh.RunAsync();
+        await _refresh.AskSharedAsync();
         await _catchUp.StoppedAsync();
         await _voter.DisposeAsync();
         _log.Dispose();
         _stopping.Dispose();
+    }
+
+    private static bool ConcernsDead(MetadataChange change) =>
+        change is RoleChange { MayRevokeAccess: true } or AlterTable { StartsFeed: true };
+
+    /// <summary>The outcome of a change that would leave everything but the epoch as it is; otherwise null.</summary>
+    private ChangeOutcome? OutcomeIfNoEffect(ClusterMetadata metadata, MetadataChange change)
+    {
+        if (change.LeastLevel > metadata.FormatLevel)
+        {
+            return null;
+        }
+
+        // An ALTER counts as a change even if it sets the values that are there, so compare the results.
+        var outcome = MetadataTransition.Apply(metadata, change.At(_time.GetUtcNow(), metadata.FormatLevel));
+        var after = outcome.Metadata with { Epoch = metadata.Epoch };
+        var isSame = !outcome.Changed || MetadataCodec.Encode(after).AsSpan().SequenceEqual(MetadataCodec.Encode(metadata));
+        return isSame ? outcome with { Metadata = metadata } : null;
     }
 
     private async Task RecoverVotesAsync()

@@ -130,7 +130,9 @@ internal sealed class ExpressionBinder(TermBinder terms, IdSource ids)
             throw new CqlInvalidException($"Invalid field selection: {field} of a value of type {value.Type.CqlName}, which is not a user type");
         }
 
-        var place = type.IndexOf(field) is var at and >= 0 ? at : throw new CqlInvalidException($"{type.Name} has no field {field}");
+        var place = type.IndexOf(field) is var at and >= 0
+            ? at
+            : throw CqlInvalidException.UnknownName($"{type.Name} has no field {field}");
         return new ComputedTerm("field", type.FieldTypes[place].AsFrozen(), [value], values => FieldsReader.TryGet(values[0], place, out var found) ? found.ToArray() : null);
     }
 }

@@ -29,7 +29,7 @@ internal static class FilterBinder
         var index = IndexUse.Of(table, column, relation);
         if (relation.Operator == ComparisonOperator.Like && index is null)
         {
-            throw new CqlInvalidException($"LIKE restriction is only supported on properly indexed columns. {column.Name} is not");
+            throw CqlInvalidException.UnknownName($"LIKE restriction is only supported on properly indexed columns. {column.Name} is not");
         }
 
         if (relation.Operator.IsRangeBound())

@@ -44,9 +44,16 @@ internal sealed class Scope(ClusterMetadata metadata, ISystemSchema system, stri
             throw CqlInvalidException.UnknownName($"Keyspace '{inKeyspace}' does not exist");
         }
 
-        return found ?? throw (FeedTable(name) is null
-            ? CqlInvalidException.UnknownName($"table {inKeyspace}.{name.Name} does not exist")
-            : new CqlInvalidException($"Table {inKeyspace}.{name.Name} shows a feed, and can only be read"));
+        if (found is not null)
+        {
+            return found;
+        }
+
+        // Drivers probe for system tables, and need a final answer from any node.
+        var missing = $"table {inKeyspace}.{name.Name} does not exist";
+        throw System.IsSystemKeyspace(inKeyspace) ? new CqlInvalidException(missing)
+            : FeedTable(name) is null ? CqlInvalidException.UnknownName(missing)
+            : new CqlInvalidException($"Table {inKeyspace}.{name.Name} shows a feed, and can only be read");
     }
 
     /// <summary>One of the read-only tables of a feed; null if the name is not of such a table.</summary>

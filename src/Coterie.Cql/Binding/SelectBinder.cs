@@ -135,12 +135,14 @@ internal sealed class SelectBinder
     }
 
     /// <summary>The error for a query that needs ALLOW FILTERING.</summary>
-    private static CqlInvalidException FilteringRefused(WhereBinder where)
+    private CqlInvalidException FilteringRefused(WhereBinder where)
     {
         var filtered = where.OtherColumns.Count > 0 ? where.OtherColumns[0]
             : where.HasAnyPartitionPart && !where.HasAllPartitionParts ? where.RestrictedPartitionParts.First()
             : where.FirstClustering;
-        return new CqlInvalidException("Cannot execute this query as it might involve data filtering and thus may have unpredictable performance. "
+        return CqlInvalidException.MissingIn(
+            _table,
+            "Cannot execute this query as it might involve data filtering and thus may have unpredictable performance. "
             + $"If you want to execute this query despite the performance unpredictability, use ALLOW FILTERING (for the restriction on \"{filtered}\")");
     }
 

@@ -87,7 +87,12 @@ internal sealed class TermBinder(MarkerList markers, IdSource ids, TypeBinder ty
         foreach (var (field, value) in term.Fields)
         {
             var at = type.IndexOf(field);
-            fields[at >= 0 ? at : throw new CqlInvalidException($"Unknown field '{field}' in value of user defined type {type.Name}")] = Bind(value, type.FieldTypes[at], $"{name}.{field}");
+            if (at < 0)
+            {
+                throw CqlInvalidException.UnknownName($"Unknown field '{field}' in value of user defined type {type.Name}");
+            }
+
+            fields[at] = Bind(value, type.FieldTypes[at], $"{name}.{field}");
         }
 
         return Folded(new FieldsConstructor(type, [.. fields]));

@@ -24,7 +24,9 @@ internal sealed class JsonObject(Dictionary<string, JsonElement> values)
         foreach (var property in json.EnumerateObject())
         {
             var name = JsonValues.NameOf(property.Name);
-            values[table.Column(name) is null ? throw new CqlInvalidException($"JSON values map contains unrecognized column: {Model.Quoted.Of(name)}") : name] = property.Value;
+            values[name] = table.Column(name) is not null
+                ? property.Value
+                : throw CqlInvalidException.UnknownName($"JSON values map contains unrecognized column: {Model.Quoted.Of(name)}");
         }
 
         return new JsonObject(values);

@@ -136,7 +136,8 @@ internal static class JsonValues
         {
             var place = type.IndexOf(NameOf(property.Name));
             fields[place >= 0 ? place
-                : throw new CqlInvalidException($"Unknown field '{Quoted.Of(property.Name)}' in value of user defined type {type.Name}")] =
+                : throw CqlInvalidException.UnknownName(
+                    $"Unknown field '{Quoted.Of(property.Name)}' in value of user defined type {type.Name}")] =
                 Encode(type.FieldTypes[place], property.Value);
         }
 

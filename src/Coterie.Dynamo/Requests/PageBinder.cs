@@ -159,8 +159,9 @@ internal sealed class PageBinder
 
     public static DynamoIndex IndexOf(DynamoTable table, string name) => table.Indexes.FirstOrDefault(index => index.Definition.Name == name) switch
     {
-        null => throw DynamoException.Validation($"The table does not have the specified index: {name}"),
-        { IsFilled: false } index => throw DynamoException.Validation($"Cannot read from backfilling {(index.Definition.IsGlobal ? "global" : "local")} secondary index: {name}"),
+        null => throw DynamoException.NoIndex($"The table does not have the specified index: {name}"),
+        { IsFilled: false } index => throw DynamoException.NoIndex(
+            $"Cannot read from backfilling {(index.Definition.IsGlobal ? "global" : "local")} secondary index: {name}"),
         var index => index,
     };
 

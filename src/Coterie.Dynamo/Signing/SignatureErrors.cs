@@ -5,7 +5,8 @@ public static class SignatureErrors
 {
     public static DynamoException Missing() => new("MissingAuthenticationTokenException", "Request is missing Authentication Token");
 
-    public static DynamoException UnknownKey() => new("UnrecognizedClientException", "The security token included in the request is invalid");
+    public static DynamoException UnknownKey() =>
+        new("UnrecognizedClientException", "The security token included in the request is invalid") { DependsOnMetadata = true };
 
     public static DynamoException Mismatch() => Invalid("The request signature we calculated does not match the signature you provided. Check your secret access key and signing method");
 

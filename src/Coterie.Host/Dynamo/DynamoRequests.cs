@@ -2,6 +2,7 @@ using System.Globalization;
 using System.IO.Hashing;
 using System.Net;
 using System.Text.Json.Nodes;
+using Coterie.Cluster.Metadata;
 using Coterie.Dynamo;
 using Coterie.Dynamo.Answers;
 using Coterie.Dynamo.Signing;
@@ -79,7 +80,7 @@ internal sealed class DynamoRequests(CoterieNode node, SignatureGate? gate, Dyna
             // Check readiness first: a starting node has no keys yet, and must not report a valid key as unknown.
             _ = Frontend;
             var from = new IPEndPoint(context.Connection.RemoteIpAddress ?? IPAddress.None, context.Connection.RemotePort);
-            var claim = gate?.CheckHeaders(context.Request, from);
+            var claim = gate is null ? null : await CheckHeadersAsync(gate, context.Request, from);
             await body.ReadAsync(context.Request);
             var login = gate?.Admit(claim!, context.Request, from, body.Bytes.Span);
 
@@ -101,11 +102,35 @@ internal sealed class DynamoRequests(CoterieNode node, SignatureGate? gate, Dyna
         {
             return DynamoAnswer.Of(refusal);
         }
+        catch (MetadataUnavailableException unconfirmed)
+        {
+            return DynamoAnswer.Of(DynamoException.Unavailable(unconfirmed.Message));
+        }
         finally
         {
             body.Release();
             _objects.Return(charged);
         }
+    }
+
+    /// <summary>Confirms the metadata before it reports an access key as unknown.</summary>
+    private async ValueTask<SignatureClaim> CheckHeadersAsync(SignatureGate signatures, HttpRequest request, IPEndPoint from)
+    {
+        var roles = node.Metadata.Roles;
+        try
+        {
+            return signatures.CheckHeaders(request, from);
+        }
+        catch (DynamoException refusal) when (refusal.DependsOnMetadata)
+        {
+            await node.ConfirmMetadataAsync(refusal.Message);
+            if (ReferenceEquals(roles, node.Metadata.Roles))
+            {
+                throw;
+            }
+        }
+
+        return signatures.CheckHeaders(request, from);
     }
 
     /// <summary>Detects requests from unlisted, non-local web pages when authentication is off. The Host header proves nothing, because of DNS rebinding and because SDKs

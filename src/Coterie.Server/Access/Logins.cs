@@ -9,7 +9,7 @@ namespace Coterie.Server.Access;
 
 /// <summary>
 /// Authenticates clients by name and password (SASL PLAIN, as drivers send it for Cassandra's <c>PasswordAuthenticator</c>). It uses this
-/// node's copy of the roles, so it needs no other node.
+/// node's copy of the roles, so only a refusal needs other nodes.
 /// </summary>
 public sealed partial class Logins
 {
@@ -24,7 +24,7 @@ public sealed partial class Logins
 
     private static readonly UTF8Encoding StrictUtf8 = new(encoderShouldEmitUTF8Identifier: false, throwOnInvalidBytes: true);
 
-    private readonly IMetadataView _metadata;
+    private readonly MetadataService _metadata;
     private readonly IAuditLog _audit;
     private readonly TimeProvider _time;
     private readonly ServerCounters _counters;
@@ -33,7 +33,9 @@ public sealed partial class Logins
     private readonly LoginThrottle _brake;
     private readonly ConcurrentDictionary<(Guid Role, IPAddress From), long> _noted = new();
 
-    internal Logins(IMetadataView metadata, IPasswordHasher hasher, IdSource ids, IAuditLog audit, TimeProvider time, ServerCounters counters, ILogger log)
+    internal Logins(
+        MetadataService metadata, IPasswordHasher hasher, IdSource ids, IAuditLog audit, TimeProvider time, ServerCounters counters,
+        ILogger log)
     {
         (_metadata, _audit, _time, _counters, _log) = (metadata, audit, time, counters, log);
         _brake = new LoginThrottle(time);
@@ -42,7 +44,28 @@ public sealed partial class Logins
 
     /// <param name="withEachRequest">True if every request carries the password. Such logins are audited once an hour.</param>
     /// <exception cref="ClientErrorException">Authentication failed. Thrown after a delay.</exception>
+    /// <exception cref="MetadataUnavailableException">It failed, but this node may have missed a new role or password.</exception>
     public async ValueTask<Login> LogInAsync(IPEndPoint from, ReadOnlyMemory<byte> token, bool withEachRequest = false)
+    {
+        var roles = _metadata.Current.Roles;
+        try
+        {
+            return await CheckAsync(from, token, withEachRequest);
+        }
+        catch (ClientErrorException refusal) when (refusal.Code == ErrorCode.BadCredentials)
+        {
+            // Every refusal is confirmed, so that the answer does not reveal which names exist.
+            await _metadata.ConfirmAsync(refusal.Message);
+            if (ReferenceEquals(roles, _metadata.Current.Roles))
+            {
+                throw;
+            }
+        }
+
+        return await CheckAsync(from, token, withEachRequest);
+    }
+
+    private async ValueTask<Login> CheckAsync(IPEndPoint from, ReadOnlyMemory<byte> token, bool withEachRequest)
     {
         var (name, password, problem) = Read(token.Span);
         var role = problem is null ? _metadata.Current.Roles.GetValueOrDefault(name) : null;

@@ -54,7 +54,7 @@ public sealed class DynamoFrontend
                 kind = plan is WritesPlan or StatementBatchPlan { Writes: true } ? RequestKind.Write
                     : plan is ReadsPlan or PagePlan or ShardPlan or SelectPlan or StatementBatchPlan ? RequestKind.Read
                     : RequestKind.Other;
-                CheckAccess(request, plan);
+                await AuthorizeAsync(request, plan);
                 if (await (kind == RequestKind.Other ? ChangeAsync(request, plan) : RunLimitedAsync(request, plan)) is { } answer)
                 {
                     return answer;
@@ -73,7 +73,7 @@ public sealed class DynamoFrontend
         }
     }
 
-    /// <summary>Compiles the request. Before reporting a table as missing, it refreshes the metadata and tries again.</summary>
+    /// <summary>Compiles the request. Before reporting a table or index as missing, it confirms the metadata and tries again.</summary>
     private async ValueTask<DynamoPlan> CompileAsync(DynamoRequest request)
     {
         var scope = ScopeOf(request);
@@ -85,17 +85,12 @@ public sealed class DynamoFrontend
                 return plan;
             }
 
-            await _services.Metadata.RefreshAsync();
+            await _services.Metadata.ConfirmAsync();
         }
-        catch (DynamoException e) when (e.Type is DynamoException.NotFoundType or DynamoException.TableNotFoundType)
+        catch (DynamoException e) when (e.DependsOnMetadata || request.Operation is "UpdateTable" or "UpdateTimeToLive")
         {
-            await _services.Metadata.RefreshAsync();
-            if (request.Operation is "DescribeStream" or "GetShardIterator" or "GetRecords" && !_services.Metadata.IsRefreshed())
-            {
-                // Readers take a missing stream for the end of their work, and do not ask again.
-                throw DynamoException.Unavailable("This node does not know the stream, and cannot update its metadata");
-            }
-
+            // Those two operations are validated against the table's present settings.
+            await _services.Metadata.ConfirmAsync(e.Message);
             if (ReferenceEquals(scope.Catalog, _parts.Tables.Catalog))
             {
                 throw;
@@ -126,6 +121,29 @@ public sealed class DynamoFrontend
             Region = request.Region ?? DynamoScope.LocalRegion,
             Accepted = request.Accepted,
         };
+
+    /// <summary>Confirms the metadata before it denies access, because the permission may be new.</summary>
+    private async ValueTask AuthorizeAsync(DynamoRequest request, DynamoPlan plan)
+    {
+        try
+        {
+            CheckAccess(request, plan);
+        }
+        catch (ClientErrorException denied)
+        {
+            try
+            {
+                await _services.Metadata.ConfirmAsync(denied.Message);
+            }
+            catch (MetadataUnavailableException)
+            {
+                _services.Access.Audit.Record(new AuditEvent(AuditKind.Refused, request.Login?.Role, request.From, denied.Message));
+                throw;
+            }
+
+            CheckAccess(request, plan);
+        }
+    }
 
     private void CheckAccess(in DynamoRequest request, DynamoPlan plan)
     {
@@ -202,7 +220,8 @@ public sealed class DynamoFrontend
             DynamoException known => known,
             ClientErrorException { Code: ErrorCode.Unauthorized } => new DynamoException(DynamoException.AccessDeniedType, e.Message),
             ClientErrorException { Code: ErrorCode.Overloaded } or InsufficientMemoryException => DynamoException.Throttled(e.Message),
-            MetadataUnavailableException => DynamoException.Unavailable($"Tables cannot be changed now: {e.Message}"),
+            MetadataUnavailableException { Unconfirmed: not null } => DynamoException.Unavailable(e.Message),
+            MetadataUnavailableException => DynamoException.Internal($"Tables cannot be changed now: {e.Message}"),
             OperationCanceledException or ObjectDisposedException => DynamoException.Unavailable("This node is stopping"),
             _ => null,
         };

@@ -36,6 +36,15 @@ internal sealed class Script
     /// <summary>Repeats the request until it gets a definite answer.</summary>
     public CqlAnswer Ask(CqlRequest request, int node = 0) => Cluster.Simulation.Insist(_client, [Cluster.CqlAddresses[node]], request, Limit);
 
+    /// <summary>Sends the statement once, whatever the answer.</summary>
+    public CqlAnswer AskOnce(string statement, int node, ushort level = RegisterWorkloadOptions.Quorum)
+    {
+        var connection = new CqlClient(_client, Cluster.CqlAddresses[node]);
+        var answer = Cluster.Simulation.Run(_client, () => connection.QueryAsync(new CqlRequest(statement, level), Limit), 2 * Limit);
+        connection.Close();
+        return answer;
+    }
+
     public CqlAnswer Must(CqlRequest request, int node = 0)
     {
         var answer = Ask(request, node);

@@ -66,7 +66,7 @@ internal sealed record CutOffRun(bool IsDown) : ClusterRun
     {
         var before = cluster.Simulation.Now;
         var ddl = Ask(cluster, client, apart, "CREATE TABLE s.refused (k int PRIMARY KEY)", RegisterWorkloadOptions.One, RefusalLimit);
-        if (ddl.Outcome != CqlOutcome.Unknown || !ddl.Text.Contains("a majority of its voters", StringComparison.Ordinal))
+        if (ddl.Outcome != CqlOutcome.Unavailable || !ddl.Text.Contains("a majority of its voters", StringComparison.Ordinal))
         {
             return $"CREATE TABLE through a node without a majority, after {cluster.Simulation.Now - before}: {ddl.Outcome} {ddl.Text}";
         }

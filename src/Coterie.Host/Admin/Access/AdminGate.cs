@@ -1,6 +1,7 @@
 using System.Net;
 using System.Security.Cryptography;
 using System.Text;
+using Coterie.Cluster.Metadata;
 using Coterie.Host.Access;
 using Coterie.Model.Metadata;
 using Coterie.Model.Metadata.Access;
@@ -56,6 +57,10 @@ internal sealed class AdminGate(Func<Logins?> logins, Func<ClusterMetadata> meta
             var from = new IPEndPoint(askedFor ?? context.Connection.RemoteIpAddress ?? IPAddress.None, askedFor is null ? context.Connection.RemotePort : 0);
             var by = (await doors.LogInAsync(from, credentials.Token, withEachRequest: true)).AuthorityIn(metadata());
             return (by, Problem(by, need, context.Request.Query) is { } problem ? AdminAnswer.Text(StatusCodes.Status403Forbidden, problem) : null);
+        }
+        catch (MetadataUnavailableException e)
+        {
+            return Refused(StatusCodes.Status503ServiceUnavailable, $"{e.Message}.");
         }
         catch (ClientErrorException e)
         {

@@ -38,7 +38,7 @@ internal sealed class AccessKeyRoutes(CoterieNode node, OperatorFile file, KeyFi
         return caller.By is null && !file.Matches(request?.Secret) ? new(Refuse(caller, "this requires a role's name and password, or the secret in this node's data directory"))
             : request is null ? new(AdminAnswer.Text(400, "not a request about access keys: expected a JSON object with a role or an id"))
             : !node.IsServing ? new(AdminAnswer.NotReady)
-            : run(request, caller);
+            : node.ConfirmNotFoundAsync(() => run(request, caller));
     });
 
     private async ValueTask<AdminAnswer> CreateAsync(AccessKeyRequest request, AdminCaller caller)

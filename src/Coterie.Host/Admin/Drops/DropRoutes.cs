@@ -22,7 +22,9 @@ internal sealed class DropRoutes(CoterieNode node, IStorageEngine engine, TimeSp
         return new AdminAnswer(200, AdminAnswer.Json, JsonSerializer.Serialize(new DropsReport(things), DropJson.Default.DropsReport));
     }
 
-    public async ValueTask<AdminAnswer> UndropAsync(ReadOnlyMemory<byte> body)
+    public ValueTask<AdminAnswer> UndropAsync(ReadOnlyMemory<byte> body) => node.ConfirmNotFoundAsync(() => TryUndropAsync(body));
+
+    private async ValueTask<AdminAnswer> TryUndropAsync(ReadOnlyMemory<byte> body)
     {
         if (AdminBody.Parse(body, DropJson.Default.UndropRequest) is not { } request || (request.Forget && request.As is not null))
         {

@@ -65,7 +65,7 @@ internal sealed class AccessExecutor(CqlServices services, IPasswordHasher? hash
 
     private async ValueTask ChangeAsync(ClientRequest request, RoleChange change)
     {
-        var result = await services.Metadata.ChangeAsync(change, services.Stopping);
+        var result = await services.Metadata.ChangeSchemaAsync(change, services.Stopping);
         if (result.Outcome.Refusal != ChangeRefusal.None)
         {
             throw ClientErrorException.Invalid(result.Outcome.Message);

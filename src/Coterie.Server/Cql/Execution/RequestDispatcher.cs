@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Coterie.Cluster.Metadata;
 using Coterie.Cql;
 using Coterie.Cql.Plans;
 using Coterie.Protocol;
@@ -40,15 +41,16 @@ internal sealed class RequestDispatcher : IRequestDispatcher
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder))]
     public async ValueTask AnswerAsync(ClientRequest request)
     {
+        var epoch = _services.Metadata.Current.Epoch;
         try
         {
             await _services.Heartbeats.SettleTimeAsync();
             using var turn = await _services.Large.TakeAsync(request.Body.Length);
             await DispatchAsync(request);
         }
-        catch (CqlInvalidException unknown) when (unknown.IsUnknownName)
+        catch (Exception refusal) when (DependsOnMetadata(refusal))
         {
-            await RetryAfterRefreshAsync(request, unknown);
+            await ConfirmOrRetryAsync(request, refusal, epoch);
         }
         catch (Exception e)
         {
@@ -56,27 +58,51 @@ internal sealed class RequestDispatcher : IRequestDispatcher
         }
     }
 
+    private static bool DependsOnMetadata(Exception refusal) =>
+        refusal is CqlInvalidException { IsUnknownName: true } or ClientErrorException { Code: ErrorCode.Unauthorized };
+
     /// <summary>
-    /// Refreshes the metadata and retries once, since another node may just have created the unknown object. This is safe because
-    /// statements are compiled before anything is executed.
+    /// Confirms the metadata, and retries once if it has changed: another node may have created the unknown object, or granted the
+    /// permission. This is safe because statements are compiled and authorized before anything is executed.
     /// </summary>
-    private async ValueTask RetryAfterRefreshAsync(ClientRequest request, CqlInvalidException unknown)
+    private async ValueTask ConfirmOrRetryAsync(ClientRequest request, Exception refusal, Epoch refusedAt)
     {
         try
         {
-            if (!await _services.Metadata.RefreshAsync())
+            await _services.Metadata.ConfirmAsync(refusal.Message);
+            if (_services.Metadata.Current.Epoch == refusedAt)
             {
-                Fail(request, unknown);
+                Fail(request, refusal);
                 return;
             }
 
             request.Rewind();
             await DispatchAsync(request);
         }
+        catch (MetadataUnavailableException e) when (e.Unconfirmed is not null)
+        {
+            AuditIfUnauthorized(request, refusal);
+            Fail(request, e);
+        }
         catch (Exception e)
         {
             Fail(request, e);
         }
+    }
+
+    /// <summary>Answers a DROP … IF EXISTS that found nothing to drop, unless newer metadata has the object.</summary>
+    private async ValueTask DropNothingAsync(ClientRequest request, StatementContext statement)
+    {
+        await _services.Metadata.ConfirmAsync();
+        var compiled = _services.Compiler.Refresh(statement.Compiled, statement.Text, statement.Keyspace);
+        if (compiled.Plan is NothingPlan)
+        {
+            Answer.Void(request, null, null);
+            return;
+        }
+
+        _services.Access.Control.Check(request.Session.Login, compiled.Plan);
+        await RunPlanAsync(request, statement with { Compiled = compiled });
     }
 
     private ValueTask DispatchAsync(ClientRequest request)
@@ -241,8 +267,7 @@ internal sealed class RequestDispatcher : IRequestDispatcher
             case SchemaPlan schema:
                 return ChangeAsync(request, statement, _schema.ChangeAsync(request, schema));
             case NothingPlan:
-                Answer.Void(request, null, null);
-                return ValueTask.CompletedTask;
+                return DropNothingAsync(request, statement);
             case DescribePlan describe:
                 DescribeExecutor.Describe(request, describe);
                 return ValueTask.CompletedTask;
@@ -371,15 +396,20 @@ internal sealed class RequestDispatcher : IRequestDispatcher
             _services.Log.RequestFailed(e);
         }
 
-        if (CqlErrors.CodeOf(e) == ErrorCode.Unauthorized)
-        {
-            _services.Access.Audit.Record(new AuditEvent(AuditKind.Refused, request.Session.Login?.Role, request.Connection.RemoteEndPoint, e.Message));
-        }
-
+        AuditIfUnauthorized(request, e);
         Answer.Error(request, e);
         if (e is BrokenInvariantException)
         {
             _services.Fatal(e);
+        }
+    }
+
+    private void AuditIfUnauthorized(ClientRequest request, Exception e)
+    {
+        if (CqlErrors.CodeOf(e) == ErrorCode.Unauthorized)
+        {
+            var from = request.Connection.RemoteEndPoint;
+            _services.Access.Audit.Record(new AuditEvent(AuditKind.Refused, request.Session.Login?.Role, from, e.Message));
         }
     }
 

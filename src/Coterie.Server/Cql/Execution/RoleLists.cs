@@ -1,4 +1,5 @@
 using System.Text;
+using Coterie.Cql;
 using Coterie.Cql.Plans;
 using Coterie.Model.Metadata;
 using Coterie.Model.Metadata.Access;
@@ -123,7 +124,7 @@ internal static class RoleLists
     {
         if (!metadata.Roles.ContainsKey(role))
         {
-            throw ClientErrorException.Invalid($"{Resource.OfRole(role)} doesn't exist");
+            throw CqlInvalidException.UnknownName($"{Resource.OfRole(role)} doesn't exist");
         }
     }
 

@@ -19,7 +19,7 @@ internal sealed class SchemaExecutor(CqlServices services)
             throw ClientErrorException.Invalid($"{plan.Keyspace} keyspace is not user-modifiable.");
         }
 
-        var result = await services.Metadata.ChangeAsync(Owned(request, plan.Change), services.Stopping);
+        var result = await services.Metadata.ChangeSchemaAsync(Owned(request, plan.Change), services.Stopping);
         ThrowIfRefused(result.Outcome, plan);
         if (plan.Change is AlterTable { StartsFeed: true } && result.Warning is { } unconfirmed)
         {

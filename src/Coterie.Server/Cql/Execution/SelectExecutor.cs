@@ -24,6 +24,12 @@ internal sealed class SelectExecutor(CqlServices services)
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder))]
     public async ValueTask ExecuteAsync(ClientRequest request, StatementContext statement)
     {
+        if (statement.Compiled.Keyspace is null && request.Parameters.Consistency == ConsistencyLevel.Serial)
+        {
+            // A system table shows this node's metadata. At SERIAL, it must show every acknowledged change.
+            await services.Metadata.ConfirmAsync();
+        }
+
         var page = _pages.Rent();
         var turn = await services.Large.TakeForAnswerAsync(request, statement);
         try

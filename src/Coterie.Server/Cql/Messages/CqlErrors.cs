@@ -29,6 +29,7 @@ internal static class CqlErrors
         OverLimitException or LastTimestampException => ErrorCode.Invalid,
         MalformedDataException => ErrorCode.Protocol,
         OperationCanceledException or OutOfMemoryException => ErrorCode.Overloaded,
+        MetadataUnavailableException { Unconfirmed: not null } => ErrorCode.Unavailable,
 
         // The change may still commit. A server error would make drivers assume that the node is broken and try the next one.
         MetadataUnavailableException => ErrorCode.WriteTimeout,
@@ -61,6 +62,10 @@ internal static class CqlErrors
                     frame.WriteString(type);
                 }
 
+                break;
+            case MetadataUnavailableException { Unconfirmed: { } count }:
+                var refusal = new RequestOutcome(RequestResult.Unavailable, count.Required, count.Answered, Failed: 0, DataPresent: false);
+                WriteCounts(frame, code, refusal, ConsistencyLevel.Serial, version, null);
                 break;
             case MetadataUnavailableException:
                 var outcome = new RequestOutcome(RequestResult.Timeout, Required: 1, Answered: 0, Failed: 0, DataPresent: false);

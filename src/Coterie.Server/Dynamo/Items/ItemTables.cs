@@ -1,3 +1,4 @@
+using Coterie.Cluster.Metadata;
 using Coterie.Dynamo;
 using Coterie.Dynamo.Plans;
 using Coterie.Dynamo.Tables;
@@ -23,7 +24,14 @@ internal sealed class ItemTables(ExecutionServices services)
     {
         if (services.Metadata.Current.NextStorageId <= table.Value)
         {
-            await services.Metadata.RefreshAsync();
+            try
+            {
+                await services.Metadata.ConfirmAsync();
+            }
+            catch (MetadataUnavailableException e)
+            {
+                throw DynamoException.Unavailable(e.Message);
+            }
         }
 
         var catalog = Catalog;
@@ -82,7 +90,7 @@ internal sealed class ItemTables(ExecutionServices services)
 
     private async Task<ChangeOutcome> ChangeAsync(MetadataChange change, string table)
     {
-        var outcome = (await services.Metadata.ChangeAsync(change, services.Stopping)).Outcome;
+        var outcome = (await services.Metadata.ChangeSchemaAsync(change, services.Stopping)).Outcome;
         return outcome.Refusal switch
         {
             ChangeRefusal.None => outcome,

@@ -1,0 +1,28 @@
+using Coterie.Cluster.Metadata;
+using Coterie.Node;
+
+namespace Coterie.Host.Admin;
+
+internal static class ConfirmedAnswers
+{
+    /// <summary>Runs a request that looks a name up in the metadata. It answers 404 only if a majority has confirmed that.</summary>
+    public static async ValueTask<AdminAnswer> ConfirmNotFoundAsync(this CoterieNode node, Func<ValueTask<AdminAnswer>> run)
+    {
+        var answer = await run();
+        if (answer.Status != 404)
+        {
+            return answer;
+        }
+
+        try
+        {
+            await node.ConfirmMetadataAsync(answer.Body.TrimEnd());
+        }
+        catch (MetadataUnavailableException unavailable)
+        {
+            return AdminAnswer.Text(503, unavailable.Message);
+        }
+
+        return await run();
+    }
+}
