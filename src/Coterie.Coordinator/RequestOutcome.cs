@@ -5,7 +5,7 @@ public enum RequestResult : byte
 {
     Success = 0,
 
-    /// <summary>Too few replicas were alive. This was known before anything was sent, so nothing was applied.</summary>
+    /// <summary>Too few replicas were alive, or they had no leader. Nothing was applied, or will be.</summary>
     Unavailable,
 
     /// <summary>Too few replicas replied in time. A write may still have been applied, and is not rolled back.</summary>
@@ -55,6 +55,9 @@ public readonly record struct RequestOutcome(RequestResult Result, int Required,
     public static RequestOutcome NoRoomForId => new(RequestResult.Overloaded, 0, 0, 0, DataPresent: false);
 
     public bool IsSuccess => Result == RequestResult.Success;
+
+    /// <summary>Whether enough members of a Raft group were alive, but the request found no leader among them.</summary>
+    public bool LacksLeader => Result == RequestResult.Unavailable && Required > 0 && Answered >= Required;
 
     /// <summary>The replicas whose failures made the request fail; null for other results, or if they are unknown.</summary>
     public IReadOnlyList<NodeId>? FailedReplicas { get; init; }

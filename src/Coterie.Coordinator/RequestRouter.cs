@@ -65,7 +65,10 @@ public sealed record RequestRouter : IReadCoordinator, IWriteCoordinator, ICondi
             }
 
             (request, began) = (request.In(table), _cluster.Time.GetTimestamp());
-            outcome = await send(request);
+            var again = await send(request);
+
+            // The first attempt may have been applied before the TRUNCATE, and an undrop would bring it back.
+            outcome = again.Outcome.Result == RequestResult.Unavailable ? outcome : again;
         }
     }
 }

@@ -31,6 +31,9 @@ public sealed class DynamoException(string type, string message, int status = 40
     /// <summary>True if newer metadata may make the request valid. The node must confirm its metadata before reporting the error.</summary>
     public bool DependsOnMetadata { get; init; } = type is NotFoundType or TableNotFoundType;
 
+    /// <summary>True for the transient errors that promise that nothing was applied.</summary>
+    public bool IsRefusal => Status == 503 || Type == ThrottlingType;
+
     /// <summary>The code for this error in a transaction's CancellationReasons, or in the response to one statement of a batch.</summary>
     public string ReasonCode => Type switch
     {
@@ -85,4 +88,7 @@ public sealed class DynamoException(string type, string message, int status = 40
     public static DynamoException Internal(string message) => new("InternalServerError", message, 500);
 
     public static DynamoException Unavailable(string message) => new("ServiceUnavailable", message, 503);
+
+    /// <summary>Replaces the refusal of a later step of a write, since the earlier steps have taken effect.</summary>
+    public DynamoException AsPossiblyApplied() => Internal($"{Message}. The write may still be applied");
 }

@@ -57,7 +57,7 @@ public sealed class CountHandler : IRequestHandler
             return;
         }
 
-        if (_parts.Cluster.Time.GetTimestamp() > request.Deadline || Interlocked.Increment(ref _held) > Limits.CountsHeldMax)
+        if (Interlocked.Increment(ref _held) > Limits.CountsHeldMax || _parts.Cluster.Time.GetTimestamp() > request.Deadline)
         {
             Interlocked.Decrement(ref _held);
             request.Reply.Send(ReplyStatus.Overloaded, []);

@@ -23,15 +23,15 @@ internal sealed class PaxosReadCoordinator(
         var began = time.GetTimestamp();
         var isLocal = request.Requirement.Scope == RequirementScope.LocalDatacenter;
         var (replicas, voters) = Voters.Find(maps, request.Keyspace.Name, request.Command.Token, isLocal);
-        if (proposer.CountAlive(voters) < voters.Majority)
+        if (proposer.CountAlive(voters) is var alive && alive < voters.Majority)
         {
-            return Failed(replicas, RequestResult.Unavailable);
+            return Failed(new RequestOutcome(RequestResult.Unavailable, voters.Majority, alive, 0, DataPresent: false));
         }
 
         return await TryFinishAsync(
             () => Voters.Find(maps, request.Keyspace.Name, request.Command.Token, isLocal).Voters, Voters.Encode(request.Command), request.Timeout)
             ? await reads.ReadAsync(request with { IsSerial = false, Timeout = request.Timeout - time.GetElapsedTime(began) })
-            : Failed(replicas, RequestResult.Timeout);
+            : Failed(replicas.OutcomeOf(RequestResult.Timeout));
     }
 
     /// <summary>
@@ -87,5 +87,5 @@ internal sealed class PaxosReadCoordinator(
         return false;
     }
 
-    private static ReadOutcome Failed(ReplicaSet replicas, RequestResult result) => new(replicas.OutcomeOf(result), [], Exhausted: false, null);
+    private static ReadOutcome Failed(RequestOutcome outcome) => new(outcome, [], Exhausted: false, null);
 }

@@ -62,10 +62,10 @@ public sealed class PaxosWriteCoordinator : IConditionalWriteCoordinator
     private (ReplicaSet Replicas, Voters Voters) Find(in ConditionalRequest request) =>
         Voters.Find(_cluster.Maps, request.Keyspace.Name, request.Read.Token, request.SerialRequirement.Scope == RequirementScope.LocalDatacenter);
 
-    private ConditionalOutcome Ended(ReplicaSet replicas, RequestResult result)
+    private ConditionalOutcome Ended(ReplicaSet replicas, RequestResult result, int alive = 0)
     {
         _counters.WriteEnded(result);
-        return new ConditionalOutcome(replicas.OutcomeOf(result), IsApplied: false, []);
+        return new ConditionalOutcome(replicas.OutcomeOf(result, alive), IsApplied: false, []);
     }
 
     /// <summary>Runs the Paxos rounds of one request until it is applied, its condition fails, or it times out.</summary>
@@ -118,9 +118,12 @@ public sealed class PaxosWriteCoordinator : IConditionalWriteCoordinator
 
                 // Look up the replicas again, because the range may have moved since the last attempt.
                 (_replicas, _voters) = _owner.Find(_request);
-                if (proposer.CountAlive(_voters) < _voters.Majority)
+                if (proposer.CountAlive(_voters) is var alive && alive < _voters.Majority)
                 {
-                    return _owner.Ended(_replicas, _tried.Count == 0 ? RequestResult.Unavailable : RequestResult.Timeout);
+                    var failed = _tried.Count == 0
+                        ? _owner.Ended(_replicas, RequestResult.Unavailable, alive)
+                        : _owner.Ended(_replicas, RequestResult.Timeout);
+                    return failed with { Outcome = failed.Outcome with { Required = _voters.Majority } };
                 }
 
                 if (takesTurn && MayUseFastPath && await TryFastPathAsync() is { } inTurn)

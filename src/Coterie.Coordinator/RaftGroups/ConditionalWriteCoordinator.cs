@@ -42,10 +42,10 @@ internal sealed class ConditionalWriteCoordinator(
         {
             if (seen is null)
             {
-                (var result, seen) = await ReadAsync(members, placed, request.Read, request.Timeout - cluster.Time.GetElapsedTime(began));
+                (var read, seen) = await ReadAsync(members, placed, request.Read, request.Timeout - cluster.Time.GetElapsedTime(began));
                 if (seen is null)
                 {
-                    return Ended(members, result);
+                    return Ended(members, read.Result, read.Alive);
                 }
             }
 
@@ -77,7 +77,7 @@ internal sealed class ConditionalWriteCoordinator(
             var answer = await CompareAsync(members, request.Read, seen.Hash, mutation, request.Timeout - cluster.Time.GetElapsedTime(began));
             if (answer.Result != RequestResult.Success)
             {
-                return Ended(members, answer.Result);
+                return Ended(members, answer.Result, answer.Alive);
             }
 
             if (answer.Reply.Verdict == LeaderVerdict.Done)
@@ -91,7 +91,8 @@ internal sealed class ConditionalWriteCoordinator(
     }
 
     /// <summary>Does a linearizable read of the rows at the Raft leader.</summary>
-    private async Task<(RequestResult Result, ObservedRows? Seen)> ReadAsync(ReplicaSet members, Epoch placed, ReadCommand read, TimeSpan timeout)
+    private async Task<(LeaderAnswer Answer, ObservedRows? Seen)> ReadAsync(
+        ReplicaSet members, Epoch placed, ReadCommand read, TimeSpan timeout)
     {
         var began = cluster.Time.GetTimestamp();
         while (true)
@@ -99,19 +100,19 @@ internal sealed class ConditionalWriteCoordinator(
             var answer = await requests.BarrierAsync(members, timeout - cluster.Time.GetElapsedTime(began));
             if (answer.Result != RequestResult.Success)
             {
-                return (answer.Result, null);
+                return (answer, null);
             }
 
             var (status, response) = await requests.ReadAsync(answer.Leader, read, timeout - cluster.Time.GetElapsedTime(began), placed);
             switch (status)
             {
                 case ReplyStatus.Ok:
-                    return (RequestResult.Success, ObservedRows.In(response));
+                    return (answer, ObservedRows.In(response));
                 case ReplyStatus.Moved:
-                    return (RequestResult.Moved, null);
+                    return (answer with { Result = RequestResult.Moved }, null);
                 case ReplyStatus.Failed or ReplyStatus.Stale:
                     // Stale means that the table was truncated or dropped.
-                    return (RequestResult.Failure, null);
+                    return (answer with { Result = RequestResult.Failure }, null);
             }
 
             await requests.PauseAsync();
@@ -125,10 +126,10 @@ internal sealed class ConditionalWriteCoordinator(
         return requests.WriteAsync(members, isConditional: true, body.WrittenSpan, timeout);
     }
 
-    private ConditionalOutcome Ended(ReplicaSet members, RequestResult result)
+    private ConditionalOutcome Ended(ReplicaSet members, RequestResult result, int alive = 0)
     {
         counters.WriteEnded(result);
-        return new ConditionalOutcome(members.OutcomeOf(result), IsApplied: false, []);
+        return new ConditionalOutcome(members.OutcomeOf(result, alive), IsApplied: false, []);
     }
 
     /// <summary>The rows that a condition is evaluated on, with their hash for the compare-and-set.</summary>

@@ -75,7 +75,7 @@ internal sealed class LeaderReadCoordinator(
                 var answer = await requests.BarrierAsync(members, left);
                 if (answer.Result != RequestResult.Success)
                 {
-                    return new ReadOutcome(members.OutcomeOf(answer.Result), [], Exhausted: false, null);
+                    return new ReadOutcome(members.OutcomeOf(answer.Result, answer.Alive), [], Exhausted: false, null);
                 }
 
                 leaders[members.Group] = _alone.GetOrAdd(answer.Leader, static node => new ReplicaSet([node], [""], ""));
@@ -85,9 +85,14 @@ internal sealed class LeaderReadCoordinator(
                 request with { Requirement = One, Timeout = left }, members => leaders.GetValueOrDefault(members.Group, ReplicaSet.Empty));
 
             // Unavailable here means that the leader just died or the rows moved to another Raft group, so start over.
-            if (outcome.Outcome.Result != RequestResult.Unavailable || time.GetElapsedTime(began) >= request.Timeout)
+            if (outcome.Outcome.Result != RequestResult.Unavailable)
             {
                 return outcome.Report is { } report ? outcome with { Report = GroupSurvey.AsLeaderRead(report) } : outcome;
+            }
+
+            if (time.GetElapsedTime(began) >= request.Timeout)
+            {
+                return outcome with { Outcome = outcome.Outcome with { Result = RequestResult.Timeout } };
             }
         }
     }

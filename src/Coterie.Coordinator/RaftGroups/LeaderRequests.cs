@@ -84,24 +84,26 @@ internal sealed class LeaderRequests(
         var tried = 0;
         var hint = LeaderOf(members);
         var mayBeDone = false;
+        var (lacksLeader, isLeaderSlow) = (false, false);
         var firstAsked = began;
         for (var attempt = 0; ; attempt++)
         {
             members = attempt == 0 ? members : CurrentMembers(members);
             var left = timeout - cluster.Time.GetElapsedTime(began);
-            if (CountAlive(members) < members.Majority || left <= TimeSpan.Zero)
+            var alive = CountAlive(members);
+            if (alive < members.Majority || left <= TimeSpan.Zero || (lacksLeader && !options.WaitsForElection))
             {
-                return new LeaderAnswer(mayBeDone ? RequestResult.Timeout : RequestResult.Unavailable, default);
+                // A leader that is only slow or overloaded makes the request time out.
+                var isUnavailable = alive < members.Majority || (lacksLeader && !isLeaderSlow);
+                return isUnavailable && !mayBeDone
+                    ? new LeaderAnswer(RequestResult.Unavailable, default) { Alive = alive }
+                    : new LeaderAnswer(RequestResult.Timeout, default);
             }
 
             if (Next(members, hint, tried) is not { } target)
             {
-                if (!options.WaitsForElection)
-                {
-                    return new LeaderAnswer(RequestResult.Unavailable, default);
-                }
-
-                await PauseAsync();
+                lacksLeader = true;
+                await (options.WaitsForElection ? PauseAsync() : Task.CompletedTask);
                 (hint, tried) = (LeaderOf(members), 0);
                 continue;
             }
@@ -125,6 +127,7 @@ internal sealed class LeaderRequests(
             }
 
             var reply = await asked;
+            isLeaderSlow |= reply.Status is ReplyStatus.Timeout or ReplyStatus.Overloaded;
             switch (reply.Status)
             {
                 case ReplyStatus.Ok:
@@ -258,7 +261,11 @@ internal sealed class LeaderRequests(
 /// </param>
 /// <param name="Leader">The node that replied.</param>
 /// <param name="Reply">The leader's reply, on success.</param>
-internal readonly record struct LeaderAnswer(RequestResult Result, NodeId Leader, LeaderReply Reply = default);
+internal readonly record struct LeaderAnswer(RequestResult Result, NodeId Leader, LeaderReply Reply = default)
+{
+    /// <summary>For Unavailable, how many members were alive.</summary>
+    public int Alive { get; init; }
+}
 
 public sealed record LeaderOptions
 {

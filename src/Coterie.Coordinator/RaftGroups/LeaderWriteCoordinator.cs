@@ -30,7 +30,8 @@ internal sealed class LeaderWriteCoordinator(
             counters.WriteEnded(answer.Result);
         }
 
-        return new WriteOutcome(members.OutcomeOf(answer.Result), request.WantReport ? BuildReport(members, answer, cluster.Time.GetElapsedTime(began)) : null);
+        var report = request.WantReport ? BuildReport(members, answer, cluster.Time.GetElapsedTime(began)) : null;
+        return new WriteOutcome(members.OutcomeOf(answer.Result, answer.Alive), report);
     }
 
     /// <summary>Builds the replica report. Only the leader's reply is known: Raft replication is invisible to the coordinator.</summary>

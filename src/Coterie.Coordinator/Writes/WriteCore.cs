@@ -61,6 +61,9 @@ internal sealed class WriteCore
 
         _unavailable = _tally.IsUnavailable(out var required, out var aliveCount) || (needsOwn && !_ownIsPending);
         IsDecided = _unavailable && !HintSuffices;
+
+        // At ANY the write goes to the live replicas even if they are too few, and may then be applied.
+        _unavailable &= !alive.Contains(true);
         Outcome = new RequestOutcome(RequestResult.Unavailable, required, aliveCount, 0, DataPresent: false);
         return !IsDecided;
     }

@@ -222,7 +222,8 @@ public sealed class DynamoFrontend
             ClientErrorException { Code: ErrorCode.Overloaded } or InsufficientMemoryException => DynamoException.Throttled(e.Message),
             MetadataUnavailableException { Unconfirmed: not null } => DynamoException.Unavailable(e.Message),
             MetadataUnavailableException => DynamoException.Internal($"Tables cannot be changed now: {e.Message}"),
-            OperationCanceledException or ObjectDisposedException => DynamoException.Unavailable("This node is stopping"),
+            OperationCanceledException or ObjectDisposedException =>
+                DynamoException.Internal("This node is stopping. A write may still be applied"),
             _ => null,
         };
         if (error is null)

@@ -28,7 +28,7 @@ internal static class ItemBatch
     /// unless they met a transaction.</summary>
     public static async Task<BatchPart[]> RunAsync<T>(IEnumerable<T> parts, Func<T, Task<Item?>> run)
     {
-        DynamoException? failure = null;
+        (DynamoException? failure, DynamoException? unknown) = (null, null);
         var done = await Task.WhenAll(parts.Select(async part =>
         {
             try
@@ -37,10 +37,18 @@ internal static class ItemBatch
             }
             catch (DynamoException e) when (e.IsTransient)
             {
+                // The batch is not refused if one of its parts may have been applied.
                 failure = e;
+                if (e.Status == 500)
+                {
+                    unknown = e;
+                }
+
                 return default;
             }
         }));
-        return Array.Exists(done, static part => part.IsProcessed) || failure!.Type == DynamoException.ConflictType ? done : throw failure;
+        return Array.Exists(done, static part => part.IsProcessed) || failure!.Type == DynamoException.ConflictType
+            ? done
+            : throw unknown ?? failure;
     }
 }

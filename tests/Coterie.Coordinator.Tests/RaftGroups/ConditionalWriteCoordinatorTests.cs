@@ -139,7 +139,7 @@ public sealed class ConditionalWriteCoordinatorTests : IMessenger, ILiveness, IL
             await Task.Yield();
         }
 
-        Assert.Equal(RequestResult.Unavailable, (await pending).Outcome.Result);
+        Assert.Equal(RequestResult.Timeout, (await pending).Outcome.Result);
         Assert.True(_asked.Count < 250, $"{_asked.Count} questions in two seconds");
     }
 

@@ -177,13 +177,22 @@ public sealed class LeaderRequestsTests : IMessenger, ILiveness, ILeaderView
     {
         var write = EndAsync(WriteAsync());
 
-        Assert.Equal(RequestResult.Unavailable, (await write).Result);
+        Assert.Equal(new LeaderAnswer(RequestResult.Unavailable, default) { Alive = 3 }, await write);
         Assert.Empty(_asked);
     }
 
     [Fact]
     public async Task A_write_is_unavailable_at_once_if_waiting_for_elections_is_off() =>
         Assert.Equal(RequestResult.Unavailable, (await WriteAsync(new LeaderOptions { WaitsForElection = false })).Result);
+
+    [Fact]
+    public async Task A_write_whose_reply_was_lost_is_not_unavailable_if_waiting_for_elections_is_off()
+    {
+        _heardOf = Node(2);
+        Expect(2, ReplyStatus.Lost, default);
+
+        Assert.Equal(RequestResult.Timeout, (await EndAsync(WriteAsync(new LeaderOptions { WaitsForElection = false }))).Result);
+    }
 
     [Fact]
     public async Task A_member_follows_a_redirect_to_the_leader()

@@ -83,7 +83,8 @@ internal sealed class ItemRows(ExecutionServices services)
         var written = await services.Coordinators.Writes.WriteAsync(request);
         if (table.Mode == TableMode.Eventual && written.Outcome.Result is RequestResult.Unavailable or RequestResult.Timeout)
         {
-            written = await services.Coordinators.Writes.WriteAsync(request with { Requirement = Required(table, ConsistencyLevel.One) });
+            var atOne = await services.Coordinators.Writes.WriteAsync(request with { Requirement = Required(table, ConsistencyLevel.One) });
+            written = written.Outcome.Result == RequestResult.Timeout ? atOne.AsPossiblyApplied : atOne;
         }
 
         // A throttling error guarantees that nothing was written, but in a leaderless table some replicas may have the write.
@@ -143,7 +144,8 @@ internal sealed class ItemRows(ExecutionServices services)
 
     public static DynamoException ErrorOf(in RequestOutcome failure) => failure.Result switch
     {
-        RequestResult.Unavailable => DynamoException.Unavailable($"Fewer than {failure.Required} replicas are up, or they have not elected a leader yet"),
+        _ when failure.LacksLeader => DynamoException.Unavailable("The replicas have not elected a leader yet"),
+        RequestResult.Unavailable => DynamoException.Unavailable($"Fewer than {failure.Required} replicas are up"),
         RequestResult.Overloaded => DynamoException.Throttled("The cluster is overloaded"),
         RequestResult.Failure => DynamoException.Internal("Replicas refused the request; its table may have just been deleted, or had its stream turned on or off"),
         _ => DynamoException.Internal("Too few replicas answered in time. A write may still be applied"),

@@ -85,7 +85,14 @@ internal sealed class ItemWriter
         {
             var above = stamp.MovedAbove(AmendmentOf(overtaking.Microseconds));
             _services.Clock.Observe(above);
-            await WriteBlindAsync(table, before with { Stored = written }, next, above, isStampedByClock: true);
+            try
+            {
+                await WriteBlindAsync(table, before with { Stored = written }, next, above, isStampedByClock: true);
+            }
+            catch (DynamoException e) when (e.IsRefusal)
+            {
+                throw e.AsPossiblyApplied();
+            }
         }
     }
 

@@ -55,7 +55,7 @@ internal sealed class ItemTransactions(ExecutionServices services, ItemTables ta
             throw DynamoException.Cancelled([.. plan.Actions.Select(static _ => DynamoException.Conflict())]);
         }
 
-        await intents.FinishAsync(records, record with { State = TransactionState.Committed });
+        await FinishCommittedAsync(records, record with { State = TransactionState.Committed });
     }
 
     /// <summary>Reads the items twice. If no version changed, they form a consistent snapshot at a moment between the reads.</summary>
@@ -102,11 +102,24 @@ internal sealed class ItemTransactions(ExecutionServices services, ItemTables ta
                 break;
             }
 
-            await (earlier.State == TransactionState.Committed ? intents.FinishAsync(records, earlier) : Task.CompletedTask);
+            await (earlier.State == TransactionState.Committed ? FinishCommittedAsync(records, earlier) : Task.CompletedTask);
             return false;
         }
 
         throw new DynamoException("TransactionInProgressException", "A transaction with this ClientRequestToken is in progress");
+    }
+
+    /// <summary>Writes a committed transaction's items. If that fails, another node does it later, so no error is a refusal.</summary>
+    private async Task FinishCommittedAsync(DynamoTable records, TransactionRecord record)
+    {
+        try
+        {
+            await intents.FinishAsync(records, record);
+        }
+        catch (DynamoException e) when (e.IsRefusal)
+        {
+            throw e.AsPossiblyApplied();
+        }
     }
 
     /// <summary>Applies the actions atomically within each partition.</summary>
