@@ -3,13 +3,17 @@ using Microsoft.Extensions.Diagnostics.HealthChecks;
 
 namespace Coterie.AspNetCore;
 
-/// <summary>Fails if no node answers. Degraded if the client is connected to at most half of the local nodes, so that quorums are probably lost.</summary>
+/// <summary>
+/// Fails if no node answers. Degraded if quorums are probably lost: the client is connected to at most half of the local nodes, or those
+/// cannot reach a majority.
+/// </summary>
 /// <remarks>One node that is down leaves it healthy: the application works, and must not be restarted or taken out of service.</remarks>
 internal sealed class CoterieHealthCheck(CoterieClient client) : IHealthCheck
 {
     private const int WaitsMax = 10;
 
     private static readonly RequestOptions Options = new() { Consistency = Consistency.LocalOne, Timeout = TimeSpan.FromSeconds(10) };
+    private static readonly RequestOptions Confirmed = new() { Consistency = Consistency.Serial, Timeout = Options.Timeout };
 
     public async Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken = default)
     {
@@ -24,7 +28,10 @@ internal sealed class CoterieHealthCheck(CoterieClient client) : IHealthCheck
                 var connected = nodes.Count(static node => node.IsConnected);
                 if (2 * connected > nodes.Count || waits == WaitsMax)
                 {
-                    return new HealthCheckResult(2 * connected > nodes.Count ? HealthStatus.Healthy : HealthStatus.Degraded, $"{connected} of {nodes.Count} nodes are connected");
+                    var text = $"{connected} of {nodes.Count} nodes are connected";
+                    return 2 * connected > nodes.Count
+                        ? await CheckMajorityAsync(text, cancellationToken)
+                        : HealthCheckResult.Degraded(text);
                 }
 
                 await Task.Delay(TimeSpan.FromMilliseconds(100), cancellationToken);
@@ -34,5 +41,24 @@ internal sealed class CoterieHealthCheck(CoterieClient client) : IHealthCheck
         {
             return new HealthCheckResult(context.Registration.FailureStatus, e.Message, e);
         }
+    }
+
+    /// <summary>A node serves a system table at SERIAL only if it reaches a majority. The client tries one node after another.</summary>
+    private async Task<HealthCheckResult> CheckMajorityAsync(string connections, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await client.ExecuteAsync($"SELECT consistency FROM system_schema.keyspaces LIMIT 1", Confirmed, cancellationToken);
+        }
+        catch (NotAppliedException e)
+        {
+            return HealthCheckResult.Degraded($"{connections}, but they cannot reach a majority", e);
+        }
+        catch (InvalidRequestException)
+        {
+            // Cassandra has no such column, and no such check.
+        }
+
+        return HealthCheckResult.Healthy(connections);
     }
 }

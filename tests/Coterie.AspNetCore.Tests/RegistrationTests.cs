@@ -25,6 +25,8 @@ public sealed class RegistrationTests
         await UntilAsync(HealthStatus.Healthy, "3 of 3");
         await cluster.Nodes[0].KillAsync();
         await UntilAsync(HealthStatus.Healthy, "2 of 3");
+        await cluster.Nodes[1].CutOffAsync();
+        await UntilAsync(HealthStatus.Degraded, "cannot reach a majority");
         await cluster.Nodes[1].KillAsync();
         await UntilAsync(HealthStatus.Degraded, "1 of 3");
         await cluster.Nodes[2].KillAsync();

@@ -37,6 +37,21 @@ public sealed class RepeatTests(Database database)
         Assert.InRange((await database.Client.QueryFirstOrDefaultAsync<int[]>($"SELECT l FROM {table} WHERE id = 1", Cancel))?.Length ?? 0, 0, 3);
     }
 
+    [Theory]
+    [InlineData("INSERT INTO {0} (id) VALUES (1) IF NOT EXISTS")]
+    [InlineData("INSERT INTO {0} (id, u) VALUES (1, uuid())")]
+    [InlineData("TRUNCATE {0}")]
+    public async Task Any_statement_is_repeated_after_IsBootstrapping(string text)
+    {
+        var table = await database.TableAsync(Columns);
+        await using var db = _link.Connect(database.Options());
+        _link.ReplaceNext(static frame => [frame[0], 0, frame[2], frame[3], (byte)Protocol.Opcode.Error, 0, 0, 0, 6, 0, 0, 0x10, 2, 0, 0]);
+
+        await db.ExecuteAsync(CqlStatement.FromText(text.Replace("{0}", table.ToString(), StringComparison.Ordinal), []), Cancel);
+
+        Assert.InRange(_link.Requests, 2, 3);
+    }
+
     [Fact]
     public async Task Writes_to_tables_that_ignore_the_timestamp_are_repeated_only_if_the_caller_allows_it()
     {

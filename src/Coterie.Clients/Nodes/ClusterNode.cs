@@ -19,6 +19,7 @@ internal sealed class ClusterNode(IPEndPoint address, string? host, Topology top
     private const int SuspectAfterTicks = 6;
     private const int IdleHeartbeatAfterTicks = 300;
     private const int BackOffTicksMax = 50;
+    private const int AvoidedTicks = 10;
 
     private readonly Lock _lock = new();
     private Task _connecting = Task.CompletedTask;
@@ -26,6 +27,7 @@ internal sealed class ClusterNode(IPEndPoint address, string? host, Topology top
     private volatile Connection? _withKeyspace;
     private volatile bool _isClosed;
     private volatile int _ticksToWait;
+    private volatile int _ticksToAvoid;
     private int _failures;
     private int _silentTicks;
     private int _idleTicks;
@@ -35,8 +37,8 @@ internal sealed class ClusterNode(IPEndPoint address, string? host, Topology top
     /// <summary>Null while the node is not connected.</summary>
     public Connection? Connection => _connection is { Failure: null } open ? open : null;
 
-    /// <summary>Whether a heartbeat is overdue. New requests then prefer other nodes.</summary>
-    public bool IsSuspect => _silentTicks >= SuspectAfterTicks;
+    /// <summary>Whether a heartbeat is overdue, or the node has just refused a request. New requests then prefer other nodes.</summary>
+    public bool IsSuspect => _silentTicks >= SuspectAfterTicks || _ticksToAvoid > 0;
 
     /// <summary>Why the last attempt to connect failed.</summary>
     public Exception? Problem { get; private set; }
@@ -53,9 +55,17 @@ internal sealed class ClusterNode(IPEndPoint address, string? host, Topology top
     /// <summary>Ends the back-off, because some node has come up.</summary>
     public void Hurry() => _ticksToWait = 0;
 
+    /// <summary>Makes the node suspect for a second. It refuses at once, so it would otherwise look like the least busy node.</summary>
+    public void Avoid() => _ticksToAvoid = AvoidedTicks;
+
     /// <summary>Called every <see cref="Topology.Tick"/>, by one thread at a time.</summary>
     public void OnTick(long now)
     {
+        if (_ticksToAvoid > 0)
+        {
+            _ticksToAvoid--;
+        }
+
         if (Connection is not { } connection)
         {
             if (_connecting.IsCompleted && _ticksToWait-- <= 0)

@@ -82,6 +82,13 @@ internal sealed class Topology : IDisposable
         }
     }
 
+    /// <summary>Connects to the nodes that have not been tried yet. Completes when one attempt has ended, and never faults.</summary>
+    public Task ConnectAnotherAsync()
+    {
+        var untried = Array.FindAll(_nodes, static node => node is { Connection: null, Problem: null });
+        return untried.Length == 0 ? Task.CompletedTask : Task.WhenAny(untried.Select(static node => node.ConnectAsync()));
+    }
+
     public void Invalidate() => _isStale = true;
 
     public void OnEvent(string type)

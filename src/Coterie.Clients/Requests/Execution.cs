@@ -179,6 +179,11 @@ internal sealed class Execution
             Past.Tried.Add(failed);
         }
 
+        if (code is ErrorCode.Bootstrapping or ErrorCode.Unavailable)
+        {
+            await AvoidNodeAsync(cancellationToken);
+        }
+
         if (++Past.Attempts >= Topology.Options.MaxAttempts || !await PauseAsync(code, cancellationToken) || (MayBeApplied && !await IsSafeAsync(cancellationToken)))
         {
             var what = $"{error.Message} ({(Node is null ? "" : $"{Node.Address}, ")}attempt {Past.Attempts})";
@@ -250,6 +255,23 @@ internal sealed class Execution
     private bool IsRefusal(ErrorCode? code) => code is ErrorCode.Bootstrapping or ErrorCode.Unprepared
         || (code == ErrorCode.Unavailable && (Topology.IsCoterie || (!Request.IsConditional && Request.IsOfOnePartition(null))));
 
+    /// <summary>Turns to other nodes, because this one may be sick or cut off. A new client may have to connect to one first.</summary>
+    private async Task AvoidNodeAsync(CancellationToken cancellationToken)
+    {
+        Node?.Avoid();
+        try
+        {
+            if (Topology.Choose(null, null, Past.Tried) is null)
+            {
+                await Topology.ConnectAnotherAsync().WaitAsync(TimeLeft / 2, Time, cancellationToken);
+            }
+        }
+        catch (TimeoutException)
+        {
+            // The rest of the time is for the nodes that are connected.
+        }
+    }
+
     /// <summary>Backs off if the cluster is overloaded, or if all nodes have been tried. Returns false if the time is up.</summary>
     private async Task<bool> PauseAsync(ErrorCode? code, CancellationToken cancellationToken)
     {
@@ -306,7 +328,14 @@ internal sealed class Execution
                 if ((Topology.Choose(null, null, asked) ?? Topology.Choose(null, null, null)) is { Connection: { } connection } node)
                 {
                     asked.Add(node);
-                    return await RepeatRules.ReadAsync(connection, table.Keyspace, table.Name, timeout.Token);
+                    var facts = await RepeatRules.ReadAsync(connection, table.Keyspace, table.Name, timeout.Token);
+                    if (facts is not null || Topology.Choose(null, null, asked) is null)
+                    {
+                        return facts;
+                    }
+
+                    // A node that is cut off may not know the table.
+                    continue;
                 }
 
                 await Topology.DiscoverAsync().WaitAsync(timeout.Token);

@@ -65,6 +65,7 @@ internal sealed partial class ClusterQueries(ConsoleCluster cluster, FirstNode f
     private async Task<QueryOutcome> AskFirstAliveAsync(QueryRequest request, CancellationToken cancellationToken)
     {
         var unreachable = new List<string>();
+        QueryOutcome? refusal = null;
         for (var tried = 0; tried < cluster.Nodes.Count; tried++)
         {
             var node = cluster.Nodes[first.Of(cluster.Nodes.Count)].Cql.Address;
@@ -88,11 +89,21 @@ internal sealed partial class ClusterQueries(ConsoleCluster cluster, FirstNode f
 
             await using (connection)
             {
-                return await AskAsync(connection, node.ToString(), request, cancellationToken);
+                var outcome = await AskAsync(connection, node.ToString(), request, cancellationToken);
+                if (outcome.Problem is not { Code: "IsBootstrapping" })
+                {
+                    return outcome;
+                }
+
+                // The node is sick, and has applied nothing.
+                refusal = outcome;
+                first.Skip();
             }
         }
 
-        return Failed("NodeLost", unreachable.Count == 0 ? "This console is not connected to a cluster." : $"No node answers: {string.Join(", ", unreachable)}.");
+        return refusal ?? Failed(
+            "NodeLost",
+            unreachable.Count == 0 ? "This console is not connected to a cluster." : $"No node answers: {string.Join(", ", unreachable)}.");
     }
 
     private async Task<QueryOutcome> AskAsync(NodeClient connection, string node, QueryRequest request, CancellationToken cancellationToken)

@@ -1,10 +1,14 @@
+using System.Net;
 using System.Text;
+using Coterie.Cluster.Metadata;
 using Coterie.Dynamo.Tables;
 using Coterie.Model.Metadata.Access;
 using Coterie.Server.Dynamo;
 using Coterie.Simulator.Client;
+using Coterie.Simulator.Kernel;
 using Coterie.Simulator.Tests.Items;
 using Coterie.Simulator.Tests.Runs;
+using Coterie.Simulator.Workloads;
 
 namespace Coterie.Simulator.Tests.Networks;
 
@@ -84,6 +88,24 @@ public sealed class CutOffNodeTests
         Assert.Equal(epoch, script.Cluster.Nodes[Apart].LastMetadata.Epoch);
     });
 
+    [Fact]
+    public void A_new_client_starts_and_prepares_though_only_the_cut_off_node_answers_quickly() => Script.Run(new(), static script =>
+    {
+        CreateSchemaAndCutOff(script);
+        script.Must("CREATE TABLE s.later (k int PRIMARY KEY, v int)");
+        var (simulation, clients) = (script.Cluster.Simulation, new DotNetClients(script.Cluster, ClientKind.DotNet));
+        var app = new SimulatedMachine(simulation, "app", 101, new IPAddress([10, 0, 1, 2]), new SimulatedClock()).Start();
+        simulation.Network.Slow(app.Address, script.Cluster.Nodes[0].Machine.Address, TimeSpan.FromMilliseconds(150));
+        simulation.Network.Slow(app.Address, script.Cluster.Nodes[1].Machine.Address, TimeSpan.FromMilliseconds(150));
+
+        foreach (var statement in Schema.Concat(Enumerable.Range(0, 12).Select(static k => $"UPDATE s.later SET v = 1 WHERE k = {k}")))
+        {
+            var request = new CqlRequest(statement, RegisterWorkloadOptions.Quorum);
+            var answer = simulation.Run(app, () => clients.QueryAsync(app, request, Script.Limit), Script.Limit);
+            Assert.True(answer.Outcome == CqlOutcome.Ok, $"{statement}: {answer.Text}");
+        }
+    });
+
     /// <summary>The others are a majority, and would go on to say that the table does not exist.</summary>
     [Fact]
     public void A_change_that_only_its_proposer_has_applied_is_not_acknowledged() => Script.Run(new(), static script =>
@@ -91,7 +113,7 @@ public sealed class CutOffNodeTests
         const string Create = "CREATE TABLE IF NOT EXISTS s.later (k int PRIMARY KEY)";
         script.Must(Schema);
         var proposer = script.Cluster.Nodes[Apart];
-        ((Coterie.Cluster.Metadata.IMetadataView)proposer.Node!.MetadataChanger!).Changed += (_, _) => script.CutOff(proposer);
+        ((IMetadataView)proposer.Node!.MetadataChanger!).Changed += (_, _) => script.CutOff(proposer);
 
         Expect(script, CqlOutcome.Unknown, Create);
         script.Must(Create, "SELECT k FROM s.later");
