@@ -21,6 +21,8 @@ public sealed record ClusterContext
 
     public required ILiveness Liveness { get; init; }
 
+    public Distances Distances => new(Metadata, Liveness);
+
     public required TimeProvider Time { get; init; }
 
     public required IdSource Ids { get; init; }

@@ -137,6 +137,15 @@ public sealed class WriteCoreTests
     }
 
     [Fact]
+    public void A_write_at_ANY_that_was_sent_to_too_few_replicas_is_not_unavailable()
+    {
+        var core = Begin("aaa", TestReplicas.Requirement("aaa", ConsistencyLevel.Any) with { Count = 2 }, "x..");
+        Assert.False(core.EndSending());
+        Assert.True(core.OnReply(0, ReplyStatus.Ok));
+        Assert.NotEqual(RequestResult.Unavailable, core.Outcome.Result);
+    }
+
+    [Fact]
     public void The_outcome_is_decided_only_once()
     {
         var core = Begin("aaa", TestReplicas.Requirement("aaa", ConsistencyLevel.One), "xxx");

@@ -1,5 +1,6 @@
 using Coterie.Cluster.Consensus;
 using Coterie.Cluster.Consensus.Paxos;
+using Coterie.Cluster.Membership;
 using Coterie.Model.Metadata;
 using Coterie.Model.Metadata.Ring;
 using Coterie.Model.Wire;
@@ -14,7 +15,8 @@ namespace Coterie.Cluster.Metadata;
 /// because of its own success, even if another node completed its decision.
 /// </remarks>
 internal sealed class MetadataProposer(
-    NodeId self, MetadataLog log, MetadataCatchUp catchUp, MetadataIo io, ILogger logger, CancellationToken stopping)
+    NodeId self, MetadataLog log, MetadataCatchUp catchUp, Distances distances, MetadataIo io, ILogger logger,
+    CancellationToken stopping)
 {
     private static readonly TimeSpan ChangeTimeout = TimeSpan.FromSeconds(6);
     private static readonly TimeSpan PauseFirst = TimeSpan.FromMilliseconds(20);
@@ -158,7 +160,8 @@ internal sealed class MetadataProposer(
     /// <summary>Randomized exponential backoff: competing proposers with equal pauses would preempt each other for ever.</summary>
     private TimeSpan Pause(int failures)
     {
-        var most = Math.Min(PauseMost.Ticks, PauseFirst.Ticks << Math.Min(failures, 16));
+        var first = distances.Wait(PauseFirst, trips: 1);
+        var most = Math.Min(distances.Wait(PauseMost, trips: 2).Ticks, first.Ticks << Math.Min(failures, 16));
         return TimeSpan.FromTicks(io.Random.NextInt64(1, most));
     }
 

@@ -1,3 +1,4 @@
+using Coterie.Cluster.Membership;
 using Coterie.Cluster.Transport;
 using Coterie.Model.Threading;
 using Coterie.Model.Time;
@@ -8,7 +9,7 @@ namespace Coterie.Coordinator.Contention;
 /// Serves the FIFO wait queues of contending conditional writes (<see cref="WaitQueues"/>). The reply to <see cref="Verb.WaitQueueJoin"/> grants
 /// the permit to proceed. All state is in memory, and a permit that is never released expires.
 /// </summary>
-public sealed class WaitQueueHandler(TimeProvider time) : IRequestHandler
+public sealed class WaitQueueHandler(TimeProvider time, Distances distances) : IRequestHandler
 {
     /// <summary>The reply body for a request that had to wait behind another. Otherwise the body is empty.</summary>
     internal const byte HasWaited = 1;
@@ -24,6 +25,9 @@ public sealed class WaitQueueHandler(TimeProvider time) : IRequestHandler
     {
         var (from, ticket, now) = (request.From, WaitQueueTicket.Read(request.Body), time.GetTimestamp());
         var joining = request.Verb == Verb.WaitQueueJoin ? new Waiter(from, ticket, request.Reply, request.Deadline) : null;
+
+        // The holder gets its permit, tries the fast path, and then runs the three phases of Paxos.
+        var lifetime = distances.Wait(PermitLifetime, trips: 5);
         Waiter? next;
         bool isFull;
         using (_lock.Enter())
@@ -36,7 +40,7 @@ public sealed class WaitQueueHandler(TimeProvider time) : IRequestHandler
             }
 
             next = _waiters.Find(place => place.Ticket.Queue == ticket.Queue) is { HasPermit: false } first ? first : null;
-            next?.GrantPermit(now + time.UnitsOf(PermitLifetime));
+            next?.GrantPermit(now + time.UnitsOf(lifetime));
         }
 
         next?.Reply.Send(ReplyStatus.Ok, next == joining ? [] : [HasWaited]);

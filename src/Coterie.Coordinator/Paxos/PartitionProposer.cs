@@ -16,6 +16,7 @@ namespace Coterie.Coordinator.Paxos;
 /// </summary>
 internal sealed class PartitionProposer(ClusterContext cluster, Random random)
 {
+    private static readonly TimeSpan PauseFirst = TimeSpan.FromMilliseconds(1);
     private static readonly TimeSpan PauseMax = TimeSpan.FromMilliseconds(200);
 
     /// <summary>The short timeout for rounds that need every contacted replica to reply. The slow path is the fallback.</summary>
@@ -103,7 +104,7 @@ internal sealed class PartitionProposer(ClusterContext cluster, Random random)
         var round = new PrepareRound(new PromiseTally(voters.Count, voters.Majority) { SlotOfRows = first, Present = voters.Present });
         var isQuestion = ballot == Ballot.None;
         var left = isQuestion ? voters.Majority : voters.Count;
-        var maxWait = isQuestion && timeout > FastTimeout ? FastTimeout : timeout;
+        var maxWait = isQuestion ? FastWait(voters, timeout) : timeout;
         for (var i = 0; i < voters.Count; i++)
         {
             var slot = (first + i) % voters.Count;
@@ -143,7 +144,7 @@ internal sealed class PartitionProposer(ClusterContext cluster, Random random)
 
             return reply is { IsGranted: true };
         });
-        var maxWait = isFast && timeout > FastTimeout ? FastTimeout : timeout;
+        var maxWait = isFast ? FastWait(voters, timeout) : timeout;
         var body = new PartitionAccept(ballot, expected, proposal).ToBytes();
         foreach (var voter in asked)
         {
@@ -200,7 +201,7 @@ internal sealed class PartitionProposer(ClusterContext cluster, Random random)
     }
 
     /// <summary>Randomized exponential backoff after a lost or unanswered round, so that proposers do not collide again.</summary>
-    public Task PauseAsync(int attempt)
+    public Task PauseAsync(Voters voters, int attempt)
     {
         double share;
         using (_randomLock.Enter())
@@ -208,8 +209,16 @@ internal sealed class PartitionProposer(ClusterContext cluster, Random random)
             share = random.NextDouble();
         }
 
-        var longest = Math.Min(PauseMax.TotalMilliseconds, 1 << Math.Min(attempt, 10));
-        return Task.Delay(TimeSpan.FromMilliseconds(longest * share), cluster.Time);
+        // The winner needs a round trip for each of its three phases.
+        var doubled = cluster.Distances.Wait(PauseFirst, trips: 1, voters.Nodes) * (1 << Math.Min(attempt, 10));
+        var longest = cluster.Distances.Wait(PauseMax, trips: 3, voters.Nodes);
+        return Task.Delay((doubled < longest ? doubled : longest) * share, cluster.Time);
+    }
+
+    private TimeSpan FastWait(Voters voters, TimeSpan timeout)
+    {
+        var wait = cluster.Distances.Wait(FastTimeout, trips: 1, voters.Nodes);
+        return wait < timeout ? wait : timeout;
     }
 
     /// <summary>

@@ -79,7 +79,7 @@ internal sealed class PaxosReadCoordinator(
                     await proposer.FinishAsync(voters, ballot, tally.Pending!, left);
                     break;
                 default:
-                    await proposer.PauseAsync(attempt);
+                    await proposer.PauseAsync(voters, attempt);
                     break;
             }
         }

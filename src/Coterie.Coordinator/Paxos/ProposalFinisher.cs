@@ -53,7 +53,8 @@ public sealed class ProposalFinisher(ClusterContext cluster, PaxosCoordinators p
     {
         // Healthy replicas finish a proposal after staggered delays, in replica order, so that their ballots do not collide. There is no delay if a request is
         // waiting for the outcome.
-        if (!Stopping.IsCancellationRequested && ReplicasOf(pending.Key.Span) is { } replicas && pending.Age > PendingAge * (1 + PlaceAmongHealthy(replicas)))
+        if (!Stopping.IsCancellationRequested && ReplicasOf(pending.Key.Span) is { } replicas
+            && pending.Age > cluster.Distances.Wait(PendingAge, trips: 4, replicas.Nodes.AsSpan()) * (1 + PlaceAmongHealthy(replicas)))
         {
             await _paxos.TryFinishAsync(pending.Key, pending.IsLocal, ReplyTimeout);
         }

@@ -1,3 +1,4 @@
+using Coterie.Cluster.Membership;
 using Coterie.Cluster.Ring;
 using Coterie.Cluster.Transport;
 using Coterie.Model.Messages;
@@ -6,7 +7,7 @@ namespace Coterie.Coordinator.RaftGroups;
 
 /// <summary>Queries the progress of a Raft group's members before and after a read from any replica, for the replica report. A member's staleness is at most
 /// the leader's commit index after the read, minus the member's applied index before the read.</summary>
-internal sealed class GroupSurvey(IMessenger messenger)
+internal sealed class GroupSurvey(IMessenger messenger, Distances distances)
 {
     /// <summary>A member that does not reply within this time is left out.</summary>
     private static readonly TimeSpan MaxWait = TimeSpan.FromMilliseconds(200);
@@ -17,7 +18,8 @@ internal sealed class GroupSurvey(IMessenger messenger)
 
     public async Task<IReadOnlyDictionary<NodeId, GroupProgress>> AskAsync(ReplicaSet members)
     {
-        var asked = members.Nodes.Select(node => (node, AskAsync(node, members, MaxWait))).ToList();
+        var maxWait = distances.Wait(MaxWait, trips: 1, members.Nodes.AsSpan());
+        var asked = members.Nodes.Select(node => (node, AskAsync(node, members, maxWait))).ToList();
         var known = new SortedDictionary<NodeId, GroupProgress>();
         foreach (var (node, pending) in asked)
         {

@@ -117,7 +117,7 @@ internal sealed class LeaderRequests(
                 SetAsked(body, cluster.Time.GetElapsedTime(firstAsked) + left, mayBeDone);
             }
 
-            var maxWait = !isWrite && left > options.QuestionTimeout ? options.QuestionTimeout : left;
+            var maxWait = !isWrite && QuestionTimeout(members) is var most && left > most ? most : left;
             var asked = cluster.Messenger.AskAsync(target, verb, body, maxWait, CancellationToken.None);
             if (isWrite && !await IsAnsweredAsync(asked, members, target))
             {
@@ -188,7 +188,7 @@ internal sealed class LeaderRequests(
             }
             catch (TimeoutException)
             {
-                if (SeesElections(members) ? LeaderOf(members) != target : waited >= options.QuestionTimeout)
+                if (SeesElections(members) ? LeaderOf(members) != target : waited >= QuestionTimeout(members))
                 {
                     return false;
                 }
@@ -207,6 +207,10 @@ internal sealed class LeaderRequests(
             return new LeaderReply(LeaderVerdict.Stale);
         }
     }
+
+    /// <summary>A request takes one round trip to the leader, and one from there to the other members.</summary>
+    private TimeSpan QuestionTimeout(ReplicaSet members) =>
+        cluster.Distances.Wait(options.QuestionTimeout, trips: 2, members.Nodes.AsSpan());
 
     private bool SeesElections(ReplicaSet members) => members.Contains(cluster.Self) && !leaders.IsLeaving(members.Group);
 

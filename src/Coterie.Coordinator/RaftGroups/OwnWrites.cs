@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Coterie.Cluster;
 using Coterie.Cluster.Ring;
 
 namespace Coterie.Coordinator.RaftGroups;
@@ -7,7 +8,7 @@ namespace Coterie.Coordinator.RaftGroups;
 /// node's preferred replica may not have applied yet. If there is no Raft leader, a read at ONE proceeds with the existing data.</summary>
 /// <remarks>Partitions are tracked by some bits of their token, so a collision costs a needless query to the leader. One query covers all earlier writes, so
 /// under load few reads need to send one.</remarks>
-internal sealed class OwnWrites(MemberCatchUp catchUp, TimeProvider time, NodeId self)
+internal sealed class OwnWrites(MemberCatchUp catchUp, ClusterContext cluster)
 {
     private const int SlotBits = 14;
     private static readonly TimeSpan MaxWait = TimeSpan.FromMilliseconds(100);
@@ -17,7 +18,7 @@ internal sealed class OwnWrites(MemberCatchUp catchUp, TimeProvider time, NodeId
 
     public void Acknowledged(ReplicaSet members, Token token)
     {
-        var now = time.GetTimestamp();
+        var now = cluster.Time.GetTimestamp();
         Atomic.Raise(ref _acknowledged[SlotOf(token)], now);
         Atomic.Raise(ref _groups.GetOrAdd(members.Group, static _ => new Times()).Acknowledged, now);
     }
@@ -30,8 +31,11 @@ internal sealed class OwnWrites(MemberCatchUp catchUp, TimeProvider time, NodeId
     /// <summary>Waits briefly until this node's preferred replica has applied all writes acknowledged so far.</summary>
     public async Task CatchUpAsync(ReplicaSet members)
     {
-        var asked = time.GetTimestamp();
-        if (await catchUp.WaitAsync(members, self, MaxWait) && _groups.TryGetValue(members.Group, out var times))
+        var asked = cluster.Time.GetTimestamp();
+
+        // One round trip to the leader, and one to each member if this node is none.
+        var maxWait = cluster.Distances.Wait(MaxWait, trips: 1 + members.Count, members.Nodes.AsSpan());
+        if (await catchUp.WaitAsync(members, cluster.Self, maxWait) && _groups.TryGetValue(members.Group, out var times))
         {
             Atomic.Raise(ref times.AppliedBefore, asked);
         }

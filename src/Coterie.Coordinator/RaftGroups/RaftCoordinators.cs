@@ -12,9 +12,9 @@ public sealed class RaftCoordinators
         ClusterContext cluster, ILeaderView leaders, CoordinatorCounters counters, LeaderOptions options, ReadCoordinator reads, WaitQueues queues)
     {
         var requests = new LeaderRequests(cluster, leaders, cluster.Maps.MembersOf, options);
-        var survey = new GroupSurvey(cluster.Messenger);
+        var survey = new GroupSurvey(cluster.Messenger, cluster.Distances);
         Members = new MemberCatchUp(survey, requests, cluster.Liveness, cluster.Time);
-        var own = new OwnWrites(Members, cluster.Time, cluster.Self);
+        var own = new OwnWrites(Members, cluster);
         All = new Coordinators(
             new LeaderReadCoordinator(requests, survey, own, reads, cluster.Maps, cluster.Time),
             new LeaderWriteCoordinator(cluster, requests, own, Members, counters),

@@ -40,12 +40,12 @@ internal sealed class ReplicaRuntime : IAsyncDisposable
         _tables = new LiveTables(cluster.Metadata);
         Outliers = new PartitionOutliers(node.Options.Outliers, _tables, node.Time, node.CreateLogger<PartitionOutliers>());
         _sizes = new PartitionSizes(node.Engine, node.Leaves, _tables, Outliers, node.Options.Outliers, node.Time, node.CreateLogger<PartitionSizes>());
-        PendingProposals = new PendingProposals(node.Time);
+        PendingProposals = new PendingProposals(node.Time) { Distances = cluster.Context.Distances };
         Deletes = deletes;
         deletes.Exchanges.OldestPendingProposal = PendingProposals.OldestOf;
         Counting = new CountingIdentity(node.State, deletes.Index);
         cluster.Messenger.Register(Counts, Verb.Count);
-        cluster.Messenger.Register(new WaitQueueHandler(node.Time), Verb.WaitQueueJoin, Verb.WaitQueueLeave);
+        cluster.Messenger.Register(new WaitQueueHandler(node.Time, cluster.Context.Distances), Verb.WaitQueueJoin, Verb.WaitQueueLeave);
         var writes = new IndexWrites(node.Engine, _tables);
         Indexes = new IndexMaintainer(node.Engine, node.Writer, _tables, writes, node.Time, node.Options.Indexes, node.CreateLogger<IndexMaintainer>());
         DroppedColumns = new DroppedColumns(node.Engine, node.Writer, _tables, node.Time, node.CreateLogger<DroppedColumns>());

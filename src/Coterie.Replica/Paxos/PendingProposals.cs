@@ -1,4 +1,5 @@
 using Coterie.Cluster.Consensus.Partitions;
+using Coterie.Cluster.Membership;
 using Coterie.Model.Keys;
 using Coterie.Model.Mutations;
 using Coterie.Model.Reads;
@@ -12,7 +13,8 @@ namespace Coterie.Replica.Paxos;
 /// finish the proposal (<see cref="Awaited"/>).</summary>
 public sealed class PendingProposals : IDisposable
 {
-    private static readonly TimeSpan MaxWait = TimeSpan.FromMilliseconds(20);
+    /// <summary>The time that a proposer gets for its commit, beside round trips. Waiting work is checked at this interval.</summary>
+    private static readonly TimeSpan CommitTime = TimeSpan.FromMilliseconds(20);
     private static readonly TimeSpan HeldFor = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan StuckAfter = TimeSpan.FromSeconds(10);
 
@@ -35,6 +37,9 @@ public sealed class PendingProposals : IDisposable
     /// <summary>Whether enough of a partition's replicas are up to resolve a pending proposal. If not, reads return the local data without waiting. That is
     /// safe, since a read that must see every write would fail for lack of replicas anyway.</summary>
     public Func<ReadOnlyMemory<byte>, bool> HasMajority { get; set; } = static _ => true;
+
+    /// <summary>The distance to the proposers; null if there is no network.</summary>
+    public Distances? Distances { get; init; }
 
     /// <summary>True if no proposal is pending. Checked on every read.</summary>
     public bool IsEmpty => _isEmpty;
@@ -186,7 +191,7 @@ public sealed class PendingProposals : IDisposable
         pendingProposals.ForEach(pending => pending.Waiting.Add(held));
         if (_held++ == 0)
         {
-            _timer.Change(MaxWait, Timeout.InfiniteTimeSpan);
+            _timer.Change(CommitTime, Timeout.InfiniteTimeSpan);
         }
 
         return true;
@@ -215,12 +220,14 @@ public sealed class PendingProposals : IDisposable
 
     private void CheckWaiters()
     {
+        // A commit follows its accept after one round trip, or after three if the fast path fails.
+        var maxWait = Distances?.Wait(CommitTime, trips: 3) ?? CommitTime;
         var (free, hopeless, isAwaited) = (new List<Held>(), new List<Held>(), false);
         using (_lock.Enter())
         {
             foreach (var pending in _pendingProposals.Values.Where(static pending => pending.Waiting.Count > 0))
             {
-                var late = pending.Waiting.FindAll(held => !held.HasEnded && _time.GetElapsedTime(held.Since) >= MaxWait);
+                var late = pending.Waiting.FindAll(held => !held.HasEnded && _time.GetElapsedTime(held.Since) >= maxWait);
                 var canEnd = late.Count > 0 && pending.Partitions.TrueForAll(one => HasMajority(one.Key));
                 free.AddRange(late.Where(held => (held.Work.ResumesOnTimeout || !canEnd) && End(held)));
                 hopeless.AddRange(late.Where(held => _time.GetElapsedTime(held.Since) >= HeldFor && End(held)));
@@ -231,7 +238,7 @@ public sealed class PendingProposals : IDisposable
 
             if (_held > 0)
             {
-                _timer.Change(MaxWait, Timeout.InfiniteTimeSpan);
+                _timer.Change(CommitTime, Timeout.InfiniteTimeSpan);
             }
         }
 

@@ -59,6 +59,15 @@ public sealed class ClusterQueriesTests
         Assert.Equal($"{well.Place.Cql}", outcome.Answer?.Node);
     }
 
+    [Fact]
+    public async Task A_node_that_answers_IsBootstrapping_is_skipped()
+    {
+        await using var sick = new FakeCqlNode([0, 0, 0x10, 2, 0, 0]) { IsError = true };
+        await using var well = new FakeCqlNode(RowsOf(Int));
+        Assert.Equal($"{well.Place.Cql}", (await Over(sick.Place, well.Place).AskAsync(Request, Cancel)).Answer?.Node);
+        Assert.Equal("IsBootstrapping", (await Over(sick.Place).AskAsync(Request, Cancel)).Problem?.Code);
+    }
+
     private static ClusterQueries Over(params ConsoleNode[] nodes) => Over(new ConsoleCluster(nodes));
 
     private static ClusterQueries Over(ConsoleCluster cluster) => new(cluster, new FirstNode(), new Visitor(cluster), TimeProvider.System);

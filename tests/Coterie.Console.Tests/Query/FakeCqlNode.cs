@@ -9,6 +9,7 @@ internal sealed class FakeCqlNode : IAsyncDisposable
 {
     private const int HeaderBytes = 9;
     private const byte Response = 0x84;
+    private const byte Error = 0x00;
     private const byte Ready = 0x02;
     private const byte Result = 0x08;
 
@@ -26,6 +27,9 @@ internal sealed class FakeCqlNode : IAsyncDisposable
     }
 
     public ConsoleNode Place => new("node1", (IPEndPoint)_listener.LocalEndpoint, (IPEndPoint)_listener.LocalEndpoint);
+
+    /// <summary>Whether the body is sent as an ERROR instead.</summary>
+    public bool IsError { get; init; }
 
     /// <summary>The number of queries received.</summary>
     public int Asked { get; private set; }
@@ -63,7 +67,7 @@ internal sealed class FakeCqlNode : IAsyncDisposable
             Asked++;
             if (_result is { } result)
             {
-                await stream.WriteAsync(Frame(query, Result, result), _ending.Token);
+                await stream.WriteAsync(Frame(query, IsError ? Error : Result, result), _ending.Token);
 
                 // Discard input until the client closes the connection.
                 await stream.CopyToAsync(Stream.Null, _ending.Token);

@@ -17,7 +17,7 @@ public sealed class WaitQueueHandlerTests : IReplyChannel
     private readonly WaitQueueHandler _host;
     private readonly List<string> _answers = [];
 
-    public WaitQueueHandlerTests() => _host = new WaitQueueHandler(_time);
+    public WaitQueueHandlerTests() => _host = new WaitQueueHandler(_time, new TestCluster().Context.Distances);
 
     [Fact]
     public void Each_queue_grants_its_lock_in_arrival_order_and_skips_waiters_that_left()

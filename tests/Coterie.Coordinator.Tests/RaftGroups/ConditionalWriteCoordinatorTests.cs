@@ -224,7 +224,7 @@ public sealed class ConditionalWriteCoordinatorTests : IMessenger, ILiveness, IL
         var requests = new LeaderRequests(context, this, static _ => null, new LeaderOptions());
         var read = new ReadCommand { Table = TestCluster.TableId, NowSeconds = 1, PartitionKey = "k"u8.ToArray(), Token = new Token(0), Slices = [], Limit = 1 };
         var mutation = System.Text.Encoding.UTF8.GetBytes(written ?? "");
-        var own = new OwnWrites(new MemberCatchUp(new GroupSurvey(this), requests, this, _cluster.Time), _cluster.Time, TestReplicas.Node(0));
+        var own = new OwnWrites(new MemberCatchUp(new(this, _cluster.Context.Distances), requests, this, _cluster.Time), _cluster.Context);
         var queues = new WaitQueues(context, new CoordinatorOptions { UsesWaitQueues = false });
         return await new ConditionalWriteCoordinator(context, requests, own, queues, _cluster.Counters).WriteAsync(new ConditionalRequest(
             _cluster.Keyspace, _cluster.Table, read, rows => condition(ValueIn(rows)) ? (ReadOnlyMemory<byte>?)mutation : null, expectsNothing, TimeSpan.FromSeconds(2)));

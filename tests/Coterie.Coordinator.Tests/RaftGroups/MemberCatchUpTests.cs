@@ -31,7 +31,7 @@ public sealed class MemberCatchUpTests : IMessenger, ILiveness, ILeaderView
         var requests = new LeaderRequests(
             new TestCluster().Context with { Self = TestReplicas.Node(2), Messenger = this, Liveness = this, Time = time }, this, static _ => After, new LeaderOptions());
 
-        Assert.True(await new MemberCatchUp(new GroupSurvey(this), requests, this, time).WaitAsync(Before, null, TimeSpan.FromSeconds(2)));
+        Assert.True(await new MemberCatchUp(new(this, default), requests, this, time).WaitAsync(Before, null, TimeSpan.FromSeconds(2)));
         Assert.Equal([TestReplicas.Node(2)], _asked.Distinct());
     }
 
@@ -46,7 +46,7 @@ public sealed class MemberCatchUpTests : IMessenger, ILiveness, ILeaderView
         Assert.Equal(_leader, (await requests.WriteAsync(members, isConditional: false, [], TimeSpan.FromSeconds(2))).Leader);
 
         _leader = TestReplicas.Node(2);
-        var waiting = new MemberCatchUp(new GroupSurvey(this), requests, this, time).WaitAsync(members, null, TimeSpan.FromSeconds(2));
+        var waiting = new MemberCatchUp(new(this, default), requests, this, time).WaitAsync(members, null, TimeSpan.FromSeconds(2));
 
         // The fake clock stands still, so a catch-up that polls the former leader never ends.
         Assert.True(await waiting.WaitAsync(TimeSpan.FromSeconds(30), TestContext.Current.CancellationToken));

@@ -64,6 +64,12 @@ public sealed class AccessKeyTests : IDisposable
             Assert.Equal(Done, await (second with { Endpoint = cluster.Endpoint(node) }).OutcomeAsync("ListTables"));
         }
 
+        // Without a majority, a node cannot know that a key or a role does not exist.
+        Signals.Send(cluster.Dev.ProcessId(2), PosixSignalNumber.Kill);
+        await Until.TrueAsync("an unknown key gets 503", async () => await app.OutcomeAsync("ListTables") == "503 ServiceUnavailable");
+        Assert.Equal(Done, await second.OutcomeAsync("ListTables"));
+        Assert.Contains("may have missed changes", (await cluster.KeysAsync("create", "eve")).Error, StringComparison.Ordinal);
+
         await StopAsync(cluster);
         var sealing = (await File.ReadAllTextAsync(_directory["key-file"])).Trim();
         var withId = FilesWith(MiddleOf(app.KeyId));

@@ -17,7 +17,7 @@ internal sealed class StreamReads(ExecutionServices services)
         var (start, page) = (plan.From, new RecordPage(plan.From));
         if (plan is IteratorPlan { IsLatest: true } latest)
         {
-            await Task.Delay(NumberingTime, services.Time);
+            await Task.Delay(services.Cluster.Distances.Wait(NumberingTime, trips: 3), services.Time);
             return latest.Answer((start.End ?? await NewestAsync(start.Stream, start.Shard)) + 1);
         }
 

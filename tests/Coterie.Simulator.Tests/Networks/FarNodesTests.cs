@@ -1,0 +1,61 @@
+using System.Net;
+using Coterie.Simulator.Client;
+using Coterie.Simulator.Kernel;
+using Coterie.Simulator.Tests.Runs;
+using Coterie.Simulator.Workloads;
+
+namespace Coterie.Simulator.Tests.Networks;
+
+/// <summary>Two data centres are 70 ms apart on average. That makes requests slower by their round trips, and does no other harm.</summary>
+public sealed class FarNodesTests
+{
+    [Fact]
+    public void Readers_neither_fail_nor_stall_conditional_writes() => Script.Run(new() { Nodes = 4, Datacenters = 2 }, script =>
+    {
+        var (simulation, nodes, reads) = (script.Cluster.Simulation, script.Cluster.Nodes, 0);
+        script.Must(
+            "CREATE KEYSPACE s WITH replication = {'class': 'NetworkTopologyStrategy', 'dc1': 2, 'dc2': 2}",
+            "CREATE TABLE s.t (k int PRIMARY KEY, v int)");
+        foreach (var from in nodes)
+        {
+            foreach (var to in nodes.Where(to => to.Datacenter != from.Datacenter))
+            {
+                simulation.Network.Slow(from.Machine.Address, to.Machine.Address, TimeSpan.FromMilliseconds(66));
+            }
+        }
+
+        script.Wait(5);
+        var client = new SimulatedMachine(simulation, "readers", 101, new IPAddress([10, 0, 1, 2]), new SimulatedClock()).Start();
+        client.Post(() => _ = Task.WhenAll(ReadAsync(nodes[1].Cql), ReadAsync(nodes[2].Cql)));
+
+        var withoutReaders = TimeOfWrites(key: 0);
+        reads = 0;
+        var withReaders = TimeOfWrites(key: 1);
+
+        Assert.True(withReaders < 1.5 * withoutReaders, $"{withReaders} with readers, {withoutReaders} without");
+        Assert.True(reads > 30, $"{reads} reads");
+
+        TimeSpan TimeOfWrites(int key)
+        {
+            var began = simulation.Now;
+            for (var value = 0; value < 60; value++)
+            {
+                var answer = script.AskOnce($"UPDATE s.t SET v = {value} WHERE k = {key} IF v != -1", node: 0);
+                Assert.True(answer.Outcome == CqlOutcome.Ok, $"Write {value} to row {key}: {answer.Text}");
+            }
+
+            return simulation.Now - began;
+        }
+
+        async Task ReadAsync(IPEndPoint node)
+        {
+            var reader = new CqlClient(client, node);
+            var read = new CqlRequest("SELECT v FROM s.t WHERE k = 1", RegisterWorkloadOptions.One);
+            while ((await reader.QueryAsync(read, Script.Limit)).Outcome == CqlOutcome.Ok)
+            {
+                reads++;
+                await Task.Delay(TimeSpan.FromMilliseconds(20), client.Time);
+            }
+        }
+    });
+}
