@@ -52,14 +52,17 @@ internal sealed class Leadership
     /// Returns false if no majority replied within an election timeout. The leader must then step down, since another member may have been
     /// elected (thesis §6.2).
     /// </summary>
-    public bool Tick()
+    /// <param name="writeTicks">
+    /// How long this member's disk writes take. A follower replies after its running write and the next, and its disk may be as slow.
+    /// </param>
+    public bool Tick(int writeTicks)
     {
         if (TransferTarget is not null && ++_ticksOfTransfer >= _options.ElectionTicks)
         {
             TransferTarget = null;
         }
 
-        if (++_ticksSinceCount >= _options.ElectionTicks)
+        if (++_ticksSinceCount >= Math.Max(_options.ElectionTicks, 4L * writeTicks))
         {
             _ticksSinceCount = 0;
             if (!HasQuorum() && _rules.StepsDownWithoutMajority)

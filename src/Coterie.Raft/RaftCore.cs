@@ -85,9 +85,10 @@ public sealed class RaftCore
     /// <summary>Advances the election and heartbeat timers by one tick of the owner's clock.</summary>
     public void Tick()
     {
+        _disk.Tick();
         if (_leadership is { } leadership)
         {
-            if (!leadership.Tick())
+            if (!leadership.Tick(_disk.WriteTicks))
             {
                 Follow(Term, null);
             }

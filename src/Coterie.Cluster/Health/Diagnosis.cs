@@ -1,4 +1,5 @@
 using Coterie.Model.Consistency;
+using Coterie.Model.Time;
 
 namespace Coterie.Cluster.Health;
 
@@ -24,11 +25,11 @@ internal sealed class Diagnosis(TimeSpan slowAfter)
     public bool RefusesClients { get; private set; }
 
     /// <param name="watchesAll">Whether all nodes watch the same members, so that their numbers of bad links can be compared.</param>
-    public void Update(TimeSpan now, bool isClockWrong, TimeSpan diskDelay, IReadOnlyList<PeerSigns> peers, bool watchesAll)
+    public void Update(TimeSpan now, bool isClockWrong, DiskDelay disk, IReadOnlyList<PeerSigns> peers, bool watchesAll)
     {
         List<HealthReport> reports = [.. peers.Select(static peer => peer.Report).OfType<HealthReport>()];
-        var fasterDisks = reports.Count(report => report.DiskDelay * SlowerBy < diskDelay);
-        var hasSlowDisk = _slowDisk.Update(now, diskDelay > slowAfter && fasterDisks > reports.Count / 2);
+        var fasterDisks = reports.Count(report => report.DiskDelay * SlowerBy < disk.Sustained);
+        var hasSlowDisk = _slowDisk.Update(now, disk.Sustained > slowAfter && fasterDisks > reports.Count / 2);
 
         // A dead member costs every node one link. Both ends of a single bad link are sick, since neither can tell which is the cause.
         var badLinks = peers.Count(static peer => peer.Link != LinkState.Good);
@@ -38,7 +39,7 @@ internal sealed class Diagnosis(TimeSpan slowAfter)
         var sickness = (isClockWrong ? Sickness.WrongClock : Sickness.None)
             | (hasSlowDisk ? Sickness.SlowDisk : Sickness.None)
             | (hasBadNetwork ? Sickness.BadNetwork : Sickness.None);
-        Report = new HealthReport(sickness, diskDelay, badLinks);
+        Report = new HealthReport(sickness, disk.Peak, badLinks);
         RefusesClients = (hasSlowDisk || (hasBadNetwork && badLinks == peers.Count)) && CanOthersServe(peers);
     }
 

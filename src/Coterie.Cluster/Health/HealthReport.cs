@@ -1,7 +1,7 @@
 namespace Coterie.Cluster.Health;
 
 /// <summary>A node's health as its heartbeats carry it: its own verdict, and the figures with which its peers compare theirs.</summary>
-/// <param name="DiskDelay">How long its disk currently takes to sync or read.</param>
+/// <param name="DiskDelay">The longest of its latest syncs and reads.</param>
 /// <param name="BadLinks">The number of watched members whose replies stall or do not arrive.</param>
 internal readonly record struct HealthReport(Sickness Sickness, TimeSpan DiskDelay, int BadLinks);
 

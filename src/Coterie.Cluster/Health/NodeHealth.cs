@@ -1,11 +1,12 @@
 using Coterie.Model.Threading;
+using Coterie.Model.Time;
 using Microsoft.Extensions.Logging;
 
 namespace Coterie.Cluster.Health;
 
 /// <summary>This node's own health: runs its <see cref="Diagnosis"/> with each round of heartbeats, and publishes the result.</summary>
 /// <param name="diskDelay">Returns how long the disk currently takes to sync or read.</param>
-public sealed partial class NodeHealth(TimeSpan slowAfter, Func<TimeSpan> diskDelay, ILogger logger)
+public sealed partial class NodeHealth(TimeSpan slowAfter, Func<DiskDelay> diskDelay, ILogger logger)
 {
     /// <summary>A wall clock that is further off than this is reported. Clocks synchronized by NTP differ by less.</summary>
     private static readonly TimeSpan ClockErrorMax = TimeSpan.FromMilliseconds(500);

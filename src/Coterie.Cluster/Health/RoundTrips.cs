@@ -19,13 +19,15 @@ internal sealed class RoundTrips(TimeSpan slowAfter)
     private TimeSpan _shortest = TimeSpan.FromMilliseconds(400);
     private TimeSpan? _lastStall;
     private TimeSpan _lastReply;
+    private bool _peerSeesStalls;
     private int _stalls;
 
     /// <summary>The moving average; zero before the first reply.</summary>
     public TimeSpan Smoothed { get; private set; }
 
     /// <param name="isBusy">Whether this node's traffic explains a delay.</param>
-    public void Record(TimeSpan now, TimeSpan roundTrip, bool isBusy)
+    /// <param name="peerSeesStalls">Whether the peer reports that its own heartbeats on this link stall.</param>
+    public void Record(TimeSpan now, TimeSpan roundTrip, bool isBusy, bool peerSeesStalls)
     {
         Smoothed = Smoothed == TimeSpan.Zero ? roundTrip : Smoothed + ((roundTrip - Smoothed) / 4);
         _shortest = roundTrip < _shortest ? roundTrip : _shortest;
@@ -33,17 +35,20 @@ internal sealed class RoundTrips(TimeSpan slowAfter)
         // The margin lets a delay of just the threshold count in spite of jitter.
         var sentAt = now - roundTrip;
         var isLate = roundTrip - _shortest > slowAfter * 0.9 && !isBusy && !(sentAt < _lastStall);
-        var endsBackoff = IsStalling(now) && now - _lastReply > Memory / 2;
+        var endsBackoff = SeesStalls(now) && now - _lastReply > Memory / 2;
         if (isLate || endsBackoff)
         {
             _stalls = HasStalledLately(now) ? Math.Min(_stalls + 1, StallsOfBadLink) : 1;
             _lastStall = now;
         }
 
-        _lastReply = now;
+        (_lastReply, _peerSeesStalls) = (now, peerSeesStalls && !isBusy);
     }
 
     public bool HasStalledLately(TimeSpan now) => _lastReply - _lastStall < Memory && now - _lastReply < SilenceMax;
 
-    public bool IsStalling(TimeSpan now) => _stalls == StallsOfBadLink && HasStalledLately(now);
+    public bool SeesStalls(TimeSpan now) => _stalls == StallsOfBadLink && HasStalledLately(now);
+
+    /// <summary>Whether either end sees repeated stalls.</summary>
+    public bool IsStalling(TimeSpan now) => SeesStalls(now) || (_peerSeesStalls && now - _lastReply < SilenceMax);
 }

@@ -19,6 +19,10 @@ internal readonly record struct HeartbeatBody(WriteTimestamp Latest, ClockReadin
 
     private const int BytesWithoutHealth = 3 * sizeof(long);
     private const byte WasConfirmedFlag = 1;
+    private const byte SeesStallsFlag = 2;
+
+    /// <summary>In a reply: whether the sender's own heartbeats to the receiver stall. A starved process cannot see its delays itself.</summary>
+    public bool SeesStalls { get; init; }
 
     public void Write(Span<byte> destination)
     {
@@ -27,7 +31,7 @@ internal readonly record struct HeartbeatBody(WriteTimestamp Latest, ClockReadin
         BinaryPrimitives.WriteInt64BigEndian(destination[8..], clocks.Time);
         BinaryPrimitives.WriteInt64BigEndian(destination[16..], StampCeiling.Microseconds);
         BinaryPrimitives.WriteInt64BigEndian(destination[24..], clocks.WallClock);
-        destination[32] = clocks.WasConfirmed ? WasConfirmedFlag : (byte)0;
+        destination[32] = (byte)((clocks.WasConfirmed ? WasConfirmedFlag : 0) | (SeesStalls ? SeesStallsFlag : 0));
         destination[33] = (byte)health.Sickness;
         BinaryPrimitives.WriteUInt16BigEndian(destination[34..], ushort.CreateSaturating(health.BadLinks));
         BinaryPrimitives.WriteUInt32BigEndian(destination[36..], uint.CreateSaturating(health.DiskDelay.TotalMilliseconds));
@@ -57,6 +61,6 @@ internal readonly record struct HeartbeatBody(WriteTimestamp Latest, ClockReadin
         var clocks = new ClockReading(time, BinaryPrimitives.ReadInt64BigEndian(body[24..]), (body[32] & WasConfirmedFlag) != 0);
         var diskDelay = TimeSpan.FromMilliseconds(BinaryPrimitives.ReadUInt32BigEndian(body[36..]));
         var health = new HealthReport((Sickness)body[33], diskDelay, BinaryPrimitives.ReadUInt16BigEndian(body[34..]));
-        return new HeartbeatBody(latest, clocks, ceiling, health);
+        return new HeartbeatBody(latest, clocks, ceiling, health) { SeesStalls = (body[32] & SeesStallsFlag) != 0 };
     }
 }

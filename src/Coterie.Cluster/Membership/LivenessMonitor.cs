@@ -129,7 +129,7 @@ public sealed class LivenessMonitor : ILiveness, IRequestHandler, IAsyncDisposab
     {
         Observe(HeartbeatBody.Read(request.Body));
         Span<byte> body = stackalloc byte[HeartbeatBody.Bytes];
-        OwnBody().Write(body);
+        (OwnBody() with { SeesStalls = Find(request.From)?.SeesStalls(Now) ?? false }).Write(body);
         request.Reply.Send(ReplyStatus.Ok, body);
     }
 

@@ -25,7 +25,7 @@ public sealed record LivenessParts
     public required ClusterClock Time { get; init; }
 
     /// <summary>Returns how long this node's disk currently takes to sync or read.</summary>
-    public Func<TimeSpan> DiskDelay { get; init; } = static () => TimeSpan.Zero;
+    public Func<DiskDelay> DiskDelay { get; init; } = static () => default;
 
     public TransportCounters Traffic { get; init; } = new();
 

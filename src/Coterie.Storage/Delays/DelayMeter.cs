@@ -1,8 +1,9 @@
 using Coterie.Model.Threading;
+using Coterie.Model.Time;
 
 namespace Coterie.Storage.Delays;
 
-/// <summary>Measures disk operations that run one after another. One slow operation counts only while it lasts.</summary>
+/// <summary>Measures disk operations that run one after another.</summary>
 public sealed class DelayMeter(TimeProvider time)
 {
     /// <summary>The time that an operation may take for its size, so that a busy disk does not look slow.</summary>
@@ -13,14 +14,15 @@ public sealed class DelayMeter(TimeProvider time)
     private TimeSpan _last;
     private TimeSpan _beforeLast;
 
-    /// <summary>How long the last two operations both took, or the running one has taken if that is longer.</summary>
-    public TimeSpan Delay
+    public DiskDelay Delay
     {
         get
         {
             using (_lock.Enter())
             {
-                return new TimeSpan(Math.Max(Elapsed().Ticks, Math.Min(_last.Ticks, _beforeLast.Ticks)));
+                var (shorter, longer) = _last < _beforeLast ? (_last, _beforeLast) : (_beforeLast, _last);
+                var running = Elapsed();
+                return DiskDelay.Max(new DiskDelay(shorter, longer), new DiskDelay(running, running));
             }
         }
     }

@@ -1,3 +1,5 @@
+using Coterie.Model.Time;
+
 namespace Coterie.Storage.Delays;
 
 /// <summary>
@@ -15,7 +17,7 @@ public sealed class DiskDelays(IStorageEngine engine, TimeProvider time) : IStor
     public DelayMeter Commits { get; } = new(time);
 
     /// <summary>Returns the longer of the two delays, and starts the next probe if it is due. Calls must not overlap.</summary>
-    public TimeSpan Measure()
+    public DiskDelay Measure()
     {
         if (!_isProbing && time.GetElapsedTime(_probedAt) >= ProbePause)
         {
@@ -27,7 +29,7 @@ public sealed class DiskDelays(IStorageEngine engine, TimeProvider time) : IStor
             }
         }
 
-        return new TimeSpan(Math.Max(Commits.Delay.Ticks, _reads.Delay.Ticks));
+        return DiskDelay.Max(Commits.Delay, _reads.Delay);
     }
 
     void IStorageWork.Run() => EndProbe(reachedDisk: true);

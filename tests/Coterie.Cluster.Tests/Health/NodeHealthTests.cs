@@ -13,7 +13,7 @@ public sealed class NodeHealthTests : ILogger
     private TimeSpan _disk;
     private TimeSpan _clockError;
 
-    public NodeHealthTests() => _health = new NodeHealth(TimeSpan.FromMilliseconds(200), () => _disk, this);
+    public NodeHealthTests() => _health = new NodeHealth(TimeSpan.FromMilliseconds(200), () => new(_disk, _disk), this);
 
     private (Sickness Sickness, bool Refuses) Verdict => (_health.Sickness, _health.Refusal is not null);
 

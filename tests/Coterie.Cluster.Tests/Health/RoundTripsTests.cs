@@ -22,7 +22,7 @@ public sealed class RoundTripsTests
             counters.FramesReceived.Add(framesPerBeat);
             traffic.Update(TimeSpan.FromMilliseconds(500 * beat), members: 3);
             now = TimeSpan.FromMilliseconds((500 * beat) + trip);
-            link.Record(now, TimeSpan.FromMilliseconds(trip), traffic.IsBusy);
+            link.Record(now, TimeSpan.FromMilliseconds(trip), traffic.IsBusy, peerSeesStalls: false);
         }
 
         Assert.True(isBad == link.IsStalling(now), situation);

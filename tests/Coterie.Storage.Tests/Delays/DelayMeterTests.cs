@@ -17,9 +17,9 @@ public sealed class DelayMeterTests
     {
         _meter.Begin(bytes: 0);
         _time.Advance(Second);
-        Assert.Equal(Second, _meter.Delay);
+        Assert.Equal(Second, _meter.Delay.Sustained);
         _meter.End(reachedDisk: true);
-        Assert.Equal(TimeSpan.Zero, _meter.Delay);
+        Assert.Equal(TimeSpan.Zero, _meter.Delay.Sustained);
     }
 
     [Fact]
@@ -28,9 +28,9 @@ public sealed class DelayMeterTests
         Run(Second);
         Run(3 * Second);
         Run(TimeSpan.Zero, reachedDisk: false);
-        Assert.Equal(Second, _meter.Delay);
+        Assert.Equal(Second, _meter.Delay.Sustained);
         Run(TimeSpan.Zero);
-        Assert.Equal(TimeSpan.Zero, _meter.Delay);
+        Assert.Equal(TimeSpan.Zero, _meter.Delay.Sustained);
     }
 
     [Fact]
@@ -38,7 +38,7 @@ public sealed class DelayMeterTests
     {
         Run(Second, bytes: 32 << 20);
         Run(Second, bytes: 32 << 20);
-        Assert.Equal(TimeSpan.Zero, _meter.Delay);
+        Assert.Equal(TimeSpan.Zero, _meter.Delay.Sustained);
     }
 
     private void Run(TimeSpan duration, int bytes = 0, bool reachedDisk = true)

@@ -217,7 +217,7 @@ internal sealed class RequestDispatcher : IRequestDispatcher
     /// <summary>
     /// Refuses a request that needs the disk or other nodes, with the one error after which drivers send any statement to the next node.
     /// </summary>
-    /// <param name="plan">Null for a BATCH message.</param>
+    /// <param name="plan">Null for a BATCH message, or a statement that needs newer metadata.</param>
     private void RefuseIfSick(Plan? plan)
     {
         if (_services.Heartbeats.Health.Refusal is { } refusal && (plan is null or SchemaPlan or AccessPlan || RoleLimiters.IsLimited(plan)))
