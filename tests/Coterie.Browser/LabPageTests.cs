@@ -105,7 +105,7 @@ public sealed class LabPageTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task The_page_looks_right_when_idle_and_while_a_node_is_down()
+    public async Task The_page_looks_right_when_idle_and_while_a_node_is_down_or_sick()
     {
         foreach (var width in PageChecks.Widths)
         {
@@ -126,6 +126,22 @@ public sealed class LabPageTests : IAsyncLifetime
 
         await Button(page, "Resume", "node3").ClickAsync();
         await Expect(State(page, "node3")).ToHaveTextAsync("up");
+
+        await using var phone = await _console.OpenAsync("lab", ConsoleInBrowser.PhoneWidth);
+        foreach (var (inject, cause, undo) in new[] { ("Wrong clock", "wrong clock", "Fix clock"), ("Slow disk", "slow disk", "Fix disk") })
+        {
+            await Button(page, inject, "node2").ClickAsync();
+            await Expect(State(page, "node2")).ToHaveTextAsync(cause);
+            await ExpectProgressAsync(page, "w");
+            await ExpectProgressAsync(page, "r");
+            await page.PictureAsync($"lab-{cause.Replace(' ', '-')}");
+            await PageChecks.AreRightAsync(phone, "lab-sick-phone");
+
+            await Button(page, undo, "node2").ClickAsync();
+            await Expect(State(page, "node2")).ToHaveTextAsync("up");
+        }
+
+        await StopAndFindAllAsync(page);
     }
 
     [Fact]

@@ -15,6 +15,12 @@ public sealed class OutsideOfLabTests
     public Task A_node_is_not_cut_off_outside_of_a_lab() =>
         RefusedAsync("/lab/cable", new CableState(Out: true), RepairJson.Default.CableState, RepairJson.Default.CableState);
 
+    [Theory]
+    [InlineData("/lab/disk")]
+    [InlineData("/lab/clock")]
+    public Task A_slow_disk_and_a_wrong_clock_are_refused_outside_a_lab(string path) =>
+        RefusedAsync(path, new FaultSize(Seconds: 3), RepairJson.Default.FaultSize, RepairJson.Default.FaultSize);
+
     private static async Task RefusedAsync<TRequest, TReply>(string path, TRequest request, JsonTypeInfo<TRequest> requestType, JsonTypeInfo<TReply> replyType)
     {
         var cancel = TestContext.Current.CancellationToken;

@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
+using Coterie.Cli.Lab;
 using Coterie.Clients.Cql;
-using Coterie.Host.Admin;
 using Coterie.Tools.Lab;
 using Coterie.WebConsole;
 using Coterie.WebConsole.Lab;
@@ -12,10 +12,10 @@ namespace Coterie.Cli.Dev;
 /// <param name="credentials">Null if the cluster does not require authentication.</param>
 internal sealed class DevLab(DevSupervisor supervisor, ImmutableArray<DevNode> plan, CqlCredentials? credentials) : ILabNodes, IDisposable
 {
-    private readonly AdminClient _admin = new(TimeSpan.FromSeconds(5), credentials);
+    private readonly NodeFaults _faults = new(NodeFaults.UsualClockStep, credentials);
 
-    /// <summary>The process id of each node that is cut off from its peers, by node index. A restart changes the process id, which ends the cut-off.</summary>
-    private readonly ConcurrentDictionary<int, int> _cutOff = [];
+    /// <summary>The fault that each node simulates, by node index. A restart changes the process id, which ends the fault.</summary>
+    private readonly ConcurrentDictionary<int, (int Process, LabProcess State)> _simulated = [];
 
     public IReadOnlyList<ConsoleNode> Places { get; } = [.. plan.Select(node =>
         new ConsoleNode(node.Name, new CqlServer(node.Cql) { Credentials = credentials }, node.Admin) { DataDirectory = node.Directory })];
@@ -24,8 +24,9 @@ internal sealed class DevLab(DevSupervisor supervisor, ImmutableArray<DevNode> p
     {
         var node = Node(name);
         var state = supervisor.StateOf(node);
-        return state == LabProcess.Running && _cutOff.TryGetValue(node.Index, out var process) && process == supervisor.ProcessOf(node)
-            ? LabProcess.CutOff
+        return state == LabProcess.Running && _simulated.TryGetValue(node.Index, out var fault)
+            && fault.Process == supervisor.ProcessOf(node)
+            ? fault.State
             : state;
     }
 
@@ -46,25 +47,30 @@ internal sealed class DevLab(DevSupervisor supervisor, ImmutableArray<DevNode> p
             case LabAction.Resume:
                 supervisor.Resume(node);
                 break;
-            case LabAction.CutOff:
-                var process = supervisor.ProcessOf(node) ?? throw new IOException($"{name} is not running");
-                await InjectFaultsAsync(node, isOut: true);
-                _cutOff[node.Index] = process;
-                supervisor.Say($"{name} is cut off from the others");
-                break;
-            case LabAction.Join:
-                await InjectFaultsAsync(node, isOut: false);
-                _cutOff.TryRemove(node.Index, out _);
-                supervisor.Say($"{name} is reconnected to the others");
+            default:
+                await SimulateAsync(node, action);
                 break;
         }
     }
 
-    public void Dispose() => _admin.Dispose();
+    public void Dispose() => _faults.Dispose();
 
-    private Task<CableState> InjectFaultsAsync(DevNode node, bool isOut) => _admin.PostAsync(
-        node.Admin, "/lab/cable", new CableState(isOut), RepairJson.Default.CableState, RepairJson.Default.CableState,
-        CancellationToken.None);
+    private async Task SimulateAsync(DevNode node, LabAction action)
+    {
+        var process = supervisor.ProcessOf(node) ?? throw new IOException($"{node.Name} is not running");
+        await _faults.DoAsync(node.Admin, action);
+        var (state, message) = action switch
+        {
+            LabAction.CutOff => (LabProcess.CutOff, "is cut off from the others"),
+            LabAction.Join => (LabProcess.Running, "is reconnected to the others"),
+            LabAction.SlowDisk => (LabProcess.SlowDisk, "has a slow disk"),
+            LabAction.FixDisk => (LabProcess.Running, "has a fast disk again"),
+            LabAction.WrongClock => (LabProcess.WrongClock, "has a wrong clock"),
+            _ => (LabProcess.Running, "has the right time again"),
+        };
+        _simulated[node.Index] = (process, state);
+        supervisor.Say($"{node.Name} {message}");
+    }
 
     private DevNode Node(string name) => plan.First(node => node.Name == name);
 }

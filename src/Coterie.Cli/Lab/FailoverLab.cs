@@ -12,7 +12,7 @@ namespace Coterie.Cli.Lab;
 /// The scripted lab. It runs <see cref="LabStreams"/> and injects a fault into the leader in each round. At the end it verifies every
 /// acknowledged write, and checks that the history of each register is linearizable.
 /// </summary>
-internal sealed class FailoverLab(ILabCluster cluster, LabSettings settings, Action<string> say)
+internal sealed class FailoverLab(ILabCluster cluster, LabFaultKind kind, LabSettings settings, Action<string> say)
 {
     private readonly long _began = Stopwatch.GetTimestamp();
     private readonly LabOverload _overload = LabOverload.OfThisMachine();
@@ -26,7 +26,7 @@ internal sealed class FailoverLab(ILabCluster cluster, LabSettings settings, Act
         var servers = cluster.Nodes.Select(static node => node.Cql.Address).ToList();
         var workload = settings.Workload.ToString().ToLowerInvariant();
         var suffix = DateTimeOffset.UtcNow.ToUnixTimeSeconds();
-        var load = new LabLoad(servers, settings.Rate);
+        var load = new LabLoad(servers, settings.Rate) { HasReads = settings.HasReads };
         await using var streams = new LabStreams(settings.Workload, $"{workload}_{suffix}", $"conditional_{suffix}", load, _began)
         {
             Registers =
@@ -43,7 +43,7 @@ internal sealed class FailoverLab(ILabCluster cluster, LabSettings settings, Act
         say(string.Create(
             CultureInfo.InvariantCulture,
             $"{settings.Rate:0} writes a second ({workload}) to each keyspace at QUORUM, "
-            + $"and as many conditional ones to the leaderless keyspace; {settings.Rounds} rounds"));
+            + $"and as many conditional ones to the leaderless keyspace; {settings.Rounds} round{(settings.Rounds == 1 ? "" : "s")}"));
         using var writing = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         var written = streams.RunAsync(writing.Token);
         try
@@ -60,7 +60,7 @@ internal sealed class FailoverLab(ILabCluster cluster, LabSettings settings, Act
         _overload.Sample();
         _faults = [.. _faults.Select(one => one with { From = one.From - offset, Back = one.Back - offset, To = one.To - offset })];
         var report = new LabReport(
-            settings.Fault.Name(),
+            kind.Name,
             workload,
             settings.Rounds,
             settings.Rate,
@@ -103,7 +103,7 @@ internal sealed class FailoverLab(ILabCluster cluster, LabSettings settings, Act
             var gaps = streams.All.Select(stream => LabOutput.Gap(LabFigures.Of(stream.Writes.Written, [fault], fault.To))).ToList();
             say(string.Create(
                 CultureInfo.InvariantCulture,
-                $"round {round}: {fault.Node} was the leader and was {settings.Fault.Done()}, "
+                $"round {round}: {fault.Node} was the leader and was {kind.Done}, "
                 + $"ready again after {(fault.To - from).TotalSeconds:0.0} s; longest time without a write: "
                 + $"leaderless {gaps[0]}, leader-based {gaps[1]}, leaderless IF {gaps[2]}"));
             await Task.Delay(LabFigures.Settling, cancellationToken);
@@ -115,12 +115,7 @@ internal sealed class FailoverLab(ILabCluster cluster, LabSettings settings, Act
     /// <returns>When the fault was undone.</returns>
     private async Task<TimeSpan> FaultAsync(ConsoleNode victim, CancellationToken cancellationToken)
     {
-        var (inject, undo) = settings.Fault switch
-        {
-            LabFaultKind.Kill => (LabAction.Kill, LabAction.Start),
-            LabFaultKind.Pause => (LabAction.Pause, LabAction.Resume),
-            _ => (LabAction.CutOff, LabAction.Join),
-        };
+        var (inject, undo) = (kind.Inject, kind.Undo);
         await cluster.DoAsync(victim.Name, inject, cancellationToken);
         TimeSpan back;
         try
@@ -131,7 +126,7 @@ internal sealed class FailoverLab(ILabCluster cluster, LabSettings settings, Act
         {
             back = Stopwatch.GetElapsedTime(_began);
 
-            // A cancelled lab still undoes a pause or a partition, but does not restart a node.
+            // A cancelled lab still undoes its fault, but does not restart a node.
             if (undo != LabAction.Start || !cancellationToken.IsCancellationRequested)
             {
                 await cluster.DoAsync(victim.Name, undo, undo == LabAction.Start ? cancellationToken : CancellationToken.None);
@@ -147,7 +142,9 @@ internal sealed class FailoverLab(ILabCluster cluster, LabSettings settings, Act
     {
         say(string.Create(CultureInfo.InvariantCulture, $"verifying {stream.Writes.Count:N0} {what} at QUORUM"));
         var findings = await stream.CheckAsync(cancellationToken);
-        return LabFigures.Of(Shift(stream.Writes.Written, offset), _faults, end - offset).ForReport(findings);
+        var writes = Shift(stream.Writes.Written, offset);
+        var requests = LabRequests.Of(writes, Shift(stream.Writes.Reads, offset), _faults);
+        return LabFigures.Of(writes, _faults, end - offset).ForReport(findings) with { Requests = requests };
     }
 
     private HistoryReport HistoryOf(LabRegisters registers) => HistoryReport.Of(

@@ -22,18 +22,19 @@ internal sealed class ForeignLabCluster : ILabCluster
     private readonly AdminClient _admin = new();
     private readonly Dictionary<ConsoleNode, string[]> _commands = [];
     private readonly Dictionary<ConsoleNode, int> _paused = [];
+    private readonly NodeFaults _faults;
 
-    private ForeignLabCluster(ImmutableArray<ConsoleNode> nodes) => Nodes = nodes;
+    private ForeignLabCluster(ImmutableArray<ConsoleNode> nodes, NodeFaults faults) => (Nodes, _faults) = (nodes, faults);
 
     public ImmutableArray<ConsoleNode> Nodes { get; }
 
     /// <exception cref="IOException">The contact node does not respond.</exception>
-    public static async Task<ForeignLabCluster> FindAsync(IPEndPoint contact, CancellationToken cancellationToken)
+    public static async Task<ForeignLabCluster> FindAsync(IPEndPoint contact, NodeFaults faults, CancellationToken cancellationToken)
     {
         using var admin = new AdminClient();
         var report = await admin.GetAsync(contact, "/api/status", AdminJson.Default.StatusReport, cancellationToken);
         return new ForeignLabCluster([.. report.Nodes.Select(static node =>
-            new ConsoleNode(node.CqlAddress, IPEndPoint.Parse(node.CqlAddress), IPEndPoint.Parse(node.AdminAddress)))]);
+            new ConsoleNode(node.CqlAddress, IPEndPoint.Parse(node.CqlAddress), IPEndPoint.Parse(node.AdminAddress)))], faults);
     }
 
     public async Task DoAsync(string name, LabAction action, CancellationToken cancellationToken)
@@ -54,8 +55,9 @@ internal sealed class ForeignLabCluster : ILabCluster
             case LabAction.Resume when _paused.Remove(node, out var process):
                 NodeSignals.Send(process, NodeSignal.Continue);
                 break;
-            case LabAction.CutOff:
-                throw new IOException("nodes can be cut off only in the lab's own network, and an existing cluster is not in it");
+            default:
+                await _faults.DoAsync(node.Admin, action);
+                break;
         }
     }
 

@@ -37,7 +37,7 @@ internal sealed class LabOutput(bool json)
         Console.WriteLine(
             $"each bar is one second: writes acknowledged, out of {report.Rate:0} that were due; "
                 + $"{(color ? "red" : Timeline.Missed)}: some were not; {Timeline.Down} the leader was "
-                + $"{Enum.Parse<LabFaultKind>(report.Fault, ignoreCase: true).Done()}; {Timeline.Up} it was ready again");
+                + $"{LabFaultKind.Of(report).Done}; {Timeline.Up} it was ready again");
         ResultTable.Write(
             ResultTable.CreateConsole(isTerminal),
             [("", false), .. report.Streams.Select(static stream => (stream.Name, true))],
@@ -45,19 +45,73 @@ internal sealed class LabOutput(bool json)
         Console.WriteLine("leaderless IF: conditional writes to the leaderless keyspace, whose replicas agree on each without a leader");
         Show("leader-based", report.Registers);
         Show("leaderless", report.LeaderlessRegisters);
+        Complain("", report);
+    }
+
+    /// <summary>Prints one table for each stream, with a row for each kind of fault.</summary>
+    public void Show(LabSummary summary)
+    {
+        if (json)
+        {
+            Console.WriteLine(JsonSerializer.Serialize(summary, LabJson.Default.LabSummary));
+            return;
+        }
+
+        string[] headings = ["requests", "failed writes", "failed reads", "elsewhere", "late", "lost", "longest gap"];
+        var streams = summary.Runs
+            .SelectMany(static run => run.Streams, static (run, stream) => (Fault: LabFaultKind.Of(run), stream.Name, stream.Writes))
+            .GroupBy(static row => row.Name);
+        foreach (var stream in streams)
+        {
+            Console.WriteLine();
+            ResultTable.Write(
+                ResultTable.CreateConsole(!Console.IsOutputRedirected),
+                [(stream.Key, false), .. headings.Select(static heading => (heading, true))],
+                [.. stream.Select(static row => SummaryRow(row.Fault, row.Writes))]);
+            Console.WriteLine($"longest gap with nothing failing: {stream.Max(static row => row.Writes.CalmGapMs):N0} ms");
+        }
+
+        var isLinearizable = summary.Runs.All(static run => run.Registers.Linearizable && run.LeaderlessRegisters.Linearizable);
+        Console.WriteLine();
+        Console.WriteLine("failed: ended with an error or a timeout; such a write may still have been applied");
+        Console.WriteLine("elsewhere: failed, and not with an error from the faulty node");
+        Console.WriteLine($"late: failed elsewhere, and sent {LabRequests.DetectionTime.TotalSeconds} s or more after the fault began");
+        Console.WriteLine($"linearizable: {(isLinearizable ? "yes" : "NO")} (the registers of both keyspaces)");
+        foreach (var run in summary.Runs)
+        {
+            Complain($"{LabFaultKind.Of(run).Label}: ", run);
+        }
+    }
+
+    private static string[] SummaryRow(LabFaultKind fault, LabFigures stream) =>
+    [
+        fault.Label,
+        Count(stream.Requests.Writes + stream.Requests.Reads),
+        Count(stream.Requests.FailedWrites),
+        FailedReads(stream),
+        Count(stream.Requests.FailedElsewhere),
+        Count(stream.Requests.FailedLate),
+        Count(stream.Lost),
+        $"{stream.LongestGapMs:N0} ms",
+    ];
+
+    private static string FailedReads(LabFigures stream) => stream.Requests.Reads == 0 ? "-" : Count(stream.Requests.FailedReads);
+
+    private static void Complain(string prefix, LabReport report)
+    {
         foreach (var (name, writes) in report.Streams)
         {
-            Complain(name, writes);
+            Complain(prefix + name, writes);
         }
 
         if (report.Warning is { } warning)
         {
-            Console.WriteLine($"warning: {warning}");
+            Console.WriteLine($"warning: {prefix}{warning}");
         }
 
         foreach (var call in report.Registers.Violation.Concat(report.LeaderlessRegisters.Violation))
         {
-            Console.Error.WriteLine($"coterie: not linearizable: {call}");
+            Console.Error.WriteLine($"coterie: {prefix}not linearizable: {call}");
         }
     }
 
@@ -68,11 +122,13 @@ internal sealed class LabOutput(bool json)
 
     private static List<string[]> Figures(LabReport report)
     {
+        string[][] reads = report.Leaderless.Requests.Reads == 0 ? [] : [Row("reads that failed", FailedReads)];
         return
         [
             Row("writes acknowledged", static one => Count(one.Acked)),
             Row("failed: nothing was done", static one => Count(one.Failed)),
             Row("unknown: may have been done", static one => Count(one.Unknown)),
+            .. reads,
             Row("acknowledged and lost", static one => Count(one.Lost)),
             Row("removed or expired and there again", static one => Count(one.Returned)),
             Row("longest gap at a fault, median (ms)", static one => Time(one.MedianGapMs)),

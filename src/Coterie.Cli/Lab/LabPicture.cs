@@ -63,7 +63,7 @@ internal sealed class LabPicture
 
     private void Draw()
     {
-        var done = Enum.Parse<LabFaultKind>(_report.Fault, ignoreCase: true).Done();
+        var done = LabFaultKind.Of(_report).Done;
         var title = $"Writes acknowledged each second while the leader is {done}";
         Line($"""<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 {Width:0} {Height:0}" role="img" aria-labelledby="title description">""");
         Line($"<title id=\"title\">{title}</title>");
@@ -98,7 +98,8 @@ internal sealed class LabPicture
         }
 
         Entry("missed", "not acknowledged", 148);
-        Entry("away", $"the node is {_report.Fault switch { "kill" => "dead", "pause" => "paused", _ => "cut off" }}", 144);
+        var state = _report.Fault switch { "kill" => "dead", "pause" => "paused", "partition" => "cut off", _ => "sick" };
+        Entry("away", $"the node is {state}", 144);
         Line($"""<line class="back" x1="{x + 6}" x2="{x + 6}" y1="48" y2="62"/>""");
         Text(x + 18, 60, "faint", "all ready again");
 

@@ -5,7 +5,7 @@ using Coterie.Tools.Lab;
 namespace Coterie.Cli.Lab;
 
 /// <summary>The report that <c>coterie lab --json</c> prints.</summary>
-/// <param name="Fault">kill, pause or partition.</param>
+/// <param name="Fault">The name of a <see cref="LabFaultKind"/>.</param>
 /// <param name="Workload">The name of the workload.</param>
 /// <param name="Rate">Writes per second of each stream.</param>
 /// <param name="Conditional">Conditional writes to the leaderless keyspace.</param>
@@ -61,6 +61,10 @@ internal sealed record FaultReport(int Round, string Node, double FromSeconds, d
     private static double Seconds(TimeSpan time) => Math.Round(time.TotalSeconds, 3);
 }
 
+/// <summary>The report that <c>coterie lab all --json</c> prints: one run for each kind of fault.</summary>
+internal sealed record LabSummary(IReadOnlyList<LabReport> Runs);
+
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower, WriteIndented = true)]
 [JsonSerializable(typeof(LabReport))]
+[JsonSerializable(typeof(LabSummary))]
 internal sealed partial class LabJson : JsonSerializerContext;

@@ -20,11 +20,13 @@ internal sealed class OwnLabCluster : ILabCluster
 
     private readonly ImmutableArray<DevNode> _plan;
     private readonly NodeProcess?[] _processes;
+    private readonly NodeFaults _faults;
 
-    private OwnLabCluster(string directory, ImmutableArray<DevNode> plan)
+    private OwnLabCluster(string directory, ImmutableArray<DevNode> plan, NodeFaults faults)
     {
         Directory = directory;
         _plan = plan;
+        _faults = faults;
         _processes = new NodeProcess?[plan.Length];
         Nodes = [.. plan.Select(static node => new ConsoleNode(node.Name, node.Cql, node.Admin))];
     }
@@ -37,10 +39,10 @@ internal sealed class OwnLabCluster : ILabCluster
     public bool IsKept { get; set; }
 
     /// <exception cref="IOException">The cluster did not start.</exception>
-    public static async Task<OwnLabCluster> StartAsync(Action<string> say, CancellationToken cancellationToken)
+    public static async Task<OwnLabCluster> StartAsync(NodeFaults faults, Action<string> say, CancellationToken cancellationToken)
     {
         var directory = System.IO.Directory.CreateTempSubdirectory("coterie-lab-").FullName;
-        var cluster = new OwnLabCluster(directory, await FreePlanAsync(directory, cancellationToken));
+        var cluster = new OwnLabCluster(directory, await FreePlanAsync(directory, cancellationToken), faults);
         try
         {
             foreach (var node in cluster._plan)
@@ -82,7 +84,7 @@ internal sealed class OwnLabCluster : ILabCluster
                 var signal = action == LabAction.Pause ? NodeSignal.Stop : NodeSignal.Continue;
                 NodeSignals.Send(process?.Id ?? throw new IOException($"{name} is not running"), signal);
                 break;
-            case LabAction.CutOff or LabAction.Join:
+            case LabAction.CutOff or LabAction.Join when PrivateNetwork.IsInside:
                 foreach (var other in _plan.Where(other => other.Name != name))
                 {
                     await (action == LabAction.CutOff
@@ -90,6 +92,9 @@ internal sealed class OwnLabCluster : ILabCluster
                         : PrivateNetwork.HealAsync(node.Cql.Address, other.Cql.Address));
                 }
 
+                break;
+            default:
+                await _faults.DoAsync(node.Admin, action);
                 break;
         }
     }

@@ -18,7 +18,7 @@ internal readonly record struct TimelineMark(int Second, char Sign);
 /// </summary>
 internal static class Timeline
 {
-    /// <summary>The sign for a node that was killed, paused or cut off.</summary>
+    /// <summary>The sign for the start of a fault.</summary>
     public const char Down = '✗';
 
     /// <summary>The sign for a node that is ready again.</summary>

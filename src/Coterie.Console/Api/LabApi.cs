@@ -16,6 +16,8 @@ internal static class LabApi
     public const string Cart = "/api/lab/cart";
     public const string Node = "/api/lab/nodes/{name}/{action}";
 
+    private static readonly string[] Actions = [.. Enum.GetNames<LabAction>().Select(static name => name.ToLowerInvariant())];
+
     public static void Map(IEndpointRouteBuilder routes, JsonObject paths, ILabService service)
     {
         Describe(paths);
@@ -65,7 +67,8 @@ internal static class LabApi
         return nodes.All(node => node.Name != name)
             ? new Refusal(StatusCodes.Status404NotFound, $"There is no node with that name; the nodes are {string.Join(", ", nodes.Select(static node => node.Name))}.")
             : TryParse<LabAction>((string)context.Request.RouteValues["action"]!, out var action) ? Conflict(await service.DoAsync(name, action))
-            : new Refusal(StatusCodes.Status400BadRequest, "There is no such action; use kill, pause, resume, cutoff, join or start.");
+            : new Refusal(
+                StatusCodes.Status400BadRequest, $"There is no such action; use {string.Join(", ", Actions[..^1])} or {Actions[^1]}.");
     }
 
     private static Refusal? Conflict(string? problem) => problem is null ? null : new Refusal(StatusCodes.Status409Conflict, problem);
@@ -96,10 +99,10 @@ internal static class LabApi
         {
             ["post"] = DescribeChange(
                 "act",
-                "Kills a node, pauses it or cuts it off from the others, or undoes that",
+                "Kills a node, pauses it, cuts it off from the others, slows its disk or steps its clock, or undoes that",
                 [("400", "There is no such action"), ("404", "There is no such node")],
                 OpenApiParts.Parameter("name", "path", true, "The name of the node, such as node2"),
-                OpenApiParts.Parameter("action", "path", true, "What to do to it", "kill", "pause", "resume", "cutoff", "join", "start")),
+                OpenApiParts.Parameter("action", "path", true, "What to do to it", Actions)),
         };
         paths[Cart] = new JsonObject
         {

@@ -19,4 +19,6 @@ public enum LabProcess
     /// <summary>The process runs, but is cut off from the other nodes.</summary>
     CutOff,
     Dead,
+    SlowDisk,
+    WrongClock,
 }

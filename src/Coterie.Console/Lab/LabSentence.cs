@@ -22,12 +22,12 @@ public static class LabSentence
 
     public static string Of(LabSnapshot lab) => lab.Phase switch
     {
-        LabPhase.Writing => $"{Writing(lab)}{Conditional(lab)}",
+        LabPhase.Writing => $"{Sick(lab)}{Writing(lab)}{Conditional(lab)}",
         LabPhase.Checking => "The writes have stopped. Checking that every acknowledged write is there.",
         LabPhase.Done => Found(lab),
-        _ => !lab.Nodes.Any(IsAway)
-            ? "Start the writes. Then kill the leader."
-            : $"{Away(lab)} Start the writes to see what that costs.",
+        _ => $"{Sick(lab)}{Away(lab)}".TrimEnd() is { Length: > 0 } faults
+            ? $"{faults} Start the writes to see what that costs."
+            : "Start the writes. Then kill the leader.",
     };
 
     /// <summary>Which of the two keyspaces currently acknowledges no writes.</summary>
@@ -48,14 +48,16 @@ public static class LabSentence
         var waits = Waits(lab);
         if (away == 0)
         {
+            var isAnySick = lab.Nodes.Any(IsSick);
             var calm = waits switch
             {
-                (false, false) => ConditionalWaits(lab) ? "Both keyspaces take other writes." : "Both keyspaces take every write.",
+                (false, false) when ConditionalWaits(lab) => "Both keyspaces take other writes.",
+                (false, false) => isAnySick ? "Both keyspaces keep taking writes." : "Both keyspaces take every write.",
                 (false, true) => "Leader-based writes are waiting. Leaderless writes continue.",
                 (true, false) => "Leaderless writes are waiting. Leader-based writes continue.",
                 _ => "Both keyspaces are waiting.",
             };
-            return lab.Faults is [.., var last] ? $"{last.Node} is back. {Leader(lab)}{calm}" : $"{Leader(lab)}{calm}";
+            return !isAnySick && lab.Faults is [.., var last] ? $"{last.Node} is back. {Leader(lab)}{calm}" : $"{Leader(lab)}{calm}";
         }
 
         if (lab.Nodes.Count > LabStreams.Replicas)
@@ -123,7 +125,9 @@ public static class LabSentence
     };
 
     private static string OfOne(LabSnapshot lab, (bool Leaderless, bool LeaderBased) waits) =>
-        lab.Faults.LastOrDefault(static fault => fault.To is null) is { } fault ? During(lab, fault, waits) : $"{Away(lab)} {Leader(lab)}";
+        lab.Faults.LastOrDefault(one => one.To is null && !IsSick(lab.Nodes.First(node => node.Name == one.Node))) is { } fault
+            ? During(lab, fault, waits)
+            : $"{Away(lab)} {Leader(lab)}";
 
     private static string During(LabSnapshot lab, LabFaultReport fault, (bool Leaderless, bool LeaderBased) waits)
     {
@@ -186,7 +190,13 @@ public static class LabSentence
         return leader is null ? "" : leader.Leads == leader.Groups ? $"{leader.Name} leads. " : $"{leader.Name} leads {leader.Leads} of {leader.Groups} groups. ";
     }
 
-    private static bool IsAway(LabNodeReport node) => node.State is not (LabNodeState.Up or LabNodeState.Alone);
+    private static bool IsAway(LabNodeReport node) => node.State is not (LabNodeState.Up or LabNodeState.Alone) && !IsSick(node);
+
+    private static bool IsSick(LabNodeReport node) => node.State is LabNodeState.SlowDisk or LabNodeState.WrongClock;
+
+    /// <summary>Names each sick node and its fault, with a trailing space.</summary>
+    private static string Sick(LabSnapshot lab) =>
+        string.Concat(lab.Nodes.Where(IsSick).Select(static node => $"{node.Name} has a {Word(node.State)}. "));
 
     private static string Away(LabSnapshot lab) => string.Join(' ', lab.Nodes.Where(IsAway).Select(static node => $"{node.Name} is {Word(node.State)}."));
 
@@ -197,6 +207,8 @@ public static class LabSentence
         LabNodeState.Starting => "coming up",
         LabNodeState.Paused => "paused",
         LabNodeState.CutOff => "cut off",
+        LabNodeState.SlowDisk => "slow disk",
+        LabNodeState.WrongClock => "wrong clock",
         _ => "dead",
     };
 

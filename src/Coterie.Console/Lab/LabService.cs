@@ -140,6 +140,12 @@ internal sealed class LabService : ILabService, IAsyncDisposable
             return $"{node} {why}.";
         }
 
+        // The cluster follows a majority of clocks. If those were wrong, it would expire rows of the user's own tables.
+        if (action == LabAction.WrongClock && !IsWhole())
+        {
+            return "A wrong clock needs at least three nodes and no other fault, so that a majority keeps the right time.";
+        }
+
         try
         {
             await ActAsync(node, action);
@@ -153,7 +159,7 @@ internal sealed class LabService : ILabService, IAsyncDisposable
 
     public Task<string?> RunCartAsync() => AskAsync(async () =>
     {
-        if (_nodes.Places.Count < LabStreams.Replicas || _nodes.Places.Any(place => _nodes.StateOf(place.Name) != LabProcess.Running))
+        if (!IsWhole())
         {
             return "The cart needs at least three nodes, and all nodes must be up and connected.";
         }
@@ -192,16 +198,44 @@ internal sealed class LabService : ILabService, IAsyncDisposable
     private static string? WhyNot(LabAction action, LabProcess state) => (action, state) switch
     {
         (LabAction.Kill, LabProcess.Dead) => "is already dead",
-        (LabAction.Pause or LabAction.CutOff, LabProcess.Dead) => "is dead",
-        (LabAction.Pause, LabProcess.CutOff) => "is cut off",
-        (LabAction.CutOff, LabProcess.CutOff) => "is already cut off",
-        (LabAction.CutOff, LabProcess.Paused) => "is paused",
-        (LabAction.Join, not LabProcess.CutOff) => "is not cut off",
         (LabAction.Pause, LabProcess.Paused) => "is already paused",
-        (LabAction.Resume, not LabProcess.Paused) => "is not paused",
+        (LabAction.CutOff, LabProcess.CutOff) => "is already cut off",
         (LabAction.Start, not LabProcess.Dead) => "is not dead",
+        (LabAction.Resume, not LabProcess.Paused) => "is not paused",
+        (LabAction.Join, not LabProcess.CutOff) => "is not cut off",
+        (LabAction.FixDisk, not LabProcess.SlowDisk) => "was not given a slow disk",
+        (LabAction.FixClock, not LabProcess.WrongClock) => "was not given a wrong clock",
+
+        // A node has one fault at a time, but can always be killed.
+        (LabAction.Pause or LabAction.CutOff or LabAction.SlowDisk or LabAction.WrongClock, _) => state switch
+        {
+            LabProcess.Dead => "is dead",
+            LabProcess.Paused => "is paused",
+            LabProcess.CutOff => "is cut off",
+            LabProcess.SlowDisk => "has a slow disk",
+            LabProcess.WrongClock => "has a wrong clock",
+            _ => null,
+        },
         _ => null,
     };
+
+    /// <summary>Returns the fault that an action injects, as a past participle; null if the action undoes one.</summary>
+    private static string? FaultOf(LabAction action) => action switch
+    {
+        LabAction.Kill => "killed",
+        LabAction.Pause => "paused",
+        LabAction.CutOff => "cut off",
+        LabAction.SlowDisk => "given a slow disk",
+        LabAction.WrongClock => "given a wrong clock",
+        _ => null,
+    };
+
+    /// <summary>Whether the cluster has at least three nodes, and none has a fault.</summary>
+    private bool IsWhole() =>
+        _nodes.Places.Count >= LabStreams.Replicas && _nodes.Places.All(place => _nodes.StateOf(place.Name) == LabProcess.Running);
+
+    /// <summary>Whether the node runs and can reach its peers.</summary>
+    private bool IsConnected(string node) => _nodes.StateOf(node) is LabProcess.Running or LabProcess.SlowDisk or LabProcess.WrongClock;
 
     private async Task ActAsync(string node, LabAction action)
     {
@@ -262,7 +296,7 @@ internal sealed class LabService : ILabService, IAsyncDisposable
             await _someoneLooks.Task;
             try
             {
-                var places = _nodes.Places.Where(place => _nodes.StateOf(place.Name) == LabProcess.Running).ToList();
+                var places = _nodes.Places.Where(place => IsConnected(place.Name)).ToList();
                 var asked = _run?.Now;
                 var (health, groups) = await _leaders.AskAsync(places, _ending.Token);
                 if (_run is { Phase: LabPhase.Writing } run)
@@ -335,12 +369,10 @@ internal sealed class LabService : ILabService, IAsyncDisposable
         using (_gate.Enter())
         {
             _changing.Add(node);
-            if (action is LabAction.Kill or LabAction.Pause or LabAction.CutOff && _run is { Phase: LabPhase.Writing } run)
+            if (FaultOf(action) is { } what && _run is { Phase: LabPhase.Writing } run)
             {
-                var what = action switch { LabAction.Kill => "killed", LabAction.Pause => "paused", _ => "cut off" };
-
                 // A node that was already down does not count as a leader.
-                run.Begin(node, what, _nodes.StateOf(node) == LabProcess.Running && Leads(node) > 0);
+                run.Begin(node, what, IsConnected(node) && Leads(node) > 0);
             }
         }
     }
@@ -383,6 +415,8 @@ internal sealed class LabService : ILabService, IAsyncDisposable
             LabProcess.Dead => LabNodeState.Dead,
             LabProcess.Paused => LabNodeState.Paused,
             LabProcess.CutOff => LabNodeState.CutOff,
+            LabProcess.SlowDisk => LabNodeState.SlowDisk,
+            LabProcess.WrongClock => LabNodeState.WrongClock,
             _ => _health.GetValueOrDefault(place.Name) switch
             {
                 { IsReady: true } => LabNodeState.Up,
@@ -390,7 +424,8 @@ internal sealed class LabService : ILabService, IAsyncDisposable
                 _ => LabNodeState.Starting,
             },
         };
-        return new LabNodeReport(place.Name, place.Cql.ToString(), state, state == LabNodeState.Up ? Leads(place.Name) : 0, _groups);
+        var leads = state is LabNodeState.Up or LabNodeState.SlowDisk or LabNodeState.WrongClock ? Leads(place.Name) : 0;
+        return new LabNodeReport(place.Name, place.Cql.ToString(), state, leads, _groups);
     }
 
     private static List<LabFaultReport> Faults(LabRun run)

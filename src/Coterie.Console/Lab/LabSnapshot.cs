@@ -91,9 +91,15 @@ public enum LabNodeState
     /// <summary>The process runs, but is cut off from the other nodes.</summary>
     CutOff,
     Dead,
+
+    /// <summary>The lab delays the node's syncs.</summary>
+    SlowDisk,
+
+    /// <summary>The lab has stepped the node's wall clock.</summary>
+    WrongClock,
 }
 
-/// <param name="What">killed, paused, cut off, or died if the lab did not cause it.</param>
+/// <param name="What">killed, paused, cut off, given a slow disk, given a wrong clock, or died if the lab did not cause it.</param>
 /// <param name="Led">Whether the node led a Raft group.</param>
 /// <param name="To">When the node served clients again or had another fault; null until then.</param>
 /// <param name="LeaderlessGapMs">The longest gap between acknowledged writes that is attributed to this fault.</param>

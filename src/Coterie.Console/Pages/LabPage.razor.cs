@@ -84,6 +84,10 @@ public sealed partial class LabPage
         LabAction.Resume => $"{node} has resumed.",
         LabAction.CutOff => $"{node} is cut off from the others.",
         LabAction.Join => $"{node} is connected again.",
+        LabAction.SlowDisk => $"{node} has a slow disk.",
+        LabAction.FixDisk => $"{node} has a fast disk again.",
+        LabAction.WrongClock => $"{node} has a wrong clock.",
+        LabAction.FixClock => $"{node} has the right time again.",
         _ => $"{node} is starting.",
     });
 

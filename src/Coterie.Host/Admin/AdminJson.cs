@@ -35,4 +35,5 @@ public sealed partial class AdminJson : JsonSerializerContext;
 [JsonSerializable(typeof(DivergeRequest))]
 [JsonSerializable(typeof(DivergeAnswer))]
 [JsonSerializable(typeof(CableState))]
+[JsonSerializable(typeof(FaultSize))]
 public sealed partial class RepairJson : JsonSerializerContext;

@@ -93,13 +93,14 @@ internal sealed partial class RunningNode : IAsyncDisposable
         _peerFaults = options.IsLab || rig is not null ? new PeerCable(peerNetwork, options.PeerAddress) : null;
         _clientFaults = rig is null ? null : new Cable(clientNetwork, options.CqlAddress);
         var traces = options.Telemetry is { } traced ? new TraceQueue(traced.TracesPerSecond) : null;
+        var machine = new LabMachine(options, _engine, time);
         _node = new CoterieNode(new NodeParts
         {
-            Time = time,
+            Time = machine.Time,
             ExpiryTime = rig?.Expiry,
             Network = _peerFaults ?? peerNetwork,
             ClientNetwork = _clientFaults ?? clientNetwork,
-            Engine = _engine,
+            Engine = machine.Engine,
             Ids = new SystemIdSource(),
             Random = new Random(),
             Logging = logging,
@@ -124,6 +125,7 @@ internal sealed partial class RunningNode : IAsyncDisposable
         _firstRole = new FirstRole(options.FirstRoleFile, _node, roles, time, logging.CreateLogger<FirstRole>());
         var jobs = AdminRoutes.CreateJobs(_node, options, _engine, options.IsLab ? _peerFaults : null, roles, time);
         new AccessKeyRoutes(_node, file, options.KeyFile, audit, time).AddTo(jobs);
+        machine.AddTo(jobs);
         var peers = new PeerAdminProxy(() => _node.Metadata, () => _node.Messenger);
         if (files is not null)
         {

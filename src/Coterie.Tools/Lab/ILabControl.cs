@@ -24,4 +24,12 @@ public enum LabAction
 
     /// <summary>A restart after <see cref="Kill"/>. The node may not be ready yet when the action completes.</summary>
     Start,
+
+    /// <summary>Each sync of the node takes three seconds, until <see cref="FixDisk"/>.</summary>
+    SlowDisk,
+    FixDisk,
+
+    /// <summary>A step of the node's wall clock, which <see cref="FixClock"/> takes back.</summary>
+    WrongClock,
+    FixClock,
 }

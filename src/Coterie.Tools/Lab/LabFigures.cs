@@ -77,6 +77,9 @@ public sealed record LabFigures
     /// <summary>The first few of the writes that are present but should not be.</summary>
     public IReadOnlyList<string> ReturnedWrites { get; init; } = [];
 
+    /// <summary>The counts of reads and writes together.</summary>
+    public LabRequests Requests { get; init; } = new(0, 0, 0, 0, 0, 0);
+
     [JsonIgnore]
     public bool IsRight => Lost == 0 && Returned == 0 && Unread == 0 && FailedFound == 0;
 

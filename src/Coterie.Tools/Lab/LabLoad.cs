@@ -16,6 +16,9 @@ public sealed record LabLoad(IReadOnlyList<IPEndPoint> Servers, double? Rate)
     /// <summary>The level for reading writes back: QUORUM if a majority acknowledged the writes, otherwise ALL, so that reads and writes overlap.</summary>
     public ConsistencyLevel ReadLevel => Level is ConsistencyLevel.Quorum or ConsistencyLevel.EachQuorum or ConsistencyLevel.All ? ConsistencyLevel.Quorum : ConsistencyLevel.All;
 
+    /// <summary>Whether each acknowledged write is followed at once by a read of its row.</summary>
+    public bool HasReads { get; init; }
+
     public int ConnectionsPerNode { get; init; } = 2;
 
     /// <summary>The maximum number of writes in flight. Further writes wait, and the wait counts towards their latency.</summary>

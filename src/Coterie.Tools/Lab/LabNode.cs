@@ -16,9 +16,12 @@ internal sealed class LabNode : IAsyncDisposable
     public LabNode(CqlServer server, int connections)
     {
         _server = server;
+        Address = server.ToString();
         _connections = new NodeClient?[connections];
         _keeping = [.. Enumerable.Range(0, connections).Select(KeepConnectedAsync)];
     }
+
+    public string Address { get; }
 
     public int Connected => _connections.Count(static one => one is not null);
 

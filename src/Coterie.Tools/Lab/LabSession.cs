@@ -60,7 +60,8 @@ public sealed class LabSession : IAsyncDisposable
             catch (CqlErrorException e)
             {
                 // Unavailable proves failure only if every earlier attempt was answered. Otherwise another node may have applied the write.
-                return new LabAnswer(e.Code == Unavailable && lost.Length == 0 ? LabOutcome.Failed : LabOutcome.Unknown, e.CodeName, null, lost.Length > 0);
+                var outcome = e.Code == Unavailable && lost.Length == 0 ? LabOutcome.Failed : LabOutcome.Unknown;
+                return new LabAnswer(outcome, e.CodeName, null, lost.Length > 0) { FailedAt = node.Address };
             }
             catch (IOException)
             {

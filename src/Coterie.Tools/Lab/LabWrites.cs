@@ -1,13 +1,16 @@
+using System.Collections.Concurrent;
 using System.Diagnostics;
 using Coterie.Tools.Workloads;
 
 namespace Coterie.Tools.Lab;
 
-/// <summary>One write of a lab and its outcome. Times are relative to the start of the lab.</summary>
+/// <summary>One write of a lab, or the read after it, and its outcome. Times are relative to the start of the lab.</summary>
 /// <param name="Number">The write's sequence number in its stream.</param>
 /// <param name="Due">The scheduled send time, whether or not the cluster kept up. Latency is measured from it.</param>
 /// <param name="Ended">The time at which the client learned the outcome.</param>
-public readonly record struct LabWrite(long Number, TimeSpan Due, TimeSpan Ended, LabOutcome Outcome, string? Reason);
+/// <param name="FailedAt">See <see cref="LabAnswer.FailedAt"/>.</param>
+public readonly record struct LabWrite(
+    long Number, TimeSpan Due, TimeSpan Ended, LabOutcome Outcome, string? Reason, string? FailedAt = null);
 
 /// <summary>Sends a workload's writes, at a fixed rate or in a closed loop, records each outcome, and verifies them afterwards.</summary>
 public sealed class LabWrites : IAsyncDisposable
@@ -24,6 +27,8 @@ public sealed class LabWrites : IAsyncDisposable
     private readonly SemaphoreSlim _room;
     private readonly List<LabWrite> _writes = [];
     private readonly List<Task> _unanswered = [];
+    private readonly ConcurrentQueue<LabWrite> _reads = new();
+    private readonly ConcurrentQueue<long> _missedByReads = new();
 
     /// <param name="began">The start of the lab, as a <see cref="Stopwatch"/> timestamp.</param>
     public LabWrites(IWorkload workload, LabLoad load, long began)
@@ -66,6 +71,9 @@ public sealed class LabWrites : IAsyncDisposable
         }
     }
 
+    /// <summary>The reads that have ended. There are none without <see cref="LabLoad.HasReads"/>.</summary>
+    public IReadOnlyList<LabWrite> Reads => [.. _reads];
+
     /// <summary>Waits for connections to this many nodes. A timeout is not an error, since a missing node may come up later.</summary>
     public async Task ConnectedAsync(int nodes, CancellationToken cancellationToken)
     {
@@ -87,6 +95,11 @@ public sealed class LabWrites : IAsyncDisposable
     public async Task<LabFindings> CheckAsync(CancellationToken cancellationToken)
     {
         var findings = new LabFindings();
+        foreach (var number in _missedByReads)
+        {
+            findings.AddLost($"{number}, in the read after its acknowledgement");
+        }
+
         await _workload.CheckAsync(_reader, findings, cancellationToken);
         return findings;
     }
@@ -149,12 +162,28 @@ public sealed class LabWrites : IAsyncDisposable
         var answer = _workload.Interpret(number, await _session.AskAsync(_workload.Next(number), _load.Level));
         lock (_writes)
         {
-            var write = new LabWrite(number, due, Elapsed, answer.Outcome, answer.Reason);
+            var write = new LabWrite(number, due, Elapsed, answer.Outcome, answer.Reason, answer.FailedAt);
             _writes[(int)number] = write;
             Ended?.Invoke(write);
         }
 
         _room.Release();
+        var read = _load.HasReads && answer.Outcome == LabOutcome.Acknowledged ? _workload.ReadOf(number) : null;
         await _workload.EndedAsync(number, answer, _reader);
+        if (read is not null)
+        {
+            await ReadAsync(number, read.Value);
+        }
+    }
+
+    private async Task ReadAsync(long number, WorkloadRead read)
+    {
+        var sent = Elapsed;
+        var answer = await _session.AskAsync(new WorkloadWrite(read.Statement), _load.ReadLevel);
+        _reads.Enqueue(new LabWrite(number, sent, Elapsed, answer.Outcome, answer.Reason, answer.FailedAt));
+        if (read.MustFindRow && answer.Result is { Rows.Count: 0 })
+        {
+            _missedByReads.Enqueue(number);
+        }
     }
 }

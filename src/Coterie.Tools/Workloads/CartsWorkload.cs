@@ -35,6 +35,9 @@ internal sealed class CartsWorkload(string table, int nodes) : IWorkload
         return new WorkloadWrite(statement, (step.Item.User + step.Item.Steps) % nodes);
     }
 
+    public WorkloadRead? ReadOf(long number) =>
+        new(new WireStatement(_select, WireValue.Int(_steps[number].Item.User)), MustFindRow: false);
+
     public Task EndedAsync(long number, LabAnswer answer, WorkloadReader reader)
     {
         if (_steps.TryRemove(number, out var step))

@@ -41,6 +41,14 @@ internal sealed class EventModel
         return next;
     }
 
+    public DeviceEvent Find(long number)
+    {
+        lock (_gate)
+        {
+            return _events[number];
+        }
+    }
+
     public DeviceEvent Ended(long number, LabOutcome outcome)
     {
         lock (_gate)

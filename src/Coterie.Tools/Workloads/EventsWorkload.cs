@@ -45,6 +45,12 @@ internal sealed class EventsWorkload(string table, TimeProvider time) : IWorkloa
             WireValue.Int((int)life.TotalSeconds)));
     }
 
+    public WorkloadRead? ReadOf(long number)
+    {
+        var written = _book.Find(number);
+        return new(Range(written.Device, written.Day, written.At, written.At + 1), MustFindRow: !EventModel.Expires(written.Device));
+    }
+
     public async Task EndedAsync(long number, LabAnswer answer, WorkloadReader reader)
     {
         var written = _book.Ended(number, answer.Outcome);

@@ -13,6 +13,9 @@ public interface IWorkload
     /// <param name="number">The write's unique sequence number, which is later passed to <see cref="EndedAsync"/>.</param>
     WorkloadWrite Next(long number);
 
+    /// <summary>Creates a read of the row that a write has just changed, before <see cref="EndedAsync"/>. Null if there is none.</summary>
+    WorkloadRead? ReadOf(long number) => null;
+
     /// <summary>Derives a write's outcome from its response. Only a conditional write can get a response and yet not be applied.</summary>
     LabAnswer Interpret(long number, LabAnswer answer) => answer;
 
@@ -25,3 +28,6 @@ public interface IWorkload
 
 /// <param name="FirstNode">The index of the node to try first, or null for the least busy one.</param>
 public readonly record struct WorkloadWrite(WireStatement Statement, int? FirstNode = null);
+
+/// <param name="MustFindRow">False if the row may have been emptied or may have expired.</param>
+public readonly record struct WorkloadRead(WireStatement Statement, bool MustFindRow);

@@ -18,6 +18,8 @@ internal sealed class PlainWorkload(string table) : IWorkload
 
     public WorkloadWrite Next(long number) => new(new WireStatement(_insert, WireValue.Bigint(number), WireValue.Text(ValueOf(number))));
 
+    public WorkloadRead? ReadOf(long number) => new(new WireStatement(_select, WireValue.Bigint(number)), MustFindRow: true);
+
     public Task EndedAsync(long number, LabAnswer answer, WorkloadReader reader)
     {
         lock (_gate)

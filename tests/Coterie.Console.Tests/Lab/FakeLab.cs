@@ -23,6 +23,8 @@ internal sealed class FakeNodes : ILabNodes
             LabAction.Kill => LabProcess.Dead,
             LabAction.Pause => LabProcess.Paused,
             LabAction.CutOff => LabProcess.CutOff,
+            LabAction.SlowDisk => LabProcess.SlowDisk,
+            LabAction.WrongClock => LabProcess.WrongClock,
             LabAction.Start when name == "node3" => throw new IOException("the disk is full"),
             _ => LabProcess.Running,
         };

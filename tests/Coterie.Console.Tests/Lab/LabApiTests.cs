@@ -1,4 +1,5 @@
 using System.Net;
+using Coterie.Tools.Lab;
 using Coterie.WebConsole.Lab;
 using Coterie.WebConsole.Tests.Http;
 
@@ -7,6 +8,9 @@ namespace Coterie.WebConsole.Tests.Lab;
 /// <summary>Tests the lab's API over a real socket, with fake nodes.</summary>
 public sealed class LabApiTests : IAsyncLifetime
 {
+    private const string NoSuchAction =
+        "There is no such action; use kill, pause, resume, cutoff, join, start, slowdisk, fixdisk, wrongclock or fixclock.";
+
     private readonly FakeNodes _nodes = new();
     private ConsoleOverSocket _console = null!;
 
@@ -49,6 +53,8 @@ public sealed class LabApiTests : IAsyncLifetime
         {
             ("pause", LabProcess.Paused, "Paused"), ("resume", LabProcess.Running, "Starting"),
             ("cutoff", LabProcess.CutOff, "CutOff"), ("join", LabProcess.Running, "Starting"),
+            ("slowdisk", LabProcess.SlowDisk, "SlowDisk"), ("fixdisk", LabProcess.Running, "Starting"),
+            ("wrongclock", LabProcess.WrongClock, "WrongClock"), ("fixclock", LabProcess.Running, "Starting"),
             ("kill", LabProcess.Dead, "Dead"), ("start", LabProcess.Running, "Starting"),
         })
         {
@@ -63,13 +69,28 @@ public sealed class LabApiTests : IAsyncLifetime
     [InlineData("nodes/node1/resume", HttpStatusCode.Conflict, "node1 is not paused.")]
     [InlineData("nodes/node1/join", HttpStatusCode.Conflict, "node1 is not cut off.")]
     [InlineData("nodes/node9/kill", HttpStatusCode.NotFound, "There is no node with that name; the nodes are node1, node2, node3.")]
-    [InlineData("nodes/node1/0", HttpStatusCode.BadRequest, "There is no such action; use kill, pause, resume, cutoff, join or start.")]
-    [InlineData("nodes/node1/explode", HttpStatusCode.BadRequest, "There is no such action; use kill, pause, resume, cutoff, join or start.")]
+    [InlineData("nodes/node1/0", HttpStatusCode.BadRequest, NoSuchAction)]
+    [InlineData("nodes/node1/explode", HttpStatusCode.BadRequest, NoSuchAction)]
     [InlineData("stream?workload=poems", HttpStatusCode.BadRequest, "There is no such workload; use plain, carts or events.")]
     public async Task An_invalid_request_is_refused_with_a_reason(string path, HttpStatusCode refused, string reason)
     {
         var (status, answer) = await _console.SendAsync("POST", $"/api/lab/{path}", await _console.TokenAsync());
         Assert.Equal((refused, reason), (status, (string)answer["problem"]!));
+    }
+
+    [Theory]
+    [InlineData("node1/pause", "node1 has a wrong clock.")]
+    [InlineData("node1/fixdisk", "node1 was not given a slow disk.")]
+    [InlineData("node2/fixclock", "node2 was not given a wrong clock.")]
+    [InlineData("node2/wrongclock", "so that a majority keeps the right time.")]
+    public async Task A_node_has_one_fault_at_a_time_and_a_cluster_one_wrong_clock(string path, string reason)
+    {
+        await _nodes.DoAsync("node1", LabAction.WrongClock, Cancel);
+
+        var (status, answer) = await _console.SendAsync("POST", $"/api/lab/nodes/{path}", await _console.TokenAsync());
+
+        Assert.Equal(HttpStatusCode.Conflict, status);
+        Assert.EndsWith(reason, (string)answer["problem"]!, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -31,6 +31,22 @@ public sealed class LabPageTests : BunitContext
         Assert.Equal(["Kill node2", "Pause node3"], _service.Asked);
     }
 
+    [Theory]
+    [InlineData(LabNodeState.SlowDisk, 3, "slow disk", "FixDisk")]
+    [InlineData(LabNodeState.WrongClock, 4, "wrong clock", "FixClock")]
+    public void A_sick_node_is_named_and_can_only_be_killed_or_fixed(LabNodeState state, int button, string cause, string fix)
+    {
+        _service.Snapshot = Labs.With(LabPhase.Writing, state, 3, new LabFaultReport("node2", $"given a {cause}", true, 9, null, 21, 21));
+        var page = Render<LabPage>();
+
+        Assert.Equal($"node2 has a {cause}. node3 leads. Both keyspaces keep taking writes.", page.Find(".sentence").TextContent);
+        Assert.Equal([0, button], Enumerable.Range(0, 5).Where(i => !Button(page, "node2", i).HasAttribute("disabled")));
+        Button(page, "node2", button).Click();
+        Button(page, "node1", button).Click();
+
+        Assert.Equal([$"{fix} node2", $"{state} node1"], _service.Asked);
+    }
+
     [Fact]
     public void A_dead_node_can_only_be_started()
     {

@@ -49,6 +49,8 @@ public sealed class AdminAccessTests(GuardedNode guarded) : IClassFixture<Guarde
         ("POST", "/restore", AdminNeed.Operating, "root"),
         ("POST", "/lab/diverge", AdminNeed.Operating, "root"),
         ("POST", "/lab/cable", AdminNeed.Operating, "root"),
+        ("POST", "/lab/disk", AdminNeed.Operating, "root"),
+        ("POST", "/lab/clock", AdminNeed.Operating, "root"),
 
         // This path requires the operator secret from the data directory instead of a login.
         ("POST", "/role", AdminNeed.Presence, "nobody ann ben root"),

@@ -25,17 +25,35 @@ public sealed class LabTests
         Assert.Equal(2, report["faults"]!.AsArray().Count);
     }
 
-    [Theory]
-    [InlineData("carts")]
-    [InlineData("events")]
-    public async Task Carts_and_events_survive_a_kill_without_lost_or_resurrected_data(string workload)
+    [Fact]
+    public async Task Carts_survive_every_kind_of_fault_and_each_acknowledged_write_is_followed_by_a_read()
     {
-        var lab = await CoterieCommand.RunAsync("lab", "failover", "--workload", workload, "--rounds", "1", "--calm", "1", "--down", "2", "--rate", "100", "--json");
+        var lab = await CoterieCommand.RunAsync(
+            "lab", "all", "--workload", "carts", "--calm", "0.1", "--down", "1", "--rate", "50", "--json");
+
+        Assert.True(lab.ExitCode == 0, lab.ToString());
+        var runs = JsonNode.Parse(lab.Output)!["runs"]!.AsArray();
+        string[] faults = ["kill", "pause", "partition", "slow-disk", "wrong-clock"];
+        Assert.All(faults, (fault, i) =>
+        {
+            var run = runs[i]!;
+            AssertRight(run, fault, rounds: 1);
+            Assert.Equal(("carts", 0), ((string)run["workload"]!, (long)run["leaderless"]!["failed"]!));
+            Assert.All(
+                [run["leaderless"]!, run["leader_based"]!], one => Assert.Equal((int)one["acked"]!, (int)one["requests"]!["reads"]!));
+        });
+    }
+
+    [Fact]
+    public async Task Events_survive_a_kill_without_lost_or_resurrected_data()
+    {
+        var lab = await CoterieCommand.RunAsync(
+            "lab", "failover", "--workload", "events", "--rounds", "1", "--calm", "1", "--down", "2", "--rate", "100", "--json");
 
         Assert.True(lab.ExitCode == 0, lab.ToString());
         var report = JsonNode.Parse(lab.Output)!;
         AssertRight(report, "kill", rounds: 1);
-        Assert.Equal(workload, (string)report["workload"]!);
+        Assert.Equal("events", (string)report["workload"]!);
         Assert.Equal(0, (long)report["leaderless"]!["failed"]!);
     }
 
@@ -150,6 +168,13 @@ public sealed class LabTests
         var refused = await CoterieCommand.RunAsync("lab", "partition", "--contact", "127.0.0.1");
         Assert.Equal(64, refused.ExitCode);
         Assert.Contains("leave out --contact", refused.Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_clock_step_of_more_than_ten_years_is_refused()
+    {
+        var refused = await CoterieCommand.RunAsync("lab", "wrong-clock", "--clock-step", "-315360001");
+        Assert.Equal((64, "coterie: --clock-step must be from -315360000 to 315360000"), (refused.ExitCode, refused.ErrorLines[0]));
     }
 
     [Fact]
