@@ -127,11 +127,17 @@ public sealed class LabPageTests : IAsyncLifetime
         await Button(page, "Resume", "node3").ClickAsync();
         await Expect(State(page, "node3")).ToHaveTextAsync("up");
 
+        await using var cluster = await _console.OpenAsync("cluster");
         await using var phone = await _console.OpenAsync("lab", ConsoleInBrowser.PhoneWidth);
         foreach (var (inject, cause, undo) in new[] { ("Wrong clock", "wrong clock", "Fix clock"), ("Slow disk", "slow disk", "Fix disk") })
         {
             await Button(page, inject, "node2").ClickAsync();
             await Expect(State(page, "node2")).ToHaveTextAsync(cause);
+
+            // These come from the node's own status, so they show that the fault has reached the node.
+            await Expect(page.Page.Locator("[data-node=node2] .sickness")).ToContainTextAsync(cause);
+            await Expect(cluster.Page.Locator(".figures [data-node=node2] .state")).ToContainTextAsync(cause);
+            await cluster.PictureAsync("cluster-sick");
             await ExpectProgressAsync(page, "w");
             await ExpectProgressAsync(page, "r");
             await page.PictureAsync($"lab-{cause.Replace(' ', '-')}");
@@ -139,6 +145,7 @@ public sealed class LabPageTests : IAsyncLifetime
 
             await Button(page, undo, "node2").ClickAsync();
             await Expect(State(page, "node2")).ToHaveTextAsync("up");
+            await Expect(LastAway(page)).Not.ToHaveTextAsync("ongoing");
         }
 
         await StopAndFindAllAsync(page);

@@ -48,7 +48,6 @@ internal sealed class LabOutput(bool json)
         Complain("", report);
     }
 
-    /// <summary>Prints one table for each stream, with a row for each kind of fault.</summary>
     public void Show(LabSummary summary)
     {
         if (json)
@@ -57,45 +56,12 @@ internal sealed class LabOutput(bool json)
             return;
         }
 
-        string[] headings = ["requests", "failed writes", "failed reads", "elsewhere", "late", "lost", "longest gap"];
-        var streams = summary.Runs
-            .SelectMany(static run => run.Streams, static (run, stream) => (Fault: LabFaultKind.Of(run), stream.Name, stream.Writes))
-            .GroupBy(static row => row.Name);
-        foreach (var stream in streams)
-        {
-            Console.WriteLine();
-            ResultTable.Write(
-                ResultTable.CreateConsole(!Console.IsOutputRedirected),
-                [(stream.Key, false), .. headings.Select(static heading => (heading, true))],
-                [.. stream.Select(static row => SummaryRow(row.Fault, row.Writes))]);
-            Console.WriteLine($"longest gap with nothing failing: {stream.Max(static row => row.Writes.CalmGapMs):N0} ms");
-        }
-
-        var isLinearizable = summary.Runs.All(static run => run.Registers.Linearizable && run.LeaderlessRegisters.Linearizable);
-        Console.WriteLine();
-        Console.WriteLine("failed: ended with an error or a timeout; such a write may still have been applied");
-        Console.WriteLine("elsewhere: failed, and not with an error from the faulty node");
-        Console.WriteLine($"late: failed elsewhere, and sent {LabRequests.DetectionTime.TotalSeconds} s or more after the fault began");
-        Console.WriteLine($"linearizable: {(isLinearizable ? "yes" : "NO")} (the registers of both keyspaces)");
+        SummaryTables.Write(ResultTable.CreateConsole(!Console.IsOutputRedirected), summary);
         foreach (var run in summary.Runs)
         {
             Complain($"{LabFaultKind.Of(run).Label}: ", run);
         }
     }
-
-    private static string[] SummaryRow(LabFaultKind fault, LabFigures stream) =>
-    [
-        fault.Label,
-        Count(stream.Requests.Writes + stream.Requests.Reads),
-        Count(stream.Requests.FailedWrites),
-        FailedReads(stream),
-        Count(stream.Requests.FailedElsewhere),
-        Count(stream.Requests.FailedLate),
-        Count(stream.Lost),
-        $"{stream.LongestGapMs:N0} ms",
-    ];
-
-    private static string FailedReads(LabFigures stream) => stream.Requests.Reads == 0 ? "-" : Count(stream.Requests.FailedReads);
 
     private static void Complain(string prefix, LabReport report)
     {
@@ -122,7 +88,7 @@ internal sealed class LabOutput(bool json)
 
     private static List<string[]> Figures(LabReport report)
     {
-        string[][] reads = report.Leaderless.Requests.Reads == 0 ? [] : [Row("reads that failed", FailedReads)];
+        string[][] reads = report.Leaderless.Requests.Reads == 0 ? [] : [Row("reads that failed", SummaryTables.FailedReads)];
         return
         [
             Row("writes acknowledged", static one => Count(one.Acked)),

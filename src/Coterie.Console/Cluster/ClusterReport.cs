@@ -5,7 +5,7 @@ namespace Coterie.WebConsole.Cluster;
 /// <summary>The state of the cluster at one moment, combined from the reports of all nodes.</summary>
 /// <param name="Cluster">The cluster's name; null if no node has replied yet.</param>
 /// <param name="Sentence">A health summary for display.</param>
-/// <param name="Calm">Whether every node replies and sees all others as up.</param>
+/// <param name="Calm">Whether every node replies, is healthy and sees all others as up.</param>
 /// <param name="NotAsked">The number of nodes that were not polled because of the node limit.</param>
 /// <param name="Views">Each node's view of which nodes are up.</param>
 /// <param name="Groups">The number of Raft groups of leader-based keyspaces.</param>
@@ -67,6 +67,9 @@ public sealed record ClusterNode(
 
     /// <summary>The state of the node's disk: "nearly full" or "full"; null if the disk has room.</summary>
     public string? Disk { get; init; }
+
+    /// <summary>The causes of the node's sickness, such as "slow disk". If the node does not reply, they come from its peers.</summary>
+    public IReadOnlyList<string> Sickness { get; init; } = [];
 }
 
 /// <summary>The rate and latency of the requests that completed since the previous poll.</summary>

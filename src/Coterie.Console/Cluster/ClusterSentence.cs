@@ -53,6 +53,9 @@ internal static class ClusterSentence
             parts.Add($"{List(waiting)} {(waiting.Count == 1 ? "is" : "are")} not ready for clients.");
         }
 
+        parts.AddRange(nodes.Where(static node => node.Sickness.Count > 0)
+            .GroupBy(static node => string.Join(", ", node.Sickness), static node => node.Name)
+            .Select(static same => $"{List([.. same])} {(same.Count() == 1 ? "is" : "are")} sick: {same.Key}."));
         parts.AddRange(nodes.Where(static node => node.Disk is not null)
             .GroupBy(static node => node.Disk, static node => node.Name)
             .Select(static same => $"The disk of {List([.. same])} is {same.Key}."));

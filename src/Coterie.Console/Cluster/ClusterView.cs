@@ -26,7 +26,8 @@ internal static class ClusterView
             newest?.Cluster,
             newest?.Epoch,
             ClusterSentence.Of(nodes, views),
-            nodes.Count > 0 && views.All(static view => view.Of.All(static opinion => opinion == Opinion.Up)),
+            nodes.Count > 0 && nodes.All(static node => node.Sickness.Count == 0)
+                && views.All(static view => view.Of.All(static opinion => opinion == Opinion.Up)),
             moment.NotAsked,
             nodes,
             views,
@@ -91,6 +92,7 @@ internal static class ClusterView
             {
                 Membership = known?.Membership ?? Membership.Member,
                 Disk = report?.Disk,
+                Sickness = report?.Sickness ?? (known is { Up: true } ? known.Sickness : null) ?? [],
             };
         })];
     }

@@ -5,7 +5,8 @@ namespace Coterie.WebConsole.Lab;
 /// <summary>The status of a node that answered.</summary>
 /// <param name="IsAlone">The node has been up for a while, and does not see a majority of the nodes as up.</param>
 /// <param name="Leads">The number of Raft groups that the node leads in their latest known term.</param>
-public readonly record struct LabHealth(bool IsReady, bool IsAlone, int Leads);
+/// <param name="Sickness">The causes of sickness that the node reports.</param>
+public readonly record struct LabHealth(bool IsReady, bool IsAlone, int Leads, IReadOnlyList<string> Sickness);
 
 /// <summary>Polls the nodes' admin addresses for readiness and Raft leadership, for the console's lab and the command-line lab.</summary>
 /// <param name="timeout">The timeout of one request to a node.</param>
@@ -30,7 +31,7 @@ public sealed class LabLeaders(TimeSpan timeout, TimeProvider time) : IDisposabl
         {
             if (reports[i] is { } report)
             {
-                nodes[places[i].Name] = new LabHealth(report.Ready, IsAlone(report), leaders.LedBy(report));
+                nodes[places[i].Name] = new LabHealth(report.Ready, IsAlone(report), leaders.LedBy(report), report.Sickness ?? []);
             }
         }
 
@@ -45,12 +46,13 @@ public sealed class LabLeaders(TimeSpan timeout, TimeProvider time) : IDisposabl
         return AgreedLeader(places, await UntilAsync(places, What, all => AgreedLeader(places, all) is not null, cancellationToken))!;
     }
 
-    /// <summary>Waits until every node serves clients and sees all others as up.</summary>
+    /// <summary>Waits until every node serves clients and sees all nodes as up and healthy.</summary>
     /// <exception cref="IOException">That did not happen within a minute.</exception>
     public Task ReadyAsync(IReadOnlyList<ConsoleNode> places, CancellationToken cancellationToken) => UntilAsync(
         places,
-        "all nodes are ready and see each other",
-        static reports => reports.All(static report => report is { Ready: true } && report.Nodes.All(static node => node.Up)),
+        "all nodes are ready and healthy, and see each other",
+        static reports => reports.All(static report =>
+            report is { Ready: true } && report.Nodes.All(static node => node is { Up: true, Sickness: null or [] })),
         cancellationToken);
 
     /// <returns>The node's status, or null if it does not answer.</returns>

@@ -353,7 +353,7 @@ internal sealed class LabService : ILabService, IAsyncDisposable
         if (run.Open(node) is { } open)
         {
             // A poll that began before the fault cannot show that the node has recovered.
-            if (state == LabProcess.Running && asked > open.From && health.TryGetValue(node, out var now) && now.IsReady)
+            if (state == LabProcess.Running && asked > open.From && health.GetValueOrDefault(node) is { IsReady: true, Sickness: [] })
             {
                 run.Close(node);
             }
@@ -425,7 +425,10 @@ internal sealed class LabService : ILabService, IAsyncDisposable
             },
         };
         var leads = state is LabNodeState.Up or LabNodeState.SlowDisk or LabNodeState.WrongClock ? Leads(place.Name) : 0;
-        return new LabNodeReport(place.Name, place.Cql.ToString(), state, leads, _groups);
+        return new LabNodeReport(place.Name, place.Cql.ToString(), state, leads, _groups)
+        {
+            Sickness = IsConnected(place.Name) && _health.TryGetValue(place.Name, out var health) ? health.Sickness : [],
+        };
     }
 
     private static List<LabFaultReport> Faults(LabRun run)

@@ -74,7 +74,11 @@ public enum LabPhase
 
 /// <param name="Leads">The number of Raft groups that the node leads.</param>
 /// <param name="Groups">The total number of Raft groups.</param>
-public sealed record LabNodeReport(string Name, string Address, LabNodeState State, int Leads, int Groups);
+public sealed record LabNodeReport(string Name, string Address, LabNodeState State, int Leads, int Groups)
+{
+    /// <summary>The causes of sickness that the node itself reports, whether or not the lab injected them.</summary>
+    public IReadOnlyList<string> Sickness { get; init; } = [];
+}
 
 /// <summary>The state of a node, from its process and its status report.</summary>
 public enum LabNodeState
@@ -101,7 +105,7 @@ public enum LabNodeState
 
 /// <param name="What">killed, paused, cut off, given a slow disk, given a wrong clock, or died if the lab did not cause it.</param>
 /// <param name="Led">Whether the node led a Raft group.</param>
-/// <param name="To">When the node served clients again or had another fault; null until then.</param>
+/// <param name="To">When the node was ready and healthy again, or had another fault; null until then.</param>
 /// <param name="LeaderlessGapMs">The longest gap between acknowledged writes that is attributed to this fault.</param>
 /// <param name="LeaderlessInOutage">Whether the fault began during an outage that is attributed to an earlier fault.</param>
 /// <param name="Next">The node's next fault, if that came before it served clients again; otherwise null.</param>

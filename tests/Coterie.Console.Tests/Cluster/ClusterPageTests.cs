@@ -28,6 +28,17 @@ public sealed class ClusterPageTests : BunitContext
         Show(FakeSnapshots.Of(FakeSnapshots.Answer(1), FakeSnapshots.Answer(2) with { Status = FakeSnapshots.Status(2) with { Disk = "full" } }, FakeSnapshots.Answer(3))).Find(".sentence").TextContent);
 
     [Fact]
+    public void A_sick_node_is_named_with_its_causes()
+    {
+        var sick = FakeSnapshots.Answer(2) with { Status = FakeSnapshots.Status(2) with { Sickness = ["wrong clock", "slow disk"] } };
+
+        var page = Show(FakeSnapshots.Of(FakeSnapshots.Answer(1), sick, FakeSnapshots.Answer(3)));
+
+        Assert.Equal("node2 is sick: wrong clock, slow disk.", page.Find(".stirred .sentence").TextContent);
+        Assert.Equal("wrong clock, slow disk", page.Find("[data-node=node2] .state.waiting").TextContent);
+    }
+
+    [Fact]
     public void Three_healthy_nodes_are_drawn_with_their_ownership_and_views_of_each_other()
     {
         var page = Show(FakeSnapshots.Calm());
