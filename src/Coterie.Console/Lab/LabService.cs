@@ -28,6 +28,9 @@ internal sealed class LabService : ILabService, IAsyncDisposable
     /// <summary>A run keeps all of its writes in memory, so its length is limited.</summary>
     private static readonly TimeSpan RunMax = TimeSpan.FromMinutes(30);
 
+    /// <summary>Nodes count a reading of a peer's clock for this long, so a corrected clock can still make a wrong majority.</summary>
+    private static readonly TimeSpan ClockMemory = TimeSpan.FromSeconds(5);
+
     private readonly ILabNodes _nodes;
     private readonly TimeProvider _time;
     private readonly LabLeaders _leaders;
@@ -46,6 +49,7 @@ internal sealed class LabService : ILabService, IAsyncDisposable
     private TaskCompletionSource _someoneLooks = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private TaskCompletionSource _asked = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private long _looked;
+    private Task _wrongClockForgotten = Task.CompletedTask;
 
     public LabService(ILabNodes nodes, TimeProvider time)
     {
@@ -239,6 +243,12 @@ internal sealed class LabService : ILabService, IAsyncDisposable
 
     private async Task ActAsync(string node, LabAction action)
     {
+        if (action == LabAction.WrongClock)
+        {
+            await _wrongClockForgotten;
+        }
+
+        var hadWrongClock = _nodes.StateOf(node) == LabProcess.WrongClock;
         Begin(node, action);
         try
         {
@@ -247,6 +257,10 @@ internal sealed class LabService : ILabService, IAsyncDisposable
         finally
         {
             End(node);
+            if (hadWrongClock)
+            {
+                _wrongClockForgotten = Task.Delay(ClockMemory, _time, _ending.Token);
+            }
         }
     }
 
