@@ -18,6 +18,9 @@ public sealed class LabLeaders(TimeSpan timeout, TimeProvider time) : IDisposabl
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(60);
 
+    /// <summary>The lab continues with a sick node after this long, since the sickness may not be the lab's doing.</summary>
+    private static readonly TimeSpan HealthTimeout = TimeSpan.FromSeconds(20);
+
     private readonly AdminClient _admin = new(timeout);
 
     /// <returns>The status of each node that answered, and the number of Raft groups.</returns>
@@ -46,14 +49,16 @@ public sealed class LabLeaders(TimeSpan timeout, TimeProvider time) : IDisposabl
         return AgreedLeader(places, await UntilAsync(places, What, all => AgreedLeader(places, all) is not null, cancellationToken))!;
     }
 
-    /// <summary>Waits until every node serves clients and sees all nodes as up and healthy.</summary>
-    /// <exception cref="IOException">That did not happen within a minute.</exception>
-    public Task ReadyAsync(IReadOnlyList<ConsoleNode> places, CancellationToken cancellationToken) => UntilAsync(
-        places,
-        "all nodes are ready and healthy, and see each other",
-        static reports => reports.All(static report =>
-            report is { Ready: true } && report.Nodes.All(static node => node is { Up: true, Sickness: null or [] })),
-        cancellationToken);
+    /// <summary>Waits until every node serves clients and sees all others as up, and for a while longer until none is sick.</summary>
+    /// <exception cref="IOException">They were not ready within a minute.</exception>
+    public Task ReadyAsync(IReadOnlyList<ConsoleNode> places, CancellationToken cancellationToken)
+    {
+        var started = time.GetTimestamp();
+        return UntilAsync(places, "all nodes are ready and see each other", reports => reports.All(IsReady), cancellationToken);
+
+        bool IsReady(StatusReport? report) => report is { Ready: true }
+            && report.Nodes.All(node => node.Up && (node.Sickness is null or [] || time.GetElapsedTime(started) > HealthTimeout));
+    }
 
     /// <returns>The node's status, or null if it does not answer.</returns>
     public static async Task<StatusReport?> ReportAsync(AdminClient admin, ConsoleNode place, CancellationToken cancellationToken)
