@@ -158,9 +158,9 @@ internal sealed class BatchExecutor(CqlServices services, ModificationExecutor m
     {
         // Only validates the consistency level, since a leader-based write needs a majority at any level.
         Consistencies.OfWrite(request, Requirements.Of(ModificationExecutor.KeyspaceOf(services.Metadata.Current, request.Mutations.Table(0).Keyspace), services.LocalDatacenter));
-        if (await leaderBatches.WriteAsync(request.Mutations) is { } type)
+        if (await leaderBatches.WriteAsync(request.Mutations) is { } failure)
         {
-            Answer.FailedWrite(request, new WriteFailure(new RequestOutcome(RequestResult.Timeout, 1, 0, 0, DataPresent: false), type, null), compiled.Metadata);
+            Answer.FailedWrite(request, failure, compiled.Metadata);
         }
         else
         {

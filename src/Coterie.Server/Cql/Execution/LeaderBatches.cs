@@ -1,4 +1,5 @@
 using Coterie.Cluster.Metadata;
+using Coterie.Coordinator;
 using Coterie.Cql.Plans;
 using Coterie.Dynamo;
 using Coterie.Dynamo.Tables;
@@ -17,10 +18,14 @@ internal sealed class LeaderBatches(ExecutionServices services, ItemParts items)
     private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(1);
     private static readonly TimeSpan PauseMax = TimeSpan.FromMilliseconds(32);
 
-    /// <returns>Null on success; <c>Batch</c> if the batch committed but is not fully applied; <c>BatchLog</c> if it is not known to have committed.</returns>
-    public async Task<WriteType?> WriteAsync(MutationSet mutations)
+    /// <returns>
+    /// Null on success, and Unavailable if not even the batch's record was written. A timeout has the type <c>Batch</c> if the batch
+    /// committed but is not fully applied, and <c>BatchLog</c> if it is not known to have committed.
+    /// </returns>
+    public async Task<WriteFailure?> WriteAsync(MutationSet mutations)
     {
-        var (began, attempt, failure) = (services.Time.GetTimestamp(), services.Cluster.Ids.NextGuid(), WriteType.BatchLog);
+        var (began, attempt, hasRecord) = (services.Time.GetTimestamp(), services.Cluster.Ids.NextGuid(), false);
+        var failure = Failure(RequestResult.Timeout, WriteType.BatchLog);
         var parts = PartsOf(mutations, attempt);
         var maxWait = services.Timeouts.WriteOf(parts.Sum(static part => part.Intent.Mutation.Length));
         try
@@ -34,6 +39,7 @@ internal sealed class LeaderBatches(ExecutionServices services, ItemParts items)
                 items.Rows.NowSeconds + (long)Math.Ceiling(2 * maxWait.TotalSeconds),
                 [.. parts.Select(static part => (part.Partition.Table.StorageId, TransactionRecord.KeyOfPartition(part.Partition.Key)))]);
             await items.Writer.TryPutBlind(records, TransactionRecord.KeyOf(records, record.Name), record.ToItem())!;
+            hasRecord = true;
             if (!await TryHoldAsync(parts, () => services.Time.GetElapsedTime(began) < maxWait)
                 || await items.Intents.DecideAsync(records, record, TransactionState.Committed) is not { HasCommitted: true })
             {
@@ -41,7 +47,7 @@ internal sealed class LeaderBatches(ExecutionServices services, ItemParts items)
                 return failure;
             }
 
-            failure = WriteType.Batch;
+            failure = Failure(RequestResult.Timeout, WriteType.Batch);
             await items.Intents.FinishAsync(records, record with { State = TransactionState.Committed });
             return null;
         }
@@ -49,12 +55,19 @@ internal sealed class LeaderBatches(ExecutionServices services, ItemParts items)
         {
             throw ClientErrorException.Invalid(e.Message);
         }
+        catch (Exception e) when (!hasRecord && e is DynamoException { Status: 503 } or MetadataUnavailableException)
+        {
+            return Failure(RequestResult.Unavailable, WriteType.BatchLog);
+        }
         catch (Exception e) when (e is DynamoException or MetadataUnavailableException)
         {
             // Any node that finds the record overdue will finish the batch.
             return failure;
         }
     }
+
+    private static WriteFailure Failure(RequestResult result, WriteType type) =>
+        new(new RequestOutcome(result, Required: 1, Answered: 0, Failed: 0, DataPresent: false), type, null);
 
     private List<Part> PartsOf(MutationSet mutations, Guid attempt)
     {
