@@ -53,8 +53,8 @@ internal static class CqlAnswers
     {
         var outcome = code switch
         {
-            0x1000 => CqlOutcome.Unavailable,
-            0x0000 or 0x1001 or 0x1002 or 0x1100 or 0x1200 or 0x1300 or 0x1500 => CqlOutcome.Unknown,
+            0x1000 or 0x1002 => CqlOutcome.Unavailable,
+            0x0000 or 0x1001 or 0x1100 or 0x1200 or 0x1300 or 0x1500 => CqlOutcome.Unknown,
             _ => CqlOutcome.Refused,
         };
         return new CqlAnswer(outcome, $"{code:X4} {text}", []) { WriteType = code == 0x1100 ? WriteTypeOf(ref cursor) : null };

@@ -1,4 +1,5 @@
 using Coterie.Simulator.Checkers;
+using Coterie.Simulator.Cluster;
 using Coterie.Simulator.Faults;
 using Coterie.Simulator.Workloads;
 
@@ -16,7 +17,11 @@ public static class MemberRuns
     public static RegisterRun Registers { get; } = Of(RegisterRuns.InOrder with { Workload = new() { Keys = 24 } });
 
     /// <summary>The only faults are message delays, so nodes learn of each step at different times. No request may fail.</summary>
-    public static RegisterRun Steady { get; } = Registers with { Faults = FaultOptions.None with { Join = 2, Leave = 2, Keep = 1, Alter = 1, SlowLink = 2, Repair = 2, StallChance = 0.01 } };
+    public static RegisterRun Steady { get; } = Registers with
+    {
+        Cluster = ToleratingSlowLinks(Registers.Cluster),
+        Faults = FaultOptions.None with { Join = 2, Leave = 2, Keep = 1, Alter = 1, SlowLink = 2, Repair = 2, StallChance = 0.01 },
+    };
 
     /// <summary>Replication factor 1 and no hints, so any data that a range move leaves behind is lost.</summary>
     public static RegisterRun SingleCopies { get; } = Registers with
@@ -163,4 +168,10 @@ public static class MemberRuns
             HealLimit = HealLimit,
         });
     }
+
+    /// <summary>By default a node whose links are all slow sends its clients away, and the plain client cannot go to another node.</summary>
+    internal static SimulatedClusterOptions ToleratingSlowLinks(SimulatedClusterOptions cluster) => cluster with
+    {
+        Configure = options => cluster.Configure(options with { FailureDetection = new() { SlowAfter = TimeSpan.FromSeconds(1) } }),
+    };
 }

@@ -18,5 +18,6 @@ public static class SteadyMemberRuns
     public static PaxosRun Paxos { get; } = Of(MemberRuns.Paxos);
 
     private static T Of<T>(T run)
-        where T : ClusterRun => (T)(run with { Faults = MemberRuns.Steady.Faults, HasLeadersBeside = true });
+        where T : ClusterRun =>
+        (T)(run with { Cluster = MemberRuns.ToleratingSlowLinks(run.Cluster), Faults = MemberRuns.Steady.Faults, HasLeadersBeside = true });
 }
