@@ -31,6 +31,8 @@ QUESTIONS = (
     "SELECT * FROM stored.altered",
     "SELECT * FROM stored.visits",
     "SELECT * FROM stored.claimed",
+    "SELECT * FROM stored.lines",
+    "SELECT * FROM stored.orders_feed WHERE feed_shard = 0 AND feed_seq > 0",
     "SELECT * FROM agreed.account",
     "SELECT * FROM agreed.log WHERE k = 'a'",
     "SELECT * FROM system_auth.roles",
@@ -72,6 +74,8 @@ SCHEMA = (
     "CREATE TABLE stored.altered (k int, c int, gone text, kept text, PRIMARY KEY (k, c))",
     "CREATE TABLE stored.visits (page text, day int, hits counter, bytes counter, PRIMARY KEY (page, day))",
     "CREATE TABLE stored.claimed (name text PRIMARY KEY, owner text, version int)",
+    "CREATE TABLE stored.lines (customer text, line uuid, quantity int, PRIMARY KEY (customer, line)) WITH conflicts = 'add_wins'",
+    "CREATE TABLE stored.orders (k int PRIMARY KEY, v text) WITH feed = {'shards': 1, 'keep_seconds': 315360000}",
     "CREATE TABLE agreed.account (id text PRIMARY KEY, balance bigint, owner text)",
     "CREATE TABLE agreed.log (k text, n int, v text, PRIMARY KEY (k, n))",
 )
@@ -89,8 +93,21 @@ ONE_OF_EACH_TYPE = {
 def fill(session):
     for statement in SCHEMA:
         session.execute(statement)
-    for write in (fill_types, fill_composed, fill_collections, fill_rows, fill_indexed, fill_roles, fill_what_goes, fill_counters, fill_conditional, fill_leader_based):
+    for write in (fill_feed, fill_add_wins, fill_types, fill_composed, fill_collections, fill_rows, fill_indexed, fill_roles,
+                  fill_what_goes, fill_counters, fill_conditional, fill_leader_based):
         write(session, lambda text, *values: session.execute(session.prepare(text), values))
+
+
+def fill_feed(session, run):
+    for k in range(3):
+        run("INSERT INTO stored.orders (k, v) VALUES (?, ?)", k, f"order {k}")
+    session.execute("DELETE FROM stored.orders WHERE k = 1")
+
+
+def fill_add_wins(session, run):
+    for line in range(3):
+        run("INSERT INTO stored.lines (customer, line, quantity) VALUES ('ann', ?, 1)", uuid.UUID(int=line))
+    run("DELETE FROM stored.lines WHERE customer = 'ann' AND line = ?", uuid.UUID(int=1))
 
 
 def fill_types(session, run):
