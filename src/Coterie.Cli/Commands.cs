@@ -37,6 +37,7 @@ internal static class Commands
         RemoveCommand.Create(),
         TakeOverCommand.Create(),
         RepairCommand.Create(),
+        ResetFloorsCommand.Create(),
         SnapshotCommand.Create(),
         UndropCommand.Create(),
         BackupCommand.Create(),

@@ -28,6 +28,9 @@ public enum RequestResult : byte
 /// <param name="DataPresent">For reads: whether the replica asked for data answered.</param>
 public readonly record struct RequestOutcome(RequestResult Result, int Required, int Answered, int Failed, bool DataPresent)
 {
+    /// <summary>Shares the field of <see cref="Failed"/>, since a field of its own would make the struct half as large again.</summary>
+    private const int FloorAheadBit = 0x8000;
+
     // Stored as ushort to keep the struct small: each request copies it several times and holds it while waiting.
     private readonly ushort _required = Count(Required);
     private readonly ushort _answered = Count(Answered);
@@ -47,8 +50,8 @@ public readonly record struct RequestOutcome(RequestResult Result, int Required,
 
     public int Failed
     {
-        get => _failed;
-        init => _failed = Count(value);
+        get => _failed & ~FloorAheadBit;
+        init => _failed = (ushort)(Count(value) | (_failed & FloorAheadBit));
     }
 
     /// <summary>The refusal of an increment whose row has no room for its id. No replica was written to, so none was required.</summary>
@@ -58,6 +61,13 @@ public readonly record struct RequestOutcome(RequestResult Result, int Required,
 
     /// <summary>Whether enough members of a Raft group were alive, but the request found no leader among them.</summary>
     public bool LacksLeader => Result == RequestResult.Unavailable && Required > 0 && Answered >= Required;
+
+    /// <summary>Whether a replica refused the write because its floor is in the future.</summary>
+    public bool IsFloorAhead
+    {
+        get => (_failed & FloorAheadBit) != 0;
+        init => _failed = (ushort)(Failed | (value ? FloorAheadBit : 0));
+    }
 
     /// <summary>The replicas whose failures made the request fail; null for other results, or if they are unknown.</summary>
     public IReadOnlyList<NodeId>? FailedReplicas { get; init; }

@@ -178,7 +178,11 @@ public sealed class CoterieNode : IAsyncDisposable
 
         Id = await _losses.IdentityAsync();
         var clock = new HybridClock(_context.Time, _context.State.ClockCeiling());
-        _clockCeiling = new ClockCeilingWriter(clock, _context.State, _context.Time, _context.Log);
+        _clockCeiling = new ClockCeilingWriter(clock, _context.State, _context.Time, _context.Log)
+        {
+            LastReset = () => Metadata.FloorReset.Epoch,
+            IsTimeConfirmed = () => _context.Time.IsConfirmed,
+        };
         var (cluster, replica) = await JoinAsync(clock, linked.Token);
         _context.Parts.Joined?.Invoke(cluster.Metadata.Current.ClusterId);
         await cluster.FirstRoundAsync(linked.Token);

@@ -274,7 +274,11 @@ public sealed class RepairService : BackgroundLoop
         before.Add(figures);
         try
         {
-            var replicas = new ReplicaRequests(_parts.Cluster.Messenger, _parts.Cluster.Self, _parts.Options.RequestTimeout, figures, Stopping);
+            var replicas = new ReplicaRequests(
+                _parts.Cluster.Messenger, _parts.Cluster.Self, _parts.Options.RequestTimeout, figures, Stopping)
+            {
+                Began = _parts.Cluster.Metadata.Current.Epoch,
+            };
             var rules = DeletionRules.Of(target.Table, _parts.ClockSkewMax);
             var clock = ExchangeClock.Of(_parts.Cluster.Time, Stopping);
             var session = new ExchangeSession(target.Table.StorageId, rules, target.Group, _parts.Cluster.Self, target.Peer, replicas, _parts.Cluster.Metadata.Current.DigestForm, clock);

@@ -21,6 +21,9 @@ public sealed class LiveTables(IMetadataView metadata)
     /// <summary>Requests routed by an earlier epoch are refused (<see cref="Model.Metadata.Ring.RingState.LeastPlaced"/>).</summary>
     public Epoch LeastPlaced => metadata.Current.Ring.LeastPlaced;
 
+    /// <summary>The epoch of the last reset of floors. Exchanges that began before it are refused.</summary>
+    public Epoch LastReset => metadata.Current.FloorReset.Epoch;
+
     /// <summary>Whether clients may read and write the table.</summary>
     public bool Contains(StorageId table) => Current().Tables.TryGetValue(table.Value, out var known) && known.IsInUse;
 

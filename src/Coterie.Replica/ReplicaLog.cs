@@ -61,6 +61,9 @@ internal static partial class ReplicaLog
     [LoggerMessage(2010, LogLevel.Error, "Hints, or batches under way, cannot be read")]
     public static partial void HintsUnreadable(ILogger logger, Exception exception);
 
+    [LoggerMessage(2070, LogLevel.Warning, "An exchange of table {Table} with {Peer} was refused: {Reason}")]
+    public static partial void ExchangeRefused(ILogger logger, StorageId table, NodeId peer, string reason);
+
     [LoggerMessage(2021, LogLevel.Error, "A consensus request for a conditional write could not be answered")]
     public static partial void PaxosFailed(ILogger logger, Exception exception);
 }

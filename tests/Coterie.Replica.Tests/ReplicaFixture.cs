@@ -146,6 +146,8 @@ internal sealed class ReplicaFixture : IMetadataView, IReplyChannel, IStorageWri
         await Horizons.Exchanges.BeginAsync(Table, Group, Second, now, PairCuts.None(3).Raise(1, 2, new DeletionRules(TimeSpan.FromDays(10), TimeSpan.FromMinutes(10)).CutOf(now)), default);
     }
 
+    public void ResetFloors(CreationTime floor) => Current = MetadataTransition.Apply(Current, new ResetFloors(floor)).Metadata;
+
     public void Truncate() => Current = WithTable(new StorageId(8));
 
     /// <summary>Drops the table so that it can still be restored.</summary>

@@ -1,3 +1,4 @@
+using Coterie.Model.Ids;
 using Coterie.Model.Rows;
 using Coterie.Model.Time;
 using Coterie.Node.Runtime;
@@ -109,6 +110,45 @@ public sealed class ClockCeilingWriterTests
         _time.Advance(TimeSpan.FromSeconds(1));
         clock.Next();
         Assert.True(ClockCeilingWriter.IsRaiseDue(clock, before));
+    }
+
+    [Fact]
+    public async Task The_clock_is_rewound_once_for_each_reset_of_floors()
+    {
+        await using var store = new Store();
+        await RunAsync(store, hour: 3);
+        Assert.Equal(3, await RunAsync(store, hour: 2));
+        Assert.Equal(2, await RunAsync(store, hour: 2, reset: 7));
+        Assert.Equal(2, await RunAsync(store, hour: 1, reset: 7));
+    }
+
+    [Fact]
+    public async Task A_ceiling_from_an_unconfirmed_time_is_given_up_for_a_confirmed_time()
+    {
+        await using var store = new Store();
+        await RunAsync(store, hour: 3, isConfirmed: false);
+        Assert.Equal(3, await RunAsync(store, hour: 2, isConfirmed: false));
+        Assert.Equal(2, await RunAsync(store, hour: 2));
+
+        // This ceiling is from a confirmed time, so it stays.
+        await RunAsync(store, hour: 1, isConfirmed: false);
+        Assert.Equal(2, await RunAsync(store, hour: 1));
+    }
+
+    /// <summary>Starts and stops a clock at the given hour of the day. Returns the hour of the ceiling that it leaves.</summary>
+    private async Task<long> RunAsync(Store store, int hour, long reset = 0, bool isConfirmed = true)
+    {
+        var time = new FakeTimeProvider(_time.GetUtcNow().AddHours(hour));
+        var keeper = new ClockCeilingWriter(new HybridClock(time, store.State.ClockCeiling()), store.State, time, NullLogger.Instance)
+        {
+            LastReset = () => new Epoch(reset),
+            IsTimeConfirmed = () => isConfirmed,
+        };
+        var starting = keeper.StartAsync(TestContext.Current.CancellationToken);
+        time.Advance(HybridClock.CeilingStep);
+        await starting;
+        await keeper.DisposeAsync();
+        return (store.State.ClockCeiling() - _time.Microseconds()) / TimeSpan.MicrosecondsPerHour;
     }
 
     private sealed class Store : IAsyncDisposable

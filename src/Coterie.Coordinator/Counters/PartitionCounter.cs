@@ -4,6 +4,7 @@ using Coterie.Cluster.Transport;
 using Coterie.Coordinator.Hints;
 using Coterie.Coordinator.Writes;
 using Coterie.Model.Counters;
+using Coterie.Model.Metadata;
 using Coterie.Model.Pooling;
 using Coterie.Model.Reads;
 using Coterie.Model.Time;
@@ -58,7 +59,8 @@ internal sealed class PartitionCounter(CountHandler owner, CountingParts parts, 
         Span<byte> body = stackalloc byte[CountReply.Bytes];
         if (status == ReplyStatus.Ok)
         {
-            CountReply.Write(outcome, body);
+            var namesFloor = outcome.IsFloorAhead && parts.Cluster.Metadata.Current.FormatLevel >= ResetFloors.Since;
+            CountReply.Write(outcome with { IsFloorAhead = namesFloor }, body);
         }
 
         foreach (var count in _taken)

@@ -3,6 +3,13 @@ using Coterie.Model.Threading;
 
 namespace Coterie.Coordinator.Paxos;
 
+/// <summary>Why a replica rejected a proposal.</summary>
+internal enum AcceptRefusal
+{
+    Contention,
+    FloorAhead,
+}
+
 /// <summary>Counts the replies to a Paxos accept or commit, until a quorum has succeeded or no longer can.</summary>
 /// <param name="isGranted">Whether a reply counts as a success. Called under a lock.</param>
 internal sealed class AcceptRound(int asked, int needed, Func<ReplyStatus, byte[], bool> isGranted) : IReplySink

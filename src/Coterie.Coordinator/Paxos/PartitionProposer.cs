@@ -3,6 +3,7 @@ using Coterie.Cluster;
 using Coterie.Cluster.Consensus.Partitions;
 using Coterie.Cluster.Consensus.Paxos;
 using Coterie.Cluster.Transport;
+using Coterie.Model.Messages;
 using Coterie.Model.Reads;
 using Coterie.Model.Threading;
 using Coterie.Model.Time;
@@ -129,7 +130,8 @@ internal sealed class PartitionProposer(ClusterContext cluster, Random random)
     /// <summary>The Paxos accept phase. Returns true if the proposal is decided. False means unknown: it may be decided now or later.</summary>
     /// <param name="expected">The rows that acceptors must have on the fast path; null if the ballot was prepared.</param>
     /// <param name="refused">Called when a replica rejects the proposal, but not when it fails to reply.</param>
-    public Task<bool> AcceptAsync(Voters voters, Ballot ballot, ExpectedRows? expected, Proposal proposal, TimeSpan timeout, Action? refused = null)
+    public Task<bool> AcceptAsync(
+        Voters voters, Ballot ballot, ExpectedRows? expected, Proposal proposal, TimeSpan timeout, Action<AcceptRefusal>? refused = null)
     {
         var isFast = FastBallots.IsFast(ballot);
         var asked = isFast ? voters.Nodes : ToAsk(voters);
@@ -139,7 +141,11 @@ internal sealed class PartitionProposer(ClusterContext cluster, Random random)
             Atomic.Raise(ref _highestRound, reply?.HighestRound ?? 0);
             if (reply is { IsGranted: false })
             {
-                refused?.Invoke();
+                refused?.Invoke(AcceptRefusal.Contention);
+            }
+            else if (status == ReplyStatus.Stale && StaleWrite.IsFloorAhead(body))
+            {
+                refused?.Invoke(AcceptRefusal.FloorAhead);
             }
 
             return reply is { IsGranted: true };
@@ -180,7 +186,8 @@ internal sealed class PartitionProposer(ClusterContext cluster, Random random)
     /// <summary>The Paxos commit phase: sends a decided proposal, and waits until a majority has applied it or cannot.</summary>
     public Task<bool> CommitAsync(Voters voters, Proposal proposal, TimeSpan timeout)
     {
-        var round = new AcceptRound(voters.Count, voters.Majority, static (status, _) => status == ReplyStatus.Ok);
+        // A replica for which the rows are too old answers Stale, but records the commit.
+        var round = new AcceptRound(voters.Count, voters.Majority, static (status, _) => status is ReplyStatus.Ok or ReplyStatus.Stale);
         var body = proposal.ToBytes();
         foreach (var voter in voters.Nodes)
         {

@@ -78,6 +78,7 @@ public sealed class PaxosWriteCoordinator : IConditionalWriteCoordinator
         private readonly byte[] _read;
         private ReplicaSet _replicas;
         private Voters _voters;
+        private volatile bool _isFloorAhead;
 
         /// <summary>
         /// This request's proposals, each with the rows it was based on. All follow the same committed proposal, and any of them may have
@@ -161,7 +162,20 @@ public sealed class PaxosWriteCoordinator : IConditionalWriteCoordinator
                 }
             }
 
-            return _owner.Ended(_replicas, RequestResult.Timeout);
+            var timeout = _owner.Ended(_replicas, RequestResult.Timeout);
+            return timeout with { Outcome = timeout.Outcome with { IsFloorAhead = _isFloorAhead } };
+        }
+
+        private void NoteRefusal(AcceptRefusal refusal)
+        {
+            if (refusal == AcceptRefusal.FloorAhead)
+            {
+                _isFloorAhead = true;
+            }
+            else
+            {
+                _place.NoteContention();
+            }
         }
 
         /// <summary>The Paxos fast path: reads one replica, then asks all to accept if their rows match. Null if undecided.</summary>
@@ -203,7 +217,8 @@ public sealed class PaxosWriteCoordinator : IConditionalWriteCoordinator
             }
 
             var proposal = await CreateProposalAsync(stamped, rows!, tally);
-            return await proposer.AcceptAsync(_voters, proposer.NextFastBallot(), new ExpectedRows(hash, _read), proposal, Left, _place.NoteContention)
+            var expected = new ExpectedRows(hash, _read);
+            return await proposer.AcceptAsync(_voters, proposer.NextFastBallot(), expected, proposal, Left, NoteRefusal)
                 ? TryCommitAccepted(proposal) ?? await CommitAsync(proposal)
                 : null;
         }
@@ -289,7 +304,8 @@ public sealed class PaxosWriteCoordinator : IConditionalWriteCoordinator
             }
 
             var proposal = await CreateProposalAsync(stamped, rows, tally);
-            return await _owner._proposer.AcceptAsync(_voters, ballot, null, proposal, Left, _place.NoteContention) ? await CommitAsync(proposal) : null;
+            var isDecided = await _owner._proposer.AcceptAsync(_voters, ballot, null, proposal, Left, NoteRefusal);
+            return isDecided ? await CommitAsync(proposal) : null;
         }
 
         private async ValueTask<Proposal> CreateProposalAsync(ReadOnlyMemory<byte> mutation, IReadOnlyList<PartitionRows> rows, PromiseTally tally)

@@ -132,7 +132,8 @@ internal sealed class RangeReader(ReadRoundSender rounds, BackgroundRepairs back
         new HorizonNotice(command.Table, token, latest).Write(body);
         foreach (var one in participants)
         {
-            rounds.Messenger.Send(replicas.Nodes[one.Slot], Verb.HorizonLearn, body.WrittenSpan, context.Timeout, NoReply.Instance, one.Slot);
+            rounds.Messenger.Send(
+                replicas.Nodes[one.Slot], Verb.HorizonLearn, body.WrittenSpan, context.Timeout, NoReply.Instance, one.Slot, context.Placed);
         }
     }
 

@@ -35,6 +35,7 @@ internal sealed class WriteOperation : IReplySink, IHintSink, IValueTaskSource<W
     private int _references;
     private long _awaitsOwnSince;
     private WriteTimestamp? _newerStamp;
+    private bool _isFloorAhead;
 
     public WriteOperation(WriteCoordinator owner) => _owner = owner;
 
@@ -58,6 +59,7 @@ internal sealed class WriteOperation : IReplySink, IHintSink, IValueTaskSource<W
         _references = 2 + _outstanding;
         _mutation = request.Mutation;
         _newerStamp = null;
+        _isFloorAhead = false;
         var (verb, body) = !request.Proposal.IsEmpty ? (Verb.PartitionCommit, request.Proposal)
             : request.IsStampedByClock ? (Verb.MutateStamped, request.Mutation)
             : (Verb.Mutate, request.Mutation);
@@ -89,6 +91,7 @@ internal sealed class WriteOperation : IReplySink, IHintSink, IValueTaskSource<W
             {
                 _owner.Missed();
                 LeaveHint(slot, status);
+                _isFloorAhead |= status == ReplyStatus.Stale && StaleWrite.IsFloorAhead(body);
             }
             else
             {
@@ -239,7 +242,8 @@ internal sealed class WriteOperation : IReplySink, IHintSink, IValueTaskSource<W
             _mutation = default;
         }
 
-        return new WriteOutcome(_core.Outcome, _report?.Build(_core.Outcome.Required)) { NewerStamp = _core.Outcome.IsSuccess ? _newerStamp : null };
+        var outcome = _core.Outcome with { IsFloorAhead = _isFloorAhead };
+        return new WriteOutcome(outcome, _report?.Build(outcome.Required)) { NewerStamp = outcome.IsSuccess ? _newerStamp : null };
     }
 
     private void Answer(bool decided, in WriteOutcome outcome)

@@ -24,6 +24,7 @@ public sealed partial class AdminJson : JsonSerializerContext;
 [JsonSerializable(typeof(AcceptLossAnswer))]
 [JsonSerializable(typeof(RaiseFormatRequest))]
 [JsonSerializable(typeof(RaiseFormatAnswer))]
+[JsonSerializable(typeof(ResetFloorsBody))]
 [JsonSerializable(typeof(LeaveRequest))]
 [JsonSerializable(typeof(LeaveAnswer))]
 [JsonSerializable(typeof(RemoveNodeRequest))]

@@ -57,6 +57,7 @@ internal static class AdminRoutes
         {
             ["/repair"] = new AdminJob { Begin = body => new(repairs.Begin(body)), Follow = repairs.Follow },
             ["/accept-loss"] = new AdminJob { Begin = new LossAcceptance(node).AcceptAsync },
+            ["/reset-floors"] = new AdminJob { Begin = new ResetFloorsJob(node).RunAsync },
             ["/leave"] = new AdminJob { Begin = members.LeaveAsync },
             ["/remove"] = new AdminJob { Begin = members.RemoveAsync },
             ["/take-over"] = new AdminJob { Begin = new TakeOverJob(node).RunAsync },

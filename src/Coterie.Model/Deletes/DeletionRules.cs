@@ -17,6 +17,9 @@ public readonly record struct DeletionRules
     /// <summary><see cref="CutOf"/> rounds its result down to whole steps. A step is the result's lag behind the exchange, divided by this.</summary>
     private const int StepsBehind = 4;
 
+    /// <summary>The tolerance with which another node's times are checked against this node's time.</summary>
+    private static long MarginMilliseconds => (long)GraceMin.TotalMilliseconds / 2;
+
     private readonly long _skewMaxMilliseconds;
 
     public DeletionRules(TimeSpan grace, TimeSpan skewMax)
@@ -56,4 +59,16 @@ public readonly record struct DeletionRules
     }
 
     public bool IsTooOld(CreationTime created, long nowMilliseconds) => nowMilliseconds - created.Milliseconds > AgeMaxMilliseconds;
+
+    /// <summary>Whether a mutation is dated later than any healthy coordinator's clock.</summary>
+    public bool IsFromFuture(CreationTime created, long nowMilliseconds) =>
+        created.Milliseconds - nowMilliseconds > _skewMaxMilliseconds + MarginMilliseconds;
+
+    /// <summary>Whether a floor, cut or horizon would reach writes that are still in transit. Healthy clocks never set one.</summary>
+    public static bool IsAhead(CreationTime bound, long nowMilliseconds) =>
+        bound.Milliseconds > Math.Max(0, nowMilliseconds - MarginMilliseconds);
+
+    /// <summary>Whether the horizon may cover a tombstone that shadows a mutation created at this time.</summary>
+    public bool MayBeSwept(CreationTime created, CreationTime horizon) =>
+        horizon.Milliseconds > created.Milliseconds - RetryMilliseconds - (2 * _skewMaxMilliseconds);
 }

@@ -6,7 +6,7 @@ namespace Coterie.Model.Deletes;
 /// <summary>One replica's tombstone GC state for one table and replica group. It decides which deletions may be swept and which repairs must be rejected.
 /// Immutable; the owner persists a value before anything relies on it.</summary>
 /// <param name="Cuts">For each pair of replicas, the time up to which both are known to have the same deletions.</param>
-/// <param name="Horizon">The latest known horizon of any replica. It never decreases, even if a replica loses its store and the cuts are reset.</param>
+/// <param name="Horizon">The latest known horizon of any replica. Only a reset lowers it; the loss of a store does not.</param>
 /// <param name="Swept">The latest horizon at which this replica may have swept. It is raised before the sweep removes anything.</param>
 /// <param name="IsIncomplete">Whether this replica has lost writes, possibly including deletions that its peers may already sweep. A read repair that began
 /// before the loss could bring back the deleted data, so read repairs are rejected until this replica has been compared with every other replica.</param>
@@ -33,6 +33,10 @@ public sealed record GroupDeletes(PairCuts Cuts, CreationTime Horizon, CreationT
     /// <summary>Records that this replica has lost some or all writes, and resets <see cref="Cuts"/>. <see cref="Horizon"/> and <see cref="Swept"/> stay valid,
     /// because they were durable before anything relied on them.</summary>
     public GroupDeletes Lost(int self, long incarnation) => this with { Cuts = Cuts.WithIncarnation(self, incarnation), IsIncomplete = true };
+
+    /// <summary>Voids the cuts and both horizons, for a <see cref="FloorReset"/>. The incarnations stay.</summary>
+    public GroupDeletes Reset() =>
+        new(PairCuts.From(Cuts.Incarnations(), PairCuts.None(Cuts.Members).ToArray()), default, default, IsIncomplete);
 
     public GroupDeletes Completed() => IsIncomplete ? this with { IsIncomplete = false } : this;
 

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Net;
 using System.Runtime.CompilerServices;
+using Coterie.Model.Deletes;
 using Coterie.Model.Formats;
 using Coterie.Model.Metadata.Access;
 using Coterie.Model.Metadata.Ring;
@@ -68,6 +69,9 @@ public sealed record ClusterMetadata
 
     /// <summary>The state of current and past range moves. Always <see cref="RingState.AtRest"/> before format level 7.</summary>
     public RingState Ring { get; init; } = RingState.AtRest;
+
+    /// <summary>The last reset of floors. The default value before format level 10.</summary>
+    public FloorReset FloorReset { get; init; }
 
     /// <summary>The version of the formats that members store and send. It never decreases.</summary>
     public FormatLevel FormatLevel

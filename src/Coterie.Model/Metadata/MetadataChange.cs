@@ -3,6 +3,7 @@ using System.Net;
 using Coterie.Model.Feeds;
 using Coterie.Model.Formats;
 using Coterie.Model.Schema;
+using Coterie.Model.Time;
 using Coterie.Model.Types;
 
 namespace Coterie.Model.Metadata;
@@ -38,6 +39,20 @@ public sealed record ChangeAddresses(NodeId Node, IPEndPoint PeerAddress, IPEndP
     public static FormatLevel Since { get; } = new(2);
 
     public override FormatLevel LeastLevel => Since;
+}
+
+/// <summary>Lowers all later floors to the given time (<see cref="Deletes.FloorReset"/>).</summary>
+public sealed record ResetFloors(CreationTime Floor = default) : MetadataChange
+{
+    public static FormatLevel Since { get; } = new(10);
+
+    /// <summary>How long after the reset writes resume. Meanwhile the nodes stop issuing future timestamps.</summary>
+    public static TimeSpan Delay { get; } = TimeSpan.FromSeconds(3);
+
+    public override FormatLevel LeastLevel => Since;
+
+    public override MetadataChange At(DateTimeOffset now, FormatLevel level) =>
+        new ResetFloors(new CreationTime((now + Delay).ToUnixTimeMilliseconds()));
 }
 
 public sealed record CreateKeyspace(KeyspaceSchema Keyspace, bool IfNotExists) : MetadataChange;

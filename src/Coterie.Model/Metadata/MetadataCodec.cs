@@ -1,12 +1,14 @@
 using System.Buffers;
 using System.Collections.Immutable;
 using System.Net;
+using Coterie.Model.Deletes;
 using Coterie.Model.Formats;
 using Coterie.Model.Items;
 using Coterie.Model.Metadata.Access;
 using Coterie.Model.Metadata.Drops;
 using Coterie.Model.Metadata.Ring;
 using Coterie.Model.Schema;
+using Coterie.Model.Time;
 using Coterie.Model.Wire;
 
 namespace Coterie.Model.Metadata;
@@ -31,6 +33,9 @@ public static class MetadataCodec
 
     /// <summary>The encoding version from format level 7: adds the ring state and dropped keyspaces after the roles.</summary>
     private const byte VersionWithRing = 5;
+
+    /// <summary>The encoding version from format level 10: adds the last reset of floors at the end.</summary>
+    private const byte VersionWithReset = 6;
     private const int NameBytesMax = 65_536;
     private const int LeastNodeBytes = 45;
     private const int LeastKeyspaceBytes = 14;
@@ -71,6 +76,9 @@ public static class MetadataCodec
 
         // Since level 8.
         ChangeItemTable = 22,
+
+        // Since level 10.
+        ResetFloors = 23,
     }
 
     public static byte[] Encode(MetadataChange change)
@@ -91,6 +99,10 @@ public static class MetadataCodec
             case RaiseFormatLevel raise:
                 writer.WriteByte((byte)ChangeKind.RaiseFormatLevel);
                 writer.WriteUInt16(raise.Level.Number);
+                break;
+            case ResetFloors reset:
+                writer.WriteByte((byte)ChangeKind.ResetFloors);
+                writer.WriteInt64(reset.Floor.Milliseconds);
                 break;
             case ChangeAddresses moved:
                 writer.WriteByte((byte)ChangeKind.ChangeAddresses);
@@ -207,6 +219,7 @@ public static class MetadataCodec
         ChangeKind.FormCluster => ReadFormCluster(ref reader),
         ChangeKind.FormClusterAtLevel => ReadFormClusterAtLevel(ref reader),
         ChangeKind.RaiseFormatLevel => new RaiseFormatLevel(ReadLevel(ref reader)),
+        ChangeKind.ResetFloors => new ResetFloors(ReadFloor(ref reader)),
         ChangeKind.ChangeAddresses => new ChangeAddresses(
             new NodeId(reader.ReadGuid()), reader.ReadEndPoint("peer address"), reader.ReadEndPoint("CQL address"), reader.ReadEndPoint("admin address")),
         ChangeKind.CreateKeyspace => ReadCreateKeyspace(ref reader),
@@ -225,6 +238,8 @@ public static class MetadataCodec
         ChangeKind.DropAt => ReadDropAt(ref reader),
         _ => ReadDropping(ref reader, kind),
     };
+
+    private static CreationTime ReadFloor(ref ByteReader reader) => new(reader.ReadTime().ToUnixTimeMilliseconds());
 
     private static DroppingChange ReadDropAt(ref ByteReader reader)
     {
@@ -282,13 +297,19 @@ public static class MetadataCodec
             DropCodec.WriteKeyspaces(writer, metadata.DroppedKeyspaces);
         }
 
+        if (version >= VersionWithReset)
+        {
+            writer.WriteInt64(metadata.FloorReset.Epoch.Value);
+            writer.WriteInt64(metadata.FloorReset.Floor.Milliseconds);
+        }
+
         return writer.WrittenSpan.ToArray();
     }
 
     /// <exception cref="MalformedDataException">The bytes are not valid cluster metadata, or have an unknown version.</exception>
     public static ClusterMetadata DecodeMetadata(ReadOnlySpan<byte> source)
     {
-        var reader = Open(source, Limits.MetadataBytesMax, "cluster metadata", VersionWithRing);
+        var reader = Open(source, Limits.MetadataBytesMax, "cluster metadata", VersionWithReset);
         var metadata = new ClusterMetadata
         {
             FormatLevel = source[0] == Version ? FormatLevel.Zero : ReadLevel(ref reader),
@@ -308,6 +329,11 @@ public static class MetadataCodec
         if (source[0] >= VersionWithRing)
         {
             metadata = metadata with { Ring = MembershipCodec.ReadRing(ref reader), DroppedKeyspaces = DropCodec.ReadKeyspaces(ref reader) };
+        }
+
+        if (source[0] >= VersionWithReset)
+        {
+            metadata = metadata with { FloorReset = new FloorReset(new Epoch(reader.ReadInt64()), ReadFloor(ref reader)) };
         }
 
         reader.ExpectEnd("cluster metadata");
@@ -351,7 +377,8 @@ public static class MetadataCodec
     }
 
     private static byte VersionAt(FormatLevel level) =>
-        level >= MembershipChange.Since ? VersionWithRing
+        level >= ResetFloors.Since ? VersionWithReset
+            : level >= MembershipChange.Since ? VersionWithRing
             : level >= RoleChange.Since ? VersionWithRoles
             : level >= AlterTable.Since ? VersionWithAlterations
             : level > FormatLevel.Zero ? VersionWithLevel

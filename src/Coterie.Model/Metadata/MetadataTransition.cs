@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Coterie.Model.Deletes;
 using Coterie.Model.Feeds;
 using Coterie.Model.Items;
 using Coterie.Model.Metadata.Access;
@@ -70,6 +71,7 @@ public static class MetadataTransition
         _ when ItemTransition.Problem(next, change) is { } problem => Refused(next, ChangeRefusal.Invalid, problem),
         FormCluster form => Form(next, form),
         RaiseFormatLevel raise => Raise(next, raise),
+        ResetFloors reset => Reset(next, reset),
         ChangeAddresses moved => Change(next, moved),
         CreateKeyspace create => Create(next, create),
         AlterKeyspace alter => Alter(next, alter),
@@ -102,6 +104,13 @@ public static class MetadataTransition
             ? Refused(before, ChangeRefusal.LimitReached, $"The cluster would have more than {Limits.TablesMax} tables and indexes of items, the most there can be")
             : Done(followed);
     }
+
+    /// <summary>Also makes replicas refuse requests from earlier epochs, because their read repairs carry void horizons.</summary>
+    private static ChangeOutcome Reset(ClusterMetadata metadata, ResetFloors reset) => Done(metadata with
+    {
+        FloorReset = new FloorReset(metadata.Epoch, reset.Floor),
+        Ring = metadata.Ring with { LeastPlaced = metadata.Epoch },
+    });
 
     private static ChangeOutcome Form(ClusterMetadata metadata, FormCluster form)
     {

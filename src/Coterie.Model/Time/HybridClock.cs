@@ -66,8 +66,9 @@ public sealed class HybridClock
             var seen = Interlocked.CompareExchange(ref _latest, next, latest);
             if (seen == latest)
             {
+                // Check again: either LowerCeiling has seen this timestamp, or this call sees the lower ceiling.
                 stamp = new WriteTimestamp(next);
-                return true;
+                return next <= Volatile.Read(ref _ceiling);
             }
 
             latest = seen;
@@ -98,6 +99,12 @@ public sealed class HybridClock
 
     /// <summary>Records that a new ceiling is durable, so that <see cref="TryNext"/> may issue timestamps up to it.</summary>
     public void RaiseCeiling(long ceiling) => Atomic.Raise(ref _ceiling, ceiling);
+
+    /// <summary>Gives up the unused part of the ceiling. The owner may then persist <see cref="NextCeiling"/> in its place.</summary>
+    public void LowerCeiling() => Interlocked.Exchange(ref _ceiling, Math.Min(Volatile.Read(ref _ceiling), NextCeiling));
+
+    /// <summary>Returns to the present from a time that was wrong. This is the only way for timestamps to go back.</summary>
+    public void Rewind() => Interlocked.Exchange(ref _latest, _time.Microseconds());
 
     private static long Microseconds(TimeSpan span) => span.Ticks / TimeSpan.TicksPerMicrosecond;
 

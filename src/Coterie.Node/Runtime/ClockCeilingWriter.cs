@@ -7,8 +7,18 @@ namespace Coterie.Node.Runtime;
 /// <summary>Persists the hybrid clock's ceiling, an upper bound on the timestamps that the clock may issue: once a second, or half as often while idle. If the
 /// disk refuses writes, the clock reaches its ceiling and client writes fail, as they would anyway. This class then retries often, so that writes resume as
 /// soon as there is space.</summary>
+/// <remarks>
+/// A clock that is far ahead of the confirmed time is rewound once after each reset of floors, and after a start with an unconfirmed
+/// time. Otherwise it keeps its lead, since the time may have gone back wrongly.
+/// </remarks>
 internal sealed class ClockCeilingWriter(HybridClock clock, LocalState state, TimeProvider time, ILogger log) : IAsyncDisposable
 {
+    /// <summary>Lower than any epoch, so that the clock is checked as soon as the time is confirmed.</summary>
+    private const long Unconfirmed = -1;
+
+    /// <summary>A lead that neither a crash nor another node's timestamp explains.</summary>
+    private static readonly TimeSpan FarAhead = 2 * HybridClock.CeilingStep;
+
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(1);
 
     /// <summary>The pause after a failed attempt to persist the ceiling.</summary>
@@ -30,6 +40,15 @@ internal sealed class ClockCeilingWriter(HybridClock clock, LocalState state, Ti
     private Task _keeping = Task.CompletedTask;
     private bool _hasStarted;
     private bool _isFailing;
+    private long _reset = state.ClockReset();
+
+    /// <summary>Returns the epoch of the cluster's last reset of floors.</summary>
+    public Func<Epoch> LastReset { get; init; } = static () => Epoch.Zero;
+
+    /// <summary>Whether a majority has confirmed the node's time.</summary>
+    public Func<bool> IsTimeConfirmed { get; init; } = static () => true;
+
+    private bool IsRewindDue => _reset < LastReset().Value && IsTimeConfirmed();
 
     /// <summary>Completes when the clock may issue timestamps. After a crash, the clock restarts at its old ceiling, which is further ahead of the wall clock
     /// than other nodes will adopt. This method waits for that lead to shrink; otherwise this node's writes would win over later writes from other
@@ -37,6 +56,20 @@ internal sealed class ClockCeilingWriter(HybridClock clock, LocalState state, Ti
     /// <exception cref="IOException">The first ceiling could not be made durable.</exception>
     public async Task StartAsync(CancellationToken cancellationToken)
     {
+        if (IsRewindDue)
+        {
+            await RewindAsync();
+        }
+        else if (!IsTimeConfirmed() && clock.Lead <= FarAhead)
+        {
+            await state.SetClockResetAsync(_reset = Unconfirmed);
+        }
+
+        if (clock.Lead > FarAhead)
+        {
+            log.ClockFarAhead(clock.Lead);
+        }
+
         var excess = clock.Lead - LeadMax;
         if (excess > TimeSpan.Zero)
         {
@@ -44,7 +77,7 @@ internal sealed class ClockCeilingWriter(HybridClock clock, LocalState state, Ti
             await Task.Delay(excess < StartupWaitMax ? excess : StartupWaitMax, time, cancellationToken);
         }
 
-        await RaiseAsync(clock.NextCeiling);
+        await PersistAsync();
         _hasStarted = true;
         _keeping = KeepAsync();
     }
@@ -78,9 +111,9 @@ internal sealed class ClockCeilingWriter(HybridClock clock, LocalState state, Ti
             while (true)
             {
                 await Task.Delay(_isFailing ? RetryPause : time.UntilNext(Period), time, _stopping.Token);
-                if (_isFailing || IsRaiseDue(clock, latest))
+                if (_isFailing || IsRewindDue || IsRaiseDue(clock, latest) || clock.CeilingNeededIn > FarAhead)
                 {
-                    await TryRaiseAsync();
+                    await TryPersistAsync();
                 }
 
                 latest = clock.Latest;
@@ -92,11 +125,11 @@ internal sealed class ClockCeilingWriter(HybridClock clock, LocalState state, Ti
         }
     }
 
-    private async Task TryRaiseAsync()
+    private async Task TryPersistAsync()
     {
         try
         {
-            await RaiseAsync(clock.NextCeiling);
+            await (IsRewindDue ? RewindAsync() : PersistAsync());
             _isFailing = false;
         }
         catch (IOException e)
@@ -110,8 +143,25 @@ internal sealed class ClockCeilingWriter(HybridClock clock, LocalState state, Ti
         }
     }
 
-    private async Task RaiseAsync(long ceiling)
+    private async Task RewindAsync()
     {
+        var reset = LastReset().Value;
+        if (clock.Lead > FarAhead)
+        {
+            log.ClockRewound(clock.Lead);
+            clock.Rewind();
+        }
+
+        await PersistAsync();
+        await state.SetClockResetAsync(reset);
+        _reset = reset;
+    }
+
+    /// <summary>Moves the durable ceiling to one step ahead of the clock. That lowers it if the time has gone back.</summary>
+    private async Task PersistAsync()
+    {
+        clock.LowerCeiling();
+        var ceiling = clock.NextCeiling;
         await state.SetClockCeilingAsync(ceiling);
         clock.RaiseCeiling(ceiling);
     }

@@ -24,6 +24,21 @@ internal static partial class NodeLog
         + "so this node waits until the others can accept its timestamps.")]
     public static partial void ClockAhead(this ILogger log, TimeSpan lead);
 
+    [LoggerMessage(70, LogLevel.Warning,
+        "This node's timestamps were {Lead} ahead because a clock was wrong, and have returned to the present. "
+        + "Rows that were written meanwhile keep their timestamps.")]
+    public static partial void ClockRewound(this ILogger log, TimeSpan lead);
+
+    [LoggerMessage(72, LogLevel.Warning,
+        "This node's timestamps are {Lead} ahead of its time, so its writes win over later ones. "
+        + "If the clocks are right now, run: coterie reset-floors")]
+    public static partial void ClockFarAhead(this ILogger log, TimeSpan lead);
+
+    [LoggerMessage(71, LogLevel.Error,
+        "This node refuses writes to {Tables} tables because a wrong clock has moved their floors into the future. "
+        + "Correct all clocks, then run: coterie reset-floors")]
+    public static partial void FloorsAhead(this ILogger log, int tables);
+
     [LoggerMessage(46, LogLevel.Warning,
         "The machine went down while writes were not synced: what this node acknowledged last may be lost. "
         + "It answers no reads of a range until it has synced with all other replicas of that range; "

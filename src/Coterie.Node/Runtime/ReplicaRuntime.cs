@@ -30,6 +30,7 @@ internal sealed class ReplicaRuntime : IAsyncDisposable
     private readonly PaxosRecovery _recall;
     private readonly PartitionSizes _sizes;
     private readonly RangeCleaner _ranges;
+    private readonly FloorWatch _floors;
     private readonly RaftMembershipSync _raftMembership;
 
     /// <param name="deletes">The tombstone purging state. Any data loss must already be recorded in it, so that incomplete data is never read.</param>
@@ -64,6 +65,7 @@ internal sealed class ReplicaRuntime : IAsyncDisposable
         cluster.Messenger.Register(FeedOffers, Verb.FeedOffer);
         Groups = RegisterGroups(groupTables, closed, out _raftMembership);
         _ranges = new RangeCleaner(cluster.Metadata, deletes, node.Engine, node.Writer, node.Time, node.CreateLogger<RangeCleaner>());
+        _floors = new FloorWatch(node, deletes.Index);
         Progress = new RingProgressHandler(cluster.Metadata, deletes.Index);
         cluster.Messenger.Register(Progress, Verb.RingProgress);
         Traces = new TraceReader(new TraceLog(cluster.Self, node.Time, node.Parts.Ids, node.Parts.Traces), cluster.Metadata, cluster.Messenger, cluster.Self);
@@ -133,6 +135,7 @@ internal sealed class ReplicaRuntime : IAsyncDisposable
         _node.Start(_recall);
         _node.Start(_sizes);
         _node.Start(_ranges);
+        _node.Start(_floors);
         _node.Start(_raftMembership);
         _node.Start(Feeds);
     }
@@ -141,6 +144,7 @@ internal sealed class ReplicaRuntime : IAsyncDisposable
     {
         await Feeds.DisposeAsync();
         await _raftMembership.DisposeAsync();
+        await _floors.DisposeAsync();
         await _ranges.DisposeAsync();
         await _sizes.DisposeAsync();
         await _recall.DisposeAsync();

@@ -8,6 +8,9 @@ internal sealed class ReplicaRequests(IMessenger messenger, NodeId self, TimeSpa
 {
     private const int AttemptsMax = 5;
 
+    /// <summary>The epoch in which the exchange began. Its requests carry it, so that they are refused after a reset of floors.</summary>
+    public Epoch? Began { get; init; }
+
     /// <summary>Sends the same request to both replicas in parallel.</summary>
     /// <exception cref="ExchangeFailedException">A replica did not reply, or refused.</exception>
     public async Task<(byte[] One, byte[] Other)> AskBothAsync(NodeId one, NodeId other, Verb verb, byte[] body)
@@ -24,7 +27,9 @@ internal sealed class ReplicaRequests(IMessenger messenger, NodeId self, TimeSpa
     {
         for (var attempt = 1; ; attempt++)
         {
-            var reply = await messenger.AskAsync(node, verb, body, timeout, cancellationToken);
+            var reply = Began is { } began
+                ? await messenger.AskAsync(node, verb, body, timeout, began, cancellationToken)
+                : await messenger.AskAsync(node, verb, body, timeout, cancellationToken);
             if (node != self)
             {
                 figures.Count(bytesSent: (2 * PeerFrame.HeaderBytes) + body.Length + reply.Body.Length);

@@ -36,10 +36,18 @@ public sealed class ExchangeLedger
     /// these changes and all earlier writes are durable. Returns this node's group state, to be sent to the peer.</summary>
     /// <exception cref="IOException">The state could not be made durable, so no data may be compared.</exception>
     /// <exception cref="MalformedDataException">This node does not have the table or group, or the peer's cuts belong to another group.</exception>
-    public async Task<GroupState> BeginAsync(StorageId table, ReplicaGroup group, NodeId peer, CreationTime begun, PairCuts? theirCuts, CreationTime theirHorizon)
+    /// <exception cref="ExchangeRefusedException">A time is ahead of this node's, or the epoch precedes a reset of floors.</exception>
+    public async Task<GroupState> BeginAsync(
+        StorageId table, ReplicaGroup group, NodeId peer, CreationTime begun, PairCuts? theirCuts, CreationTime theirHorizon,
+        Epoch epoch = default)
     {
         var (entry, deletes) = _index.Member(table, group);
         var floor = deletes.Rules.FloorOf(begun);
+        if (Refusal(epoch, floor, theirCuts, theirHorizon) is { } refusal)
+        {
+            throw new ExchangeRefusedException(refusal);
+        }
+
         var isHeld = false;
         if (OldestPendingProposal(table) is { } oldest && oldest.CompareTo(floor) < 0)
         {
@@ -118,9 +126,9 @@ public sealed class ExchangeLedger
     }
 
     /// <summary>Adopts another replica's horizon for the token. The write is not awaited, since using a horizon before it is durable is harmless.</summary>
-    public void Learn(StorageId table, Token token, CreationTime horizon)
+    public void Learn(StorageId table, Token token, CreationTime horizon, Epoch epoch)
     {
-        if (_index.Of(table, token) is not { IsMember: true } entry)
+        if (_index.Of(table, token) is not { IsMember: true } entry || Refusal(epoch, default, null, horizon) is not null)
         {
             return;
         }
@@ -163,6 +171,16 @@ public sealed class ExchangeLedger
     }
 
     private static bool MustNotEnd(GroupState state, BegunExchange exchange) => exchange.IsHeld || (state.Deletes.IsIncomplete && !exchange.Counts);
+
+    /// <summary>Why another node's floor, cuts and horizon must not be adopted; null if they may be.</summary>
+    private string? Refusal(Epoch epoch, CreationTime floor, PairCuts? cuts, CreationTime horizon)
+    {
+        var latest = new CreationTime(Math.Max(horizon.Milliseconds, cuts?.ToArray().Max() ?? 0));
+        return _index.WasResetSince(epoch) ? "it began before the floors were reset"
+            : DeletionRules.IsAhead(floor, _index.Now) ? "its floor is ahead of this node's time. Check the clocks of both nodes"
+            : DeletionRules.IsAhead(latest, _index.Now) ? "its cuts are in the future. Correct all clocks, then run: coterie reset-floors"
+            : null;
+    }
 
     private GroupState Learn(GroupState state, PairCuts theirCuts, CreationTime theirHorizon)
     {

@@ -15,6 +15,12 @@ public sealed record GroupState(ImmutableArray<NodeId> Nodes, GroupDeletes Delet
 {
     private const byte Format = 1;
 
+    /// <summary>The format after a reset of floors, which needs format level 10: adds the reset's epoch at the end.</summary>
+    private const byte FormatWithReset = 2;
+
+    /// <summary>The epoch of the last <see cref="FloorReset"/> that this state reflects; zero if none.</summary>
+    public Epoch ResetAt { get; init; }
+
     public static GroupState Fresh(ImmutableArray<NodeId> nodes) => new(nodes, GroupDeletes.Of(nodes.Length), default, []);
 
     /// <summary>Carries this state over to a new replica group, for ranges that this node has held throughout. Keeps the horizon, the swept horizon and the
@@ -24,8 +30,13 @@ public sealed record GroupState(ImmutableArray<NodeId> Nodes, GroupDeletes Delet
         var incarnations = Deletes.Cuts.Incarnations();
         var known = group.Nodes.Select(node => IndexOf(node) is >= 0 and var place ? incarnations[place] : 0);
         var cuts = PairCuts.From([.. known], [.. new long[PairCuts.PairsOf(group.Nodes.Length)]]);
-        return new GroupState(group.Nodes, new GroupDeletes(cuts, Deletes.Horizon, Deletes.Swept, Deletes.IsIncomplete), Floor, []);
+        return this with { Nodes = group.Nodes, Deletes = Deletes with { Cuts = cuts }, Exchanged = [] };
     }
+
+    /// <summary>Applies a reset, unless it has been applied already. A second time would lower a floor that new cuts rely on.</summary>
+    public GroupState After(FloorReset reset) => reset.Epoch > ResetAt
+        ? this with { Deletes = Deletes.Reset(), Floor = reset.FloorAfter(Floor, Deletes.IsIncomplete), ResetAt = reset.Epoch }
+        : this;
 
     public int IndexOf(NodeId node) => Nodes.IndexOf(node);
 
@@ -68,13 +79,17 @@ public sealed record GroupState(ImmutableArray<NodeId> Nodes, GroupDeletes Delet
 
     public void Write(IBufferWriter<byte> destination)
     {
-        destination.WriteByte(Format);
+        destination.WriteByte(ResetAt == Epoch.Zero ? Format : FormatWithReset);
         destination.WriteByte(Deletes.IsIncomplete ? (byte)1 : (byte)0);
         destination.WriteInt64(Floor.Milliseconds);
         destination.WriteInt64(Deletes.Swept.Milliseconds);
         WriteNodes(Nodes, destination);
         WriteNodes(Exchanged, destination);
         DeletesCodec.Write(Deletes.Cuts, Deletes.Horizon, destination);
+        if (ResetAt != Epoch.Zero)
+        {
+            destination.WriteInt64(ResetAt.Value);
+        }
     }
 
     /// <exception cref="MalformedDataException">The bytes are not a valid group state.</exception>
@@ -83,9 +98,9 @@ public sealed record GroupState(ImmutableArray<NodeId> Nodes, GroupDeletes Delet
         var reader = new ByteReader(source);
         var format = reader.ReadByte();
         var incomplete = reader.ReadByte();
-        if (format != Format || incomplete > 1)
+        if (format is not (Format or FormatWithReset) || incomplete > 1)
         {
-            throw new MalformedDataException($"state of deletes of format {format}; this node reads {Format}");
+            throw new MalformedDataException($"state of deletes of format {format}; this node reads up to {FormatWithReset}");
         }
 
         var floor = reader.ReadInt64();
@@ -93,8 +108,10 @@ public sealed record GroupState(ImmutableArray<NodeId> Nodes, GroupDeletes Delet
         var nodes = ReadNodes(ref reader);
         var exchanged = ReadNodes(ref reader);
         var (cuts, horizon) = DeletesCodec.Read(ref reader, nodes.Length);
+        var resetAt = format == FormatWithReset ? new Epoch(reader.ReadInt64()) : Epoch.Zero;
         reader.ExpectEnd("the state of deletes");
-        return new GroupState(nodes, new GroupDeletes(cuts, horizon, new CreationTime(swept), incomplete == 1), new CreationTime(floor), exchanged);
+        var deletes = new GroupDeletes(cuts, horizon, new CreationTime(swept), incomplete == 1);
+        return new GroupState(nodes, deletes, new CreationTime(floor), exchanged) { ResetAt = resetAt };
     }
 
     private static void WriteNodes(ImmutableArray<NodeId> nodes, IBufferWriter<byte> destination)

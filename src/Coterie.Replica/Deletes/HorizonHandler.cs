@@ -9,7 +9,7 @@ public sealed class HorizonHandler(ExchangeLedger exchanges) : IRequestHandler
     public void Handle(in Request request)
     {
         var notice = HorizonNotice.Read(request.Body);
-        exchanges.Learn(notice.Table, notice.Token, notice.Horizon);
+        exchanges.Learn(notice.Table, notice.Token, notice.Horizon, request.Epoch);
         request.Reply.Send(ReplyStatus.Ok, []);
     }
 }

@@ -38,6 +38,9 @@ public sealed class HorizonIndex
 
     internal TrackedLock Gate { get; } = new();
 
+    /// <summary>This node's time, in Unix milliseconds.</summary>
+    internal long Now => _time.GetUtcNow().ToUnixTimeMilliseconds();
+
     /// <summary>Returns false if this node is not a replica of the partition, or is not yet ready to accept its data.</summary>
     public bool Keeps(StorageId table, Token token) => Of(table, token) is not { } entry || (entry.IsMember && entry.IsOpen);
 
@@ -69,13 +72,31 @@ public sealed class HorizonIndex
         return least;
     }
 
-    /// <summary>Whether the mutation is too old to be applied, by the table's floor or by this node's clock.</summary>
+    /// <summary>
+    /// Whether the mutation is too old to be applied, by the table's floor or by this node's clock. After a reset, one from the future is
+    /// refused too: the floor that kept it from outliving its tombstone is gone.
+    /// </summary>
     public bool RefusesMutation(StorageId table, CreationTime created) =>
         Of(table) is { } deletes
-        && (created.CompareTo(deletes.Floor) < 0 || deletes.Rules.IsTooOld(created, _time.GetUtcNow().ToUnixTimeMilliseconds()));
+        && (created.CompareTo(deletes.Floor) < 0
+            || deletes.Rules.IsTooOld(created, Now)
+            || (deletes.Reset.Epoch != Epoch.Zero && deletes.Rules.IsFromFuture(created, Now)));
 
-    /// <summary>Whether the mutation was created before the table's floor. This node's clock is not consulted.</summary>
-    public bool IsBelowFloor(StorageId table, CreationTime created) => Of(table) is { } deletes && created.CompareTo(deletes.Floor) < 0;
+    /// <summary>Whether a tombstone that shadows the mutation may be gone from this replica. No clock is consulted.</summary>
+    public bool MayResurrect(StorageId table, Token token, CreationTime created) =>
+        Of(table) is { } deletes
+        && created.CompareTo(deletes.Floor) < 0
+        && (created.CompareTo(deletes.Reset.Floor) < 0 || deletes.Rules.MayBeSwept(created, HorizonOf(table, token)));
+
+    /// <summary>Whether the table's floor is in the future, so that every write is refused until the floors are reset.</summary>
+    public bool IsFloorAhead(StorageId table) =>
+        Of(table) is { } deletes && deletes.Floor.Milliseconds > Now + (long)ResetFloors.Delay.TotalMilliseconds;
+
+    /// <summary>The number of tables whose floor is in the future.</summary>
+    public int FloorsAhead => Members().Select(static entry => entry.Table).Distinct().Count(IsFloorAhead);
+
+    /// <summary>Whether the floors were reset after that epoch, which voids its horizons and the rows read under them.</summary>
+    public bool WasResetSince(Epoch epoch) => epoch < _metadata.Current.FloorReset.Epoch;
 
     /// <summary>Whether to refuse a read repair read under this horizon. True if this node has swept past the horizon, or is recovering lost writes.</summary>
     public bool RefusesReadRepair(StorageId table, Token token, CreationTime horizon) =>
@@ -183,6 +204,11 @@ public sealed class HorizonIndex
     /// <summary>Makes the state visible at once; the task completes when it is durable. The caller must hold the lock.</summary>
     internal Task Publish(GroupEntry entry, GroupState state)
     {
+        if (state.ResetAt < _snapshot.Metadata.FloorReset.Epoch)
+        {
+            return Task.FromException(new IOException("the floors were reset in the meantime"));
+        }
+
         entry.State = state;
         return _store.PutAsync(HorizonStore.KeyOf(entry.Table, entry.Group), state);
     }
@@ -234,16 +260,17 @@ public sealed class HorizonIndex
             foreach (var table in keyspace.Tables.Values)
             {
                 var rules = DeletionRules.Of(table, _clockSkewMax);
-                tables[table.StorageId.Value] = isSameRing && before.TryGetValue(table.StorageId.Value, out var same) && same.Entries.Count > 0 && same.Rules == rules
+                var same = isSameRing ? before.GetValueOrDefault(table.StorageId.Value) : null;
+                tables[table.StorageId.Value] = same is { Entries.Count: > 0 } && same.Rules == rules && same.Reset == metadata.FloorReset
                     ? same
-                    : new TableDeletes(rules, Entries(table.StorageId, keyspace.Name));
+                    : new TableDeletes(rules, metadata.FloorReset, Entries(table.StorageId, keyspace.Name, metadata.FloorReset));
             }
         }
 
         return _snapshot = new Snapshot(metadata, tables);
     }
 
-    private List<GroupEntry> Entries(StorageId table, string keyspace)
+    private List<GroupEntry> Entries(StorageId table, string keyspace, FloorReset reset)
     {
         var entries = new List<GroupEntry>();
         var groups = _maps.For(keyspace)?.Groups ?? [];
@@ -252,6 +279,8 @@ public sealed class HorizonIndex
             entries.Add(group.Contains(_self) ? OwnEntry(table, group, groups) : new GroupEntry(table, group, GroupState.Fresh(group.Nodes), isMember: false));
         }
 
+        // The result need not be stored: a restart derives it again from the stored state and the metadata.
+        entries.ForEach(entry => entry.State = entry.State.After(reset));
         return entries;
     }
 
@@ -277,13 +306,13 @@ public sealed class HorizonIndex
 
         if (joined && table.Value < joining.Table)
         {
-            return new GroupEntry(table, group, _losses.StateOfNew(group, _time.GetUtcNow().ToUnixTimeMilliseconds()), isMember: true, isOpen: false);
+            return new GroupEntry(table, group, _losses.StateOfNew(group, Now), isMember: true, isOpen: false);
         }
 
         // This node may have been down for so many range moves that the metadata has forgotten its group's old name. Treat that as lost writes.
         var isForgotten = tenure.Before.Length == Tenure.BeforeMax && table.Value < tenure.Table && HasStateOfUnknownGroup(table, groups);
         var first = _losses.FirstStateOf(table, group);
-        return new GroupEntry(table, group, isForgotten ? first.WithLoss(_self, _time.GetUtcNow().ToUnixTimeMilliseconds()) : first, isMember: true);
+        return new GroupEntry(table, group, isForgotten ? first.WithLoss(_self, Now) : first, isMember: true);
     }
 
     /// <summary>Whether the table has a state stored under a group name that the metadata has forgotten.</summary>

@@ -9,8 +9,8 @@ namespace Coterie.Replica.Deletes;
 /// <summary>The state that makes purging tombstones safe on this node: floors, horizons, each replica pair's repair progress, and the groups in which this node
 /// is missing writes. Every read and write consults the state (<see cref="Index"/>). Exchanges (<see cref="Exchanges"/>), sweeps and data losses change it,
 /// durably before the caller continues. See docs/decisions/0003-safe-deletes.md.</summary>
-/// <remarks>Invariant: published states become durable in the order of publication. Floors and horizons only rise, so using a value before it is durable is
-/// harmless. A caller that needs durability awaits the returned task.</remarks>
+/// <remarks>Invariant: published states become durable in the order of publication. Between resets, floors and horizons only rise,
+/// so using a value before it is durable is harmless. A caller that needs durability awaits the returned task.</remarks>
 public sealed class Horizons
 {
     private readonly NodeId _self;

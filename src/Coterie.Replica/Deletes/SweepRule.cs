@@ -37,7 +37,14 @@ public abstract class SweepRule
 /// <summary>Sweeps a leaderless group up to its horizon, since no replica accepts older mutations. See docs/decisions/0003-safe-deletes.md.</summary>
 internal sealed class HorizonRule(Horizons horizons, StorageId table, ReplicaGroup group) : SweepRule
 {
-    public override PurgeLimit? Limit => horizons.Index.StateOf(table, group)?.Deletes.Horizon is { Milliseconds: > 0 } horizon ? PurgeLimit.FromCreationTime(horizon) : null;
+    private readonly Epoch _resetAt = horizons.Index.StateOf(table, group)?.ResetAt ?? Epoch.Zero;
+
+    public override PurgeLimit? Limit => Holds && horizons.Index.StateOf(table, group)?.Deletes.Horizon is { Milliseconds: > 0 } horizon
+        ? PurgeLimit.FromCreationTime(horizon)
+        : null;
+
+    /// <summary>A reset of floors ends the sweep, whose horizon may cover the tombstones written after the reset.</summary>
+    public override bool Holds => !horizons.Index.WasResetSince(_resetAt);
 
     /// <summary>Makes the writer loop refuse repairs read under an older horizon. Repairs already accepted are stored before the sweep starts.</summary>
     protected override async Task<PurgeLimit> SecureAsync()

@@ -15,8 +15,8 @@ public sealed class Sweeps(LeafSweep sweep, TimeProvider time, ILogger<Sweeps> l
     private static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(10);
 
     private readonly TrackedLock _lock = new();
-    private readonly Dictionary<string, CreationTime> _sweptTo = new(StringComparer.Ordinal);
-    private readonly Dictionary<string, Run> _running = new(StringComparer.Ordinal);
+    private readonly Dictionary<SweptGroup, CreationTime> _sweptTo = [];
+    private readonly Dictionary<SweptGroup, Run> _running = [];
     private readonly CancellationTokenSource _stopping = new();
     private long _heldUntil = long.MinValue;
 
@@ -29,9 +29,10 @@ public sealed class Sweeps(LeafSweep sweep, TimeProvider time, ILogger<Sweeps> l
     public void Release() => Volatile.Write(ref _heldUntil, long.MinValue);
 
     /// <summary>Whether the group is swept to the given horizon. If not, starts the sweep and waits a limited time for it.</summary>
-    public async Task<bool> IsSweptAsync(StorageId table, ReplicaGroup group, CreationTime horizon)
+    /// <param name="resetAt">The group's <see cref="GroupState.ResetAt"/>. Sweeps from before a reset do not count.</param>
+    public async Task<bool> IsSweptAsync(StorageId table, ReplicaGroup group, CreationTime horizon, Epoch resetAt = default)
     {
-        var key = HorizonStore.KeyOf(table, group);
+        var key = new SweptGroup(table, group.Name, resetAt);
         Run? running;
         using (_lock.Enter())
         {
@@ -75,7 +76,7 @@ public sealed class Sweeps(LeafSweep sweep, TimeProvider time, ILogger<Sweeps> l
         _stopping.Dispose();
     }
 
-    private async Task<bool> RunAsync(string key, StorageId table, ReplicaGroup group, CreationTime horizon)
+    private async Task<bool> RunAsync(SweptGroup key, StorageId table, ReplicaGroup group, CreationTime horizon)
     {
         // Yield, so that the sweep does not run under the caller's lock.
         await Task.Yield();
@@ -111,6 +112,8 @@ public sealed class Sweeps(LeafSweep sweep, TimeProvider time, ILogger<Sweeps> l
 
         return isDone;
     }
+
+    private readonly record struct SweptGroup(StorageId Table, UInt128 Name, Epoch ResetAt);
 
     private sealed record Run(CreationTime Horizon, Task<bool> Ends);
 }

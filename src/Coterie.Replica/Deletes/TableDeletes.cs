@@ -46,9 +46,10 @@ internal sealed class TableDeletes
     private readonly GroupEntry[] _groups;
     private long _floor;
 
-    public TableDeletes(DeletionRules rules, IReadOnlyList<GroupEntry> entries)
+    public TableDeletes(DeletionRules rules, FloorReset reset, IReadOnlyList<GroupEntry> entries)
     {
         Rules = rules;
+        Reset = reset;
         Entries = entries;
         var spans = entries.SelectMany(entry => entry.Group.Ranges.Select(range => (End: range.End.Value, Entry: entry))).OrderBy(span => span.End).ToList();
         _ends = [.. spans.Select(span => span.End)];
@@ -57,6 +58,9 @@ internal sealed class TableDeletes
     }
 
     public DeletionRules Rules { get; }
+
+    /// <summary>The reset that the entries reflect.</summary>
+    public FloorReset Reset { get; }
 
     public IReadOnlyList<GroupEntry> Entries { get; }
 

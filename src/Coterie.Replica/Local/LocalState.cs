@@ -37,19 +37,21 @@ public sealed class LocalState(IStorageEngine engine, IStorageWriter writer)
 
     /// <summary>The last durable ceiling of the hybrid clock, in microseconds; 0 before the first.</summary>
     /// <exception cref="MalformedDataException">The stored ceiling is corrupt.</exception>
-    public long ClockCeiling() => Ceiling("clock-ceiling", "clock ceiling") ?? 0;
+    public long ClockCeiling() => Number("clock-ceiling", "clock ceiling") ?? 0;
 
     /// <exception cref="IOException">The ceiling could not be made durable.</exception>
-    public Task SetClockCeilingAsync(long ceiling)
-    {
-        var value = new byte[8];
-        BinaryPrimitives.WriteInt64BigEndian(value, ceiling);
-        return _area.PutAsync("clock-ceiling", value);
-    }
+    public Task SetClockCeilingAsync(long ceiling) => PutAsync("clock-ceiling", ceiling);
+
+    /// <summary>The epoch of the last reset of floors that the hybrid clock reflects; -1 if it has run on an unconfirmed time.</summary>
+    /// <exception cref="MalformedDataException">The stored epoch is corrupt.</exception>
+    public long ClockReset() => Number("clock-reset", "epoch of the clock's reset") ?? 0;
+
+    /// <exception cref="IOException">The epoch could not be made durable.</exception>
+    public Task SetClockResetAsync(long epoch) => PutAsync("clock-reset", epoch);
 
     /// <summary>An upper bound, in microseconds, on the node-assigned timestamps acknowledged here; null if none is stored.</summary>
     /// <exception cref="MalformedDataException">The stored ceiling is corrupt.</exception>
-    public long? StampCeiling() => Ceiling("stamp-ceiling", "stamp ceiling");
+    public long? StampCeiling() => Number("stamp-ceiling", "stamp ceiling");
 
     /// <summary>Adds the timestamp ceiling to a batch, with which it becomes durable.</summary>
     public static void PutStampCeiling(StorageBatch batch, long ceiling)
@@ -59,7 +61,14 @@ public sealed class LocalState(IStorageEngine engine, IStorageWriter writer)
         batch.Put(StorageArea.Local, "node/stamp-ceiling"u8, value);
     }
 
-    private long? Ceiling(string key, string what)
+    private Task PutAsync(string key, long number)
+    {
+        var value = new byte[8];
+        BinaryPrimitives.WriteInt64BigEndian(value, number);
+        return _area.PutAsync(key, value);
+    }
+
+    private long? Number(string key, string what)
     {
         var value = _area.Get(key);
         return value is null ? null

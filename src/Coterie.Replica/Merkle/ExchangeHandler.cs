@@ -22,7 +22,7 @@ public sealed class ExchangeHandler(
                 return;
             }
 
-            _ = AnswerAsync(request.From, request.Verb, exchange, request.Reply);
+            _ = AnswerAsync(request.From, request.Verb, exchange, request.Epoch, request.Reply);
         }
         catch (MalformedDataException exception)
         {
@@ -32,7 +32,7 @@ public sealed class ExchangeHandler(
         }
     }
 
-    private async Task AnswerAsync(NodeId from, Verb verb, ExchangeRequest exchange, ReplyTo reply)
+    private async Task AnswerAsync(NodeId from, Verb verb, ExchangeRequest exchange, Epoch epoch, ReplyTo reply)
     {
         var (status, body) = (ReplyStatus.Failed, Array.Empty<byte>());
         try
@@ -46,7 +46,7 @@ public sealed class ExchangeHandler(
             switch (verb)
             {
                 case Verb.TreeBegin:
-                    body = await BeginAsync(exchange, group);
+                    body = await BeginAsync(exchange, group, epoch);
                     status = ReplyStatus.Ok;
                     break;
                 case Verb.TreeBarrier:
@@ -63,6 +63,10 @@ public sealed class ExchangeHandler(
             counters.Malformed.Increment();
             ReplicaLog.Malformed(logger, "request about an exchange", from, exception.Message);
         }
+        catch (ExchangeRefusedException refusal)
+        {
+            ReplicaLog.ExchangeRefused(logger, exchange.Table, exchange.Peer, refusal.Message);
+        }
         catch (Exception exception)
         {
             // This task is not awaited, so reply with a failure whatever the cause.
@@ -72,10 +76,11 @@ public sealed class ExchangeHandler(
         reply.Send(status, body);
     }
 
-    private async Task<byte[]> BeginAsync(ExchangeRequest exchange, ReplicaGroup group)
+    private async Task<byte[]> BeginAsync(ExchangeRequest exchange, ReplicaGroup group, Epoch epoch)
     {
-        var state = await horizons.Exchanges.BeginAsync(exchange.Table, group, exchange.Peer, exchange.Begun, exchange.Cuts, exchange.Horizon);
-        var isSwept = await sweeps.IsSweptAsync(exchange.Table, group, state.Deletes.Horizon);
+        var state = await horizons.Exchanges.BeginAsync(
+            exchange.Table, group, exchange.Peer, exchange.Begun, exchange.Cuts, exchange.Horizon, epoch);
+        var isSwept = await sweeps.IsSweptAsync(exchange.Table, group, state.Deletes.Horizon, state.ResetAt);
         var isTooSoon = horizons.Exchanges.IsTooSoon(exchange.Table, group, exchange.Peer);
         return new ExchangeReply(isSwept, state.Deletes.IsIncomplete, isTooSoon, state.Deletes.Cuts, state.Deletes.Horizon).ToBytes();
     }

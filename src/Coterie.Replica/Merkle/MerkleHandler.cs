@@ -18,7 +18,7 @@ public sealed class MerkleHandler(
     public void Handle(in Request request)
     {
         var head = new ByteReader(request.Body);
-        if (request.Body.Length < sizeof(uint) || !tables.Keeps(new StorageId(head.ReadUInt32())))
+        if (request.Body.Length < sizeof(uint) || !tables.Keeps(new StorageId(head.ReadUInt32())) || request.Epoch < tables.LastReset)
         {
             request.Reply.Send(ReplyStatus.Stale, []);
             return;

@@ -28,7 +28,7 @@ public sealed class MerkleRepairHandler(
         try
         {
             var reader = new ByteReader(request.Body);
-            var source = new RepairSource(new CreationTime(reader.ReadInt64()), reader.ReadInt64());
+            var source = new RepairSource(new CreationTime(reader.ReadInt64()), reader.ReadInt64(), request.Epoch);
             var table = new StorageId(reader.ReadUInt32());
             if (!tables.Keeps(table))
             {
@@ -75,7 +75,7 @@ public sealed class MerkleRepairHandler(
                 throw new MalformedDataException("an entry of another table, or with a token that is not its key's");
             }
 
-            if (horizons.RefusesRepair(table, token, source.Horizon, source.Incarnation))
+            if (Refuses(table, source, key))
             {
                 return null;
             }
@@ -91,11 +91,11 @@ public sealed class MerkleRepairHandler(
     }
 
     private bool Refuses(StorageId table, in RepairSource source, ReadOnlySpan<byte> key) =>
-        horizons.RefusesRepair(table, DataKey.TokenOf(key), source.Horizon, source.Incarnation);
+        horizons.WasResetSince(source.Epoch) || horizons.RefusesRepair(table, DataKey.TokenOf(key), source.Horizon, source.Incarnation);
 
     /// <param name="Horizon">The horizon under which the rows were read.</param>
     /// <param name="Incarnation">This node's incarnation, as known to the exchange.</param>
-    private readonly record struct RepairSource(CreationTime Horizon, long Incarnation);
+    private readonly record struct RepairSource(CreationTime Horizon, long Incarnation, Epoch Epoch);
 
     private sealed class TreeRepairWrite(
         MerkleRepairHandler owner, StorageId table, RepairSource source, byte[] entries, int count, long oldest, ReplyTo reply) : IPendingWrite

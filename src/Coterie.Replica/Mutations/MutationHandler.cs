@@ -64,7 +64,7 @@ public sealed class MutationHandler : IRequestHandler
             var mutation = new MutationReader(body);
             if (Refusal(mutation, repairedFrom, PlacedBy(request)) is { } refusal)
             {
-                request.Reply.Send(refusal, []);
+                request.Reply.Send(refusal, StaleWrite.Body(refusal == ReplyStatus.Stale && _horizons.IsFloorAhead(mutation.Table)));
             }
             else
             {

@@ -53,8 +53,16 @@ internal sealed class AcceptStep(PaxosHandler owner, byte[] key, PartitionAccept
             return (state, false);
         }
 
+        // A proposal that may have been chosen, or that writes nothing, is accepted at any age. Otherwise the partition would be stuck.
+        var mutation = new MutationReader(accept.Proposal.Mutation.Span);
+        IsTooOld = accept.IsNew && Owner.Parts.Horizons.RefusesMutation(mutation.Table, mutation.Created) && mutation.MoveNext();
+        if (IsTooOld)
+        {
+            return (state, false);
+        }
+
         var (next, isGranted) = state.Accept(accept.Ballot, accept.Proposal);
-        if (isGranted && Owner.Parts.Tables.Find(new MutationReader(accept.Proposal.Mutation.Span).Table)?.Timestamps != TimestampSource.Client)
+        if (isGranted && Owner.Parts.Tables.Find(mutation.Table)?.Timestamps != TimestampSource.Client)
         {
             // Record the timestamp, so that later unconditional writes get a higher one. Tables with client timestamps do not need this.
             Owner.Parts.Stamps.Take(accept.Proposal.Mutation.Span, batch, out _stampCeiling);

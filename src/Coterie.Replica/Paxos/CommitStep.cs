@@ -27,7 +27,7 @@ internal sealed class CommitStep(PaxosHandler owner, byte[] key, Guid id, Propos
             return (state, state.HasCommitted(id));
         }
 
-        Owner.AddRows(batch, proposal, wasAccepted: own is not null);
+        IsTooOld = !Owner.AddRows(batch, proposal, wasAccepted: own is not null);
         return (_isRemembered ? state.Commit(proposal, isAcceptedByAll: given is null) : state, true);
     }
 

@@ -63,13 +63,20 @@ public sealed class PaxosHandler : IRequestHandler
     /// <summary>Adds a proposal's mutation to the batch, unless later tombstones may have been purged. Runs on the writer loop.</summary>
     /// <param name="wasAccepted">True if this replica accepted the proposal. Its age is then ignored, even if the cluster was off for a long time, because no
     /// later tombstone is purged while a proposal is pending (<see cref="ExchangeLedger.OldestPendingProposal"/>).</param>
-    internal void AddRows(StorageBatch batch, Proposal proposal, bool wasAccepted)
+    /// <returns>False if rows were left out. The write must not be acknowledged then.</returns>
+    internal bool AddRows(StorageBatch batch, Proposal proposal, bool wasAccepted)
     {
         var mutation = new MutationReader(proposal.Mutation.Span);
-        if (!(wasAccepted ? Parts.Horizons.IsBelowFloor(mutation.Table, mutation.Created) : Parts.Horizons.RefusesMutation(mutation.Table, mutation.Created)))
+        var isRefused = wasAccepted
+            ? Parts.Horizons.MayResurrect(mutation.Table, mutation.Token, mutation.Created)
+            : Parts.Horizons.RefusesMutation(mutation.Table, mutation.Created);
+        if (isRefused)
         {
-            MutationBatch.Add(batch, mutation, States.KeyBuffer);
+            return !mutation.MoveNext();
         }
+
+        MutationBatch.Add(batch, mutation, States.KeyBuffer);
+        return true;
     }
 
     /// <summary>Recovers the partition's Paxos state from all other replicas, then resumes the step.</summary>

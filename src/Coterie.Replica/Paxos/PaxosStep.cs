@@ -1,5 +1,7 @@
 using Coterie.Cluster.Consensus.Partitions;
 using Coterie.Cluster.Transport;
+using Coterie.Model.Keys;
+using Coterie.Model.Messages;
 using Coterie.Storage;
 using Coterie.Storage.Writer;
 
@@ -28,6 +30,9 @@ internal abstract class PaxosStep(PaxosHandler owner, byte[] key, ReplyTo reply)
     protected Partition Partition => _partition!;
 
     protected bool IsGranted { get; private set; }
+
+    /// <summary>Set by <see cref="Transition"/> if the proposal's rows are too old to be written.</summary>
+    protected bool IsTooOld { get; set; }
 
     /// <summary>The partition's Paxos state after this step.</summary>
     protected PartitionState State { get; private set; } = PartitionState.Initial;
@@ -68,7 +73,13 @@ internal abstract class PaxosStep(PaxosHandler owner, byte[] key, ReplyTo reply)
             owner.States.CompleteWrite(Partition, State, isDurable: result == WriteResult.Durable);
         }
 
-        if (result == WriteResult.Durable && Answer() is { } answer)
+        if (result == WriteResult.Durable && IsTooOld)
+        {
+            owner.Parts.Counters.MutationsTooOld.Increment();
+            var table = DataKey.TableOf(key.AsSpan(PartitionStates.PrefixBytes));
+            End(ReplyStatus.Stale, StaleWrite.Body(owner.Parts.Horizons.IsFloorAhead(table)));
+        }
+        else if (result == WriteResult.Durable && Answer() is { } answer)
         {
             End(ReplyStatus.Ok, answer);
         }

@@ -38,6 +38,7 @@ public sealed class AdminAccessTests(GuardedNode guarded) : IClassFixture<Guarde
         ("POST", "/format/raise", AdminNeed.Operating, "root"),
         ("POST", "/leave", AdminNeed.Operating, "root"),
         ("POST", "/remove", AdminNeed.Operating, "root"),
+        ("POST", "/reset-floors", AdminNeed.Operating, "root"),
         ("POST", "/take-over", AdminNeed.Operating, "root"),
         ("POST", "/snapshot", AdminNeed.Operating, "root"),
         ("POST", "/snapshot/clear", AdminNeed.Operating, "root"),

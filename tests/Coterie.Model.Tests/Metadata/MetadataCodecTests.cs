@@ -55,6 +55,19 @@ public sealed class MetadataCodecTests
     }
 
     [Fact]
+    public void A_reset_of_floors_has_the_documented_bytes()
+    {
+        var reset = new ResetFloors(new(0x0102));
+        Assert.Equal("01170000000000000102", Convert.ToHexString(MetadataCodec.Encode(reset)));
+        Assert.Equal(reset, MetadataCodec.DecodeChange(MetadataCodec.Encode(reset)));
+
+        var metadata = TestSchema.After(Full with { FormatLevel = ResetFloors.Since }, reset);
+        var bytes = MetadataCodec.Encode(metadata);
+        Assert.Matches("^06000A.*00000000000000070000000000000102$", Convert.ToHexString(bytes));
+        Assert.Equal(metadata.FloorReset, MetadataCodec.DecodeMetadata(bytes).FloorReset);
+    }
+
+    [Fact]
     public void A_decoded_change_has_the_same_effect()
     {
         var direct = TestSchema.After(ClusterMetadata.Empty, TestSchema.OneOfEach);

@@ -91,6 +91,21 @@ public sealed class QueuedWritesTests
         Assert.Equal(rows, _replica.Read(Single("a", Slice(0, 9))).Partitions.Count);
     }
 
+    [Fact]
+    public void Rows_of_an_exchange_are_refused_by_a_reset_of_floors_meanwhile()
+    {
+        var handler = new MerkleRepairHandler(
+            _replica, new LiveTables(_replica), _replica.Horizons.Index, _counters, NullLogger<MerkleRepairHandler>.Instance);
+        _replica.Hold = true;
+        handler.Handle(new Request(Second, Verb.TreeRepair, Repair(Before), long.MaxValue, new ReplyTo(_replica, 99)));
+        _replica.ResetFloors(Now);
+
+        _replica.Complete(_replica.Held.Dequeue());
+
+        Assert.Equal(ReplyStatus.Failed, _replica.LastReply);
+        Assert.Empty(_replica.Read(Single("a", Slice(0, 9))).Partitions);
+    }
+
     private async Task RaiseHorizonAsync() =>
         await _replica.Horizons.Exchanges.BeginAsync(Table, Group, Second, Now, PairCuts.None(3).Raise(0, 1, Cut).Raise(0, 2, Cut).Raise(1, 2, Cut), default);
 

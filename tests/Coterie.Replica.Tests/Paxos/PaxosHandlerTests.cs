@@ -173,6 +173,63 @@ public sealed class PaxosHandlerTests : IReplyChannel, IMessenger, ILiveness, ID
         Assert.False(await IsTooSoonAsync());
     }
 
+    /// <summary>A proposal is new if its ballot is fast (odd), or was chosen before the proposal's number.</summary>
+    [Theory]
+    [InlineData(101)]
+    [InlineData(98)]
+    public async Task A_new_proposal_below_the_floor_is_refused(long round)
+    {
+        await RaiseFloorAsync();
+        Assert.Equal(ReplyStatus.Stale, AcceptAt(round, Proposal(100, "new")).Status);
+        Assert.True(_pendingProposals.IsEmpty);
+    }
+
+    [Fact]
+    public async Task A_proposal_below_the_floor_that_may_have_been_chosen_is_accepted_and_written()
+    {
+        await RaiseFloorAsync();
+        var proposal = Proposal(100, "new");
+        Assert.True(PartitionReply.Read(AcceptAt(102, proposal).Body).IsGranted);
+        Assert.Equal(ReplyStatus.Ok, Answer(Settle(proposal))!.Value.Status);
+        Assert.Single(_replica.Read(Rows).Partitions);
+    }
+
+    [Fact]
+    public async Task A_proposal_below_the_floor_can_be_displaced_by_one_that_writes_nothing()
+    {
+        await RaiseFloorAsync();
+        var nothing = Proposal(100, "new").WithoutEntries();
+        Assert.True(PartitionReply.Read(AcceptAt(98, nothing).Body).IsGranted);
+        Assert.Equal(ReplyStatus.Ok, Answer(Settle(nothing))!.Value.Status);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_commit_below_the_horizon_is_recorded_but_not_acknowledged(bool wasAccepted)
+    {
+        _replica.Time.Advance(TimeSpan.FromDays(30));
+        await _replica.RaiseHorizonAsync(new CreationTime(_replica.Time.GetUtcNow().ToUnixTimeMilliseconds()));
+        var proposal = Proposal(100, "new");
+        if (wasAccepted)
+        {
+            AcceptAt(102, proposal);
+        }
+
+        Assert.Equal(ReplyStatus.Stale, Answer(Ask(Verb.PartitionCommit, proposal.ToBytes()))!.Value.Status);
+        Assert.Empty(_replica.Read(Rows).Partitions);
+        Assert.True(PartitionReply.Read(AcceptAt(202, Proposal(200, "next", after: 100)).Body).IsGranted);
+    }
+
+    private (ReplyStatus Status, byte[] Body) AcceptAt(long round, Proposal proposal) =>
+        Answer(Ask(Verb.PartitionAccept, new PartitionAccept(new Ballot(round, Fast.Proposer), null, proposal).ToBytes()))!.Value;
+
+    private async Task RaiseFloorAsync()
+    {
+        _replica.Time.Advance(TimeSpan.FromDays(30));
+        Assert.False(await IsTooSoonAsync());
+    }
+
     private async Task<bool> IsTooSoonAsync()
     {
         var (group, state) = _replica.Horizons.Index.StatesOf(ReplicaFixture.Table)[0];

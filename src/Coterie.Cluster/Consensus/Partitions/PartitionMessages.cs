@@ -36,6 +36,13 @@ public readonly record struct PartitionPrepare(Ballot Ballot, ReadRequestHead? R
 /// <param name="Expected">The rows that a fast ballot expects; null if a majority has promised this ballot.</param>
 public readonly record struct PartitionAccept(Ballot Ballot, ExpectedRows? Expected, Proposal Proposal) : IWritable
 {
+    /// <summary>Whether the proposal is sent for the first time, and so cannot have been chosen.</summary>
+    /// <remarks>
+    /// A proposer numbers a new proposal after it has prepared the ballot. One that completes a pending proposal has a ballot above that
+    /// number, at the latest in its second attempt (<see cref="PartitionReply.HighestRound"/>).
+    /// </remarks>
+    public bool IsNew => FastBallots.IsFast(Ballot) || Proposal.Stamp > Ballot.Round;
+
     public void Write(IBufferWriter<byte> destination)
     {
         Ballot.Write(destination);

@@ -3,6 +3,7 @@ using Coterie.Cluster.Metadata;
 using Coterie.Coordinator;
 using Coterie.Cql;
 using Coterie.Model.Consistency;
+using Coterie.Model.Deletes;
 using Coterie.Model.Metadata;
 using Coterie.Model.Time;
 using Coterie.Protocol;
@@ -201,6 +202,7 @@ internal static class CqlErrors
     private static string TextOf(in RequestOutcome outcome, ConsistencyLevel level, bool isCounted) => outcome.Result switch
     {
         _ when outcome.LacksLeader => Text($"{outcome.Answered} replicas are alive, but they have not elected a leader yet"),
+        _ when outcome.IsFloorAhead => FloorReset.Advice,
         RequestResult.Unavailable when isCounted => Text($"Cannot reach as many replicas as {PayloadRequest.RequiredKey} asks for: {outcome.Required} are required, {outcome.Answered} are alive"),
         RequestResult.Unavailable => Text($"Cannot achieve consistency level {ConsistencyLevelNames.Format(level)}: {outcome.Required} replicas are required, {outcome.Answered} are alive"),
         RequestResult.Timeout => Text($"Operation timed out - received only {outcome.Answered} responses of {outcome.Required}"),

@@ -5,6 +5,7 @@ using Coterie.Coordinator.Writes;
 using Coterie.Dynamo;
 using Coterie.Dynamo.Tables;
 using Coterie.Model.Consistency;
+using Coterie.Model.Deletes;
 using Coterie.Model.Reads;
 using Coterie.Model.Schema;
 using Coterie.Model.Time;
@@ -147,6 +148,7 @@ internal sealed class ItemRows(ExecutionServices services)
         _ when failure.LacksLeader => DynamoException.Unavailable("The replicas have not elected a leader yet"),
         RequestResult.Unavailable => DynamoException.Unavailable($"Fewer than {failure.Required} replicas are up"),
         RequestResult.Overloaded => DynamoException.Throttled("The cluster is overloaded"),
+        _ when failure.IsFloorAhead => DynamoException.Internal(FloorReset.Advice),
         RequestResult.Failure => DynamoException.Internal("Replicas refused the request; its table may have just been deleted, or had its stream turned on or off"),
         _ => DynamoException.Internal("Too few replicas answered in time. A write may still be applied"),
     };

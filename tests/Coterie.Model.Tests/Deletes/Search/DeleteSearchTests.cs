@@ -8,6 +8,7 @@ public sealed class DeleteSearchTests(ITestOutputHelper output)
     public static IReadOnlyList<Scene> Scenes { get; } =
     [
         new("a slow clock") { FastClock = true, Hours = [0, 3, 4, 5] },
+        new("a reset") { Reset = true, Hours = [0, 1] },
         new("a partition's deletion") { Shape = DeleteShape.Partition, FastClock = true, Hours = [0, 3, 4, 5] },
         new("an expiry") { Shape = DeleteShape.Expiry, FastClock = true, Hours = [0, 3, 4, 5] },
         new("a read repair") { ReadRepairs = 1 },
@@ -18,10 +19,16 @@ public sealed class DeleteSearchTests(ITestOutputHelper output)
         new("a loss, soon") { Losses = 1, Hours = [0, 1] },
         new("a loss, a slow clock") { Losses = 1, FastClock = true, Hours = [0, 3, 4] },
         new("a loss, a read repair") { Losses = 1, ReadRepairs = 1, Hours = [0, 5, 6] },
+        new("a reset, a read repair") { Reset = true, ReadRepairs = 1, Hours = [0, 1] },
+        new("a reset, a broken exchange") { Reset = true, Broken = 1, Hours = [0, 1] },
+        new("a reset, a later value") { Reset = true, ValueFormed = 1, StoppedClock = true, Hours = [0, 1, 6] },
+        new("a reset, missed for long") { Reset = true, ValueFormed = 1, Hours = [0, 1, 6] },
+        new("a reset, a future value") { Reset = true, ValueFormed = 7, Hours = [0, 1] },
+        new("a reset, a loss") { Reset = true, Losses = 1, Hours = [0, 1, 2] },
     ];
 
-    /// <summary>The scenes to search exhaustively. All of them take minutes, so outside the long tier only the first is used.</summary>
-    public static TheoryData<string> SceneNames => [.. Scenes.Select(scene => scene.Name).Take(Tier.Count(1, Scenes.Count))];
+    /// <summary>The scenes to search exhaustively. All of them take minutes, so outside the long tier only two are used.</summary>
+    public static TheoryData<string> SceneNames => [.. Scenes.Select(scene => scene.Name).Take(Tier.Count(2, Scenes.Count))];
 
     /// <summary>Every rule, with a scene that fails if the rule is disabled.</summary>
     public static TheoryData<Rule, string> Rules => new()
@@ -48,6 +55,18 @@ public sealed class DeleteSearchTests(ITestOutputHelper output)
         { Rule.AllOthers, "a loss" },
         { Rule.WaitForWrites, "a loss" },
         { Rule.IncompleteComparesAll, "a loss, soon" },
+        { Rule.ResetLowersFloor, "a reset" },
+        { Rule.ResetKeepsPast, "a reset" },
+        { Rule.ResetVoidsCuts, "a reset" },
+        { Rule.ResetVoidsHorizon, "a reset" },
+        { Rule.ResetVoidsSwept, "a reset" },
+        { Rule.ResetEndsExchanges, "a reset" },
+        { Rule.ResetBeforeAnswering, "a reset" },
+        { Rule.ResetRefusesExchanges, "a reset" },
+        { Rule.ResetRefusesRepairs, "a reset, a read repair" },
+        { Rule.ResetOnce, "a reset, a later value" },
+        { Rule.ResetRefusesFuture, "a reset, a future value" },
+        { Rule.ResetFloorOfLostStore, "a reset, a loss" },
     };
 
     [Theory]

@@ -14,7 +14,7 @@ internal static class Heal
             return null;
         }
 
-        state = ExchangeAll(world, ExchangeAll(world, World.Later(state, Hours)));
+        state = ExchangeAll(world, ExchangeAll(world, world.ResetAll(World.Later(state, Hours))));
         if (world.Sweep(state, 0) is { } one && !scene.OldTimestamp)
         {
             world.ExchangeWhole(one, 0, 1, out var sent);

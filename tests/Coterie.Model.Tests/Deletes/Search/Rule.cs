@@ -74,4 +74,40 @@ public enum Rule
 
     /// <summary>An exchange with a replica that has lost writes skips no row, however recently it was written.</summary>
     IncompleteComparesAll,
+
+    /// <summary>A reset lowers a floor that is in the future.</summary>
+    ResetLowersFloor,
+
+    /// <summary>A reset lowers no floor below its own time.</summary>
+    ResetKeepsPast,
+
+    /// <summary>A reset voids the cuts.</summary>
+    ResetVoidsCuts,
+
+    /// <summary>A reset voids the horizon.</summary>
+    ResetVoidsHorizon,
+
+    /// <summary>A reset voids the horizon of the last sweep.</summary>
+    ResetVoidsSwept,
+
+    /// <summary>An exchange that began before the reset sets no cut after it.</summary>
+    ResetEndsExchanges,
+
+    /// <summary>A member that missed the reset applies it before it answers one that has applied it.</summary>
+    ResetBeforeAnswering,
+
+    /// <summary>A replica that has applied the reset answers no exchange from before it.</summary>
+    ResetRefusesExchanges,
+
+    /// <summary>A replica that has applied the reset refuses rows that were read before it.</summary>
+    ResetRefusesRepairs,
+
+    /// <summary>A replica applies a reset only once.</summary>
+    ResetOnce,
+
+    /// <summary>After a reset, a mutation that is dated in the future is refused.</summary>
+    ResetRefusesFuture,
+
+    /// <summary>A replica that has lost its store starts with the reset's floor.</summary>
+    ResetFloorOfLostStore,
 }

@@ -36,6 +36,12 @@ public sealed record Scene(string Name)
     /// <summary>How many exchanges may be interrupted. The data that they have read may be delivered at any later time.</summary>
     public int Broken { get; init; }
 
+    /// <summary>At hour 0, exchanges are timed by clocks that are far ahead. At hour 1, the floors are reset.</summary>
+    public bool Reset { get; init; }
+
+    /// <summary>The value's creation time: 1 if it is written after the reset, and more if a wrong clock dates it at hour 0.</summary>
+    public int ValueFormed { get; init; }
+
     /// <summary>The hours at which events happen. Hours at which nothing new can happen are omitted.</summary>
     public IReadOnlyList<int> Hours { get; init; } = [0, 1, 5, 6];
 

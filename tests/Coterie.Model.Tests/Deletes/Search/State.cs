@@ -6,11 +6,12 @@ namespace Coterie.Model.Tests.Deletes.Search;
 /// <param name="Floor">The replica's floor, in hours.</param>
 /// <param name="Exchanged">Bitmask of the peers with which the replica has finished an exchange since it last lost its store.</param>
 /// <param name="Waits">The store was lost this hour, so a coordinator may still be waiting on a write that the replica acknowledged.</param>
-internal sealed record Replica(Data Data, GroupDeletes Group, long Floor, int Exchanged, bool Waits);
+/// <param name="IsReset">Whether the replica has applied the reset of floors.</param>
+internal sealed record Replica(Data Data, GroupDeletes Group, long Floor, int Exchanged, bool Waits, bool IsReset = false);
 
 /// <summary>Repair data in flight to a replica, with the horizon at which its source read it.</summary>
 /// <param name="Target">The receiver. A read repair instead has its first source here, then -1 (any receiver) once it has read both sources.</param>
-internal sealed record Carried(Data Data, CreationTime Horizon, int Target, long Incarnation);
+internal sealed record Carried(Data Data, CreationTime Horizon, int Target, long Incarnation, bool IsAfterReset);
 
 /// <summary>An exchange in progress. The data of each side is null until it has been read.</summary>
 /// <param name="Cuts">The cuts when the exchange began. They record each replica's incarnation, which changes when it loses its store.</param>
@@ -20,6 +21,8 @@ internal sealed record Session(int Driver, int Peer, CreationTime Begun, Creatio
     public bool CountsForDriver { get; init; }
 
     public bool CountsForPeer { get; init; }
+
+    public bool IsAfterReset { get; init; }
 
     public Data? ReadOfDriver { get; init; }
 

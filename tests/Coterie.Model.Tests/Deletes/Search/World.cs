@@ -1,5 +1,6 @@
 using System.Numerics;
 using Coterie.Model.Deletes;
+using Coterie.Model.Ids;
 using Coterie.Model.Time;
 
 namespace Coterie.Model.Tests.Deletes.Search;
@@ -14,6 +15,8 @@ internal sealed class World(Scene scene, Rule leftOut)
     private const long Hour = 60_000;
     private const int ValueCoordinator = 0;
     private const int DeleteCoordinator = 1;
+    private const int WrongHour = 10;
+    private const int ResetHour = 1;
 
     private static readonly DeletionRules Rules = new(TimeSpan.FromMilliseconds(Hour), TimeSpan.FromMilliseconds(Hour));
 
@@ -30,7 +33,9 @@ internal sealed class World(Scene scene, Rule leftOut)
     /// <summary>Every possible successor state, with a description of the step.</summary>
     public IEnumerable<(string What, State State)> Next(State state)
     {
-        if (scene.Hours.FirstOrDefault(hour => hour > state.Hour) is var later and > 0)
+        // If every replica misses a reset for longer than the grace period, only the age check protects them. That needs running clocks.
+        var isResetMissed = scene.Reset && state.Hour == ResetHour && !(state[0].IsReset || state[1].IsReset || state[2].IsReset);
+        if (scene.Hours.FirstOrDefault(hour => hour > state.Hour) is var later and > 0 && !(isResetMissed && scene.StoppedClock))
         {
             yield return ($"it gets {later}", Later(state, later - state.Hour));
         }
@@ -47,8 +52,14 @@ internal sealed class World(Scene scene, Rule leftOut)
                 yield return ($"{replica} sweeps", swept);
             }
 
+            if (scene.Reset && state.Hour >= ResetHour)
+            {
+                yield return ($"{replica} applies the reset", Reset(state, replica));
+            }
+
             // Only one replica loses its store, since the replicas are symmetric. The loss matters only if it has the delete or the delete has been swept.
-            if (state.Losses > 0 && replica == DeleteCoordinator && (state[replica].Data.HasDelete || state.Swept))
+            var mayLose = state.Losses > 0 && replica == DeleteCoordinator && state[replica].IsReset == scene.Reset;
+            if (mayLose && (state[replica].Data.HasDelete || state.Swept))
             {
                 yield return ($"{replica} loses its store", Lose(state, replica));
             }
@@ -63,6 +74,11 @@ internal sealed class World(Scene scene, Rule leftOut)
             if (state.Swept && state[i].Data.ShowsDeleted)
             {
                 return $"the delete has been swept, and the value is visible at {i}";
+            }
+
+            if (state[i].IsReset && (state[i].Floor > state.Hour || state[i].Group.RefusesRepair(state[i].Group.Horizon)))
+            {
+                return $"after the reset, {i} still refuses new writes or repairs";
             }
 
             for (var j = i + 1; j < Replicas && BitOperations.PopCount((uint)state.Acknowledged) >= 2; j++)
@@ -118,6 +134,39 @@ internal sealed class World(Scene scene, Rule leftOut)
         Third = state.Third with { Waits = false },
     };
 
+    public State ResetAll(State state) => scene.Reset ? Enumerable.Range(0, Replicas).Aggregate(state, Reset) : state;
+
+    private State Reset(State state, int replica)
+    {
+        var before = state[replica];
+        if (before.IsReset && leftOut != Rule.ResetOnce)
+        {
+            return state;
+        }
+
+        var hasLost = before.Group.IsIncomplete && leftOut != Rule.ResetFloorOfLostStore;
+        var floor = new FloorReset(new Epoch(1), Time(ResetHour)).FloorAfter(Time(before.Floor), hasLost);
+        var group = before.Group.Reset();
+        var after = before with { Group = group, Floor = floor.Milliseconds / Hour, IsReset = true };
+        return state.With(replica, leftOut switch
+        {
+            Rule.ResetLowersFloor => after with { Floor = before.Floor },
+            Rule.ResetKeepsPast => after with { Floor = 0 },
+            Rule.ResetVoidsCuts => after with { Group = group with { Cuts = before.Group.Cuts } },
+            Rule.ResetVoidsHorizon => after with { Group = group with { Horizon = before.Group.Horizon } },
+            Rule.ResetVoidsSwept => after with { Group = group with { Swept = before.Group.Swept } },
+            _ => after,
+        });
+    }
+
+    /// <summary>Whether a replica handles a request: one from before the reset is refused, and one from after it waits for it.</summary>
+    /// <param name="refusal">The rule that refuses this kind of request.</param>
+    private bool Handles(Replica replica, bool isAfterReset, Rule refusal) =>
+        replica.IsReset == isAfterReset || leftOut == (isAfterReset ? Rule.ResetBeforeAnswering : refusal);
+
+    private CreationTime ExchangeTime(State state, int driver) =>
+        Time(scene.Reset && state.Hour < ResetHour ? WrongHour : Clock(state, driver));
+
     private static CreationTime Time(long hours) => new(hours * Hour);
 
     private int Clock(State state, int replica) =>
@@ -132,6 +181,11 @@ internal sealed class World(Scene scene, Rule leftOut)
 
     private IEnumerable<(string What, State State)> Writes(State state)
     {
+        if (scene.ValueFormed == ResetHour && state.Hour < ResetHour)
+        {
+            yield break;
+        }
+
         if (state.DeleteFormed < 0 && state.Hour <= (scene.Losses == 0 ? 1 : 0))
         {
             yield return ("the delete is formed", state with { DeleteFormed = Clock(state, DeleteCoordinator) });
@@ -142,7 +196,7 @@ internal sealed class World(Scene scene, Rule leftOut)
             yield return ("another value is written, with an old timestamp", state with { LaterFormed = Clock(state, ValueCoordinator) });
         }
 
-        var first = scene.FastClock ? 1 : 0;
+        var first = scene.FastClock ? 1 : scene.ValueFormed;
         for (var replica = 0; replica < Replicas; replica++)
         {
             if (Deliver(state, replica, _data.Value(DataTable.DeletedValue), first) is { } written)
@@ -168,6 +222,7 @@ internal sealed class World(Scene scene, Rule leftOut)
     {
         var there = state[replica];
         var refused = (leftOut != Rule.Floor && formed < there.Floor)
+            || (leftOut != Rule.ResetRefusesFuture && there.IsReset && Rules.IsFromFuture(Time(formed), Clock(state, replica) * Hour))
             || (leftOut != Rule.Age && Rules.IsTooOld(Time(formed), Clock(state, replica) * Hour));
         return refused ? null : state.With(replica, there with { Data = _data.Merge(there.Data, data) });
     }
@@ -178,20 +233,22 @@ internal sealed class World(Scene scene, Rule leftOut)
         for (var i = 0; i < Replicas && state.ReadRepairs > 0; i++)
         {
             var source = state[i];
-            if (!Answers(source))
+            if (!Answers(source) || (state.ReadRepair is { } begun && begun.IsAfterReset != source.IsReset))
             {
                 continue;
             }
 
             if (state.ReadRepair is null && Seen(source).ShowsDeleted)
             {
-                yield return ($"a repair is read at {i}", state with { ReadRepair = new Carried(Seen(source), source.Group.Horizon, i, 0) });
+                var first = new Carried(Seen(source), source.Group.Horizon, i, 0, source.IsReset);
+                yield return ($"a repair is read at {i}", state with { ReadRepair = first });
             }
             else if (state.ReadRepair is { } half && half.Target != i && _data.Merge(half.Data, Seen(source)) is { ShowsDeleted: true } read)
             {
                 var isLeast = half.Horizon.CompareTo(source.Group.Horizon) <= 0;
                 var horizon = isLeast == (leftOut != Rule.LeastOfSources) ? half.Horizon : source.Group.Horizon;
-                yield return ($"the repair is read at {i} too", state with { ReadRepair = new Carried(read, horizon, -1, 0), ReadRepairs = 0 });
+                var both = half with { Data = read, Horizon = horizon, Target = -1 };
+                yield return ($"the repair is read at {i} too", state with { ReadRepair = both, ReadRepairs = 0 });
             }
         }
 
@@ -206,7 +263,7 @@ internal sealed class World(Scene scene, Rule leftOut)
             var there = state[replica];
             var refused = (there.Group.IsIncomplete && leftOut != Rule.IncompleteTakesNoReadRepair)
                 || (there.Group.RefusesRepair(repair.Horizon) && leftOut != Rule.RepairHorizon);
-            if (!refused)
+            if (!refused && Handles(there, repair.IsAfterReset, Rule.ResetRefusesRepairs))
             {
                 yield return ($"{replica} takes the repair", state.With(replica, there with { Data = _data.Merge(there.Data, repair.Data) }));
             }
@@ -219,7 +276,8 @@ internal sealed class World(Scene scene, Rule leftOut)
         {
             for (var peer = 0; peer < Replicas; peer++)
             {
-                if ((driver < peer || (driver != peer && scene.FastClock)) && IsOfUse(state, driver, peer))
+                if ((driver < peer || (driver != peer && scene.FastClock)) && IsOfUse(state, driver, peer)
+                    && Handles(state[peer], state[driver].IsReset, Rule.ResetRefusesExchanges))
                 {
                     yield return ($"{driver} begins an exchange with {peer}", Begin(state, driver, peer));
                 }
@@ -232,14 +290,15 @@ internal sealed class World(Scene scene, Rule leftOut)
         }
     }
 
-    /// <summary>Whether the exchange could raise the pair's cut or refill a replica that lost writes. Other exchanges are skipped to save states.</summary>
+    /// <summary>Whether the exchange could raise a cut, refill a replica or undo a reset. Others are skipped to save states.</summary>
     private bool IsOfUse(State state, int driver, int peer) =>
-        CutOf(Time(Clock(state, driver))).CompareTo(state[driver].Group.Cuts.Of(driver, peer)) > 0
-        || state[driver].Group.IsIncomplete || state[peer].Group.IsIncomplete;
+        CutOf(ExchangeTime(state, driver)).CompareTo(state[driver].Group.Cuts.Of(driver, peer)) > 0
+        || state[driver].Group.IsIncomplete || state[peer].Group.IsIncomplete
+        || ((state[driver].IsReset || state[peer].IsReset) && !state[driver].Group.Cuts.Equals(state[peer].Group.Cuts));
 
     private State Begin(State state, int driver, int peer)
     {
-        var begun = Time(Clock(state, driver));
+        var begun = ExchangeTime(state, driver);
         if (leftOut != Rule.FloorFirst)
         {
             state = RaiseFloor(RaiseFloor(state, driver, begun), peer, begun);
@@ -251,6 +310,7 @@ internal sealed class World(Scene scene, Rule leftOut)
         {
             Session = new Session(driver, peer, begun, horizon, state[driver].Group.Cuts)
             {
+                IsAfterReset = state[driver].IsReset,
                 CountsForDriver = !state[driver].Waits || leftOut == Rule.WaitForWrites,
                 CountsForPeer = !state[peer].Waits || leftOut == Rule.WaitForWrites,
             },
@@ -301,6 +361,11 @@ internal sealed class World(Scene scene, Rule leftOut)
             yield return ("the exchange ends", End(state));
         }
 
+        if (!session.IsAfterReset && (state[session.Driver].IsReset || state[session.Peer].IsReset))
+        {
+            yield return ("the exchange is refused", state with { Session = null });
+        }
+
         if (state.Broken > 0 && Undelivered(session) is { } stale)
         {
             yield return ("the exchange breaks off", state with { Session = null, Broken = state.Broken - 1, Stale = stale });
@@ -309,7 +374,7 @@ internal sealed class World(Scene scene, Rule leftOut)
 
     private IEnumerable<Session> Reads(State state, Session session)
     {
-        if (session.ReadOfDriver is null)
+        if (session.ReadOfDriver is null && Handles(state[session.Driver], session.IsAfterReset, Rule.ResetRefusesExchanges))
         {
             yield return session with { ReadOfDriver = Sendable(state[session.Driver], session) };
             if (MayBeLeftOut(state, session, session.Driver))
@@ -318,7 +383,7 @@ internal sealed class World(Scene scene, Rule leftOut)
             }
         }
 
-        if (session.ReadOfPeer is null)
+        if (session.ReadOfPeer is null && Handles(state[session.Peer], session.IsAfterReset, Rule.ResetRefusesExchanges))
         {
             yield return session with { ReadOfPeer = Sendable(state[session.Peer], session) };
             if (MayBeLeftOut(state, session, session.Peer))
@@ -344,9 +409,11 @@ internal sealed class World(Scene scene, Rule leftOut)
             : null;
     }
 
-    private static Carried ToPeer(Session session) => new(session.ReadOfDriver!, session.Horizon, session.Peer, session.Cuts.Incarnations()[session.Peer]);
+    private static Carried ToPeer(Session session) =>
+        new(session.ReadOfDriver!, session.Horizon, session.Peer, session.Cuts.Incarnations()[session.Peer], session.IsAfterReset);
 
-    private static Carried ToDriver(Session session) => new(session.ReadOfPeer!, session.Horizon, session.Driver, session.Cuts.Incarnations()[session.Driver]);
+    private static Carried ToDriver(Session session) =>
+        new(session.ReadOfPeer!, session.Horizon, session.Driver, session.Cuts.Incarnations()[session.Driver], session.IsAfterReset);
 
     private static Carried? Undelivered(Session session) =>
         session.ReadOfDriver is { ShowsDeleted: true } && !session.ArrivedAtPeer ? ToPeer(session)
@@ -358,6 +425,7 @@ internal sealed class World(Scene scene, Rule leftOut)
     {
         var there = state[carried.Target];
         var refused = (there.Group.RefusesRepair(carried.Horizon) && leftOut != Rule.ExchangeHorizon)
+            || !Handles(there, carried.IsAfterReset, Rule.ResetRefusesRepairs)
             || (Incarnation(state, carried.Target) != carried.Incarnation && leftOut != Rule.Incarnation);
         return refused ? null : state.With(carried.Target, there with { Data = _data.Merge(there.Data, carried.Data) });
     }
@@ -377,6 +445,11 @@ internal sealed class World(Scene scene, Rule leftOut)
     private State Ended(State state, int replica, int other, Session session)
     {
         var before = state[replica];
+        if (!Handles(before, session.IsAfterReset, Rule.ResetEndsExchanges))
+        {
+            return state;
+        }
+
         var group = Heard(before.Group, before.Group.Exchanged(replica, other, CutOf(session.Begun), session.Cuts.Incarnations()));
         if (leftOut == Rule.AllPairs)
         {
@@ -396,7 +469,8 @@ internal sealed class World(Scene scene, Rule leftOut)
         var lost = new Replica(_data.Nothing, group, 0, 0, Waits: true);
         var session = state.Session;
         var breaks = session is not null && (session.Driver == replica || session.Peer == replica);
-        return state.With(replica, lost) with
+        var restarted = state.With(replica, lost);
+        return (scene.Reset ? Reset(restarted, replica) : restarted) with
         {
             Losses = state.Losses - 1,
             Session = breaks ? null : session,
