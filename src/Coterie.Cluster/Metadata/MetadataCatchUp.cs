@@ -79,7 +79,8 @@ internal sealed class MetadataCatchUp(
         using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, stopping);
         try
         {
-            await PullAsync((body, token) => messenger.AskAsync(from, Verb.MetadataPull, body, AnswerTimeout, token), Epoch.Zero, either.Token);
+            await PullAsync(
+                (body, token) => messenger.AskAsync(from, Verb.MetadataPull, body, AnswerTimeout, token), Epoch.Zero, either.Token);
             var metadata = log.Current;
             foreach (var peer in metadata.IsBootstrapped ? metadata.Nodes.Values.Select(node => node.PeerAddress) : metadata.Voters)
             {

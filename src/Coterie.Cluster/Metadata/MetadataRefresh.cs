@@ -80,7 +80,8 @@ internal sealed class MetadataRefresh(
 
         async Task AskOneAsync(IPEndPoint voter)
         {
-            while (!await catchUp.FromAsync(voter, applied, either.Token))
+            // Storing the pulled entries cannot be cancelled, and this node's disk may hang.
+            while (!await catchUp.FromAsync(voter, applied, either.Token).WaitAsync(either.Token))
             {
                 if (!IsMajorityAlive())
                 {

@@ -106,6 +106,18 @@ public sealed class CutOffNodeTests
         }
     });
 
+    [Fact]
+    public void A_node_that_cannot_store_newer_metadata_still_answers() => Script.Run(new(), static script =>
+    {
+        script.Must(Schema);
+        script.Cluster.Nodes[Apart].SyncLatencyMax = TimeSpan.FromDays(10);
+        script.Must("CREATE TABLE IF NOT EXISTS s.later (k int PRIMARY KEY)");
+        script.Wait(5);
+
+        Assert.StartsWith("1002", script.AskOnce("SELECT k FROM s.later", Apart).Text, StringComparison.Ordinal);
+        Assert.Equal(CqlOutcome.Unavailable, script.AskOnce("SELECT key FROM system.local", Apart, Serial).Outcome);
+    });
+
     /// <summary>The others are a majority, and would go on to say that the table does not exist.</summary>
     [Fact]
     public void A_change_that_only_its_proposer_has_applied_is_not_acknowledged() => Script.Run(new(), static script =>

@@ -69,6 +69,11 @@ internal sealed class RequestDispatcher : IRequestDispatcher
     {
         try
         {
+            if (refusal is CqlInvalidException)
+            {
+                RefuseIfSick(null);
+            }
+
             await _services.Metadata.ConfirmAsync(refusal.Message);
             if (_services.Metadata.Current.Epoch == refusedAt)
             {
