@@ -56,8 +56,8 @@ internal sealed class Script
     public void Must(params string[] statements) => Array.ForEach(statements, statement => Must(new CqlRequest(statement, RegisterWorkloadOptions.Quorum)));
 
     /// <summary>Runs a SELECT and returns the first column of each row as a 64-bit integer.</summary>
-    public List<long> Longs(string select, ushort level = RegisterWorkloadOptions.Quorum) =>
-        [.. Must(new CqlRequest(select, level)).Rows.Select(static row => BinaryPrimitives.ReadInt64BigEndian(row[0]))];
+    public List<long> Longs(string select, ushort level = RegisterWorkloadOptions.Quorum, int node = 0) =>
+        [.. Must(new CqlRequest(select, level), node).Rows.Select(static row => BinaryPrimitives.ReadInt64BigEndian(row[0]))];
 
     public void Wait(double seconds) => Cluster.Simulation.RunFor(TimeSpan.FromSeconds(seconds));
 

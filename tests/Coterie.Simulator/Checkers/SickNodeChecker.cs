@@ -17,6 +17,9 @@ public sealed record SickNodeChecker(string Victim, TimeSpan Began, TimeSpan End
     /// <summary>A class of requests waits for the sick node if most of them take longer than this.</summary>
     private static readonly TimeSpan Slow = TimeSpan.FromSeconds(1);
 
+    /// <summary>When the node knew of its sickness, if that may take longer than <see cref="DetectionTime"/>.</summary>
+    public TimeSpan KnownFrom { get; init; }
+
     /// <summary>Returns a line for each broken rule and class of request, with the times of sending since the fault began.</summary>
     public IEnumerable<string> Check(IReadOnlyList<RecordedRequest> requests)
     {
@@ -39,6 +42,7 @@ public sealed record SickNodeChecker(string Victim, TimeSpan Began, TimeSpan End
     private string? BrokenRule(RecordedRequest request)
     {
         var isDetected = request.Sent >= Began + DetectionTime;
+        var isKnown = isDetected && request.Sent >= KnownFrom && request.Sent < Ended;
         return request switch
         {
             { End: RequestEnd.Succeeded } => null,
@@ -46,7 +50,7 @@ public sealed record SickNodeChecker(string Victim, TimeSpan Began, TimeSpan End
             _ when request.Ended < Began => "failed before the fault",
             _ when request.Sent >= Ended + RecoveryTime => "failed after the fault",
             _ when request.Node != Victim => isDetected || request.Class.IsPlain ? "failed through a healthy node" : null,
-            { End: RequestEnd.Failed } when isDetected && request.Sent < Ended => "neither answered nor refused by the sick node",
+            { End: RequestEnd.Failed } when isKnown => "neither answered nor refused by the sick node",
             _ => null,
         };
     }

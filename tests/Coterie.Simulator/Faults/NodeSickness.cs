@@ -1,3 +1,4 @@
+using Coterie.Cluster.Health;
 using Coterie.Simulator.Cluster;
 using Coterie.Simulator.Kernel;
 
@@ -7,6 +8,8 @@ namespace Coterie.Simulator.Faults;
 /// <param name="size">The clock step, disk delay or longest pause. Null draws one.</param>
 internal sealed class NodeSickness(SimulatedCluster cluster, SimulatedNode victim, SicknessKind kind, TimeSpan? size)
 {
+    private const int MildLossMax = 10;
+
     private static readonly TimeSpan[] ClockSteps =
     [
         TimeSpan.FromSeconds(2), TimeSpan.FromSeconds(20), TimeSpan.FromMinutes(4), TimeSpan.FromHours(2), TimeSpan.FromDays(2),
@@ -16,12 +19,19 @@ internal sealed class NodeSickness(SimulatedCluster cluster, SimulatedNode victi
     private static readonly TimeSpan[] DiskDelays = [TimeSpan.FromMilliseconds(100), TimeSpan.FromSeconds(0.7), TimeSpan.FromSeconds(3)];
     private static readonly TimeSpan[] Pauses = [TimeSpan.FromMilliseconds(100), TimeSpan.FromMilliseconds(500)];
     private static readonly int[] LossPercentages = [5, 20, 20, 40];
+    private static readonly TimeSpan MildDelayMax = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan TimeSlice = TimeSpan.FromMilliseconds(10);
 
     private readonly SeededRandom _random = cluster.Simulation.RandomStream("sickness");
     private readonly TimeSpan _healthyOffset = victim.Machine.Clock.Offset;
     private readonly Func<bool>? _healthyCache = victim.Disk.IsCold;
     private bool _hasEnded;
+
+    /// <summary>The cause that the cluster must report. None if the fault is so mild that it may go unnoticed.</summary>
+    public Sickness Cause { get; private set; }
+
+    /// <summary>The nodes that may count as sick. In a partial cut, both ends of a cut link may report it.</summary>
+    public IReadOnlyList<SimulatedNode> Affected { get; private set; } = [victim];
 
     private SimulatedNetwork Network => cluster.Simulation.Network;
 
@@ -74,6 +84,7 @@ internal sealed class NodeSickness(SimulatedCluster cluster, SimulatedNode victi
     private string StepClock(TimeSpan step)
     {
         victim.Machine.Clock.Offset += step;
+        Cause = Sickness.WrongClock;
         return $"has a clock that is off by {step}";
     }
 
@@ -88,6 +99,7 @@ internal sealed class NodeSickness(SimulatedCluster cluster, SimulatedNode victi
     private string DelaySyncs(TimeSpan delay)
     {
         victim.SlowDisk.SyncDelay = delay;
+        Cause = delay > MildDelayMax ? Sickness.SlowDisk : Sickness.None;
         return delay == TimeSpan.MaxValue ? "has a hung disk" : $"needs {delay} for a sync";
     }
 
@@ -95,6 +107,7 @@ internal sealed class NodeSickness(SimulatedCluster cluster, SimulatedNode victi
     {
         victim.SlowDisk.ReadDelay = delay;
         victim.Disk.IsCold = () => _random.Chance(0.5);
+        Cause = delay > MildDelayMax ? Sickness.SlowDisk : Sickness.None;
         return $"needs {delay} for a read from its disk";
     }
 
@@ -128,12 +141,15 @@ internal sealed class NodeSickness(SimulatedCluster cluster, SimulatedNode victi
             Network.LosePackets(peer.Machine.Address, victim.Machine.Address, percentage / 100.0);
         }
 
+        Cause = percentage > MildLossMax ? Sickness.BadNetwork : Sickness.None;
         return $"loses {percentage} % of its packets";
     }
 
     private string Cut(SimulatedNode[] peers)
     {
         Array.ForEach(peers, peer => Network.CutBothWays(victim.Machine.Address, peer.Machine.Address));
+        Cause = Sickness.BadNetwork;
+        Affected = kind == SicknessKind.PartialCut ? [victim, .. peers] : [victim];
         return $"is cut off from {string.Join(", ", peers.Select(static peer => peer.Machine.Name))}";
     }
 
@@ -145,6 +161,7 @@ internal sealed class NodeSickness(SimulatedCluster cluster, SimulatedNode victi
             Network.Cut(from.Machine.Address, to.Machine.Address);
         }
 
+        Cause = Sickness.BadNetwork;
         return isOutgoing ? "cannot send to its peers" : "cannot receive from its peers";
     }
 }

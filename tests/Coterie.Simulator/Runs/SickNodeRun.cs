@@ -59,12 +59,23 @@ public sealed record SickNodeRun : ClusterRun
         var fault = $"{role} {victim.Machine.Name} {sickness.Begin()}";
         faults.Note($"sickened a node: {fault}");
         cluster.Probes.Hit($"sickness: {kind}");
-        simulation.RunFor(Span);
+        var diagnosis = new DiagnosisWatch(cluster, victim, sickness.Affected);
+
+        // Schema changes mostly start late. A node that cannot store a new epoch stops answering, which hides the harm of a slow disk.
+        workload.ChangesSchema = simulation.Seed % 4 == 0;
+        diagnosis.RunFor(Span / 2);
+        workload.ChangesSchema = true;
+        diagnosis.RunFor(Span / 2);
         sickness.End();
         faults.Note($"mended {victim.Machine.Name}");
-        simulation.RunFor(SickNodeChecker.RecoveryTime + HealthySpan);
+        diagnosis.RunFor(SickNodeChecker.RecoveryTime + HealthySpan);
+        if (kind is SicknessKind.PacketLoss or SicknessKind.SlowProcessor)
+        {
+            // These faults come and go at random, so the time that their detection takes has no bound.
+            checker = checker with { KnownFrom = diagnosis.FirstReport ?? checker.Ended };
+        }
 
-        List<string> violations = [.. workload.StopAndCheck(), .. checker.Check(workload.Requests)];
+        List<string> violations = [.. diagnosis.Check(sickness.Cause), .. workload.StopAndCheck(), .. checker.Check(workload.Requests)];
         report.Succeeded = workload.Requests.Count(static request => request.End == RequestEnd.Succeeded);
         report.Failed = workload.Requests.Count - report.Succeeded;
         report.Wrong = violations.Count == 0 ? null : $"{fault}, from {checker.Began} for {Span}\n{string.Join('\n', violations)}";

@@ -31,6 +31,9 @@ public sealed class MixedWorkload
 
     public IReadOnlyList<RecordedRequest> Requests => _client.Requests;
 
+    /// <summary>Whether schema changes are among the requests at present.</summary>
+    public bool ChangesSchema { get; set; }
+
     private Simulation Simulation => _client.Cluster.Simulation;
 
     public void Start()
@@ -96,7 +99,11 @@ public sealed class MixedWorkload
     {
         while (!_isStopping)
         {
-            _ = ActAsync(activity);
+            if (ChangesSchema || activity is not SchemaActivity)
+            {
+                _ = ActAsync(activity);
+            }
+
             await _client.PauseAsync(_client.Random.Between(activity.Interval * 0.5, activity.Interval * 1.5));
         }
     }

@@ -23,7 +23,7 @@ internal sealed class SchemaActivity(RecordingClient client) : IActivity
 
     public string Name => "schema";
 
-    public TimeSpan Interval => TimeSpan.FromSeconds(4);
+    public TimeSpan Interval => TimeSpan.FromSeconds(2.5);
 
     public async Task PrepareAsync()
     {

@@ -1,0 +1,35 @@
+using Coterie.Simulator.Faults;
+using Coterie.Simulator.Runs;
+using Coterie.Simulator.Tests.Runs;
+
+namespace Coterie.Simulator.Tests.SickNodes;
+
+public sealed class SickNodeTests
+{
+    [Fact]
+    [Quick]
+    public void A_hung_disk_does_no_more_harm_than_a_dead_node() => new SickNodeRun { Kind = SicknessKind.HungSyncs }.MustHold(4);
+
+    [Theory]
+    [InlineData(SicknessKind.ClockAtRestart)]
+    [InlineData(SicknessKind.SlowReads)]
+    [InlineData(SicknessKind.PacketLoss)]
+    [InlineData(SicknessKind.CutOff)]
+    [InlineData(SicknessKind.PartialCut)]
+    public void A_sick_node_does_no_more_harm_than_a_dead_one(SicknessKind kind) => new SickNodeRun { Kind = kind }.MustHold(4);
+
+    /// <summary>In the cheaper tiers, <see cref="SickNodeMistakeTests"/> runs clock steps and slow syncs without its mistakes.</summary>
+    [Theory]
+    [Long]
+    [InlineData(SicknessKind.Dead)]
+    [InlineData(SicknessKind.ClockAhead)]
+    [InlineData(SicknessKind.ClockBehind)]
+    [InlineData(SicknessKind.SlowSyncs)]
+    [InlineData(SicknessKind.SlowProcessor)]
+    [InlineData(SicknessKind.OneWayCut)]
+    public void The_other_sicknesses_and_a_dead_node_pass_the_same_checks(SicknessKind kind) => new SickNodeRun { Kind = kind }.MustHold(4);
+
+    [Fact]
+    [Long]
+    public void One_sick_node_of_five_does_no_more_harm_than_a_dead_one() => new SickNodeRun().WithFiveNodes().MustHold(8);
+}

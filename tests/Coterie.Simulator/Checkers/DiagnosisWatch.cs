@@ -1,0 +1,73 @@
+using Coterie.Cluster.Health;
+using Coterie.Simulator.Cluster;
+
+namespace Coterie.Simulator.Checkers;
+
+/// <summary>Samples what the nodes report as sick. They must name the sick node and the cause, and no healthy node.</summary>
+/// <param name="affected">The nodes that may report a sickness.</param>
+internal sealed class DiagnosisWatch(SimulatedCluster cluster, SimulatedNode victim, IReadOnlyList<SimulatedNode> affected)
+{
+    private static readonly TimeSpan SampledEvery = TimeSpan.FromMilliseconds(250);
+
+    /// <summary>While only one of the sick node's links is known to be bad, its two ends cannot be told apart.</summary>
+    private static readonly TimeSpan SharedBlameMax = SickNodeChecker.DetectionTime;
+
+    private TimeSpan _sharedBlame;
+    private Sickness _reported;
+    private bool _wasReportedDown;
+    private string? _falseAlarm;
+
+    /// <summary>When the sick node first reported a sickness; null if it has not.</summary>
+    public TimeSpan? FirstReport { get; private set; }
+
+    public void RunFor(TimeSpan span)
+    {
+        for (var passed = TimeSpan.Zero; passed < span; passed += SampledEvery)
+        {
+            cluster.Simulation.RunFor(SampledEvery);
+            Sample();
+        }
+    }
+
+    /// <summary>Call it once the node has had time to recover.</summary>
+    /// <param name="cause">What must have been reported. A node with a bad network may have been reported as down instead.</param>
+    public IEnumerable<string> Check(Sickness cause)
+    {
+        if (cause != Sickness.None && !(cause == Sickness.BadNetwork && _wasReportedDown))
+        {
+            var log = cluster.Log.Tail(int.MaxValue);
+            string[] lines = [$"This node is sick: {cause.Describe()}", $"{victim.Cql} is sick: {cause.Describe()}"];
+            if (!_reported.HasFlag(cause) || !lines.All(line => log.Contains(line, StringComparison.Ordinal)))
+            {
+                yield return $"not reported and logged by the node and its peers: {cause.Describe()}";
+            }
+        }
+
+        if (_falseAlarm is not null)
+        {
+            yield return $"a healthy node is reported as sick: {_falseAlarm}";
+        }
+
+        foreach (var node in cluster.Nodes.Where(static node => SicknessOf(node) != Sickness.None))
+        {
+            yield return $"still reported as sick: {node.Machine.Name}, {SicknessOf(node).Describe()}";
+        }
+    }
+
+    private static Sickness SicknessOf(SimulatedNode node) => node.Node?.Sickness ?? Sickness.None;
+
+    private void Sample()
+    {
+        _reported |= SicknessOf(victim);
+        FirstReport ??= _reported == Sickness.None ? null : cluster.Simulation.Now;
+        _wasReportedDown |= victim.Node is { } sick && cluster.Nodes.All(node => node == victim || !node.Node!.Liveness!.IsAlive(sick.Id));
+        if (cluster.Nodes.Except(affected).FirstOrDefault(static node => SicknessOf(node) != Sickness.None) is { } healthy)
+        {
+            _sharedBlame += SampledEvery;
+            if (SicknessOf(healthy) != Sickness.BadNetwork || _sharedBlame > SharedBlameMax)
+            {
+                _falseAlarm ??= $"{healthy.Machine.Name}, {SicknessOf(healthy).Describe()}, at {cluster.Simulation.Now}";
+            }
+        }
+    }
+}
