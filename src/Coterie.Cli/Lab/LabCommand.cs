@@ -14,10 +14,13 @@ internal static class LabCommand
     private const int NodesLeast = 3;
     private const int ClockStepSecondsMax = 3_650 * 86_400;
 
-    private static readonly Defaults ShortFaults = new(Rounds: 10, Calm: 5, Down: 4, HasReads: false);
+    /// <summary>The length of the warm-up, as a multiple of the calm time.</summary>
+    private const int WarmUpCalms = 5;
+
+    private static readonly Defaults ShortFaults = new(Rounds: 10, Rate: 200, Calm: 5, Down: 4, HasReads: false);
 
     /// <summary>These faults last three times as long as a cluster may take to notice them.</summary>
-    private static readonly Defaults LongFaults = new(Rounds: 3, Calm: 3, Down: 15, HasReads: true);
+    private static readonly Defaults LongFaults = new(Rounds: 3, Rate: 100, Calm: 3, Down: 15, HasReads: true);
 
     public static Command Create() => new("lab", "Inject faults while writing to a cluster, and compare leaderless with leader-based")
     {
@@ -49,7 +52,7 @@ internal static class LabCommand
         {
             Description = "Writes per second to each of the two keyspaces, and conditional writes per second to the leaderless one",
             HelpName = "R",
-            DefaultValueFactory = static _ => 200,
+            DefaultValueFactory = _ => defaults.Rate,
         };
         var calm = new Option<double>("--calm")
         {
@@ -190,6 +193,12 @@ internal static class LabCommand
     /// <returns>Whether every run passed its checks.</returns>
     private static async Task<bool> MeasureAsync(ILabCluster cluster, LabSettings settings, LabOutput output, CancellationToken stop)
     {
+        if (settings.Fault is null && !await WarmUpAsync(cluster, settings, output, stop))
+        {
+            await Console.Error.WriteLineAsync("coterie: the writes of the warm-up failed verification, before any fault");
+            return false;
+        }
+
         var runs = new List<LabReport>();
         foreach (var fault in settings.Fault is { } one ? [one] : LabFaultKind.All)
         {
@@ -213,11 +222,19 @@ internal static class LabCommand
         return runs.All(static run => run.IsRight);
     }
 
+    /// <summary>Runs the load without a fault. Otherwise only the first fault would meet nodes that are busy with the JIT.</summary>
+    private static async Task<bool> WarmUpAsync(ILabCluster cluster, LabSettings settings, LabOutput output, CancellationToken stop)
+    {
+        output.Progress("warming up");
+        var noFault = settings with { Rounds = 0, Calm = settings.Calm * WarmUpCalms };
+        return (await new FailoverLab(cluster, LabFaultKind.Kill, noFault, static _ => { }).RunAsync(stop)).IsRight;
+    }
+
     private static async Task<ILabCluster> ClusterAsync(
         LabSettings settings, NodeFaults faults, Action<string> say, CancellationToken stop) => settings.Contact is { } contact
         ? await ForeignLabCluster.FindAsync(await Contact.ResolveAsync(contact, DevPlan.AdminPort, stop), faults, stop)
         : await OwnLabCluster.StartAsync(faults, say, stop);
 
     /// <summary>The settings that differ between the subcommands. Times are in seconds.</summary>
-    private sealed record Defaults(int Rounds, double Calm, double Down, bool HasReads);
+    private sealed record Defaults(int Rounds, double Rate, double Calm, double Down, bool HasReads);
 }
