@@ -117,6 +117,13 @@ internal static class StatusCommand
                 $"{node.CqlAddress} has a clock that is {Math.Abs(report!.ClockOffsetSeconds):0.0} s {(report.ClockOffsetSeconds > 0 ? "ahead of" : "behind")} the other nodes' clocks: correct it"));
         }
 
+        foreach (var (node, report) in views.Where(static view => view.Report?.FloorsAhead > 0))
+        {
+            Console.WriteLine(
+                $"{node.CqlAddress} refuses writes to {report!.FloorsAhead} tables because a wrong clock has moved their floors "
+                    + "into the future: correct all clocks, then run coterie reset-floors");
+        }
+
         foreach (var (node, report) in views.Where(static view => view.Report?.CertificateEnds - DateTimeOffset.UtcNow < TlsOptions.WarnsBefore))
         {
             Console.WriteLine(string.Create(

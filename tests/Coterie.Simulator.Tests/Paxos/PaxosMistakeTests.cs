@@ -1,3 +1,4 @@
+using Coterie.Simulator.Faults;
 using Coterie.Simulator.Mistakes;
 using Coterie.Simulator.Runs;
 using Coterie.Simulator.Tests.Runs;
@@ -20,8 +21,17 @@ public sealed class PaxosMistakeTests
         Workload = new PaxosRun().Workload with { Keys = 2, Clients = 8 },
     };
 
+    /// <summary>All nodes of a healthy cluster crash together, often between the acknowledgement of a fast accept and its commit.</summary>
+    private static readonly PaxosRun Crashing = Contended with
+    {
+        Cluster = Contended.Cluster with { SyncLatencyMax = TimeSpan.FromMilliseconds(40) },
+        Faults = FaultOptions.None with { KillAll = 1, Repair = 40, PauseMax = TimeSpan.FromMilliseconds(200) },
+        Workload = Contended.Workload with { Keys = 8 },
+    };
+
     [Fact]
-    public void An_accepted_proposal_that_is_not_persisted_is_found() => WithEngine(static engine => new ForgottenProposals(engine)).MustBeFound(Contended, 40, Broken);
+    public void An_accepted_proposal_that_is_not_persisted_is_found() =>
+        (Crashing with { Cluster = Crashing.Cluster with { Engine = static engine => new ForgottenProposals(engine) } }).MustBeFound(Crashing, 40, Broken);
 
     [Fact]
     public void A_refused_proposal_counted_as_accepted_is_found() => With(PaxosMistakes.RefusedProposalsCount).MustBeFound(Contended, 40, Broken);
@@ -62,7 +72,7 @@ public sealed class PaxosMistakeTests
     [Fact]
     public void An_uncommitted_proposal_overlooked_at_startup_is_found_by_plain_reads()
     {
-        var run = Contended with { Faults = Contended.Faults with { KillAll = 30 }, Workload = Contended.Workload with { ReadConsistency = RegisterWorkloadOptions.Quorum } };
+        var run = Crashing with { Workload = Crashing.Workload with { ReadConsistency = RegisterWorkloadOptions.Quorum } };
         (run with { Cluster = run.Cluster with { Engine = static engine => new OverlookedProposals(engine) } }).MustBeFound(run, 40, Broken);
     }
 

@@ -30,6 +30,9 @@ public sealed record StatusReport(
     /// <summary>True if the clock offset is larger than NTP would ever allow.</summary>
     public bool ClockIsOff { get; init; }
 
+    /// <summary>The number of tables whose writes the node refuses because a wrong clock has moved their floors into the future.</summary>
+    public int FloorsAhead { get; init; }
+
     /// <summary>The cluster has several nodes, but the reporting node's <c>InitialNodes</c> names only itself.</summary>
     public bool IsConfiguredAlone { get; init; }
 

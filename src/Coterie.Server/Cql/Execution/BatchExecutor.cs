@@ -1,4 +1,3 @@
-using Coterie.Coordinator;
 using Coterie.Cql.Binding;
 using Coterie.Cql.Plans;
 using Coterie.Model.Time;
