@@ -98,6 +98,13 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} is sick: {{ $labels.cause }}"
           description: "The other nodes keep working. Mend it before a second node fails; its log has the figures."
+      - alert: CoterieFloorsAhead
+        expr: coterie_floors_ahead > 0
+        for: 1m
+        labels: { severity: page }
+        annotations:
+          summary: "{{ $labels.instance }} refuses writes to {{ $value }} tables after a wrong clock"
+          description: "Correct all clocks, then run: coterie reset-floors"
       - alert: CoterieClockOff
         expr: abs(coterie_clock_offset_seconds) > 0.5
         for: 5m

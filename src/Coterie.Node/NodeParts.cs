@@ -15,7 +15,7 @@ public sealed record NodeParts
     /// <summary>The machine's clocks and timers. The node's parts get <see cref="CoterieNode.Time"/> instead.</summary>
     public required TimeProvider Time { get; init; }
 
-    /// <summary>The clock for TTL expiry if a request supplies no time. It must never be behind <see cref="Time"/>, which is used if it is null.</summary>
+    /// <summary>The clock for TTL expiry if a request supplies no time. It must never be behind the node's time, which is used if it is null.</summary>
     public TimeProvider? ExpiryTime { get; init; }
 
     public required INetwork Network { get; init; }

@@ -74,6 +74,7 @@ internal static class NodeTable
         { Sickness: [_, ..] causes } => string.Join(", ", causes),
         { Ready: false } => "not ready",
         { Incomplete: > 0 } => "incomplete",
+        { FloorsAhead: > 0 } => "refuses writes",
         _ => "ready",
     };
 

@@ -71,7 +71,7 @@ internal static class StatusCommand
             return;
         }
 
-        var ready = views.Count(static view => view.Report is { Ready: true, Incomplete: 0 });
+        var ready = views.Count(static view => view.Report is { Ready: true, Incomplete: 0, FloorsAhead: 0 });
         Console.WriteLine($"Cluster {first.Cluster} ({first.ClusterId}): {ready} of {views.Length} nodes ready");
         NodeTable.Write(ResultTable.CreateConsole(!Console.IsOutputRedirected), views);
         if (first.JoinObstacle is { } lonely)

@@ -167,13 +167,14 @@ public sealed class ClusterClock(TimeProvider machine, TimeSpan tolerance, TimeS
             isDecided = latest - earliest <= _tolerance;
         }
 
-        var isConfirmed = 1 + _samples.Values.Count(sample => Math.Abs(sample.TimeOffsetNearest(offset) - offset) <= _skewMax) >= majority;
-        if (isConfirmed || continued is not null)
+        // Without a confirmed time to continue, clocks that differ need the vote of the others: either of them may be the wrong one.
+        var alike = 1 + _samples.Values.Count(sample => Math.Abs(sample.TimeOffsetNearest(offset) - offset) <= _skewMax);
+        if (continued is not null || (alike >= majority && (isDecided || _samples.Count == _peers!.Count)))
         {
             Volatile.Write(ref _agreed, offset);
         }
 
-        _isConfirmed = isConfirmed;
+        _isConfirmed = WasConfirmed && alike >= majority;
         if (isDecided || _steppedAt < own.AnsweredAt - (long)DoubtMax.TotalMicroseconds)
         {
             Volatile.Write(ref _steppedAt, None);

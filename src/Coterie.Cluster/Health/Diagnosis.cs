@@ -16,6 +16,7 @@ internal sealed class Diagnosis(TimeSpan slowAfter)
     private static readonly TimeSpan Recovery = TimeSpan.FromSeconds(2);
 
     // A symptom must last until the peers have had time to notice it too, and to report that.
+    private readonly Symptom _wrongClock = new(onset: TimeSpan.FromMilliseconds(950));
     private readonly Symptom _slowDisk = new(onset: TimeSpan.FromMilliseconds(950));
     private readonly Symptom _badNetwork = new(onset: TimeSpan.FromMilliseconds(1_200));
 
@@ -36,7 +37,7 @@ internal sealed class Diagnosis(TimeSpan slowAfter)
         var isWorst = reports.Exists(report => report.BadLinks < badLinks) && !reports.Exists(report => report.BadLinks > badLinks);
         var hasBadNetwork = _badNetwork.Update(now, isWorst && (watchesAll || badLinks > peers.Count / 2));
 
-        var sickness = (isClockWrong ? Sickness.WrongClock : Sickness.None)
+        var sickness = (_wrongClock.Update(now, isClockWrong) ? Sickness.WrongClock : Sickness.None)
             | (hasSlowDisk ? Sickness.SlowDisk : Sickness.None)
             | (hasBadNetwork ? Sickness.BadNetwork : Sickness.None);
         Report = new HealthReport(sickness, disk.Peak, badLinks);

@@ -15,8 +15,12 @@ internal sealed class RoundTrips(TimeSpan slowAfter)
     /// <summary>How long a link still counts as stalling if no reply arrives, as when TCP backs off after repeated losses.</summary>
     private static readonly TimeSpan SilenceMax = TimeSpan.FromSeconds(20);
 
-    // The round trip without delays. It starts at the longest that distance explains, for a link that is bad from the start.
-    private TimeSpan _shortest = TimeSpan.FromMilliseconds(400);
+    /// <summary>The longest round trip that distance explains.</summary>
+    private static readonly TimeSpan DistanceMax = TimeSpan.FromMilliseconds(400);
+
+    // The round trip without delays. It rises by a millisecond a second, so that a longer route becomes the norm within minutes.
+    private TimeSpan _shortest = DistanceMax;
+    private TimeSpan? _lastLate;
     private TimeSpan? _lastStall;
     private TimeSpan _lastReply;
     private bool _peerSeesStalls;
@@ -25,18 +29,20 @@ internal sealed class RoundTrips(TimeSpan slowAfter)
     /// <summary>The moving average; zero before the first reply.</summary>
     public TimeSpan Smoothed { get; private set; }
 
-    /// <param name="isBusy">Whether this node's traffic explains a delay.</param>
+    /// <param name="isBusy">Whether the traffic of either node explains a delay.</param>
     /// <param name="peerSeesStalls">Whether the peer reports that its own heartbeats on this link stall.</param>
     public void Record(TimeSpan now, TimeSpan roundTrip, bool isBusy, bool peerSeesStalls)
     {
         Smoothed = Smoothed == TimeSpan.Zero ? roundTrip : Smoothed + ((roundTrip - Smoothed) / 4);
-        _shortest = roundTrip < _shortest ? roundTrip : _shortest;
+        _shortest = new[] { roundTrip, _shortest + ((now - _lastReply) / 1_000), DistanceMax }.Min();
 
         // The margin lets a delay of just the threshold count in spite of jitter.
         var sentAt = now - roundTrip;
-        var isLate = roundTrip - _shortest > slowAfter * 0.9 && !isBusy && !(sentAt < _lastStall);
+        var isLate = roundTrip - _shortest > slowAfter * 0.9;
+        var isNewStall = isLate && !isBusy && !(sentAt < _lastStall);
+        _lastLate = isLate ? now : _lastLate;
         var endsBackoff = SeesStalls(now) && now - _lastReply > Memory / 2;
-        if (isLate || endsBackoff)
+        if (isNewStall || endsBackoff)
         {
             _stalls = HasStalledLately(now) ? Math.Min(_stalls + 1, StallsOfBadLink) : 1;
             _lastStall = now;
@@ -44,6 +50,9 @@ internal sealed class RoundTrips(TimeSpan slowAfter)
 
         (_lastReply, _peerSeesStalls) = (now, peerSeesStalls && !isBusy);
     }
+
+    /// <summary>Whether a recent reply was late, even if traffic explains that.</summary>
+    public bool WasLate(TimeSpan now) => now - _lastLate < Memory;
 
     public bool HasStalledLately(TimeSpan now) => _lastReply - _lastStall < Memory && now - _lastReply < SilenceMax;
 

@@ -20,6 +20,10 @@ internal readonly record struct HeartbeatBody(WriteTimestamp Latest, ClockReadin
     private const int BytesWithoutHealth = 3 * sizeof(long);
     private const byte WasConfirmedFlag = 1;
     private const byte SeesStallsFlag = 2;
+    private const byte IsOverloadedFlag = 4;
+
+    /// <summary>Whether the sender is busy and all its links are late, so that a delay is not the receiver's fault.</summary>
+    public bool IsOverloaded { get; init; }
 
     /// <summary>In a reply: whether the sender's own heartbeats to the receiver stall. A starved process cannot see its delays itself.</summary>
     public bool SeesStalls { get; init; }
@@ -31,7 +35,9 @@ internal readonly record struct HeartbeatBody(WriteTimestamp Latest, ClockReadin
         BinaryPrimitives.WriteInt64BigEndian(destination[8..], clocks.Time);
         BinaryPrimitives.WriteInt64BigEndian(destination[16..], StampCeiling.Microseconds);
         BinaryPrimitives.WriteInt64BigEndian(destination[24..], clocks.WallClock);
-        destination[32] = (byte)((clocks.WasConfirmed ? WasConfirmedFlag : 0) | (SeesStalls ? SeesStallsFlag : 0));
+        destination[32] = (byte)((clocks.WasConfirmed ? WasConfirmedFlag : 0)
+            | (SeesStalls ? SeesStallsFlag : 0)
+            | (IsOverloaded ? IsOverloadedFlag : 0));
         destination[33] = (byte)health.Sickness;
         BinaryPrimitives.WriteUInt16BigEndian(destination[34..], ushort.CreateSaturating(health.BadLinks));
         BinaryPrimitives.WriteUInt32BigEndian(destination[36..], uint.CreateSaturating(health.DiskDelay.TotalMilliseconds));
@@ -61,6 +67,10 @@ internal readonly record struct HeartbeatBody(WriteTimestamp Latest, ClockReadin
         var clocks = new ClockReading(time, BinaryPrimitives.ReadInt64BigEndian(body[24..]), (body[32] & WasConfirmedFlag) != 0);
         var diskDelay = TimeSpan.FromMilliseconds(BinaryPrimitives.ReadUInt32BigEndian(body[36..]));
         var health = new HealthReport((Sickness)body[33], diskDelay, BinaryPrimitives.ReadUInt16BigEndian(body[34..]));
-        return new HeartbeatBody(latest, clocks, ceiling, health) { SeesStalls = (body[32] & SeesStallsFlag) != 0 };
+        return new HeartbeatBody(latest, clocks, ceiling, health)
+        {
+            SeesStalls = (body[32] & SeesStallsFlag) != 0,
+            IsOverloaded = (body[32] & IsOverloadedFlag) != 0,
+        };
     }
 }

@@ -39,6 +39,7 @@ public sealed class LivenessMonitor : ILiveness, IRequestHandler, IAsyncDisposab
     private TimeSpan _nextPass;
     private TimeSpan _lastPass;
     private bool _isPassing;
+    private volatile bool _isOverloaded;
     private volatile bool _stopped;
     private long _stampCeiling;
 
@@ -334,6 +335,7 @@ public sealed class LivenessMonitor : ILiveness, IRequestHandler, IAsyncDisposab
 
         _lastPass = now;
         _traffic.Update(now, _peers.Count);
+        _isOverloaded = _traffic.IsBusy && !Array.Exists(peers, peer => peer.IsPrompt(now));
         List<PeerSigns> signs = [.. peers.Where(static peer => peer.IsWatched).Select(peer => peer.Signs(now))];
         Health.Update(now, _parts.Time.WallClockError, signs, _watchesAll);
     }
@@ -351,7 +353,8 @@ public sealed class LivenessMonitor : ILiveness, IRequestHandler, IAsyncDisposab
         peer.LargeBytes = bytes;
     }
 
-    private HeartbeatBody OwnBody() => new(_parts.Clock.Latest, _parts.Time.Read(), _parts.StampCeiling(), Health.Report);
+    private HeartbeatBody OwnBody() =>
+        new(_parts.Clock.Latest, _parts.Time.Read(), _parts.StampCeiling(), Health.Report) { IsOverloaded = _isOverloaded };
 
     private void SendHeartbeat(Peer peer)
     {

@@ -175,7 +175,7 @@ internal sealed class Peer(LivenessMonitor owner, NodeId id, FailureDetectionOpt
             if (answered)
             {
                 revived = _opinion.RecordReply(now);
-                _roundTrips.Record(now, roundTrip, owner.IsBusy, heard.SeesStalls);
+                _roundTrips.Record(now, roundTrip, owner.IsBusy || heard.IsOverloaded, heard.SeesStalls);
                 isSicknessNew = sickness != _sickness;
                 (_roundTrip, _report, _sickness) = (roundTrip, heard.Health, sickness);
                 again = !_opinion.IsAlive;
@@ -228,6 +228,14 @@ internal sealed class Peer(LivenessMonitor owner, NodeId id, FailureDetectionOpt
         using (_lock.Enter())
         {
             return IsWatched && _opinion.IsAlive && _roundTrips.HasStalledLately(now);
+        }
+    }
+
+    public bool IsPrompt(TimeSpan now)
+    {
+        using (_lock.Enter())
+        {
+            return _opinion.IsAlive && !_roundTrips.WasLate(now);
         }
     }
 

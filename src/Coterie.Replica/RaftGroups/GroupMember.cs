@@ -153,7 +153,12 @@ internal sealed class GroupMember : IAsyncDisposable
     {
         using (_context.Gate.Enter())
         {
-            Interlocked.Increment(ref _quietTicks);
+            // A leader must rest last, or its followers would campaign. Their disks may be as far behind as its own.
+            if (_context.Core.Role != RaftRole.Leader || State.Applied == _context.Core.Log.LastIndex)
+            {
+                Interlocked.Increment(ref _quietTicks);
+            }
+
             _driver.Tick();
             State.Resend();
             _requests.DropExpired();

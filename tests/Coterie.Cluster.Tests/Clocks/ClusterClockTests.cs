@@ -96,6 +96,17 @@ public sealed class ClusterClockTests
     }
 
     [Fact]
+    public void Two_of_three_nodes_that_start_minutes_apart_wait_for_the_third_clock()
+    {
+        _machine.Error = 480;
+        Follow(peers: 2);
+        Record(0, time: 0, wallClock: 0, wasConfirmed: false);
+        Assert.Equal((false, false), (_clock.IsConfirmed, _clock.WasConfirmed));
+        Record(1, time: 0, wallClock: 0, wasConfirmed: false);
+        Assert.Equal((0, true), (Time, _clock.IsConfirmed));
+    }
+
+    [Fact]
     public void A_single_node_follows_its_wall_clock()
     {
         Assert.False(_clock.IsConfirmed);

@@ -74,7 +74,7 @@ public sealed class NodeHealthTests : ILogger
         Run(seconds: 2, Peer(), Peer());
         Assert.Equal((Sickness.WrongClock, false), Verdict);
         _clockError = TimeSpan.FromMilliseconds(20);
-        Run(seconds: 2, Peer(), Peer());
+        Run(seconds: 3, Peer(), Peer());
         Assert.Collection(
             _log,
             static line => Assert.Contains("3.0 s behind", line, StringComparison.Ordinal),

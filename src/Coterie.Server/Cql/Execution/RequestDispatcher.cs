@@ -71,7 +71,7 @@ internal sealed class RequestDispatcher : IRequestDispatcher
         {
             if (refusal is CqlInvalidException)
             {
-                RefuseIfSick(null);
+                RefuseIfSick(request, plan: null);
             }
 
             await _services.Metadata.ConfirmAsync(refusal.Message);
@@ -200,7 +200,7 @@ internal sealed class RequestDispatcher : IRequestDispatcher
             $"The batch has {request.Statements.Count} statements",
             new TraceSubject("BATCH", request.Keyspace, null, null),
             TraceParameters.Of(request));
-        RefuseIfSick(plan: null);
+        RefuseIfSick(request, plan: null);
         return _services.Access.Shares.Of(request.Session.Login) is { } turns ? RunBatchLimitedAsync(turns, request, kind) : _batches.ExecuteMessageAsync(request, kind);
     }
 
@@ -213,21 +213,23 @@ internal sealed class RequestDispatcher : IRequestDispatcher
             TraceParameters.Of(request, statement));
         request.Statement = statement;
         _services.Access.Control.Check(request.Session.Login, statement.Compiled.Plan);
-        RefuseIfSick(statement.Compiled.Plan);
+        RefuseIfSick(request, statement.Compiled.Plan);
         return _services.Access.Shares.Of(request.Session.Login) is { } turns && RoleLimiters.IsLimited(statement.Compiled.Plan)
             ? RunLimitedAsync(turns, request, statement)
             : RunPlanAsync(request, statement);
     }
 
     /// <summary>
-    /// Refuses a request that needs the disk or other nodes, with the one error after which drivers send any statement to the next node.
+    /// Refuses a request that needs the disk or other nodes, with the error after which the driver sends any statement to the next node.
     /// </summary>
     /// <param name="plan">Null for a BATCH message, or a statement that needs newer metadata.</param>
-    private void RefuseIfSick(Plan? plan)
+    private void RefuseIfSick(ClientRequest request, Plan? plan)
     {
         if (_services.Heartbeats.Health.Refusal is { } refusal && (plan is null or SchemaPlan or AccessPlan || RoleLimiters.IsLimited(plan)))
         {
-            throw new ClientErrorException(ErrorCode.Bootstrapping, refusal);
+            // The Node.js driver repeats only idempotent statements after IsBootstrapping. Some other drivers give up after Unavailable.
+            var isNodeJs = request.Session.StartupOptions.GetValueOrDefault("DRIVER_NAME", "").Contains("Node.js", StringComparison.Ordinal);
+            throw new ClientErrorException(isNodeJs ? ErrorCode.Unavailable : ErrorCode.Bootstrapping, refusal);
         }
     }
 

@@ -64,6 +64,10 @@ internal static class CqlErrors
                 }
 
                 break;
+            case ClientErrorException { Code: ErrorCode.Unavailable }:
+                var alone = new RequestOutcome(RequestResult.Unavailable, Required: 1, Answered: 0, Failed: 0, DataPresent: false);
+                WriteCounts(frame, code, alone, ConsistencyLevel.One, version, null);
+                break;
             case MetadataUnavailableException { Unconfirmed: { } count }:
                 var refusal = new RequestOutcome(RequestResult.Unavailable, count.Required, count.Answered, Failed: 0, DataPresent: false);
                 WriteCounts(frame, code, refusal, ConsistencyLevel.Serial, version, null);
