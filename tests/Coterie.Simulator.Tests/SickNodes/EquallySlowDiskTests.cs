@@ -9,6 +9,7 @@ public sealed class EquallySlowDiskTests
 {
     [Theory]
     [InlineData(0.4, true)]
+    [InlineData(3, true)]
     [InlineData(3, false)]
     public void If_all_disks_are_slow_no_node_refuses_and_the_leader_stays(double syncSeconds, bool hasLoad) => Script.Run(new(), script =>
     {
