@@ -1,5 +1,4 @@
 using Coterie.Dynamo.Tables;
-using Coterie.Model.Metadata;
 using Coterie.Model.Metadata.Drops;
 using Coterie.Simulator.Checkers;
 using Coterie.Simulator.Client;
