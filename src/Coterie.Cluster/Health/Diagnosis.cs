@@ -41,13 +41,13 @@ internal sealed class Diagnosis(TimeSpan slowAfter)
             | (hasSlowDisk ? Sickness.SlowDisk : Sickness.None)
             | (hasBadNetwork ? Sickness.BadNetwork : Sickness.None);
         Report = new HealthReport(sickness, disk.Peak, badLinks);
-        RefusesClients = (hasSlowDisk || (hasBadNetwork && badLinks == peers.Count)) && CanOthersServe(peers);
-    }
 
-    private static bool CanOthersServe(IReadOnlyList<PeerSigns> peers)
-    {
-        var able = peers.Where(peer => peer.Report is { } report && !report.Sickness.HasFlag(Sickness.SlowDisk) && report.BadLinks < peers.Count);
-        return able.Count() >= ReplicaCounts.Majority(peers.Count + 1) && able.Any(static peer => peer.IsLocal);
+        // Clients need a node in this data centre that reaches a majority.
+        var majority = ReplicaCounts.Majority(peers.Count + 1);
+        var able = peers.Where(peer => peer.Report is { } report
+            && !report.Sickness.HasFlag(Sickness.SlowDisk) && peers.Count + 1 - report.BadLinks >= majority);
+        var isUnable = (hasSlowDisk && able.Count() >= majority) || (hasBadNetwork && badLinks == peers.Count);
+        RefusesClients = isUnable && able.Any(static peer => peer.IsLocal);
     }
 
     /// <summary>A condition that counts only once it has lasted, and ends only once it has stayed away.</summary>

@@ -65,6 +65,8 @@ public sealed class NodeHealthTests : ILogger
         Assert.Equal((Sickness.BadNetwork, false), Verdict);
         Run(seconds: 3, Stalling(badLinks: 1), Stalling(badLinks: 1));
         Assert.Equal((Sickness.BadNetwork, true), Verdict);
+        Run(seconds: 3, Stalling(badLinks: 1), Dead);
+        Assert.Equal((Sickness.BadNetwork, true), Verdict);
     }
 
     [Fact]

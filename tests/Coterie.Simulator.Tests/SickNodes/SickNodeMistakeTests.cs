@@ -1,5 +1,6 @@
 using Coterie.Cluster.Membership;
 using Coterie.Simulator.Faults;
+using Coterie.Simulator.Mistakes;
 using Coterie.Simulator.Runs;
 using Coterie.Simulator.Tests.Runs;
 
@@ -37,6 +38,17 @@ public sealed class SickNodeMistakeTests
         "failed through a healthy node: increment with an id",
         "slow through a healthy node: schema change",
         "neither answered nor refused by the sick node");
+
+    [Fact]
+    public void A_read_repair_that_only_the_slow_replica_can_complete_is_found()
+    {
+        var run = new SickNodeRun { Kind = SicknessKind.HungSyncs };
+        var cluster = run.Cluster with
+        {
+            Tampering = static node => FrameMistakes.ReadRepairsDoNotCount(() => node.SlowDisk.SyncDelay == TimeSpan.Zero),
+        };
+        (run with { Cluster = cluster }).MustBeFound(run, 4, "failed through a healthy node: read of leaderless.at_quorum");
+    }
 
     /// <summary>Asserts that one seed shows all the harms with the mistaken options, and passes without them.</summary>
     private static void MustBeFound(SickNodeRun run, FailureDetectionOptions mistake, params string[] harms)

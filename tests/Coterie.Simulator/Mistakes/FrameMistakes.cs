@@ -47,6 +47,12 @@ public static class FrameMistakes
             ? (header with { Code = (byte)ReplyStatus.Overloaded }, [])
             : (header, body));
 
+    /// <summary>A replica's acknowledgement of a read repair does not count while the condition holds.</summary>
+    public static FrameTampering ReadRepairsDoNotCount(Func<bool> condition) => new((verb, header, body) =>
+        verb == Verb.ReadRepair && header.Kind == PeerFrameKind.Reply && condition()
+            ? (header with { Code = (byte)ReplyStatus.Failed }, [])
+            : (header, body));
+
     /// <summary>Messages omit their sender's epoch, so a receiver never learns that its metadata is stale.</summary>
     public static FrameTampering EpochsAreOmitted() => new(static (_, header, body) => (header with { Epoch = new Epoch(0) }, body));
 

@@ -19,7 +19,7 @@ internal sealed class LeaderBatches(ExecutionServices services, ItemParts items)
     private static readonly TimeSpan PauseMax = TimeSpan.FromMilliseconds(32);
 
     /// <returns>
-    /// Null on success, and Unavailable if not even the batch's record was written. A timeout has the type <c>Batch</c> if the batch
+    /// Null on success, and Unavailable if replicas were missing before the commit. A timeout has the type <c>Batch</c> if the batch
     /// committed but is not fully applied, and <c>BatchLog</c> if it is not known to have committed.
     /// </returns>
     public async Task<WriteFailure?> WriteAsync(MutationSet mutations)
@@ -40,7 +40,9 @@ internal sealed class LeaderBatches(ExecutionServices services, ItemParts items)
                 [.. parts.Select(static part => (part.Partition.Table.StorageId, TransactionRecord.KeyOfPartition(part.Partition.Key)))]);
             await items.Writer.TryPutBlind(records, TransactionRecord.KeyOf(records, record.Name), record.ToItem())!;
             hasRecord = true;
-            if (!await TryHoldAsync(parts, () => services.Time.GetElapsedTime(began) < maxWait)
+            var held = await HoldAsync(parts, () => services.Time.GetElapsedTime(began) < maxWait);
+            failure = held == RequestResult.Unavailable ? Failure(held, WriteType.BatchLog) : failure;
+            if (held != RequestResult.Success
                 || await items.Intents.DecideAsync(records, record, TransactionState.Committed) is not { HasCommitted: true })
             {
                 await items.Intents.FinishAsync(records, record with { State = TransactionState.Aborted });
@@ -81,8 +83,8 @@ internal sealed class LeaderBatches(ExecutionServices services, ItemParts items)
         return parts;
     }
 
-    /// <summary>Takes all partitions' write intents; returns true once all are held at once. Retakes any intent that a partition DELETE removed.</summary>
-    private async Task<bool> TryHoldAsync(List<Part> parts, Func<bool> hasTime)
+    /// <summary>Takes all partitions' write intents; succeeds once all are held at once. Retakes any intent that a partition DELETE removed.</summary>
+    private async Task<RequestResult> HoldAsync(List<Part> parts, Func<bool> hasTime)
     {
         try
         {
@@ -96,7 +98,7 @@ internal sealed class LeaderBatches(ExecutionServices services, ItemParts items)
 
                 if (Array.FindIndex(holders, holder => !IsOwn(holder)) is not (>= 0 and var first))
                 {
-                    return true;
+                    return RequestResult.Success;
                 }
 
                 await Task.WhenAll(parts.Skip(held).Zip(holders).Skip(first)
@@ -108,9 +110,10 @@ internal sealed class LeaderBatches(ExecutionServices services, ItemParts items)
         }
         catch (DynamoException e) when (e.IsTransient)
         {
+            return e.Status == 503 ? RequestResult.Unavailable : RequestResult.Timeout;
         }
 
-        return false;
+        return RequestResult.Timeout;
 
         bool IsOwn(PartitionIntent? holder) => holder?.Attempt == parts[0].Intent.Attempt;
     }
