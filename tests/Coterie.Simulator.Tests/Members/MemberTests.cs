@@ -39,7 +39,7 @@ public sealed class MemberTests
 
     [Fact]
     public void Raft_groups_keep_working_while_dead_members_are_removed() =>
-        (MemberRuns.LeaderRemovals with { Span = Short, Faults = MemberRuns.LeaderRemovals.Faults with { Remove = 24 } })
+        (MemberRuns.LeaderRemovals with { Span = Short, Faults = MemberRuns.LeaderRemovals.Faults with { Remove = 24, Join = 12 } })
             .MustHold(1, "given up while another is removed", "given up while another joins", "log Seated");
 
     [Fact]
