@@ -36,6 +36,8 @@ internal sealed class LabDisk(IStorageEngine engine, TimeProvider time) : IStora
 
     public bool TrySchedule(IStorageWork work) => engine.TrySchedule(work);
 
+    public bool TryProbeDisk(IStorageWork work) => engine.TryProbeDisk(work);
+
     public ValueTask RaiseFormatAsync(FormatLevel level) => engine.RaiseFormatAsync(level);
 
     public long ApproximateBytes() => engine.ApproximateBytes();
