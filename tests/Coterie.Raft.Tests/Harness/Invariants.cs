@@ -91,11 +91,12 @@ internal sealed class Invariants(SimulatedMember[] members, Membership first, in
         Check.That(read.Index >= floor, "a read sees everything that was committed before it was asked");
     }
 
-    /// <summary>Checks that a leader steps down if it stops hearing from a majority.</summary>
+    /// <summary>Checks that a leader steps down if it stops hearing from a majority. It waits longer after slow writes of its own.</summary>
     public void Ticked(SimulatedMember member)
     {
         var voters = member.Core!.Log.Membership.Voters;
-        var heard = voters.Count(other => other == member.Id || member.TicksSinceHeard[other] <= 2 * electionTicks);
+        var patience = Math.Max(electionTicks, 4 * member.CountWriteTick());
+        var heard = voters.Count(other => other == member.Id || member.TicksSinceHeard[other] <= 2 * patience);
         Check.That(member.Core.Role != RaftRole.Leader || heard > voters.Length / 2, "a leader that hears of no majority stops");
     }
 

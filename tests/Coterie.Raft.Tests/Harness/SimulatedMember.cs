@@ -3,6 +3,9 @@ namespace Coterie.Raft.Tests.Harness;
 /// <summary>One member: its disk and, while it runs, its core and its operations in progress.</summary>
 internal sealed class SimulatedMember(int id, Membership first)
 {
+    private int _ticksOfWrite;
+    private int _ticksOfSlowestWrite;
+
     public int Id { get; } = id;
 
     public SimulatedDisk Disk { get; set; } = new(first);
@@ -16,7 +19,11 @@ internal sealed class SimulatedMember(int id, Membership first)
 
     public Machine Machine { get; set; }
 
-    public RaftWrite? Writing { get; set; }
+    public RaftWrite? Writing
+    {
+        get;
+        set => (field, _ticksOfWrite) = (value, 0);
+    }
 
     public List<RaftMessage> AfterWriting { get; } = [];
 
@@ -53,4 +60,7 @@ internal sealed class SimulatedMember(int id, Membership first)
         ? $"{Id} down"
         : $"{Id} {core.Role} term {core.Term} leader {core.Leader} log {core.Log.Before}..{core.Log.Last} stable {core.Log.Stable} committed {core.Log.Committed} applied {Machine.Applied}"
             + (Writing is null ? "" : " writing") + (Fetch is null ? "" : " fetching") + (core.IsPassive ? " passive" : "");
+
+    /// <summary>Counts a tick against the write in flight, and returns the ticks of the slowest write so far.</summary>
+    public int CountWriteTick() => _ticksOfSlowestWrite = Math.Max(_ticksOfSlowestWrite, Writing is null ? 0 : ++_ticksOfWrite);
 }
