@@ -118,7 +118,11 @@ public sealed class NeededPermissionTests
         }).Select(static one => one.GetType()).ToHashSet();
 
         var changes = typeof(MetadataChange).Assembly.GetTypes().Where(static type => type.IsSubclassOf(typeof(MetadataChange)) && !type.IsSubclassOf(typeof(RoleChange)) && !type.IsSubclassOf(typeof(MembershipChange)) && !type.IsSubclassOf(typeof(DropChange)) && !type.IsAbstract);
-        Type[] notOfCql = [typeof(FormCluster), typeof(RaiseFormatLevel), typeof(ChangeAddresses), typeof(ReplaceTable), typeof(Model.Items.ChangeItemTable)];
+        Type[] notOfCql =
+        [
+            typeof(FormCluster), typeof(RaiseFormatLevel), typeof(ChangeAddresses), typeof(ReplaceTable), typeof(ResetFloors),
+            typeof(Model.Items.ChangeItemTable),
+        ];
         var statements = typeof(Plan).Assembly.GetTypes().Where(static type => (type.IsSubclassOf(typeof(Plan)) || type.IsSubclassOf(typeof(AccessRequest))) && !type.IsAbstract);
         Assert.Empty(statements.Concat(changes.Except(notOfCql)).Where(type => !plans.Contains(type)).Select(static type => type.Name));
     }
