@@ -216,9 +216,10 @@ internal sealed class PartitionProposer(ClusterContext cluster, Random random)
             share = random.NextDouble();
         }
 
-        // The winner needs a round trip for each of its three phases.
-        var doubled = cluster.Distances.Wait(PauseFirst, trips: 1, voters.Nodes) * (1 << Math.Min(attempt, 10));
-        var longest = cluster.Distances.Wait(PauseMax, trips: 3, voters.Nodes);
+        // The winner needs a round trip to a majority for each of its three phases, so one slow link must not lengthen the pause.
+        NodeId[] nearest = [.. ToAsk(voters).OrderBy(cluster.Liveness.RoundTripTo).Take(voters.Majority)];
+        var doubled = cluster.Distances.Wait(PauseFirst, trips: 1, nearest) * (1 << Math.Min(attempt, 10));
+        var longest = cluster.Distances.Wait(PauseMax, trips: 3, nearest);
         return Task.Delay((doubled < longest ? doubled : longest) * share, cluster.Time);
     }
 
