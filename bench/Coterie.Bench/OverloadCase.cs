@@ -34,11 +34,12 @@ internal static class OverloadCase
     {
         var maximum = Run("at most", load with { Warmup = TimeSpan.FromSeconds(20), Duration = (duration / 5) + TimeSpan.FromSeconds(5) }).ThroughputPerSecond;
         var overload = Task.Run(() => Run("twice that", load with { InFlight = StreamsMax, Pause = Pause, Rate = 2 * maximum, Duration = duration }));
-        var (memory, fewestUp) = (new List<double>(), double.MaxValue);
+        var (memory, fewestUp, mostSick) = (new List<double>(), double.MaxValue, 0.0);
         while (await Task.WhenAny(overload, Task.Delay(TimeSpan.FromSeconds(1))) != overload)
         {
             memory.Add(cluster.MemoryOfLargest() / 1e6);
             fewestUp = Math.Min(fewestUp, await cluster.MetricAsync("coterie_node_up"));
+            mostSick = Math.Max(mostSick, await cluster.MetricAsync("coterie_sick"));
         }
 
         var during = await overload;
@@ -47,9 +48,10 @@ internal static class OverloadCase
         var allUp = await cluster.MetricAsync("coterie_node_up");
         Console.WriteLine(FormattableString.Invariant(
             $"answered {during.ThroughputPerSecond / maximum:P0} of the maximum; largest node {middle:F0} MB, then {end:F0}; at least {fewestUp} of {allUp} nodes seen as up"));
+        Console.WriteLine(FormattableString.Invariant($"at most {mostSick} nodes sick"));
         return during.ThroughputPerSecond >= ShareOfMaximumMin * maximum && during.P999Ms <= WriteTimeout.TotalMilliseconds
             && during.Errors.Keys.All(static error => error == "Overloaded")
-            && end <= middle * MemoryGrowthMax && fewestUp == allUp
+            && end <= middle * MemoryGrowthMax && fewestUp == allUp && mostSick == 0
             && after.Errors.Count == 0 && after.P50Ms <= NormalMillisecondsMax;
     }
 
