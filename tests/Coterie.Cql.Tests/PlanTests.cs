@@ -180,13 +180,13 @@ public sealed class PlanTests
             Append(plan, values, set);
         }
 
-        var before = GC.GetAllocatedBytesForCurrentThread();
-        for (var i = 0; i < 100; i++)
+        Allocation.AssertAtMost(0, () =>
         {
-            Append(plan, values, set);
-        }
-
-        Assert.Equal(0, GC.GetAllocatedBytesForCurrentThread() - before);
+            for (var i = 0; i < 100; i++)
+            {
+                Append(plan, values, set);
+            }
+        });
     }
 
     [Fact]
@@ -195,13 +195,13 @@ public sealed class PlanTests
         var plan = _db.Compile<SelectPlan>("SELECT v FROM t WHERE a = ? AND b = ? AND c = ?");
         var values = Values.Bind(1, "key", 5L);
         plan.Reads(values, 1);
-        var before = GC.GetAllocatedBytesForCurrentThread();
-        for (var i = 0; i < 100; i++)
+        Allocation.AssertAtMost(100 * 450, () =>
         {
-            plan.Reads(values, 1);
-        }
-
-        Assert.InRange((GC.GetAllocatedBytesForCurrentThread() - before) / 100, 1, 450);
+            for (var i = 0; i < 100; i++)
+            {
+                plan.Reads(values, 1);
+            }
+        });
     }
 
     [Fact]
@@ -220,13 +220,13 @@ public sealed class PlanTests
         var partition = new PartitionRows { Token = reader.Token, PartitionKey = reader.PartitionKey.ToArray(), Rows = [.. Enumerable.Repeat(row, 1_000)] };
         var projector = _db.Compile<SelectPlan>("SELECT * FROM t").CreateProjector(Values.Bind(), 5);
         var rows = new ArrayBufferWriter<byte>(1024 * 1024);
-        projector.Project(partition, 1_000, rows);
-        rows.ResetWrittenCount();
-        var before = GC.GetAllocatedBytesForCurrentThread();
-        var count = projector.Project(partition, 900, rows);
-        var allocated = GC.GetAllocatedBytesForCurrentThread() - before;
+        var count = projector.Project(partition, 1_000, rows);
+        Allocation.AssertAtMost(900, () =>
+        {
+            rows.ResetWrittenCount();
+            count = projector.Project(partition, 900, rows);
+        });
         Assert.Equal(900, count);
-        Assert.InRange(allocated, 0, 900);
     }
 
     private static void Append(ModificationPlan plan, BoundValues values, MutationSet set)

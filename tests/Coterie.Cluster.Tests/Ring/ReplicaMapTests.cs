@@ -80,13 +80,13 @@ public sealed class ReplicaMapTests
         var map = ReplicaMap.Create(TokenAllocation.Even([TestNodes.Node(1), TestNodes.Node(2), TestNodes.Node(3)]), new SimpleStrategy(3), "dc1");
         var found = map.Lookup(new Token(0));
 
-        var before = GC.GetAllocatedBytesForCurrentThread();
-        for (var i = 0; i < 1_000; i++)
+        Allocation.AssertAtMost(0, () =>
         {
-            found = map.Lookup(new Token(i * 1_000_000_007_000_007L));
-        }
-
-        Assert.Equal(0, GC.GetAllocatedBytesForCurrentThread() - before);
+            for (var i = 0; i < 1_000; i++)
+            {
+                found = map.Lookup(new Token(i * 1_000_000_007_000_007L));
+            }
+        });
         Assert.Equal(3, found.Count);
     }
 

@@ -46,24 +46,20 @@ public sealed class DecoderFuzzTests
 
     private static bool Survives(Decode decode, byte[] damaged)
     {
-        var before = GC.GetAllocatedBytesForCurrentThread();
-        var isTaken = true;
-        try
+        var (limit, isTaken) = (BytesAlways + ((long)damaged.Length * BytesForEach), false);
+        Allocation.AssertAtMost(limit, () => isTaken = Accepts(decode, damaged), () => Convert.ToHexString(damaged));
+        return isTaken;
+    }
+
+    private static bool Accepts(Decode decode, byte[] damaged)
+    {
+        var failure = Record.Exception(() => decode(damaged));
+        if (failure is not (null or MalformedDataException))
         {
-            decode(damaged);
-        }
-        catch (MalformedDataException)
-        {
-            isTaken = false;
-        }
-        catch (Exception exception)
-        {
-            Assert.Fail($"{exception.GetType().Name} from {Convert.ToHexString(damaged)}: {exception}");
+            Assert.Fail($"{failure.GetType().Name} from {Convert.ToHexString(damaged)}: {failure}");
         }
 
-        var allocated = GC.GetAllocatedBytesForCurrentThread() - before;
-        Assert.True(allocated <= BytesAlways + ((long)damaged.Length * BytesForEach), $"{allocated} bytes for {Convert.ToHexString(damaged)}");
-        return isTaken;
+        return failure is null;
     }
 
     private static (IReadOnlyList<byte[]> Seeds, Decode Decode) Of(string format) => format switch

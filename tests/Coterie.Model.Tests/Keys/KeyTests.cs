@@ -147,9 +147,8 @@ public sealed class KeyTests
         var destination = new ArrayBufferWriter<byte>(1024);
         ColumnSchema[] columns = [Column(NativeType.Text, true), Column(NativeType.TimeUuid, false), Column(NativeType.Int, true)];
         byte[][] values = ["some\0text"u8.ToArray(), TypeSamples.Uuid("00000000-0000-1001-8000-000000000000"), TypeSamples.Int(5)];
-        long Run()
+        Allocation.AssertAtMost(0, () =>
         {
-            var before = GC.GetAllocatedBytesForCurrentThread();
             for (var i = 0; i < 100; i++)
             {
                 destination.ResetWrittenCount();
@@ -160,12 +159,7 @@ public sealed class KeyTests
                     EntryKey.WriteClustering(columns[column], values[column], destination);
                 }
             }
-
-            return GC.GetAllocatedBytesForCurrentThread() - before;
-        }
-
-        Run();
-        Assert.Equal(0, Run());
+        });
     }
 
     [Fact]

@@ -131,9 +131,8 @@ public sealed class RowMergeTests
         var random = new PCG(stream: 1, seed: 1);
         var rows = Enumerable.Range(0, 200).Select(_ => RowGen.Encoded.Generate(random, null, out var _)).ToArray();
         var destination = new ArrayBufferWriter<byte>(1024 * 1024);
-        long Run()
+        Allocation.AssertAtMost(0, () =>
         {
-            var before = GC.GetAllocatedBytesForCurrentThread();
             foreach (var row in rows)
             {
                 destination.ResetWrittenCount();
@@ -142,12 +141,7 @@ public sealed class RowMergeTests
                 RowMerge.IsLive(row, 1);
                 RowMerge.Shadow(row, new Deletion(new WriteTimestamp(2), default), destination);
             }
-
-            return GC.GetAllocatedBytesForCurrentThread() - before;
-        }
-
-        Run();
-        Assert.Equal(0, Run());
+        });
     }
 
     [Theory]

@@ -173,13 +173,13 @@ public sealed class HybridClockTests
     {
         var clock = Started(0);
         clock.Next();
-        var before = GC.GetAllocatedBytesForCurrentThread();
-        for (var i = 0; i < 1000; i++)
+        Allocation.AssertAtMost(0, () =>
         {
-            clock.Next();
-        }
-
-        Assert.Equal(0, GC.GetAllocatedBytesForCurrentThread() - before);
+            for (var i = 0; i < 1000; i++)
+            {
+                clock.Next();
+            }
+        });
     }
 
     private HybridClock Started(long ceiling)

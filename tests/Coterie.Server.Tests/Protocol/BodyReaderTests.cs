@@ -36,11 +36,12 @@ public sealed class BodyReaderTests
     [Fact]
     public void Impossible_counts_are_rejected_before_anything_is_allocated()
     {
-        var before = GC.GetAllocatedBytesForCurrentThread();
-        Refuses("FFFF 0000", (ref r) => r.ReadCount(bytesEach: 4));
-        Refuses("FFFF 00000000", (ref r) => StartupMessage.Read(ref r));
-        Refuses("FFFF 0000", (ref r) => RegisterMessage.Read(ref r));
-        Assert.True(GC.GetAllocatedBytesForCurrentThread() - before < 64 * 1024);
+        Allocation.AssertAtMost((64 * 1024) - 1, () =>
+        {
+            Refuses("FFFF 0000", (ref r) => r.ReadCount(bytesEach: 4));
+            Refuses("FFFF 00000000", (ref r) => StartupMessage.Read(ref r));
+            Refuses("FFFF 0000", (ref r) => RegisterMessage.Read(ref r));
+        });
     }
 
     [Fact]
