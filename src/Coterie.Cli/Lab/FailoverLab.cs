@@ -35,7 +35,7 @@ internal sealed class FailoverLab(ILabCluster cluster, LabFaultKind kind, LabSet
                 new($"{LabStreams.LeaderlessKeyspace}.registers_{suffix}", servers, ConsistencyLevel.Serial, isLeaderless: true),
             ],
         };
-        await streams.CreateTablesAsync(servers[0], cancellationToken);
+        await streams.CreateTablesAsync([.. servers], cancellationToken);
         await leaders.LeaderAsync(cluster.Nodes, cancellationToken);
         await streams.ConnectedAsync(servers.Count, cancellationToken);
 
@@ -77,7 +77,7 @@ internal sealed class FailoverLab(ILabCluster cluster, LabFaultKind kind, LabSet
         report = report with { Warning = _overload.Warning(TimeSpan.FromMilliseconds(calmGap - (1000 / settings.Rate))) };
         if (report.IsRight && settings.Contact is not null)
         {
-            await streams.DropTablesAsync(servers[0], cancellationToken);
+            await streams.DropTablesAsync([.. servers], cancellationToken);
         }
 
         return report;

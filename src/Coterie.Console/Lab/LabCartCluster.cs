@@ -25,7 +25,7 @@ internal sealed class LabCartCluster(
             }
             catch (CqlErrorException e) when ((ErrorCode)e.Code
                 is ErrorCode.Unavailable or ErrorCode.Overloaded or ErrorCode.ReadTimeout or ErrorCode.WriteTimeout
-                or ErrorCode.ReadFailure or ErrorCode.WriteFailure)
+                or ErrorCode.ReadFailure or ErrorCode.WriteFailure or ErrorCode.Bootstrapping)
             {
                 // The nodes need a moment to notice that the network has split or healed.
                 await PauseAsync();

@@ -63,7 +63,7 @@ internal sealed class LabRun : IAsyncDisposable
         var run = new LabRun(workload, nodes.Places, time);
         try
         {
-            await run.Streams.CreateTablesAsync(running[0].Cql, cancellationToken);
+            await run.Streams.CreateTablesAsync(running.ConvertAll(static place => place.Cql), cancellationToken);
             await run.Streams.ConnectedAsync(running.Count, cancellationToken);
         }
         catch
@@ -128,17 +128,13 @@ internal sealed class LabRun : IAsyncDisposable
     /// <summary>Drops the run's tables. Called only if verification passed, so that the tables of a failed run can be inspected.</summary>
     private async Task DropAsync()
     {
-        foreach (var place in _places)
+        try
         {
-            try
-            {
-                await Streams.DropTablesAsync(place.Cql, _ending.Token);
-                return;
-            }
-            catch (Exception e) when (e is IOException or CqlErrorException)
-            {
-                // The next node may succeed.
-            }
+            await Streams.DropTablesAsync([.. _places.Select(static place => place.Cql)], _ending.Token);
+        }
+        catch (Exception e) when (e is IOException or CqlErrorException)
+        {
+            // Tables that remain do not disturb later runs, which use other names.
         }
     }
 }

@@ -39,9 +39,10 @@ public sealed class LabStreams : IAsyncDisposable
     /// <summary>Optional register clients. They run next to the streams, and their tables are created and dropped with the rest.</summary>
     public IReadOnlyList<LabRegisters> Registers { get; init; } = [];
 
-    /// <exception cref="IOException">The server does not answer.</exception>
+    /// <param name="servers">Tried in order: a server that is down, cut off or sick leaves the rest of the work to the next.</param>
+    /// <exception cref="IOException">The last server does not answer.</exception>
     /// <exception cref="CqlErrorException">The cluster refused a statement.</exception>
-    public Task CreateTablesAsync(CqlServer server, CancellationToken cancellationToken)
+    public Task CreateTablesAsync(IReadOnlyList<CqlServer> servers, CancellationToken cancellationToken)
     {
         var replication = $"replication = {{'class': 'SimpleStrategy', 'replication_factor': {Math.Min(Replicas, _nodes)}}}";
         string[] statements =
@@ -51,14 +52,14 @@ public sealed class LabStreams : IAsyncDisposable
             .. All.Select(static stream => stream.TableDefinition),
             .. Registers.Select(static registers => registers.TableDefinition),
         ];
-        return ExecuteAsync(server, statements, cancellationToken);
+        return ExecuteAsync(servers, statements, cancellationToken);
     }
 
     /// <inheritdoc cref="CreateTablesAsync"/>
-    public Task DropTablesAsync(CqlServer server, CancellationToken cancellationToken)
+    public Task DropTablesAsync(IReadOnlyList<CqlServer> servers, CancellationToken cancellationToken)
     {
         var tables = All.Select(static stream => stream.Table).Concat(Registers.Select(static registers => registers.Table));
-        return ExecuteAsync(server, tables.Select(static table => $"DROP TABLE IF EXISTS {table}"), cancellationToken);
+        return ExecuteAsync(servers, tables.Select(static table => $"DROP TABLE IF EXISTS {table}"), cancellationToken);
     }
 
     /// <summary>Waits until each stream is connected to this many nodes, or has timed out.</summary>
@@ -77,12 +78,26 @@ public sealed class LabStreams : IAsyncDisposable
         }
     }
 
-    private static async Task ExecuteAsync(CqlServer server, IEnumerable<string> statements, CancellationToken cancellationToken)
+    private static async Task ExecuteAsync(
+        IReadOnlyList<CqlServer> servers, IEnumerable<string> statements, CancellationToken cancellationToken)
     {
-        await using var client = await NodeClient.ConnectAsync(server, cancellationToken);
-        foreach (var statement in statements)
+        var pending = new Queue<string>(statements);
+        for (var i = 0; pending.Count > 0; i++)
         {
-            await client.QueryAsync(statement, ConsistencyLevel.Quorum, cancellationToken);
+            try
+            {
+                await using var client = await NodeClient.ConnectAsync(servers[i], cancellationToken);
+                while (pending.TryPeek(out var statement))
+                {
+                    await client.QueryAsync(statement, ConsistencyLevel.Quorum, cancellationToken);
+                    pending.Dequeue();
+                }
+            }
+            catch (Exception e) when (i < servers.Count - 1
+                && e is IOException or CqlErrorException { CodeName: "Unavailable" or "IsBootstrapping" })
+            {
+                // The next server continues with the statement that failed.
+            }
         }
     }
 }
