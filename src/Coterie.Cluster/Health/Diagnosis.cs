@@ -4,7 +4,7 @@ using Coterie.Model.Time;
 namespace Coterie.Cluster.Health;
 
 /// <summary>
-/// Decides whether this node is sick, by comparing it with its peers. What affects all nodes alike, such as overload, makes none of them
+/// Decides whether this node is sick, by comparing it with its peers. A common cause, such as overload, makes none of the nodes
 /// sick, because no other node would do their work better. Pure.
 /// </summary>
 /// <param name="slowAfter">The delay from which a disk counts as slow.</param>
@@ -15,10 +15,16 @@ internal sealed class Diagnosis(TimeSpan slowAfter)
 
     private static readonly TimeSpan Recovery = TimeSpan.FromSeconds(2);
 
+    /// <summary>How long bad links stay attributed to another node. Its links fail and recover one by one.</summary>
+    private static readonly TimeSpan Attribution = TimeSpan.FromSeconds(3);
+
     // A symptom must last until the peers have had time to notice it too, and to report that.
     private readonly Symptom _wrongClock = new(onset: TimeSpan.FromMilliseconds(950));
     private readonly Symptom _slowDisk = new(onset: TimeSpan.FromMilliseconds(950));
     private readonly Symptom _badNetwork = new(onset: TimeSpan.FromMilliseconds(1_200));
+
+    // The number of bad links that the peers' reports last explained, and when.
+    private (int Links, TimeSpan At) _explained;
 
     public HealthReport Report { get; private set; }
 
@@ -32,10 +38,8 @@ internal sealed class Diagnosis(TimeSpan slowAfter)
         var fasterDisks = reports.Count(report => report.DiskDelay * SlowerBy < disk.Sustained);
         var hasSlowDisk = _slowDisk.Update(now, disk.Sustained > slowAfter && fasterDisks > reports.Count / 2);
 
-        // A dead member costs every node one link. Both ends of a single bad link are sick, since neither can tell which is the cause.
         var badLinks = peers.Count(static peer => peer.Link != LinkState.Good);
-        var isWorst = reports.Exists(report => report.BadLinks < badLinks) && !reports.Exists(report => report.BadLinks > badLinks);
-        var hasBadNetwork = _badNetwork.Update(now, isWorst && (watchesAll || badLinks > peers.Count / 2));
+        var hasBadNetwork = _badNetwork.Update(now, HasWorstLinks(now, badLinks, peers) && (watchesAll || badLinks > peers.Count / 2));
 
         var sickness = (_wrongClock.Update(now, isClockWrong) ? Sickness.WrongClock : Sickness.None)
             | (hasSlowDisk ? Sickness.SlowDisk : Sickness.None)
@@ -48,6 +52,32 @@ internal sealed class Diagnosis(TimeSpan slowAfter)
             && !report.Sickness.HasFlag(Sickness.SlowDisk) && peers.Count + 1 - report.BadLinks >= majority);
         var isUnable = (hasSlowDisk && able.Count() >= majority) || (hasBadNetwork && badLinks == peers.Count);
         RefusesClients = isUnable && able.Any(static peer => peer.IsLocal);
+    }
+
+    /// <summary>
+    /// Whether this node has more bad links than some peer, and no peer has more. A dead member costs every node one link. Both ends of a
+    /// single bad link are the worst, since neither can tell which is the cause.
+    /// </summary>
+    private bool HasWorstLinks(TimeSpan now, int badLinks, IReadOnlyList<PeerSigns> peers)
+    {
+        // A report that came over a bad link may be too old to count that link.
+        List<int> others =
+        [
+            .. from peer in peers
+            where peer.Report is not null
+            select Math.Max(peer.Report!.Value.BadLinks, peer.Link == LinkState.Good ? 0 : 1),
+        ];
+        if (badLinks == 0 || others.Count == 0)
+        {
+            return false;
+        }
+
+        if (others.Max() > badLinks || others.Min() == badLinks)
+        {
+            _explained = (badLinks, now);
+        }
+
+        return badLinks > _explained.Links || now - _explained.At > Attribution;
     }
 
     /// <summary>A condition that counts only once it has lasted, and ends only once it has stayed away.</summary>

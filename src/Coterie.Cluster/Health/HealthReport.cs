@@ -5,7 +5,7 @@ namespace Coterie.Cluster.Health;
 /// <param name="BadLinks">The number of watched members whose replies stall or do not arrive.</param>
 internal readonly record struct HealthReport(Sickness Sickness, TimeSpan DiskDelay, int BadLinks);
 
-/// <summary>What this node knows about the health of a watched member.</summary>
+/// <summary>The health of a watched member, as this node sees it.</summary>
 /// <param name="Report">Null if the link is cut, or if the member's version reports no health.</param>
 /// <param name="IsLocal">Whether the member is in this node's data centre.</param>
 internal readonly record struct PeerSigns(LinkState Link, HealthReport? Report, bool IsLocal);

@@ -4,10 +4,14 @@ namespace Coterie.Cluster.Health;
 /// Judges the link to one peer by the round trips of its heartbeats. TCP turns packet loss into stalls of 200 ms and more, so a link is bad
 /// if it stalls repeatedly. One pause, however long, is one stall. Pure.
 /// </summary>
+/// <remarks>Under heavy loss, stalls are too long to be counted in time. So a link is bad from a long stall until a prompt reply.</remarks>
 /// <param name="slowAfter">A reply that this much delay has held back counts as a stall.</param>
 internal sealed class RoundTrips(TimeSpan slowAfter)
 {
     private const int StallsOfBadLink = 3;
+
+    /// <summary>A stall is long from this multiple of the threshold.</summary>
+    private const int LongStall = 5;
 
     /// <summary>Stalls that are further apart than this are unrelated, and a link without one for so long is good again.</summary>
     private static readonly TimeSpan Memory = TimeSpan.FromSeconds(4);
@@ -15,8 +19,8 @@ internal sealed class RoundTrips(TimeSpan slowAfter)
     /// <summary>How long a link still counts as stalling if no reply arrives, as when TCP backs off after repeated losses.</summary>
     private static readonly TimeSpan SilenceMax = TimeSpan.FromSeconds(20);
 
-    /// <summary>The longest round trip that distance explains.</summary>
-    private static readonly TimeSpan DistanceMax = TimeSpan.FromMilliseconds(400);
+    /// <summary>The longest round trip that distance explains. A longer one is due to overload or a fault.</summary>
+    public static readonly TimeSpan DistanceMax = TimeSpan.FromMilliseconds(400);
 
     // The round trip without delays. It rises by a millisecond a second, so that a longer route becomes the norm within minutes.
     private TimeSpan _shortest = DistanceMax;
@@ -24,6 +28,7 @@ internal sealed class RoundTrips(TimeSpan slowAfter)
     private TimeSpan? _lastStall;
     private TimeSpan _lastReply;
     private bool _peerSeesStalls;
+    private bool _isInLongStall;
     private int _stalls;
 
     /// <summary>The moving average; zero before the first reply.</summary>
@@ -41,6 +46,7 @@ internal sealed class RoundTrips(TimeSpan slowAfter)
         var isLate = roundTrip - _shortest > slowAfter * 0.9;
         var isNewStall = isLate && !isBusy && !(sentAt < _lastStall);
         _lastLate = isLate ? now : _lastLate;
+        _isInLongStall = isLate && !isBusy && (_isInLongStall || roundTrip - _shortest > slowAfter * LongStall);
         var endsBackoff = SeesStalls(now) && now - _lastReply > Memory / 2;
         if (isNewStall || endsBackoff)
         {
@@ -58,6 +64,6 @@ internal sealed class RoundTrips(TimeSpan slowAfter)
 
     public bool SeesStalls(TimeSpan now) => _stalls == StallsOfBadLink && HasStalledLately(now);
 
-    /// <summary>Whether either end sees repeated stalls.</summary>
-    public bool IsStalling(TimeSpan now) => SeesStalls(now) || (_peerSeesStalls && now - _lastReply < SilenceMax);
+    /// <summary>Whether either end sees repeated stalls, or a long one has not ended.</summary>
+    public bool IsStalling(TimeSpan now) => SeesStalls(now) || ((_peerSeesStalls || _isInLongStall) && now - _lastReply < SilenceMax);
 }

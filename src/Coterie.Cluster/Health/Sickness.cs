@@ -1,6 +1,6 @@
 namespace Coterie.Cluster.Health;
 
-/// <summary>What is wrong with a node that is alive. Part of the wire format.</summary>
+/// <summary>The faults of a node that is alive. Part of the wire format.</summary>
 [Flags]
 public enum Sickness : byte
 {

@@ -15,12 +15,17 @@ internal sealed class TrafficMeter(TransportCounters counters)
 
     private (TimeSpan At, long Frames, long Bytes) _before;
     private volatile bool _isBusy;
+    private volatile bool _hasPromptPeer;
 
     public bool IsBusy => _isBusy;
 
+    /// <summary>Whether this node is busy, and the replies of all its peers are late. The peers then excuse its delays too.</summary>
+    public bool IsOverloaded => _isBusy && !_hasPromptPeer;
+
     /// <summary>Calls must not overlap.</summary>
-    public void Update(TimeSpan now, int members)
+    public void Update(TimeSpan now, int members, bool hasPromptPeer)
     {
+        _hasPromptPeer = hasPromptPeer;
         if (now - _before.At < Window)
         {
             return;

@@ -1,3 +1,4 @@
+using Coterie.Cluster.Health;
 using Coterie.Cluster.Metadata;
 
 namespace Coterie.Cluster.Membership;
@@ -8,9 +9,6 @@ namespace Coterie.Cluster.Membership;
 /// </summary>
 public readonly struct Distances(IMetadataView metadata, ILiveness liveness)
 {
-    /// <summary>A longer round trip is taken for overload, not for distance.</summary>
-    private static readonly TimeSpan Longest = TimeSpan.FromMilliseconds(400);
-
     /// <summary>The wait for work in which any member may take part.</summary>
     public TimeSpan Wait(TimeSpan work, int trips) => Wait(work, trips, [.. metadata.Current.Nodes.Keys]);
 
@@ -26,6 +24,6 @@ public readonly struct Distances(IMetadataView metadata, ILiveness liveness)
             }
         }
 
-        return work + (trips * (farthest < Longest ? farthest : Longest));
+        return work + (trips * (farthest < RoundTrips.DistanceMax ? farthest : RoundTrips.DistanceMax));
     }
 }

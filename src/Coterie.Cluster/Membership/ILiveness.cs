@@ -14,7 +14,7 @@ public interface ILiveness
     /// </summary>
     bool IsHealthy(NodeId node) => IsAlive(node);
 
-    /// <summary>What a live node reports about itself.</summary>
+    /// <summary>The sickness that a live node reports about itself.</summary>
     Sickness SicknessOf(NodeId node) => Sickness.None;
 
     /// <summary>The smoothed round trip of heartbeats to the node; zero if unknown.</summary>

@@ -25,7 +25,6 @@ public sealed class LivenessMonitor : ILiveness, IRequestHandler, IAsyncDisposab
     private readonly long _start;
     private readonly TrackedLock _lock = new();
     private readonly LivenessEvents _events;
-    private readonly TrafficMeter _traffic;
     private readonly TaskCompletionSource _firstRound = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly ITimer _timer;
     private readonly Gossip _gossip;
@@ -39,7 +38,6 @@ public sealed class LivenessMonitor : ILiveness, IRequestHandler, IAsyncDisposab
     private TimeSpan _nextPass;
     private TimeSpan _lastPass;
     private bool _isPassing;
-    private volatile bool _isOverloaded;
     private volatile bool _stopped;
     private long _stampCeiling;
 
@@ -48,7 +46,7 @@ public sealed class LivenessMonitor : ILiveness, IRequestHandler, IAsyncDisposab
         _parts = parts;
         _start = parts.Time.GetTimestamp();
         _events = new LivenessEvents((node, isAlive) => Changed?.Invoke(node, isAlive), parts.Logger);
-        _traffic = new TrafficMeter(parts.Traffic);
+        Traffic = new TrafficMeter(parts.Traffic);
         Health = new NodeHealth(parts.SlowAfter, parts.DiskDelay, parts.Logger);
         _gossip = new Gossip(this, parts);
         _timer = parts.Time.CreateTimer(static state => ((LivenessMonitor)state!).OnTimer(), this, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
@@ -70,7 +68,7 @@ public sealed class LivenessMonitor : ILiveness, IRequestHandler, IAsyncDisposab
 
     internal TimeSpan Now => _parts.Time.GetElapsedTime(_start);
 
-    internal bool IsBusy => _traffic.IsBusy;
+    internal TrafficMeter Traffic { get; }
 
     public void Start()
     {
@@ -303,6 +301,9 @@ public sealed class LivenessMonitor : ILiveness, IRequestHandler, IAsyncDisposab
         }
 
         _parts.Time.Update();
+
+        // Both ends of a stalling link count as sick. Only their other links can show which of them is the cause.
+        var suspectsAllLinks = Health.Sickness.HasFlag(Sickness.BadNetwork);
         var isTimeInDoubt = _parts.Time.IsInDoubt;
         foreach (var peer in peers)
         {
@@ -319,7 +320,8 @@ public sealed class LivenessMonitor : ILiveness, IRequestHandler, IAsyncDisposab
             }
 
             // Send a nearly due heartbeat at once, to save a separate pass. A suspect link or clock needs more samples.
-            if (now >= peer.NextHeartbeat - _parts.Options.CheckInterval || peer.HasStalledLately(now) || isTimeInDoubt)
+            var needsSamples = peer.HasStalledLately(now) || (suspectsAllLinks && peer.IsAlive) || isTimeInDoubt;
+            if (now >= peer.NextHeartbeat - _parts.Options.CheckInterval || needsSamples)
             {
                 peer.NextHeartbeat = now + _parts.Time.UntilNext(_parts.Options.HeartbeatInterval);
                 SendHeartbeat(peer);
@@ -334,8 +336,7 @@ public sealed class LivenessMonitor : ILiveness, IRequestHandler, IAsyncDisposab
         }
 
         _lastPass = now;
-        _traffic.Update(now, _peers.Count);
-        _isOverloaded = _traffic.IsBusy && !Array.Exists(peers, peer => peer.IsPrompt(now));
+        Traffic.Update(now, _peers.Count, hasPromptPeer: Array.Exists(peers, peer => peer.IsPrompt(now)));
         List<PeerSigns> signs = [.. peers.Where(static peer => peer.IsWatched).Select(peer => peer.Signs(now))];
         Health.Update(now, _parts.Time.WallClockError, signs, _watchesAll);
     }
@@ -354,7 +355,7 @@ public sealed class LivenessMonitor : ILiveness, IRequestHandler, IAsyncDisposab
     }
 
     private HeartbeatBody OwnBody() =>
-        new(_parts.Clock.Latest, _parts.Time.Read(), _parts.StampCeiling(), Health.Report) { IsOverloaded = _isOverloaded };
+        new(_parts.Clock.Latest, _parts.Time.Read(), _parts.StampCeiling(), Health.Report) { IsOverloaded = Traffic.IsOverloaded };
 
     private void SendHeartbeat(Peer peer)
     {
@@ -547,8 +548,3 @@ public sealed class LivenessMonitor : ILiveness, IRequestHandler, IAsyncDisposab
 
     private Peer? Find(NodeId node) => Volatile.Read(ref _peers).GetValueOrDefault(node);
 }
-
-/// <summary>A snapshot of one peer's health, for <c>status</c> and metrics.</summary>
-/// <param name="Phi">The suspicion level; the peer is convicted when it reaches the threshold.</param>
-/// <param name="RoundTrip">The round-trip time of the last answered heartbeat; null if there was none.</param>
-public sealed record PeerHealth(NodeId Node, bool IsAlive, double Phi, TimeSpan Silence, TimeSpan? RoundTrip);

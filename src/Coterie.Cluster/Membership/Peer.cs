@@ -36,7 +36,7 @@ internal sealed class Peer(LivenessMonitor owner, NodeId id, FailureDetectionOpt
     /// <inheritdoc cref="ILiveness.IsHealthy"/>
     public bool IsHealthy => _isAlive && !_hasBadLink && !_sickness.DelaysRequests();
 
-    /// <summary>What the peer reports about itself; none unless it is alive and being probed.</summary>
+    /// <summary>The sickness that the peer reports about itself; none unless it is alive and being probed.</summary>
     public Sickness Sickness => _isAlive && _isProbed ? _sickness : Sickness.None;
 
     public TimeSpan SmoothedRoundTrip => _roundTrips.Smoothed;
@@ -175,7 +175,7 @@ internal sealed class Peer(LivenessMonitor owner, NodeId id, FailureDetectionOpt
             if (answered)
             {
                 revived = _opinion.RecordReply(now);
-                _roundTrips.Record(now, roundTrip, owner.IsBusy || heard.IsOverloaded, heard.SeesStalls);
+                _roundTrips.Record(now, roundTrip, owner.Traffic.IsBusy || heard.IsOverloaded, heard.SeesStalls);
                 isSicknessNew = sickness != _sickness;
                 (_roundTrip, _report, _sickness) = (roundTrip, heard.Health, sickness);
                 again = !_opinion.IsAlive;

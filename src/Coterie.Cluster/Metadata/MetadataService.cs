@@ -95,7 +95,7 @@ public sealed class MetadataService : IMetadataView, IMetadataChanger, IEpochGat
     internal Task JoinAsync(ClusterMetadata metadata) => _log.JumpAsync(metadata);
 
     /// <summary>Fetches every acknowledged change that this node has missed. Call it before saying that something does not exist.</summary>
-    /// <param name="answer">What the client would be told from the present metadata, for the error's message.</param>
+    /// <param name="answer">The answer according to the present metadata, for the error's message.</param>
     /// <exception cref="MetadataUnavailableException">No majority of the voters has answered.</exception>
     public async Task ConfirmAsync(string? answer = null)
     {

@@ -61,12 +61,23 @@ public sealed class NodeHealthTests : ILogger
         Assert.Equal((Sickness.None, false), Verdict);
         Run(seconds: 3, Peer(), Stalling(badLinks: 2));
         Assert.Equal((Sickness.None, false), Verdict);
+
+        // The link stays attributed to the other node for three seconds.
+        Run(seconds: 3, Peer(), Dead);
+        Assert.Equal((Sickness.None, false), Verdict);
         Run(seconds: 3, Peer(), Dead);
         Assert.Equal((Sickness.BadNetwork, false), Verdict);
         Run(seconds: 3, Stalling(badLinks: 1), Stalling(badLinks: 1));
         Assert.Equal((Sickness.BadNetwork, true), Verdict);
         Run(seconds: 3, Stalling(badLinks: 1), Dead);
         Assert.Equal((Sickness.BadNetwork, true), Verdict);
+    }
+
+    [Fact]
+    public void An_old_report_from_the_far_end_of_a_bad_link_does_not_make_this_node_sick()
+    {
+        Run(seconds: 10, Peer(badLinks: 1), Stalling(badLinks: 0));
+        Assert.Equal((Sickness.None, false), Verdict);
     }
 
     [Fact]

@@ -11,16 +11,18 @@ public sealed class RoundTripsTests
     [InlineData("slow from the start", new[] { 900, 900, 900, 900, 900 }, 100, true)]
     [InlineData("overload", new[] { 1, 205, 1, 410, 1, 205 }, 10_000, false)]
     [InlineData("one pause", new[] { 1, 1_900, 1_400, 900, 400, 1 }, 100, false)]
+    [InlineData("heavy loss", new[] { 1, 1_400, 900, 600 }, 100, true)]
+    [InlineData("heavy overload", new[] { 1, 1_400, 900, 600 }, 10_000, false)]
     [InlineData("distance", new[] { 300, 320, 310, 330, 300 }, 100, false)]
     [InlineData("recovery", new[] { 1, 205, 205, 205, 1, 1, 1, 1, 1, 1, 1, 1, 1 }, 100, false)]
-    public void Only_repeated_stalls_without_much_traffic_make_a_link_bad(string situation, int[] trips, int framesPerBeat, bool isBad)
+    public void Only_repeated_or_long_stalls_without_much_traffic_make_a_link_bad(string situation, int[] trips, int framesPerBeat, bool isBad)
     {
         var (link, counters, now) = (new RoundTrips(TimeSpan.FromMilliseconds(200)), new TransportCounters(), TimeSpan.Zero);
         var traffic = new TrafficMeter(counters);
         foreach (var (beat, trip) in trips.Index())
         {
             counters.FramesReceived.Add(framesPerBeat);
-            traffic.Update(TimeSpan.FromMilliseconds(500 * beat), members: 3);
+            traffic.Update(TimeSpan.FromMilliseconds(500 * beat), members: 3, hasPromptPeer: true);
             now = TimeSpan.FromMilliseconds((500 * beat) + trip);
             link.Record(now, TimeSpan.FromMilliseconds(trip), traffic.IsBusy, peerSeesStalls: false);
         }

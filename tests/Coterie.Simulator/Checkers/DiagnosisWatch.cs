@@ -30,7 +30,7 @@ internal sealed class DiagnosisWatch(SimulatedCluster cluster, SimulatedNode vic
     }
 
     /// <summary>Call it once the node has had time to recover.</summary>
-    /// <param name="cause">What must have been reported. A node with a bad network may have been reported as down instead.</param>
+    /// <param name="cause">The cause that must be reported. A node with a bad network may be reported as down instead.</param>
     public IEnumerable<string> Check(Sickness cause)
     {
         if (cause != Sickness.None && !(cause == Sickness.BadNetwork && _wasReportedDown))

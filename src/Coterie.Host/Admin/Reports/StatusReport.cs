@@ -21,7 +21,7 @@ public sealed record StatusReport(
     /// <summary>Why the reporting node cannot join its cluster yet. Null if the node is already a member, or if nothing has blocked its join.</summary>
     public string? JoinObstacle { get; init; }
 
-    /// <summary>What is wrong with the reporting node: "wrong clock", "slow disk", "bad network". Null from versions before 0.11.0.</summary>
+    /// <summary>The reporting node's faults: "wrong clock", "slow disk", "bad network". Null from versions before 0.11.0.</summary>
     public IReadOnlyList<string>? Sickness { get; init; }
 
     /// <summary>How far the reporting node's clock is ahead of the other nodes' clocks; negative if it is behind.</summary>
@@ -56,7 +56,7 @@ public sealed record PeerReport(string Id, string Datacenter, string Rack, strin
     /// <summary>True if the node was permanently removed and remains a member only until its data is re-replicated.</summary>
     public bool Removed { get; init; }
 
-    /// <summary>What the node's heartbeats report, as in <see cref="StatusReport.Sickness"/>.</summary>
+    /// <summary>The faults that the node's heartbeats report, as in <see cref="StatusReport.Sickness"/>.</summary>
     public IReadOnlyList<string>? Sickness { get; init; }
 }
 
