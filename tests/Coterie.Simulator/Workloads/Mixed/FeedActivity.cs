@@ -7,10 +7,10 @@ namespace Coterie.Simulator.Workloads.Mixed;
 /// <summary>Writes a row and follows the feed until its record appears. A late record counts as a failed request.</summary>
 internal sealed class FeedActivity(RecordingClient client, string keyspace) : IActivity
 {
-    private const int Shards = 3;
+    public static readonly TimeSpan PolledEvery = TimeSpan.FromMilliseconds(500);
+    public static readonly TimeSpan DelayMax = TimeSpan.FromSeconds(5);
 
-    private static readonly TimeSpan PolledEvery = TimeSpan.FromMilliseconds(500);
-    private static readonly TimeSpan DelayMax = TimeSpan.FromSeconds(5);
+    private const int Shards = 3;
 
     private readonly FeedHistory _history = new(Shards, isOrdered: keyspace == MixedWorkload.LeaderBased, allowsRepeats: false);
     private readonly List<int> _acknowledged = [];

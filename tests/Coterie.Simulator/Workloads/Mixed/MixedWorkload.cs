@@ -39,6 +39,11 @@ public sealed class MixedWorkload
     public void Start()
     {
         Simulation.Run(_client.Process, PrepareAsync, Limit);
+        foreach (var clock in _client.Cluster.Nodes.Select(static node => node.Machine.Clock).Append(_client.Clock))
+        {
+            clock.Offset += TombstoneActivity.Age;
+        }
+
         Simulation.RunFor(FirstElection);
         Array.ForEach(_activities, activity => _client.Process.Post(() => _ = RepeatAsync(activity)));
     }
@@ -77,12 +82,16 @@ public sealed class MixedWorkload
         new ItemActivity(client, "eventual_items", TableMode.Eventual) { Rule = RegisterRule.Real },
         new ItemActivity(client, "expiring_items", TableMode.Global) { Life = RegisterActivity.ShortLife },
         new ItemActivity(client, "transacted_items", TableMode.Global) { WritesTwoKeys = true },
+        new ItemActivity(client, "indexed_items", TableMode.Global) { IsIndexed = true, Rule = RegisterRule.Real },
+        new StreamActivity(client),
         new CounterActivity(client),
         new ContentionActivity(client, Leaderless),
         new ContentionActivity(client, LeaderBased),
         new FeedActivity(client, Leaderless),
         new FeedActivity(client, LeaderBased),
         new SchemaActivity(client),
+        new TombstoneActivity(client, Leaderless),
+        new TombstoneActivity(client, LeaderBased),
     ];
 
     private async Task PrepareAsync()

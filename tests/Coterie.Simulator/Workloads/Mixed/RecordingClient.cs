@@ -25,13 +25,15 @@ internal sealed class RecordingClient
     {
         Cluster = cluster;
         Random = cluster.Simulation.RandomStream("mixed workload");
-        Process = new SimulatedMachine(cluster.Simulation, "c30", 3_001, new IPAddress([10, 0, 30, 1]), new SimulatedClock()).Start();
+        Process = new SimulatedMachine(cluster.Simulation, "c30", 3_001, new IPAddress([10, 0, 30, 1]), Clock).Start();
         _dynamo = new DynamoClient(Process, Random);
     }
 
     public SimulatedCluster Cluster { get; }
 
     public SimulatedProcess Process { get; }
+
+    public SimulatedClock Clock { get; } = new();
 
     public SeededRandom Random { get; }
 
