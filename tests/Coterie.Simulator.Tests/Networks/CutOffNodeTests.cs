@@ -6,6 +6,7 @@ using Coterie.Model.Metadata.Access;
 using Coterie.Server.Dynamo;
 using Coterie.Simulator.Client;
 using Coterie.Simulator.Kernel;
+using Coterie.Simulator.Mistakes;
 using Coterie.Simulator.Tests.Items;
 using Coterie.Simulator.Tests.Runs;
 using Coterie.Simulator.Workloads;
@@ -59,6 +60,23 @@ public sealed class CutOffNodeTests
         Expect(script, CqlOutcome.Ok, statements);
         Expect(script, CqlOutcome.Refused, "SELECT k FROM s.never");
         Assert.Equal(CqlOutcome.Ok, script.AskOnce("SELECT key FROM system.local", Apart, Serial).Outcome);
+    });
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_new_table_is_denied_only_if_failed_queries_confirm_the_metadata(bool isPlanted) => Script.Run(new(), script =>
+    {
+        CreateSchemaAndCutOff(script);
+        script.Must("CREATE TABLE s.later (k int PRIMARY KEY)");
+        script.Wait(10);
+        script.Reconnect(_ => FrameMistakes.MetadataPullsFail(failuresConfirm: isPlanted));
+        script.Cluster.Simulation.Network.HealAll();
+        script.Wait(10);
+
+        var answer = script.AskOnce("SELECT k FROM s.later", Apart);
+        Assert.Contains("does not exist", answer.Text, StringComparison.Ordinal);
+        Assert.Equal(isPlanted ? CqlOutcome.Refused : CqlOutcome.Unavailable, answer.Outcome);
     });
 
     [Fact]

@@ -1,6 +1,8 @@
 using System.Net;
 using Coterie.Simulator.Client;
+using Coterie.Simulator.Cluster;
 using Coterie.Simulator.Kernel;
+using Coterie.Simulator.Mistakes;
 using Coterie.Simulator.Tests.Runs;
 using Coterie.Simulator.Workloads;
 
@@ -9,8 +11,24 @@ namespace Coterie.Simulator.Tests.Networks;
 /// <summary>Two data centres are 70 ms apart on average. That makes requests slower by their round trips, and does no other harm.</summary>
 public sealed class FarNodesTests
 {
+    private static readonly SimulatedClusterOptions Options = new() { Nodes = 4, Datacenters = 2 };
+
     [Fact]
-    public void Readers_neither_fail_nor_stall_conditional_writes() => Script.Run(new() { Nodes = 4, Datacenters = 2 }, script =>
+    public void Readers_neither_fail_nor_stall_conditional_writes() => Script.Run(Options, static script => Assert.Null(HarmOf(script)));
+
+    [Fact]
+    public void A_fixed_wait_for_a_commit_is_found() => Script.Run(Options, static script =>
+    {
+        foreach (var node in script.Cluster.Nodes)
+        {
+            PaxosMistakes.IgnoreDistances(node.Node!.PendingProposals!);
+        }
+
+        Assert.NotNull(HarmOf(script));
+    });
+
+    /// <summary>How the readers of a row harm its conditional writes; null if they do not.</summary>
+    private static string? HarmOf(Script script)
     {
         var (simulation, nodes, reads) = (script.Cluster.Simulation, script.Cluster.Nodes, 0);
         script.Must(
@@ -28,12 +46,15 @@ public sealed class FarNodesTests
         var client = new SimulatedMachine(simulation, "readers", 101, new IPAddress([10, 0, 1, 2]), new SimulatedClock()).Start();
         client.Post(() => _ = Task.WhenAll(ReadAsync(nodes[1].Cql), ReadAsync(nodes[2].Cql)));
 
+        var failures = new List<string>();
         var withoutReaders = TimeOfWrites(key: 0);
+        Assert.Empty(failures);
         reads = 0;
         var withReaders = TimeOfWrites(key: 1);
 
-        Assert.True(withReaders < 1.5 * withoutReaders, $"{withReaders} with readers, {withoutReaders} without");
         Assert.True(reads > 30, $"{reads} reads");
+        return failures.FirstOrDefault()
+            ?? (withReaders < 1.5 * withoutReaders ? null : $"{withReaders} with readers, {withoutReaders} without");
 
         TimeSpan TimeOfWrites(int key)
         {
@@ -41,7 +62,10 @@ public sealed class FarNodesTests
             for (var value = 0; value < 60; value++)
             {
                 var answer = script.AskOnce($"UPDATE s.t SET v = {value} WHERE k = {key} IF v != -1", node: 0);
-                Assert.True(answer.Outcome == CqlOutcome.Ok, $"Write {value} to row {key}: {answer.Text}");
+                if (answer.Outcome != CqlOutcome.Ok)
+                {
+                    failures.Add($"Write {value} to row {key}: {answer.Text}");
+                }
             }
 
             return simulation.Now - began;
@@ -57,5 +81,5 @@ public sealed class FarNodesTests
                 await Task.Delay(TimeSpan.FromMilliseconds(20), client.Time);
             }
         }
-    });
+    }
 }

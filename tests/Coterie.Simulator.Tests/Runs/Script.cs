@@ -69,6 +69,20 @@ internal sealed class Script
         }
     }
 
+    /// <summary>Replaces all connections between nodes by ones that are tampered with.</summary>
+    public void Reconnect(Func<SimulatedNode, IStreamTampering> tampering)
+    {
+        var (network, nodes) = (Cluster.Simulation.Network, Cluster.Nodes);
+        network.Tampering = server => nodes.FirstOrDefault(node => node.Peer.Equals(server)) is { } target ? tampering(target) : null;
+        foreach (var (index, node) in nodes.Index())
+        {
+            foreach (var other in nodes.Take(index))
+            {
+                network.ResetConnections(node.Machine.Address, other.Machine.Address);
+            }
+        }
+    }
+
     public void RestartAll()
     {
         foreach (var node in Cluster.Nodes)

@@ -56,6 +56,21 @@ public static class FrameMistakes
     /// <summary>Messages omit their sender's epoch, so a receiver never learns that its metadata is stale.</summary>
     public static FrameTampering EpochsAreOmitted() => new(static (_, header, body) => (header with { Epoch = new Epoch(0) }, body));
 
+    /// <summary>Every query of the metadata's voters fails. Unlike a cut, this leaves a reply that a mistake can change.</summary>
+    /// <param name="failuresConfirm">The mistake: a failed query counts as the answer that there is no later epoch.</param>
+    public static FrameTampering MetadataPullsFail(bool failuresConfirm) => new((verb, header, body) =>
+    {
+        header = header with { Epoch = Epoch.Zero };
+        if (verb != Verb.MetadataPull || header.Kind != PeerFrameKind.Reply)
+        {
+            return (header, body);
+        }
+
+        // The version, epoch zero and no entries.
+        byte[] nothingNew = [1, .. new byte[sizeof(long) + sizeof(int)]];
+        return failuresConfirm ? (header, nothingNew) : (header with { Code = (byte)ReplyStatus.Failed }, []);
+    });
+
     /// <summary>A replica that stopped at its row limit claims to have no more rows, so the remaining rows appear absent.</summary>
     public static FrameTampering ShortReadsAreHidden() => new(static (verb, header, body) =>
         verb == Verb.Read && header.Kind == PeerFrameKind.Reply && header.Code == (byte)ReplyStatus.Ok && body.Length != ReadDigestBytes

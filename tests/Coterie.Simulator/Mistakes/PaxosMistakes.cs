@@ -2,11 +2,12 @@ using Coterie.Cluster.Consensus.Partitions;
 using Coterie.Cluster.Consensus.Paxos;
 using Coterie.Cluster.Transport;
 using Coterie.Model.Wire;
+using Coterie.Replica.Paxos;
 using Coterie.Storage;
 
 namespace Coterie.Simulator.Mistakes;
 
-/// <summary>Planted Paxos mistakes, simulated by tampering with messages between nodes.</summary>
+/// <summary>Planted Paxos mistakes, mostly simulated by tampering with messages between nodes.</summary>
 public static class PaxosMistakes
 {
     /// <summary>A replica that rejected a proposal is counted as having accepted it.</summary>
@@ -27,6 +28,23 @@ public static class PaxosMistakes
     /// <summary>Replicas accept a proposal without checking that their rows match those on which its condition was evaluated.</summary>
     public static FrameTampering RowsAreNotCompared() => new(static (verb, header, body) =>
         verb == Verb.PartitionAccept && header.Kind == PeerFrameKind.Request ? (header, (PartitionAccept.Decode(body) with { Expected = null }).ToBytes()) : (header, body));
+
+    /// <summary>A replica acknowledges a proposal below its floor, and then the commit, although it discards the rows.</summary>
+    public static FrameTampering DiscardedRowsAreAcknowledged() => new(static (verb, header, body) =>
+    {
+        var isStale = header.Kind == PeerFrameKind.Reply && header.Code == (byte)ReplyStatus.Stale;
+        var ok = header with { Code = (byte)ReplyStatus.Ok };
+        return verb switch
+        {
+            Verb.PartitionAccept when isStale => (ok, new PartitionReply(IsGranted: true, PartitionState.Initial, default).ToBytes()),
+            Verb.PartitionCommit when isStale => (ok, []),
+            _ => (header, body),
+        };
+    });
+
+    /// <summary>A replica gives a proposer a fixed time for its commit, however far away it is, and then competes with it.</summary>
+    public static void IgnoreDistances(PendingProposals proposals) =>
+        typeof(PendingProposals).GetProperty(nameof(PendingProposals.Distances))!.SetValue(proposals, null);
 
     private static FrameTampering Replies(Verb changed, Func<PartitionReply, PartitionReply> change) => new((verb, header, body) =>
         verb == changed && header.Kind == PeerFrameKind.Reply && header.Code == (byte)ReplyStatus.Ok ? (header, change(PartitionReply.Read(body)).ToBytes()) : (header, body));
