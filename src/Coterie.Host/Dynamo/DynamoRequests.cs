@@ -56,6 +56,12 @@ internal sealed class DynamoRequests(CoterieNode node, SignatureGate? gate, Dyna
             response.Headers.ContentEncoding = coding.Name;
         }
 
+        if (answer.Status == StatusCodes.Status503ServiceUnavailable)
+        {
+            // SDKs retry on the same connection while it is open. A balancer or DNS can send only a new one to another node.
+            response.Headers.Connection = "close";
+        }
+
         response.StatusCode = answer.Status;
         response.ContentType = JsonType;
         response.ContentLength = body.Length;
@@ -141,7 +147,7 @@ internal sealed class DynamoRequests(CoterieNode node, SignatureGate? gate, Dyna
 
     /// <summary>
     /// Serves load balancer probes as ScyllaDB's Alternator does: <c>/</c> reports whether the node is serving, and <c>/localnodes</c>
-    /// lists a data centre's live nodes.
+    /// lists a data centre's healthy nodes.
     /// </summary>
     private Task AnswerGetAsync(HttpContext context)
     {
@@ -155,11 +161,13 @@ internal sealed class DynamoRequests(CoterieNode node, SignatureGate? gate, Dyna
         if (request.Path == "/")
         {
             response.ContentType = "text/plain; charset=utf-8";
-            return response.WriteAsync($"healthy: {request.Host}");
+            var isSick = node.RefusesClients;
+            response.StatusCode = isSick ? StatusCodes.Status503ServiceUnavailable : StatusCodes.Status200OK;
+            return response.WriteAsync($"{(isSick ? "sick" : "healthy")}: {request.Host}");
         }
 
         var (datacenter, rack) = (request.Query["dc"].FirstOrDefault() ?? metadata.Nodes[node.Id].Datacenter, request.Query["rack"].FirstOrDefault());
-        var hosts = LocalNodes.Among(metadata.Nodes.Values.Where(one => node.Liveness!.IsAlive(one.Id)), datacenter, rack);
+        var hosts = LocalNodes.Among(metadata.Nodes.Values, node.Liveness!, datacenter, rack);
         response.ContentType = "application/json";
         return response.WriteAsync(new JsonArray([.. hosts.Select(static host => JsonValue.Create(host))]).ToJsonString());
     }
