@@ -31,6 +31,7 @@ fi
 if [[ "${1:-}" != --inside ]]; then
     if promtool="$(command -v promtool || command -v "$root/artifacts/promtool")"; then
         check "Prometheus takes the alerts" "$promtool" check rules "$root/packaging/monitoring/coterie-alerts.yml"
+        check "the alerts name a sick node and the cause" "$promtool" test rules "$root/tests/Packages/alerts.yml"
     else
         skip "Prometheus takes the alerts" "promtool could not be fetched"
     fi

@@ -101,27 +101,9 @@ internal static class StatusCommand
             Console.WriteLine($"{node.CqlAddress} names only itself in InitialNodes, and would start a second cluster if it lost its disk: replace that key with Join, and name other members");
         }
 
-        foreach (var (node, report) in views)
+        foreach (var line in views.SelectMany(SicknessLines.Of))
         {
-            // A node that is too sick to report its status may still answer heartbeats.
-            if ((report?.Sickness ?? node.Sickness) is [_, ..] causes)
-            {
-                Console.WriteLine($"{node.CqlAddress} is sick: {string.Join(", ", causes)}");
-            }
-        }
-
-        foreach (var (node, report) in views.Where(static view => view.Report?.ClockIsOff == true))
-        {
-            Console.WriteLine(string.Create(
-                CultureInfo.InvariantCulture,
-                $"{node.CqlAddress} has a clock that is {Math.Abs(report!.ClockOffsetSeconds):0.0} s {(report.ClockOffsetSeconds > 0 ? "ahead of" : "behind")} the other nodes' clocks: correct it"));
-        }
-
-        foreach (var (node, report) in views.Where(static view => view.Report?.FloorsAhead > 0))
-        {
-            Console.WriteLine(
-                $"{node.CqlAddress} refuses writes to {report!.FloorsAhead} tables because a wrong clock has moved their floors "
-                    + "into the future: correct all clocks, then run coterie reset-floors");
+            Console.WriteLine(line);
         }
 
         foreach (var (node, report) in views.Where(static view => view.Report?.CertificateEnds - DateTimeOffset.UtcNow < TlsOptions.WarnsBefore))

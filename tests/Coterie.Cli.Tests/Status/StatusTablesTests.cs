@@ -19,6 +19,18 @@ public sealed class StatusTablesTests
     }
 
     [Fact]
+    public void The_state_names_a_sickness_or_refused_writes()
+    {
+        var (a, b) = (View("a", epoch: 1), View("b", epoch: 1));
+        var lines = Lines(
+            200,
+            a with { Report = a.Report! with { Ready = false, Sickness = ["slow disk"] } },
+            b with { Report = b.Report! with { Sickness = [], FloorsAhead = 2 } });
+        Assert.Contains("| slow disk ", lines[3], StringComparison.Ordinal);
+        Assert.Contains("| refuses writes ", lines[4], StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_narrow_window_leaves_out_the_last_columns()
     {
         Assert.Contains("| id", Lines(200, View("a", epoch: 1))[1], StringComparison.Ordinal);

@@ -1,0 +1,26 @@
+# Run by: promtool test rules tests/Packages/alerts.yml
+rule_files: [../../packaging/monitoring/coterie-alerts.yml]
+tests:
+  - interval: 1m
+    input_series:
+      - { series: 'coterie_sick{instance="a", cause="slow disk"}', values: 0 1 1 }
+      - { series: 'coterie_sick{instance="a", cause="wrong clock"}', values: 0 0 0 }
+      # Too short for an alert.
+      - { series: 'coterie_sick{instance="b", cause="bad network"}', values: 0 0 1 }
+      - { series: 'coterie_floors_ahead{instance="a"}', values: 0 0 0 }
+      - { series: 'coterie_floors_ahead{instance="b"}', values: 0 3 3 }
+    alert_rule_test:
+      - alertname: CoterieNodeSick
+        eval_time: 2m
+        exp_alerts:
+          - exp_labels: { severity: ticket, instance: a, cause: slow disk }
+            exp_annotations:
+              summary: "a is sick: slow disk"
+              description: "The other nodes keep working. Mend it before a second node fails; its log has the figures."
+      - alertname: CoterieFloorsAhead
+        eval_time: 2m
+        exp_alerts:
+          - exp_labels: { severity: page, instance: b }
+            exp_annotations:
+              summary: "b refuses writes to 3 tables after a wrong clock"
+              description: "Correct all clocks, then run: coterie reset-floors"
