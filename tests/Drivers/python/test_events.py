@@ -1,6 +1,7 @@
 """What the driver is told without asking: nodes down and up, changes of the schema."""
 
 import collections
+import json
 
 from cassandra.policies import HostStateListener
 from conftest import with_all_pools
@@ -46,6 +47,24 @@ def test_the_driver_hears_that_a_node_went_down_and_came_back(connect):
         wait_until(lambda: ("UP", lost.address) in addresses(events), 30, "no event said that the node is back")
         assert all("remove" not in heard for heard in listener.heard.values())
         assert {node.address for node in cluster.others(lost)}.isdisjoint(address for _, address in addresses(events))
+        check_that_a_cut_off_node_does_not_report_all_peers_down(cluster, events)
+
+
+def check_that_a_cut_off_node_does_not_report_all_peers_down(cluster, events):
+    """gocql believes the events, and would be left with the one node that has no quorum."""
+    contact, *peers = cluster.nodes
+    events.clear()
+    for peer in peers:
+        peer.pause()
+    try:
+        wait_until(lambda: sum(node["up"] for node in json.loads(contact.get("/api/ring"))["nodes"]) == 1, 60, "the peers count as alive")
+        reported = {address for change, address in addresses(events) if change == "DOWN"}
+        assert len(reported) < len(peers)
+        peers[0].resume()
+        wait_until(lambda: ("DOWN", peers[1].address) in addresses(events), 60, "the event is not sent once a peer is back")
+    finally:
+        for peer in peers:
+            peer.resume()
 
 
 def test_a_change_of_the_schema_by_someone_else_reaches_the_metadata(cluster, session, session_on, keyspace):

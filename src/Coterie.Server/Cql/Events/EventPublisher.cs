@@ -171,7 +171,7 @@ internal sealed class EventPublisher(
             return;
         }
 
-        if (!isAlive)
+        if (!isAlive && !MayBeCutOff())
         {
             Publish(EventTypes.StatusChange, frame => NodeEventMessage.WriteStatus(frame, isUp: false, node.CqlAddress));
             return;
@@ -181,28 +181,32 @@ internal sealed class EventPublisher(
         {
             if (!_stopping.IsCancellationRequested && (!_probes.TryGetValue(id, out var running) || running.IsCompleted))
             {
-                _probes[id] = AnnounceUpAsync(id);
+                _probes[id] = AnnounceStatusAsync(id);
             }
         }
     }
 
-    /// <summary>Reports the peer as up once it accepts CQL connections, unless it goes down again first.</summary>
-    private async Task AnnounceUpAsync(NodeId node)
+    /// <summary>
+    /// Whether none of several peers is healthy. No peer is reported down then, because gocql would drop them all and use only this node.
+    /// </summary>
+    private bool MayBeCutOff() =>
+        _metadata.Current.Nodes is { Count: > 2 } nodes && !nodes.Keys.Any(id => id != self.Id && liveness.IsHealthy(id));
+
+    /// <summary>Reports a live peer as up once it accepts CQL connections, or a dead one as down once this node is not cut off.</summary>
+    private async Task AnnounceStatusAsync(NodeId node)
     {
         try
         {
             // Yield, so that the rest runs outside the failure detector's callback and the lock.
             await Task.Yield();
             // A peer that changed its address answers heartbeats before the metadata has the new address.
-            while (Serving(_metadata.Current, node) is { CqlAddress: var address } && liveness.IsAlive(node))
+            while (Serving(_metadata.Current, node) is { CqlAddress: var address })
             {
-                if (await AcceptsAsync(address))
+                var isUp = liveness.IsAlive(node);
+                var isConfirmed = isUp ? await AcceptsAsync(address) : !MayBeCutOff();
+                if (isConfirmed && liveness.IsAlive(node) == isUp)
                 {
-                    if (liveness.IsAlive(node))
-                    {
-                        Publish(EventTypes.StatusChange, frame => NodeEventMessage.WriteStatus(frame, isUp: true, address));
-                    }
-
+                    Publish(EventTypes.StatusChange, frame => NodeEventMessage.WriteStatus(frame, isUp, address));
                     return;
                 }
 
