@@ -26,6 +26,7 @@ public sealed class LabTests
     }
 
     [Fact]
+    [Long]
     public async Task Carts_survive_every_kind_of_fault_and_each_acknowledged_write_is_followed_by_a_read()
     {
         var lab = await CoterieCommand.RunAsync(
@@ -44,16 +45,18 @@ public sealed class LabTests
         });
     }
 
-    [Fact]
-    public async Task Events_survive_a_kill_without_lost_or_resurrected_data()
+    [Theory]
+    [InlineData("carts")]
+    [InlineData("events")]
+    public async Task Carts_and_events_survive_a_kill_without_lost_or_resurrected_data(string workload)
     {
         var lab = await CoterieCommand.RunAsync(
-            "lab", "failover", "--workload", "events", "--rounds", "1", "--calm", "1", "--down", "2", "--rate", "100", "--json");
+            "lab", "failover", "--workload", workload, "--rounds", "1", "--calm", "1", "--down", "2", "--rate", "100", "--json");
 
         Assert.True(lab.ExitCode == 0, lab.ToString());
         var report = JsonNode.Parse(lab.Output)!;
         AssertRight(report, "kill", rounds: 1);
-        Assert.Equal("events", (string)report["workload"]!);
+        Assert.Equal(workload, (string)report["workload"]!);
         Assert.Equal(0, (long)report["leaderless"]!["failed"]!);
     }
 
