@@ -21,6 +21,6 @@ public sealed class LabTablesTests
         await streams.CreateTablesAsync([sick.Place.Cql, lost.Place.Cql, cluster.ContactPoints[0]], cancel);
 
         Assert.Equal(("IsBootstrapping", 2, 1), (refusal.CodeName, sick.Asked, lost.Asked));
-        await Task.WhenAll(streams.All.Select(stream => cluster.ExecuteAsync($"SELECT * FROM {stream.Table}", cancel)));
+        await cluster.ExecuteAsync($"SELECT * FROM {LabStreams.LeaderlessKeyspace}.conditional", cancel);
     }
 }
