@@ -1,7 +1,7 @@
-using Coterie.Simulator.Tests.Runs;
-using Coterie.Simulator.Runs;
 using Coterie.Simulator.Faults;
 using Coterie.Simulator.Mistakes;
+using Coterie.Simulator.Runs;
+using Coterie.Simulator.Tests.Runs;
 
 namespace Coterie.Simulator.Tests.Rows;
 
@@ -41,11 +41,12 @@ public sealed class RowTests
         // Replicas stop at different rows if they missed different deletions. Hints and read repair would soon fix that, so both are off.
         var run = Faulty with
         {
-            Workload = new() { ReadRepair = "NONE", Partitions = 1, DeleteShare = 0.2, ScanShare = 0.6, PageSizeMax = 3 },
-            Faults = new() { Cut = 12, CutOneWay = 6 },
+            Workload = new() { ReadRepair = "NONE", Partitions = 1, DeleteShare = 0.1, ScanShare = 0.7, PageSizeMax = 3 },
+            Faults = FaultOptions.None with { LossChance = 0.05 },
+            Span = TimeSpan.FromSeconds(10),
             HasHints = false,
         };
-        (run with { Cluster = new() { Tampering = static _ => FrameMistakes.ShortReadsAreHidden() } }).MustBeFound(run, 30, Misses, Differ);
+        (run with { Cluster = new() { Tampering = static _ => FrameMistakes.ShortReadsAreHidden() } }).MustBeFound(run, 5, Misses, Differ);
     }
 
     [Fact]
