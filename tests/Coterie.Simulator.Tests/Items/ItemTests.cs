@@ -44,7 +44,7 @@ public sealed class ItemTests
     public void Indexes_end_up_equal_to_their_table() => ItemRuns.Indexes.MustHold(3, "index added", "query of by_gr", Swept);
 
     [Fact]
-    public void An_index_ends_up_equal_to_its_Paxos_table() => ItemRuns.AgreedIndexes.MustHold(2, Swept);
+    public void An_index_ends_up_equal_to_its_Paxos_table() => ItemRuns.AgreedIndexes.MustHold(5, Swept);
 
     [Fact]
     public void An_index_ends_up_equal_to_its_eventual_table() => ItemRuns.EventualIndexes.MustHold(2, Swept);
