@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text.Json;
 using Coterie.Cli.Cql;
+using Coterie.Cli.Terminals;
 using Coterie.Host.Backups;
 using Spectre.Console;
 
@@ -29,10 +30,10 @@ internal sealed class RestoreOutput(bool json)
                     {
                         if (!bars.TryGetValue(table.Table, out var bar))
                         {
-                            bars[table.Table] = bar = context.AddTask(Markup.Escape(table.Table), maxValue: 1);
+                            bars[table.Table] = bar = context.AddTask(Markup.Escape(EscapingWriter.Escape(table.Table)), maxValue: 1);
                         }
 
-                        bar.Description = Markup.Escape(Describe(table));
+                        bar.Description = Markup.Escape(EscapingWriter.Escape(Describe(table)));
                         bar.Value = table.Fraction;
                     }
                 });

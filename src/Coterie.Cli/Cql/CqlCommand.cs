@@ -1,5 +1,7 @@
 using System.CommandLine;
 using System.Text.RegularExpressions;
+using Coterie.Cli.Cql.Copy;
+using Coterie.Cli.Cql.Scripts;
 using Coterie.Clients.Cql;
 using Coterie.Host.Start;
 using Coterie.Model.Consistency;
@@ -49,7 +51,7 @@ internal static partial class CqlCommand
 
     private static async Task<int> RunAsync(CqlServer server, Settings settings, ConsistencyLevel level, CancellationToken cancellationToken)
     {
-        var output = new ShellOutput(terminal: !Console.IsOutputRedirected) { IsJson = settings.Json };
+        using var output = new ShellOutput(terminal: !Console.IsOutputRedirected) { IsJson = settings.Json };
         await using var shell = new CqlShell(server, level, output);
         await shell.ConnectAsync(settings.Keyspace, cancellationToken);
         if (settings is { Execute: null, File: null } && !Console.IsInputRedirected && !Console.IsOutputRedirected)
@@ -59,6 +61,7 @@ internal static partial class CqlCommand
             return ExitCodes.Success;
         }
 
+        shell.IsInputTheScript = settings.Execute is null && (settings.File is null or "-" || FilePath.IsStandardInput(settings.File));
         var script = settings switch
         {
             { Execute: { } statements } => Script.RunAsync(shell, new StringReader(statements), file: null, cancellationToken),

@@ -1,6 +1,9 @@
+using System.Diagnostics;
+using System.Globalization;
 using System.Text;
 using Coterie.Cli.Cql.Copy;
 using Coterie.Cli.Cql.Editing;
+using Coterie.Cli.Cql.Scripts;
 using Coterie.Clients.Cql;
 using Coterie.Model.Consistency;
 using Coterie.Model.Schema;
@@ -17,12 +20,16 @@ internal sealed class CqlShell(CqlServer server, ConsistencyLevel level, ShellOu
     private const int PageRows = 100;
     private const int PipePageRows = 5_000;
     private const int SourcesOpenMax = 16;
+    private const int HistoryShown = 50;
 
+    private CqlServer _server = server;
     private NodeClient? _connection;
     private ConsistencyLevel _level = level;
     private ConsistencyLevel _serialLevel = ConsistencyLevel.Serial;
     private bool _isPaging = true;
+    private int? _pageRows;
     private bool _isTracing;
+    private bool _showsElapsed;
     private int _sourcesOpen;
 
     public string Keyspace { get; private set; } = "";
@@ -32,20 +39,37 @@ internal sealed class CqlShell(CqlServer server, ConsistencyLevel level, ShellOu
     /// <summary>Reads the key press that continues or ends the output after each page of rows. Null in a script.</summary>
     public Keyboard? Keyboard { get; set; }
 
-    private bool StopsAtPages => Keyboard is not null && _isPaging && _sourcesOpen == 0;
+    /// <summary>The statements that were typed. Empty in a script.</summary>
+    public IReadOnlyList<string> History { get; set; } = [];
+
+    /// <summary>Whether the statements come from standard input, so that nothing else may read it.</summary>
+    public bool IsInputTheScript { get; set; }
+
+    private bool StopsAtPages => Keyboard is not null && _isPaging && _sourcesOpen == 0 && output.CapturePath is null;
 
     /// <summary>Runs one CQL statement or shell command. Returns false if it failed, after printing the error.</summary>
-    public async Task<bool> RunAsync(string statement, CancellationToken cancellationToken)
+    public async Task<bool> RunAsync(ScriptStep step, CancellationToken cancellationToken)
     {
         try
         {
-            if (ShellCommand.TryParse(statement, out var command, out var argument))
+            if (step.Problem is not null)
             {
-                return await RunCommandAsync(command, statement, argument, cancellationToken);
+                output.Error(step.Problem);
+                return false;
             }
 
-            await RunStatementAsync(statement, cancellationToken);
-            return true;
+            if (ShellCommand.TryParse(step.Text, out var command, out var argument))
+            {
+                return await RunCommandAsync(command, step, argument, cancellationToken);
+            }
+
+            var begun = Stopwatch.GetTimestamp();
+            foreach (var option in await ForeignSchema.RunAsync(step.Text, text => RunStatementAsync(text, cancellationToken)))
+            {
+                await Console.Error.WriteLineAsync($"note: {option.Owner}: left out {option.Name} = {option.Value}: {option.Reason}");
+            }
+
+            return !_showsElapsed || Say($"({(long)Stopwatch.GetElapsedTime(begun).TotalMilliseconds} ms elapsed)");
         }
         catch (CqlErrorException e)
         {
@@ -109,7 +133,7 @@ internal sealed class CqlShell(CqlServer server, ConsistencyLevel level, ShellOu
         if (_connection is null || _connection.Closed.IsCompleted)
         {
             await ForgetConnectionAsync();
-            _connection = await NodeClient.ConnectAsync(server, cancellationToken);
+            _connection = await NodeClient.ConnectAsync(_server, cancellationToken);
             if (Keyspace.Length > 0)
             {
                 await _connection.QueryAsync($"USE {CqlText.QuotedName(Keyspace)}", _level, cancellationToken);
@@ -138,7 +162,8 @@ internal sealed class CqlShell(CqlServer server, ConsistencyLevel level, ShellOu
             var connection = await ConnectionAsync(cancellationToken);
             connection.IsTraced = _isTracing;
             connection.SerialLevel = _serialLevel;
-            var result = await connection.QueryAsync(statement, _level, StopsAtPages ? PageRows : PipePageRows, state, cancellationToken);
+            var pageRows = (_isPaging ? _pageRows : null) ?? (StopsAtPages ? PageRows : PipePageRows);
+            var result = await connection.QueryAsync(statement, _level, pageRows, state, cancellationToken);
             Keyspace = result.Keyspace ?? Keyspace;
             foreach (var warning in result.Warnings)
             {
@@ -151,7 +176,7 @@ internal sealed class CqlShell(CqlServer server, ConsistencyLevel level, ShellOu
                 return;
             }
 
-            if (describes && !output.IsJson && DescribeOutput.TryWrite(Console.Out, result, ref lastKeyspace))
+            if (describes && !output.IsJson && DescribeOutput.TryWrite(output.Results, result, ref lastKeyspace))
             {
                 state = result.PagingState;
                 continue;
@@ -173,11 +198,7 @@ internal sealed class CqlShell(CqlServer server, ConsistencyLevel level, ShellOu
     {
         if (traced.TraceId is { } id)
         {
-            connection.IsTraced = false;
-            var trace = await connection.QueryAsync(
-                $"SELECT activity, source, source_elapsed FROM system_traces.events WHERE session_id = {id}",
-                ConsistencyLevel.One, cancellationToken);
-            output.Trace(trace);
+            output.Trace(id, await new ShowCommand(connection, _server, output).EventsAsync(id, cancellationToken));
         }
     }
 
@@ -204,7 +225,8 @@ internal sealed class CqlShell(CqlServer server, ConsistencyLevel level, ShellOu
         }
     }
 
-    private async Task<bool> RunCommandAsync(ShellCommandKind command, string statement, string argument, CancellationToken cancellationToken)
+    private async Task<bool> RunCommandAsync(
+        ShellCommandKind command, ScriptStep step, string argument, CancellationToken cancellationToken)
     {
         switch (command)
         {
@@ -222,8 +244,10 @@ internal sealed class CqlShell(CqlServer server, ConsistencyLevel level, ShellOu
                 _isTracing = ShellCommand.IsOn(argument) ?? _isTracing;
                 return Say($"Tracing is {(_isTracing ? "on" : "off")}");
             case ShellCommandKind.Paging:
-                _isPaging = ShellCommand.IsOn(argument) ?? _isPaging;
-                return Say($"Paging is {(_isPaging ? "on" : "off")}");
+                return SetPaging(argument);
+            case ShellCommandKind.Elapsed:
+                _showsElapsed = ShellCommand.IsOn(argument) ?? _showsElapsed;
+                return Say($"Elapsed time is {(_showsElapsed ? "on" : "off")}");
             case ShellCommandKind.Expand:
                 output.IsExpanded = ShellCommand.IsOn(argument) ?? output.IsExpanded;
                 return Say($"Expanded output is {(output.IsExpanded ? "on" : "off")}");
@@ -231,11 +255,27 @@ internal sealed class CqlShell(CqlServer server, ConsistencyLevel level, ShellOu
                 output.IsJson = ShellCommand.IsOn(argument) ?? output.IsJson;
                 return Say($"JSON output is {(output.IsJson ? "on" : "off")}");
             case ShellCommandKind.Copy:
-                return await new CopyCommand(server, _level, Keyspace).RunAsync(statement, cancellationToken);
+                var copy = new CopyCommand(_server, _level, Keyspace) { InlineRows = step.Rows, IsInputTheScript = IsInputTheScript };
+                return await copy.RunAsync(ShellCommand.WithoutComments(step.Text), cancellationToken);
+            case ShellCommandKind.Show:
+                await new ShowCommand(await ConnectionAsync(cancellationToken), _server, output).RunAsync(argument, cancellationToken);
+                return true;
+            case ShellCommandKind.Capture:
+                return SetCapture(argument);
+            case ShellCommandKind.Login:
+                return await LogInAsync(argument, cancellationToken);
+            case ShellCommandKind.History:
+                var count = argument.Length == 0 ? HistoryShown : Number(argument, "HISTORY takes a number of statements");
+                return Say(string.Join('\n', History.SkipLast(1).TakeLast(count)));
+            case ShellCommandKind.Clear:
+                output.Clear();
+                return true;
+            case ShellCommandKind.Unsupported:
+                throw new FormatException($"{step.Shown} is not supported: it is for debugging cqlsh itself");
             case ShellCommandKind.Source:
                 return await SourceAsync(argument, cancellationToken);
             default:
-                await RunStatementAsync(statement, cancellationToken, describes: true);
+                await RunStatementAsync(step.Text, cancellationToken, describes: true);
                 return true;
         }
     }
@@ -247,7 +287,7 @@ internal sealed class CqlShell(CqlServer server, ConsistencyLevel level, ShellOu
             throw new FormatException($"SOURCE files cannot be nested deeper than {SourcesOpenMax}");
         }
 
-        var path = FilePath.Expand(argument.Length > 2 && argument[0] == '\'' && argument[^1] == '\'' ? argument[1..^1].Replace("''", "'", StringComparison.Ordinal) : argument);
+        var path = FilePath.Expand(ShellCommand.Unquote(argument));
         _sourcesOpen++;
         try
         {
@@ -257,6 +297,49 @@ internal sealed class CqlShell(CqlServer server, ConsistencyLevel level, ShellOu
         {
             _sourcesOpen--;
         }
+    }
+
+    /// <summary>If the login fails, the shell keeps its role.</summary>
+    private async Task<bool> LogInAsync(string argument, CancellationToken cancellationToken)
+    {
+        var changed = _server with { Credentials = await LoginCommand.ReadAsync(argument, Keyboard, cancellationToken) };
+        await using var accepted = await NodeClient.ConnectAsync(changed, cancellationToken);
+        _server = changed;
+        await ForgetConnectionAsync();
+        return true;
+    }
+
+    private static int Number(string argument, string usage) =>
+        int.TryParse(argument, NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : throw new FormatException(usage);
+
+    private bool SetPaging(string argument)
+    {
+        if (ShellCommand.IsSwitch(argument))
+        {
+            _isPaging = ShellCommand.IsOn(argument) ?? _isPaging;
+        }
+        else
+        {
+            var rows = Number(argument, "PAGING takes ON, OFF or a number of rows");
+            (_isPaging, _pageRows) = (rows > 0, rows > 0 ? rows : null);
+        }
+
+        return Say(!_isPaging ? "Paging is off" : _pageRows is null ? "Paging is on" : $"Paging is on, with {_pageRows} rows a page");
+    }
+
+    private bool SetCapture(string argument)
+    {
+        if (argument.Length > 0)
+        {
+            output.Capture(argument.ToUpperInvariant() switch
+            {
+                "OFF" => null,
+                ['\'', _, .., '\''] => FilePath.Expand(ShellCommand.Unquote(argument)),
+                _ => throw new FormatException("CAPTURE takes a file in single quotes, or OFF"),
+            });
+        }
+
+        return Say(output.CapturePath is { } path ? $"Results are appended to {path}" : "Capture is off");
     }
 
     private bool SetConsistency(string name)

@@ -1,5 +1,7 @@
 using Coterie.Cli.Cql.Copy;
 using Coterie.Cli.Cql.Editing;
+using Coterie.Cli.Cql.Scripts;
+using Coterie.Cli.Terminals;
 using Coterie.Protocol;
 using Microsoft.Win32.SafeHandles;
 
@@ -18,9 +20,11 @@ internal static class InteractiveShell
         // Console.OpenStandardInput would return whole lines.
         await using var input = new FileStream(new SafeFileHandle(0, ownsHandle: false), FileAccess.Read, bufferSize: 0);
         var keyboard = shell.Keyboard = new Keyboard(input);
-        var screen = new EditorScreen(Console.Out, WindowSize, isDumb: Environment.GetEnvironmentVariable("TERM") is null or "" or "dumb");
+        var screen = new EditorScreen(
+            TerminalOutput.RawOut, WindowSize, isDumb: Environment.GetEnvironmentVariable("TERM") is null or "" or "dumb");
         var history = new History(History.DefaultPath(), static problem => Console.Error.WriteLine($"warning: {problem}"));
         history.Load();
+        shell.History = history.Entries;
         var completion = new ShellCompletion(shell);
         var editor = new LineEditor(keyboard, screen, history, static text => Split(text) is not null, completion.SuggestAsync);
         while (!shell.ExitRequested && await editor.ReadAsync(shell.Keyspace.Length == 0 ? "cql> " : $"cql:{shell.Keyspace}> ") is { } text)
@@ -31,51 +35,28 @@ internal static class InteractiveShell
     }
 
     /// <summary>Splits what was entered into statements. Returns null if the last one is not finished.</summary>
-    public static List<ScriptStatement>? Split(string text)
+    public static List<ScriptStep>? Split(string text)
     {
         // psql's commands and HELP with a topic would otherwise wait for a semicolon.
         if (text.StartsWith('\\') || text.StartsWith("HELP ", StringComparison.OrdinalIgnoreCase))
         {
-            return [new ScriptStatement(text.Trim() == @"\q" ? "EXIT" : "HELP", 1)];
+            return [new ScriptStep(new ScriptStatement(text.Trim() == @"\q" ? "EXIT" : "HELP", 1))];
         }
 
-        var (splitter, statements, lines) = (new StatementSplitter(), new List<ScriptStatement>(), new List<string>());
-        foreach (var line in text.Split('\n'))
-        {
-            if (ShellCommand.IsLine(line))
-            {
-                AddLines();
-                statements.AddRange(splitter.Add(splitter.HasPending ? line : line + ";"));
-            }
-            else
-            {
-                lines.Add(line);
-            }
-        }
-
-        AddLines();
-
-        // An open comment does not count as pending, but it swallows a further statement.
-        return splitter.HasPending || splitter.Add("x;").Count == 0 ? null : statements;
-
-        // The splitter reads an unfinished statement again for each call, so it gets many lines at once.
-        void AddLines()
-        {
-            statements.AddRange(lines.Count == 0 ? [] : splitter.Add(string.Join('\n', lines)));
-            lines.Clear();
-        }
+        using var reader = new ScriptReader(new StringReader(text), isTyped: true);
+        var steps = reader.Steps().ToList();
+        return reader.IsUnfinished ? null : steps;
     }
 
     /// <summary>Runs statements that were entered together. Like a script, they stop at the first failure.</summary>
-    private static async Task RunAsync(CqlShell shell, List<ScriptStatement> statements)
+    private static async Task RunAsync(CqlShell shell, List<ScriptStep> statements)
     {
         using var interrupt = new InterruptKey(CancellationToken.None);
         for (var i = 0; i < statements.Count && !shell.ExitRequested; i++)
         {
-            if (!await shell.RunAsync(statements[i].Text, interrupt.Token) && statements.Count > 1)
+            if (!await shell.RunAsync(statements[i], interrupt.Token) && statements.Count > 1)
             {
-                await Console.Error.WriteLineAsync(
-                    $"stopped at statement {i + 1} of {statements.Count}: {ValueText.Escape(statements[i].Shown)}");
+                await Console.Error.WriteLineAsync($"stopped at statement {i + 1} of {statements.Count}: {statements[i].Shown}");
                 return;
             }
         }

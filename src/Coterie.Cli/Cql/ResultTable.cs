@@ -1,3 +1,4 @@
+using Coterie.Cli.Terminals;
 using Coterie.Protocol;
 using Spectre.Console;
 using Spectre.Console.Rendering;
@@ -16,13 +17,14 @@ internal static class ResultTable
     private static readonly Style Dim = new(foreground: Color.Grey);
     private static readonly Style Head = new(foreground: Color.Teal, decoration: Decoration.Bold);
 
+    /// <param name="output">Where to write if not to the terminal; standard output by default.</param>
     public static IAnsiConsole CreateConsole(bool terminal, TextWriter? output = null)
     {
         var console = AnsiConsole.Create(new AnsiConsoleSettings
         {
             Ansi = terminal ? AnsiSupport.Detect : AnsiSupport.No,
             ColorSystem = terminal ? ColorSystemSupport.Detect : ColorSystemSupport.NoColors,
-            Out = new AnsiConsoleOutput(output ?? Console.Out),
+            Out = terminal ? TerminalOutput.RawScreen : new AnsiConsoleOutput(output ?? Console.Out),
         });
         if (!terminal)
         {
@@ -33,10 +35,17 @@ internal static class ResultTable
         return console;
     }
 
+    /// <summary>The writer for text without styles or wrapping. On a terminal, it escapes control characters.</summary>
+    public static TextWriter PlainWriter(IAnsiConsole console) => console.Profile.Out.IsTerminal ? Console.Out : console.Profile.Out.Writer;
+
+    /// <summary>Text for the console. On a terminal, its control characters are escaped.</summary>
+    public static Text Styled(IAnsiConsole console, string text, Style style) =>
+        new(console.Profile.Out.IsTerminal ? EscapingWriter.Escape(text) : text, style);
+
     /// <summary>Whether a table of these rows is narrow enough for the console.</summary>
     public static bool Fits(IAnsiConsole console, IEnumerable<string> names, IReadOnlyList<string[]> rows) =>
-        names.Select((name, i) => rows.Select(row => row[i]).Append(name).Max(static text => text.GetCellWidth()) + ColumnFrame)
-            .Sum() < console.Profile.Width;
+        names.Select((name, i) => rows.Select(row => row[i]).Append(name).Max(static text => ValueText.Escape(text).GetCellWidth()))
+            .Sum(static width => width + ColumnFrame) < console.Profile.Width;
 
     /// <param name="expands">True to print one value per line even if the table would fit.</param>
     /// <param name="shown">The number of rows on earlier pages.</param>
@@ -65,7 +74,7 @@ internal static class ResultTable
 
         foreach (var row in rows)
         {
-            table.AddRow(row.Select(IRenderable (value) => new Text(value, value == "null" ? Dim : Style.Plain)));
+            table.AddRow(row.Select(IRenderable (value) => Styled(console, value, value == "null" ? Dim : Style.Plain)));
         }
 
         console.Write(table);
@@ -82,7 +91,7 @@ internal static class ResultTable
                 console.Write(new Text($" {ValueText.Escape(columns[column].Name).PadRight(widest)} ", Head));
 
                 // Bypass the console library's wrapping, which splits words. The terminal wraps better.
-                console.Profile.Out.Writer.Write(rows[i][column] + "\n");
+                PlainWriter(console).Write(rows[i][column] + "\n");
             }
         }
     }

@@ -5,16 +5,25 @@ using Spectre.Console;
 namespace Coterie.Cli.Cql;
 
 /// <summary>Prints the shell's rows and messages. With JSON, only rows go to standard output.</summary>
-internal sealed class ShellOutput(bool terminal)
+internal sealed class ShellOutput(bool terminal) : IDisposable
 {
     private static readonly Style Bad = new(foreground: Color.Red);
     private static readonly Style Dim = new(foreground: Color.Grey);
 
     private readonly IAnsiConsole _console = ResultTable.CreateConsole(terminal);
+    private StreamWriter? _capture;
 
     public bool IsJson { get; set; }
 
     public bool IsExpanded { get; set; }
+
+    /// <summary>The file that gets the results instead of standard output, or null.</summary>
+    public string? CapturePath { get; private set; }
+
+    /// <summary>Where results go that are not tables.</summary>
+    public TextWriter Results => _capture ?? Console.Out;
+
+    private IAnsiConsole Tables => _capture is null ? _console : ResultTable.CreateConsole(terminal: false, _capture);
 
     private IAnsiConsole Notes => IsJson && !terminal ? ResultTable.CreateConsole(terminal: false, Console.Error) : _console;
 
@@ -23,33 +32,55 @@ internal sealed class ShellOutput(bool terminal)
     {
         if (IsJson)
         {
-            JsonRows.Write(Console.Out, page);
+            JsonRows.Write(Results, page);
         }
         else
         {
-            ResultTable.Write(_console, page, IsExpanded, shown);
+            ResultTable.Write(Tables, page, IsExpanded, shown);
         }
     }
 
     public void RowCount(long count)
     {
-        if (terminal || !IsJson)
+        if (!IsJson || (terminal && _capture is null))
         {
-            Note(string.Create(CultureInfo.InvariantCulture, $"({count} row{(count == 1 ? "" : "s")})"));
+            Tables.Write(new Text(string.Create(CultureInfo.InvariantCulture, $"({count} row{(count == 1 ? "" : "s")})\n"), Dim));
         }
     }
 
-    public void Trace(CqlResult events) => ResultTable.Write(Notes, events);
+    /// <param name="path">The file to append results to, or null to show them again.</param>
+    public void Capture(string? path)
+    {
+        var file = path is null ? null : new FileStream(path, FileMode.Append, FileAccess.Write, FileShare.Read, bufferSize: 0);
+        _capture?.Dispose();
+        (_capture, CapturePath) = (file is null ? null : new StreamWriter(file) { AutoFlush = true }, path);
+    }
+
+    public void Dispose() => _capture?.Dispose();
+
+    public void Trace(Guid id, CqlResult events)
+    {
+        Note($"Tracing session {id}");
+        ResultTable.Write(Notes, events);
+    }
+
+    public void Clear()
+    {
+        if (terminal)
+        {
+            _console.Clear();
+        }
+    }
 
     public void Help() => Notes.Write(new Text(ShellCommand.HelpText));
 
-    public void Note(string text, string end = "\n") => Notes.Write(new Text(text + end, Dim));
+    public void Note(string text, string end = "\n") => Notes.Write(ResultTable.Styled(Notes, text + end, Dim));
 
     public void Error(string message)
     {
         if (terminal)
         {
-            _console.Write(new Text(message + "\n", Bad));
+            _console.Write(ResultTable.Styled(_console, message + "\n", Bad));
         }
         else
         {

@@ -1,4 +1,5 @@
 using System.Net;
+using Coterie.Cli.Terminals;
 using Coterie.WebConsole;
 using Coterie.WebConsole.Lab;
 using Microsoft.Extensions.Logging;
@@ -20,7 +21,8 @@ internal sealed class DevConsole(IPEndPoint? address) : IAsyncDisposable
             return;
         }
 
-        _logging = LoggerFactory.Create(static builder => builder.SetMinimumLevel(LogLevel.Warning).AddSimpleConsole(static console => console.SingleLine = true));
+        _logging = LoggerFactory.Create(static builder =>
+            builder.SetMinimumLevel(LogLevel.Warning).AddSimpleConsole(TerminalOutput.PlainLog));
         try
         {
             _server = await ConsoleServer.StartAsync(

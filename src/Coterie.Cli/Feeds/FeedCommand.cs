@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Coterie.Cli.Cql;
+using Coterie.Cli.Terminals;
 using Coterie.Clients;
 using Coterie.Clients.Cql;
 using Coterie.Clients.Feeds;
@@ -48,7 +49,7 @@ internal static class FeedCommand
             // The client would wait for a node for ever. This connection fails as that of any other command does.
             await (await NodeClient.ConnectAsync(server, signals.Token)).DisposeAsync();
             using var logging = LoggerFactory.Create(static log => log
-                .AddSimpleConsole(static console => console.SingleLine = true)
+                .AddSimpleConsole(TerminalOutput.PlainLog)
                 .AddConsole(static console => console.LogToStandardErrorThreshold = LogLevel.Trace));
             await using var db = Connect(server, logging);
             var feed = new FeedReader<CqlResult>(db, names[1], names[0]) { RowsParser = static (response, _) => (Split(response.ToResult()), null) };

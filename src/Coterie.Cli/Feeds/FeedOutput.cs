@@ -11,7 +11,7 @@ internal sealed class FeedOutput(bool isJson) : IDisposable
 {
     private const int BrokenPipe = 32;
 
-    private readonly StreamWriter _output = new(Open()) { AutoFlush = true };
+    private readonly TextWriter _output = Console.IsOutputRedirected ? new StreamWriter(Open()) { AutoFlush = true } : Console.Out;
 
     public static bool IsClosedPipe(IOException error) => error.HResult == BrokenPipe;
 
@@ -36,10 +36,10 @@ internal sealed class FeedOutput(bool isJson) : IDisposable
     }
 
     /// <summary>Every line is flushed already. The writer is not disposed, because that would write to a closed pipe again.</summary>
-    public void Dispose() => _output.BaseStream.Dispose();
+    public void Dispose() => (_output as StreamWriter)?.BaseStream.Dispose();
 
     /// <summary>The console's stream ignores a closed pipe, so a pipe is opened directly.</summary>
-    private static Stream Open() => !OperatingSystem.IsWindows() && Console.IsOutputRedirected
+    private static Stream Open() => !OperatingSystem.IsWindows()
         && new FileStream(new SafeFileHandle(1, ownsHandle: false), FileAccess.Write, bufferSize: 0) is { CanSeek: false } pipe
         ? pipe
         : Console.OpenStandardOutput();

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text.Json;
 using Coterie.Cli.Cql;
+using Coterie.Cli.Terminals;
 using Coterie.Tools.Lab;
 
 namespace Coterie.Cli.Lab;
@@ -31,7 +32,7 @@ internal sealed class LabOutput(bool json)
         Console.WriteLine();
         foreach (var line in Timeline.Render(Rows(report), Marks(report), report.Rate, Width(isTerminal), color))
         {
-            Console.WriteLine(line);
+            TerminalOutput.RawOut.WriteLine(line);
         }
 
         Console.WriteLine(

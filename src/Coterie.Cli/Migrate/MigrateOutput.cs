@@ -1,6 +1,7 @@
 using System.Globalization;
 using Coterie.Cli.Migrate.Links;
 using Coterie.Cli.Migrate.Schema;
+using Coterie.Cli.Terminals;
 using Coterie.Protocol;
 
 namespace Coterie.Cli.Migrate;
@@ -94,7 +95,7 @@ internal sealed class MigrateOutput(TextWriter writer, bool isTerminal, TimeProv
         if (isTerminal)
         {
             // Return to the start of the line and clear it.
-            writer.Write($"\r\e[K{line}");
+            TerminalOutput.RawOut.Write($"\r\e[K{line}");
         }
         else
         {

@@ -15,9 +15,7 @@ internal static class QuorumOutput
 
     public static void Show(QuorumReport report, QuorumQuestion question, TextWriter output, bool terminal)
     {
-        var console = ResultTable.CreateConsole(terminal);
-        console.Profile.Out = new AnsiConsoleOutput(output);
-        console.Profile.Width = terminal ? console.Profile.Width : 100_000;
+        var console = ResultTable.CreateConsole(terminal, output);
         var style = report.Promise == QuorumPromise.Eventual ? Eventual : Strong;
         console.Write(new Text($"N = {report.N}, R = {Name(report.R, question.Read)}, W = {Name(report.W, question.Write)}: "));
         console.Write(new Text($"{QuorumSentences.Title(report.Promise)}\n", style));

@@ -17,11 +17,24 @@ internal static class PasswordInput
 
         if (Console.IsInputRedirected)
         {
-            return Console.In.ReadLine() ?? throw new IOException("there is no password: give it with --password-file, or through a pipe");
+            return FirstLine() ?? throw new IOException("there is no password: give it with --password-file, or through a pipe");
         }
 
         var password = Ask("Password: ");
         return !isNew || Ask("Repeat the password: ") == password ? password : throw new IOException("the passwords do not match");
+    }
+
+    /// <summary>Reads no further than the line's end, because a script or rows may follow.</summary>
+    private static string? FirstLine()
+    {
+        using var input = Console.OpenStandardInput();
+        var line = new List<byte>();
+        while (line is not [.., (byte)'\n'] && input.ReadByte() is >= 0 and var next)
+        {
+            line.Add((byte)next);
+        }
+
+        return line.Count == 0 ? null : Console.InputEncoding.GetString([.. line]).TrimEnd('\r', '\n');
     }
 
     private static string Ask(string question)

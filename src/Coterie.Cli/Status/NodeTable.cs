@@ -34,12 +34,12 @@ internal static class NodeTable
             var (up, down) = Witnesses(node, views);
             if (down.Count > 0 && (up.Count > 0 || report is not null))
             {
-                console.Profile.Out.Writer.WriteLine($"{node.CqlAddress} is seen as down by {string.Join(", ", down)}");
+                ResultTable.PlainWriter(console).WriteLine($"{node.CqlAddress} is seen as down by {string.Join(", ", down)}");
             }
 
             if (report?.Epoch < latest)
             {
-                console.Profile.Out.Writer.WriteLine(
+                ResultTable.PlainWriter(console).WriteLine(
                     $"{node.CqlAddress} lacks the latest changes to the schema or the members: it has applied {report.Epoch} of {latest}");
             }
         }

@@ -247,7 +247,9 @@ public static partial class NodeHost
                 console.SingleLine = true;
                 console.UseUtcTimestamp = true;
                 console.TimestampFormat = "yyyy-MM-ddTHH:mm:ss.fffZ ";
-                console.ColorBehavior = Console.IsOutputRedirected ? LoggerColorBehavior.Disabled : LoggerColorBehavior.Default;
+
+                // Messages quote text from clients, so the command escapes all control characters on a terminal.
+                console.ColorBehavior = LoggerColorBehavior.Disabled;
             });
         }
     });

@@ -7,13 +7,26 @@ namespace Coterie.Protocol;
 /// Splits typed or piped input into statements at semicolons, except inside strings, quoted names, <c>$$</c> strings and comments, and
 /// between BEGIN BATCH and APPLY BATCH. It does no I/O. An unterminated statement is buffered until more input arrives.
 /// </summary>
+/// <remarks>Lines end with LF, CR LF or CR. Inside quotes a line end is kept as it is, and elsewhere it becomes LF.</remarks>
 public sealed partial class StatementSplitter
 {
-    private readonly StringBuilder _pending = new();
-    private int _line = 1;
+    private const string CommentEnd = "*/";
 
-    /// <summary>Whether an unterminated statement is buffered.</summary>
-    public bool HasPending => !IsBlank(_pending.ToString());
+    /// <summary>The current statement, from its first word on.</summary>
+    private readonly StringBuilder _pending = new();
+
+    /// <summary>What ends the open quotes or comment, or null outside of them.</summary>
+    private string? _closer;
+
+    /// <summary>The index in <see cref="_pending"/> of an open batch's last semicolon, or 0.</summary>
+    private int _batchPart;
+    private int _line = 1;
+    private int _firstLine;
+
+    /// <summary>Whether an unterminated statement or comment is buffered.</summary>
+    public bool HasPending => _pending.Length > 0 || _closer is not null;
+
+    private bool IsInComment => _closer is CommentEnd or "\n";
 
     /// <summary>Splits a whole script. The last statement needs no semicolon.</summary>
     public static List<ScriptStatement> Split(string script)
@@ -23,125 +36,98 @@ public sealed partial class StatementSplitter
         return splitter.Finish() is { } last ? [.. statements, last] : statements;
     }
 
-    /// <summary>Adds a line and returns the statements that are now complete, without their semicolons.</summary>
+    /// <summary>Adds a line, with or without its end, and returns the statements that are now complete, without their semicolons.</summary>
     public IReadOnlyList<ScriptStatement> Add(string line)
     {
-        _pending.Append(line).Append('\n');
         var complete = new List<ScriptStatement>();
-        var text = _pending.ToString();
-        var start = 0;
-        for (var i = 0; i < text.Length;)
+        ReadOnlySpan<char> rest = line is [.., '\n' or '\r'] ? line : line + "\n";
+        while (!rest.IsEmpty)
         {
-            var next = SkipQuoted(text, i);
-            if (next < 0)
+            var ends = rest[0] == ';' && _closer is null && !ContinuesBatch();
+            if (ends && Finish() is { } statement)
             {
-                break;
+                complete.Add(statement);
             }
 
-            if (next == i)
-            {
-                if (text[i] == ';' && !IsOpenBatch(text[start..i]))
-                {
-                    Take(complete, text[start..i]);
-                    start = i + 1;
-                }
-
-                next = i + 1;
-            }
-
-            i = next;
+            rest = rest[(ends ? 1 : Take(rest))..];
         }
 
-        _pending.Clear();
-        Keep(text[start..]);
         return complete;
     }
 
-    /// <summary>Ends the input. Returns the last statement if its semicolon was missing, otherwise null.</summary>
+    /// <summary>Counts lines of the input that are not CQL, so that later statements have the right line numbers.</summary>
+    public void Skip(int lines) => _line += lines;
+
+    /// <summary>Ends the current statement without a semicolon. Returns null if there is none.</summary>
     public ScriptStatement? Finish()
     {
-        var complete = new List<ScriptStatement>();
-        Take(complete, _pending.ToString());
+        // An unclosed comment may hide statements, so it is passed on for the server to refuse.
+        var text = _pending.Length == 0 && _closer == CommentEnd ? "/*" : _pending.ToString().TrimEnd();
         _pending.Clear();
-        return complete.Count == 0 ? null : complete[0];
+        (_closer, _batchPart) = (null, 0);
+        return text.Length == 0 ? null : new ScriptStatement(text, _firstLine);
     }
 
-    private void Take(List<ScriptStatement> complete, string text)
+    /// <summary>Consumes one character, line end or delimiter, and returns its length.</summary>
+    private int Take(ReadOnlySpan<char> rest)
     {
-        if (!IsBlank(text))
+        _firstLine = HasPending ? _firstLine : _line;
+        var length = 1;
+        if (rest[0] is '\r' or '\n')
         {
-            var begin = Begin(text);
-            complete.Add(new ScriptStatement(text[begin..].TrimEnd(), _line + text.AsSpan(0, begin).Count('\n')));
+            length = rest.StartsWith("\r\n") ? 2 : 1;
+            Keep(_closer is null || IsInComment ? "\n" : rest[..length]);
+            _closer = _closer == "\n" ? null : _closer;
+            _line++;
         }
-
-        _line += text.AsSpan().Count('\n');
-    }
-
-    private void Keep(string rest)
-    {
-        // Blank lines between statements need not be kept, only counted.
-        if (string.IsNullOrWhiteSpace(rest))
+        else if (_closer is null)
         {
-            _line += rest.AsSpan().Count('\n');
+            (_closer, length) = Opening(rest);
+            Keep(rest[..length]);
+        }
+        else if (rest.StartsWith(_closer))
+        {
+            Keep(_closer);
+            (_closer, length) = (null, _closer.Length);
         }
         else
         {
-            _pending.Append(rest);
+            Keep(rest[..1]);
+        }
+
+        return length;
+    }
+
+    private static (string? Closer, int Length) Opening(ReadOnlySpan<char> rest) => rest switch
+    {
+        ['\'', ..] => ("'", 1),
+        ['"', ..] => ("\"", 1),
+        ['$', '$', ..] => ("$$", 2),
+        ['-', '-', ..] or ['/', '/', ..] => ("\n", 2),
+        ['/', '*', ..] => (CommentEnd, 2),
+        _ => (null, 1),
+    };
+
+    private void Keep(ReadOnlySpan<char> text)
+    {
+        if (_pending.Length > 0 || !(IsInComment || text.IsWhiteSpace()))
+        {
+            _pending.Append(text);
         }
     }
 
-    /// <summary>The end of the quoted text or comment at <paramref name="i"/>; the same index if none; −1 if unterminated.</summary>
-    private static int SkipQuoted(string text, int i) => text[i] switch
+    /// <summary>Called at a semicolon: whether the statement starts with BEGIN BATCH and does not yet end with APPLY BATCH.</summary>
+    private bool ContinuesBatch()
     {
-        '\'' => After(text, "'", i + 1),
-        '"' => After(text, "\"", i + 1),
-        '$' when StartsWith(text, i, "$$") => After(text, "$$", i + 2),
-        '-' when StartsWith(text, i, "--") => After(text, "\n", i + 2),
-        '/' when StartsWith(text, i, "//") => After(text, "\n", i + 2),
-        '/' when StartsWith(text, i, "/*") => After(text, "*/", i + 2),
-        _ => i,
-    };
-
-    private static bool StartsWith(string text, int at, string what) => string.CompareOrdinal(text, at, what, 0, what.Length) == 0;
-
-    private static int After(string text, string end, int from)
-    {
-        var at = text.IndexOf(end, from, StringComparison.Ordinal);
-        return at < 0 ? -1 : at + end.Length;
+        var part = _pending.ToString(_batchPart, _pending.Length - _batchPart);
+        var isOpen = (_batchPart > 0 || BatchBegin().IsMatch(part)) && !BatchEnd().IsMatch(part);
+        _batchPart = isOpen ? _pending.Length : 0;
+        return isOpen;
     }
-
-    /// <summary>Whether the text starts with BEGIN BATCH and does not yet end with APPLY BATCH.</summary>
-    private static bool IsOpenBatch(string text) => BatchBegin().IsMatch(text.AsSpan(Begin(text))) && !BatchEnd().IsMatch(text);
 
     [GeneratedRegex(@"\ABEGIN\s+(?:(?:UNLOGGED|LOGGED|COUNTER)\s+)?BATCH\b", RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]
     private static partial Regex BatchBegin();
 
     [GeneratedRegex(@"\bAPPLY\s+BATCH\s*\z", RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]
     private static partial Regex BatchEnd();
-
-    /// <summary>Whether the text has only whitespace and comments.</summary>
-    private static bool IsBlank(string text) => Begin(text) == text.Length;
-
-    /// <summary>The index of the first character after leading whitespace and comments, or the text's length if none.</summary>
-    private static int Begin(string text)
-    {
-        for (var i = 0; i < text.Length;)
-        {
-            if (char.IsWhiteSpace(text[i]))
-            {
-                i++;
-                continue;
-            }
-
-            var next = text[i] is '-' or '/' ? SkipQuoted(text, i) : i;
-            if (next == i)
-            {
-                return i;
-            }
-
-            i = next < 0 ? text.Length : next;
-        }
-
-        return text.Length;
-    }
 }

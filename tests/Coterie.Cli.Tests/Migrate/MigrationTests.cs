@@ -189,6 +189,24 @@ public sealed class MigrationTests : IDisposable
     }
 
     [Fact]
+    public async Task Options_of_another_database_are_reported_and_the_others_are_kept()
+    {
+        await using var source = await PatientCluster.StartAsync(1);
+        await using var target = await PatientCluster.StartAsync(1);
+        await ExecuteAsync(source, Keyspace, "CREATE TABLE k.t (id int PRIMARY KEY) WITH read_repair = 'NONE'");
+        using var foreign = new RewritingProxy(source.ContactPoints[0], static text => text.Replace(
+            "* FROM system_schema.tables",
+            "keyspace_name, table_name, id, flags, read_repair, caching AS compression, comment AS novel FROM system_schema.tables",
+            StringComparison.Ordinal));
+
+        Assert.True(await MigrateAsync(source, target, through: foreign.Address), _output.ToString());
+
+        Assert.Contains("option compression of k.t: it concerns only", _output.ToString(), StringComparison.Ordinal);
+        Assert.Contains("option novel of k.t: Coterie has no such option", _output.ToString(), StringComparison.Ordinal);
+        Assert.Equal("NONE", await TextAsync(target, "SELECT read_repair FROM system_schema.tables WHERE keyspace_name = 'k'"));
+    }
+
+    [Fact]
     public async Task Nothing_is_copied_if_the_source_may_mask_a_column()
     {
         await using var source = await PatientCluster.StartAsync(1);

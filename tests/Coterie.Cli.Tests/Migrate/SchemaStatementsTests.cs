@@ -23,19 +23,14 @@ public sealed class SchemaStatementsTests
     public void A_table_has_its_key_order_and_options() => Assert.Equal(
         """CREATE TABLE IF NOT EXISTS "shop"."Orders" ("id" uuid, "region" text, "day" date, "line" int, "customer" text static, "total" decimal, """ +
         """PRIMARY KEY (("id", "region"), "day", "line")) WITH CLUSTERING ORDER BY ("day" DESC, "line" ASC) AND comment = 'it''s' AND compaction = {'class': 'X'} AND gc_grace_seconds = 5""",
-        SchemaStatements.Create(Orders, essentialOnly: false));
-
-    [Fact]
-    public void Options_of_storage_can_be_left_out() => Assert.EndsWith(
-        """("day" DESC, "line" ASC) AND comment = 'it''s' AND gc_grace_seconds = 5""",
-        SchemaStatements.Create(Orders, essentialOnly: true), StringComparison.Ordinal);
+        SchemaStatements.Create(Orders));
 
     [Fact]
     public void A_table_without_options_or_clustering_has_no_WITH()
     {
         var table = new TableDefinition("k", "t", Guid.Empty, [new("id", "int", ColumnRole.PartitionKey, 0, false)], []);
 
-        Assert.Equal("""CREATE TABLE IF NOT EXISTS "k"."t" ("id" int, PRIMARY KEY (("id")))""", SchemaStatements.Create(table, essentialOnly: false));
+        Assert.Equal("""CREATE TABLE IF NOT EXISTS "k"."t" ("id" int, PRIMARY KEY (("id")))""", SchemaStatements.Create(table));
     }
 
     [Fact]

@@ -43,6 +43,11 @@ public sealed class ClusterLifeTests
         Assert.NotEqual(0, (await cluster.ShellAsync("-e", "SELECT role FROM system_auth.roles")).ExitCode);
         var asked = await CoterieCommand.RunAsync(["cql", "--contact", cluster.Cql(1).ToString(), "--user", "root", "-e", "SELECT role FROM system_auth.roles"], $"{password}\n", []);
         Assert.Contains("root", asked.Output, StringComparison.Ordinal);
+        var asAnn = await CoterieCommand.RunAsync(
+            ["cql", "--contact", cluster.Cql(1).ToString(), "--user", "root"],
+            $"{password}\nCREATE ROLE ann WITH LOGIN = true AND PASSWORD = 'it''s'; LOGIN ann 'it''s'; CREATE ROLE bob;",
+            []);
+        Assert.StartsWith("Unauthorized", asAnn.Error, StringComparison.Ordinal);
         string[] bench = ["bench", "--contact", cluster.Cql(1).ToString(), "--consistency", "ONE", "--warmup", "0", "--seconds", "2"];
         Assert.NotEqual(0, (await CoterieCommand.RunAsync(bench)).ExitCode);
         var measured = await CoterieCommand.RunAsync([.. bench, "--user", "root"], $"{password}\n", []);

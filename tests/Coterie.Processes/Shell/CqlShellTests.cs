@@ -76,6 +76,34 @@ public sealed class CqlShellTests(SharedCluster shared)
     }
 
     [Fact]
+    public async Task A_piped_script_holds_rows_and_the_commands_of_cqlsh()
+    {
+        using var directory = new TemporaryDirectory();
+        var ran = await CoterieCommand.RunAsync(
+            ["cql", "--contact", $"{shared.Cluster.Cql(1)}", "-k", "shared", "--consistency", "ALL", "--json", "--user", "ann"],
+            $"""
+            the password
+            PAGING 500; SHOW VERSION; SHOW HOST; ELAPSED ON; CLEAR;
+            CREATE TABLE piped (k int PRIMARY KEY, v text) WITH caching = 'KEYS_ONLY';
+            COPY piped (k, v) FROM STDIN WITH ENCODING = 'latin1';
+            {string.Join('\n', Enumerable.Range(0, 5_000).Select(static k => $"{k},a cup of café au lait"))}
+            \.
+            CAPTURE '{directory["out"]}'
+            SELECT v FROM piped WHERE k = 0;
+            CAPTURE OFF
+            SELECT count(*) FROM piped;
+            LOGIN ann secret
+            """,
+            []);
+
+        Assert.Equal("{\"count\":5000}\n", ran.Output);
+        Assert.Equal("{\"v\":\"a cup of café au lait\"}\n", File.ReadAllText(directory["out"]));
+        Assert.All(
+            ["| CQL spec 3.", $" at {shared.Cluster.Cql(1)}", " ms elapsed)", "note: piped: left out caching", "on line 5009: LOGIN\n"],
+            expected => Assert.Contains(expected, ran.Error, StringComparison.Ordinal));
+    }
+
+    [Fact]
     public async Task A_no_break_space_is_named() =>
         Assert.Contains("no-break space", (await shared.Cluster.ShellAsync("-e", "USE\u00a0shared")).Error, StringComparison.Ordinal);
 

@@ -102,8 +102,34 @@ public sealed class CqlTerminalTests(SharedCluster shared) : IDisposable
         await terminal.TypeAsync("SELECT c FROM shared.paged WHERE p = 1;\r", "-- 100 rows so far; any key for more, q to stop --");
         await terminal.TypeAsync(" ", "-- 200 rows so far; any key for more, q to stop --");
         await terminal.TypeAsync("q", "(200 rows)");
+        await terminal.TypeAsync("PAGING 30; SELECT c FROM shared.paged WHERE p = 1;\r", "-- 30 rows so far");
+        await terminal.TypeAsync("q", "(30 rows)");
+        await terminal.TypeAsync("HISTORY 1\r", "PAGING 30; SELECT");
         await terminal.TypeAsync("EXIT\r", "\n");
         Assert.Equal(0, await terminal.ExitAsync());
+    }
+
+    [Fact]
+    public async Task Control_characters_are_escaped_on_a_terminal_and_kept_in_a_pipe()
+    {
+        const string Text = "<\e]0;x\a\u009b>";
+        var made = await shared.Cluster.ShellAsync("-k", "shared", "--consistency", "ALL", "-e", $$"""
+            CREATE TYPE titled ("{{Text}}" int);
+            CREATE TABLE titles (k text PRIMARY KEY, u titled, "{{Text}}" int) WITH comment = '{{Text}}';
+            INSERT INTO titles (k, u) VALUES ('{{Text}}', {"{{Text}}": 1});
+            COPY titles (k) TO STDOUT; DESCRIBE TABLE titles
+            """);
+        Assert.StartsWith(Text, made.Output.TrimStart('"'), StringComparison.Ordinal);
+        Assert.Contains($"comment = '{Text}'", made.Output, StringComparison.Ordinal);
+
+        await using var terminal = await StartAsync(columns: 200);
+        var shown = await terminal.TypeAsync(
+            "USE shared; DESCRIBE TABLE titles; DESCRIBE TYPE titled; COPY titles TO STDOUT WITH HEADER = true; SELECT * FROM titles; "
+                + "EXPAND ON; SELECT * FROM titles; JSON ON; SELECT JSON * FROM titles; COPY titles (nothing) TO STDOUT;\r",
+            "stopped at statement 10");
+
+        Assert.Contains(@"comment = '<\x1b]0;x\x07\u009b>'", shown, StringComparison.Ordinal);
+        Assert.All(["\e]", "\a", "\u009b", @"\x1b["], wrong => Assert.DoesNotContain(wrong, shown, StringComparison.Ordinal));
     }
 
     private async Task<Terminal> StartAsync(int columns)

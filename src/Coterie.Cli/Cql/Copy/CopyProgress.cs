@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
+using Coterie.Cli.Terminals;
 
 namespace Coterie.Cli.Cql.Copy;
 
@@ -34,7 +35,7 @@ internal sealed class CopyProgress : IDisposable
         {
             _isFinished = true;
             var elapsed = Stopwatch.GetElapsedTime(_begun);
-            Console.Error.WriteLine($"{(_timer is null ? "" : "\r\u001b[K")}{Line(_written(), _refused(), elapsed)}: {done} in {elapsed.TotalSeconds.ToString("0.0", CultureInfo.InvariantCulture)} s");
+            TerminalOutput.RawError.WriteLine($"{(_timer is null ? "" : "\r\u001b[K")}{Line(_written(), _refused(), elapsed)}: {done} in {elapsed.TotalSeconds.ToString("0.0", CultureInfo.InvariantCulture)} s");
         }
     }
 
@@ -46,7 +47,7 @@ internal sealed class CopyProgress : IDisposable
         {
             if (!_isFinished)
             {
-                Console.Error.Write($"\r\u001b[K{Line(_written(), _refused(), Stopwatch.GetElapsedTime(_begun))}");
+                TerminalOutput.RawError.Write($"\r\u001b[K{Line(_written(), _refused(), Stopwatch.GetElapsedTime(_begun))}");
             }
         }
     }

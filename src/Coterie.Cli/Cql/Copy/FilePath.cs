@@ -3,6 +3,8 @@ namespace Coterie.Cli.Cql.Copy;
 /// <summary>Helpers for the file paths in shell statements.</summary>
 internal static class FilePath
 {
+    public static bool IsStandardInput(string path) => path is "/dev/stdin" or "/dev/fd/0" or "/proc/self/fd/0";
+
     public static string Expand(string path) =>
         path.StartsWith("~/", StringComparison.Ordinal) ? Path.Combine(Environment.GetFolderPath(Environment.SpecialFolder.UserProfile), path[2..]) : path;
 

@@ -95,9 +95,9 @@ internal sealed partial class History(string? path, Action<string> warn)
     private static string? Variable(string name) => Environment.GetEnvironmentVariable(name) is { Length: > 0 } value ? value : null;
 
     /// <summary>
-    /// Matches more than valid statements do, because a mistyped one holds the password too. LOGIN is a command of cqlsh.
+    /// Matches more than valid statements do, because a mistyped one holds the password too.
     /// </summary>
-    [GeneratedRegex(@"pas+w|\b(CREATE|ALTER)\s+(ROLE|USER)\b|^[ \t]*LOGIN\s+[\w""']+[ \t]+['""]|\A\s*LOGIN\s",
+    [GeneratedRegex(@"pas+w|\b(CREATE|ALTER)\s+(ROLE|USER)\b|^[ \t]*LOGIN\s+\w*['""\w][^,=()]*['""]|(\A|;|\*/)\s*LOGIN\b",
         RegexOptions.IgnoreCase | RegexOptions.Multiline)]
     private static partial Regex MayHoldPassword();
 

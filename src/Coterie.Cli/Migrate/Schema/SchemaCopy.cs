@@ -1,3 +1,4 @@
+using Coterie.Cli.Cql;
 using Coterie.Cli.Migrate.Links;
 using Coterie.Clients.Cql;
 using Coterie.Model.Items;
@@ -81,16 +82,15 @@ internal sealed class SchemaCopy(CqlReader target, ReplicationFit replication)
 
     private async Task CreateAsync(TableDefinition table, CancellationToken cancellationToken)
     {
-        if (await RefusalAsync(SchemaStatements.Create(table, essentialOnly: false), cancellationToken) is { } refusal)
+        try
         {
-            if (await RefusalAsync(SchemaStatements.Create(table, essentialOnly: true), cancellationToken) is { } second)
-            {
-                _skipped.Add(new SkippedItem("table", table.FullName, second));
-            }
-            else
-            {
-                _skipped.Add(new SkippedItem("options of", table.FullName, $"{refusal} (its rows are copied)"));
-            }
+            var omitted = await ForeignSchema.RunAsync(
+                SchemaStatements.Create(table), text => target.ExecuteAsync(text, cancellationToken), omitsUnknown: true);
+            _skipped.AddRange(omitted.Select(option => new SkippedItem("option", $"{option.Name} of {table.FullName}", option.Reason)));
+        }
+        catch (CqlErrorException e)
+        {
+            _skipped.Add(new SkippedItem("table", table.FullName, e.Message));
         }
     }
 

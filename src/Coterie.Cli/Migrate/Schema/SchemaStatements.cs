@@ -7,9 +7,6 @@ namespace Coterie.Cli.Migrate.Schema;
 /// <summary>Builds the DDL that recreates schema objects. Each CREATE has IF NOT EXISTS, since a migration is run repeatedly.</summary>
 internal static partial class SchemaStatements
 {
-    /// <summary>The options that affect a table's meaning, as opposed to how Cassandra stores it.</summary>
-    private static readonly string[] EssentialOptions = ["comment", "default_time_to_live", "gc_grace_seconds"];
-
     public static string Name(string keyspace, string name) => $"{CqlText.QuotedName(keyspace)}.{CqlText.QuotedName(name)}";
 
     public static string Create(KeyspaceDefinition keyspace) =>
@@ -18,8 +15,7 @@ internal static partial class SchemaStatements
     public static string Create(TypeDefinition type) =>
         $"CREATE TYPE IF NOT EXISTS {Name(type.Keyspace, type.Name)} ({string.Join(", ", type.Fields.Select(static field => $"{CqlText.QuotedName(field.Name)} {field.Type}"))})";
 
-    /// <param name="essentialOnly">True to omit the options that only affect how Cassandra stores the table.</param>
-    public static string Create(TableDefinition table, bool essentialOnly)
+    public static string Create(TableDefinition table)
     {
         var text = new StringBuilder($"CREATE TABLE IF NOT EXISTS {Name(table.Keyspace, table.Name)} (");
         foreach (var column in table.Columns.OrderBy(static column => column.Role).ThenBy(static column => column.Position).ThenBy(static column => column.Name, StringComparer.Ordinal))
@@ -32,7 +28,7 @@ internal static partial class SchemaStatements
         IEnumerable<string> properties =
         [
             .. clustering.Count > 0 ? [$"CLUSTERING ORDER BY ({Orders(clustering)})"] : Array.Empty<string>(),
-            .. table.Options.Where(option => !essentialOnly || EssentialOptions.Contains(option.Name)).Select(static option => $"{option.Name} = {option.Value}"),
+            .. table.Options.Select(static option => $"{option.Name} = {option.Value}"),
             .. table.IsAddWins ? ["conflicts = 'add_wins'"] : Array.Empty<string>(),
         ];
         return text.Append(properties.Any() ? " WITH " : "").AppendJoin(" AND ", properties).ToString();

@@ -32,6 +32,8 @@ public sealed class HistoryTests : IDisposable
     [InlineData("CRAETE ROLE ann WITH PASSWORD = secret;")]
     [InlineData("CRAETE ROLE ann WITH PASWORD = secret;")]
     [InlineData("LOGIN ann 'secret';")]
+    [InlineData("USE k; LOGIN ann 'secret';")]
+    [InlineData("EXPAND ON\nLOGIN 'ann b' 'secret'")]
     [InlineData("login ann secret;")]
     public void A_password_is_recalled_but_never_saved(string statement)
     {

@@ -1,9 +1,7 @@
-using System.Runtime.CompilerServices;
 using System.Text;
-using Coterie.Protocol;
 using Coterie.Tools.Csv;
 
-namespace Coterie.Cli.Cql;
+namespace Coterie.Cli.Cql.Scripts;
 
 /// <summary>Runs the statements of a file or pipe in order. Stops at the first failure: later statements may depend on it.</summary>
 internal static class Script
@@ -48,14 +46,16 @@ internal static class Script
     public static async Task<bool> RunAsync(CqlShell shell, TextReader script, string? file, CancellationToken cancellationToken)
     {
         var count = 0;
-        await foreach (var statement in StatementsAsync(script, cancellationToken))
+        using var reader = new ScriptReader(script);
+        foreach (var step in reader.Steps())
         {
+            await using var rows = step.Rows;
             count++;
-            if (!await shell.RunAsync(statement.Text, cancellationToken))
+            if (!await shell.RunAsync(step, cancellationToken))
             {
                 await Console.Error.WriteLineAsync(
                     $"in statement {count}{(file is null ? "" : $" of {file}")}, "
-                        + $"starting on line {statement.Line}: {ValueText.Escape(statement.Shown)}");
+                        + $"starting on line {step.Statement.Line}: {step.Shown}");
                 return false;
             }
 
@@ -66,23 +66,5 @@ internal static class Script
         }
 
         return true;
-    }
-
-    private static async IAsyncEnumerable<ScriptStatement> StatementsAsync(
-        TextReader script, [EnumeratorCancellation] CancellationToken cancellationToken)
-    {
-        var splitter = new StatementSplitter();
-        while (await script.ReadLineAsync(cancellationToken) is { } line)
-        {
-            foreach (var statement in splitter.Add(ShellCommand.IsScriptLine(line) && !splitter.HasPending ? line + ";" : line))
-            {
-                yield return statement;
-            }
-        }
-
-        if (splitter.Finish() is { } last)
-        {
-            yield return last;
-        }
     }
 }

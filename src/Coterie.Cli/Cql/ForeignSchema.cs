@@ -1,0 +1,152 @@
+using System.Text.RegularExpressions;
+using Coterie.Clients.Cql;
+using Coterie.Protocol;
+using Coterie.Tools.Editing;
+
+namespace Coterie.Cli.Cql;
+
+/// <summary>An option that was taken out of a statement.</summary>
+/// <param name="Owner">The table or keyspace, as the statement names it.</param>
+internal sealed record OmittedOption(string Owner, string Name, string Value, string Reason);
+
+/// <summary>
+/// Runs CREATE and ALTER statements that other databases have described, for the shell and for migrate. The server refuses what Cassandra 5
+/// refuses. If that is a storage option, the statement is sent again without it. A statement that the server accepts is never changed.
+/// </summary>
+internal static partial class ForeignSchema
+{
+    /// <summary>Storage options that Cassandra 5 has too, but with other values.</summary>
+    private static readonly string[] Shared = ["caching", "compaction", "compression", "memtable"];
+
+    private static readonly string[] Foreign =
+    [
+        // ScyllaDB
+        "in_memory", "scylla_encryption_options", "storage", "storage_engine", "tablets", "tombstone_gc",
+
+        // Amazon Keyspaces
+        "autoscaling_settings", "custom_properties", "tags",
+
+        // Cassandra 1
+        "compaction_strategy_class", "max_compaction_threshold", "min_compaction_threshold",
+    ];
+
+    /// <param name="omitsUnknown">True to also leave out options that the server does not know, whatever they mean.</param>
+    /// <returns>The options that were left out. The caller must report them.</returns>
+    /// <exception cref="CqlErrorException">The statement was refused for another reason.</exception>
+    public static async Task<IReadOnlyList<OmittedOption>> RunAsync(string statement, Func<string, Task> execute, bool omitsUnknown = false)
+    {
+        var omitted = new List<OmittedOption>();
+        while (true)
+        {
+            try
+            {
+                await execute(statement);
+                return omitted;
+            }
+            catch (CqlErrorException e) when ((ErrorCode)e.Code is ErrorCode.Syntax or ErrorCode.Configuration)
+            {
+                var outline = Outline(statement);
+                var head = Head().Match(outline);
+                List<Clause> options = head.Success ? [.. Option().Matches(outline).Select(match => new Clause(statement, match))] : [];
+                if (Choose(options, e.Message, omitsUnknown) is not var (option, reason))
+                {
+                    throw;
+                }
+
+                var owner = statement.Substring(head.Groups["owner"].Index, head.Groups["owner"].Length);
+                omitted.Add(new OmittedOption(owner, option.Name, option.Value, reason));
+                if (option.IsAlone && head.Groups["alter"].Success)
+                {
+                    return omitted;
+                }
+
+                statement = option.Remove();
+            }
+        }
+    }
+
+    private static (Clause Option, string Reason)? Choose(List<Clause> options, string error, bool omitsUnknown)
+    {
+        var shared = options.FindAll(static option => Shared.Contains(option.Name));
+        var storage = options.Find(IsForeignStorage)
+            ?? shared.Find(option => error.Contains(option.Name, StringComparison.Ordinal))
+            ?? shared.Find(option => option.Keys.Any(key => error.Contains(key, StringComparison.Ordinal)));
+        if (storage is not null)
+        {
+            var encrypts = (storage.Name + storage.Value).Contains("encrypt", StringComparison.OrdinalIgnoreCase);
+            return (storage, encrypts ? "Coterie does not encrypt its files" : "it concerns only another database's storage");
+        }
+
+        if (options.Exists(static option => option is { Name: "cdc", Value: ['{', ..] })
+            && error.Contains("'cdc'", StringComparison.Ordinal))
+        {
+            throw new CqlErrorException(
+                (int)ErrorCode.Configuration, "Coterie has no CDC log tables: remove the option 'cdc', or use feed = {'shards': 4}");
+        }
+
+        var other = options.Find(option => error.EndsWith($"Unknown property '{option.Name}'", StringComparison.Ordinal));
+        return omitsUnknown && other is not null
+            ? (other, "Coterie has no such option; check whether your application needs it")
+            : null;
+    }
+
+    /// <summary>ScyllaDB's options that change what a table does count only while they are switched off.</summary>
+    private static bool IsForeignStorage(Clause option) => option.Name switch
+    {
+        "cdc" or "per_partition_rate_limit" => SwitchedOff().IsMatch(option.Value),
+        "scylla_tags" => !option.Keys.Contains("system:ttl_attribute"),
+        _ => Foreign.Contains(option.Name),
+    };
+
+    /// <summary>Overwrites strings and quoted names with quotes, and comments with spaces. All positions stay the same.</summary>
+    private static string Outline(string statement) => string.Concat(CqlTokens.Of(statement).Select(static token => token switch
+    {
+        { Kind: CqlTokenKind.Comment } => new string(' ', token.Text.Length),
+        { Kind: CqlTokenKind.Text } => new string('\'', token.Text.Length),
+        { Text: ['"', ..] } => new string('"', token.Text.Length),
+        _ => token.Text,
+    }));
+
+    [GeneratedRegex(
+        """\A\s*(CREATE|(?<alter>ALTER))\s+(TABLE|COLUMNFAMILY|KEYSPACE|SCHEMA)\s+(IF\s+(NOT\s+)?EXISTS\s+)?"""
+            + """(?<owner>[\w".]+)(?(alter)\s+WITH\b)""",
+        RegexOptions.IgnoreCase)]
+    private static partial Regex Head();
+
+    /// <summary>The value is one constant or has balanced braces, so that a missing AND or semicolon remains an error.</summary>
+    [GeneratedRegex(
+        """
+        \b((?<first>WITH)|AND) \s+ (?<name>\w+) \s*=\s*
+        (?<value> '+ | [\w.+-]+\b | \{ (?>[^{}]+ | (?<open>\{) | (?<-open>\}))* (?(open)(?!)) \} )
+        (?=\s*((?<next>AND)\b|\z))
+        """,
+        RegexOptions.IgnoreCase | RegexOptions.IgnorePatternWhitespace)]
+    private static partial Regex Option();
+
+    [GeneratedRegex(@"(?<=')[\w:]+(?='\s*:)")]
+    private static partial Regex MapKey();
+
+    [GeneratedRegex(@"\A\{\s*\}|'enabled'\s*:\s*'?false", RegexOptions.IgnoreCase)]
+    private static partial Regex SwitchedOff();
+
+    /// <summary>One <c>name = value</c> of a statement.</summary>
+    private sealed class Clause(string statement, Match match)
+    {
+        public string Name => match.Groups["name"].Value.ToLowerInvariant();
+
+        public string Value => statement.Substring(match.Groups["value"].Index, match.Groups["value"].Length);
+
+        public IEnumerable<string> Keys => MapKey().Matches(Value).Select(static key => key.Value);
+
+        public bool IsAlone => match.Groups["first"].Success && !match.Groups["next"].Success;
+
+        /// <summary>Returns the statement with spaces for this option, so that the positions in a later error are still right.</summary>
+        public string Remove()
+        {
+            var (start, end) = match.Groups["next"] is { Success: true } next
+                ? (match.Groups["name"].Index, next.Index + next.Length)
+                : (match.Index, match.Index + match.Length);
+            return statement[..start] + string.Concat(statement[start..end].Select(static c => c == '\n' ? c : ' ')) + statement[end..];
+        }
+    }
+}

@@ -1,0 +1,77 @@
+using System.IO.Pipelines;
+using System.Text;
+using Microsoft.Extensions.Logging.Console;
+using Spectre.Console;
+
+namespace Coterie.Cli.Terminals;
+
+/// <summary>
+/// Keeps stored text from controlling the terminal. On a terminal, <see cref="Console.Out"/> and <see cref="Console.Error"/> escape control
+/// characters. Code that draws with escape sequences uses the raw writers, and must escape the text that it shows.
+/// </summary>
+internal static class TerminalOutput
+{
+    public static TextWriter RawOut { get => field ?? Console.Out; private set; }
+
+    public static TextWriter RawError { get => field ?? Console.Error; private set; }
+
+    /// <summary><see cref="RawOut"/> for tables and progress bars. Their library takes only Console.Out for a terminal.</summary>
+    public static IAnsiConsoleOutput RawScreen => new Screen(new AnsiConsoleOutput(Console.Out));
+
+    /// <summary>Call once, before anything is written.</summary>
+    public static void Install()
+    {
+        if (!Console.IsOutputRedirected)
+        {
+            Console.SetOut(new EscapingWriter(RawOut = Console.Out));
+        }
+
+        if (!Console.IsErrorRedirected)
+        {
+            Console.SetError(new EscapingWriter(RawError = Console.Error));
+        }
+    }
+
+    /// <summary>Configures a log without colours, whose escape sequences would be shown as text.</summary>
+    public static void PlainLog(SimpleConsoleFormatterOptions log) =>
+        (log.SingleLine, log.ColorBehavior) = (true, LoggerColorBehavior.Disabled);
+
+    /// <summary>Writes to standard output. A pipe or a file gets the bytes unchanged, and a terminal gets them as escaped text.</summary>
+    public static async Task WriteBytesAsync(Func<Stream, Task> write)
+    {
+        var pipe = Console.IsOutputRedirected ? null : new Pipe();
+        var showing = pipe is null ? Task.CompletedTask : ShowAsync(pipe.Reader.AsStream());
+        try
+        {
+            await using var output = pipe?.Writer.AsStream() ?? Console.OpenStandardOutput();
+            await write(output);
+        }
+        finally
+        {
+            await showing;
+        }
+    }
+
+    private static async Task ShowAsync(Stream bytes)
+    {
+        using var text = new StreamReader(bytes);
+        var buffer = new char[4096];
+        while (await text.ReadAsync(buffer) is > 0 and var count)
+        {
+            await Console.Out.WriteAsync(buffer, 0, count);
+        }
+    }
+
+    private sealed class Screen(AnsiConsoleOutput standard) : IAnsiConsoleOutput
+    {
+        public TextWriter Writer => RawOut;
+
+        public bool IsTerminal => standard.IsTerminal;
+
+        public int Width => standard.Width;
+
+        public int Height => standard.Height;
+
+        public void SetEncoding(Encoding encoding) => standard.SetEncoding(encoding);
+    }
+}

@@ -1,0 +1,64 @@
+using System.Text;
+using Coterie.Cli.Cql.Copy;
+using Coterie.Cli.Cql.Scripts;
+
+namespace Coterie.Cli.Tests.Cql;
+
+public sealed class ScriptReaderTests
+{
+    private const string Copy = "COPY t FROM STDIN";
+
+    [Theory]
+    [InlineData("A 'a\rb';\r\nB $$a\r\nb$$ \"c\r\";", "1 A 'a\rb'|3 B $$a\r\nb$$ \"c\r\"")]
+    [InlineData("-- it's\rA -- why\rB;\rC", "2 A -- why\nB|4 C")]
+    [InlineData("PAGING 5 -- rows\nLOGIN a 'b;c'\nA;", "1 PAGING 5 -- rows|2 LOGIN a 'b;c'|3 A")]
+    [InlineData("PAGING 5; /* not\nA; */ B;", "1 PAGING 5|2 B")]
+    [InlineData("A;\n/* B;\nEXIT\nC;", "1 A|2 /*")]
+    public void Line_ends_are_kept_in_quotes_and_end_comments_and_commands(string script, string steps) =>
+        Assert.Equal(steps, Read(script));
+
+    [Theory]
+    [InlineData(";\na,it's\r\n\\.\r\nUSE k;", "<a,it's\r\n>|4 USE k")]
+    [InlineData("; USE k; -- rows\nDROP TABLE t;\n\\.", "<DROP TABLE t;\n>|1 USE k")]
+    [InlineData(" WITH;\nDROP TABLE t;\n\\.", " WITH<DROP TABLE t;\n>")]
+    [InlineData(";\na,\"x\"\"\n\\.\ny\"\nb,12\"\n\\.", "<a,\"x\"\"\n\\.\ny\"\nb,12\"\n>")]
+    [InlineData(" WITH ESCAPE = '\\';\n\"12\\\"\"\n\\.", " WITH ESCAPE = '\\'<\"12\\\"\"\n>")]
+    [InlineData($";\n\\.\n{Copy};\nb", $"<>|3 {Copy}<b>")]
+    [InlineData(";\n\nUSE k;", "|3 USE k")]
+    [InlineData("; USE\nk;", "|1 USE\nk")]
+    [InlineData(";\na,b\nSELECT k, v FROM t;", " refused")]
+    [InlineData($";\na,b\n{Copy};\nc,d\n\\.\nUSE k;", " refused")]
+    [InlineData(";\na,\"b\n\\.\nUSE k;", " refused")]
+    [InlineData("; a,b\nc,d\n\\.", " refused")]
+    public void Rows_and_statements_are_kept_apart(string afterCopy, string steps) =>
+        Assert.Equal($"1 {Copy}{steps}", Read(Copy + afterCopy));
+
+    [Fact]
+    public void Rows_beyond_the_memory_limit_are_complete()
+    {
+        var rows = string.Concat(Enumerable.Range(0, 5_000).Select(static i => $"{i},{new string('茶', 300)}\n"));
+        Assert.Equal($"1 {Copy}<{rows}>|5003 USE k", Read($"{Copy};\n{rows}\\.\nUSE k;"));
+    }
+
+    [Theory]
+    [InlineData("")]
+    [InlineData("\\.")]
+    [InlineData("\\.\r\n")]
+    public void Standard_input_may_end_with_the_mark_at_any_length(string end) => Assert.All(Enumerable.Range(65_525, 20), length =>
+    {
+        var rows = new string('x', length) + "\n";
+        using var text = new StreamReader(new StandardInputRows(new MemoryStream(Encoding.UTF8.GetBytes(rows + end))));
+        Assert.Equal(rows, text.ReadToEnd());
+    });
+
+    private static string Read(string script)
+    {
+        using var reader = new ScriptReader(new StringReader(script));
+        return string.Join('|', reader.Steps().Select(static step =>
+        {
+            using var rows = step.Rows is null ? null : new StreamReader(step.Rows);
+            var outcome = step.Problem is not null ? " refused" : rows is null ? "" : $"<{rows.ReadToEnd()}>";
+            return $"{step.Statement.Line} {step.Text}{outcome}";
+        }));
+    }
+}
