@@ -34,7 +34,8 @@ internal static partial class TextValues
 
         ofDay += fraction.Length == 0 ? 0 : long.Parse(fraction.PadRight(3, '0')[..3], NumberStyles.None, CultureInfo.InvariantCulture);
         var zone = (Number(match, "zh") * 60) + Number(match, "zm");
-        return (day * MillisecondsPerDay) + ofDay - ((match.Groups["zs"].Value == "-" ? -zone : zone) * 60_000);
+        var offset = (match.Groups["zs"].Value == "-" ? -zone : zone) * 60_000;
+        return checked((long)(((Int128)day * MillisecondsPerDay) + ofDay - offset));
     }
 
     /// <summary>The date in wire format: days, where 2^31 is 1970-01-01. A string of digits is taken as that number.</summary>
@@ -104,7 +105,7 @@ internal static partial class TextValues
         : throw new FormatException("it has a month or a day that does not exist");
 
     [GeneratedRegex(
-        @"\A(?<y>[+-]?[0-9]{4,7})-(?<m>[0-9]{1,2})-(?<d>[0-9]{1,2})"
+        @"\A(?<y>[+-]?[0-9]{4,9})-(?<m>[0-9]{1,2})-(?<d>[0-9]{1,2})"
             + @"(?:[T ](?<h>[0-9]{1,2}):(?<n>[0-9]{2})(?::(?<s>[0-9]{2})(?:\.(?<f>[0-9]{0,9}))?)?)?"
             + @" ?(?:Z|UTC|GMT|(?<zs>[+-])(?<zh>[0-9]{2}):?(?<zm>[0-9]{2})?)?\z"
             + @"|\A(?<y>[+-]?[0-9]{4,7})-(?<m>[0-9]{1,2})-(?<d>[0-9]{1,2})z\z",

@@ -21,9 +21,8 @@ internal sealed class JsonObject(Dictionary<string, JsonElement> values)
         }
 
         var values = new Dictionary<string, JsonElement>(StringComparer.Ordinal);
-        foreach (var property in json.EnumerateObject())
+        foreach (var (name, property) in JsonNames.Of(json, key => table.Column(key) is not null))
         {
-            var name = JsonValues.NameOf(property.Name);
             values[name] = table.Column(name) is not null
                 ? property.Value
                 : throw CqlInvalidException.UnknownName($"JSON values map contains unrecognized column: {Model.Quoted.Of(name)}");

@@ -1,6 +1,8 @@
 using System.Buffers;
+using System.Globalization;
 using System.Text.Json;
 using Coterie.Cql.Binding;
+using Coterie.Cql.Plans.Functions;
 using Coterie.Cql.Syntax;
 using Coterie.Model.Types;
 
@@ -57,12 +59,18 @@ internal static class JsonValues
         return type.HasNormalForm ? type.Normalize(bytes).ToArray() : bytes;
     }
 
-    /// <summary>Converts a JSON key to a column or field name. Unless it has its own quotes, it is lower-cased.</summary>
-    public static string NameOf(string key) => key.Length > 1 && key[0] == '"' && key[^1] == '"' ? key[1..^1] : key.ToLowerInvariant();
+    /// <summary>Converts what the shell's <c>--json</c> prints outside the years 1 to 9999, such as <c>day 2932897</c>, to a literal.</summary>
+    private static string FromShell(NativeType type, string text) => (type.CqlName, text) switch
+    {
+        ("timestamp", [.. var number, ' ', 'm', 's']) when long.TryParse(number, CultureInfo.InvariantCulture, out _) => number,
+        ("date", ['d', 'a', 'y', ' ', .. var number]) when int.TryParse(number, CultureInfo.InvariantCulture, out var days) =>
+            JavaText.Date(days),
+        _ => text,
+    };
 
     private static byte[] EncodeNative(NativeType type, JsonElement json)
     {
-        var text = json.ValueKind == JsonValueKind.String ? json.GetString()! : json.GetRawText();
+        var text = json.ValueKind == JsonValueKind.String ? FromShell(type, json.GetString()!) : json.GetRawText();
         if (text.Length == 0 && type.AllowsEmpty && !type.Equals(NativeType.Varint) && !type.Equals(NativeType.Blob))
         {
             // As in Cassandra, an empty string is an empty value, or false for a boolean.
@@ -132,9 +140,12 @@ internal static class JsonValues
     private static byte[] Fields(UserType type, JsonElement json)
     {
         var fields = new byte[]?[type.Fields.Length];
-        foreach (var property in json.EnumerateObject())
+
+        // The shell prints every field. An object with fewer is not from the shell, and gets Cassandra's answer.
+        var isWhole = json.GetPropertyCount() == fields.Length;
+        foreach (var (name, property) in JsonNames.Of(json, isWhole ? key => type.IndexOf(key) >= 0 : null))
         {
-            var place = type.IndexOf(NameOf(property.Name));
+            var place = type.IndexOf(name);
             fields[place >= 0 ? place
                 : throw CqlInvalidException.UnknownName(
                     $"Unknown field '{Quoted.Of(property.Name)}' in value of user defined type {type.Name}")] =
