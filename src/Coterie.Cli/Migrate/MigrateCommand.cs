@@ -6,6 +6,7 @@ using Coterie.Cli.Dev;
 using Coterie.Cli.Migrate.Links;
 using Coterie.Clients.Cql;
 using Coterie.Host.Start;
+using Coterie.Tools.Copy;
 
 namespace Coterie.Cli.Migrate;
 

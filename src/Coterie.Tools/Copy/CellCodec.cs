@@ -41,7 +41,7 @@ internal sealed class CellCodec(ValueFormat format, string nullText, EmptyCell e
         _value.ResetWrittenCount();
         if (LiteralReader.IsFor(type))
         {
-            LiteralReader.Encode(type, text, _value);
+            LiteralReader.Encode(type, text, _value, _null);
         }
         else
         {
@@ -57,7 +57,7 @@ internal sealed class CellCodec(ValueFormat format, string nullText, EmptyCell e
     {
         if (value is not { Span: var cell })
         {
-            destination.Write(_null);
+            destination.WriteNull(_null);
             return;
         }
 

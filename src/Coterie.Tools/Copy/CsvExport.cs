@@ -16,19 +16,36 @@ public sealed class CsvExport(CqlServer server, ConsistencyLevel level, CopyTabl
     private readonly IReadOnlyList<TableColumn> _columns = options.Columns?.Select(table.Column).ToList() ?? table.Columns;
     private readonly CellCodec _codec = new(options.Values, options.Null, EmptyCell.ByQuotes);
     private long _written;
+    private bool _hasRow;
 
     public long Written => Interlocked.Read(ref _written);
 
     /// <inheritdoc cref="CellCodec.Formulas"/>
     public long Formulas => _codec.Formulas;
 
+    /// <param name="withNextFile">Called for each file: opens it, passes it to the given function, and closes it.</param>
     /// <exception cref="FormatException">The file's encoding cannot represent a character.</exception>
     /// <exception cref="CqlErrorException">The server rejected a read or could not complete it.</exception>
     /// <exception cref="IOException">The file cannot be written, or the server does not respond.</exception>
-    public Task RunAsync(Stream file, CancellationToken cancellationToken) =>
-        RunAsync(file, new TokenRangeScan(server, level, table, _columns, options).PagesAsync(cancellationToken), cancellationToken);
+    public Task RunAsync(Func<Func<Stream, Task>, Task> withNextFile, CancellationToken cancellationToken) =>
+        RunAsync(withNextFile, new TokenRangeScan(server, level, table, _columns, options).PagesAsync(cancellationToken), cancellationToken);
 
-    internal async Task RunAsync(Stream file, IAsyncEnumerable<CqlResult> pages, CancellationToken cancellationToken)
+    internal async Task RunAsync(
+        Func<Func<Stream, Task>, Task> withNextFile, IAsyncEnumerable<CqlResult> pages, CancellationToken cancellationToken)
+    {
+        await using var rows = pages.SelectMany(static page => page.Rows.Select(values => new Row(page.Columns!, values)))
+            .GetAsyncEnumerator(cancellationToken);
+        await AdvanceAsync(rows);
+        do
+        {
+            await withNextFile(file => WriteFileAsync(file, rows, cancellationToken));
+        }
+        while (_hasRow);
+    }
+
+    private async ValueTask AdvanceAsync(IAsyncEnumerator<Row> rows) => _hasRow = _written < options.RowsMax && await rows.MoveNextAsync();
+
+    private async Task WriteFileAsync(Stream file, IAsyncEnumerator<Row> rows, CancellationToken cancellationToken)
     {
         var (record, text) = (new ArrayBufferWriter<byte>(), new ArrayBufferWriter<byte>());
         var writer = new CsvWriter(record, options.Dialect);
@@ -44,29 +61,24 @@ public sealed class CsvExport(CqlServer server, ConsistencyLevel level, CopyTabl
             Move(record, text);
         }
 
-        await foreach (var page in pages)
+        for (var inFile = 0L; _hasRow && inFile < options.FileRowsMax; inFile++)
         {
-            foreach (var row in page.Rows.Take((int)Math.Min(options.RowsMax - _written, page.Rows.Count)))
+            var (columns, values) = rows.Current;
+            Func<string, bool>? isName = inFile < HeaderDetection.RecordsMax ? table.IsKeyCalled : null;
+            for (var i = 0; i < values.Length; i++)
             {
-                Func<string, bool>? isName = _written < HeaderDetection.RecordsMax ? table.IsKeyCalled : null;
-                for (var i = 0; i < row.Length; i++)
-                {
-                    _codec.Write(writer, page.Columns![i].Type, row[i], isName);
-                }
-
-                writer.EndRecord();
-                Move(record, text);
-                Interlocked.Increment(ref _written);
-                if (text.WrittenCount >= FlushBytes)
-                {
-                    await FlushAsync(text, file, cancellationToken);
-                }
+                _codec.Write(writer, columns[i].Type, values[i], isName);
             }
 
-            if (_written == options.RowsMax)
+            writer.EndRecord();
+            Move(record, text);
+            Interlocked.Increment(ref _written);
+            if (text.WrittenCount >= FlushBytes)
             {
-                break;
+                await FlushAsync(text, file, cancellationToken);
             }
+
+            await AdvanceAsync(rows);
         }
 
         await FlushAsync(text, file, cancellationToken);
@@ -93,4 +105,6 @@ public sealed class CsvExport(CqlServer server, ConsistencyLevel level, CopyTabl
         await destination.WriteAsync(text.WrittenMemory, cancellationToken);
         text.ResetWrittenCount();
     }
+
+    private readonly record struct Row(IReadOnlyList<CqlColumn> Columns, ReadOnlyMemory<byte>?[] Values);
 }

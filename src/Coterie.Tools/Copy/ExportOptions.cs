@@ -24,6 +24,9 @@ public sealed record ExportOptions
 
     public long RowsMax { get; init; } = long.MaxValue;
 
+    /// <summary>The most rows in one file. Further rows go into further files.</summary>
+    public long FileRowsMax { get; init; } = long.MaxValue;
+
     /// <summary>The exclusive start of the token range to export.</summary>
     public long FirstToken { get; init; } = long.MinValue;
 

@@ -13,7 +13,11 @@ public sealed record ImportOptions
 
     public byte Quote { get; init; } = CsvDialect.Standard.Quote;
 
-    public byte Escape { get; init; } = CsvDialect.Standard.Escape;
+    /// <summary>Null to choose between doubled quotes and backslashes, by the whole file.</summary>
+    public byte? Escape { get; init; }
+
+    /// <summary>See <see cref="CsvDialect.IsEscapedTwice"/>. Null is like false, with a warning if the file looks so.</summary>
+    public bool? IsEscapedTwice { get; init; }
 
     public Encoding? Encoding { get; init; }
 
@@ -47,8 +51,13 @@ public sealed record ImportOptions
     /// <summary>The maximum number of rows that await a response.</summary>
     public int InFlightMax { get; init; } = 2_048;
 
+    /// <summary>Null for no limit.</summary>
+    public long? RowsPerSecond { get; init; }
+
     /// <summary>Receives messages for the user about the detected format and skipped lines.</summary>
     public Action<string> Report { get; init; } = static _ => { };
+
+    internal CsvDialect DialectWith(byte delimiter) => new(delimiter, Quote, Escape ?? Quote) { IsEscapedTwice = IsEscapedTwice == true };
 
     /// <summary>Whether a field with this name in the header is left out.</summary>
     internal bool Skips(string name) => name == FileLayout.ReasonColumn || SkippedColumns.Contains(name);

@@ -19,16 +19,7 @@ internal sealed class LayoutDetection(CopyTable table, IReadOnlyDictionary<strin
     /// <exception cref="FormatException">The file does not fit the table; the message says what to do.</exception>
     public FileLayout Find(ReadOnlyMemory<byte> sample)
     {
-        // Parse with each candidate delimiter. The first of equally good results wins, so the comma wins a tie.
-        List<Reading> readings = [.. (options.Delimiter is { } given ? [given] : CsvDialect.Delimiters.ToArray()).Select(delimiter => Read(sample, delimiter))
-            .Where(static (reading, place) => place == 0 || reading.Records.Exists(static record => record.Cells.Count > 1))];
-        var best = readings.MaxBy(static reading => (reading.Fit, reading.Fit > 0 ? 0 : reading.Records.Count(static record => record.Cells.Count > 1)))!;
-        if (best == readings[0] && readings.Skip(1).FirstOrDefault(other => other.Fit == best.Fit && HasDecimalCommas(other)) is { } european)
-        {
-            options.Report("warning: the file also fits the table with a comma as its delimiter. If that is meant, set DELIMITER = ','");
-            best = european;
-        }
-
+        var best = Best(sample, options.Report);
         var layout = (best.Error is null ? best.Layout : throw best.Error).Checked(table);
         layout = layout with { Values = FormatOf(CsvRecord.Read(sample, layout.Dialect, NumberRecordsMax).Skip(layout.RecordsBefore), layout) };
         var header = best.Records.Take(layout.RecordsBefore).LastOrDefault();
@@ -43,9 +34,31 @@ internal sealed class LayoutDetection(CopyTable table, IReadOnlyDictionary<strin
         return layout;
     }
 
+    /// <summary>Detects only the delimiter, and reports nothing.</summary>
+    public (byte Delimiter, double Fit) FindDelimiter(ReadOnlyMemory<byte> sample)
+    {
+        var best = Best(sample, static _ => { });
+        return (best.Layout.Dialect.Delimiter, best.Fit);
+    }
+
+    private Reading Best(ReadOnlyMemory<byte> sample, Action<string> report)
+    {
+        // Parse with each candidate delimiter. The first of equally good results wins, so the comma wins a tie.
+        List<Reading> readings = [.. (options.Delimiter is { } given ? [given] : CsvDialect.Delimiters.ToArray()).Select(delimiter => Read(sample, delimiter))
+            .Where(static (reading, place) => place == 0 || reading.Records.Exists(static record => record.Cells.Count > 1))];
+        var best = readings.MaxBy(static reading => (reading.Fit, reading.Fit > 0 ? 0 : reading.Records.Count(static record => record.Cells.Count > 1)))!;
+        if (best == readings[0] && readings.Skip(1).FirstOrDefault(other => other.Fit == best.Fit && HasDecimalCommas(other)) is { } european)
+        {
+            report("warning: the file also fits the table with a comma as its delimiter. If that is meant, set DELIMITER = ','");
+            best = european;
+        }
+
+        return best;
+    }
+
     private Reading Read(ReadOnlyMemory<byte> sample, byte delimiter)
     {
-        var dialect = new CsvDialect(delimiter, options.Quote, options.Escape);
+        var dialect = options.DialectWith(delimiter);
         var records = CsvRecord.Read(sample, dialect, FittedRecordsMax);
         var layout = FileLayout.ByPosition(dialect, _named ?? table.Columns, options);
         try

@@ -1,7 +1,9 @@
 using System.Buffers;
 using System.Text;
+using System.Text.Json;
 using System.Text.Unicode;
 using Coterie.Model;
+using Coterie.Model.Schema;
 using Coterie.Model.Types;
 using Coterie.Model.Wire;
 using Coterie.Protocol;
@@ -11,26 +13,29 @@ namespace Coterie.Tools.Copy;
 /// <summary>
 /// Parses CQL literals of collections, tuples, vectors and user-defined types, such as <c>{'a': [1, 2]}</c>. Elements such as text and
 /// dates may be unquoted, as cqlsh and people write them; they then end at the next bracket or comma. Numbers inside a literal always use a
-/// decimal point, whatever the file's decimal separator.
+/// decimal point, whatever the file's decimal separator. JSON is read too, as DSBulk writes it: arrays for sets and tuples, and escapes
+/// inside double quotes.
 /// </summary>
-internal ref struct LiteralReader(ReadOnlySpan<byte> text)
+/// <param name="nullText">The NULL option, which cqlsh also writes for a null field.</param>
+internal ref struct LiteralReader(ReadOnlySpan<byte> text, ReadOnlySpan<byte> nullText)
 {
     private static readonly ValueFormat Plain = new();
 
     private readonly ReadOnlySpan<byte> _text = text;
+    private readonly ReadOnlySpan<byte> _null = nullText;
     private int _at;
 
     public static bool IsFor(WireType type) => type.Id is WireTypeId.List or WireTypeId.Set or WireTypeId.Map or WireTypeId.Tuple or WireTypeId.UserDefined || type.Dimensions > 0;
 
     /// <exception cref="FormatException">The text is not a valid value of the type.</exception>
-    public static void Encode(WireType type, ReadOnlySpan<byte> text, IBufferWriter<byte> destination)
+    public static void Encode(WireType type, ReadOnlySpan<byte> text, IBufferWriter<byte> destination, ReadOnlySpan<byte> nullText = default)
     {
         if (!Utf8.IsValid(text))
         {
             throw new FormatException("it is not UTF-8: set ENCODING");
         }
 
-        var reader = new LiteralReader(text);
+        var reader = new LiteralReader(text, nullText);
         reader.ReadValue(type, destination, isKey: false);
         reader.SkipSpace();
         if (reader._at < text.Length)
@@ -41,13 +46,21 @@ internal ref struct LiteralReader(ReadOnlySpan<byte> text)
 
     private void ReadValue(WireType type, IBufferWriter<byte> destination, bool isKey)
     {
+        SkipSpace();
+        if (isKey && IsFor(type) && _text[_at..] is [(byte)'"', ..])
+        {
+            // JSON's keys are strings, whatever they hold.
+            Encode(type, ReadDoubleQuoted(), destination);
+            return;
+        }
+
         switch (type.Id)
         {
             case WireTypeId.List:
-                ReadElements(type, '[', ']', destination);
+                ReadElements(type, Open('[', ']'), destination);
                 break;
             case WireTypeId.Set:
-                ReadElements(type, '{', '}', destination);
+                ReadElements(type, Open('{', '}'), destination);
                 break;
             case WireTypeId.Map:
                 ReadMap(type, destination);
@@ -63,19 +76,23 @@ internal ref struct LiteralReader(ReadOnlySpan<byte> text)
                 {
                     ReadVector(type, destination);
                 }
+                else if (Bare(isKey).SequenceEqual("null"u8))
+                {
+                    throw new FormatException("a collection cannot hold null");
+                }
                 else
                 {
-                    ScalarText.Encode(type, ReadScalar(isKey), Plain, destination);
+                    var hasColons = type.Id is WireTypeId.Time or WireTypeId.Timestamp or WireTypeId.Inet;
+                    ScalarText.Encode(type, ReadScalar(isKey, hasColons), Plain, destination);
                 }
 
                 break;
         }
     }
 
-    private void ReadElements(WireType type, char open, char close, IBufferWriter<byte> destination)
+    private void ReadElements(WireType type, char close, IBufferWriter<byte> destination)
     {
         var elements = new CollectionWriter(width: 1);
-        Expect(open);
         for (var isFirst = true; !TryTake(close); isFirst = false)
         {
             ExpectSeparator(isFirst);
@@ -105,14 +122,14 @@ internal ref struct LiteralReader(ReadOnlySpan<byte> text)
 
     private void ReadTuple(WireType type, IBufferWriter<byte> destination)
     {
-        Expect('(');
+        var close = Open('(', ')');
         for (var i = 0; i < type.Fields!.Count; i++)
         {
             ExpectSeparator(isFirst: i == 0);
             WriteField(destination, ReadField(type.Fields[i].Type));
         }
 
-        Expect(')');
+        Expect(close);
     }
 
     /// <summary>Reads a user-defined type's fields, in any order. Missing fields are null.</summary>
@@ -123,13 +140,7 @@ internal ref struct LiteralReader(ReadOnlySpan<byte> text)
         for (var isFirst = true; !TryTake('}'); isFirst = false)
         {
             ExpectSeparator(isFirst);
-            var name = Encoding.UTF8.GetString(ReadScalar(isKey: true));
-            var place = type.Fields.ToList().FindIndex(field => field.Name == name);
-            if (place < 0)
-            {
-                throw new FormatException($"{type.Custom} has no field {Quoted.Of(name)}");
-            }
-
+            var place = ReadFieldName(type);
             Expect(':');
             fields[place] = ReadField(type.Fields[place].Type);
         }
@@ -138,6 +149,29 @@ internal ref struct LiteralReader(ReadOnlySpan<byte> text)
         {
             WriteField(destination, field);
         }
+    }
+
+    /// <summary>Returns the index of the field.</summary>
+    private int ReadFieldName(WireType type)
+    {
+        SkipSpace();
+        var names = type.Fields!.Select(static field => field.Name).ToList();
+
+        // In a name in CQL's double quotes, a backslash is not an escape.
+        foreach (var known in names.Where(static name => name.Contains('\\', StringComparison.Ordinal)))
+        {
+            var written = Encoding.UTF8.GetBytes(CqlText.QuotedName(known) + ":");
+            if (_text[_at..].StartsWith(written))
+            {
+                _at += written.Length - 1;
+                return names.IndexOf(known);
+            }
+        }
+
+        // JSON may have CQL's quotes inside its own.
+        var name = Encoding.UTF8.GetString(ReadScalar(isKey: true, hasColons: false));
+        var place = names.Contains(name) ? names.IndexOf(name) : names.FindIndex(known => CqlText.QuotedName(known) == name);
+        return place >= 0 ? place : throw new FormatException($"{type.Custom} has no field {Quoted.Of(name)}");
     }
 
     private void ReadVector(WireType type, IBufferWriter<byte> destination)
@@ -172,12 +206,15 @@ internal ref struct LiteralReader(ReadOnlySpan<byte> text)
         }
     }
 
+    /// <summary>Reads a field that may be null. For null, cqlsh writes None in a tuple, and the NULL option in a user-defined type.</summary>
     private byte[]? ReadField(WireType type)
     {
         SkipSpace();
-        if (_text[_at..].StartsWith("null"u8) && (_at + 4 == _text.Length || ",)} "u8.Contains(_text[_at + 4])))
+        var bare = Bare(isKey: false);
+        var isNullText = bare.SequenceEqual(_null) && !IsLiteral(type, bare);
+        if (bare.IsEmpty || Ascii.EqualsIgnoreCase(bare, "null"u8) || bare.SequenceEqual("None"u8) || isNullText)
         {
-            _at += 4;
+            _at += bare.Length;
             return null;
         }
 
@@ -186,18 +223,66 @@ internal ref struct LiteralReader(ReadOnlySpan<byte> text)
         return value.WrittenSpan.ToArray();
     }
 
-    private ReadOnlySpan<byte> ReadScalar(bool isKey)
+    /// <summary>Whether COPY TO could have written the text for a value, as it writes 0 even with <c>NULL = '0'</c>.</summary>
+    private static bool IsLiteral(WireType type, ReadOnlySpan<byte> text)
     {
-        SkipSpace();
-        if (_at < _text.Length && _text[_at] is (byte)'\'' or (byte)'"')
+        if (text.IsEmpty || type.Id is WireTypeId.Varchar or WireTypeId.Ascii)
         {
-            return ReadQuoted(_text[_at]);
+            return text is [(byte)'\'', ..];
         }
 
+        try
+        {
+            Encode(type, text, new ArrayBufferWriter<byte>());
+            return true;
+        }
+        catch (FormatException)
+        {
+            return false;
+        }
+    }
+
+    /// <summary>The text up to where an unquoted value would end.</summary>
+    private readonly ReadOnlySpan<byte> Bare(bool isKey)
+    {
         var length = _text[_at..].IndexOfAny(isKey ? ",:]})"u8 : ",]})"u8);
-        var scalar = length < 0 ? _text[_at..] : _text.Slice(_at, length);
+        return (length < 0 ? _text[_at..] : _text.Slice(_at, length)).TrimEnd(" \t\r\n"u8);
+    }
+
+    /// <param name="hasColons">Whether the value can hold colons. An unquoted key then ends at a colon and a space.</param>
+    private ReadOnlySpan<byte> ReadScalar(bool isKey, bool hasColons)
+    {
+        if (_text[_at..] is [(byte)'\'' or (byte)'"', ..])
+        {
+            return _text[_at] == '"' ? ReadDoubleQuoted() : ReadQuoted((byte)'\'');
+        }
+
+        var end = isKey && hasColons ? Bare(isKey: false).IndexOf(": "u8) : -1;
+        var scalar = end < 0 ? Bare(isKey) : _text.Slice(_at, end);
         _at += scalar.Length;
-        return scalar.TrimEnd((byte)' ') is { IsEmpty: false } found ? found : throw new FormatException("a value is missing in it");
+        return scalar.IsEmpty ? throw new FormatException("a value is missing in it") : scalar;
+    }
+
+    private ReadOnlySpan<byte> ReadDoubleQuoted()
+    {
+        var inside = _text[(_at + 1)..];
+        var special = inside.IndexOfAny((byte)'"', (byte)'\\');
+        if (special < 0 || inside[special] == '"')
+        {
+            return ReadQuoted((byte)'"');
+        }
+
+        try
+        {
+            var json = new Utf8JsonReader(_text[_at..]);
+            json.Read();
+            _at += (int)json.BytesConsumed;
+            return Encoding.UTF8.GetBytes(json.GetString()!);
+        }
+        catch (Exception e) when (e is JsonException or InvalidOperationException)
+        {
+            throw new FormatException("a string in double quotes is not valid JSON: double its backslashes, or use single quotes", e);
+        }
     }
 
     private ReadOnlySpan<byte> ReadQuoted(byte quote)
@@ -219,6 +304,18 @@ internal ref struct LiteralReader(ReadOnlySpan<byte> text)
         }
 
         throw new FormatException("a string in it is not closed");
+    }
+
+    /// <summary>Takes CQL's opening bracket or that of a JSON array, and returns the closing one.</summary>
+    private char Open(char open, char close)
+    {
+        if (TryTake('['))
+        {
+            return ']';
+        }
+
+        Expect(open);
+        return close;
     }
 
     private void ExpectSeparator(bool isFirst)

@@ -32,8 +32,11 @@ internal static class LiteralWriter
             case WireTypeId.Timestamp or WireTypeId.Date or WireTypeId.Time or WireTypeId.Inet:
                 Quote(text, Scalar(type.Id, value), '\'');
                 break;
+            case WireTypeId.Custom when type.Dimensions > 0:
+                WriteVector(text, type, value);
+                break;
             default:
-                text.Append(type.Dimensions > 0 ? ValueText.Format(type, value.ToArray()) : Scalar(type.Id, value));
+                text.Append(Scalar(type.Id, value));
                 break;
         }
     }
@@ -67,6 +70,19 @@ internal static class LiteralWriter
         }
 
         text.Append(close);
+    }
+
+    private static void WriteVector(StringBuilder text, WireType type, ReadOnlySpan<byte> value)
+    {
+        text.Append('[');
+        var reader = new VectorReader(value, type.First!.LengthInVector, type.Dimensions);
+        for (var isFirst = true; reader.MoveNext(); isFirst = false)
+        {
+            text.Append(isFirst ? "" : ", ");
+            Write(text, type.First, reader.Current);
+        }
+
+        text.Append(']');
     }
 
     private static void WriteMap(StringBuilder text, WireType type, ReadOnlySpan<byte> value)

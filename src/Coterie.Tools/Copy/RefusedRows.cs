@@ -13,6 +13,9 @@ internal sealed class RefusedRows(string path, CsvDialect dialect, IReadOnlyList
     private readonly ArrayBufferWriter<byte> _line = new();
     private FileStream? _file;
 
+    /// <summary>The dialect of the imported file, in which the reasons are written.</summary>
+    public CsvDialect Dialect { get; set; } = dialect;
+
     public long Count { get; private set; }
 
     /// <summary>The path of the file, or null if no row was rejected.</summary>
@@ -25,9 +28,9 @@ internal sealed class RefusedRows(string path, CsvDialect dialect, IReadOnlyList
         {
             Count++;
             _file ??= Create();
-            var writer = new CsvWriter(_line, dialect);
+            var writer = new CsvWriter(_line, Dialect);
             writer.Write(Encoding.UTF8.GetBytes(string.Create(CultureInfo.InvariantCulture, $"line {line}: {reason}")));
-            _line.Write([dialect.Delimiter]);
+            _line.Write([Dialect.Delimiter]);
             _line.Write(raw);
             EndLine(writer);
         }
@@ -46,7 +49,7 @@ internal sealed class RefusedRows(string path, CsvDialect dialect, IReadOnlyList
             }
 
             _file = new FileStream(Path, FileMode.CreateNew, FileAccess.Write, FileShare.Read);
-            var writer = new CsvWriter(_line, dialect);
+            var writer = new CsvWriter(_line, Dialect);
             foreach (var name in fieldNames.Prepend(FileLayout.ReasonColumn))
             {
                 writer.Write(Encoding.UTF8.GetBytes(name));

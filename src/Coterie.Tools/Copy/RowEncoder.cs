@@ -54,8 +54,13 @@ internal sealed class RowEncoder
     {
         CheckFieldCount(record);
 
-        // If all clustering fields are empty, the record is a partition with static values and no rows.
-        var insert = _static is not null && Array.TrueForAll(_clustering, field => record.Field(field, out var isQuoted).IsEmpty && !isQuoted) ? _static : _whole;
+        // If all clustering fields are null, the record is a partition with static values and no rows.
+        var insert = _static is not null && Array.TrueForAll(_clustering, field => IsAbsent(record, field)) ? _static : _whole;
+        if (insert == _static && _layout.Columns.Any(one => one.Column.Kind == ColumnKind.Regular && !IsAbsent(record, one.Field)))
+        {
+            throw new FormatException($"{_layout.FieldNames[_clustering[0]]}: a key column must not be empty");
+        }
+
         _values.ResetWrittenCount();
         BinaryPrimitives.WriteUInt16BigEndian(_values.GetSpan(sizeof(ushort)), (ushort)insert.Columns.Count);
         _values.Advance(sizeof(ushort));
@@ -70,6 +75,10 @@ internal sealed class RowEncoder
             ? new OutgoingRow(record.Line, insert.Statement, _values.WrittenSpan.ToArray(), record.Raw.ToArray(), insert.Places.Find(_values.WrittenSpan, insert.Parts))
             : throw new FormatException($"the row has {_values.WrittenCount} bytes, too many for one request");
     }
+
+    private bool IsAbsent(CsvReader record, int field) =>
+        record.Field(field, out var isQuoted) is var text && !isQuoted
+        && (text.IsEmpty || _codec.IsNull(_types[_layout.FieldNames[field]], text, isQuoted));
 
     private void CheckFieldCount(CsvReader record)
     {

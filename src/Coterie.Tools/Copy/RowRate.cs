@@ -1,8 +1,8 @@
-namespace Coterie.Cli.Migrate.Links;
+namespace Coterie.Tools.Copy;
 
-/// <summary>Limits the rows per second that are read from the source, across all readers.</summary>
+/// <summary>Limits the rows per second that are copied, across all callers.</summary>
 /// <param name="rowsPerSecond">Null for no limit.</param>
-internal sealed class RowRate(double? rowsPerSecond, TimeProvider time)
+public sealed class RowRate(double? rowsPerSecond, TimeProvider time)
 {
     private readonly Lock _gate = new();
     private readonly long _start = time.GetTimestamp();
@@ -11,7 +11,7 @@ internal sealed class RowRate(double? rowsPerSecond, TimeProvider time)
     public Task WaitAsync(int rows, CancellationToken cancellationToken) =>
         Reserve(rows) is var pause && pause > TimeSpan.Zero ? Task.Delay(pause, time, cancellationToken) : Task.CompletedTask;
 
-    /// <summary>Returns how long to wait before reading this many rows, and counts them against the limit. Idle time does not allow a later burst.</summary>
+    /// <summary>Returns how long to wait before copying this many rows, and counts them against the limit. Idle time does not allow a later burst.</summary>
     public TimeSpan Reserve(int rows)
     {
         if (rowsPerSecond is not { } rate)

@@ -24,7 +24,9 @@ internal sealed class RowSender(IRowWriter writer, ImportOptions options, CopyTa
 
     private readonly InFlightGate _gate = new(options.InFlightMax, InFlightBytesMax);
     private readonly CancellationTokenSource _stopping = new();
-    private readonly int _batchRows = Math.Clamp(options.InFlightMax / BatchesInFlight, 1, BatchRowsMax);
+    private readonly int _batchRows =
+        (int)Math.Clamp(Math.Min(options.InFlightMax, options.RowsPerSecond ?? long.MaxValue) / BatchesInFlight, 1, BatchRowsMax);
+    private readonly RowRate _rate = new(options.RowsPerSecond, time);
     private long _timestamp = (time.GetUtcNow() - DateTimeOffset.UnixEpoch).Ticks / TimeSpan.TicksPerMicrosecond;
     private RowBatch? _batch;
     private (Token Token, Task Written) _last = (default, Task.CompletedTask);
@@ -95,6 +97,7 @@ internal sealed class RowSender(IRowWriter writer, ImportOptions options, CopyTa
     {
         try
         {
+            await _rate.WaitAsync(batch.Rows.Count, _stopping.Token);
             await before;
             await WriteAsync(batch.Rows, timestamp);
         }

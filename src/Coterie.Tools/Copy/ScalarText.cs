@@ -162,7 +162,8 @@ internal static partial class ScalarText
         var months = sign * Sum(match, ("y", 12), ("mo", 1));
         var days = sign * Sum(match, ("w", 7), ("d", 1));
         var nanoseconds = sign * Sum(match, ("h", 3_600_000_000_000), ("m", 60_000_000_000), ("s", 1_000_000_000), ("ms", 1_000_000), ("us", 1_000), ("ns", 1));
-        var isInRange = BigInteger.Max(BigInteger.Abs(months), BigInteger.Abs(days)) <= int.MaxValue && nanoseconds >= long.MinValue && nanoseconds <= long.MaxValue;
+        var isInRange = BigInteger.Min(months, days) >= int.MinValue && BigInteger.Max(months, days) <= int.MaxValue
+            && nanoseconds >= long.MinValue && nanoseconds <= long.MaxValue;
         if (!isInRange)
         {
             throw new FormatException("it is out of range");

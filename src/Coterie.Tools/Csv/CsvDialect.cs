@@ -7,10 +7,18 @@ namespace Coterie.Tools.Csv;
 /// </param>
 public readonly record struct CsvDialect(byte Delimiter, byte Quote, byte Escape)
 {
+    public const byte Backslash = (byte)'\\';
+
     public static CsvDialect Standard { get; } = new((byte)',', (byte)'"', (byte)'"');
 
     /// <summary>The delimiters that can be detected, in order of preference.</summary>
     internal static ReadOnlySpan<byte> Delimiters => ",\t;|"u8;
+
+    /// <summary>
+    /// Whether the text was escaped before it was written as CSV. cqlsh escapes backslashes and control characters itself, and from
+    /// Python 3.10 on, its CSV writer escapes the resulting backslashes again.
+    /// </summary>
+    public bool IsEscapedTwice { get; init; }
 
     public bool HasEscape => Escape != Quote;
 }

@@ -81,10 +81,21 @@ internal sealed class CsvFields(CsvDialect dialect)
 
     public ReadOnlySpan<byte> Get(ReadOnlySpan<byte> record, int index, out bool isQuoted)
     {
+        var text = GetRaw(record, index, out isQuoted);
+        if (!_fields[index].IsEscaped)
+        {
+            return text;
+        }
+
+        text = Unescape(text, isQuoted);
+        return dialect.IsEscapedTwice ? Unescape(text, isQuoted: false) : text;
+    }
+
+    public ReadOnlySpan<byte> GetRaw(ReadOnlySpan<byte> record, int index, out bool isQuoted)
+    {
         var field = _fields[index];
         isQuoted = field.IsQuoted;
-        var text = record.Slice(field.Start, field.Length);
-        return field.IsEscaped ? Unescape(text, isQuoted) : text;
+        return record.Slice(field.Start, field.Length);
     }
 
     /// <summary>Reads one field. Spaces outside the field's quotes, such as people type after a comma, are dropped.</summary>
@@ -184,6 +195,7 @@ internal sealed class CsvFields(CsvDialect dialect)
         }
     }
 
+    /// <param name="text">May be the result of the previous call, since unescaping never lengthens the text.</param>
     private ReadOnlySpan<byte> Unescape(ReadOnlySpan<byte> text, bool isQuoted)
     {
         if (_unescaped.Length < text.Length)
@@ -194,6 +206,13 @@ internal sealed class CsvFields(CsvDialect dialect)
         var length = 0;
         for (var i = 0; i < text.Length; i++)
         {
+            if (text[i] == dialect.Escape && ControlEscape.Read(text[i..]) is { } control)
+            {
+                length += control.Character.EncodeToUtf8(_unescaped.AsSpan(length));
+                i += control.Length - 1;
+                continue;
+            }
+
             var isFirstOfPair = i + 1 < text.Length && (text[i] == dialect.Escape || (isQuoted && text[i] == dialect.Quote && text[i + 1] == dialect.Quote));
             i += isFirstOfPair ? 1 : 0;
             _unescaped[length++] = text[i];

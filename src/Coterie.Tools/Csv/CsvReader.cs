@@ -63,6 +63,13 @@ internal sealed class CsvReader(Stream source, CsvDialect dialect)
     /// <summary>Returns a field without its quotes. The span is valid until the next call.</summary>
     public ReadOnlySpan<byte> Field(int index, out bool isQuoted) => _fields.Get(_buffer.AsSpan(_start - _rawLength, _rawLength), index, out isQuoted);
 
+    /// <summary>Returns a field without its quotes, but with its escapes.</summary>
+    public ReadOnlySpan<byte> RawField(int index, out bool isQuoted) =>
+        _fields.GetRaw(_buffer.AsSpan(_start - _rawLength, _rawLength), index, out isQuoted);
+
+    /// <summary>Goes back to the start of the current record, so that it can be read in another dialect.</summary>
+    public void Unread() => (_start, _rawLength, _nextLine) = (_start - _rawLength, 0, Line);
+
     /// <summary>Advances to the next record. Returns false at the end of the file.</summary>
     /// <exception cref="IOException">The source cannot be read.</exception>
     public bool TryRead()

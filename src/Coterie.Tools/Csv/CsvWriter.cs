@@ -12,20 +12,30 @@ internal sealed class CsvWriter(IBufferWriter<byte> destination, CsvDialect dial
     /// <param name="isQuoted">True to force quotes, by which a reader distinguishes null from text that looks like null.</param>
     public void Write(ReadOnlySpan<byte> field, bool isQuoted = false)
     {
-        if (!_isFirst)
-        {
-            destination.Write([dialect.Delimiter]);
-        }
-
-        _isFirst = false;
+        BeginField();
         if (isQuoted || NeedsQuotes(field, dialect))
         {
-            WriteQuoted(field);
+            destination.Write([dialect.Quote]);
+            WriteEscaped(field);
+            destination.Write([dialect.Quote]);
         }
         else
         {
             destination.Write(field);
         }
+    }
+
+    /// <summary>Writes the text that stands for null. It is never quoted, because it would then be read as text.</summary>
+    /// <exception cref="FormatException">The text cannot be written without quotes.</exception>
+    public void WriteNull(ReadOnlySpan<byte> text)
+    {
+        if (text.ContainsAny([dialect.Delimiter, dialect.Quote, (byte)'\n', (byte)'\r']))
+        {
+            throw new FormatException("NULL: must not contain the delimiter, the quote or a line break");
+        }
+
+        BeginField();
+        WriteEscaped(text);
     }
 
     public void EndRecord()
@@ -36,14 +46,24 @@ internal sealed class CsvWriter(IBufferWriter<byte> destination, CsvDialect dial
 
     /// <summary>
     /// Whether a field must be quoted. This includes anything that a reader could detect as another delimiter or a byte-order mark, and
-    /// leading or trailing space, which some readers strip.
+    /// leading or trailing space, which some readers strip. An unquoted <c>\.</c> would end the rows in a script.
     /// </summary>
     internal static bool NeedsQuotes(ReadOnlySpan<byte> field, CsvDialect dialect) =>
-        field.ContainsAny(Special) || field.ContainsAny(dialect.Delimiter, dialect.Quote, dialect.Escape) || field is [<= (byte)' ', ..] or [.., <= (byte)' '] or [0xEF, 0xBB, 0xBF, ..];
+        field.ContainsAny(Special) || field.ContainsAny(dialect.Delimiter, dialect.Quote, dialect.Escape)
+        || field is [<= (byte)' ', ..] or [.., <= (byte)' '] or [0xEF, 0xBB, 0xBF, ..] or [CsvDialect.Backslash, (byte)'.'];
 
-    private void WriteQuoted(ReadOnlySpan<byte> field)
+    private void BeginField()
     {
-        destination.Write([dialect.Quote]);
+        if (!_isFirst)
+        {
+            destination.Write([dialect.Delimiter]);
+        }
+
+        _isFirst = false;
+    }
+
+    private void WriteEscaped(ReadOnlySpan<byte> field)
+    {
         while (field.IndexOfAny(dialect.Quote, dialect.Escape) is var at and >= 0)
         {
             destination.Write(field[..at]);
@@ -53,6 +73,5 @@ internal sealed class CsvWriter(IBufferWriter<byte> destination, CsvDialect dial
         }
 
         destination.Write(field);
-        destination.Write([dialect.Quote]);
     }
 }

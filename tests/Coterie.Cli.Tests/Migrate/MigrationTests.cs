@@ -8,6 +8,7 @@ using Coterie.Cli.Migrate.Schema;
 using Coterie.Clients.Cql;
 using Coterie.Protocol;
 using Coterie.Testing;
+using Coterie.Tools.Copy;
 
 namespace Coterie.Cli.Tests.Migrate;
 

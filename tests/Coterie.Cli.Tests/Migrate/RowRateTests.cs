@@ -1,5 +1,6 @@
 using Coterie.Cli.Migrate.Links;
 using Coterie.Clients.Cql;
+using Coterie.Tools.Copy;
 
 namespace Coterie.Cli.Tests.Migrate;
 

@@ -11,6 +11,7 @@ namespace Coterie.Tools.Tests.Copy;
 /// <summary>A value of any type that is exported to a file is imported as the same bytes.</summary>
 public sealed class CellCodecTests
 {
+    private const string NotJson = "a string in double quotes is not valid JSON: double its backslashes, or use single quotes";
     private const string Frozen = "k.\"Odd Name\"{\"a\" text, \"B c\" list<int>}";
 
     [Theory]
@@ -73,6 +74,29 @@ public sealed class CellCodecTests
     public void Values_are_read_as_people_write_them(string type, string text, string value) => Assert.Equal(value, Encode(new ValueFormat(), type, text));
 
     [Theory]
+    [InlineData("list<text>", """["caf\u00e9", "a\nb", "C:\\t", "\"\ud83d\ude00\/"]""", "['café', 'a\nb', 'C:\\t', '\"😀/']")]
+    [InlineData("list<text>", """['C:\new', "a""b", None]""", """['C:\new', 'a"b', 'None']""")]
+    [InlineData("set<text>", """["green","tea"]""", "{'green', 'tea'}")]
+    [InlineData("tuple<int, text>", "[1,null]", "(1, null)")]
+    [InlineData("tuple<text, text, text>", "(None, 'None', NULL)", "(null, 'None', null)")]
+    [InlineData("map<frozen<set<int>>, int>", """{"[1,2]":3}""", "{{1, 2}: 3}")]
+    [InlineData("map<time, int>", "{10:30:00.000000000: 1}", "{'10:30:00.000000000': 1}")]
+    [InlineData(Frozen, """{"a":"\t","\"B c\"":[1]}""", "{a: '\t', \"B c\": [1]}")]
+    [InlineData(Frozen, "{a: , B c: }", """{a: null, "B c": null}""")]
+    [InlineData(Frozen, "{a: n/a, B c: n/a}", """{a: null, "B c": null}""")]
+    public void Values_are_read_as_cqlsh_and_DSBulk_write_them(string type, string text, string literal)
+    {
+        var codec = new CellCodec(new ValueFormat(), "n/a", EmptyCell.ByQuotes);
+        var value = Encode(codec, TypeOf(type), Encoding.UTF8.GetBytes(text), isQuoted: true);
+        var written = new StringBuilder();
+        LiteralWriter.Write(written, TypeOf(type), Convert.FromHexString(value));
+        Assert.Equal(literal, written.ToString());
+    }
+
+    [Theory]
+    [InlineData("list<text>", """["a", null]""", "a collection cannot hold null")]
+    [InlineData("list<text>", """["C:\dir"]""", NotJson)]
+    [InlineData("list<text>", """["\ud83d"]""", NotJson)]
     [InlineData("int", "1.5", "it is not a whole number")]
     [InlineData("int", "3000000000", "it is not between -2147483648 and 2147483647")]
     [InlineData("double", "1,5", "it has a comma: set DECIMALSEP or THOUSANDSSEP")]

@@ -14,7 +14,9 @@ public sealed class CsvExportTests
     private static readonly IPEndPoint Nowhere = new(IPAddress.None, 0);
 
     /// <summary>Generates text from pieces that a reader could mistake for a delimiter, a header, a number or an encoding.</summary>
-    private static readonly Gen<byte[]?> Text = OneOf("c0", "C0", "c1", "c2", "refused", ";", "|", "\t", ",", "\"", "\n", "\r", " ", "1", "1,50", "2.500", "=", "\uFEFF", "\0", "é", "a")
+    private static readonly Gen<byte[]?> Text = OneOf(
+        "\\", "\\\\", "\\\"", "\\n", "c0", "C0", "c1", "c2", "refused",
+        ";", "|", "\t", ",", "\"", "\n", "\r", " ", "1", "1,50", "2.500", "=", "\uFEFF", "\0", "é", "a")
         .Array[0, 3].Select(static parts => (byte[]?)Encoding.UTF8.GetBytes(string.Concat(parts)));
 
     private static readonly Dictionary<string, Gen<byte[]?>> Values = new()
@@ -47,6 +49,14 @@ public sealed class CsvExportTests
         Assert.Equal((text, formulas), (Encoding.UTF8.GetString(file), export.Formulas));
     }
 
+    [Fact]
+    public async Task A_cell_that_would_end_the_rows_in_a_script_is_quoted() =>
+        Assert.Equal("\"\\.\"\n", Encoding.UTF8.GetString((await ExportAsync(new ExportOptions(), @"\.")).File));
+
+    [Fact]
+    public async Task A_null_that_would_come_back_as_text_is_an_error() =>
+        await Assert.ThrowsAsync<FormatException>(() => ExportAsync(new ExportOptions { Null = "a,b" }, ["text"], [[null]]));
+
     private static Gen<T> OneOf<T>(params T[] values) => Gen.Int[0, values.Length - 1].Select(index => values[index]);
 
     private static Gen<byte[]?[]> RowOf(string[] types) => types.Select(static (type, place) => place == 0 ? Values[type].Where(static key => key!.Length > 0) : Gen.Frequency((4, Values[type]), (1, Gen.Const((byte[]?)null))))
@@ -76,7 +86,7 @@ public sealed class CsvExportTests
             Rows = [.. rows.Select(static row => Array.ConvertAll(row, static value => value is null ? default(ReadOnlyMemory<byte>?) : value.AsMemory()))],
         };
         var (file, export) = (new MemoryStream(), new CsvExport(Nowhere, ConsistencyLevel.One, TableOf(types), options));
-        await export.RunAsync(file, new[] { page }.ToAsyncEnumerable(), CancellationToken.None);
+        await export.RunAsync(write => write(file), new[] { page }.ToAsyncEnumerable(), CancellationToken.None);
         return (file.ToArray(), export);
     }
 

@@ -46,6 +46,19 @@ public sealed class CsvImportTests : IDisposable
     }
 
     [Fact]
+    public async Task The_skip_count_and_the_row_limit_span_files_and_each_file_has_a_header()
+    {
+        var import = Import(new ImportOptions { HasHeader = true, SkippedRows = 3, RowsMax = 2 });
+        foreach (var written in new[] { 0, 1, 2, 2 })
+        {
+            await RunAsync(import, new MemoryStream("id,price\n1,2\n3,4"u8.ToArray()));
+            Assert.Equal(written, import.Written);
+        }
+
+        Assert.Equal([3L, 2], _writer.Rows.Select(static row => row.Line));
+    }
+
+    [Fact]
     public async Task The_import_stops_above_the_limit_of_refused_rows()
     {
         var result = await RunAsync("x,1\ny,2\nz,3\n1,2", new ImportOptions { RefusedMax = 1 });
@@ -76,13 +89,16 @@ public sealed class CsvImportTests : IDisposable
     public async Task Bytes_invalid_in_the_encoding_are_an_error() =>
         await Assert.ThrowsAsync<IOException>(() => RunAsync("1,é", new ImportOptions { Encoding = CsvEncoding.Named("ascii") }));
 
+    private static CsvImport Import(ImportOptions options) => new(new IPEndPoint(IPAddress.None, 0), ConsistencyLevel.One, Table, options);
+
     private Task<ImportResult> RunAsync(string text, ImportOptions options) => RunAsync(new MemoryStream(Encoding.UTF8.GetBytes(text)), options);
 
-    private Task<ImportResult> RunAsync(Stream file, ImportOptions options)
+    private Task<ImportResult> RunAsync(Stream file, ImportOptions options) => RunAsync(Import(options), file);
+
+    private Task<ImportResult> RunAsync(CsvImport import, Stream file)
     {
         var types = new Dictionary<string, WireType> { ["id"] = CellCodecTests.TypeOf("int"), ["price"] = CellCodecTests.TypeOf("double") };
-        return new CsvImport(new IPEndPoint(IPAddress.None, 0), ConsistencyLevel.One, Table, options)
-            .RunAsync(file, RefusedPath, types, _writer, CancellationToken.None);
+        return import.RunAsync(file, RefusedPath, types, _writer, CancellationToken.None);
     }
 
     /// <summary>A stream that throws at the end of the text.</summary>

@@ -24,6 +24,7 @@ public sealed class RowEncoderTests : IDisposable
     [InlineData("1,2,a", "expected 4 fields, found 3")]
     [InlineData("1,2,a,3,4", "expected 4 fields, found 5")]
     [InlineData("1,2,a,x", "price: it is not a whole number: 'x'")]
+    [InlineData("1,,a,3", "day: a key column must not be empty")]
     [InlineData(",2,a,3", "id: a key column must not be empty")]
     [InlineData("1,2,\"a", "a quote is opened and not closed")]
     public void A_row_is_refused_with_the_column_and_the_reason(string line, string reason) => Assert.Equal(reason, Assert.Throws<FormatException>(() => Encode(line)).Message);

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Coterie.Clients.Cql;
 using Coterie.Model.Ids;
 using Coterie.Tools.Copy;
@@ -119,6 +120,22 @@ public sealed class RowSenderTests
         Assert.Equal(["1 2", "3 4"], writer.Asked);
     }
 
+    [Fact]
+    public async Task A_rate_limit_spaces_the_rows()
+    {
+        var (writer, time) = (new Writer(static (_, _) => null), new ImmediateTime());
+        var options = new ImportOptions { RowsPerSecond = 2 };
+        using var sender = new RowSender(writer, options, new CopyTable("k", "t", []), static (_, _) => { }, time);
+        for (var line = 1; line <= 3; line++)
+        {
+            await sender.SendAsync(Row(line));
+        }
+
+        await sender.DrainAsync();
+        Assert.Equal([0.5, 1], time.Waits.Select(static wait => wait.TotalSeconds));
+        Assert.Equal(3, sender.Written);
+    }
+
     private static OutgoingRow Row(long line) => new(line, "INSERT", new byte[8], new byte[8], new RowPlace(new Token(line), line, StaticHash: 0));
 
     private RowSender Sender(IRowWriter writer, ImportOptions options, bool isLeaderBased = false) => new(writer, options, new CopyTable("k", "t", []) { IsLeaderBased = isLeaderBased }, (row, reason) => _refused.Add($"{row.Line}: {reason}"), new ImmediateTime());
@@ -162,6 +179,14 @@ public sealed class RowSenderTests
     /// <summary>A clock whose timers fire at once.</summary>
     private sealed class ImmediateTime : TimeProvider
     {
-        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) => base.CreateTimer(callback, state, TimeSpan.Zero, period);
+        public ConcurrentQueue<TimeSpan> Waits { get; } = [];
+
+        public override long GetTimestamp() => 0;
+
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
+        {
+            Waits.Enqueue(dueTime);
+            return base.CreateTimer(callback, state, TimeSpan.Zero, period);
+        }
     }
 }

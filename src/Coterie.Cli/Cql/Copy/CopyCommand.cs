@@ -3,12 +3,16 @@ using Coterie.Cli.Terminals;
 using Coterie.Clients.Cql;
 using Coterie.Model.Consistency;
 using Coterie.Tools.Copy;
+using Microsoft.AspNetCore.WebUtilities;
 
 namespace Coterie.Cli.Cql.Copy;
 
 /// <summary>Runs COPY. Progress goes to standard error, because the rows may go to standard output.</summary>
 internal sealed class CopyCommand(CqlServer server, ConsistencyLevel level, string keyspaceInUse)
 {
+    /// <summary>How much of a pipe is kept in memory. A longer input is kept in a temporary file.</summary>
+    private const int PipeMemoryBytes = 16 * 1024 * 1024;
+
     /// <summary>The rows that follow the statement in its script, in UTF-8, or null.</summary>
     public Stream? InlineRows { get; init; }
 
@@ -26,6 +30,11 @@ internal sealed class CopyCommand(CqlServer server, ConsistencyLevel level, stri
         using var interrupt = new InterruptKey(cancellationToken);
         await using var connection = await NodeClient.ConnectAsync(server, interrupt.Token);
         var table = await CopyTable.ReadAsync(connection, keyspace, statement.Table, interrupt.Token);
+        if (statement.Options.GetValueOrDefault("RATEFILE") is { Length: > 0 })
+        {
+            await Console.Error.WriteLineAsync("RATEFILE is not written: the rate goes to standard error");
+        }
+
         return statement.IsImport ? await ImportAsync(statement, table, interrupt.Token) : await ExportAsync(statement, table, interrupt.Token);
     }
 
@@ -50,27 +59,61 @@ internal sealed class CopyCommand(CqlServer server, ConsistencyLevel level, stri
 
     private async Task<bool> ImportAsync(CopyStatement statement, CopyTable table, CancellationToken cancellationToken)
     {
-        var import = new CsvImport(server, level, table, CopyOptions.ForImport(statement) with { Report = Console.Error.WriteLine });
-        var path = statement.Path is null ? null : FilePath.Expand(statement.Path);
-        var refusedPath = statement.Options.TryGetValue("ERRFILE", out var said) ? FilePath.Expand(said) : Path.ChangeExtension(path ?? "stdin", "refused.csv");
-        await using var file = path is null ? OpenInput(statement, table) : new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.Read, bufferSize: 0);
+        var options = CopyOptions.ForImport(statement) with { Report = Console.Error.WriteLine };
+        var import = new CsvImport(server, level, table, options);
+        List<string?> paths = statement.Path is null ? [null] : [.. FilePatterns.Find(statement.Path)];
+        var refusedPath = statement.Options.GetValueOrDefault("ERRFILE") is { Length: > 0 } given ? FilePath.Expand(given) : null;
+        var results = new List<ImportResult>();
         using var progress = new CopyProgress(() => import.Written, () => import.Refused);
-        var result = await import.RunAsync(file, refusedPath, cancellationToken);
-        progress.Finish("written");
+        try
+        {
+            foreach (var path in paths.TakeWhile(_ => results is not [.., { Failure: not null }]))
+            {
+                if (paths.Count > 1)
+                {
+                    options.Report($"{path}:");
+                }
+
+                await using var file = path is null
+                    ? OpenInput(statement, table)
+                    : new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.Read, bufferSize: 0);
+
+                // Detecting the escape may read the input again.
+                await using var kept = file.CanSeek || options.Escape is not null
+                    ? null
+                    : new FileBufferingReadStream(file, PipeMemoryBytes, bufferLimit: null, Path.GetTempPath());
+                var refused = refusedPath ?? Path.ChangeExtension(path ?? "stdin", "refused.csv");
+                results.Add(await import.RunAsync(kept ?? file, refused, cancellationToken));
+            }
+        }
+        finally
+        {
+            // An error in one file must not hide what was imported from those before it.
+            if (results.Count > 0)
+            {
+                progress.Finish("written");
+                results.ForEach(Report);
+            }
+        }
+
+        return results.TrueForAll(static result => result is { Refused: 0, Failure: null });
+    }
+
+    private static void Report(ImportResult result)
+    {
         if (result.Failure is { } failure)
         {
-            await Console.Error.WriteLineAsync($"The rest was not read: {failure}. Writing a row twice is harmless, so you can run the same COPY again.");
+            Console.Error.WriteLine(
+                $"The rest was not read: {failure}. Writing a row twice is harmless, so you can run the same COPY again.");
         }
 
         if (result.Refused > 0)
         {
-            await Console.Error.WriteLineAsync(string.Create(
+            Console.Error.WriteLine(string.Create(
                 CultureInfo.InvariantCulture,
                 $"{result.Refused:N0} row{(result.Refused == 1 ? " was" : "s were")} refused: {result.RefusedPath} lists them "
                     + $"with the reasons. Correct them, then load that file with COPY FROM."));
         }
-
-        return result is { Refused: 0, Failure: null };
     }
 
     private async Task<bool> ExportAsync(CopyStatement statement, CopyTable table, CancellationToken cancellationToken)
@@ -79,11 +122,16 @@ internal sealed class CopyCommand(CqlServer server, ConsistencyLevel level, stri
         using var progress = new CopyProgress(() => export.Written, static () => 0);
         if (statement.Path is null or "/dev/stdout")
         {
-            await TerminalOutput.WriteBytesAsync(output => export.RunAsync(output, cancellationToken));
+            await TerminalOutput.WriteBytesAsync(output => export.RunAsync(write => write(output), cancellationToken));
         }
         else
         {
-            await FilePath.WriteWholeAsync(FilePath.Expand(statement.Path), file => export.RunAsync(file, cancellationToken));
+            var (path, files) = (FilePath.Expand(statement.Path), 0);
+            await export.RunAsync(write => FilePath.WriteWholeAsync(files++ == 0 ? path : $"{path}.{files - 1}", write), cancellationToken);
+            if (statement.Options.ContainsKey("MAXOUTPUTSIZE") && File.Exists($"{path}.{files}"))
+            {
+                await Console.Error.WriteLineAsync($"warning: {path}.{files} and any later files are not part of this export");
+            }
         }
 
         progress.Finish("written");

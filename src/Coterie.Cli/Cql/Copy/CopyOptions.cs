@@ -8,40 +8,54 @@ namespace Coterie.Cli.Cql.Copy;
 /// <summary>Parses the options of COPY, named as in cqlsh. Unsupported options are rejected, unless they only tune speed.</summary>
 internal sealed class CopyOptions
 {
-    /// <summary>Tuning options of cqlsh. They are accepted and ignored, since they do not affect which data is copied.</summary>
-    private static readonly string[] WithoutEffect = ["CHUNKSIZE", "MAXBATCHSIZE", "MINBATCHSIZE", "MAXREQUESTS", "NUMPROCESSES", "PAGETIMEOUT", "PREPAREDSTATEMENTS", "REPORTFREQUENCY"];
+    /// <summary>Tuning options of cqlsh. They do not affect which data is copied, so they are ignored where nothing reads them.</summary>
+    private static readonly string[] WithoutEffect =
+    [
+        "CHILDTIMEOUT", "CHUNKSIZE", "INGESTRATE", "MAXBACKOFFATTEMPTS", "MAXBATCHSIZE", "MAXINFLIGHTMESSAGES", "MAXPENDINGCHUNKS",
+        "MAXREQUESTS", "MINBATCHSIZE", "NUMPROCESSES", "PAGESIZE", "PAGETIMEOUT", "PREPAREDSTATEMENTS", "RATEFILE", "REPORTFREQUENCY",
+        "REQUESTTIMEOUT",
+    ];
+
+    /// <summary>Options for which the empty string, cqlsh's default, is the same as leaving them out.</summary>
+    private static readonly string[] EmptyByDefault = ["BEGINTOKEN", "CONFIGFILE", "ENDTOKEN", "THOUSANDSSEP"];
 
     private readonly Dictionary<string, string> _left;
     private readonly List<string> _known = [];
 
-    private CopyOptions(CopyStatement statement) => _left = new(statement.Options);
+    private CopyOptions(CopyStatement statement) =>
+        _left = new(statement.Options.Where(static option => option.Value.Length > 0 || !EmptyByDefault.Contains(option.Key)));
 
     /// <exception cref="FormatException">An option is unknown or has an invalid value.</exception>
     public static ImportOptions ForImport(CopyStatement statement)
     {
         var options = new CopyOptions(statement);
+        var isEscapedTwice = options.Take<bool?>("ESCAPETWICE", Boolean);
         var import = new ImportOptions
         {
             Columns = statement.Columns,
             Delimiter = options.Character("DELIMITER"),
             Quote = options.Character("QUOTE") ?? CsvDialect.Standard.Quote,
-            Escape = options.Character("ESCAPE") ?? options.Character("QUOTE") ?? CsvDialect.Standard.Escape,
+            Escape = options.Character("ESCAPE") ?? (isEscapedTwice == true ? CsvDialect.Backslash : null),
+            IsEscapedTwice = isEscapedTwice,
             Encoding = options.Take("ENCODING", CsvEncoding.Named),
             HasHeader = options.Take<bool?>("HEADER", Boolean),
             DecimalSeparator = options.Character("DECIMALSEP") is { } point ? (char)point : null,
             Values = options.Format() with { ThousandsSeparator = options.Character("THOUSANDSSEP") is { } thousands ? (char)thousands : null },
-            Null = options.Take("NULL", static text => text) ?? "",
+            Null = options.Null(),
             Empty = options.Take("EMPTY", Empty),
             SkippedColumns = options.Take("SKIPCOLS", static text => text.Split(',').Select(static name => name.Trim()).ToHashSet()) ?? [],
             SkippedRows = options.Take<long?>("SKIPROWS", Number) ?? 0,
             RowsMax = options.Take<long?>("MAXROWS", NumberOrNone) ?? long.MaxValue,
-            TimeToLive = options.Take<int?>("TTL", static text => checked((int)Number(text)!)),
+            TimeToLive = options.Take<int?>("TTL", static text => checked((int?)NumberOrNone(text))),
+            RowsPerSecond = options.Take<long?>("INGESTRATE", PositiveOrNone),
             RefusedMax = Math.Min(options.Take<long?>("MAXPARSEERRORS", NumberOrNone) ?? long.MaxValue, options.Take<long?>("MAXINSERTERRORS", NumberOrNone) ?? long.MaxValue),
             AttemptsMax = (int)Math.Clamp(options.Take<long?>("MAXATTEMPTS", Number) ?? 10, 1, 1_000),
         };
         options.Take("ERRFILE", static text => text);
-        options.CheckAllKnown("FROM");
-        return import;
+        options.CheckAllKnown("FROM", "DOUBLEPRECISION", "FLOATPRECISION");
+        return isEscapedTwice != true || import.Escape == CsvDialect.Backslash
+            ? import
+            : throw new FormatException(@"ESCAPETWICE: needs ESCAPE = '\'");
     }
 
     /// <exception cref="FormatException">An option is unknown or has an invalid value.</exception>
@@ -56,15 +70,16 @@ internal sealed class CopyOptions
             Encoding = options.Take("ENCODING", CsvEncoding.Named),
             HasHeader = options.Take<bool?>("HEADER", Boolean) ?? false,
             Values = options.Format() with { DecimalSeparator = (char)(options.Character("DECIMALSEP") ?? (byte)'.') },
-            Null = options.Take("NULL", static text => text) ?? "",
+            Null = options.Null(),
             PageRows = (int)Math.Clamp(options.Take<long?>("PAGESIZE", Number) ?? 1_000, 1, Limits.PageRowsMax),
             RowsMax = options.Take<long?>("MAXROWS", NumberOrNone) ?? long.MaxValue,
+            FileRowsMax = options.Take<long?>("MAXOUTPUTSIZE", PositiveOrNone) ?? long.MaxValue,
             FirstToken = options.Take<long?>("BEGINTOKEN", Token) ?? long.MinValue,
             LastToken = options.Take<long?>("ENDTOKEN", Token) ?? long.MaxValue,
             AttemptsMax = (int)Math.Clamp(options.Take<long?>("MAXATTEMPTS", Number) ?? 10, 1, 1_000),
         };
         options.CheckAllKnown("TO");
-        return export;
+        return statement.Path is null or "/dev/stdout" ? export with { FileRowsMax = long.MaxValue } : export;
     }
 
     private static bool? Boolean(string text) => bool.TryParse(text, out var value) ? value : throw new FormatException("must be 'true' or 'false'");
@@ -80,7 +95,13 @@ internal sealed class CopyOptions
 
     private static long? NumberOrNone(string text) => text == "-1" ? null : Number(text);
 
+    private static long? PositiveOrNone(string text) =>
+        NumberOrNone(text) is var number and not 0 ? number : throw new FormatException("must be at least 1, or -1 for no limit");
+
     private static long? Token(string text) => long.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var token) ? token : throw new FormatException("must be a token");
+
+    /// <summary>cqlsh's manual calls the option NULLVAL.</summary>
+    private string Null() => Take("NULL", static text => text) ?? Take("NULLVAL", static text => text) ?? "";
 
     private ValueFormat Format()
     {
@@ -116,11 +137,18 @@ internal sealed class CopyOptions
         }
     }
 
-    private void CheckAllKnown(string direction)
+    private void CheckAllKnown(string direction, params string[] ignored)
     {
-        if (_left.Keys.Except(_known).Except(WithoutEffect).FirstOrDefault() is { } unknown)
+        if (_left.Keys.Except(_known).Except(WithoutEffect).Except(ignored).FirstOrDefault() is { } unknown)
         {
-            throw new FormatException($"COPY {direction} has no option {Quoted.Of(unknown)}; the options are {string.Join(", ", _known.Distinct().Order(StringComparer.Ordinal))}");
+            var advice = unknown switch
+            {
+                "CONFIGFILE" => "give that file's options after WITH",
+                "DOUBLEPRECISION" or "FLOATPRECISION" => "numbers are always written with all their digits",
+                "THOUSANDSSEP" => "numbers are always written without thousands separators",
+                _ => $"the options are {string.Join(", ", _known.Distinct().Order(StringComparer.Ordinal))}",
+            };
+            throw new FormatException($"COPY {direction} has no option {Quoted.Of(unknown)}; {advice}");
         }
     }
 }

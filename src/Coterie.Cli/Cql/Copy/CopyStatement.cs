@@ -6,7 +6,7 @@ namespace Coterie.Cli.Cql.Copy;
 /// <summary><c>COPY table [(columns)] FROM | TO 'file' [WITH option = value AND …]</c>, as in cqlsh.</summary>
 /// <param name="Keyspace">Null for the current keyspace.</param>
 /// <param name="Columns">Null for all columns.</param>
-/// <param name="Path">Null for standard input or output.</param>
+/// <param name="Path">Null for standard input or output. An import can have several paths, with commas between them.</param>
 /// <param name="Options">The options, keyed by upper-case name.</param>
 internal sealed partial record CopyStatement(
     string? Keyspace, string Table, IReadOnlyList<string>? Columns, bool IsImport, string? Path, IReadOnlyDictionary<string, string> Options)
@@ -26,6 +26,11 @@ internal sealed partial record CopyStatement(
         }
 
         var path = words.TryTake(isImport ? "STDIN" : "STDOUT") ? null : words.Text();
+        while (isImport && path is not null && words.TryTake(","))
+        {
+            path += $",{words.Text()}";
+        }
+
         var options = new Dictionary<string, string>();
         for (var follows = words.TryTake("WITH"); follows; follows = words.TryTake("AND"))
         {
@@ -115,7 +120,9 @@ internal sealed partial record CopyStatement(
             ? $"COPY ends where {wanted} is expected"
             : $"COPY has {Quoted.Of(text[_at..].Trim())} where {wanted} is expected");
 
-        [GeneratedRegex("""\G\s*(?:(?<quoted>'(?:[^']|'')*'|"(?:[^"]|"")+")|(?<word>[\w+-]+|[(),.=;]))""", RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
+        [GeneratedRegex(
+            """\G\s*(?:(?<quoted>'(?:[^']|'')*'|"(?:[^"]|"")+")|(?<word>[0-9]+\.[0-9]+|[\w+-]+|[(),.=;]))""",
+            RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
         private static partial Regex Word();
     }
 }

@@ -1,4 +1,5 @@
 using Coterie.Clients.Cql;
+using Coterie.Tools.Copy;
 
 namespace Coterie.Cli.Migrate.Links;
 

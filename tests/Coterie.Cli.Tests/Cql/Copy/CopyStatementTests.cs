@@ -48,7 +48,20 @@ public sealed class CopyStatementTests
         Assert.Equal(CsvDialect.Standard, CopyOptions.ForExport(CopyStatement.Parse("COPY t TO 'x'")).Dialect);
     }
 
+    [Fact]
+    public void The_defaults_of_Cassandras_shell_can_be_spelled_out()
+    {
+        const string Both = "NULLVAL='-' AND THOUSANDSSEP='' AND REPORTFREQUENCY=0.25 AND RATEFILE='' AND CONFIGFILE='' AND PAGESIZE=1000";
+        var import = CopyOptions.ForImport(CopyStatement.Parse($"COPY t FROM 'x' WITH {Both} AND TTL=-1 AND INGESTRATE=100000"));
+        Assert.Equal(("-", null, 100_000), (import.Null, import.TimeToLive, import.RowsPerSecond));
+        var export = CopyOptions.ForExport(CopyStatement.Parse($"COPY t TO 'x' WITH {Both} AND BEGINTOKEN='' AND MAXOUTPUTSIZE=-1"));
+        Assert.Equal(("-", long.MinValue, long.MaxValue), (export.Null, export.FirstToken, export.FileRowsMax));
+    }
+
     [Theory]
+    [InlineData("COPY t TO 'x' WITH CONFIGFILE='c'", "COPY TO has no option CONFIGFILE; give that file's options after WITH")]
+    [InlineData("COPY t TO 'x' WITH MAXOUTPUTSIZE=0", "MAXOUTPUTSIZE: must be at least 1")]
+    [InlineData("COPY t FROM 'x' WITH ESCAPE='^' AND ESCAPETWICE=true", "ESCAPETWICE: needs")]
     [InlineData("COPY t TO 'x' WITH FLOATPRECISION=5", "COPY TO has no option FLOATPRECISION")]
     [InlineData("COPY t TO 'x' WITH SKIPROWS=5", "COPY TO has no option SKIPROWS")]
     [InlineData("COPY t FROM 'x' WITH HAEDER=true", "COPY FROM has no option HAEDER")]

@@ -1,0 +1,79 @@
+using Coterie.Protocol;
+using Coterie.Tools.Csv;
+
+namespace Coterie.Tools.Copy;
+
+/// <summary>Reads the data records of one file, in the detected layout.</summary>
+/// <remarks>
+/// Detecting the escape takes extra passes over the file. Records without a backslash are the same with either escape, so those passes
+/// wait for the first backslash, and most files are read once.
+/// </remarks>
+internal sealed class ImportFile(CsvReader reader, FileLayout layout, EscapeDetection escapes, bool isEscapeKnown)
+{
+    private readonly BackslashEvidence _imported = new(layout.Dialect);
+    private bool _isEscapeKnown = isEscapeKnown;
+    private int _recordsBefore = layout.RecordsBefore;
+
+    /// <summary>Its escape can change once, at the first backslash.</summary>
+    public FileLayout Layout { get; private set; } = layout;
+
+    public CsvReader Record => reader;
+
+    /// <exception cref="FormatException">The file does not fit the table.</exception>
+    /// <exception cref="IOException">The file cannot be read.</exception>
+    public static async Task<ImportFile> OpenAsync(
+        Stream file, CopyTable table, IReadOnlyDictionary<string, WireType> types, ImportOptions options, CancellationToken cancellationToken)
+    {
+        var text = await CsvEncoding.AsUtf8Async(file, options.Encoding, cancellationToken);
+        var reader = new CsvReader(text, options.DialectWith(options.Delimiter ?? CsvDialect.Standard.Delimiter));
+        var (sample, escapes) = (reader.Peek(), new EscapeDetection(file, options));
+        if (options.Escape is null && sample.Span.Contains(CsvDialect.Backslash))
+        {
+            // The escape and the delimiter depend on each other, so take the delimiter that fits best with either escape.
+            var (delimiter, _) = new[] { options.Quote, CsvDialect.Backslash }
+                .Select(escape => new LayoutDetection(table, types, options with { Escape = escape }).FindDelimiter(sample))
+                .MaxBy(static found => found.Fit);
+            options = options with { Escape = await escapes.FindAsync(delimiter, cancellationToken) };
+        }
+
+        var layout = new LayoutDetection(table, types, options).Find(sample);
+        reader.Use(layout.Dialect);
+        return new ImportFile(reader, layout, escapes, isEscapeKnown: options.Escape is not null);
+    }
+
+    /// <summary>Advances to the next record after the titles and the header. Returns false at the end of the file.</summary>
+    /// <exception cref="IOException">The file cannot be read.</exception>
+    public async ValueTask<bool> TryReadAsync(CancellationToken cancellationToken)
+    {
+        while (reader.TryRead())
+        {
+            // A malformed record is cut off after its first line, and may have a backslash in a later one.
+            if (!_isEscapeKnown && (reader.Problem is not null || reader.Raw.Contains(CsvDialect.Backslash)))
+            {
+                var escape = await escapes.FindAsync(Layout.Dialect.Delimiter, cancellationToken);
+                Layout = Layout with { Dialect = Layout.Dialect with { Escape = escape } };
+                _isEscapeKnown = true;
+                reader.Unread();
+                reader.Use(Layout.Dialect);
+            }
+            else if (_recordsBefore > 0)
+            {
+                _recordsBefore--;
+            }
+            else
+            {
+                if (Layout.Dialect.Escape == CsvDialect.Backslash)
+                {
+                    _imported.Add(reader);
+                }
+
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    /// <inheritdoc cref="EscapeDetection.Review"/>
+    public void ReviewEscapes() => escapes.Review(_imported);
+}

@@ -1,0 +1,75 @@
+namespace Coterie.Tools.Csv;
+
+/// <summary>Collects what speaks for and against backslash escapes in a file. Each property is the first line of its kind.</summary>
+internal sealed class BackslashEvidence(CsvDialect dialect)
+{
+    private long? _twice;
+    private bool _isOnce;
+
+    /// <summary>An escape such as cqlsh and DSBulk write.</summary>
+    public long? Escape { get; private set; }
+
+    /// <summary>A quote or a backslash that those tools would have escaped, or malformed quotes.</summary>
+    public long? Violation { get; private set; }
+
+    /// <summary>A backslash before a character that needs no escape.</summary>
+    public long? Stray { get; private set; }
+
+    /// <summary>An escape that is left after unescaping. Null if any line shows that the file is escaped only once.</summary>
+    public long? Twice => _isOnce || Violation is not null ? null : _twice;
+
+    /// <param name="record">Its current record was read with a backslash as the escape.</param>
+    public void Add(CsvReader record)
+    {
+        if (record.Problem is not null)
+        {
+            Violation ??= record.Line;
+        }
+
+        for (var field = 0; field < record.FieldCount; field++)
+        {
+            var raw = record.RawField(field, out var isQuoted);
+            AddRaw(raw, isQuoted, record.Line);
+
+            // The writer that escapes twice quotes a field only for a delimiter.
+            _isOnce |= isQuoted && !raw.Contains(dialect.Delimiter);
+            if (!_isOnce)
+            {
+                AddUnescaped(record.Field(field, out _), record.Line);
+            }
+        }
+    }
+
+    private void AddRaw(ReadOnlySpan<byte> text, bool isQuoted, long line)
+    {
+        while (text.IndexOfAny(CsvDialect.Backslash, dialect.Quote) is var at and >= 0)
+        {
+            var (isBackslash, next) = (text[at] == CsvDialect.Backslash, at + 1 < text.Length ? text[at + 1] : (byte)'\n');
+
+            // cqlsh quotes each field that has such an escape, so an unquoted C:\new\table is not from cqlsh.
+            var isControl = isQuoted && ControlEscape.Read(text[at..]) is not null;
+            _isOnce |= isControl;
+            if (isBackslash && (isControl || next == CsvDialect.Backslash || next == dialect.Quote))
+            {
+                Escape ??= line;
+            }
+            else
+            {
+                Violation ??= line;
+                Stray ??= isBackslash && next != dialect.Delimiter && next is not ((byte)'\n' or (byte)'\r') ? line : null;
+            }
+
+            text = text[Math.Min(at + (isBackslash ? 2 : 1), text.Length)..];
+        }
+    }
+
+    private void AddUnescaped(ReadOnlySpan<byte> text, long line)
+    {
+        while (text.IndexOf(CsvDialect.Backslash) is var at and >= 0)
+        {
+            _twice ??= line;
+            _isOnce |= !text[at..].StartsWith(@"\\"u8) && ControlEscape.Read(text[at..]) is null;
+            text = text[Math.Min(at + 2, text.Length)..];
+        }
+    }
+}
