@@ -8,7 +8,7 @@ namespace Coterie.Host.Access;
 
 /// <summary>
 /// Writes the audit log as JSON lines. The file is opened for each write, so that it can be rotated at any time. Events that arrive faster
-/// than the disk can take them are dropped, and their count is written to the file.
+/// than the disk can take them, or that cannot be written, are dropped, and their count is later written to the file.
 /// </summary>
 internal sealed partial class AuditFile : IAuditLog, IAsyncDisposable
 {
@@ -47,26 +47,33 @@ internal sealed partial class AuditFile : IAuditLog, IAsyncDisposable
     {
         while (await _lines.Reader.WaitToReadAsync())
         {
+            // The events that this turn accounts for. They are not safe until the file is closed.
+            var taken = 0L;
             try
             {
                 await using var file = new FileStream(_path, Options());
                 while (_lines.Reader.TryRead(out var line))
                 {
+                    taken++;
                     await WriteAsync(file, line);
                 }
 
                 if (Interlocked.Exchange(ref _missing, 0) is > 0 and var missing)
                 {
-                    await WriteAsync(file, new AuditLine(_time.GetUtcNow(), null, null, null, $"{missing} events are missing here: they came faster than they could be written"));
+                    taken += missing;
+                    var text = $"{missing} events are missing here: they came faster than they could be written, or writing failed";
+                    await WriteAsync(file, new AuditLine(_time.GetUtcNow(), null, null, null, text));
                 }
             }
             catch (Exception e) when (e is IOException or UnauthorizedAccessException)
             {
-                LogNotWritten(_path, e.Message);
                 while (_lines.Reader.TryRead(out _))
                 {
-                    Interlocked.Increment(ref _missing);
+                    taken++;
                 }
+
+                Interlocked.Add(ref _missing, taken);
+                LogNotWritten(_path, e.Message);
             }
         }
     }

@@ -1,7 +1,10 @@
 using System.Net;
 using System.Text.Json;
+using System.Text.Json.Nodes;
+using System.Threading.Channels;
 using Coterie.Host.Access;
 using Coterie.Server.Access;
+using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Coterie.Host.Tests.Access;
@@ -27,14 +30,29 @@ public sealed class AuditFileTests : IDisposable
         Assert.InRange(lines[1].GetProperty("text").GetString()!.Length, 1_000, 20_000);
     }
 
-    [Fact]
-    public async Task An_unwritable_audit_file_does_not_throw()
+    /// <summary>A missing folder fails when the file is opened. A full disk, where the system has that device, fails when it is closed.</summary>
+    [Theory]
+    [InlineData("missing/audit")]
+    [InlineData("/dev/full")]
+    public async Task Events_that_could_not_be_written_are_counted_in_the_file(string unwritable)
     {
-        var path = Path.Combine(_directory.FullName, "missing", "audit");
-        var audit = new AuditFile(path, TimeProvider.System, NullLogger<AuditFile>.Instance);
-        audit.Record(new AuditEvent(AuditKind.Login, "ann", From, ""));
-        await audit.DisposeAsync();
-        Assert.False(File.Exists(path));
+        var path = Path.Combine(_directory.FullName, "audit");
+        File.CreateSymbolicLink(path, unwritable);
+        var log = new Errors();
+        await using (var audit = new AuditFile(path, TimeProvider.System, log))
+        {
+            for (var i = 0; i < 3; i++)
+            {
+                audit.Record(new AuditEvent(AuditKind.Login, "ann", From, "lost"));
+                Assert.Contains(path, await log.NextAsync(), StringComparison.Ordinal);
+            }
+
+            File.Delete(path);
+            audit.Record(new AuditEvent(AuditKind.Login, "ann", From, "kept"));
+        }
+
+        var texts = (await File.ReadAllLinesAsync(path)).Select(static line => (string)JsonNode.Parse(line)!["text"]!);
+        Assert.Equal(["kept", "3 events are missing here"], texts.Select(static text => text.Split(':')[0]));
     }
 
     /// <summary>Read access to the secret decides who can create the first role.</summary>
@@ -60,5 +78,21 @@ public sealed class AuditFileTests : IDisposable
         {
             audit.Record(happened);
         }
+    }
+
+    private sealed class Errors : ILogger
+    {
+        private readonly Channel<string> _lines = Channel.CreateBounded<string>(16);
+
+        public Task<string> NextAsync() => _lines.Reader.ReadAsync().AsTask().WaitAsync(TimeSpan.FromMinutes(1));
+
+        public IDisposable? BeginScope<TState>(TState state)
+            where TState : notnull => null;
+
+        public bool IsEnabled(LogLevel logLevel) => true;
+
+        public void Log<TState>(
+            LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter) =>
+            _lines.Writer.TryWrite(formatter(state, exception));
     }
 }
