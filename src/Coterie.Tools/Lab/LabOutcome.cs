@@ -19,7 +19,7 @@ public enum LabOutcome : byte
 }
 
 /// <summary>The outcome of a request, with its result or the reason why it was not acknowledged.</summary>
-/// <param name="WasTriedWithoutAnswer">True if an attempt got no response. It may still be applied, even after later writes.</param>
+/// <param name="WasTriedWithoutAnswer">True if an attempt got no response, or Overloaded. It may still be applied later.</param>
 public readonly record struct LabAnswer(LabOutcome Outcome, string? Reason, CqlResult? Result = null, bool WasTriedWithoutAnswer = false)
 {
     /// <summary>The CQL address of the node whose error ended the request; null if it succeeded, or if no node was left to try.</summary>

@@ -36,7 +36,7 @@ public sealed class LabSession : IAsyncDisposable
     {
         var asked = new HashSet<LabNode>();
         var timestamp = NextTimestamp();
-        var lost = "";
+        var unknown = "";
         CqlErrorException? unavailable = null;
         while (Next(asked, write.FirstNode) is { } node)
         {
@@ -50,32 +50,33 @@ public sealed class LabSession : IAsyncDisposable
             try
             {
                 var result = await connection.ExecuteAsync(write.Statement, level, timestamp).WaitAsync(AnswerTimeout);
-                return new LabAnswer(LabOutcome.Acknowledged, null, result, lost.Length > 0);
+                return new LabAnswer(LabOutcome.Acknowledged, null, result, unknown.Length > 0);
             }
             catch (CqlErrorException e) when (e.Code is Overloaded or IsBootstrapping || (e.Code == Unavailable && unavailable is null))
             {
-                // This node applied nothing, so try the next.
+                // Overloaded leaves the outcome unknown, since one replica may have taken a write that the others refused.
+                unknown = e.Code == Overloaded ? e.CodeName : unknown;
                 unavailable = e.Code == Unavailable ? e : unavailable;
             }
             catch (CqlErrorException e)
             {
-                // Unavailable proves failure only if every earlier attempt was answered. Otherwise another node may have applied the write.
-                var outcome = e.Code == Unavailable && lost.Length == 0 ? LabOutcome.Failed : LabOutcome.Unknown;
-                return new LabAnswer(outcome, e.CodeName, null, lost.Length > 0) { FailedAt = node.Address };
+                // Unavailable proves failure only if no earlier attempt may have been applied.
+                var outcome = e.Code == Unavailable && unknown.Length == 0 ? LabOutcome.Failed : LabOutcome.Unknown;
+                return new LabAnswer(outcome, e.CodeName, null, unknown.Length > 0) { FailedAt = node.Address };
             }
             catch (IOException)
             {
-                lost = "connection lost";
+                unknown = "connection lost";
             }
             catch (TimeoutException)
             {
-                lost = "no answer";
+                unknown = "no answer";
             }
         }
 
-        return lost.Length == 0
+        return unknown.Length == 0
             ? new LabAnswer(LabOutcome.Failed, unavailable?.CodeName ?? "no node accepts it")
-            : new LabAnswer(LabOutcome.Unknown, lost, null, WasTriedWithoutAnswer: true);
+            : new LabAnswer(LabOutcome.Unknown, unknown, null, WasTriedWithoutAnswer: true);
     }
 
     public async ValueTask DisposeAsync()

@@ -26,7 +26,9 @@ internal sealed class FakeCqlNode : IAsyncDisposable
         _serving = ServeAsync();
     }
 
-    public ConsoleNode Place => new("node1", (IPEndPoint)_listener.LocalEndpoint, (IPEndPoint)_listener.LocalEndpoint);
+    public IPEndPoint Address => (IPEndPoint)_listener.LocalEndpoint;
+
+    public ConsoleNode Place => new("node1", Address, Address);
 
     /// <summary>Whether the body is sent as an ERROR instead.</summary>
     public bool IsError { get; init; }
