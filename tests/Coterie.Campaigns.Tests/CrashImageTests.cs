@@ -12,19 +12,38 @@ public sealed class CrashImageTests
     [Fact]
     public async Task Every_image_has_all_acknowledged_writes_or_names_the_damaged_file()
     {
-        var (output, progress) = (new StringWriter(), new StringWriter());
-        var options = CampaignOptions.Parse(["--crash-images", "300", "--json"], out _)!;
-        var status = await new CrashCampaign(options, output, progress).RunAsync();
-        var summary = JsonDocument.Parse(output.ToString()).RootElement;
-        Assert.True(status == 0, output.ToString());
+        var summary = await SummaryAsync(images: 300, seed: 1);
         Assert.Equal(300, summary.GetProperty("images").GetInt32());
         Assert.True(summary.GetProperty("acknowledged_batches").GetInt64() > 100);
         var kinds = summary.GetProperty("kinds").EnumerateArray().ToDictionary(static kind => kind.GetProperty("kind").GetString()!);
         Assert.Equal(["CutOff", "Flipped", "Killed", "Torn"], kinds.Keys.Order(StringComparer.Ordinal));
 
         // If no bit flips were detected, nothing would be checking for corruption.
-        Assert.True(kinds["Flipped"].GetProperty("refused").GetInt32() > 20, output.ToString());
+        Assert.True(kinds["Flipped"].GetProperty("refused").GetInt32() > 20, summary.ToString());
     }
+
+    [Fact]
+    [Integration]
+    public async Task A_seed_decides_the_batches_and_the_kinds_of_images()
+    {
+        var first = await ChoicesAsync(seed: 1);
+        Assert.Equal(first, await ChoicesAsync(seed: 1));
+        Assert.NotEqual(first, await ChoicesAsync(seed: 3));
+
+        static async Task<int[]> ChoicesAsync(int seed)
+        {
+            var summary = await SummaryAsync(images: 12, seed);
+            var images = summary.GetProperty("kinds").EnumerateArray().Select(static kind => kind.GetProperty("images").GetInt32());
+            return [summary.GetProperty("acknowledged_batches").GetInt32(), .. images];
+        }
+    }
+
+    [Theory]
+    [InlineData("checksum mismatch in 000012.sst", true)]
+    [InlineData("checksum mismatch in 000013.sst", false)]
+    [InlineData("the file MANIFEST-000005 may be corrupted", false)]
+    public void A_refusal_must_name_the_file_that_was_damaged(string message, bool isAccepted) =>
+        Assert.Equal(isAccepted, CrashImage.CheckRefusal(ImageKind.Flipped, "000012.sst", message) is null);
 
     [Fact]
     [Integration]
@@ -77,6 +96,14 @@ public sealed class CrashImageTests
 
     [Fact]
     public async Task A_value_of_another_batch_is_found() => Assert.Contains("another value", new CrashModel(8).Check(await StoreWith([0]), 0), StringComparison.Ordinal);
+
+    private static async Task<JsonElement> SummaryAsync(int images, int seed)
+    {
+        var output = new StringWriter();
+        var options = CampaignOptions.Parse(["--crash-images", $"{images}", "--seeds", $"{seed}", "--json"], out _)!;
+        Assert.True(await new CrashCampaign(options, output, new StringWriter()).RunAsync() == 0, output.ToString());
+        return JsonDocument.Parse(output.ToString()).RootElement;
+    }
 
     private static async Task<MemoryEngine> StoreWith(IEnumerable<int> numbers)
     {

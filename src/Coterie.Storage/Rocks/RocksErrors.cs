@@ -28,7 +28,8 @@ internal static class RocksErrors
     /// <param name="path">The store's directory.</param>
     /// <param name="tail">The damage that <see cref="StoreCheck"/> found at the ends of the logs.</param>
     internal static Exception OfOpen(string status, string path, string tail) => IsDamage(status)
-        ? new StorageCorruptException($"The store in {path} is damaged and stays closed: {status}. {tail}")
+        ? new StorageCorruptException(
+            $"The store in {path} is damaged and stays closed: {TableFileSearch.WithFile(status, path)}. {tail}")
         : IsFull(status) ? new StorageFullException($"The store in {path} cannot be opened: {status}")
         : new StorageFailedException($"The store in {path} cannot be opened: {status}");
 
@@ -39,7 +40,7 @@ internal static class RocksErrors
 
     /// <summary>Whether the error means corruption. RocksDB also reports a failed merge as corruption, but Coterie's merge operator fails only for lack of
     /// memory, by a bug, or on a long row in a cached scan, and the store is then intact.</summary>
-    private static bool IsDamage(string status) => status.StartsWith(Corruption, StringComparison.Ordinal) && !FailedMerges.Any(merge => status.Contains(merge, StringComparison.Ordinal));
+    internal static bool IsDamage(string status) => status.StartsWith(Corruption, StringComparison.Ordinal) && !FailedMerges.Any(merge => status.Contains(merge, StringComparison.Ordinal));
 
     private static bool IsFull(string status) =>
         (status.StartsWith(NoSpace, StringComparison.Ordinal) || status.StartsWith(SpaceLimit, StringComparison.Ordinal))

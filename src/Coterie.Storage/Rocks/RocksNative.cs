@@ -35,6 +35,18 @@ internal static unsafe partial class RocksNative
 
     // The database.
     [LibraryImport(Library, StringMarshalling = StringMarshalling.Utf8)]
+    internal static partial nint rocksdb_open(nint options, string path, byte** error);
+
+    [LibraryImport(Library)]
+    internal static partial void rocksdb_ingest_external_file(nint db, nint* files, nuint count, nint options, byte** error);
+
+    [LibraryImport(Library)]
+    internal static partial nint rocksdb_ingestexternalfileoptions_create();
+
+    [LibraryImport(Library)]
+    internal static partial void rocksdb_ingestexternalfileoptions_destroy(nint options);
+
+    [LibraryImport(Library, StringMarshalling = StringMarshalling.Utf8)]
     internal static partial nint rocksdb_open_column_families(nint options, string path, int count, nint* names, nint* familyOptions, nint* families, byte** error);
 
     [LibraryImport(Library, StringMarshalling = StringMarshalling.Utf8)]
@@ -180,6 +192,15 @@ internal static unsafe partial class RocksNative
 
     [LibraryImport(Library)]
     internal static partial void rocksdb_readoptions_destroy(nint options);
+
+    [LibraryImport(Library)]
+    internal static partial void rocksdb_readoptions_set_snapshot(nint options, nint snapshot);
+
+    [LibraryImport(Library)]
+    internal static partial nint rocksdb_create_snapshot(nint db);
+
+    [LibraryImport(Library)]
+    internal static partial void rocksdb_release_snapshot(nint db, nint snapshot);
 
     [LibraryImport(Library)]
     internal static partial void rocksdb_readoptions_set_ignore_range_deletions(nint options, byte value);

@@ -117,6 +117,7 @@ internal sealed unsafe class RocksScrub : IDisposable
     {
         if (status is not null)
         {
+            status = TableFileSearch.WithFile(status, _directory);
             throw status.Contains(".sst", StringComparison.Ordinal)
                 ? RocksErrors.OfRead(status.Replace(_directory, _store, StringComparison.Ordinal))
                 : new StorageFailedException(status);

@@ -80,7 +80,7 @@ internal sealed class CrashCampaign(CampaignOptions options, TextWriter output, 
         var seed = unchecked((int)options.FirstSeed) + number;
         var random = new Random(seed);
         var directory = Path.Combine(root, string.Create(CultureInfo.InvariantCulture, $"original-{number}"));
-        var original = await KilledStore.MakeAsync(directory, seed, isSealed: number % 2 == 1, random);
+        var original = await KilledStore.MakeAsync(directory, seed, isSealed: seed % 2 == 0, random);
         lock (_gate)
         {
             _acknowledged += original.Acknowledged.Count;
@@ -90,13 +90,17 @@ internal sealed class CrashCampaign(CampaignOptions options, TextWriter output, 
         for (var image = 0; image < images; image++)
         {
             var where = Path.Combine(root, string.Create(CultureInfo.InvariantCulture, $"image-{number}-{image}"));
-            var result = await new CrashImage(original, where, scrub ?? Scrub).CheckAsync(KindOf(original, image, random), random);
+
+            // Each image has its own generator, because how many numbers it draws depends on the files.
+            var own = new Random(random.Next());
+            var result = await new CrashImage(original, where, scrub ?? Scrub).CheckAsync(KindOf(original, image, own), own);
             lock (_gate)
             {
                 _results.Add(result);
                 if (result.Wrong is { } wrong)
                 {
-                    _failures.Add($"{result.Kind}, {result.Change}: {wrong} (kept in {where}, made from {directory})");
+                    _failures.Add(
+                        $"seed {seed}, image {image}, {result.Kind}, {result.Change}: {wrong} (kept in {where}, made from {directory})");
                 }
             }
 

@@ -35,6 +35,13 @@ internal sealed partial class CrashImage(KilledStore original, string directory,
 {
     private readonly string _store = CrashWriter.Options(directory).Path;
 
+    /// <summary>Checks that only a damaged store is refused, and that the message names the file that was changed.</summary>
+    /// <returns>A description of the violation, or null if there is none.</returns>
+    public static string? CheckRefusal(ImageKind kind, string file, string message) =>
+        kind is ImageKind.Killed or ImageKind.CutOff ? $"refused, though nothing is damaged: {message}"
+        : message.Contains(file, StringComparison.Ordinal) ? null
+        : $"the refusal does not name {file}: {message}";
+
     public async Task<ImageResult> CheckAsync(ImageKind kind, Random random)
     {
         CopyOriginal();
@@ -53,9 +60,7 @@ internal sealed partial class CrashImage(KilledStore original, string directory,
         }
         catch (StorageCorruptException refusal)
         {
-            return new ImageResult(kind, change, refusal.Message, kind is ImageKind.Killed or ImageKind.CutOff
-                ? $"refused, though nothing is damaged: {refusal.Message}"
-                : IsNamed(refusal.Message, file) ? null : $"the refusal names no file: {refusal.Message}");
+            return new ImageResult(kind, change, refusal.Message, CheckRefusal(kind, file, refusal.Message));
         }
         catch (Exception exception) when (exception is not OutOfMemoryException)
         {
@@ -78,11 +83,6 @@ internal sealed partial class CrashImage(KilledStore original, string directory,
             return $"the scrub says nothing of what a read has met: {met.Message}";
         }
     }
-
-    /// <summary>True if the error message names the changed file or any other store file: damage to a manifest may be reported for a table file.</summary>
-    private static bool IsNamed(string message, string file) =>
-        message.Contains(file, StringComparison.Ordinal) || message.Contains(".sst", StringComparison.Ordinal) || message.Contains("MANIFEST", StringComparison.Ordinal)
-        || message.Contains("CURRENT", StringComparison.Ordinal) || message.Contains(".log", StringComparison.Ordinal);
 
     private void CopyOriginal()
     {

@@ -23,7 +23,7 @@ internal sealed class KilledStore(string directory, int seed, IReadOnlyList<Ackn
     /// <summary>True if the writer had finished and sealed its last batch; false if it was killed while writing.</summary>
     public bool IsSealed { get; } = isSealed;
 
-    /// <summary>Starts a writer in the directory and kills it (SIGKILL), at a random moment or once it has sealed what it wrote.</summary>
+    /// <summary>Starts a writer, and kills it (SIGKILL) after a seeded number of batches: during one more, or after the seal.</summary>
     /// <exception cref="InvalidOperationException">The writer exited by itself or did not report the seal.</exception>
     public static async Task<KilledStore> MakeAsync(string directory, int seed, bool isSealed, Random random)
     {
@@ -33,7 +33,7 @@ internal sealed class KilledStore(string directory, int seed, IReadOnlyList<Ackn
         string[] arguments =
         [
             "exec", typeof(KilledStore).Assembly.Location, CrashWriter.Argument, directory, seed.ToString(CultureInfo.InvariantCulture),
-            (isSealed ? batches : int.MaxValue).ToString(CultureInfo.InvariantCulture),
+            (isSealed ? batches : batches + 1).ToString(CultureInfo.InvariantCulture),
         ];
         Array.ForEach(arguments, start.ArgumentList.Add);
         using var process = Process.Start(start) ?? throw new InvalidOperationException("the writer did not start");
@@ -56,11 +56,8 @@ internal sealed class KilledStore(string directory, int seed, IReadOnlyList<Ackn
             process.Kill();
         }
 
-        // Unread output lines are acknowledgements too. An incomplete last line does not count.
-        var rest = await process.StandardOutput.ReadToEndAsync(limit.Token);
-        acknowledged.AddRange(rest[..(rest.LastIndexOf('\n') + 1)].Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(Acknowledgement.Parse));
         await process.WaitForExitAsync(limit.Token);
-        return acknowledged.Count >= BatchesMin
+        return acknowledged.Count == batches
             ? new KilledStore(directory, seed, acknowledged, isSealed)
             : throw new InvalidOperationException($"the writer ended by itself: {await process.StandardError.ReadToEndAsync(limit.Token)}");
     }
