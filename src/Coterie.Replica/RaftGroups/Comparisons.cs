@@ -1,4 +1,3 @@
-using System.IO.Hashing;
 using Coterie.Cluster.Transport;
 using Coterie.Model.Keys;
 using Coterie.Model.Messages;
@@ -107,7 +106,7 @@ internal sealed class Comparisons(MemberContext member, Proposals proposals, Act
 
     /// <summary>Adds the rows that a request reads or writes. Returns false if one is taken already, or if the request involves more than single rows.</summary>
     /// <param name="taken">Hashes of entry keys. A collision only makes a request wait.</param>
-    private static bool TryTakeRows(Held held, HashSet<ulong> taken)
+    private bool TryTakeRows(Held held, HashSet<ulong> taken)
     {
         HashSet<ulong> rows = [];
         for (var read = new ReadCommandReader(held.Read.AsSpan(1)); read.NextSlice(out var start, out var end);)
@@ -117,7 +116,7 @@ internal sealed class Comparisons(MemberContext member, Proposals proposals, Act
                 return false;
             }
 
-            rows.Add(XxHash3.HashToUInt64(read.Bytes(start)));
+            rows.Add(member.Parts.Options.RowHash(read.Bytes(start)));
         }
 
         for (var written = new MutationReader(held.Mutation); written.MoveNext();)
@@ -127,7 +126,7 @@ internal sealed class Comparisons(MemberContext member, Proposals proposals, Act
                 return false;
             }
 
-            rows.Add(XxHash3.HashToUInt64(written.EntryKey));
+            rows.Add(member.Parts.Options.RowHash(written.EntryKey));
         }
 
         return rows.All(taken.Add);

@@ -1,6 +1,7 @@
-using Coterie.Simulator.Tests.Runs;
+using Coterie.Simulator.Faults;
 using Coterie.Simulator.Mistakes;
 using Coterie.Simulator.Runs;
+using Coterie.Simulator.Tests.Runs;
 using Coterie.Simulator.Workloads;
 using Coterie.Storage;
 
@@ -45,6 +46,20 @@ public sealed class LeaderMistakeTests
         var run = LeaderRun.LostDisks with { Faults = LeaderRun.LostDisks.Faults with { Kill = 8, Cut = 6, Pause = 0, NoSpace = 0, FailSync = 0, Damage = 0 } };
         (run with { Cluster = run.Cluster with { Engine = static engine => new ForgetfulEngine(engine, "losses/") } })
             .MustBeFound(run, 20, TooOld, Gone, Unlearnt, Differ, Displaced, "two leaders", "Broken invariant");
+    }
+
+    /// <summary>Every row gets a new hash, so the leader takes all compare-and-sets for independent.</summary>
+    [Fact]
+    public void Comparisons_of_one_row_that_share_a_turn_are_found()
+    {
+        var run = new LeaderRun { Faults = FaultOptions.None, Span = TimeSpan.FromSeconds(3) };
+        run = run with { Workload = run.Workload with { Clients = 12, ConditionalShare = 0.8, ThinkTime = TimeSpan.FromMilliseconds(5) } };
+        var rows = 0UL;
+        var mistaken = run.Cluster with
+        {
+            Configure = options => run.Cluster.Configure(options) with { Groups = new() { RowHash = _ => Interlocked.Increment(ref rows) } },
+        };
+        (run with { Cluster = mistaken }).MustBeFound(run, 10, Displaced);
     }
 
     private static LeaderRun WithEngine(Func<IStorageEngine, IStorageEngine> mistake) => Elections with { Cluster = Elections.Cluster with { Engine = mistake } };
