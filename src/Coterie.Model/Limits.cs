@@ -80,6 +80,9 @@ public static class Limits
     /// <summary>Times that a read may continue without finding a live row, before it is rejected for too many tombstones.</summary>
     public const int FruitlessReadsMax = 64;
 
+    /// <summary>The most snapshots that a replica holds for coordinators, each for one comparison of replicas.</summary>
+    public const int HeldSnapshotsMax = 16_384;
+
     /// <summary>Objects for queued reads or mutations that a replica keeps in a pool for reuse.</summary>
     public const int ReplicaPooledMax = 4_096;
 

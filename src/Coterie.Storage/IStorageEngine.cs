@@ -1,4 +1,3 @@
-using System.Buffers;
 using Coterie.Model.Formats;
 
 namespace Coterie.Storage;
@@ -12,7 +11,7 @@ namespace Coterie.Storage;
 /// all. After <see cref="StorageFailedException"/> the engine accepts no more writes. After <see cref="StorageFullException"/> that batch
 /// was not applied, but a later one may succeed.
 /// </remarks>
-public interface IStorageEngine : IAsyncDisposable
+public interface IStorageEngine : IStorageReader, IAsyncDisposable
 {
     /// <summary>
     /// Applies the batch atomically, and completes once it and all earlier batches are fsynced. A batch that is not
@@ -23,18 +22,8 @@ public interface IStorageEngine : IAsyncDisposable
     /// <exception cref="StorageFailedException">The disk failed, and the batch's fate is unknown. No more writes are accepted.</exception>
     ValueTask CommitAsync(StorageBatch batch);
 
-    /// <summary>
-    /// Appends the value to <paramref name="destination"/>. With <paramref name="cachedOnly"/>, returns <see cref="GetResult.NotCached"/>
-    /// instead of reading the disk.
-    /// </summary>
-    /// <exception cref="StorageCorruptException">The data on disk is corrupt.</exception>
-    GetResult Get(StorageArea area, ReadOnlySpan<byte> key, IBufferWriter<byte> destination, bool cachedOnly);
-
-    /// <summary>Scans a consistent snapshot of <c>lower ≤ key &lt; upper</c> in byte order, or in reverse. Dispose the cursor.</summary>
-    IStorageCursor Scan(StorageArea area, ReadOnlySpan<byte> lower, ReadOnlySpan<byte> upper, bool reverse);
-
-    /// <summary>Like <see cref="Scan"/>, but ends early instead of reading the disk or merging a long row. Check <see cref="IStorageCursor.NeedsDisk"/> at its end.</summary>
-    IStorageCursor ScanCached(StorageArea area, ReadOnlySpan<byte> lower, ReadOnlySpan<byte> upper, bool reverse) => Scan(area, lower, upper, reverse);
+    /// <summary>Fixes the current state, for several reads that must see the same batches. It copies nothing.</summary>
+    IEngineSnapshot OpenSnapshot();
 
     /// <summary>A forward scan for large one-off background reads. It does not evict other data from the block cache.</summary>
     IStorageCursor ScanOnce(StorageArea area, ReadOnlySpan<byte> lower, ReadOnlySpan<byte> upper) => Scan(area, lower, upper, reverse: false);

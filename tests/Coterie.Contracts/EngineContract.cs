@@ -195,6 +195,27 @@ public abstract class EngineContract : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_snapshot_shows_no_later_commit_in_any_area()
+    {
+        await CommitAsync(batch => Put(batch, "a", "b"));
+        using var snapshot = Engine.OpenSnapshot();
+        await CommitAsync(batch =>
+        {
+            batch.DeleteRange(StorageArea.Data, "a"u8, "b"u8);
+            batch.Merge(StorageArea.Data, "b"u8, "x"u8);
+            batch.Put(StorageArea.Local, "c"u8, "x"u8);
+        });
+
+        using var cursor = snapshot.Scan(StorageArea.Data, "a"u8, "z"u8, reverse: false);
+        Assert.Equal(["a=a", "b=b"], Rest(cursor));
+        var value = new ArrayBufferWriter<byte>();
+        Assert.Equal(GetResult.Absent, snapshot.Get(StorageArea.Local, "c"u8, value, cachedOnly: false));
+        Assert.Equal(GetResult.Found, snapshot.Get(StorageArea.Data, "b"u8, value, cachedOnly: true));
+        Assert.Equal("b", Encoding.UTF8.GetString(value.WrittenSpan));
+        Assert.Equal(["b=bx"], Scan(StorageArea.Data, "", "z"));
+    }
+
+    [Fact]
     public async Task A_scan_reads_a_snapshot_taken_at_its_start()
     {
         await CommitAsync(batch => Put(batch, "a", "b", "c"));

@@ -75,6 +75,7 @@ internal sealed class TestReplica : IReplyChannel, IStorageWriter
             {
                 Verb.Mutate or Verb.MutateStamped or Verb.Replay or Verb.ReadRepair => _mutations,
                 Verb.Read => _reads,
+                Verb.ReadRelease => _reads.Snapshots,
                 Verb.HorizonLearn => _horizons,
                 Verb.HintStore or Verb.HintRead or Verb.HintForget => _hints,
                 _ => _batches,

@@ -71,8 +71,8 @@ internal sealed class ReplicaFixture : IMetadataView, IReplyChannel, IStorageWri
             new PendingProposals(Time));
         _mutations = new MutationHandler(Context, this, Stamps, NullLogger<MutationHandler>.Instance);
         Rows = new RowCache(Engine, RowMerge.Merge, rowCacheBytes);
-        _listeners = [Rows, Notes];
         _reads = new ReadHandler(Context, Guards, Engine, Rows, Notes, NullLogger<ReadHandler>.Instance);
+        _listeners = [Rows, Notes, _reads.Writes];
         _newReads = () => new ReadHandler(
             Context with { Counters = new ReplicaCounters() }, Guards, Engine, new RowCache(Engine, RowMerge.Merge, bytes: 0), new TombstoneCache(), NullLogger<ReadHandler>.Instance);
     }
@@ -211,6 +211,9 @@ internal sealed class ReplicaFixture : IMetadataView, IReplyChannel, IStorageWri
         return _reply ?? throw new InvalidOperationException("no reply");
     }
 
+    public void Release(Guid snapshot) => _reads.Snapshots.Handle(
+        new Request(Peer, Verb.ReadRelease, snapshot.ToByteArray(bigEndian: true), long.MaxValue, new ReplyTo(this, ++_requests)));
+
     public ReadResponse Read(ReadCommand command)
     {
         var (status, body) = ReadRaw(Request(command, ReadRequestHead.Data));
@@ -253,11 +256,11 @@ internal sealed class ReplicaFixture : IMetadataView, IReplyChannel, IStorageWri
         bool IsLive(RowEntry row) => RowMerge.IsLive(row.Row.Span, command.NowSeconds);
     }
 
-    public static byte[] Request(ReadCommand command, ReadRequestHead head)
+    public static byte[] Request(ReadCommand command, ReadRequestHead head, Guid? snapshot = null)
     {
         var destination = new ArrayBufferWriter<byte>();
         destination.WriteByte((byte)head);
-        command.Encode(destination, isBrief: (head & ReadRequestHead.Brief) != 0);
+        command.Encode(destination, isBrief: (head & ReadRequestHead.Brief) != 0, snapshot);
         return destination.WrittenSpan.ToArray();
     }
 

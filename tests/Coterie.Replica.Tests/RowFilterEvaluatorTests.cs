@@ -4,7 +4,6 @@ using Coterie.Model.Keys;
 using Coterie.Model.Reads;
 using Coterie.Model.Schema;
 using Coterie.Model.Types;
-using Coterie.Replica.Reads;
 
 namespace Coterie.Replica.Tests;
 

@@ -404,6 +404,8 @@ public sealed class StorageWriterTests : IAsyncDisposable
 
         public IStorageCursor Scan(StorageArea area, ReadOnlySpan<byte> lower, ReadOnlySpan<byte> upper, bool reverse) => throw new NotSupportedException();
 
+        public IEngineSnapshot OpenSnapshot() => throw new NotSupportedException();
+
         public bool TrySchedule(IStorageWork work) => throw new NotSupportedException();
 
         public ValueTask RaiseFormatAsync(FormatLevel level) => throw new NotSupportedException();

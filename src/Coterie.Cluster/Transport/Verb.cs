@@ -77,6 +77,9 @@ public enum Verb : byte
     [Message(IsPlaced = true)]
     MutateStamped = 29,
 
+    /// <summary>Releases a snapshot that a <see cref="Read"/> has opened. Since format level 10.</summary>
+    ReadRelease = 31,
+
     /// <summary>Applies another replica's data during read repair: a mutation, with the purge horizon under which it was read.</summary>
     [Message(IsPlaced = true)]
     ReadRepair = 40,

@@ -5,7 +5,6 @@ using Coterie.Coordinator.Reads.Repair;
 using Coterie.Model.Messages;
 using Coterie.Model.Reads;
 using Coterie.Model.Schema;
-using Coterie.Model.Time;
 using Microsoft.Extensions.Logging;
 
 namespace Coterie.Coordinator.Reads;
@@ -35,12 +34,11 @@ internal sealed class RangeReader(ReadRoundSender rounds, BackgroundRepairs back
     public async Task RepairAsync(ReadCommand command, ReplicaSet replicas, ReadContext context)
     {
         var fresh = context with { Deadline = rounds.DeadlineAfter(context.Timeout), Report = null };
-        var round = await rounds.AskAsync(command, replicas, fresh, ReadMode.RowsOfAll);
-        if (command.Filters.Count == 0 && round.Participants is { Count: > 1 } participants && TryReconcile(command, participants, out var rows) && rows.NeedsRepair)
+        var comparison = new ReplicaComparison(rounds, logger, replicas, fresh, ReadMode.RowsOfAll);
+        var (_, participants, rows) = await comparison.RunAsync(command, known: null);
+        if (rows is { NeedsRepair: true })
         {
-            await (command.IsLiveOnly
-                ? Task.WhenAll(DisputedRows.ByKey(command, rows.Partitions[0]).Select(byKey => RepairAsync(byKey, replicas, context)))
-                : new RepairOperation(rounds, command, replicas, fresh, rows, SlotsOf(participants)).RunAsync());
+            await new RepairOperation(rounds, command, replicas, fresh, rows, SlotsOf(participants)).RunAsync();
         }
     }
 
@@ -69,24 +67,13 @@ internal sealed class RangeReader(ReadRoundSender rounds, BackgroundRepairs back
             rounds.Counters.DigestMismatches.Increment();
         }
 
-        var round = await rounds.AskAsync(command, replicas, context, ReadMode.Rows, digested);
-        if (round.Verdict != ReadVerdict.Complete)
+        var comparison = new ReplicaComparison(rounds, logger, replicas, context, ReadMode.Rows);
+        var (outcome, participants, rows) = await comparison.RunAsync(command, digested);
+        if (rows is null)
         {
-            return RangeResult.Failed(round.Outcome);
+            return RangeResult.Failed(outcome);
         }
 
-        var participants = round.Participants!;
-        if (!TryReconcile(command, participants, out var rows))
-        {
-            return RangeResult.Failed(round.Outcome with { Result = RequestResult.Failure, Failed = 1 });
-        }
-
-        if (command.Filters.Count > 0 || command.IsLiveOnly)
-        {
-            return await new DisputedRows(this, command, replicas, context).ReadAsync(round.Outcome, rows.Partitions, rows.StoppedAfter);
-        }
-
-        var outcome = round.Outcome;
         var slots = SlotsOf(participants);
         switch (context.Table.Options.ReadRepair)
         {
@@ -134,35 +121,6 @@ internal sealed class RangeReader(ReadRoundSender rounds, BackgroundRepairs back
         {
             rounds.Messenger.Send(
                 replicas.Nodes[one.Slot], Verb.HorizonLearn, body.WrittenSpan, context.Timeout, NoReply.Instance, one.Slot, context.Placed);
-        }
-    }
-
-    private bool TryReconcile(ReadCommand command, IReadOnlyList<Participant> participants, out ReconciledRows rows)
-    {
-        try
-        {
-            var responses = new ReadResponse[participants.Count];
-            var horizons = new CreationTime[participants.Count];
-            for (var i = 0; i < responses.Length; i++)
-            {
-                responses[i] = ReadReply.Decode(participants[i].Rows);
-                if (responses[i].IsBrief)
-                {
-                    throw new MalformedDataException("rows that have been left out cannot be merged");
-                }
-
-                horizons[i] = ReadReply.HorizonOf(participants[i].Rows);
-            }
-
-            rows = new Reconciler(command, responses, horizons).Reconcile();
-            return true;
-        }
-        catch (MalformedDataException exception)
-        {
-            rounds.Counters.MalformedReplies.Increment();
-            CoordinatorLog.MalformedRows(logger, command.Table, exception.Message);
-            rows = null!;
-            return false;
         }
     }
 

@@ -177,7 +177,7 @@ internal sealed class ReadOperation : IReplySink, IValueTaskSource<ReadRoundResu
         var withNewest = _context.Report is not null ? ReadRequestHead.WithNewest : 0;
         var brief = _mode is ReadMode.Digests or ReadMode.DigestsOfAll && _context is { Report: null, WithDeletions: false } ? ReadRequestHead.Brief : 0;
         _dataRequest.WriteByte((byte)(ReadRequestHead.Data | brief));
-        command.Encode(_dataRequest, isBrief: brief != 0);
+        command.Encode(_dataRequest, isBrief: brief != 0, _context.Snapshot);
         _digestRequest.WriteByte((byte)(ReadRequestHead.Digest | withNewest | brief | ReadRequestHead.ByMeaning));
         _digestRequest.Write(_dataRequest.Span[1..]);
     }

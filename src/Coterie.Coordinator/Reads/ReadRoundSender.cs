@@ -12,7 +12,6 @@ namespace Coterie.Coordinator.Reads;
 /// <summary>Starts read rounds, and owns their shared state: the operation pool, the ticker and the latency statistics.</summary>
 internal sealed class ReadRoundSender : IDisposable
 {
-    private readonly ClusterContext _cluster;
     private readonly CoordinatorOptions _options;
     private readonly BoundedPool<ReadOperation> _pool;
     private readonly ReadTicker _ticker;
@@ -20,7 +19,7 @@ internal sealed class ReadRoundSender : IDisposable
 
     public ReadRoundSender(ClusterContext cluster, CoordinatorCounters counters, CoordinatorOptions options)
     {
-        _cluster = cluster;
+        Cluster = cluster;
         Messenger = cluster.Messenger;
         Liveness = cluster.Liveness;
         Time = cluster.Time;
@@ -30,6 +29,8 @@ internal sealed class ReadRoundSender : IDisposable
         _ticker = new ReadTicker(cluster.Time, options.SpeculationTick);
         _pool = new BoundedPool<ReadOperation>(options.ReadsHeldMax, Create);
     }
+
+    public ClusterContext Cluster { get; }
 
     public IMessenger Messenger { get; }
 

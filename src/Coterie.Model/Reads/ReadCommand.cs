@@ -1,4 +1,5 @@
 using System.Buffers;
+using Coterie.Model.Formats;
 using Coterie.Model.Schema;
 using Coterie.Model.Wire;
 
@@ -22,10 +23,13 @@ public sealed class ReadCommand
     internal const byte ColumnsFlag = 16;
     internal const byte FiltersFlag = 32;
     internal const byte LiveOnlyFlag = 64;
-    internal const byte AllFlags = SingleFlag | ReversedFlag | StaticFlag | ResumeFlag | ColumnsFlag | FiltersFlag | LiveOnlyFlag;
+    internal const byte SnapshotFlag = 128;
 
     /// <summary>The boxed <see cref="ResumePoint"/>, or null. Boxed because the struct is large and most reads have no resume point.</summary>
     private readonly object? _resumeAfter;
+
+    /// <summary>The format level from which a command may name a snapshot that the replica holds.</summary>
+    public static FormatLevel SnapshotsSince { get; } = new(10);
 
     public required StorageId Table { get; init; }
 
@@ -77,6 +81,9 @@ public sealed class ReadCommand
     /// </summary>
     public bool IsLiveOnly { get; init; }
 
+    /// <summary>Whether a replica may omit a row that it has, so that replies cannot be merged as they are.</summary>
+    public bool OmitsRows => IsLiveOnly || Filters.Count > 0;
+
     /// <summary>Whether a read of one partition ends with the first page that has a live row, which bounds its size. Not sent to replicas.</summary>
     public bool EndsAfterOnePage { get; init; }
 
@@ -108,20 +115,31 @@ public sealed class ReadCommand
     };
 
     /// <summary>Copies the command for another token range.</summary>
-    public ReadCommand With(Token start, Token end, ResumePoint? resumeAfter, int limit) => With(Table, start, end, resumeAfter, limit);
+    public ReadCommand With(Token start, Token end, ResumePoint? resumeAfter, int limit) =>
+        With(Table, start, end, resumeAfter, limit, PartitionLimit);
+
+    /// <summary>Copies the command with different limits.</summary>
+    public ReadCommand WithLimits(int limit, int partitionLimit) => With(Table, Token, EndToken, ResumeAfter, limit, partitionLimit);
 
     /// <summary>Copies the command for another table that has the same columns.</summary>
-    public ReadCommand In(StorageId table) => With(table, Token, EndToken, ResumeAfter, Limit);
+    public ReadCommand In(StorageId table) => With(table, Token, EndToken, ResumeAfter, Limit, PartitionLimit);
 
     /// <param name="isBrief">Whether a brief reply is requested. Only then is <see cref="Columns"/> encoded.</param>
-    public void Encode(IBufferWriter<byte> destination, bool isBrief = false)
+    /// <param name="snapshot">See <see cref="ReadCommandReader.Snapshot"/>.</param>
+    public void Encode(IBufferWriter<byte> destination, bool isBrief = false, Guid? snapshot = null)
     {
         Check.Request(Slices.Count <= Limits.ReadSlicesMax && Limit > 0 && PartitionLimit > 0);
         var columns = isBrief ? Columns : null;
         destination.WriteByte(Format);
         destination.WriteByte((byte)(
             (PartitionKey is null ? 0 : SingleFlag) | (Reversed ? ReversedFlag : 0) | (WithStatic ? StaticFlag : 0) | (ResumeAfter is null ? 0 : ResumeFlag)
-            | (columns is null ? 0 : ColumnsFlag) | (Filters.Count == 0 ? 0 : FiltersFlag) | (IsLiveOnly ? LiveOnlyFlag : 0)));
+            | (columns is null ? 0 : ColumnsFlag) | (Filters.Count == 0 ? 0 : FiltersFlag) | (IsLiveOnly ? LiveOnlyFlag : 0)
+            | (snapshot is null ? 0 : SnapshotFlag)));
+        if (snapshot is { } id)
+        {
+            destination.Write(id.ToByteArray(bigEndian: true));
+        }
+
         destination.WriteUInt32(Table.Value);
         destination.WriteInt64(NowSeconds);
         destination.WriteInt64(Token.Value);
@@ -205,7 +223,7 @@ public sealed class ReadCommand
         destination.Write(partitionKey);
     }
 
-    private ReadCommand With(StorageId table, Token start, Token end, ResumePoint? resumeAfter, int limit) => new()
+    private ReadCommand With(StorageId table, Token start, Token end, ResumePoint? resumeAfter, int limit, int partitionLimit) => new()
     {
         Table = table,
         NowSeconds = NowSeconds,
@@ -217,7 +235,7 @@ public sealed class ReadCommand
         Reversed = Reversed,
         WithStatic = WithStatic,
         Limit = limit,
-        PartitionLimit = PartitionLimit,
+        PartitionLimit = partitionLimit,
         Columns = Columns,
         Filters = Filters,
         FiltersSuffice = FiltersSuffice,

@@ -24,9 +24,9 @@ public ref struct ReadCommandReader
         var reader = new ByteReader(source);
         var format = reader.ReadByte();
         var flags = reader.ReadByte();
-        if (format != ReadCommand.Format || (flags & ~ReadCommand.AllFlags) != 0)
+        if (format != ReadCommand.Format)
         {
-            throw new MalformedDataException($"read command of format {format}, flags 0x{flags:X2}; this node reads {ReadCommand.Format}");
+            throw new MalformedDataException($"read command of format {format}; this node reads {ReadCommand.Format}");
         }
 
         IsSingle = (flags & ReadCommand.SingleFlag) != 0;
@@ -34,6 +34,7 @@ public ref struct ReadCommandReader
         WithStatic = (flags & ReadCommand.StaticFlag) != 0;
         HasResume = (flags & ReadCommand.ResumeFlag) != 0;
         IsLiveOnly = (flags & ReadCommand.LiveOnlyFlag) != 0;
+        Snapshot = (flags & ReadCommand.SnapshotFlag) == 0 ? null : new Guid(reader.ReadBytes(16), bigEndian: true);
         Table = new StorageId(reader.ReadUInt32());
         NowSeconds = reader.ReadInt64();
         Token = new Token(reader.ReadInt64());
@@ -109,6 +110,15 @@ public ref struct ReadCommandReader
 
     /// <summary>See <see cref="ReadCommand.IsLiveOnly"/>.</summary>
     public bool IsLiveOnly { get; }
+
+    /// <summary>See <see cref="ReadCommand.OmitsRows"/>.</summary>
+    public readonly bool OmitsRows => IsLiveOnly || _testCount > 0;
+
+    /// <summary>
+    /// The id of a snapshot to read. A command that <see cref="OmitsRows"/> makes the replica open and hold that snapshot. Any other
+    /// command fails unless the replica still holds it.
+    /// </summary>
+    public Guid? Snapshot { get; }
 
     public int Limit { get; }
 

@@ -13,6 +13,7 @@ using Coterie.Replica.RaftGroups;
 using Coterie.Replica.RaftGroups.Restore;
 using Coterie.Replica.Ranges;
 using Coterie.Replica.Reads;
+using Coterie.Replica.Reads.Isolation;
 using Coterie.Server.Cql.Tracing;
 using Coterie.Storage.Writer;
 
@@ -27,6 +28,7 @@ internal sealed class ReplicaRuntime : IAsyncDisposable
     private readonly NodeContext _node;
     private readonly ClusterRuntime _cluster;
     private readonly LiveTables _tables;
+    private readonly ReadSnapshots _snapshots;
     private readonly PaxosRecovery _recall;
     private readonly PartitionSizes _sizes;
     private readonly RangeCleaner _ranges;
@@ -59,9 +61,11 @@ internal sealed class ReplicaRuntime : IAsyncDisposable
         var guards = new ReadGuards(closed, Indexes, PendingProposals);
         var reads = new ReadHandler(replica, guards, node.Engine, node.Rows, node.Notes, node.CreateLogger<ReadHandler>());
         cluster.Messenger.Register(reads, Verb.Read);
+        _snapshots = reads.Snapshots;
+        cluster.Messenger.Register(_snapshots, Verb.ReadRelease);
         node.Writer.Followers = [writes, RegisterPaxos(reads, out _recall)];
         Feeds = new FeedOutboxes(cluster.Context, node.Engine, node.Start, node.Options.FeedOutboxBytes);
-        node.Writer.Listeners = [node.Rows, node.Notes, Feeds];
+        node.Writer.Listeners = [node.Rows, node.Notes, reads.Writes, Feeds];
         cluster.Messenger.Register(FeedOffers, Verb.FeedOffer);
         Groups = RegisterGroups(groupTables, closed, out _raftMembership);
         _ranges = new RangeCleaner(cluster.Metadata, deletes, node.Engine, node.Writer, node.Time, node.CreateLogger<RangeCleaner>());
@@ -153,6 +157,7 @@ internal sealed class ReplicaRuntime : IAsyncDisposable
         await Indexes.DisposeAsync();
         await DroppedColumns.DisposeAsync();
         PendingProposals.Dispose();
+        _snapshots.Close();
     }
 
     /// <summary>The number of (table, replica group) pairs that this node is joining and has not fully received yet.</summary>

@@ -4,7 +4,6 @@ using Coterie.Model.Pooling;
 using Coterie.Model.Rows;
 using Coterie.Model.Schema;
 using Coterie.Model.Types;
-using Coterie.Replica.Reads;
 using Coterie.Storage;
 
 namespace Coterie.Replica.Indexes;

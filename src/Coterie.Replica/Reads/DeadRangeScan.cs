@@ -1,4 +1,5 @@
 using Coterie.Model.Reads;
+using Coterie.Replica.Reads.Isolation;
 using Coterie.Storage;
 
 namespace Coterie.Replica.Reads;
@@ -33,12 +34,12 @@ internal ref struct DeadRangeScan : IDisposable
     private int _added;
 
     /// <param name="prefix">The partition's data key prefix.</param>
-    public DeadRangeScan(TombstoneCache notes, ReadOnlySpan<byte> prefix, in DeadRangeView view, bool isReversed)
+    public DeadRangeScan(ReadSource source, ReadOnlySpan<byte> prefix, in DeadRangeView view, bool isReversed)
     {
-        _notes = notes;
+        _notes = source.Tombstones;
         _view = view;
         _isReversed = isReversed;
-        _watch = notes.Watch(prefix);
+        _watch = source.Watch(prefix);
     }
 
     /// <summary>Whether this is a read of live rows only, in a partition that is known to have many dead rows.</summary>

@@ -3,8 +3,7 @@ using Coterie.Model.Pooling;
 using Coterie.Model.Reads;
 using Coterie.Model.Wire;
 using Coterie.Replica.Indexes;
-using Coterie.Storage;
-using Coterie.Storage.Cache;
+using Coterie.Replica.Reads.Isolation;
 
 namespace Coterie.Replica.Reads;
 
@@ -14,8 +13,6 @@ namespace Coterie.Replica.Reads;
 /// </summary>
 internal sealed class IndexReader
 {
-    /// <summary>The most candidate rows examined for one reply.</summary>
-    private const int RowsMax = 4_096;
     private const int RowsMin = 64;
 
     /// <summary>The minimum number of non-matching candidates that justifies a sweep of the index.</summary>
@@ -30,11 +27,11 @@ internal sealed class IndexReader
     private readonly PooledBuffer _key = new();
     private readonly PooledBuffer _partitionKey = new();
 
-    public IndexReader(IStorageEngine engine, RowCache rows, TombstoneCache notes, Page page, SliceSet slices, IndexMaintainer indexes)
+    public IndexReader(ReadSource source, Page page, SliceSet slices, IndexMaintainer indexes)
     {
         (_page, _slices, _indexes) = (page, slices, indexes);
-        _partitions = new PartitionReader(engine, rows, notes, page, _rows);
-        _search = new IndexSearch(engine);
+        _partitions = new PartitionReader(source, page, _rows);
+        _search = new IndexSearch(source);
     }
 
     /// <returns>False if no index applies or is selective enough; nothing was read then.</returns>
@@ -46,8 +43,8 @@ internal sealed class IndexReader
             {
                 if (index.Answers(test) && _indexes.IsBuilt(index.Id))
                 {
-                    var most = (int)Math.Clamp(4L * command.Limit, RowsMin, RowsMax);
-                    if (_search.TryFind(command, index, test, most, out var isAll) is not { } found)
+                    var wanted = (int)Math.Clamp(4L * command.Limit, RowsMin, IndexSearch.RowsMax);
+                    if (_search.TryFind(command, index, test, wanted, out var isAll) is not { } found)
                     {
                         continue;
                     }
@@ -90,7 +87,8 @@ internal sealed class IndexReader
 
             if (_page.IsFull || (next == places.Count && !isAll))
             {
-                _page.FinishStopped(_page.IsPartitionDone ? [] : last);
+                var isPartitionSearched = !_page.IsFull && places.Count < IndexSearch.RowsMax;
+                _page.FinishStopped(_page.IsPartitionDone || isPartitionSearched ? [] : last);
                 return;
             }
         }

@@ -4,13 +4,17 @@ using Coterie.Model.Pooling;
 using Coterie.Model.Reads;
 using Coterie.Model.Wire;
 using Coterie.Replica.Indexes;
+using Coterie.Replica.Reads.Isolation;
 using Coterie.Storage;
 
 namespace Coterie.Replica.Reads;
 
 /// <summary>Searches an index for the rows that may pass a filter, and returns their data keys without the table id, in order.</summary>
-internal sealed class IndexSearch(IStorageEngine engine)
+internal sealed class IndexSearch(ReadSource source)
 {
+    /// <summary>The most candidate rows for one reply.</summary>
+    public const int RowsMax = 4_096;
+
     /// <summary>The most index matches for a filter on several values, since these must all be read and sorted. With more, a full scan is faster.</summary>
     private const int UnorderedMax = 16_384;
 
@@ -25,9 +29,10 @@ internal sealed class IndexSearch(IStorageEngine engine)
     /// <summary>Whether the filter matches a single value, whose rows are adjacent in an index.</summary>
     public static bool IsOfOneValue(RowFilter test) => test.Ranges is [{ IsSingle: true }];
 
+    /// <param name="wanted">The search ends with the partition that brings it to this many rows, or at <see cref="RowsMax"/>.</param>
     /// <param name="isAll">True if there are no more matches in the command's range.</param>
     /// <returns>The keys; null if there are so many that the index does not help.</returns>
-    public List<byte[]>? TryFind(in ReadCommandReader command, IndexedColumn index, RowFilter test, int most, out bool isAll)
+    public List<byte[]>? TryFind(in ReadCommandReader command, IndexedColumn index, RowFilter test, int wanted, out bool isAll)
     {
         WriteBounds(command);
         var places = new List<byte[]>();
@@ -40,10 +45,10 @@ internal sealed class IndexSearch(IStorageEngine engine)
             _upper.Write(_lower.Span);
             _lower.Write(_from.Span);
             _upper.Write(_to.Span);
-            using var cursor = engine.Scan(StorageArea.Indexes, _lower.Span, _upper.Span, reverse: false);
+            using var cursor = source.Store.Scan(StorageArea.Indexes, _lower.Span, _upper.Span, reverse: false);
             while (cursor.MoveNext())
             {
-                if (places.Count == most)
+                if (EndsBefore(cursor.Key[value..], places, places.Count, wanted))
                 {
                     isAll = false;
                     break;
@@ -65,9 +70,19 @@ internal sealed class IndexSearch(IStorageEngine engine)
 
         places.Sort(ByteOrder.Instance);
         places = [.. places.Where((place, i) => i == 0 || !place.AsSpan().SequenceEqual(places[i - 1]))];
-        isAll = places.Count <= most;
-        return isAll ? places : places[..most];
+        var count = 0;
+        while (count < places.Count && !EndsBefore(places[count], places, count, wanted))
+        {
+            count++;
+        }
+
+        isAll = count == places.Count;
+        return places[..count];
     }
+
+    /// <summary>A place begins with its token. A reply that ended inside a partition could show part of a batch.</summary>
+    private static bool EndsBefore(ReadOnlySpan<byte> next, List<byte[]> places, int count, int wanted) =>
+        count == RowsMax || (count >= wanted && !next.StartsWith(places[count - 1].AsSpan(0, sizeof(long))));
 
     private bool TryAdd(IndexedColumn index, RowFilter test, in ValueRange range, List<byte[]> places)
     {
@@ -93,7 +108,7 @@ internal sealed class IndexSearch(IStorageEngine engine)
             _upper.WriteUInt32(checked(index.Id.Value + 1));
         }
 
-        using var cursor = engine.Scan(StorageArea.Indexes, _lower.Span, _upper.Span, reverse: false);
+        using var cursor = source.Store.Scan(StorageArea.Indexes, _lower.Span, _upper.Span, reverse: false);
         for (var looked = 0; cursor.MoveNext(); looked++)
         {
             if (looked == UnorderedMax || places.Count == UnorderedMax)

@@ -2,8 +2,8 @@ using Coterie.Model.Keys;
 using Coterie.Model.Pooling;
 using Coterie.Model.Reads;
 using Coterie.Model.Rows;
+using Coterie.Replica.Reads.Isolation;
 using Coterie.Storage;
-using Coterie.Storage.Cache;
 
 namespace Coterie.Replica.Reads;
 
@@ -11,7 +11,7 @@ namespace Coterie.Replica.Reads;
 /// Reads one partition into a page: its header (rarely present), its range tombstones if the header flags any, its static row if requested,
 /// and its rows slice by slice.
 /// </summary>
-internal sealed class PartitionReader(IStorageEngine engine, RowCache rows, TombstoneCache notes, Page page, SliceSet slices)
+internal sealed class PartitionReader(ReadSource source, Page page, SliceSet slices)
 {
     /// <summary>The minimum number of range tombstones worth caching. Fewer are read again each time.</summary>
     private const int NotedRangesMin = 32;
@@ -52,7 +52,7 @@ internal sealed class PartitionReader(IStorageEngine engine, RowCache rows, Tomb
         if (page.HasRanges)
         {
             _ranges.Clear();
-            if (notes.RangesOf(_key.Span[.._prefix]) is { } known)
+            if (source.RangesOf(_key.Span[.._prefix]) is { } known)
             {
                 AddOverlapping(command, known);
             }
@@ -111,14 +111,14 @@ internal sealed class PartitionReader(IStorageEngine engine, RowCache rows, Tomb
 
     private void ReadRanges(in ReadCommandReader command)
     {
-        var watch = notes.Watch(_key.Span[.._prefix]);
+        var watch = source.Watch(_key.Span[.._prefix]);
         try
         {
             ReadRanges(command, watch);
         }
         finally
         {
-            notes.End(watch);
+            source.Tombstones.End(watch);
         }
     }
 
@@ -126,7 +126,7 @@ internal sealed class PartitionReader(IStorageEngine engine, RowCache rows, Tomb
     {
         Key([(byte)EntryKind.RangeTombstone]);
         UpperOf([(byte)EntryKind.RangeTombstone + 1]);
-        using var cursor = engine.Scan(StorageArea.Data, _key.Span, _upper.Span, reverse: false);
+        using var cursor = source.Store.Scan(StorageArea.Data, _key.Span, _upper.Span, reverse: false);
         while (cursor.MoveNext())
         {
             var range = new RangeDeletion(cursor.Key[_prefix..].ToArray(), new RowReader(cursor.Value).RowDeletion);
@@ -136,7 +136,7 @@ internal sealed class PartitionReader(IStorageEngine engine, RowCache rows, Tomb
 
         if (_ranges.Count >= NotedRangesMin)
         {
-            notes.Add(watch, new RangeTree(_ranges));
+            source.Tombstones.Add(watch, new RangeTree(_ranges));
         }
     }
 
@@ -198,7 +198,7 @@ internal sealed class PartitionReader(IStorageEngine engine, RowCache rows, Tomb
     {
         pageEnd = PageEnd.None;
         Key(rowKey);
-        if (!cachedOnly && page.Selector is null && rows.IsTooLong(_key.Span))
+        if (!cachedOnly && page.Selector is null && source.IsTooLong(_key.Span))
         {
             pageEnd = ReadInPlace(rowKey);
             return true;
@@ -217,7 +217,7 @@ internal sealed class PartitionReader(IStorageEngine engine, RowCache rows, Tomb
     {
         UpperOf(rowKey);
         _upper.Write([0]);
-        using var cursor = engine.Scan(StorageArea.Data, _key.Span, _upper.Span, reverse: false);
+        using var cursor = source.Store.Scan(StorageArea.Data, _key.Span, _upper.Span, reverse: false);
         return cursor.MoveNext() ? page.Row(rowKey, cursor.Value) : PageEnd.None;
     }
 
@@ -234,10 +234,10 @@ internal sealed class PartitionReader(IStorageEngine engine, RowCache rows, Tomb
         }
 
         ReadOnlySpan<byte> first = _key.Span[_prefix..], last = _upper.Span[_prefix..];
-        using var scan = new DeadRangeScan(notes, _key.Span[.._prefix], page.View, command.Reversed);
+        using var scan = new DeadRangeScan(source, _key.Span[.._prefix], page.View, command.Reversed);
         using var cursor = cachedOnly
-            ? engine.ScanCached(StorageArea.Data, _key.Span, _upper.Span, command.Reversed)
-            : engine.Scan(StorageArea.Data, _key.Span, _upper.Span, command.Reversed);
+            ? source.Store.ScanCached(StorageArea.Data, _key.Span, _upper.Span, command.Reversed)
+            : source.Store.Scan(StorageArea.Data, _key.Span, _upper.Span, command.Reversed);
         scan.Open(first, last);
         for (var (count, bytes) = (0, 0L); cursor.MoveNext();)
         {
@@ -294,7 +294,7 @@ internal sealed class PartitionReader(IStorageEngine engine, RowCache rows, Tomb
     {
         Key(entryKey);
         _value.Truncate(0);
-        return rows.Get(_key.Span, _value, cachedOnly, page.Selector);
+        return source.Get(_key.Span, _value, cachedOnly, page.Selector);
     }
 
     private void Key(ReadOnlySpan<byte> entryKey)

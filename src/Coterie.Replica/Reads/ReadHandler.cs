@@ -6,6 +6,7 @@ using Coterie.Replica.Deletes;
 using Coterie.Replica.Outliers;
 using Coterie.Replica.Paxos;
 using Coterie.Replica.RaftGroups;
+using Coterie.Replica.Reads.Isolation;
 using Coterie.Storage;
 using Coterie.Storage.Cache;
 using Microsoft.Extensions.Logging;
@@ -39,8 +40,16 @@ public sealed class ReadHandler : IRequestHandler
         (_closed, _pendingProposals) = (guards.Closed, guards.PendingProposals);
         _engine = engine;
         _logger = logger;
-        _pool = new BoundedPool<ReadWork>(Limits.ReplicaPooledMax, () => new ReadWork(this, engine, rows, notes, _tables, guards.Indexes));
+        Snapshots = new ReadSnapshots(engine, notes, _time);
+        _pool = new BoundedPool<ReadWork>(
+            Limits.ReplicaPooledMax, () => new ReadWork(this, engine, new ReadSource(engine, rows, notes), _tables, guards.Indexes));
     }
+
+    /// <summary>The storage writer must notify this of every batch.</summary>
+    public MultiEntryWrites Writes { get; } = new();
+
+    /// <summary>The handler of <see cref="Verb.ReadRelease"/>. Close it before the engine.</summary>
+    public ReadSnapshots Snapshots { get; }
 
     public void Handle(in Request request)
     {
@@ -63,7 +72,7 @@ public sealed class ReadHandler : IRequestHandler
             return;
         }
 
-        if (tryInline && work.TryAnswer(request.Body, request.Reply, cachedOnly: true))
+        if (tryInline && work.TryAnswer(request.Body, request.Reply, request.Deadline, cachedOnly: true))
         {
             _pool.Return(work);
             return;

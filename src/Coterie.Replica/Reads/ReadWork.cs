@@ -5,15 +5,16 @@ using Coterie.Model.Rows;
 using Coterie.Model.Time;
 using Coterie.Replica.Indexes;
 using Coterie.Replica.Paxos;
+using Coterie.Replica.Reads.Isolation;
 using Coterie.Storage;
-using Coterie.Storage.Cache;
 
 namespace Coterie.Replica.Reads;
 
 /// <summary>A pooled read, from its request to its reply. Used by one request at a time.</summary>
-internal sealed class ReadWork(ReadHandler owner, IStorageEngine engine, RowCache rows, TombstoneCache notes, LiveTables tables, IndexMaintainer indexes) : IStorageWork, IProposalWaiter
+internal sealed class ReadWork(ReadHandler owner, IStorageEngine engine, ReadSource source, LiveTables tables, IndexMaintainer indexes)
+    : IStorageWork, IProposalWaiter
 {
-    private readonly ReplicaRead _read = new(engine, rows, notes, tables, indexes);
+    private readonly ReplicaRead _read = new(source, tables, indexes);
     private readonly PooledBuffer _body = new();
     private readonly PooledBuffer _digest = new();
     private ReplyTo _reply;
@@ -54,7 +55,7 @@ internal sealed class ReadWork(ReadHandler owner, IStorageEngine engine, RowCach
         }
         else
         {
-            TryAnswer(_body.Span, _reply, cachedOnly: false);
+            TryAnswer(_body.Span, _reply, _deadline, cachedOnly: false);
         }
 
         Reset();
@@ -62,8 +63,9 @@ internal sealed class ReadWork(ReadHandler owner, IStorageEngine engine, RowCach
     }
 
     /// <summary>Reads and replies. Returns false, without replying, if that needs the disk but only cached data may be used.</summary>
-    public bool TryAnswer(ReadOnlySpan<byte> body, ReplyTo reply, bool cachedOnly)
+    public bool TryAnswer(ReadOnlySpan<byte> body, ReplyTo reply, long deadline, bool cachedOnly)
     {
+        _deadline = deadline;
         if (TryRead((ReadRequestHead)body[0], body[1..], cachedOnly, out var answer) is not { } status)
         {
             return false;
@@ -83,9 +85,10 @@ internal sealed class ReadWork(ReadHandler owner, IStorageEngine engine, RowCach
         try
         {
             var command = new ReadCommandReader(encoded);
-            if (!_read.TryRun(ref command, owner.HorizonOf(command), (head & ReadRequestHead.Brief) != 0, cachedOnly))
+            var status = TryReadOneState(command, (head & ReadRequestHead.Brief) != 0, cachedOnly);
+            if (status != ReplyStatus.Ok)
             {
-                return null;
+                return status;
             }
 
             Prepare(head);
@@ -104,6 +107,43 @@ internal sealed class ReadWork(ReadHandler owner, IStorageEngine engine, RowCach
     {
         _digest.Clear();
         _read.Clear();
+    }
+
+    /// <summary>
+    /// A read takes several lookups, and must see a batch in all of them or in none. A partition is first read through the caches. If a
+    /// write of several entries overlaps that, or the read is of another kind, it uses a snapshot.
+    /// </summary>
+    private ReplyStatus? TryReadOneState(in ReadCommandReader command, bool isBrief, bool cachedOnly)
+    {
+        var horizon = owner.HorizonOf(command);
+        if (command is { IsSingle: true, Snapshot: null } && owner.Writes.VersionOf(command.Token) is { } version)
+        {
+            if (!_read.TryRun(command, horizon, isBrief, cachedOnly))
+            {
+                return null;
+            }
+
+            if (owner.Writes.VersionOf(command.Token) == version)
+            {
+                return ReplyStatus.Ok;
+            }
+        }
+
+        if (owner.Snapshots.TryAcquire(command, horizon, _deadline) is not { } snapshot)
+        {
+            return command.OmitsRows ? ReplyStatus.Overloaded : ReplyStatus.Failed;
+        }
+
+        try
+        {
+            source.Snapshot = snapshot;
+            return _read.TryRun(command, snapshot.Horizon, isBrief, cachedOnly) ? ReplyStatus.Ok : null;
+        }
+        finally
+        {
+            source.Snapshot = null;
+            snapshot.Release();
+        }
     }
 
     private void Prepare(ReadRequestHead head)

@@ -1,8 +1,8 @@
 using Coterie.Model.Reads;
 using Coterie.Model.Time;
 using Coterie.Replica.Indexes;
+using Coterie.Replica.Reads.Isolation;
 using Coterie.Storage;
-using Coterie.Storage.Cache;
 
 namespace Coterie.Replica.Reads;
 
@@ -17,12 +17,12 @@ internal sealed class ReplicaRead
     private readonly LiveTables _tables;
 
     /// <param name="indexes">Null to scan the table even if an index could answer.</param>
-    public ReplicaRead(IStorageEngine engine, RowCache rows, TombstoneCache notes, LiveTables tables, IndexMaintainer? indexes)
+    public ReplicaRead(ReadSource source, LiveTables tables, IndexMaintainer? indexes)
     {
         _tables = tables;
-        _indexes = indexes is null ? null : new IndexReader(engine, rows, notes, _page, _slices, indexes);
-        _partitions = new PartitionReader(engine, rows, notes, _page, _slices);
-        _tokenRanges = new TokenRangeReader(engine, _page, _slices, _partitions);
+        _indexes = indexes is null ? null : new IndexReader(source, _page, _slices, indexes);
+        _partitions = new PartitionReader(source, _page, _slices);
+        _tokenRanges = new TokenRangeReader(source, _page, _slices, _partitions);
     }
 
     /// <summary>The encoded response of the last successful <see cref="TryRun"/>.</summary>
@@ -37,9 +37,9 @@ internal sealed class ReplicaRead
     /// <exception cref="StorageCorruptException">The data on disk is corrupt.</exception>
     /// <exception cref="MalformedDataException">A stored entry is malformed.</exception>
     /// <exception cref="TombstonesOverwhelmException">Too many range tombstones in one partition.</exception>
-    public bool TryRun(ref ReadCommandReader command, CreationTime horizon, bool isBrief, bool cachedOnly)
+    public bool TryRun(in ReadCommandReader command, CreationTime horizon, bool isBrief, bool cachedOnly)
     {
-        _slices.Load(ref command);
+        _slices.Load(command);
         var tests = command.ReadFilters();
         var tester = tests.Count > 0 && _tables.Find(command.Table) is { } table ? new RowFilterEvaluator(table, tests, command.NowSeconds) : null;
         _page.Begin(command, horizon, isBrief, tester);

@@ -12,7 +12,7 @@ internal sealed class SliceSet
 
     public int Count => _rows?.Count ?? _slices.Count;
 
-    public void Load(ref ReadCommandReader command)
+    public void Load(ReadCommandReader command)
     {
         _slices.Clear();
         while (command.NextSlice(out var start, out var end))

@@ -2,12 +2,13 @@ using Coterie.Model.Keys;
 using Coterie.Model.Pooling;
 using Coterie.Model.Reads;
 using Coterie.Model.Rows;
+using Coterie.Replica.Reads.Isolation;
 using Coterie.Storage;
 
 namespace Coterie.Replica.Reads;
 
 /// <summary>Reads a token range into a page with one table scan. A partition resumed from an earlier page is read separately.</summary>
-internal sealed class TokenRangeReader(IStorageEngine engine, Page page, SliceSet slices, PartitionReader partitions)
+internal sealed class TokenRangeReader(ReadSource source, Page page, SliceSet slices, PartitionReader partitions)
 {
     /// <summary>Appended to a partition's key prefix, this byte sorts after all of its entries, whose keys start with a smaller kind byte.</summary>
     private const byte AfterPartition = 0xFF;
@@ -74,7 +75,7 @@ internal sealed class TokenRangeReader(IStorageEngine engine, Page page, SliceSe
             DataKey.WriteTokenStart(command.Table, new Token(command.EndToken.Value + 1), _upper);
         }
 
-        using var cursor = engine.Scan(StorageArea.Data, _key.Span, _upper.Span, reverse: false);
+        using var cursor = source.Store.Scan(StorageArea.Data, _key.Span, _upper.Span, reverse: false);
         var inPartition = false;
         while (cursor.MoveNext())
         {

@@ -46,6 +46,10 @@ public sealed class TombstoneCache : IWriteListener
         }
     }
 
+    /// <summary>Returns a watch for a read of an earlier state, which skips the given ranges and caches nothing.</summary>
+    internal static WriteWatch WatchOfPast(ReadOnlySpan<byte> prefix, DeadRange[] deadRanges) =>
+        new(prefix.ToArray(), PlaceOf(prefix), isQuiet: false, deadRanges);
+
     internal void End(WriteWatch watch)
     {
         using (_lock.Enter())

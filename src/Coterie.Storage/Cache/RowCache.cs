@@ -55,7 +55,7 @@ public sealed class RowCache : IWriteListener
     /// <summary>The number of bytes allocated.</summary>
     public long Bytes => _shards.Sum(static shard => shard.Bytes);
 
-    /// <summary>Like <see cref="IStorageEngine.Get"/> on <see cref="StorageArea.Data"/>, but through the cache.</summary>
+    /// <summary>Like <see cref="IStorageReader.Get"/> on <see cref="StorageArea.Data"/>, but through the cache.</summary>
     /// <param name="selector">Selects the needed part of the row. The whole row may be returned anyway.</param>
     /// <exception cref="StorageCorruptException">The data on disk is corrupt.</exception>
     public GetResult Get(ReadOnlySpan<byte> key, PooledBuffer destination, bool cachedOnly, IRowSelector? selector = null)

@@ -121,7 +121,8 @@ public sealed class MemoryDisk
         }
     }
 
-    internal MemoryMap? Map(StorageArea area) => _state.Areas[(int)area];
+    /// <summary>The current version of each area. A commit replaces the array, and never changes it.</summary>
+    internal MemoryMap?[] Areas => _state.Areas;
 
     internal long Bytes => _state.Areas.Sum(MemoryMap.Bytes);
 

@@ -18,6 +18,7 @@ public sealed class MemoryEngine : IStorageEngine
     private readonly Func<TimeSpan> _syncLatency;
     private readonly RowMergeFunction _merge;
     private readonly FormatLevel _newestFormat;
+    private readonly MemoryReader _reader;
     private readonly int _generation;
     private StorageFailedException? _failure;
     private bool _disposed;
@@ -36,6 +37,7 @@ public sealed class MemoryEngine : IStorageEngine
         _merge = merge;
         _newestFormat = newestFormat ?? FormatLevel.Newest;
         _generation = disk.Open(_newestFormat);
+        _reader = new MemoryReader(disk, ThrowIfClosed, snapshot: null);
     }
 
     public FormatLevel Format => _disk.Format;
@@ -80,38 +82,16 @@ public sealed class MemoryEngine : IStorageEngine
         _disk.FinishRaise(level);
     }
 
-    public GetResult Get(StorageArea area, ReadOnlySpan<byte> key, IBufferWriter<byte> destination, bool cachedOnly)
-    {
-        ThrowIfClosed();
-        if (cachedOnly && _disk.IsCold is { } isCold && isCold())
-        {
-            return GetResult.NotCached;
-        }
+    public GetResult Get(StorageArea area, ReadOnlySpan<byte> key, IBufferWriter<byte> destination, bool cachedOnly) =>
+        _reader.Get(area, key, destination, cachedOnly);
 
-        if (_disk.IsDamaged is { } isDamaged && isDamaged(area, key.ToArray()))
-        {
-            throw new StorageCorruptException($"Damaged bytes on the simulated disk, area {area}, key {Convert.ToHexString(key)}.");
-        }
-
-        var value = MemoryMap.Find(_disk.Map(area), key);
-        if (value is null)
-        {
-            return GetResult.Absent;
-        }
-
-        destination.Write(value);
-        return GetResult.Found;
-    }
-
-    public IStorageCursor Scan(StorageArea area, ReadOnlySpan<byte> lower, ReadOnlySpan<byte> upper, bool reverse)
-    {
-        ThrowIfClosed();
-        var cursor = new MemoryCursor(_disk.Map(area), lower, upper, reverse);
-        return _disk.IsDamaged is null ? cursor : new DamagedCursor(cursor, area, _disk);
-    }
+    public IStorageCursor Scan(StorageArea area, ReadOnlySpan<byte> lower, ReadOnlySpan<byte> upper, bool reverse) =>
+        _reader.Scan(area, lower, upper, reverse);
 
     public IStorageCursor ScanCached(StorageArea area, ReadOnlySpan<byte> lower, ReadOnlySpan<byte> upper, bool reverse) =>
-        _disk.IsCold is { } isCold ? new ColdCursor(Scan(area, lower, upper, reverse), isCold) : Scan(area, lower, upper, reverse);
+        _reader.ScanCached(area, lower, upper, reverse);
+
+    public IEngineSnapshot OpenSnapshot() => new MemoryReader(_disk, ThrowIfClosed, _disk.Areas);
 
     public bool TrySchedule(IStorageWork work)
     {
@@ -125,6 +105,7 @@ public sealed class MemoryEngine : IStorageEngine
     public ValueTask DisposeAsync()
     {
         _disposed = true;
+        _reader.Dispose();
         return ValueTask.CompletedTask;
     }
 
@@ -156,45 +137,4 @@ public sealed class MemoryEngine : IStorageEngine
 
     // After a simulated crash, a commit hangs forever: it must neither reach the disk nor complete.
     private Task ContinueUnlessCutOffAsync() => IsCutOff ? new TaskCompletionSource().Task : Task.CompletedTask;
-
-    private sealed class ColdCursor(IStorageCursor cursor, Func<bool> isCold) : IStorageCursor
-    {
-        public ReadOnlySpan<byte> Key => cursor.Key;
-
-        public ReadOnlySpan<byte> Value => cursor.Value;
-
-        public bool NeedsDisk { get; private set; }
-
-        public bool MoveNext() => !(NeedsDisk |= isCold()) && cursor.MoveNext();
-
-        public void SkipTo(ReadOnlySpan<byte> key) => cursor.SkipTo(key);
-
-        public void Dispose() => cursor.Dispose();
-    }
-
-    private sealed class DamagedCursor(MemoryCursor cursor, StorageArea area, MemoryDisk disk) : IStorageCursor
-    {
-        public ReadOnlySpan<byte> Key => cursor.Key;
-
-        public ReadOnlySpan<byte> Value => cursor.Value;
-
-        public bool MoveNext()
-        {
-            if (!cursor.MoveNext())
-            {
-                return false;
-            }
-
-            if (disk.IsDamaged is { } isDamaged && isDamaged(area, cursor.Key.ToArray()))
-            {
-                throw new StorageCorruptException($"Damaged bytes on the simulated disk, area {area}, key {Convert.ToHexString(cursor.Key)}.");
-            }
-
-            return true;
-        }
-
-        public void SkipTo(ReadOnlySpan<byte> key) => cursor.SkipTo(key);
-
-        public void Dispose() => cursor.Dispose();
-    }
 }

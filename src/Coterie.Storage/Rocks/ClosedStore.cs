@@ -46,7 +46,9 @@ public sealed class ClosedStore : IAsyncDisposable
     public IStorageCursor Scan(ReadOnlySpan<byte> lower, ReadOnlySpan<byte> upper)
     {
         ObjectDisposedException.ThrowIf(!_gate.TryEnter(), this);
-        return new RocksCursor(_gate, RocksErrors.OfRead, _database.Handle, _database.Families[(int)StorageArea.Data], lower, upper, reverse: false, ScanKind.Once);
+        return new RocksCursor(
+            _gate, RocksErrors.OfRead, _database.Handle, _database.Families[(int)StorageArea.Data], snapshot: 0,
+            lower, upper, reverse: false, ScanKind.Once);
     }
 
     /// <summary>Waits for active readers, then closes the store.</summary>

@@ -45,7 +45,8 @@ internal sealed unsafe class RocksCursor : IStorageCursor
 
     /// <summary>Opens the iterator. The caller must have entered the <see cref="ReaderGate"/>; the cursor leaves it when disposed.</summary>
     public RocksCursor(
-        ReaderGate gate, Func<string, Exception> failure, nint db, nint family, ReadOnlySpan<byte> lower, ReadOnlySpan<byte> upper, bool reverse, ScanKind kind)
+        ReaderGate gate, Func<string, Exception> failure, nint db, nint family, nint snapshot,
+        ReadOnlySpan<byte> lower, ReadOnlySpan<byte> upper, bool reverse, ScanKind kind)
     {
         _gate = gate;
         _failure = failure;
@@ -55,6 +56,7 @@ internal sealed unsafe class RocksCursor : IStorageCursor
         lower.CopyTo(new Span<byte>(_bounds, lower.Length));
         upper.CopyTo(new Span<byte>(_bounds + lower.Length, upper.Length));
         _options = rocksdb_readoptions_create();
+        rocksdb_readoptions_set_snapshot(_options, snapshot);
         rocksdb_readoptions_set_iterate_lower_bound(_options, _bounds, (nuint)lower.Length);
         rocksdb_readoptions_set_iterate_upper_bound(_options, _bounds + lower.Length, (nuint)upper.Length);
         if (kind == ScanKind.CachedOnly)

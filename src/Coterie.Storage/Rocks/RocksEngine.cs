@@ -8,8 +8,8 @@ namespace Coterie.Storage.Rocks;
 
 /// <summary>The RocksDB storage engine: one column family per storage area, with the row merge function as the merge operator.</summary>
 /// <remarks>
-/// Invariants: a synced commit returns after its fsync or throws; the native database outlives all reads and cursors. This class opens,
-/// reads and closes; <see cref="RocksWriter"/> writes.
+/// Invariants: a synced commit returns after its fsync or throws; the native database outlives all reads and cursors. This class opens
+/// and closes; <see cref="RocksReader"/> reads, and <see cref="RocksWriter"/> writes.
 /// </remarks>
 public sealed partial class RocksEngine : IStorageEngine
 {
@@ -29,10 +29,8 @@ public sealed partial class RocksEngine : IStorageEngine
     private readonly RocksCompactions _compactions;
     private readonly nint _db;
     private readonly nint[] _families = new nint[StorageAreas.Count];
-    private readonly nint _read;
-    private readonly nint _cachedRead;
+    private readonly RocksReader _reader;
     private readonly TaskCompletionSource<StorageCorruptException> _damaged = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private readonly Func<string, Exception> _readFailure;
     private int _disposed;
 
     private RocksEngine(RocksOptions options, RocksSettings settings, RowMergeFunction merge, nint db, nint[] families, List<FormatMark> marks, ILogger logger)
@@ -44,9 +42,7 @@ public sealed partial class RocksEngine : IStorageEngine
         var areas = LaterAreas.NamesAt(LevelOf(marks)).Length;
         families.AsSpan(0, areas).CopyTo(_families);
         _logger = logger;
-        _read = rocksdb_readoptions_create();
-        _cachedRead = rocksdb_readoptions_create();
-        rocksdb_readoptions_set_read_tier(_cachedRead, BlockCacheTier);
+        _reader = new RocksReader(db, _families, _gate, ReadFailure, snapshot: 0);
         _reads = new ReadPool(options.ReadThreads, options.QueuedReadsMax);
         _probedFile = Path.Combine(options.Path, "CURRENT");
         _space = new SpaceGuard(options.Path, options.FreeBytesMin, () => Opened.Sum(Unflushed));
@@ -54,7 +50,6 @@ public sealed partial class RocksEngine : IStorageEngine
         _writer = new RocksWriter(db, _families, options.StallMax, _space, _compactions);
         _format = new RocksFormat(db, settings.Mark, LevelOf(marks), families[areas..], _space, new LaterAreas(db, settings.Families, _families));
         _snapshots = new RocksSnapshots(db, options.Path, _space);
-        _readFailure = ReadFailure;
         _commits = new CommitThread(_writer.Commit, _writer.Seal, options.SealAfter);
     }
 
@@ -139,45 +134,19 @@ public sealed partial class RocksEngine : IStorageEngine
         return _commits.CommitAsync(batch);
     }
 
-    public unsafe GetResult Get(StorageArea area, ReadOnlySpan<byte> key, IBufferWriter<byte> destination, bool cachedOnly)
-    {
-        Enter();
-        try
-        {
-            byte* error = null;
-            nint slice;
-            fixed (byte* keyPointer = key)
-            {
-                slice = rocksdb_get_pinned_cf(_db, cachedOnly ? _cachedRead : _read, Family(area), keyPointer, (nuint)key.Length, &error);
-            }
-
-            if (error is not null)
-            {
-                return NotCachedOrThrow(error);
-            }
-
-            if (slice == 0)
-            {
-                return GetResult.Absent;
-            }
-
-            CopyAndFree(slice, destination);
-            return GetResult.Found;
-        }
-        finally
-        {
-            _gate.Leave();
-        }
-    }
+    public GetResult Get(StorageArea area, ReadOnlySpan<byte> key, IBufferWriter<byte> destination, bool cachedOnly) =>
+        _reader.Get(area, key, destination, cachedOnly);
 
     public IStorageCursor Scan(StorageArea area, ReadOnlySpan<byte> lower, ReadOnlySpan<byte> upper, bool reverse) =>
-        OpenCursor(area, lower, upper, reverse, ScanKind.Usual);
+        _reader.Scan(area, lower, upper, reverse);
 
     public IStorageCursor ScanCached(StorageArea area, ReadOnlySpan<byte> lower, ReadOnlySpan<byte> upper, bool reverse) =>
-        OpenCursor(area, lower, upper, reverse, ScanKind.CachedOnly);
+        _reader.ScanCached(area, lower, upper, reverse);
 
     public IStorageCursor ScanOnce(StorageArea area, ReadOnlySpan<byte> lower, ReadOnlySpan<byte> upper) =>
-        OpenCursor(area, lower, upper, reverse: false, ScanKind.Once);
+        _reader.ScanOnce(area, lower, upper);
+
+    public IEngineSnapshot OpenSnapshot() => _reader.OpenSnapshot();
 
     public bool TrySchedule(IStorageWork work)
     {
@@ -310,37 +279,6 @@ public sealed partial class RocksEngine : IStorageEngine
         return status is null ? db : throw RocksErrors.OfOpen(status, path, tail);
     }
 
-    private static unsafe void CopyAndFree(nint slice, IBufferWriter<byte> destination)
-    {
-        try
-        {
-            nuint length;
-            var value = rocksdb_pinnableslice_value(slice, &length);
-            destination.Write(new ReadOnlySpan<byte>(value, checked((int)length)));
-        }
-        finally
-        {
-            rocksdb_pinnableslice_destroy(slice);
-        }
-    }
-
-    private RocksCursor OpenCursor(StorageArea area, ReadOnlySpan<byte> lower, ReadOnlySpan<byte> upper, bool reverse, ScanKind kind)
-    {
-        Enter();
-        return new RocksCursor(_gate, _readFailure, _db, Family(area), lower, upper, reverse, kind);
-    }
-
-    private unsafe GetResult NotCachedOrThrow(byte* error)
-    {
-        if (RocksErrors.IsNotCached(MemoryMarshal.CreateReadOnlySpanFromNullTerminated(error)))
-        {
-            rocksdb_free(error);
-            return GetResult.NotCached;
-        }
-
-        throw ReadFailure(TakeError(error)!);
-    }
-
     private Exception ReadFailure(string status)
     {
         var failure = RocksErrors.OfRead(status);
@@ -396,8 +334,7 @@ public sealed partial class RocksEngine : IStorageEngine
         }
 
         rocksdb_cancel_all_background_work(_db, 1);
-        rocksdb_readoptions_destroy(_read);
-        rocksdb_readoptions_destroy(_cachedRead);
+        _reader.Dispose();
         _writer.Dispose();
         _format.Dispose();
         Array.ForEach(Opened, rocksdb_column_family_handle_destroy);

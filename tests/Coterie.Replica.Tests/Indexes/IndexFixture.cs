@@ -14,6 +14,7 @@ using Coterie.Model.Time;
 using Coterie.Model.Types;
 using Coterie.Replica.Indexes;
 using Coterie.Replica.Reads;
+using Coterie.Replica.Reads.Isolation;
 using Coterie.Storage;
 using Coterie.Storage.Cache;
 using Coterie.Storage.Memory;
@@ -57,8 +58,8 @@ internal sealed class IndexFixture : IMetadataView, IStorageWriter
         _listeners = [rows, notes];
         Keeper = new IndexMaintainer(
             Engine, this, Tables, _writes, Time, new IndexOptions { RowsPerSecond = rowsPerSecond, SweptEntriesMin = 1 }, NullLogger<IndexMaintainer>.Instance);
-        _byIndex = new ReplicaRead(Engine, rows, notes, Tables, Keeper);
-        _byLooking = new ReplicaRead(Engine, rows, notes, Tables, indexes: null);
+        _byIndex = new ReplicaRead(new ReadSource(Engine, rows, notes), Tables, Keeper);
+        _byLooking = new ReplicaRead(new ReadSource(Engine, rows, notes), Tables, indexes: null);
     }
 
     public event Action<ClusterMetadata, ClusterMetadata>? Changed
@@ -176,7 +177,7 @@ internal sealed class IndexFixture : IMetadataView, IStorageWriter
             var encoded = new ArrayBufferWriter<byte>();
             command.Encode(encoded);
             var reader = new ReadCommandReader(encoded.WrittenSpan);
-            Assert.True(read.TryRun(ref reader, default, isBrief: false, cachedOnly: false));
+            Assert.True(read.TryRun(reader, default, isBrief: false, cachedOnly: false));
             var response = ReadResponse.Decode(read.Response);
             found.AddRange(response.Partitions.SelectMany(static partition => partition.Rows.Select(row =>
                 $"{Encoding.UTF8.GetString(partition.PartitionKey.Span)} "

@@ -129,15 +129,34 @@ public sealed class CartReadTests
     {
         public override GetResult Get(StorageArea area, ReadOnlySpan<byte> key, IBufferWriter<byte> destination, bool cachedOnly)
         {
-            steps.Value += IsOfShopper(area, key) ? 1 : 0;
-            return Inner.Get(area, key, destination, cachedOnly);
+            using var current = OpenSnapshot();
+            return current.Get(area, key, destination, cachedOnly);
         }
 
         public override IStorageCursor Scan(StorageArea area, ReadOnlySpan<byte> lower, ReadOnlySpan<byte> upper, bool reverse)
         {
-            var cursor = Inner.Scan(area, lower, upper, reverse);
+            using var current = OpenSnapshot();
+            return current.Scan(area, lower, upper, reverse);
+        }
+
+        public override IEngineSnapshot OpenSnapshot() => new CountingSnapshot(Inner.OpenSnapshot(), steps);
+    }
+
+    private sealed class CountingSnapshot(IEngineSnapshot inner, ThreadLocal<long> steps) : IEngineSnapshot
+    {
+        public GetResult Get(StorageArea area, ReadOnlySpan<byte> key, IBufferWriter<byte> destination, bool cachedOnly)
+        {
+            steps.Value += IsOfShopper(area, key) ? 1 : 0;
+            return inner.Get(area, key, destination, cachedOnly);
+        }
+
+        public IStorageCursor Scan(StorageArea area, ReadOnlySpan<byte> lower, ReadOnlySpan<byte> upper, bool reverse)
+        {
+            var cursor = inner.Scan(area, lower, upper, reverse);
             return IsOfShopper(area, lower) && IsOfShopper(area, upper) ? new CountingCursor(cursor, steps) : cursor;
         }
+
+        public void Dispose() => inner.Dispose();
 
         private static bool IsOfShopper(StorageArea area, ReadOnlySpan<byte> key) =>
             area == StorageArea.Data && key.IndexOf("shopper"u8) >= 0;

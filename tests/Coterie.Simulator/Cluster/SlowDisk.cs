@@ -44,6 +44,8 @@ public sealed class SlowDisk
         public IStorageCursor ScanCached(StorageArea area, ReadOnlySpan<byte> lower, ReadOnlySpan<byte> upper, bool reverse) =>
             inner.ScanCached(area, lower, upper, reverse);
 
+        public IEngineSnapshot OpenSnapshot() => inner.OpenSnapshot();
+
         public ValueTask RaiseFormatAsync(FormatLevel level) => inner.RaiseFormatAsync(level);
 
         public long ApproximateBytes() => inner.ApproximateBytes();

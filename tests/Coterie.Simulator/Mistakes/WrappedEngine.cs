@@ -19,6 +19,8 @@ public abstract class WrappedEngine(IStorageEngine inner) : IStorageEngine
     public virtual IStorageCursor Scan(StorageArea area, ReadOnlySpan<byte> lower, ReadOnlySpan<byte> upper, bool reverse) =>
         inner.Scan(area, lower, upper, reverse);
 
+    public virtual IEngineSnapshot OpenSnapshot() => inner.OpenSnapshot();
+
     public bool TrySchedule(IStorageWork work) => inner.TrySchedule(work);
 
     public ValueTask RaiseFormatAsync(FormatLevel level) => inner.RaiseFormatAsync(level);

@@ -20,6 +20,22 @@ internal sealed class Reconciler(ReadCommand command, IReadOnlyList<ReadResponse
     private readonly List<PartitionRows> _merged = [];
     private ResumePoint? _stop;
 
+    /// <summary>Whether a replica stopped at the command's row limit.</summary>
+    public bool ReachedLimit => responses.Any(response => LiveRows.Of(response.Partitions, command) >= command.Limit);
+
+    /// <summary>Whether a replica ended a partition at the command's limit for each partition.</summary>
+    public bool ReachedPartitionLimit => responses.Any(static response => response.Partitions.Any(static partition => partition.Limited));
+
+    /// <param name="replies">Each replica's encoded <see cref="ReadReply"/>.</param>
+    /// <exception cref="Model.MalformedDataException">A reply cannot be decoded, or is brief.</exception>
+    public static Reconciler Of(ReadCommand command, byte[][] replies)
+    {
+        var responses = Array.ConvertAll(replies, static reply => ReadReply.Decode(reply));
+        return Array.Exists(responses, static response => response.IsBrief)
+            ? throw new MalformedDataException("rows that have been left out cannot be merged")
+            : new Reconciler(command, responses, Array.ConvertAll(replies, static reply => ReadReply.HorizonOf(reply)));
+    }
+
     /// <exception cref="Model.MalformedDataException">A row cannot be decoded.</exception>
     public ReconciledRows Reconcile()
     {

@@ -34,6 +34,8 @@ internal sealed class LabDisk(IStorageEngine engine, TimeProvider time) : IStora
     public IStorageCursor ScanOnce(StorageArea area, ReadOnlySpan<byte> lower, ReadOnlySpan<byte> upper) =>
         engine.ScanOnce(area, lower, upper);
 
+    public IEngineSnapshot OpenSnapshot() => engine.OpenSnapshot();
+
     public bool TrySchedule(IStorageWork work) => engine.TrySchedule(work);
 
     public bool TryProbeDisk(IStorageWork work) => engine.TryProbeDisk(work);

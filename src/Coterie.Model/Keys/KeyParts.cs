@@ -1,11 +1,10 @@
 using System.Buffers;
-using Coterie.Model.Keys;
 using Coterie.Model.Schema;
 
-namespace Coterie.Replica.Reads;
+namespace Coterie.Model.Keys;
 
 /// <summary>Extracts the values of key columns from a table's partition and row keys. A result is valid until the next call.</summary>
-internal sealed class KeyParts(TableSchema table)
+public sealed class KeyParts(TableSchema table)
 {
     private readonly ArrayBufferWriter<byte> _value = new(64);
 

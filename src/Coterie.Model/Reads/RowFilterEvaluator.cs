@@ -1,13 +1,15 @@
-using Coterie.Model.Reads;
+using Coterie.Model.Keys;
 using Coterie.Model.Rows;
 using Coterie.Model.Schema;
 using Coterie.Model.Types;
 
-namespace Coterie.Replica.Reads;
+namespace Coterie.Model.Reads;
 
-/// <summary>Applies a read's row filters on a replica. If a filter cannot be evaluated, for example on a just-dropped column, the row passes. That is safe
-/// because the coordinator filters again.</summary>
-internal sealed class RowFilterEvaluator(TableSchema table, IReadOnlyList<RowFilter> tests, long nowSeconds)
+/// <summary>
+/// Applies a read's row filters to encoded rows. If a filter cannot be evaluated, for example on a just-dropped column, the row passes.
+/// That is safe because the query's plan filters again.
+/// </summary>
+public sealed class RowFilterEvaluator(TableSchema table, IReadOnlyList<RowFilter> tests, long nowSeconds)
 {
     private readonly KeyParts _keys = new(table);
     private readonly ColumnSchema?[] _columns = [.. tests.Select(test => ColumnOf(table, test))];
