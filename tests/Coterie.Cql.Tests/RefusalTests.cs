@@ -42,6 +42,7 @@ public sealed class RefusalTests
         { "UPDATE t SET v = 1 WHERE k = 1 AND c IN (1, 2) AND d = 1 IF EXISTS", "IN on the clustering key" },
         { "DELETE FROM t WHERE k = 1 IF EXISTS", "must restrict all PRIMARY KEY columns" },
         { "INSERT INTO t JSON '{}'", "null value" },
+        { """INSERT INTO texts JSON '{"k": 1, "v": "\ud83d"}'""", "Could not decode JSON" },
         { "SELECT k FROM t GROUP BY v", "Group by" },
         { "SELECT count(*) FROM t PER PARTITION LIMIT 1", "PER PARTITION LIMIT" },
         { "BEGIN COUNTER BATCH INSERT INTO t (k, c, d) VALUES (1, 1, 1) APPLY BATCH", "non-counter" },

@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Globalization;
+using System.Runtime.InteropServices;
 using System.Text.Json;
 using Coterie.Cql.Binding;
 using Coterie.Cql.Plans.Functions;
@@ -22,9 +23,14 @@ internal static class JsonValues
         try
         {
             using var document = JsonDocument.Parse(json, Options);
+            if (json.Contains(@"\ud", StringComparison.OrdinalIgnoreCase))
+            {
+                CheckSurrogates(document.RootElement);
+            }
+
             return document.RootElement.Clone();
         }
-        catch (JsonException problem)
+        catch (Exception problem) when (problem is JsonException or InvalidOperationException)
         {
             throw new CqlInvalidException($"Could not decode JSON string '{Quoted.Of(json)}': {problem.Message}");
         }
@@ -59,7 +65,16 @@ internal static class JsonValues
         return type.HasNormalForm ? type.Normalize(bytes).ToArray() : bytes;
     }
 
-    /// <summary>Converts what the shell's <c>--json</c> prints outside the years 1 to 9999, such as <c>day 2932897</c>, to a literal.</summary>
+    /// <exception cref="InvalidOperationException">A string has half of a surrogate pair, which parsing alone accepts.</exception>
+    private static void CheckSurrogates(JsonElement json)
+    {
+        for (var reader = new Utf8JsonReader(JsonMarshal.GetRawUtf8Value(json)); reader.Read();)
+        {
+            _ = reader.ValueIsEscaped ? reader.GetString() : null;
+        }
+    }
+
+    /// <summary>Converts what the shell prints outside the years 1 to 9999, such as <c>day 2932897</c>, to a literal.</summary>
     private static string FromShell(NativeType type, string text) => (type.CqlName, text) switch
     {
         ("timestamp", [.. var number, ' ', 'm', 's']) when long.TryParse(number, CultureInfo.InvariantCulture, out _) => number,

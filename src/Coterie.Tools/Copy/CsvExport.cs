@@ -27,8 +27,8 @@ public sealed class CsvExport(CqlServer server, ConsistencyLevel level, CopyTabl
     /// <exception cref="FormatException">The file's encoding cannot represent a character.</exception>
     /// <exception cref="CqlErrorException">The server rejected a read or could not complete it.</exception>
     /// <exception cref="IOException">The file cannot be written, or the server does not respond.</exception>
-    public Task RunAsync(Func<Func<Stream, Task>, Task> withNextFile, CancellationToken cancellationToken) =>
-        RunAsync(withNextFile, new TokenRangeScan(server, level, table, _columns, options).PagesAsync(cancellationToken), cancellationToken);
+    public Task RunAsync(Func<Func<Stream, Task>, Task> withNextFile, CancellationToken cancellationToken) => RunAsync(
+        withNextFile, new TokenRangeScan(server, level, table, _columns, options).PagesAsync(cancellationToken), cancellationToken);
 
     internal async Task RunAsync(
         Func<Func<Stream, Task>, Task> withNextFile, IAsyncEnumerable<CqlResult> pages, CancellationToken cancellationToken)

@@ -22,7 +22,8 @@ internal sealed class ImportFile(CsvReader reader, FileLayout layout, EscapeDete
     /// <exception cref="FormatException">The file does not fit the table.</exception>
     /// <exception cref="IOException">The file cannot be read.</exception>
     public static async Task<ImportFile> OpenAsync(
-        Stream file, CopyTable table, IReadOnlyDictionary<string, WireType> types, ImportOptions options, CancellationToken cancellationToken)
+        Stream file, CopyTable table, IReadOnlyDictionary<string, WireType> types, ImportOptions options,
+        CancellationToken cancellationToken)
     {
         var text = await CsvEncoding.AsUtf8Async(file, options.Encoding, cancellationToken);
         var reader = new CsvReader(text, options.DialectWith(options.Delimiter ?? CsvDialect.Standard.Delimiter));

@@ -44,10 +44,13 @@ internal sealed class LayoutDetection(CopyTable table, IReadOnlyDictionary<strin
     private Reading Best(ReadOnlyMemory<byte> sample, Action<string> report)
     {
         // Parse with each candidate delimiter. The first of equally good results wins, so the comma wins a tie.
-        List<Reading> readings = [.. (options.Delimiter is { } given ? [given] : CsvDialect.Delimiters.ToArray()).Select(delimiter => Read(sample, delimiter))
+        List<Reading> readings = [.. (options.Delimiter is { } given ? [given] : CsvDialect.Delimiters.ToArray())
+            .Select(delimiter => Read(sample, delimiter))
             .Where(static (reading, place) => place == 0 || reading.Records.Exists(static record => record.Cells.Count > 1))];
-        var best = readings.MaxBy(static reading => (reading.Fit, reading.Fit > 0 ? 0 : reading.Records.Count(static record => record.Cells.Count > 1)))!;
-        if (best == readings[0] && readings.Skip(1).FirstOrDefault(other => other.Fit == best.Fit && HasDecimalCommas(other)) is { } european)
+        var best = readings.MaxBy(static reading =>
+            (reading.Fit, reading.Fit > 0 ? 0 : reading.Records.Count(static record => record.Cells.Count > 1)))!;
+        if (best == readings[0]
+            && readings.Skip(1).FirstOrDefault(other => other.Fit == best.Fit && HasDecimalCommas(other)) is { } european)
         {
             report("warning: the file also fits the table with a comma as its delimiter. If that is meant, set DELIMITER = ','");
             best = european;

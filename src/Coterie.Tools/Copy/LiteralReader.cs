@@ -28,7 +28,8 @@ internal ref struct LiteralReader(ReadOnlySpan<byte> text, ReadOnlySpan<byte> nu
     public static bool IsFor(WireType type) => type.Id is WireTypeId.List or WireTypeId.Set or WireTypeId.Map or WireTypeId.Tuple or WireTypeId.UserDefined || type.Dimensions > 0;
 
     /// <exception cref="FormatException">The text is not a valid value of the type.</exception>
-    public static void Encode(WireType type, ReadOnlySpan<byte> text, IBufferWriter<byte> destination, ReadOnlySpan<byte> nullText = default)
+    public static void Encode(
+        WireType type, ReadOnlySpan<byte> text, IBufferWriter<byte> destination, ReadOnlySpan<byte> nullText = default)
     {
         if (!Utf8.IsValid(text))
         {
@@ -206,7 +207,7 @@ internal ref struct LiteralReader(ReadOnlySpan<byte> text, ReadOnlySpan<byte> nu
         }
     }
 
-    /// <summary>Reads a field that may be null. For null, cqlsh writes None in a tuple, and the NULL option in a user-defined type.</summary>
+    /// <summary>Reads a field. For null, cqlsh writes None in a tuple, and the NULL option in a user-defined type.</summary>
     private byte[]? ReadField(WireType type)
     {
         SkipSpace();

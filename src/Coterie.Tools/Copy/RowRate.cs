@@ -11,7 +11,7 @@ public sealed class RowRate(double? rowsPerSecond, TimeProvider time)
     public Task WaitAsync(int rows, CancellationToken cancellationToken) =>
         Reserve(rows) is var pause && pause > TimeSpan.Zero ? Task.Delay(pause, time, cancellationToken) : Task.CompletedTask;
 
-    /// <summary>Returns how long to wait before copying this many rows, and counts them against the limit. Idle time does not allow a later burst.</summary>
+    /// <summary>Returns how long to wait before copying this many rows, and counts them. Idle time allows no later burst.</summary>
     public TimeSpan Reserve(int rows)
     {
         if (rowsPerSecond is not { } rate)

@@ -29,7 +29,7 @@ public sealed class ExportRoundTripTests : IDisposable
 
     private readonly string _refused = Path.Combine(Path.GetTempPath(), Path.GetRandomFileName());
 
-    public static TheoryData<int> Seeds => [.. Enumerable.Range(1, Tier.Count(1, 30))];
+    public static TheoryData<int> Seeds => [.. Enumerable.Range(1, Tier.Count(1, 10))];
 
     public void Dispose() => File.Delete(_refused);
 

@@ -119,6 +119,32 @@ public sealed class CopyTests(SharedCluster shared) : IDisposable
         Assert.Equal([$"ann,{Kept},1"], await File.ReadAllLinesAsync(left, TestContext.Current.CancellationToken));
     }
 
+    [Fact]
+    public async Task Escapes_are_detected_in_a_pipe_and_in_a_script_and_parts_load_by_a_wildcard()
+    {
+        var (parts, whole) = (_directory["parts.csv"], _directory["whole.csv"]);
+        string[] shell = ["cql", "--contact", $"{shared.Cluster.Cql(1)}", "-k", "shared", "--consistency", "QUORUM"];
+        var piped = await CoterieCommand.RunAsync(
+            [.. shell, "-e", "CREATE TABLE escaped (k int PRIMARY KEY, v text); COPY escaped FROM STDIN"], "1,\"a\\\\b\"\n2,12\\\"\n", []);
+        Assert.True(piped.ExitCode == 0, piped.ToString());
+
+        var script = $"""
+            COPY escaped FROM STDIN;
+            3,\"c
+            4,"d,\""
+            \.
+            COPY escaped TO '{parts}' WITH MAXOUTPUTSIZE = 2 AND HEADER = true;
+            TRUNCATE escaped;
+            COPY escaped FROM '{parts}*' WITH HEADER = true;
+            COPY escaped TO '{whole}';
+            """;
+        var ran = await CoterieCommand.RunAsync(shell, script, []);
+
+        Assert.True(ran.ExitCode == 0, ran.ToString());
+        Assert.Equal(3, (await File.ReadAllLinesAsync($"{parts}.1")).Length);
+        Assert.Equal([@"1,a\b", "2,\"12\"\"\"", "3,\"\"\"c\"", "4,\"d,\"\"\""], (await File.ReadAllLinesAsync(whole)).Order());
+    }
+
     /// <summary>Saves the file with a byte-order mark and CRLF line ends, as spreadsheets do.</summary>
     private Task SaveAsync(string name, string encoding, char delimiter) =>
         File.WriteAllTextAsync(_directory[name], Saved.ReplaceLineEndings("\r\n").Replace('|', delimiter), Encoding.GetEncoding(encoding));

@@ -24,6 +24,9 @@ internal sealed partial class InlineRows(IReadOnlyDictionary<string, string> opt
     private bool _hasCopy;
     private bool? _beginsWithRow;
 
+    /// <summary>Whether the rows have backslash escapes without the ESCAPE option. No value of such rows can look like the mark.</summary>
+    private bool _isEscaped = bool.TryParse(options.GetValueOrDefault("ESCAPETWICE"), out var isTwice) && isTwice;
+
     public bool HasEndMark { get; private set; }
 
     /// <summary>False if there is no text, or its first line looks like a statement or a comment.</summary>
@@ -82,6 +85,7 @@ internal sealed partial class InlineRows(IReadOnlyDictionary<string, string> opt
             _hasStatement = _hasStatement || IsStatement(line);
             _hasCopy |= (!_isInQuotes || _hasQuotedMark) && Follow(line);
             TrackQuotes(line);
+            _isInQuotes &= !_isEscaped;
         }
 
         return !HasEndMark;
@@ -95,6 +99,10 @@ internal sealed partial class InlineRows(IReadOnlyDictionary<string, string> opt
         {
             if (line[i] == _quote)
             {
+                var isMisplaced = !_isInQuotes
+                    || (line.AsSpan(i + 1).TrimStart() is [var next, ..] && next != _quote && line[i + 1] != '\t'
+                        && !_delimiters.Contains(next, StringComparison.Ordinal));
+                _isEscaped |= _escape is null && i > 0 && line[i - 1] == '\\' && isMisplaced;
                 (_isInQuotes, mayOpen) = (!_isInQuotes && mayOpen, _isInQuotes);
             }
             else
