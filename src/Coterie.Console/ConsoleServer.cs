@@ -1,5 +1,6 @@
 using System.Net;
 using Coterie.Clients.Cql;
+using Coterie.Host.Network;
 using Coterie.WebConsole.Access;
 using Coterie.WebConsole.Api;
 using Coterie.WebConsole.Cluster;
@@ -108,7 +109,8 @@ public sealed class ConsoleServer : IAsyncDisposable
         IPEndPoint address, ConsoleCluster cluster, TimeProvider time, ILoggerFactory loggers, ILabNodes? nodes, LabService? lab, ClusterWatch watch, Action<ListenOptions>? https)
     {
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions { ApplicationName = typeof(ConsoleServer).Assembly.GetName().Name });
-        builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel =>
+        builder.WebHost.UseKestrelCore().UseSockets(static sockets => sockets.CreateBoundListenSocket = TcpKeepAlive.Bind);
+        builder.WebHost.ConfigureKestrel(kestrel =>
         {
             kestrel.AddServerHeader = false;
             kestrel.Limits.MaxConcurrentConnections = ConnectionsMax;

@@ -1,4 +1,5 @@
 using System.Net;
+using Coterie.Host.Network;
 using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
@@ -23,7 +24,8 @@ internal sealed class AdminServer : IAsyncDisposable
         options.Limits.MaxRequestBodySize = AdminBody.DroppedBytesMax;
         options.Limits.MaxConcurrentConnections = connectionsMax;
         options.Listen(address);
-        var sockets = new SocketTransportFactory(Options.Create(new SocketTransportOptions { IOQueueCount = 1 }), loggers);
+        var transport = new SocketTransportOptions { IOQueueCount = 1, CreateBoundListenSocket = TcpKeepAlive.Bind };
+        var sockets = new SocketTransportFactory(Options.Create(transport), loggers);
         _server = new KestrelServer(Options.Create(options), sockets, loggers);
         _application = new Application(requests);
     }

@@ -73,6 +73,7 @@ public sealed class SocketNetwork : INetwork, IDisposable
         try
         {
             socket.Bind(local);
+            TcpKeepAlive.Enable(socket);
             socket.Listen(1024);
         }
         catch (SocketException e)

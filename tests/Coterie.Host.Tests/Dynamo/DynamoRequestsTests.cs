@@ -1,8 +1,10 @@
 using System.IO.Compression;
 using System.IO.Hashing;
 using System.Net;
+using System.Net.Sockets;
 using System.Text;
 using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
 using Coterie.Testing;
 
 namespace Coterie.Host.Tests.Dynamo;
@@ -36,6 +38,22 @@ public sealed class DynamoRequestsTests : IAsyncLifetime
     {
         _http.Dispose();
         await _cluster.DisposeAsync();
+    }
+
+    [Fact]
+    public async Task The_connections_of_every_port_have_keep_alive()
+    {
+        Assert.SkipUnless(OperatingSystem.IsLinux(), "Only Linux shows the timers of sockets in /proc");
+        var node = _cluster.Nodes[0];
+        foreach (var address in new[] { node.ContactPoint, node.AdminAddress, IPEndPoint.Parse(_http.BaseAddress!.Authority) })
+        {
+            using var client = new Socket(address.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
+            await client.ConnectAsync(address, Cancel);
+
+            // State 01 is "established", and timer 02 is keep-alive. The list may skip a line while other sockets come and go.
+            var accepted = $@":{address.Port:X4} \w+:{((IPEndPoint)client.LocalEndPoint!).Port:X4} 01 \S+ 02:";
+            Assert.Contains(Enumerable.Range(0, 20), _ => Regex.IsMatch(File.ReadAllText("/proc/net/tcp"), accepted));
+        }
     }
 
     [Theory]
