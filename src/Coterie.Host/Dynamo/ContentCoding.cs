@@ -53,11 +53,25 @@ internal sealed class ContentCoding
 
     public Stream Inflating(Stream sent) => this == Gzip ? new GZipStream(sent, CompressionMode.Decompress) : new ZLibStream(sent, CompressionMode.Decompress);
 
-    /// <summary>Checks that a gzip body ends with the checksum and size of its last member. GZipStream reports neither a cut nor extra bytes.</summary>
+    /// <summary>Checks the trailer of the body, or of its last gzip member. The streams report neither a cut nor extra bytes.</summary>
     public bool IsComplete(ReadOnlySpan<byte> sent, ReadOnlySpan<byte> inflated) => this != Gzip
-        ? !inflated.IsEmpty
+        ? sent.Length > sizeof(uint) && BinaryPrimitives.ReadUInt32BigEndian(sent[^sizeof(uint)..]) == Adler32Of(inflated)
         : sent.Length > GzipTrailerBytes && BinaryPrimitives.ReadUInt32LittleEndian(sent[^sizeof(uint)..]) is var size && size <= inflated.Length
             && BinaryPrimitives.ReadUInt32LittleEndian(sent[^GzipTrailerBytes..]) == Crc32.HashToUInt32(inflated[^(int)size..]);
+
+    /// <summary>The checksum of the zlib format (RFC 1950 §8.2). The sums of a request's 16 MiB fit in 64 bits.</summary>
+    private static uint Adler32Of(ReadOnlySpan<byte> bytes)
+    {
+        const int Modulus = 65_521;
+        var (sum, sumOfSums) = (1L, 0L);
+        foreach (var next in bytes)
+        {
+            sum += next;
+            sumOfSums += sum;
+        }
+
+        return (uint)(((sumOfSums % Modulus) << 16) | (sum % Modulus));
+    }
 
     /// <summary>Reads the weight as DynamoDB does: from the first parameter, at most 1, and 1 if it is malformed.</summary>
     private static double WeightOf(string[] offer) =>

@@ -48,10 +48,12 @@ public sealed class ContentCodingTests
     [Fact]
     public async Task A_damaged_body_is_refused()
     {
-        var whole = Compressed("gzip", Json);
+        var (whole, deflated) = (Compressed("gzip", Json), Compressed("deflate", Json));
         (string Coding, byte[] Body)[] damaged =
         [
             .. Enumerable.Range(0, whole.Length).Select(length => ("gzip", whole[..length])),
+            .. Enumerable.Range(0, deflated.Length).Select(length => ("deflate", deflated[..length])),
+            ("deflate", [.. deflated, .. "more"u8]),
             ("gzip", [.. whole, .. "more"u8]), ("gzip", Json), ("deflate", Json), ("deflate", whole), ("deflate", []),
 
             // This zlib header asks for a preset dictionary.
