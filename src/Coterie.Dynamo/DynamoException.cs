@@ -49,6 +49,11 @@ public sealed class DynamoException(string type, string message, int status = 40
     /// <summary>True if a key value was empty. This error rejects a whole transaction request; other key errors cancel the transaction.</summary>
     internal bool IsOfEmptyKey { get; private init; }
 
+    /// <summary>True if the message never gets the prefix "1 validation error detected", or has such a prefix already.</summary>
+    internal bool HasFinalWording { get; private init; }
+
+    internal static DynamoException FinalValidation(string message) => new(ValidationType, message) { HasFinalWording = true };
+
     public static DynamoException Validation(string message) => new(ValidationType, message);
 
     /// <summary>An error for an index that does not exist, or is not filled yet.</summary>

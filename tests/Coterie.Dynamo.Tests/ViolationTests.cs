@@ -7,6 +7,15 @@ namespace Coterie.Dynamo.Tests;
 public sealed class ViolationTests
 {
     [Theory]
+    [InlineData("PutItem", "{'Item': {'a': {'N': 'x'}}}", "1 validation error detected: The parameter cannot")]
+    [InlineData("UpdateItem", "{'Key': {}, 'UpdateExpression': ''}", "1 validation error detected: Invalid UpdateExpression")]
+    [InlineData("DeleteItem", "{'Key': {}, 'ReturnValues': 'ALL_NEW'}", "1 validation error detected: ReturnValues can only")]
+    [InlineData("DeleteItem", "{'Key': {}, 'ReturnValues': 'ANY'}", "1 validation error detected: Value 'ANY'")]
+    [InlineData("GetItem", "{'Key': {'a': {'N': 'x'}}}", "The parameter cannot")]
+    public void The_faults_of_a_single_write_have_one_prefix(string operation, string request, string start) =>
+        Assert.StartsWith(start, Refusal(operation, request).Message, StringComparison.Ordinal);
+
+    [Theory]
     [InlineData("ListTables", "{'ExclusiveStartTableName': 'a#'}", "😀")]
     [InlineData("TransactGetItems", "{'TransactItems': [#{}]}", "{}, ")]
     [InlineData("BatchGetItem", "{'RequestItems': {'#': {'Keys': []}}}", "n")]

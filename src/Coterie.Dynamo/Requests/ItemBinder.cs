@@ -30,7 +30,31 @@ internal static class ItemBinder
 
     private static WritePlan Write(ActionKind kind, Fields request, DynamoScope scope)
     {
-        var returns = request.Choice("ReturnValues", "ALL_NEW", "UPDATED_OLD", "ALL_OLD", "NONE", "UPDATED_NEW") switch
+        var (returns, parsed) = ParseWrite(kind, request);
+        var action = parsed.Bind(scope.Table(request)) with { Returns = returns };
+        if (!action.IsBlind)
+        {
+            UnsupportedFeatures.CheckNotEventual(action.Table, kind == ActionKind.Update ? "UpdateItem" : action.Condition is null ? "ReturnValues" : "conditions (ConditionExpression, Expected)");
+        }
+
+        return new WritePlan(action);
+    }
+
+    /// <summary>DynamoDB puts a prefix before the errors that it finds in a single write without looking at the table.</summary>
+    private static (ReturnValues Returns, ParsedAction Action) ParseWrite(ActionKind kind, Fields request)
+    {
+        try
+        {
+            return (ReturnValuesOf(kind, request), ParsedAction.Of(kind, request));
+        }
+        catch (DynamoException invalid) when (invalid is { Type: DynamoException.ValidationType, HasFinalWording: false })
+        {
+            throw Violations.Detected(invalid.Message);
+        }
+    }
+
+    private static ReturnValues ReturnValuesOf(ActionKind kind, Fields request) =>
+        request.Choice("ReturnValues", "ALL_NEW", "UPDATED_OLD", "ALL_OLD", "NONE", "UPDATED_NEW") switch
         {
             null or "NONE" => ReturnValues.None,
             "ALL_OLD" => ReturnValues.AllOld,
@@ -39,14 +63,6 @@ internal static class ItemBinder
             "ALL_NEW" => ReturnValues.AllNew,
             _ => ReturnValues.UpdatedNew,
         };
-        var action = ParsedAction.Of(kind, request).Bind(scope.Table(request)) with { Returns = returns };
-        if (!action.IsBlind)
-        {
-            UnsupportedFeatures.CheckNotEventual(action.Table, kind == ActionKind.Update ? "UpdateItem" : action.Condition is null ? "ReturnValues" : "conditions (ConditionExpression, Expected)");
-        }
-
-        return new WritePlan(action);
-    }
 }
 
 /// <summary>A parsed read, validated as far as is possible without its table.</summary>
@@ -87,8 +103,9 @@ internal sealed record ParsedAction(ActionKind Kind, Item Given, Update? Update 
     /// <summary>Parses only the item or key, without a condition or update.</summary>
     public static ParsedAction Blind(ActionKind kind, Fields request) => Blind(kind, ItemParser.Item(request.Required(kind == ActionKind.Put ? "Item" : "Key")));
 
-    public static ParsedAction Blind(ActionKind kind, Item given) =>
-        given.Size <= DynamoLimits.ItemBytesMax ? new ParsedAction(kind, given) : throw DynamoException.Validation("Item size has exceeded the maximum allowed size");
+    public static ParsedAction Blind(ActionKind kind, Item given) => given.Size <= DynamoLimits.ItemBytesMax
+        ? new ParsedAction(kind, given)
+        : throw DynamoException.FinalValidation("Item size has exceeded the maximum allowed size");
 
     public ItemAction Bind(DynamoTable table)
     {

@@ -13,8 +13,11 @@ internal static class Violations
         // Where DynamoDB keeps a path's capitals, it shows no value.
         var shown = path is [>= 'A' and <= 'Z', ..] ? "" : value is null ? "null " : $"'{Bounded(value)}' ";
         var errors = constraints.Select(constraint => $"Value {shown}at '{Bounded(path)}' failed to satisfy constraint: Member must {constraint}");
-        return DynamoException.Validation($"{constraints.Length} validation error{(constraints.Length > 1 ? "s" : "")} detected: {string.Join("; ", errors)}");
+        return Detected([.. errors]);
     }
+
+    public static DynamoException Detected(params string[] errors) => DynamoException.FinalValidation(
+        $"{errors.Length} validation error{(errors.Length > 1 ? "s" : "")} detected: {string.Join("; ", errors)}");
 
     /// <param name="measure"><c>length</c> or <c>value</c>.</param>
     public static string AtLeast(string measure, long least) => $"have {measure} greater than or equal to {least}";
