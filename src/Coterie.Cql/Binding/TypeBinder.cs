@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Text;
 using Coterie.Cql.Syntax;
+using Coterie.Model.Metadata;
 using Coterie.Model.Types;
 
 namespace Coterie.Cql.Binding;
@@ -28,7 +29,11 @@ internal sealed class TypeBinder(string keyspace, ImmutableSortedDictionary<stri
     /// <summary>Binds a column's type. Cells cannot be nested, so a non-frozen UDT cannot have multi-cell fields.</summary>
     public CqlType BindOfColumn(ColumnSyntax column) => Bind(column.Type) is var type && type is UserType { Frozen: false } user && user.FieldTypes.Any(static field => field.IsMultiCell)
         ? throw new CqlInvalidException($"Non-frozen UDTs with nested non-frozen collections are not supported for column {column.Name}")
-        : type;
+        : Storable(type);
+
+    /// <exception cref="CqlInvalidException">The type is nested too deeply for the schema.</exception>
+    public static T Storable<T>(T type)
+        where T : CqlType => TypeNesting.Problem(type) is { } problem ? throw new CqlInvalidException(problem) : type;
 
     /// <summary>Rejects durations as set elements and map keys, because they have no order.</summary>
     private static void RefuseDurationsWithOrder(CqlType type)

@@ -13,7 +13,7 @@ internal static class UserTypeBinder
         var keyspace = SchemaBinder.WritableKeyspace(create.Name, scope);
         var types = scope.TypesOf(keyspace);
         var type = new UserType(keyspace, create.Name.Name, [.. create.Fields.Select(field => (field.Name, Field(field.Type, types)))], frozen: false);
-        return Plan(new CreateType(type, create.IfNotExists), "CREATED", keyspace, create.Name.Name);
+        return Plan(new CreateType(TypeBinder.Storable(type), create.IfNotExists), "CREATED", keyspace, create.Name.Name);
     }
 
     public static SchemaPlan Bind(AlterTypeStatement alter, Scope scope)
@@ -25,7 +25,10 @@ internal static class UserTypeBinder
             RenameFieldsSyntax rename => new RenameFields(rename.Names, rename.IfExists),
             _ => throw new CqlInvalidException("The alteration is not supported"),
         };
-        return Plan(new AlterType(keyspace, alter.Name.Name, alter.IfExists, alteration), "UPDATED", keyspace, alter.Name.Name);
+        var change = new AlterType(keyspace, alter.Name.Name, alter.IfExists, alteration);
+        return TypeNesting.Problem(scope.Metadata, change) is { } problem
+            ? throw new CqlInvalidException(problem)
+            : Plan(change, "UPDATED", keyspace, alter.Name.Name);
     }
 
     public static SchemaPlan Bind(DropTypeStatement drop, Scope scope)
@@ -37,7 +40,7 @@ internal static class UserTypeBinder
     private static CqlType Field(TypeSyntax syntax, TypeBinder types) => types.Bind(syntax) is var type && type is UserType { Frozen: false }
         ? throw new CqlInvalidException($"A user type cannot contain non-frozen UDTs: {type.CqlName}")
         : type.Equals(NativeType.Counter) ? throw new CqlInvalidException("A user type cannot contain counters")
-        : type;
+        : TypeBinder.Storable(type);
 
     private static SchemaPlan Plan(MetadataChange change, string changeType, string keyspace, string name) => new()
     {

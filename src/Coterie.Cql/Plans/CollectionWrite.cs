@@ -11,13 +11,16 @@ internal sealed class CollectionWrite(ColumnSchema column, ImmutableArray<Collec
     /// <summary>The set or map key type, if equal keys can have several encodings (1.0 and 1.00); otherwise null.</summary>
     private readonly CqlType? _spelledKey = SpelledKey(column.Type);
 
+    /// <summary>The set or map key type, if its keys omit fields that were added later; otherwise null.</summary>
+    private readonly CqlType? _extendedKey = ElementKeys.TypeIn(column.Type) is { } key && ElementKeys.OmitFields(key) ? key : null;
+
     public override bool NeedsPrior { get; } =
         operations.Any(o => o.NeedsPrior) || (SpelledKey(column.Type) is not null && !operations.Any(o => o.ReplacesAll));
 
     public override void Append(scoped ref RowWriter row, scoped in RowWriteContext context)
     {
         var elements = context.Mutations.Elements;
-        elements.Clear();
+        elements.Clear(_extendedKey);
         var deletion = Deletion.None;
         foreach (var operation in operations)
         {
@@ -42,10 +45,5 @@ internal sealed class CollectionWrite(ColumnSchema column, ImmutableArray<Collec
         }
     }
 
-    private static CqlType? SpelledKey(CqlType type) => type switch
-    {
-        SetType { Element: { HasSpellings: true } element } => element,
-        MapType { Key: { HasSpellings: true } key } => key,
-        _ => null,
-    };
+    private static CqlType? SpelledKey(CqlType type) => ElementKeys.TypeIn(type) is { HasSpellings: true } key ? key : null;
 }

@@ -1,4 +1,5 @@
 using System.Buffers;
+using Coterie.Model.Types;
 
 namespace Coterie.Cql.Plans;
 
@@ -8,13 +9,16 @@ internal sealed class ElementBuffer : IComparer<ElementBuffer.Element>
 {
     private ArrayBufferWriter<byte> _bytes = new(512);
     private Element[] _elements = new Element[16];
+    private CqlType? _keyType;
 
     public int Count { get; private set; }
 
     public int Capacity => _bytes.Capacity + (_elements.Length * 32);
 
-    public void Clear()
+    /// <param name="keyType">The type by which the next keys are converted to <see cref="ElementKeys"/>; null if they need not be.</param>
+    public void Clear(CqlType? keyType = null)
     {
+        _keyType = keyType;
         _bytes.ResetWrittenCount();
         Count = 0;
     }
@@ -22,6 +26,7 @@ internal sealed class ElementBuffer : IComparer<ElementBuffer.Element>
     /// <exception cref="CqlInvalidException">The key is over the limit.</exception>
     public void Add(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, bool isDeletion)
     {
+        key = _keyType is null ? key : ElementKeys.Of(_keyType, key);
         if (key.Length > Limits.ElementKeyBytesMax)
         {
             throw new CqlInvalidException($"A set's element or a map's key of {key.Length} bytes is over the limit of {Limits.ElementKeyBytesMax}");

@@ -107,7 +107,7 @@ public sealed record DropIndex(string Keyspace, string Name, bool IfExists) : Me
 /// <summary>Creates a user-defined type.</summary>
 public sealed record CreateType(UserType Type, bool IfNotExists) : MetadataChange
 {
-    public override FormatLevel LeastLevel => AlterTable.Since;
+    public override FormatLevel LeastLevel => Type.LeastLevel;
 }
 
 /// <summary>Adds or renames fields of a user-defined type, in all tables and types that use it. Stored data is not rewritten.</summary>

@@ -31,6 +31,11 @@ public static class MetadataTransition
             outcome = problem is null ? outcome with { Metadata = complete } : Refused(next, ChangeRefusal.Invalid, problem);
         }
 
+        if (outcome.Changed && metadata.FormatLevel >= TypeNesting.Since && TypeNesting.Problem(metadata, outcome.Metadata) is { } tooDeep)
+        {
+            outcome = Refused(next, ChangeRefusal.Invalid, tooDeep);
+        }
+
         if (outcome.Changed && !metadata.Roles.IsEmpty)
         {
             outcome = outcome with { Metadata = RoleTransition.Forget(outcome.Metadata, change) };
@@ -81,7 +86,7 @@ public static class MetadataTransition
         ChangeItemTable items => Change(next, items.Keyspace, ifExists: true, keyspace => (ItemTransition.Apply(keyspace, items), null)),
         DropTable drop => Drop(next, drop),
         CreateType create => Change(next, create.Type.Keyspace, ifExists: false, keyspace => TypeChanges.Create(keyspace, create)),
-        AlterType alter => Change(next, alter.Keyspace, alter.IfExists, keyspace => TypeChanges.Alter(keyspace, alter)),
+        AlterType alter => Change(next, alter.Keyspace, alter.IfExists, keyspace => TypeChanges.Alter(keyspace, alter, next.FormatLevel)),
         DropType drop => Change(next, drop.Keyspace, drop.IfExists, keyspace => TypeChanges.Drop(keyspace, drop)),
         CreateIndex create => Create(next, create),
         DropIndex drop => Change(next, drop.Keyspace, drop.IfExists, keyspace => Drop(keyspace, drop)),

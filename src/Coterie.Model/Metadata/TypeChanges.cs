@@ -1,3 +1,4 @@
+using Coterie.Model.Formats;
 using Coterie.Model.Schema;
 using Coterie.Model.Types;
 
@@ -29,7 +30,7 @@ internal static class TypeChanges
             : (keyspace with { Types = keyspace.Types.Add(type.Name, current) }, null);
     }
 
-    public static (KeyspaceSchema Changed, string? Problem) Alter(KeyspaceSchema keyspace, AlterType alter)
+    public static (KeyspaceSchema Changed, string? Problem) Alter(KeyspaceSchema keyspace, AlterType alter, FormatLevel level)
     {
         if (!keyspace.Types.TryGetValue(alter.Name, out var type))
         {
@@ -38,11 +39,19 @@ internal static class TypeChanges
 
         var (altered, problem) = alter.Alteration switch
         {
-            AddField add => Add(keyspace, type, add with { Type = Current(keyspace, add.Type) }),
+            AddField add => Add(keyspace, type, add with { Type = Current(keyspace, add.Type) }, level),
             RenameFields rename => Rename(type, rename),
             _ => (type, $"Unknown alteration {alter.Alteration.GetType().Name}"),
         };
-        return problem is not null || ReferenceEquals(altered, type) ? (keyspace, problem) : With(keyspace, altered);
+        try
+        {
+            return problem is not null || ReferenceEquals(altered, type) ? (keyspace, problem) : With(keyspace, altered);
+        }
+        catch (MalformedDataException tooLarge)
+        {
+            // A vector limits the definition of its elements.
+            return (keyspace, tooLarge.Message);
+        }
     }
 
     public static (KeyspaceSchema Changed, string? Problem) Drop(KeyspaceSchema keyspace, DropType drop)
@@ -71,7 +80,7 @@ internal static class TypeChanges
     private static string? UnknownType(KeyspaceSchema keyspace, CqlType type) =>
         type.UserTypes.FirstOrDefault(one => one.Keyspace != keyspace.Name || !keyspace.Types.ContainsKey(one.Name)) is { } unknown ? Unknown(keyspace, unknown.Name) : null;
 
-    private static (UserType Altered, string? Problem) Add(KeyspaceSchema keyspace, UserType type, AddField add)
+    private static (UserType Altered, string? Problem) Add(KeyspaceSchema keyspace, UserType type, AddField add, FormatLevel level)
     {
         if (type.IndexOf(add.Name) >= 0)
         {
@@ -89,21 +98,23 @@ internal static class TypeChanges
             return (type, $"Cannot add new field {Quoted.Of(add.Name)} to user type {type.Name} as it is used in the partition key of table {keyed.Name}");
         }
 
-        // Replicas match set elements and map keys by their bytes, which a new field changes. Writes could then not replace or remove old elements.
-        if (keyspace.Tables.Values.FirstOrDefault(table => table.Columns.Any(column => IsInElementKey(column.Type, type.Name))) is { } held)
+        var fields = type.Fields.Add((add.Name, add.Type));
+        var holder = keyspace.Tables.Values.FirstOrDefault(table => table.Columns.Any(column => IsInElementKey(column.Type, type.Name)));
+        if (holder is null)
         {
-            return (type, $"Cannot add new field {Quoted.Of(add.Name)} to user type {type.Name} as it is used in elements of a set or keys of a map of table {held.Name}");
+            return (type.WithFields(fields, frozen: false), null);
         }
 
-        return (new UserType(type.Keyspace, type.Name, type.Fields.Add((add.Name, add.Type)), frozen: false), null);
+        var obstacle = level < ElementKeys.Since ? $"that needs format level {ElementKeys.Since}"
+            : add.Type.AsFrozen().AllowedInKey ? null
+            : "durations are not allowed there";
+        return obstacle is null
+            ? (new UserType(type.Keyspace, type.Name, fields, frozen: false) { PinnedFields = type.KeyFields }, null)
+            : (type, $"Cannot add new field {Quoted.Of(add.Name)} to user type {type.Name} "
+                + $"as it is used in elements of a set or keys of a map of table {holder.Name}: {obstacle}");
     }
 
-    internal static bool IsInElementKey(CqlType column, string type) => column switch
-    {
-        SetType { Frozen: false } set => Uses(set.Element, type),
-        MapType { Frozen: false } map => Uses(map.Key, type),
-        _ => false,
-    };
+    internal static bool IsInElementKey(CqlType column, string type) => ElementKeys.TypeIn(column) is { } key && Uses(key, type);
 
     private static (UserType Altered, string? Problem) Rename(UserType type, RenameFields rename)
     {
@@ -125,7 +136,7 @@ internal static class TypeChanges
             fields = fields.SetItem(at, (to, fields[at].Type));
         }
 
-        return fields.SequenceEqual(type.Fields) ? (type, null) : (new UserType(type.Keyspace, type.Name, fields, frozen: false), null);
+        return fields.SequenceEqual(type.Fields) ? (type, null) : (type.WithFields(fields, frozen: false), null);
     }
 
     private static (KeyspaceSchema Changed, string? Problem) With(KeyspaceSchema keyspace, UserType altered)

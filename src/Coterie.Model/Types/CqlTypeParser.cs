@@ -129,13 +129,15 @@ public ref struct CqlTypeParser
         var name = QuotedName();
         Expect('{');
         var fields = ImmutableArray.CreateBuilder<(string, CqlType)>();
+        int? pinned = null;
         do
         {
             fields.Add((QuotedName(), Type(depth + 1, frozen)));
+            pinned ??= TryTake(';') ? fields.Count : null;
         }
-        while (TryTake(','));
+        while (pinned == fields.Count || TryTake(','));
         Expect('}');
-        return new UserType(_keyspace ?? keyspace, name, fields.DrainToImmutable(), frozen);
+        return new UserType(_keyspace ?? keyspace, name, fields.DrainToImmutable(), frozen) { PinnedFields = pinned };
     }
 
     private string QuotedName()

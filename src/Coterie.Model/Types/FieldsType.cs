@@ -35,7 +35,7 @@ public abstract class FieldsType : CqlType
 
     public override bool HasSpellings => FieldTypes.Any(static type => type.HasSpellings);
 
-    public override FormatLevel LeastLevel { get; } = new(4);
+    public override FormatLevel LeastLevel => FieldTypes.Select(static type => type.LeastLevel).Append(new FormatLevel(4)).Max();
 
     public sealed override void Validate(ReadOnlySpan<byte> value)
     {
@@ -140,6 +140,13 @@ public abstract class FieldsType : CqlType
     }
 
     public static void WriteNull(IBufferWriter<byte> destination) => destination.Write([0xFF, 0xFF, 0xFF, 0xFF]);
+
+    /// <summary>The field types with the new definition of a user-defined type; null if none of them uses it.</summary>
+    private protected ImmutableArray<CqlType>? FieldTypesWith(UserType changed)
+    {
+        ImmutableArray<CqlType> types = [.. FieldTypes.Select(type => type.With(changed))];
+        return types.Zip(FieldTypes).All(static pair => ReferenceEquals(pair.First, pair.Second)) ? null : types;
+    }
 
     private int Compare(ReadOnlySpan<byte> left, ReadOnlySpan<byte> right, bool values)
     {

@@ -19,8 +19,7 @@ public sealed class TupleType(ImmutableArray<CqlType> fields) : FieldsType
 
     public override ushort OptionId => 0x0031;
 
-    public override CqlType With(UserType changed) =>
-        FieldTypes.Any(type => !ReferenceEquals(type.With(changed), type)) ? new TupleType([.. FieldTypes.Select(type => type.With(changed))]) : this;
+    public override CqlType With(UserType changed) => FieldTypesWith(changed) is { } types ? new TupleType(types) : this;
 
     public override IEnumerable<UserType> UserTypes => FieldTypes.SelectMany(static type => type.UserTypes);
 

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Collections.Immutable;
 using System.Text;
+using Coterie.Model.Formats;
 using Coterie.Model.Schema;
 using Coterie.Model.Wire;
 
@@ -34,6 +35,15 @@ public sealed class UserType : FieldsType
 
     public bool Frozen { get; }
 
+    /// <summary>The number of fields before the first that was added while a set or a map had the type in its keys; else null.</summary>
+    /// <remarks>It never changes once it is set, because stored <see cref="ElementKeys"/> depend on it.</remarks>
+    public int? PinnedFields { get; init; }
+
+    /// <summary>The number of fields that an element's key contains even if they are null.</summary>
+    public int KeyFields => PinnedFields ?? Fields.Length;
+
+    public override FormatLevel LeastLevel => PinnedFields is null ? base.LeastLevel : ElementKeys.Since;
+
     public override ImmutableArray<CqlType> FieldTypes { get; }
 
     public override string CqlName { get; }
@@ -61,7 +71,11 @@ public sealed class UserType : FieldsType
     }
 
     /// <summary>Freezes the type and all types nested in it.</summary>
-    public override CqlType AsFrozen() => Frozen ? this : new UserType(Keyspace, Name, [.. Fields.Select(static field => (field.Name, field.Type.AsFrozen()))], frozen: true);
+    public override CqlType AsFrozen() =>
+        Frozen ? this : WithFields([.. Fields.Select(static field => (field.Name, field.Type.AsFrozen()))], frozen: true);
+
+    public UserType WithFields(ImmutableArray<(string Name, CqlType Type)> fields, bool frozen) =>
+        new(Keyspace, Name, fields, frozen) { PinnedFields = PinnedFields };
 
     public override CqlType With(UserType changed)
     {
@@ -70,9 +84,7 @@ public sealed class UserType : FieldsType
             return Frozen ? changed.AsFrozen() : changed;
         }
 
-        return Fields.Any(field => !ReferenceEquals(field.Type.With(changed), field.Type))
-            ? new UserType(Keyspace, Name, [.. Fields.Select(field => (field.Name, field.Type.With(changed)))], Frozen)
-            : this;
+        return FieldTypesWith(changed) is { } types ? WithFields([.. Fields.Select(static field => field.Name).Zip(types)], Frozen) : this;
     }
 
     public override IEnumerable<UserType> UserTypes => FieldTypes.SelectMany(static type => type.UserTypes).Prepend(this);
@@ -92,7 +104,9 @@ public sealed class UserType : FieldsType
 
     private string Define()
     {
-        var definition = $"{Keyspace}.{CqlText.QuotedName(Name)}{{{string.Join(", ", Fields.Select(static field => $"{CqlText.QuotedName(field.Name)} {field.Type.Definition}"))}}}";
+        var fields = Fields.Select((field, place) =>
+            $"{(place == 0 ? "" : place == PinnedFields ? "; " : ", ")}{CqlText.QuotedName(field.Name)} {field.Type.Definition}");
+        var definition = $"{Keyspace}.{CqlText.QuotedName(Name)}{{{string.Concat(fields)}}}";
         return Frozen ? $"frozen<{definition}>" : definition;
     }
 

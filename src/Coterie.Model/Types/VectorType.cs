@@ -57,7 +57,7 @@ public sealed class VectorType : CqlType
 
     public override bool HasSpellings => Element.HasSpellings;
 
-    public override FormatLevel LeastLevel { get; } = new(4);
+    public override FormatLevel LeastLevel => new[] { Element.LeastLevel, new(4) }.Max();
 
     public override IEnumerable<UserType> UserTypes => Element.UserTypes;
 

@@ -1,5 +1,6 @@
 using Coterie.Model.Formats;
 using Coterie.Model.Metadata;
+using Coterie.Model.Metadata.Drops;
 using Coterie.Model.Schema;
 using Coterie.Model.Types;
 
@@ -17,6 +18,40 @@ public sealed class TypeChangesTests
         new CreateTable(TestSchema.Table("shop", "people",
             [TestSchema.Column("id", ColumnKind.PartitionKey, "int", 0),
             TestSchema.Column("who", ColumnKind.Regular, $"frozen<tuple<int, frozen<{Phone}>>>", 0)]), false));
+
+    [Fact]
+    public void A_type_in_a_set_gains_fields_from_level_10_and_keeps_its_first_number_of_fields()
+    {
+        var table = TestSchema.Table("shop", "sets", [
+            TestSchema.Column("id", ColumnKind.PartitionKey, "int", 0),
+            TestSchema.Column("phones", ColumnKind.Regular, $"set<frozen<{Phone}>>", 0)]);
+        var withSet = TestSchema.After(WithTypes, new CreateTable(table, false));
+
+        var grown = TestSchema.After(withSet, AddToPhone("a", "int"), AddToPhone("b", "int")).Keyspaces["shop"];
+
+        const string After = "shop.\"phone\"{\"country\" int; \"a\" int, \"b\" int}";
+        Assert.Equal((After, After), (grown.Types["phone"].Definition, Create(After).Type.Definition));
+        Assert.Equal(ElementKeys.Since, new CreateType(grown.Types["person"], false).LeastLevel);
+        Assert.Contains("level 10", Refusal(withSet with { FormatLevel = new(9) }, AddToPhone("a", "int")), StringComparison.Ordinal);
+        Assert.Contains("durations", Refusal(withSet, AddToPhone("a", "duration")), StringComparison.Ordinal);
+
+        // The same fields give other keys if they were added while no set had the type.
+        var unpinned = TestSchema.After(WithTypes, AddToPhone("a", "int"), AddToPhone("b", "int")).Keyspaces["shop"];
+        Assert.Null(DroppedTypes.Problem(grown, table));
+        Assert.NotNull(DroppedTypes.Problem(unpinned, table));
+        Assert.NotNull(DroppedTypes.Problem(unpinned, grown.Tables["sets"]));
+    }
+
+    [Fact]
+    public void A_field_that_makes_another_type_too_deep_or_too_large_is_refused()
+    {
+        var deep = $"{string.Concat(Enumerable.Repeat("tuple<", 15))}int{new string('>', 15)}";
+        var wide = $"tuple<{string.Join(',', Enumerable.Repeat("int", 2_000))}>";
+        var withVector = TestSchema.After(WithTypes, Create($"shop.\"pair\"{{\"both\" vector<{Phone}, 2>}}"));
+
+        Assert.Contains("nested deeper", Refusal(WithTypes, AddToPhone("a", deep)), StringComparison.Ordinal);
+        Assert.Contains("too large", Refusal(withVector, AddToPhone("a", wide)), StringComparison.Ordinal);
+    }
 
     [Fact]
     public void A_changed_type_is_changed_wherever_it_is_used()
@@ -84,6 +119,9 @@ public sealed class TypeChangesTests
 
         Assert.Fail("There was no limit.");
     }
+
+    private static AlterType AddToPhone(string field, string type) =>
+        new("shop", "phone", false, new AddField(field, CqlTypeParser.Parse(type), false));
 
     private static CreateType Create(string definition) => new((UserType)CqlTypeParser.Parse(definition), false);
 

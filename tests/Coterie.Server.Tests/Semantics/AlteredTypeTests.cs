@@ -5,6 +5,54 @@ namespace Coterie.Server.Tests.Semantics;
 /// <summary>A value that was stored before its type got a field equals the same value with that field null, wherever values are compared.</summary>
 public sealed class AlteredTypeTests
 {
+    [Theory]
+    [InlineData("eventual", "frozen<u>", "#")]
+    [InlineData("global", "frozen<u>", "#")]
+    [InlineData("eventual", "frozen<tuple<u, decimal>>", "(#, 1.0)")]
+    [InlineData("eventual", "frozen<map<u, list<u>>>", "{#: [#]}")]
+    [InlineData("eventual", "frozen<holder>", "{v: [#, #]}")]
+    public async Task An_element_stays_one_element_while_its_type_gains_fields(string consistency, string type, string shape)
+    {
+        await using var cluster = await TestCluster.StartAsync();
+        await using var client = await cluster.ConnectAsync();
+        await client.RunAsync(
+            Schema.KeyspaceOf(1, consistency),
+            "CREATE TYPE k.u (a int, b int)",
+            "CREATE TYPE k.holder (v vector<u, 2>)",
+            $"CREATE TABLE k.t (id int PRIMARY KEY, s set<{type}>, m map<{type}, int>)",
+            "CREATE INDEX ON k.t (s)",
+            "CREATE INDEX ON k.t (ENTRIES(m))");
+        var (random, model) = (new Random(1), new Dictionary<string, int>());
+        List<string> values = ["{a: 1}", "{b: 1}", "{a: null}"];
+        for (var i = 1; i < 60; i++)
+        {
+            if (i % 15 == 0)
+            {
+                await client.RunAsync($"ALTER TYPE k.u ADD f{i} int", $"ALTER TYPE k.holder ADD f{i} int");
+                values.Add($"{{a: 1, f{i}: 1}}");
+            }
+
+            var key = shape.Replace("#", values[random.Next(values.Count)], StringComparison.Ordinal);
+            var isThere = model.TryGetValue(key, out var old);
+            int[] found = isThere ? [1] : [];
+            Assert.Equal(found, await client.IntsAsync($"SELECT id FROM k.t WHERE s CONTAINS {key}"));
+            Assert.Equal(found, await client.IntsAsync($"SELECT id FROM k.t WHERE m[{key}] = {old}"));
+
+            var condition = isThere && i % 2 == 0 ? $"IF m[{key}] = {old} AND s = {{{string.Join(", ", model.Keys)}}}" : "";
+            var removes = model.Count > 1 && random.Next(3) == 0;
+            var change = removes ? $"s = s - {{{key}}}, m[{key}] = null" : $"s = s + {{{key}}}, m[{key}] = {i}";
+            await client.RunAsync($"UPDATE k.t SET {change} WHERE id = 1 {condition}");
+            model[key] = i;
+            if (removes)
+            {
+                model.Remove(key);
+            }
+
+            Assert.Equal([model.Count], await client.IntsAsync("SELECT collection_count(s) FROM k.t"));
+            Assert.Equal([model.Values.Sum()], await client.IntsAsync("SELECT collection_sum(map_values(m)) FROM k.t"));
+        }
+    }
+
     [Fact]
     public async Task A_dropped_column_is_described_with_its_timestamp_and_without_its_type()
     {

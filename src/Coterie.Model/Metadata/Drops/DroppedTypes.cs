@@ -20,9 +20,16 @@ public static class DroppedTypes
                         + $"Create it again first: CREATE TYPE {keyspace.Name}.{CqlText.Name(type.Name)} ({FieldsOf(type)})";
                 }
 
-                if (!Reads(now, type, isKey || TypeChanges.IsInElementKey(column.Type, type.Name)))
+                if (!Reads(now, type, isKey))
                 {
                     return $"Its column {Quoted.Of(column.Name)} is of the type {CqlText.Name(type.Name)}, which has changed since. The rows were written with ({FieldsOf(type)})";
+                }
+
+                if (now.KeyFields != type.KeyFields && TypeChanges.IsInElementKey(column.Type, type.Name))
+                {
+                    return $"Its column {Quoted.Of(column.Name)} is of the type {CqlText.Name(type.Name)}, which has changed since. "
+                        + $"The rows were written with ({FieldsOf(type)}), and its elements are matched by {type.KeyFields} "
+                        + $"or more fields, not by {now.KeyFields}";
                 }
             }
         }
