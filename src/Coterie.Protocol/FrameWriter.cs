@@ -23,8 +23,8 @@ public sealed class FrameWriter : IBufferWriter<byte>
 
     public ReadOnlySpan<byte> Written => _buffer.AsSpan(0, _written);
 
-    /// <summary>Called before the buffer grows, with the growth beyond the allowance for a normal response. May throw.</summary>
-    public Action<long>? Growing { get; init; }
+    /// <summary>Called before the buffer grows, with its present and its next size. May throw.</summary>
+    public Action<long, long>? Growing { get; init; }
 
     public int WrittenCount => _written;
 
@@ -209,8 +209,7 @@ public sealed class FrameWriter : IBufferWriter<byte>
             throw ClientErrorException.Invalid($"The result is larger than the {Limits.CqlResponseBytesMax} bytes that an answer may have: read it in smaller pages");
         }
 
-        var before = Math.Max(_buffer.Length, Limits.CqlAnswerBytesAhead);
-        Growing?.Invoke(Math.Min((long)BitOperations.RoundUpToPowerOf2((uint)(_written + count)), Limits.CqlResponseBytesMax) - before);
+        Growing?.Invoke(_buffer.Length, Math.Min(BitOperations.RoundUpToPowerOf2((uint)(_written + count)), Limits.CqlResponseBytesMax));
         PooledArray.Reserve(ref _buffer, _written, count);
     }
 }

@@ -27,6 +27,33 @@ public sealed class HeapLimitTests
     });
 
     [Fact]
+    public Task Reads_of_values_that_grow_when_decoded_do_not_exhaust_the_heap() => SurviveAsync(static async (node, client) =>
+    {
+        using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false });
+        var signing = new SigningClient(http, $"http://{DynamoOf(node)}", "key", "secret");
+        await CreateItemTableAsync(signing);
+        var maps = string.Join(',', Enumerable.Repeat("""{"M":{}}""", 95_000));
+        var keys = Enumerable.Range(0, 8).Select(static id => $$""" "id":{"S":"{{id}}"} """).ToList();
+        foreach (var put in keys.Select(key => $$"""{"TableName":"large","Item":{ {{key}},"v":{"L":[{{maps}}]} } }"""))
+        {
+            Assert.Equal(SigningClient.Done, await signing.OutcomeAsync("PutItem", put));
+        }
+
+        var batch = $$"""{"RequestItems":{"large":{"ProjectionExpression":"id","Keys":[{ {{string.Join("},{", keys)}} }]} } }""";
+        var outcomes = await Task.WhenAll(Enumerable.Range(0, 32).Select(_ => signing.OutcomeAsync("BatchGetItem", batch)));
+        Assert.All(outcomes, static outcome => Assert.Equal(SigningClient.Done, outcome));
+
+        // JSON has six characters for each zero.
+        await SendAllAsync(node.Cql, 1, static _ => Query("INSERT INTO shop.cart (id, v) VALUES (1, ?)", new byte[14 * Megabyte]));
+        var often = string.Join(',', Enumerable.Repeat("[max(v)]", 12));
+        foreach (var selected in new[] { "JSON v", often })
+        {
+            var refusal = await Assert.ThrowsAsync<CqlErrorException>(() => client.AskAsync($"SELECT {selected} FROM shop.cart"));
+            Assert.Contains("too little memory", refusal.Message, StringComparison.Ordinal);
+        }
+    });
+
+    [Fact]
     [Long]
     public Task No_kind_of_request_exhausts_the_heap() => SurviveAsync(static async (node, client) =>
     {
@@ -86,12 +113,15 @@ public sealed class HeapLimitTests
         }
     }
 
+    private static async Task CreateItemTableAsync(SigningClient signing) =>
+        Assert.Equal(SigningClient.Done, await signing.OutcomeAsync(
+            "CreateTable", """{"TableName":"large","BillingMode":"PAY_PER_REQUEST","KeySchema":[{"AttributeName":"id","KeyType":"HASH"}],"AttributeDefinitions":[{"AttributeName":"id","AttributeType":"S"}]}"""));
+
     private static async Task PutLargeItemsAsync(IPEndPoint node)
     {
         using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false });
         var signing = new SigningClient(http, $"http://{node}", "key", "secret");
-        Assert.Equal(SigningClient.Done, await signing.OutcomeAsync(
-            "CreateTable", """{"TableName":"large","BillingMode":"PAY_PER_REQUEST","KeySchema":[{"AttributeName":"id","KeyType":"HASH"}],"AttributeDefinitions":[{"AttributeName":"id","AttributeType":"S"}]}"""));
+        await CreateItemTableAsync(signing);
         foreach (var elements in new[] { 160_000, 500_000 })
         {
             var list = $"{{\"L\":[{string.Join(',', Enumerable.Repeat("{\"N\":\"1\"}", elements))}]}}";

@@ -1,5 +1,6 @@
 using Coterie.Cluster.Consensus.Partitions;
 using Coterie.Cluster.Transport;
+using Coterie.Model.Pooling;
 using Coterie.Model.Threading;
 
 namespace Coterie.Coordinator.Paxos;
@@ -19,7 +20,7 @@ internal sealed class PrepareRound(PromiseTally tally) : IReplySink
 
     public void OnReply(int slot, ReplyStatus status, ReadOnlySpan<byte> body)
     {
-        var reply = Read(status, body.ToArray());
+        var reply = HeapRoom.HasForPart(body.Length) ? Read(status, body.ToArray()) : Read(ReplyStatus.Overloaded, []);
         PromiseOutcome outcome;
         using (_lock.Enter())
         {

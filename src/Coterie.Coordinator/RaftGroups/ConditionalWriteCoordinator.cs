@@ -5,6 +5,7 @@ using Coterie.Cluster.Transport;
 using Coterie.Coordinator.Contention;
 using Coterie.Coordinator.Writes;
 using Coterie.Model.Messages;
+using Coterie.Model.Pooling;
 using Coterie.Model.Reads;
 using Coterie.Model.Rows;
 
@@ -104,6 +105,13 @@ internal sealed class ConditionalWriteCoordinator(
             }
 
             var (status, response) = await requests.ReadAsync(answer.Leader, read, timeout - cluster.Time.GetElapsedTime(began), placed);
+
+            // Do not wait for memory: a transaction holds the rows of its other partitions meanwhile.
+            if (!HeapRoom.HasForPart(status == ReplyStatus.Overloaded ? Limits.PageBytesMax : response.Length))
+            {
+                return (answer with { Result = RequestResult.Overloaded }, null);
+            }
+
             switch (status)
             {
                 case ReplyStatus.Ok:

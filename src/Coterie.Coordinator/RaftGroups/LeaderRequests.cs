@@ -6,6 +6,7 @@ using Coterie.Cluster.Membership;
 using Coterie.Cluster.Ring;
 using Coterie.Cluster.Transport;
 using Coterie.Model.Messages;
+using Coterie.Model.Pooling;
 using Coterie.Model.Reads;
 using Coterie.Model.Wire;
 
@@ -132,6 +133,12 @@ internal sealed class LeaderRequests(
             {
                 case ReplyStatus.Ok:
                     var answer = Read(reply.Body);
+                    if (answer.Verdict == LeaderVerdict.Unequal && !HeapRoom.HasForPart(reply.Body.Length))
+                    {
+                        // The caller would keep the rows in this reply.
+                        return new LeaderAnswer(mayBeDone ? RequestResult.Timeout : RequestResult.Overloaded, target);
+                    }
+
                     if (answer.Verdict is LeaderVerdict.Done or LeaderVerdict.Unequal)
                     {
                         _leaders[members.Group] = target;

@@ -80,9 +80,12 @@ internal sealed class ReadOperation : IReplySink, IValueTaskSource<ReadRoundResu
         var now = _owner.Time.GetTimestamp();
         var elapsed = _owner.Time.GetElapsedTime(Volatile.Read(ref _askedAt[slot]), now);
         _owner.Latencies.Of(_replicas.Nodes[slot]).Answered(elapsed, now, failed: status != ReplyStatus.Ok);
+
+        // A replica checks its own heap, but the replies of all replicas are kept in this one.
+        var hasRoom = status != ReplyStatus.Ok || HeapRoom.HasForPart(body.Length);
         using (_lock.Enter())
         {
-            Take(slot, isData: (tag & 1) != 0, status, body, elapsed);
+            Take(slot, isData: (tag & 1) != 0, hasRoom ? status : ReplyStatus.Overloaded, body, elapsed);
         }
 
         Advance();

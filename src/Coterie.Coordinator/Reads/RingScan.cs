@@ -47,7 +47,7 @@ internal sealed class RingScan(RangeReader reader, CoordinatorCounters counters,
                 return Done(step.Outcome, exhausted: next == _ranges.Count && resume is null);
             }
 
-            if (command.Filters.Count > 0 && resume is not null)
+            if (resume is not null && (command.Filters.Count > 0 || (command.EndsAfterOnePage && _progress.Live > 0)))
             {
                 return Done(step.Outcome, exhausted: false) with { StoppedAfter = resume };
             }

@@ -26,7 +26,7 @@ internal sealed class JsonRowTerm(ImmutableArray<(string Name, BoundTerm Term)> 
             }
         }
 
-        bytes = Encoding.UTF8.GetBytes(json.Append('}').ToString());
+        bytes = JsonText.ToUtf8(json.Append('}'));
         return ValueState.Set;
     }
 }

@@ -10,6 +10,9 @@ namespace Coterie.Cql.Json;
 /// <summary>Formats values as JSON as Cassandra does, using the same string forms that it parses.</summary>
 internal static class JsonText
 {
+    /// <summary>The characters of the longest escape sequence.</summary>
+    private const int EscapeLength = 6;
+
     public static void Write(StringBuilder json, CqlType type, ReadOnlySpan<byte> value)
     {
         switch (type)
@@ -35,6 +38,13 @@ internal static class JsonText
         }
     }
 
+    /// <exception cref="InsufficientMemoryException">The heap has no room for the string and its bytes.</exception>
+    public static byte[] ToUtf8(StringBuilder json)
+    {
+        HeapRoom.Require((sizeof(char) + 1L) * json.Length);
+        return Encoding.UTF8.GetBytes(json.ToString());
+    }
+
     /// <summary>Writes a property name. As in CQL, a name that is not all lower case gets an extra pair of quotes.</summary>
     public static void WriteName(StringBuilder json, string name)
     {
@@ -53,6 +63,8 @@ internal static class JsonText
         var text = type.Equals(NativeType.Timestamp) ? JavaText.Timestamp(BinaryPrimitives.ReadInt64BigEndian(value), ' ') : JavaText.Of(type, value);
         if (type.Equals(NativeType.Boolean) || Numbers.IsNumber(type))
         {
+            HeapRoom.RequireForPart(sizeof(char) * text.Length);
+
             // JSON has neither infinity nor NaN.
             json.Append(text is "NaN" or "Infinity" or "-Infinity" ? "null" : text);
         }
@@ -162,7 +174,8 @@ internal static class JsonText
             throw new CqlInvalidException($"A value has over {Limits.ComputedBytesMax} characters as JSON");
         }
 
-        HeapRoom.Require(3L * sizeof(char) * text.Length);
+        var controls = text.AsSpan().ContainsAnyInRange('\0', '\u001F') ? text.Count(static letter => letter < ' ') : 0L;
+        HeapRoom.RequireForPart(3L * sizeof(char) * (text.Length + ((EscapeLength - 1) * controls)));
         json.Append('"');
         foreach (var letter in text)
         {

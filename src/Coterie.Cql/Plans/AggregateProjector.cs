@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Buffers.Binary;
+using Coterie.Model.Pooling;
 using Coterie.Model.Reads;
 
 namespace Coterie.Cql.Plans;
@@ -16,8 +17,8 @@ internal sealed class AggregateProjector(
     : RowProjector(projection, staticAlone, onePerPartition, nowSeconds)
 {
     private readonly ArrayBufferWriter<byte> _value = new(64);
-    private readonly ArrayBufferWriter<byte> _finished = new();
-    private readonly ArrayBufferWriter<byte> _outcome = new();
+    private readonly ResultBuffer _finished = new();
+    private readonly ResultBuffer _outcome = new();
     private readonly byte[]?[] _group = new byte[]?[projection.Groups.Length];
     private Accumulator[]? _accumulators = projection.Groups.IsEmpty ? Begin(projection) : null;
     private byte[]?[] _orderedBy = [];
@@ -44,7 +45,7 @@ internal sealed class AggregateProjector(
             return order.Write(destination);
         }
 
-        destination.Write(_finished.WrittenSpan);
+        destination.Write(_finished.Written.Span);
         return _groups;
     }
 
@@ -124,21 +125,21 @@ internal sealed class AggregateProjector(
         _groupsOfPartition++;
         if (order is not null)
         {
-            _outcome.ResetWrittenCount();
+            _outcome.Clear();
             WriteOutcome(_accumulators, _outcome);
-            order.Add(_orderedBy, _outcome.WrittenSpan);
+            order.Add(_orderedBy, _outcome.Written.Span);
             return;
         }
 
         WriteOutcome(_accumulators, _finished);
         _groups++;
-        if (_finished.WrittenCount > Limits.CqlResponseBytesMax)
+        if (_finished.Written.Length > Limits.CqlResponseBytesMax)
         {
             throw new CqlInvalidException($"The groups are larger than the {Limits.CqlResponseBytesMax} bytes that an answer may have: use a LIMIT");
         }
     }
 
-    private void WriteOutcome(Accumulator[] accumulators, ArrayBufferWriter<byte> destination)
+    private void WriteOutcome(Accumulator[] accumulators, ResultBuffer destination)
     {
         if (Projection.Outcome.IsEmpty)
         {

@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Collections.Immutable;
+using Coterie.Model.Pooling;
 using Coterie.Model.Types;
 
 namespace Coterie.Cql.Plans;
@@ -15,6 +16,7 @@ internal abstract class ConstructedTerm(CqlType type, ImmutableArray<BoundTerm> 
     {
         var state = part.Evaluate(context, out bytes);
         total += bytes.Length;
+        HeapRoom.Require(Math.Min(total, Limits.ComputedBytesMax));
         return total <= Limits.ComputedBytesMax ? state : throw new CqlInvalidException($"A value is computed from over {Limits.ComputedBytesMax} bytes");
     }
 }

@@ -1,4 +1,5 @@
 using System.Buffers;
+using Coterie.Model.Pooling;
 using Coterie.Model.Reads;
 
 namespace Coterie.Cql.Plans;
@@ -7,15 +8,15 @@ namespace Coterie.Cql.Plans;
 internal sealed class OrderedProjector(Projection projection, bool staticAlone, long nowSeconds, RowOrder order)
     : RowProjector(projection, staticAlone, onePerPartition: false, nowSeconds)
 {
-    private readonly ArrayBufferWriter<byte> _value = new();
+    private readonly ResultBuffer _value = new();
 
     public override int Finish(IBufferWriter<byte> destination) => order.Write(destination);
 
     private protected override bool TryWriteRow(PartitionRows partition, ReadOnlyMemory<byte> row, IBufferWriter<byte> destination)
     {
-        _value.ResetWrittenCount();
+        _value.Clear();
         base.TryWriteRow(partition, row, _value);
-        order.Add(Values(order.Places, partition, row), _value.WrittenSpan);
+        order.Add(Values(order.Places, partition, row), _value.Written.Span);
         return true;
     }
 }

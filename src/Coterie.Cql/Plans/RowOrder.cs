@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Collections.Immutable;
+using Coterie.Model.Pooling;
 using Coterie.Model.Schema;
 
 namespace Coterie.Cql.Plans;
@@ -9,6 +10,9 @@ namespace Coterie.Cql.Plans;
 /// <param name="limit">The number of rows to return. Rows beyond it are discarded when the buffer is trimmed.</param>
 internal sealed class RowOrder(Projection projection, ImmutableArray<(ColumnSchema Column, bool Descending)> order, int limit)
 {
+    /// <summary>The memory of a buffered row's objects, without their values.</summary>
+    private const int RowOverheadBytes = 128;
+
     private List<Row> _rows = [];
     private long _bytes;
 
@@ -19,6 +23,7 @@ internal sealed class RowOrder(Projection projection, ImmutableArray<(ColumnSche
     /// <param name="row">The encoded result row.</param>
     public void Add(byte[]?[] keys, ReadOnlySpan<byte> row)
     {
+        HeapRoom.RequireForPart(RowOverheadBytes + row.Length + keys.Sum(static key => key?.Length ?? 0));
         _rows.Add(new Row(keys, row.ToArray()));
         _bytes += row.Length;
         if (_bytes > Limits.CqlResponseBytesMax)

@@ -1,7 +1,7 @@
-using System.Buffers;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Coterie.Model.Items;
+using Coterie.Model.Pooling;
 
 namespace Coterie.Dynamo.Answers;
 
@@ -25,7 +25,20 @@ public readonly record struct DynamoAnswer(int Status, ReadOnlyMemory<byte> Body
         }
     });
 
-    public static DynamoAnswer Of(DynamoException error) => Of(
+    public static DynamoAnswer Of(DynamoException error)
+    {
+        try
+        {
+            return OfError(error);
+        }
+        catch (OutOfMemoryException full)
+        {
+            // Only the items of failed conditions make an error large, and nothing was written then.
+            return OfError(DynamoException.Throttled(full.Message));
+        }
+    }
+
+    private static DynamoAnswer OfError(DynamoException error) => Of(
         writer =>
         {
             writer.WriteString("__type", $"{NamespaceOf(error.Type)}#{error.Type}");
@@ -43,7 +56,7 @@ public readonly record struct DynamoAnswer(int Status, ReadOnlyMemory<byte> Body
     /// <param name="writeMembers">Writes the members of the top-level JSON object.</param>
     internal static DynamoAnswer Of(Action<Utf8JsonWriter> writeMembers, int status = Ok)
     {
-        var body = new ArrayBufferWriter<byte>();
+        var body = new ResultBuffer();
         using (var writer = new Utf8JsonWriter(body, ItemJson.Options))
         {
             writer.WriteStartObject();
@@ -51,7 +64,7 @@ public readonly record struct DynamoAnswer(int Status, ReadOnlyMemory<byte> Body
             writer.WriteEndObject();
         }
 
-        return new DynamoAnswer(status, body.WrittenMemory);
+        return new DynamoAnswer(status, body.Written);
     }
 
     /// <summary>Writes the outcome of one part of a transaction or a batch, as a JSON object.</summary>

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Coterie.Dynamo.Plans;
 using Coterie.Model.Items;
+using Coterie.Model.Pooling;
 
 namespace Coterie.Dynamo.Answers;
 
@@ -12,6 +13,9 @@ public readonly record struct BatchPart(Item? Item, bool IsProcessed);
 /// <summary>Builds the responses of item operations.</summary>
 public static class ItemAnswers
 {
+    /// <summary>A batch's response grows while the heap has room for this many times its size, so that its buffer can double.</summary>
+    private const int RoomFactor = 3;
+
     public static DynamoAnswer Answer(this GetPlan plan, Item? item) => DynamoAnswer.Of(writer =>
     {
         if (item is not null)
@@ -56,15 +60,29 @@ public static class ItemAnswers
         ConsumedCapacity.Write(writer, page.Plan, ConsumedCapacity.OfPage(page));
     });
 
-    /// <summary>Builds the response. Items that would make it too large are reported as unprocessed.</summary>
+    /// <summary>Builds the response. Items that would make it too large for DynamoDB or for the heap are left unprocessed.</summary>
     public static DynamoAnswer Answer(this BatchGetPlan plan, IReadOnlyList<BatchPart> parts) => DynamoAnswer.Of(writer =>
     {
         var bytes = 0;
         var all = plan.Reads.Zip(parts, (read, part) => (Read: read, part.Item, IsProcessed: part.IsProcessed && (bytes += part.Item?.Size ?? 0) <= DynamoLimits.BatchAnswerBytesMax)).ToList();
         writer.WriteStartObject("Responses");
-        foreach (var table in all.GroupBy(static one => one.Read.Named))
+        foreach (var table in Enumerable.Range(0, all.Count).GroupBy(place => all[place].Read.Named))
         {
-            WriteItems(writer, table.Key, table.Where(static one => one.IsProcessed && one.Item is not null).Select(static one => one.Read.Project(one.Item!)));
+            writer.WriteStartArray(table.Key);
+            foreach (var place in table.Where(place => all[place] is { IsProcessed: true, Item: not null }))
+            {
+                var (read, item, _) = all[place];
+                if (HeapRoom.Has(RoomFactor * (writer.BytesCommitted + writer.BytesPending)))
+                {
+                    writer.WriteItem(read.Project(item!));
+                }
+                else
+                {
+                    all[place] = (read, item, IsProcessed: false);
+                }
+            }
+
+            writer.WriteEndArray();
         }
 
         writer.WriteEndObject();

@@ -84,7 +84,7 @@ internal sealed class Update
         var next = ApplyToMap(Paths, item, item, ref written);
         return next.Size > DynamoLimits.ItemBytesMax ? throw TooLarge()
             : next.Depth > Limits.ItemDepthMax ? throw Requests.ItemParser.TooDeep()
-            : next;
+            : ItemCodec.Compact(next);
     }
 
     /// <param name="written">Bytes written so far, so that setting one large value in hundreds of places fails early.</param>

@@ -35,6 +35,7 @@ public sealed class Page(PagePlan plan)
     private const int FirstRows = 32;
     private const int RowsMax = 1_000;
 
+    private readonly List<Item> _matches = [];
     private Item? _last;
 
     public bool IsFull => Scanned == plan.Limit || Bytes >= plan.BytesMax;
@@ -45,7 +46,8 @@ public sealed class Page(PagePlan plan)
 
     internal PagePlan Plan => plan;
 
-    internal List<Item> Items { get; } = [];
+    /// <summary>The items to return. They are projected one at a time, because a projection holds decoded values.</summary>
+    internal IEnumerable<Item> Items => _matches.Select(item => plan.Project!(VisiblePartOf(item)));
 
     /// <summary>The unprojected items of an index page, kept only if consumed capacity is to be reported.</summary>
     internal List<Item> Read { get; } = [];
@@ -61,21 +63,22 @@ public sealed class Page(PagePlan plan)
 
     public void Add(Item item)
     {
-        // A local index fetches unprojected attributes from the table; a global index does not.
-        var seen = plan.Index is { Definition.IsGlobal: true } index ? index.Project(item) : item;
         (_last, Scanned, Bytes) = (item, Scanned + 1, Bytes + item.Size);
         if (plan is { Index: not null, Report: not CapacityReport.None })
         {
             Read.Add(item);
         }
 
-        if (plan.Filter?.Holds(seen) != false)
+        if (plan.Filter?.Holds(VisiblePartOf(item)) != false)
         {
             Count++;
-            if (plan.Project is { } show)
+            if (plan.Project is not null)
             {
-                Items.Add(show(seen));
+                _matches.Add(item);
             }
         }
     }
+
+    /// <summary>A local index fetches unprojected attributes from the table; a global index does not.</summary>
+    private Item VisiblePartOf(Item item) => plan.Index is { Definition.IsGlobal: true } index ? index.Project(item) : item;
 }

@@ -92,6 +92,7 @@ internal sealed class PageBinder
         var plan = binder.Plan(new ReadCommand
         {
             Table = binder.Rows.StorageId,
+            EndsAfterOnePage = true,
             NowSeconds = scope.Now.ToUnixTimeSeconds(),
             PartitionKey = partition,
             Token = Model.Keys.Partitioner.TokenOf(partition.Span),
@@ -122,6 +123,7 @@ internal sealed class PageBinder
         return binder.Plan(new ReadCommand
         {
             Table = binder.Rows.StorageId,
+            EndsAfterOnePage = true,
             NowSeconds = scope.Now.ToUnixTimeSeconds(),
             Token = after,
             EndToken = last,

@@ -6,6 +6,8 @@ using Coterie.Cluster.Metadata;
 using Coterie.Dynamo;
 using Coterie.Dynamo.Answers;
 using Coterie.Dynamo.Signing;
+using Coterie.Host.Admin;
+using Coterie.Model.Pooling;
 using Coterie.Node;
 using Coterie.Server.Cql.Connections;
 using Coterie.Server.Dynamo;
@@ -50,7 +52,8 @@ internal sealed class DynamoRequests(CoterieNode node, SignatureGate? gate, Dyna
         }
 
         var body = answer.Body;
-        if (ContentCoding.ForResponse(request.Headers.AcceptEncoding is [var accepted, ..] ? accepted : null, body.Length) is { } coding)
+        if (ContentCoding.ForResponse(request.Headers.AcceptEncoding is [var accepted, ..] ? accepted : null, body.Length) is { } coding
+            && HeapRoom.Has(2L * body.Length))
         {
             body = coding.Compress(body.Span);
             response.Headers.ContentEncoding = coding.Name;
@@ -67,7 +70,12 @@ internal sealed class DynamoRequests(CoterieNode node, SignatureGate? gate, Dyna
         response.ContentLength = body.Length;
         response.Headers["x-amzn-RequestId"] = string.Create(CultureInfo.InvariantCulture, $"{_run}{Interlocked.Increment(ref _count):x16}");
         response.Headers["x-amz-crc32"] = Crc32.HashToUInt32(body.Span).ToString(CultureInfo.InvariantCulture);
-        await response.Body.WriteAsync(body);
+
+        // Kestrel copies all of a write into its own buffers before it waits for the client.
+        for (var sent = 0; sent < body.Length; sent += Limits.FlushedBytesMax)
+        {
+            await response.Body.WriteAsync(body.Slice(sent, Math.Min(Limits.FlushedBytesMax, body.Length - sent)));
+        }
     }
 
     private async Task<DynamoAnswer> TakeAsync(HttpContext context)
@@ -146,7 +154,7 @@ internal sealed class DynamoRequests(CoterieNode node, SignatureGate? gate, Dyna
             && !(Uri.TryCreate(page, UriKind.Absolute, out var origin) && origin.IsLoopback) && !_origins.Contains(page);
 
     /// <summary>
-    /// Serves load balancer probes as ScyllaDB's Alternator does: <c>/</c> reports whether the node is serving, and <c>/localnodes</c>
+    /// Serves load balancer probes as ScyllaDB's Alternator does: <c>/</c> reports whether the node can serve, and <c>/localnodes</c>
     /// lists a data centre's healthy nodes.
     /// </summary>
     private Task AnswerGetAsync(HttpContext context)
@@ -161,9 +169,9 @@ internal sealed class DynamoRequests(CoterieNode node, SignatureGate? gate, Dyna
         if (request.Path == "/")
         {
             response.ContentType = "text/plain; charset=utf-8";
-            var isSick = node.RefusesClients;
-            response.StatusCode = isSick ? StatusCodes.Status503ServiceUnavailable : StatusCodes.Status200OK;
-            return response.WriteAsync($"{(isSick ? "sick" : "healthy")}: {request.Host}");
+            var problem = node.RefusesClients ? "sick" : ClusterReports.SeesMajority(metadata, node.Liveness!) ? null : "no majority";
+            response.StatusCode = problem is null ? StatusCodes.Status200OK : StatusCodes.Status503ServiceUnavailable;
+            return response.WriteAsync($"{problem ?? "healthy"}: {request.Host}");
         }
 
         var (datacenter, rack) = (request.Query["dc"].FirstOrDefault() ?? metadata.Nodes[node.Id].Datacenter, request.Query["rack"].FirstOrDefault());

@@ -1,7 +1,9 @@
 using System.Runtime.InteropServices;
 using Coterie.Cluster.Metadata;
 using Coterie.Host.Configuration;
+using Coterie.Model.Pooling;
 using Coterie.Storage;
+using Coterie.Storage.Rocks;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Console;
 
@@ -43,6 +45,8 @@ public static partial class NodeHost
 
         directory.WritePid();
         using var memory = new IdleMemory(TimeProvider.System);
+        NativeHeap.FitTo(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes);
+        HeapRoom.ReleaseWhenShort(memory, NativeHeap.Trim);
         using var signals = new StopSignals();
         if (arguments.ExitWithParent)
         {

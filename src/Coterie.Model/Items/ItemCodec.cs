@@ -19,7 +19,10 @@ public static class ItemCodec
     private const int DigitsBytesMax = 16;
 
     /// <summary>The maximum nesting depth when decoding. Requests have a lower limit, so a stored item that is deeper must be corrupt.</summary>
-    private const int DepthMax = 2 * Limits.ItemDepthMax;
+    internal const int DepthMax = 2 * Limits.ItemDepthMax;
+
+    /// <summary>Smaller items are not worth encoding a second time.</summary>
+    private const int CompactedBytesMin = 4096;
 
     /// <param name="key">The key attributes, which are omitted from the cell.</param>
     public static void Write(IBufferWriter<byte> destination, StoredItem stored, Item key)
@@ -77,6 +80,20 @@ public static class ItemCodec
         return new StoredItem(item) { Entries = ImmutableCollectionsMarshal.AsImmutableArray(entries), Intent = hold };
     }
 
+    /// <summary>Returns an equal item, which is encoded if it is large and has many values.</summary>
+    public static Item Compact(Item item)
+    {
+        if (item.Size < CompactedBytesMin)
+        {
+            return item;
+        }
+
+        var bytes = new ArrayBufferWriter<byte>();
+        WriteItem(bytes, item, Item.Empty);
+        var reader = new ByteReader(bytes.WrittenSpan);
+        return TryReadEncoded(ref reader, bytes.WrittenMemory, Item.Empty) ?? item;
+    }
+
     internal static void WriteItem(IBufferWriter<byte> destination, Item item, Item key)
     {
         destination.WriteVariable((uint)(item.Count - key.Count));
@@ -110,6 +127,9 @@ public static class ItemCodec
             case ItemKind.M:
                 WriteItem(destination, value.Members, Item.Empty);
                 break;
+            case var _ when value.Encoded is { } encoded:
+                destination.Write(encoded.Bytes.Span);
+                break;
             case not ItemKind.NULL:
                 destination.WriteVariable((uint)value.Elements.Length);
                 foreach (var element in value.Elements)
@@ -126,7 +146,15 @@ public static class ItemCodec
         }
     }
 
-    internal static Item ReadItem(ref ByteReader reader, ReadOnlyMemory<byte> cell, Item key, int depth = 1)
+    internal static Item ReadItem(ref ByteReader reader, ReadOnlyMemory<byte> cell, Item key) =>
+        TryReadEncoded(ref reader, cell, key) ?? ReadItem(ref reader, cell, key, depth: 1);
+
+    internal static MalformedDataException TooDeep() => new($"an item of more than {DepthMax} levels");
+
+    private static Item? TryReadEncoded(ref ByteReader reader, ReadOnlyMemory<byte> cell, Item key) =>
+        EncodedValue.TryRead(ref reader, cell, ItemKind.M, key, depth: 0) is { } encoded ? Item.Of(encoded) : null;
+
+    private static Item ReadItem(ref ByteReader reader, ReadOnlyMemory<byte> cell, Item key, int depth)
     {
         var count = reader.ReadCount(reader.Remaining, "attributes");
         var attributes = new Dictionary<string, ItemValue>(count + key.Count);
@@ -143,9 +171,9 @@ public static class ItemCodec
         return new Item(attributes);
     }
 
-    private static ItemValue ReadValue(ref ByteReader reader, ReadOnlyMemory<byte> cell, ItemKind kind, int depth) => kind switch
+    internal static ItemValue ReadValue(ref ByteReader reader, ReadOnlyMemory<byte> cell, ItemKind kind, int depth) => kind switch
     {
-        _ when depth > DepthMax => throw new MalformedDataException($"an item of more than {DepthMax} levels"),
+        _ when depth > DepthMax => throw TooDeep(),
         ItemKind.S or ItemKind.B when reader.ReadBlock(reader.Remaining, "value").Length is var length => ItemValue.OfBytes(kind, cell.Slice(reader.Position - length, length)),
         ItemKind.N => ItemValue.Of(ReadNumber(ref reader)),
         ItemKind.BOOL => ItemValue.Of(reader.ReadBoolean("value")),
@@ -166,7 +194,7 @@ public static class ItemCodec
         return ItemValue.OfOrdered(kind, ImmutableCollectionsMarshal.AsImmutableArray(elements));
     }
 
-    private static ItemNumber ReadNumber(ref ByteReader reader)
+    internal static ItemNumber ReadNumber(ref ByteReader reader)
     {
         var exponent = (short)reader.ReadUInt16();
         try
@@ -185,5 +213,5 @@ public static class ItemCodec
         Encoding.UTF8.GetBytes(text, destination);
     }
 
-    private static string ReadText(ref ByteReader reader) => Encoding.UTF8.GetString(reader.ReadBlock(reader.Remaining, "name"));
+    internal static string ReadText(ref ByteReader reader) => Encoding.UTF8.GetString(reader.ReadBlock(reader.Remaining, "name"));
 }

@@ -1,6 +1,6 @@
-using System.Buffers;
 using System.Text.Encodings.Web;
 using System.Text.Json;
+using Coterie.Model.Pooling;
 
 namespace Coterie.Model.Items;
 
@@ -14,13 +14,13 @@ public static class ItemJson
 
     public static byte[] ToUtf8(Item item)
     {
-        var bytes = new ArrayBufferWriter<byte>();
+        var bytes = new ResultBuffer();
         using (var writer = new Utf8JsonWriter(bytes, Options))
         {
             writer.WriteItem(item);
         }
 
-        return bytes.WrittenSpan.ToArray();
+        return HeapRoom.Copy(bytes.Written.Span);
     }
 
     public static void WriteItem(this Utf8JsonWriter writer, string property, Item item)
@@ -71,9 +71,19 @@ public static class ItemJson
             default:
                 Action<Utf8JsonWriter, ItemValue> write = value.Kind == ItemKind.L ? WriteTyped : WriteBare;
                 writer.WriteStartArray();
-                foreach (var element in value.Elements)
+                if (value.Encoded is { } encoded)
                 {
-                    write(writer, element);
+                    foreach (var element in encoded.ReadElements())
+                    {
+                        write(writer, element);
+                    }
+                }
+                else
+                {
+                    foreach (var element in value.Elements)
+                    {
+                        write(writer, element);
+                    }
                 }
 
                 writer.WriteEndArray();

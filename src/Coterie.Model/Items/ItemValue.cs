@@ -7,7 +7,7 @@ namespace Coterie.Model.Items;
 public sealed class ItemValue : IEquatable<ItemValue>
 {
     /// <summary>The size overhead that DynamoDB counts for a list or map, in addition to one byte per element.</summary>
-    private const int DocumentBytes = 3;
+    internal const int DocumentBytes = 3;
 
     private readonly object? _content;
 
@@ -35,7 +35,7 @@ public sealed class ItemValue : IEquatable<ItemValue>
     public bool IsTrue => _content is true;
 
     /// <summary>The elements of a list, or of a set sorted by <see cref="Order"/>.</summary>
-    public ImmutableArray<ItemValue> Elements => (ImmutableArray<ItemValue>)_content!;
+    public ImmutableArray<ItemValue> Elements => Encoded?.Elements ?? (ImmutableArray<ItemValue>)_content!;
 
     public Item Members => (Item)_content!;
 
@@ -46,17 +46,21 @@ public sealed class ItemValue : IEquatable<ItemValue>
         ItemKind.N => Number.Size,
         ItemKind.BOOL or ItemKind.NULL => 1,
         ItemKind.M => DocumentBytes + Members.Count + Members.Size,
+        _ when Encoded is { } encoded => encoded.Size,
         ItemKind.L => DocumentBytes + Elements.Length + Elements.Sum(static element => element.Size),
         _ => Elements.Sum(static element => element.Size),
     };
 
     /// <summary>The nesting depth: 1 for everything except a non-empty list or map.</summary>
-    public int Depth => 1 + Kind switch
+    public int Depth => Encoded?.Depth ?? 1 + Kind switch
     {
         ItemKind.M => Members.Depth,
         ItemKind.L when !Elements.IsEmpty => Elements.Max(static element => element.Depth),
         _ => 0,
     };
+
+    /// <summary>The content of a list or set that has not been decoded; otherwise null.</summary>
+    internal EncodedValue? Encoded => _content as EncodedValue;
 
     public static ItemValue Of(string text) => OfBytes(ItemKind.S, Encoding.UTF8.GetBytes(text));
 
@@ -85,6 +89,7 @@ public sealed class ItemValue : IEquatable<ItemValue>
     public bool Equals(ItemValue? other) => other is not null && Kind == other.Kind && Kind switch
     {
         ItemKind.S or ItemKind.B => Bytes.Span.SequenceEqual(other.Bytes.Span),
+        _ when Encoded is { } encoded && other.Encoded is { } others && encoded.Bytes.Span.SequenceEqual(others.Bytes.Span) => true,
         ItemKind.L or ItemKind.SS or ItemKind.NS or ItemKind.BS => Elements.AsSpan().SequenceEqual(other.Elements.AsSpan()),
         _ => Equals(_content, other._content),
     };
@@ -99,6 +104,8 @@ public sealed class ItemValue : IEquatable<ItemValue>
         hash.AddBytes(Bytes.Span);
         return hash.ToHashCode();
     }
+
+    internal static ItemValue OfEncoded(ItemKind kind, EncodedValue encoded) => new(kind, kind == ItemKind.M ? Item.Of(encoded) : encoded);
 
     /// <summary>Creates a list or set without sorting; a set's elements must already be sorted and distinct.</summary>
     internal static ItemValue OfOrdered(ItemKind kind, ImmutableArray<ItemValue> elements) => new(kind, elements);

@@ -23,6 +23,14 @@ public sealed class BoundedPool<T>(int capacity, Func<T> create)
         return item;
     }
 
+    public void Clear()
+    {
+        while (_kept.TryDequeue(out _))
+        {
+            Interlocked.Decrement(ref _count);
+        }
+    }
+
     public void Return(T item)
     {
         if (Interlocked.Increment(ref _count) > capacity)

@@ -54,6 +54,6 @@ public static class PooledArray
         Return(released);
     }
 
-    /// <summary>Releases the pooled large arrays. Called when the process is idle.</summary>
+    /// <summary>Releases the pooled large arrays. Called when the process is idle or short of memory.</summary>
     public static void ReleaseLarge() => Large.Clear();
 }

@@ -84,7 +84,7 @@ public sealed class ReadCommand
     /// <summary>Whether a replica may omit a row that it has, so that replies cannot be merged as they are.</summary>
     public bool OmitsRows => IsLiveOnly || Filters.Count > 0;
 
-    /// <summary>Whether a read of one partition ends with the first page that has a live row, which bounds its size. Not sent to replicas.</summary>
+    /// <summary>Whether a read ends with the first full page that has a live row, which bounds its size. Not sent to replicas.</summary>
     public bool EndsAfterOnePage { get; init; }
 
     /// <summary>The table's schema if it has dropped columns; otherwise null. The coordinator uses it to hide rows that have only dropped columns, which
@@ -240,6 +240,7 @@ public sealed class ReadCommand
         Filters = Filters,
         FiltersSuffice = FiltersSuffice,
         IsLiveOnly = IsLiveOnly,
+        EndsAfterOnePage = EndsAfterOnePage,
         DroppedFrom = DroppedFrom,
     };
 }

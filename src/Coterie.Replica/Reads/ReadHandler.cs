@@ -43,6 +43,9 @@ public sealed class ReadHandler : IRequestHandler
         Snapshots = new ReadSnapshots(engine, notes, _time);
         _pool = new BoundedPool<ReadWork>(
             Limits.ReplicaPooledMax, () => new ReadWork(this, engine, new ReadSource(engine, rows, notes), _tables, guards.Indexes));
+
+        // After a burst, thousands of pooled reads may each keep the buffers of a reply.
+        HeapRoom.ReleaseWhenShort(this, _pool.Clear);
     }
 
     /// <summary>The storage writer must notify this of every batch.</summary>
@@ -101,10 +104,11 @@ public sealed class ReadHandler : IRequestHandler
     {
         var work = _pool.Rent();
         var status = work.TryRead(head, command, cachedOnly, out var bytes);
-        answer = bytes.ToArray();
+        var hasRoom = HeapRoom.HasForPart(bytes.Length);
+        answer = hasRoom ? bytes.ToArray() : [];
         work.Clear();
         _pool.Return(work);
-        return status;
+        return hasRoom ? status : ReplyStatus.Overloaded;
     }
 
     /// <summary>Returns the horizon for a read. Call it before reading, so that the rows read include every deletion created before the horizon.</summary>

@@ -63,6 +63,12 @@ public sealed class DynamoFrontend
 
             throw DynamoException.LimitExceeded("The table is being changed by too many requests at once");
         }
+        catch (OutOfMemoryException full)
+        {
+            // A write may have been applied before its response proved too large.
+            var refusal = DynamoException.Throttled(full.Message);
+            return DynamoAnswer.Of(kind == RequestKind.Write ? refusal.AsPossiblyApplied() : refusal);
+        }
         catch (Exception e)
         {
             return DynamoAnswer.Of(kind != RequestKind.Other && e is DynamoException { Status: >= 500 } && await DeletedTableAsync(request) is { } deleted ? deleted : Failed(request, e));
@@ -219,7 +225,7 @@ public sealed class DynamoFrontend
         {
             DynamoException known => known,
             ClientErrorException { Code: ErrorCode.Unauthorized } => new DynamoException(DynamoException.AccessDeniedType, e.Message),
-            ClientErrorException { Code: ErrorCode.Overloaded } or InsufficientMemoryException => DynamoException.Throttled(e.Message),
+            ClientErrorException { Code: ErrorCode.Overloaded } => DynamoException.Throttled(e.Message),
             MetadataUnavailableException { Unconfirmed: not null } => DynamoException.Unavailable(e.Message),
             MetadataUnavailableException => DynamoException.Internal($"Tables cannot be changed now: {e.Message}"),
             OperationCanceledException or ObjectDisposedException =>

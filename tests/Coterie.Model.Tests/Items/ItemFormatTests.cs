@@ -39,6 +39,36 @@ public sealed class ItemFormatTests
     ];
 
     [Fact]
+    public void An_item_with_many_values_is_read_without_decoding_them_and_equals_the_written_one()
+    {
+        var numbers = Enumerable.Range(0, 300).ToList();
+        var list = ItemValue.OfList([.. numbers.Select(static _ => ItemValue.Of(OfEachKind))]);
+        var item = new Item(new(OfEachKind.Attributes)
+        {
+            ["lists"] = ItemValue.OfList([ItemValue.Null, list, ItemValue.OfList([])]),
+            ["set"] = ItemValue.OfSet(ItemKind.NS, numbers.Select(static number => ItemValue.Of(number))),
+            ["map"] = ItemValue.Of(new Item(numbers.ToDictionary(static number => $"ü{number}", static _ => ItemValue.True))),
+            ["strings"] = ItemValue.OfList([.. Enumerable.Repeat(ItemValue.Of("a"), 100_000)]),
+        });
+        var (cell, again) = (new ArrayBufferWriter<byte>(), new ArrayBufferWriter<byte>());
+        ItemCodec.Write(cell, new StoredItem(item) { Intent = new ItemIntent("t", Attempt, true, item) }, Key);
+
+        var before = GC.GetAllocatedBytesForCurrentThread();
+        var stored = ItemCodec.Read(cell.WrittenMemory, Key);
+        Assert.Equal("für", stored.Item!["s"]!.Text);
+        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 2 * cell.WrittenCount);
+
+        ItemCodec.Write(again, stored, Key);
+        Assert.Equal(cell.WrittenSpan, again.WrittenSpan);
+        foreach (var read in new[] { stored.Item, stored.Intent!.Item!, ItemCodec.Compact(item) })
+        {
+            Assert.Equal((item, item.Size, item.Depth), (read, read.Size, read.Depth));
+            Assert.All(item.Attributes.Keys, at => Assert.Equal((item[at]!.Size, item[at]!.Depth), (read[at]!.Size, read[at]!.Depth)));
+            Assert.Equal(ItemJson.ToUtf8(item), ItemJson.ToUtf8(read));
+        }
+    }
+
+    [Fact]
     public void The_encoding_matches_the_golden_file() => GoldenFile.Check("items.txt",
     [
         .. Cells.Select(static cell => $"{cell.Name} {Convert.ToHexString(Encode(cell.Stored))}"),

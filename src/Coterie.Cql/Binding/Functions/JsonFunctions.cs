@@ -3,6 +3,7 @@ using Coterie.Cql.Json;
 using Coterie.Cql.Plans;
 using Coterie.Cql.Syntax;
 using Coterie.Model.Items;
+using Coterie.Model.Pooling;
 using Coterie.Model.Types;
 
 namespace Coterie.Cql.Binding.Functions;
@@ -10,6 +11,9 @@ namespace Coterie.Cql.Binding.Functions;
 /// <summary>toJson and fromJson; and item_json, for the items of DynamoDB's API.</summary>
 internal static class JsonFunctions
 {
+    /// <summary>An estimate of the most memory that a byte of an item takes when decoded. Any blob may be passed as an item.</summary>
+    private const int DecodedBytesPerByte = 100;
+
     public static BoundTerm? TryBind(FunctionArguments arguments)
     {
         if (arguments.Name == "item_json")
@@ -25,7 +29,7 @@ internal static class JsonFunctions
 
         arguments.Require(1);
         var value = CallsIn(arguments.Function) <= Limits.JsonCallsMax ? arguments.Infer(0) : throw new CqlInvalidException($"toJson can be nested {Limits.JsonCallsMax} deep at most");
-        return arguments.Compute(NativeType.Text, [value], values => Encoding.UTF8.GetBytes(TextOf(value.Type, values[0])), takesNull: true);
+        return arguments.Compute(NativeType.Text, [value], values => JsonOf(value.Type, values[0]), takesNull: true);
     }
 
     public static bool IsFromJson(FunctionTerm function) => function.Name is "fromjson" or "from_json";
@@ -51,6 +55,7 @@ internal static class JsonFunctions
     /// <summary>The item as JSON, without its key. Null if the cell has only a write intent for a new item.</summary>
     private static byte[]? JsonOfItem(byte[] cell)
     {
+        HeapRoom.Require((long)DecodedBytesPerByte * cell.Length);
         try
         {
             return ItemCodec.Read(cell, Item.Empty).Item is { } item ? ItemJson.ToUtf8(item) : null;
@@ -61,16 +66,16 @@ internal static class JsonFunctions
         }
     }
 
-    private static string TextOf(CqlType type, byte[]? value)
+    private static byte[] JsonOf(CqlType type, byte[]? value)
     {
         if (value is null)
         {
-            return "null";
+            return [.. "null"u8];
         }
 
         var json = new StringBuilder();
         JsonText.Write(json, type, value);
-        return json.ToString();
+        return JsonText.ToUtf8(json);
     }
 
     private static bool IsToJson(Term term) => term is FunctionTerm { Name: "tojson" or "to_json" };

@@ -27,9 +27,7 @@ public sealed class ClientRequest
         _pool = pool;
         _continuation = Finish;
         Mutations = new MutationSet(Charge);
-
-        // Charge twice the size, because the rows are later copied into the response.
-        Rows = new FrameWriter { Growing = bytes => Charge(2 * bytes) };
+        Rows = new FrameWriter { Growing = ChargeRows };
     }
 
     public FrameHeader Header { get; private set; }
@@ -188,6 +186,13 @@ public sealed class ClientRequest
     {
         _pool.Budget.Return(bytes);
         _charged -= bytes;
+    }
+
+    private void ChargeRows(long size, long nextSize)
+    {
+        // The growth beyond a normal response is charged twice, because the rows are later copied into the response.
+        Charge(2 * (nextSize - Math.Max(size, Limits.CqlAnswerBytesAhead)));
+        HeapRoom.Require(nextSize);
     }
 
     private void Finish()

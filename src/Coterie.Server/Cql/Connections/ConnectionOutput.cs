@@ -41,7 +41,7 @@ internal sealed class ConnectionOutput
         /// <summary>The connection is closed: the response is dropped.</summary>
         Closed,
 
-        /// <summary>The client is not reading its responses, so the connection must be aborted.</summary>
+        /// <summary>The unread responses are over their limit or do not fit in the heap, so the connection must be aborted.</summary>
         OverLimit,
     }
 
@@ -63,7 +63,15 @@ internal sealed class ConnectionOutput
                 return AppendResult.OverLimit;
             }
 
-            PooledArray.Reserve(ref _filling, _filled, frames.Length);
+            try
+            {
+                PooledArray.Reserve(ref _filling, _filled, frames.Length);
+            }
+            catch (OutOfMemoryException)
+            {
+                return AppendResult.OverLimit;
+            }
+
             frames.CopyTo(_filling.AsSpan(_filled));
             _filled += frames.Length;
             wakes = _flusherSleeps;

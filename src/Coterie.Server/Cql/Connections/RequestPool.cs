@@ -1,9 +1,10 @@
+using Coterie.Model.Pooling;
 using Coterie.Model.Threading;
 
 namespace Coterie.Server.Cql.Connections;
 
 /// <summary>A node's pool of reusable request objects, and the memory budget for those in use.</summary>
-internal sealed class RequestPool(RequestBudget budget)
+internal sealed class RequestPool
 {
     private const int KeptMax = 2 * LoadShedder.InFlightMin;
 
@@ -13,7 +14,13 @@ internal sealed class RequestPool(RequestBudget budget)
     private readonly TrackedLock _gate = new();
     private readonly Stack<ClientRequest> _free = [];
 
-    public RequestBudget Budget { get; } = budget;
+    public RequestPool(RequestBudget budget)
+    {
+        Budget = budget;
+        HeapRoom.ReleaseWhenShort(this, Clear);
+    }
+
+    public RequestBudget Budget { get; }
 
     public ClientRequest Rent()
     {
@@ -43,6 +50,14 @@ internal sealed class RequestPool(RequestBudget budget)
             {
                 _free.Push(request);
             }
+        }
+    }
+
+    private void Clear()
+    {
+        using (_gate.Enter())
+        {
+            _free.Clear();
         }
     }
 }

@@ -154,6 +154,7 @@ internal sealed class SelectExecutor(CqlServices services)
         var state = page.Rest is { } rest
             ? Paging().Write(rest, statement.Id, statement.Values, statement.Compiled.Table!.Id, statement.Compiled.Metadata.FormatLevel)
             : [];
+        HeapRoom.Require(request.Rows.WrittenCount);
         Answer.Begin(request, page.Report, statement.Compiled.Metadata);
         RowsMessage.Write(
             request.Response,

@@ -1,0 +1,135 @@
+using System.Collections.Immutable;
+using System.Runtime.InteropServices;
+using Coterie.Model.Wire;
+
+namespace Coterie.Model.Items;
+
+/// <summary>
+/// An item with many values, or a large map, list or set in one, kept as it is stored. Decoded values are objects, many times larger than
+/// their bytes. So they are decoded on demand, one level at a time, and only weakly referenced: a request holds only the stored size.
+/// </summary>
+internal sealed class EncodedValue
+{
+    /// <summary>An item, or a part of an encoded one, with at most this many values is decoded at once.</summary>
+    private const int DecodedValuesMax = 256;
+
+    private readonly ItemKind _kind;
+    private readonly Item _key;
+    private WeakReference<object>? _decoded;
+
+    private EncodedValue(ItemKind kind, Item key) => (_kind, _key) = (kind, key);
+
+    /// <summary>The validated bytes. Those of an item lack its key attributes.</summary>
+    public ReadOnlyMemory<byte> Bytes { get; private init; }
+
+    /// <summary><see cref="Item.Size"/> for an item or a map; otherwise <see cref="ItemValue.Size"/>.</summary>
+    public int Size { get; private init; }
+
+    /// <inheritdoc cref="ItemValue.Depth"/>
+    public int Depth { get; private init; }
+
+    public Dictionary<string, ItemValue> Attributes => Cached(static encoded => encoded.ReadAttributes());
+
+    public ImmutableArray<ItemValue> Elements =>
+        ImmutableCollectionsMarshal.AsImmutableArray(Cached(static encoded => encoded.ReadElements().ToArray()));
+
+    /// <summary>Reads a value without decoding it. If it holds only a few values, returns null and reads nothing.</summary>
+    /// <param name="kind"><c>M</c> for an item.</param>
+    /// <param name="depth">0 for an item; 1 for a value.</param>
+    public static EncodedValue? TryRead(ref ByteReader reader, ReadOnlyMemory<byte> cell, ItemKind kind, Item key, int depth)
+    {
+        if (reader.Remaining <= DecodedValuesMax || !HasParts(kind))
+        {
+            return null;
+        }
+
+        var ahead = reader;
+        var (size, levels, values) = Measure(ref ahead, kind, depth);
+        if (values <= DecodedValuesMax)
+        {
+            return null;
+        }
+
+        var bytes = cell[reader.Position..ahead.Position];
+        var overhead = kind == ItemKind.M ? ItemValue.DocumentBytes + reader.ReadCount(reader.Remaining, "attributes") : 0;
+        reader = ahead;
+        return new EncodedValue(kind, key) { Bytes = bytes, Size = key.Size + size - overhead, Depth = levels };
+    }
+
+    /// <summary>Decodes the elements of a list or set one by one, and keeps none.</summary>
+    public IEnumerable<ItemValue> ReadElements()
+    {
+        var reader = new ByteReader(Bytes.Span);
+        reader.ReadCount(reader.Remaining, "elements");
+        for (var rest = Bytes[reader.Position..]; !rest.IsEmpty;)
+        {
+            var next = new ByteReader(rest.Span);
+            var element = ReadPart(ref next, rest);
+            rest = rest[next.Position..];
+            yield return element;
+        }
+    }
+
+    private static bool HasParts(ItemKind kind) => kind is ItemKind.L or ItemKind.M or ItemKind.SS or ItemKind.NS or ItemKind.BS;
+
+    /// <summary>Validates and skips a value. Returns its size and depth as <see cref="ItemValue"/> has them, and counts values.</summary>
+    private static (int Size, int Depth, int Values) Measure(ref ByteReader reader, ItemKind kind, int depth)
+    {
+        if (depth > ItemCodec.DepthMax)
+        {
+            throw ItemCodec.TooDeep();
+        }
+
+        if (!HasParts(kind))
+        {
+            var bytes = kind is ItemKind.S or ItemKind.B ? reader.ReadBlock(reader.Remaining, "value").Length
+                : kind is ItemKind.N ? ItemCodec.ReadNumber(ref reader).Size
+                : ItemCodec.ReadValue(ref reader, cell: default, kind, depth).Size;
+            return (bytes, 1, 1);
+        }
+
+        var count = reader.ReadCount(reader.Remaining, "elements");
+        var (size, deepest, values) = (0, 0, 1);
+        for (var i = 0; i < count; i++)
+        {
+            size += kind == ItemKind.M ? reader.ReadBlock(reader.Remaining, "name").Length : 0;
+            var part = Measure(ref reader, kind.IsSet ? kind.Element : (ItemKind)reader.ReadByte(), depth + 1);
+            (size, deepest, values) = (size + part.Size, Math.Max(deepest, part.Depth), values + part.Values);
+        }
+
+        return kind.IsSet ? (size, 1, values) : (ItemValue.DocumentBytes + count + size, 1 + deepest, values);
+    }
+
+    private Dictionary<string, ItemValue> ReadAttributes()
+    {
+        var attributes = _key.Copy();
+        var reader = new ByteReader(Bytes.Span);
+        var count = reader.ReadCount(reader.Remaining, "attributes");
+        attributes.EnsureCapacity(attributes.Count + count);
+        for (var i = 0; i < count; i++)
+        {
+            attributes[ItemCodec.ReadText(ref reader)] = ReadPart(ref reader, Bytes);
+        }
+
+        return attributes;
+    }
+
+    private ItemValue ReadPart(ref ByteReader reader, ReadOnlyMemory<byte> cell)
+    {
+        var kind = _kind.IsSet ? _kind.Element : (ItemKind)reader.ReadByte();
+        return TryRead(ref reader, cell, kind, Item.Empty, depth: 1) is { } encoded
+            ? ItemValue.OfEncoded(kind, encoded)
+            : ItemCodec.ReadValue(ref reader, cell, kind, depth: 1);
+    }
+
+    private T Cached<T>(Func<EncodedValue, T> decode)
+        where T : class
+    {
+        if (_decoded is null || !_decoded.TryGetTarget(out var decoded))
+        {
+            _decoded = new WeakReference<object>(decoded = decode(this));
+        }
+
+        return (T)decoded;
+    }
+}
