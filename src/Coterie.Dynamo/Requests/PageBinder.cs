@@ -92,7 +92,7 @@ internal sealed class PageBinder
         var plan = binder.Plan(new ReadCommand
         {
             Table = binder.Rows.StorageId,
-            EndsAfterOnePage = true,
+            EndsAfterOnePage = binder._index is null,
             NowSeconds = scope.Now.ToUnixTimeSeconds(),
             PartitionKey = partition,
             Token = Model.Keys.Partitioner.TokenOf(partition.Span),
@@ -123,7 +123,7 @@ internal sealed class PageBinder
         return binder.Plan(new ReadCommand
         {
             Table = binder.Rows.StorageId,
-            EndsAfterOnePage = true,
+            EndsAfterOnePage = binder._index is null,
             NowSeconds = scope.Now.ToUnixTimeSeconds(),
             Token = after,
             EndToken = last,
