@@ -379,6 +379,9 @@ public static class Limits
     /// <summary>Feeds and streams, including those that are turned off. Each has two hidden tables.</summary>
     public const int FeedsMax = 200;
 
+    /// <summary>Remembered ids of tables that had a feed and can no longer be undropped. The oldest is forgotten to make room.</summary>
+    public const int RetiredTableIdsMax = 10_000;
+
     /// <summary>Streams of one DynamoDB table: the open one, and those that were closed within the last day.</summary>
     public const int ItemStreamsMax = 16;
 

@@ -1,5 +1,6 @@
 using System.Net;
 using Coterie.Host.Start;
+using Coterie.Model.Metadata;
 using Microsoft.Extensions.Logging;
 
 namespace Coterie.Testing;
@@ -40,6 +41,8 @@ public sealed class CoterieClusterNode
     public bool IsRunning => _running is not null;
 
     internal NodeAddresses Addresses { get; }
+
+    internal ClusterMetadata Metadata => _running?.Metadata ?? ClusterMetadata.Empty;
 
     /// <summary>The node if it is running and neither paused nor cut off; otherwise null.</summary>
     internal EmbeddedNode? Reachable => _faults is { IsPaused: false, IsCutOff: false } ? _running : null;

@@ -178,8 +178,25 @@ public sealed class FeedProcessorTests(Database database) : IAsyncLifetime
         await Assert.ThrowsAnyAsync<CoterieException>(() => old.Run);
         Assert.All(old.Handled, static id => Assert.InRange(id, 0, 4));
         _instances.Remove(old);
+        var report = await FailureAsync(Start());
+        await Db.ExecuteAsync(CqlStatement.FromText(report[report.IndexOf("DELETE", StringComparison.Ordinal)..]), Cancel);
         var fresh = Start();
         await UntilAsync(() => fresh.Handled.Count == 6);
+    }
+
+    [Fact]
+    public async Task Checkpoints_for_a_dropped_table_of_another_name_are_not_reported()
+    {
+        await CreateAsync(shards: 1);
+        await InsertAsync(0, 1);
+        await Db.ExecuteAsync($$"""CREATE TABLE {{_keyspace}}.u (id int PRIMARY KEY) WITH feed = {'shards': 1}""", Cancel);
+        var other = Start(new(new(Db, "u", Feed.Keyspace), "p"));
+        await UntilAsync(async () => await LeasesAsync() is [(not null, _)]);
+        await other.StopAsync();
+        await Db.ExecuteAsync($"DROP TABLE {_keyspace}.u", Cancel);
+
+        var instance = Start();
+        await UntilAsync(() => instance.Handled.Count == 1);
     }
 
     [Theory]
@@ -188,6 +205,13 @@ public sealed class FeedProcessorTests(Database database) : IAsyncLifetime
     [InlineData(10, 86_401)]
     public Task Times_that_cannot_work_are_refused(int interval, int lease) => Assert.ThrowsAsync<ArgumentOutOfRangeException>(
         () => Start(new(Feed, "p") { Interval = TimeSpan.FromSeconds(interval), LeaseDuration = TimeSpan.FromSeconds(lease) }).Run);
+
+    private async Task<string> FailureAsync(Instance instance)
+    {
+        await UntilAsync(() => instance.Run.IsCompleted, mayEnd: true);
+        _instances.Remove(instance);
+        return (await Assert.ThrowsAsync<FeedCursorException>(() => instance.Run)).Message;
+    }
 
     private Task UntilAsync(Func<bool> condition, bool mayEnd = false) => UntilAsync(() => Task.FromResult(condition()), mayEnd);
 

@@ -1,8 +1,8 @@
 namespace Coterie.Clients.Feeds;
 
 /// <summary>
-/// A feed cannot be followed without missing records: those after the cursor have expired, or the cursor is of another table. Take each
-/// shard's newest number, rebuild what you derive from the table, and follow the feed from those numbers.
+/// A feed cannot be followed without missing changes: the records after the cursor have expired, the feed was off, or the cursor is of
+/// another table. Take each shard's newest number, rebuild what you derive from the table, and follow the feed from those numbers.
 /// </summary>
 /// <param name="message">Which cursor it is, and why it is not valid.</param>
 /// <param name="inner">The server's error, if it refused the cursor.</param>

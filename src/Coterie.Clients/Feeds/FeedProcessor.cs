@@ -17,7 +17,7 @@ namespace Coterie.Clients.Feeds;
 public sealed class FeedProcessor<[DynamicallyAccessedMembers(TypeShape.Members)] T>(
     FeedReader<T> feed, string name, string table = "feed_leases", string? keyspace = null)
 {
-    private readonly string _table = CqlText.Name(keyspace ?? feed.Keyspace, table);
+    private readonly string _keyspace = keyspace ?? feed.Keyspace;
 
     /// <summary>Gives the first checkpoint of a shard that has none. The default is 0, which is valid only while no record has expired.</summary>
     public Func<FeedShard, long> Start { get; init; } = static _ => 0;
@@ -30,8 +30,10 @@ public sealed class FeedProcessor<[DynamicallyAccessedMembers(TypeShape.Members)
     /// </summary>
     public TimeSpan LeaseDuration { get; init; } = TimeSpan.FromSeconds(20);
 
+    private string Leases => CqlText.Name(_keyspace, table);
+
     /// <summary>Creates the table for leases and checkpoints if it does not exist.</summary>
-    public Task CreateTableAsync(CancellationToken cancellationToken = default) => feed.Db.ExecuteAsync(LeaseTable.Definition(_table), cancellationToken);
+    public Task CreateTableAsync(CancellationToken cancellationToken = default) => feed.Db.ExecuteAsync(LeaseTable.Definition(Leases), cancellationToken);
 
     /// <summary>Runs one instance until it is cancelled or fails. In both cases, it then stores its checkpoints and releases its shards.</summary>
     /// <param name="handle">
@@ -39,7 +41,9 @@ public sealed class FeedProcessor<[DynamicallyAccessedMembers(TypeShape.Members)
     /// After a <see cref="NotAppliedException"/> or an <see cref="UnknownOutcomeException"/>, the record comes again. Any other exception ends the run.
     /// </param>
     /// <param name="cancellationToken">Stops the instance. The task then completes without an error.</param>
-    /// <exception cref="FeedCursorException">A start is not valid, the checkpoints were deleted, the records after one have expired, or the table was replaced.</exception>
+    /// <exception cref="FeedCursorException">
+    /// A start is not valid; or the checkpoints were deleted, have expired, are at a break, or belong to an earlier table with this name.
+    /// </exception>
     public async Task RunAsync(Func<FeedRecord<T>, CancellationToken, Task> handle, CancellationToken cancellationToken)
     {
         ArgumentException.ThrowIfNullOrEmpty(name);
@@ -73,15 +77,37 @@ public sealed class FeedProcessor<[DynamicallyAccessedMembers(TypeShape.Members)
         var shards = await feed.ShardsAsync(cancellationToken);
         var id = new byte[16];
         feed.Db.Runner.Topology.Environment.Random.NextBytes(id);
-        var leases = new LeaseTable(feed.Db, _table, name, await TableIdAsync(cancellationToken), new Guid(id));
+        var leases = new LeaseTable(feed.Db, Leases, name, await TableIdAsync(cancellationToken), new Guid(id));
         var stored = await leases.ReadAsync(cancellationToken);
+        var (followed, hasNames) = (CqlText.Name(feed.Keyspace, feed.Table), await HasNamesAsync(cancellationToken));
+        if (stored.Count == 0 && await leases.FindEarlierAsync(followed, hasNames, cancellationToken) is { } earlier)
+        {
+            throw new FeedCursorException(
+                $"The processor {name} has checkpoints for an earlier table, so {followed} was restored or created again. "
+                + "Rebuild what it derives. Then give it another name, or remove them: "
+                + $"DELETE FROM {Leases} WHERE processor = {CqlText.Text(name)} AND table_id = {earlier}");
+        }
+
         foreach (var (shard, start) in shards.ExceptBy(stored.Select(static lease => lease.Shard), static shard => shard.Shard).Select(StartOf).ToList())
         {
             await leases.AddAsync(shard, start);
         }
 
+        if (hasNames)
+        {
+            await leases.NameAsync(followed);
+        }
+
         return leases;
     }
+
+    /// <summary>Whether the lease table has the column for the names of tables. One that version 0.10.0 has created does not.</summary>
+    private async Task<bool> HasNamesAsync(CancellationToken cancellationToken) => await feed.Db.QueryFirstOrDefaultAsync<string>(
+        $"""
+        SELECT kind FROM system_schema.columns
+        WHERE keyspace_name = {_keyspace} AND table_name = {table} AND column_name = 'table_name'
+        """,
+        cancellationToken) is not null;
 
     private (int Shard, long Start) StartOf(FeedShard shard) => Start(shard) is var start && start >= shard.Oldest - 1 && start <= shard.Newest
         ? (shard.Shard, start)
@@ -89,7 +115,6 @@ public sealed class FeedProcessor<[DynamicallyAccessedMembers(TypeShape.Members)
             $"The processor {name} cannot start at {start} in shard {shard.Shard} of {feed.Keyspace}.{feed.Table}: {nameof(Start)} must return {shard.Oldest - 1} to {shard.Newest}");
 
     /// <exception cref="NotAppliedException">The table is dropped, or the node does not have its schema yet.</exception>
-    private async Task<Guid> TableIdAsync(CancellationToken cancellationToken) => await feed.Db.QueryFirstOrDefaultAsync<Guid?>(
-        $"SELECT id FROM system_schema.tables WHERE keyspace_name = {feed.Keyspace} AND table_name = {feed.Table}", cancellationToken)
+    private async Task<Guid> TableIdAsync(CancellationToken cancellationToken) => await feed.TableIdAsync(cancellationToken)
         ?? throw new NotAppliedException($"The node does not know the table {feed.Keyspace}.{feed.Table}");
 }

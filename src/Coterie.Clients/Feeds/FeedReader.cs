@@ -49,7 +49,7 @@ public sealed class FeedReader<[DynamicallyAccessedMembers(TypeShape.Members)] T
     /// <param name="shard">The shard, from 0.</param>
     /// <param name="after">The number of the last record that was handled, or 0. Null starts at the oldest record that is kept.</param>
     /// <param name="cancellationToken">Ends the enumeration.</param>
-    /// <exception cref="FeedCursorException">The next record has expired, the cursor is beyond the newest, or the table was replaced.</exception>
+    /// <exception cref="FeedCursorException">The cursor has expired, is at a break or beyond the newest, or of a former table.</exception>
     public IAsyncEnumerable<FeedRecord<T>> FollowAsync(int shard, long? after, CancellationToken cancellationToken = default) =>
         MergeAsync([(shard, after)], tableId: null, cancellationToken);
 
@@ -59,7 +59,7 @@ public sealed class FeedReader<[DynamicallyAccessedMembers(TypeShape.Members)] T
     /// a number that you have stored.
     /// </param>
     /// <param name="cancellationToken">Ends the enumeration.</param>
-    /// <exception cref="FeedCursorException">A shard's next record has expired, its cursor is beyond the newest, or the table was replaced.</exception>
+    /// <exception cref="FeedCursorException">A cursor has expired, is at a break or beyond the newest, or of a former table.</exception>
     public async IAsyncEnumerable<FeedRecord<T>> FollowAsync(Func<FeedShard, long?> after, [EnumeratorCancellation] CancellationToken cancellationToken = default)
     {
         var shards = await db.RetryAsync(() => ShardsAsync(cancellationToken), cancellationToken).ConfigureAwait(Scheduling.IsOwn);
@@ -69,6 +69,10 @@ public sealed class FeedReader<[DynamicallyAccessedMembers(TypeShape.Members)] T
             yield return record;
         }
     }
+
+    /// <summary>Returns null if the table is dropped, or the node does not have its schema yet.</summary>
+    internal async Task<Guid?> TableIdAsync(CancellationToken cancellationToken) => await db.QueryFirstOrDefaultAsync<Guid?>(
+        $"SELECT id FROM system_schema.tables WHERE keyspace_name = {Keyspace} AND table_name = {table}", cancellationToken);
 
     /// <summary>Reads one page of the records after a cursor.</summary>
     internal async Task<Page> ReadAsync(int shard, long? after, CancellationToken cancellationToken)
@@ -85,10 +89,11 @@ public sealed class FeedReader<[DynamicallyAccessedMembers(TypeShape.Members)] T
         }
     }
 
-    /// <param name="tableId">The table that the cursors belong to; null for that of each shard's first record.</param>
+    /// <param name="tableId">The table that the cursors belong to; null for the one that has the name now.</param>
     internal async IAsyncEnumerable<FeedRecord<T>> MergeAsync(
         (int Shard, long? After)[] cursors, Guid? tableId, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
+        tableId ??= await db.RetryAsync(() => TableIdAsync(cancellationToken), cancellationToken).ConfigureAwait(Scheduling.IsOwn);
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         var pollers = cursors.ToDictionary(static cursor => cursor.Shard, cursor => new ShardPoller<T>(this, cursor.Shard, cursor.After, tableId));
         var pages = pollers.Values.Select(poller => poller.NextAsync(stop.Token)).ToList();

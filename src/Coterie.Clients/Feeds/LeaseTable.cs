@@ -12,6 +12,7 @@ internal sealed class LeaseTable(CoterieClient db, string table, string processo
     private const string Partition = "WHERE processor = ? AND table_id = ?";
 
     private static readonly RequestOptions Serial = new() { Consistency = Consistency.Serial };
+    private static readonly RequestOptions Quorum = new() { Consistency = Consistency.Quorum };
 
     private long _beats;
 
@@ -21,11 +22,34 @@ internal sealed class LeaseTable(CoterieClient db, string table, string processo
 
     public static CqlStatement Definition(string table) => CqlStatement.FromText(
         $"CREATE TABLE IF NOT EXISTS {table} (processor text, table_id uuid, shard int, owner uuid, checkpoint bigint, beats map<uuid, bigint> STATIC, "
-        + "PRIMARY KEY ((processor, table_id), shard))");
+        + "table_name text STATIC, PRIMARY KEY ((processor, table_id), shard))");
 
     public ValueTask<List<Lease>> ReadAsync(CancellationToken cancellationToken) => db
         .QueryAsync<Lease>(CqlStatement.FromText($"SELECT * FROM {table} {Partition} AND shard >= 0", processor, tableId), Serial, cancellationToken)
         .ToListAsync(cancellationToken);
+
+    /// <summary>Finds the id of an earlier table with this name for which the processor has checkpoints; null if there is none.</summary>
+    /// <remarks>Checkpoints from version 0.10.0 have no name. They count if their table no longer exists.</remarks>
+    /// <param name="hasNames">Whether the lease table has the column for names.</param>
+    public async Task<Guid?> FindEarlierAsync(string name, bool hasNames, CancellationToken cancellationToken)
+    {
+        var select = CqlStatement.FromText(
+            $"SELECT table_id, {(hasNames ? "table_name" : "(text) null")} FROM {table} WHERE processor = ? AND shard = 0 ALLOW FILTERING",
+            processor);
+        var others = await db.QueryAsync<(Guid Id, string? Name)>(select, Quorum, cancellationToken).ToListAsync(cancellationToken);
+        others.RemoveAll(other => other.Id == tableId || (other.Name ?? name) != name);
+        if (others.Exists(static other => other.Name is null))
+        {
+            var live = await db.QueryAsync<Guid>($"SELECT id FROM system_schema.tables", cancellationToken).ToListAsync(cancellationToken);
+            others.RemoveAll(other => other.Name is null && live.Contains(other.Id));
+        }
+
+        return others is [var earlier, ..] ? earlier.Id : null;
+    }
+
+    /// <summary>Records the name of the table whose feed is processed.</summary>
+    public Task<bool> NameAsync(string name) =>
+        WriteAsync($"UPDATE {table} SET table_name = ? {Partition} IF table_name != ?", name, processor, tableId, name);
 
     public Task<bool> AddAsync(int shard, long checkpoint) =>
         WriteAsync($"INSERT INTO {table} (processor, table_id, shard, checkpoint) VALUES (?, ?, ?, ?) IF NOT EXISTS", processor, tableId, shard, checkpoint);

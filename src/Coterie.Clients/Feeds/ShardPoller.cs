@@ -33,7 +33,8 @@ internal sealed class ShardPoller<[DynamicallyAccessedMembers(TypeShape.Members)
                 after = last.Number;
                 return (tableId ??= readFrom) == readFrom
                     ? records
-                    : throw new FeedCursorException($"The table {feed.Keyspace}.{feed.Table} was dropped and created again, so its cursors are not valid");
+                    : throw new FeedCursorException(
+                        $"The table {feed.Keyspace}.{feed.Table} was dropped and created again, or restored, so its cursors are not valid");
             }
         }
     }

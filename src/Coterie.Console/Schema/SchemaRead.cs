@@ -29,7 +29,7 @@ internal static class SchemaRead
         var read = columns.Select(static row => new SchemaColumn(row[0], row[1], int.Parse(row[2], CultureInfo.InvariantCulture), row[3], row[4])).OrderBy(Rank).ThenBy(static one => one.Position)
             .ThenBy(static one => one.Name, StringComparer.Ordinal).ToList();
         var heeded = Options(options);
-        var dynamoDbName = Extension(options, ItemSchema.Extension);
+        var dynamoDbName = Extensions(options).GetValueOrDefault(ItemSchema.Extension);
         return new SchemaTable(keyspace, name, read, heeded, isSystem || dynamoDbName is not null ? null : SchemaCql.Table(keyspace, name, read, heeded)) { DynamoDbName = dynamoDbName };
     }
 
@@ -69,27 +69,18 @@ internal static class SchemaRead
         options["gc_grace_seconds"] = row[2];
         options["read_repair"] = CqlText.Text(row[3]);
         options["speculative_retry"] = CqlText.Text(row[4]);
-        if (Extension(row, "timestamps") is not null)
+        foreach (var (name, value) in TableOption.InExtensions(Extensions(row)))
         {
-            options["timestamps"] = CqlText.Text("server");
-        }
-
-        if (Extension(row, "feed") is { } feed)
-        {
-            options["feed"] = feed;
-        }
-
-        if (Extension(row, "conflicts") is { } conflicts)
-        {
-            options["conflicts"] = CqlText.Text(conflicts);
+            options[name] = value;
         }
 
         return options;
     }
 
-    /// <summary>Decodes a table extension's blob as text; null if the table does not have the extension.</summary>
-    private static string? Extension(IReadOnlyList<string> row, string key) =>
-        SchemaText.Map(row[5]).FirstOrDefault(one => one.Key == key).Value is ['0', 'x', .. var digits] ? Encoding.UTF8.GetString(Convert.FromHexString(digits)) : null;
+    /// <summary>Decodes the blobs of a table's extensions as text.</summary>
+    private static Dictionary<string, string> Extensions(IReadOnlyList<string> row) => SchemaText.Map(row[5])
+        .Where(static one => one.Value is ['0', 'x', ..])
+        .ToDictionary(static one => one.Key, static one => Encoding.UTF8.GetString(Convert.FromHexString(one.Value[2..])));
 
     private static int Rank(SchemaColumn column) => column.Kind switch { "partition_key" => 0, "clustering" => 1, "static" => 2, _ => 3 };
 }

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Coterie.Cql.Plans;
 using Coterie.Cql.Syntax;
 using Coterie.Model.Metadata;
+using Coterie.Model.Schema;
 
 namespace Coterie.Cql.Binding;
 
@@ -52,18 +53,10 @@ internal static class AlterTableBinder
             throw new CqlConfigurationException("Cannot alter table id.");
         }
 
-        var given = options.Aggregate(GivenOptions.None, static (all, option) => all | option.Name switch
+        var given = options.Aggregate(GivenOptions.None, static (all, option) => all | TableOption.Named(option.Name) switch
         {
-            "comment" => GivenOptions.Comment,
-            "gc_grace_seconds" => GivenOptions.GcGrace,
-            "default_time_to_live" => GivenOptions.DefaultTimeToLive,
-            "read_repair" => GivenOptions.ReadRepair,
-            "timestamps" => GivenOptions.Timestamps,
-            "conflicts" => throw new CqlConfigurationException(
-                "Cannot alter the option 'conflicts': the stored rows have the timestamps of the rule that they were written under. "
-                + "Create another table and copy them"),
-            "speculative_retry" => GivenOptions.SpeculativeRetry,
-            _ => GivenOptions.None,
+            { WhyFixed: { } reason } => throw new CqlConfigurationException($"Cannot alter the option '{option.Name}': {reason}"),
+            var known => known?.Flag ?? GivenOptions.None,
         });
         return new SetTableOptions(values, given);
     }

@@ -1,5 +1,4 @@
 using Coterie.Cql.Plans;
-using Coterie.Model.Items;
 using Coterie.Model.Metadata;
 using Coterie.Model.Schema;
 
@@ -9,7 +8,7 @@ namespace Coterie.Cql.Binding;
 internal static class ItemTableRules
 {
     public static Plan Check(Plan plan, ClusterMetadata metadata) => Changed(plan, metadata).FirstOrDefault(static table => table.Options.Items is not null) is { } items
-        ? throw new CqlInvalidException($"Table {items.Keyspace}.{items.Name} belongs to {(ItemSchema.IsInternal(items) ? "Coterie itself" : "DynamoDB's API")}: CQL can read it, but not change it")
+        ? throw new CqlInvalidException($"Table {items.Keyspace}.{items.Name} belongs to {(items.IsCompanion() ? "Coterie itself" : "DynamoDB's API")}: CQL can read it, but not change it")
         : plan;
 
     private static IEnumerable<TableSchema> Changed(Plan plan, ClusterMetadata metadata) => plan switch
@@ -20,7 +19,7 @@ internal static class ItemTableRules
         SchemaPlan { Change: TruncateTable truncate } => Named(metadata, truncate.Keyspace, truncate.Name),
         SchemaPlan { Change: CreateIndex create } => Named(metadata, create.Keyspace, create.Table),
         SchemaPlan { Change: DropIndex drop } => metadata.Keyspaces.GetValueOrDefault(drop.Keyspace)?.Tables.Values.Where(table => table.Indexes.ContainsKey(drop.Name)) ?? [],
-        SchemaPlan { Change: DropTable drop } when metadata.Table(drop.Keyspace, drop.Name) is { } table && ItemSchema.IsInternal(table) => [table],
+        SchemaPlan { Change: DropTable drop } when metadata.Table(drop.Keyspace, drop.Name) is { } table && table.IsCompanion() => [table],
         _ => [],
     };
 

@@ -102,6 +102,11 @@ internal static class SchemaBinder
         var options = TableOptionsBinder.Bind(create.Options, out var id);
         options = options.Feed is { IsOn: false } ? options with { Feed = null } : options;
         var table = new TableSchema(keyspace, create.Table.Name, id ?? scope.Ids.NextGuid(), default, columns.DrainToImmutable(), options);
+        if (id is not null && scope.Metadata.Table(keyspace, table.Name) is null && new TableIds(scope.Metadata).Problem(table) is { } used)
+        {
+            throw new CqlInvalidException(used);
+        }
+
         return Plan(new CreateTable(table, create.IfNotExists), "CREATED", keyspace, create.Table.Name);
     }
 

@@ -36,7 +36,7 @@ internal static class TableOptionsBinder
         return bound;
     }
 
-    private static TableOptions Apply(TableOptions bound, OptionSyntax option) => option.Name switch
+    private static TableOptions Apply(TableOptions bound, OptionSyntax option) => TableOption.Named(option.Name)?.Name switch
     {
         "comment" => bound with { Comment = OptionValues.Constant(option) },
         "gc_grace_seconds" => bound with { GcGrace = TimeSpan.FromSeconds(OptionValues.Integer(option, 0)) },

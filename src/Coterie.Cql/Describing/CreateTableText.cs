@@ -1,5 +1,6 @@
 using System.Globalization;
 using Coterie.Model.Items;
+using Coterie.Model.Metadata;
 using Coterie.Model.Schema;
 using Coterie.Model.Time;
 using Coterie.Model.Types;
@@ -25,7 +26,7 @@ internal static class CreateTableText
     /// because a key attribute's name could contain the end of a block comment.</summary>
     public static string OfItems(TableSchema table, bool withId)
     {
-        var what = ItemSchema.IsInternal(table) ? "belongs to Coterie itself" : $"is {CqlText.Text(ItemSchema.NameOf(table))} in DynamoDB's API";
+        var what = table.IsCompanion() ? "belongs to Coterie itself" : $"is {CqlText.Text(ItemSchema.NameOf(table))} in DynamoDB's API";
         return $"-- This table {what}, and cannot be recreated with CQL. Structure, for reference:\nTABLE {Definition(table, withId, [Comment(table.Options)])}".ReplaceLineEndings("\n-- ");
     }
 
@@ -94,19 +95,9 @@ internal static class CreateTableText
         yield return $"min_index_interval = {shown.Int("min_index_interval", 128)}";
         yield return $"read_repair = '{shown.ReadRepair}'";
         yield return $"speculative_retry = '{shown.SpeculativeRetry}'";
-        if (options.Timestamps == TimestampSource.Server)
+        foreach (var (name, value) in TableOption.InExtensions(TableOption.ExtensionsOf(options)))
         {
-            yield return "timestamps = 'server'";
-        }
-
-        if (options.Conflicts == ConflictRule.AddWins)
-        {
-            yield return "conflicts = 'add_wins'";
-        }
-
-        if (options.Feed is { IsOn: true } feed)
-        {
-            yield return $"feed = {feed.Text}";
+            yield return $"{name} = {value}";
         }
     }
 

@@ -31,7 +31,7 @@ internal abstract class KeyedPlan : ModificationPlan
     private WriteTimestamp AddWinsTimestamp => this is DeletionPlan ? AddWins.Deleted : AddWins.Inserted;
 
     /// <summary>The mark for a new mutation; null unless the table's feed is on.</summary>
-    public FeedMark? NextMark() => Table.Options.Feed is { IsOn: true } feed ? new FeedMark(feed.Id, Ids.NextGuid()) : null;
+    public FeedMark? NextMark() => Table.Options.Feed is { IsOn: true } feed ? FeedMark.Of(feed.Id, feed.Period, Ids.NextGuid()) : null;
 
     public sealed override void AppendTo(MutationSet mutations, BoundValues values, in StampContext stamp, IReadOnlyList<PartitionRows> prior)
     {

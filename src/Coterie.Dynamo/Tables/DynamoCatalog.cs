@@ -19,7 +19,7 @@ public sealed class DynamoCatalog
             {
                 var table = new DynamoTable(keyspace, schema, role => byRole[role].First());
                 _byId[schema.StorageId] = table;
-                if (!ItemSchema.IsInternal(schema) && ItemSchema.Keyspaces.Contains(keyspace.Name))
+                if (!schema.IsCompanion() && ItemSchema.Keyspaces.Contains(keyspace.Name))
                 {
                     _byName.TryAdd(table.Name, table);
                 }

@@ -1,6 +1,5 @@
 using System.Security.Cryptography;
 using System.Text;
-using Coterie.Model.Items;
 using Coterie.Model.Metadata;
 using Coterie.Model.Schema;
 
@@ -35,7 +34,7 @@ internal sealed record RestoreMark(string Backup, string? Replaces)
 
     /// <summary>Returns the restorable tables. DynamoDB indexes are rebuilt instead, and transaction records are obsolete.</summary>
     public static IEnumerable<TableSchema> TablesOf(ClusterMetadata metadata) =>
-        metadata.Keyspaces.Values.SelectMany(static keyspace => keyspace.Tables.Values).Where(static table => !ItemSchema.IsInternal(table));
+        metadata.Keyspaces.Values.SelectMany(static keyspace => keyspace.VisibleTables);
 
     /// <summary>Derives a restored table's id, which still identifies the table as restored after the marker is removed. The first bytes are shared by all
     /// tables of one restore, and the rest identify the source rows.</summary>

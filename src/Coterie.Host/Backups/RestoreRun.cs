@@ -92,7 +92,7 @@ internal sealed class RestoreRun(RestoreRequest request, CoterieNode node, strin
                 stores.Add(part.Node, Open(part));
             }
 
-            var schema = new RestoredSchema(changer, () => node.Metadata, plan.Metadata);
+            var schema = new RestoredSchema(changer, () => node.Metadata, plan.Metadata, time, Note);
             await steps.RunAsync(schema, (place, created) => FillAsync(place, steps, created, stores, cancellationToken), Finish, cancellationToken);
         }
         finally
@@ -126,6 +126,14 @@ internal sealed class RestoreRun(RestoreRequest request, CoterieNode node, strin
             rows, RowContent.Of(table, Counted(table), keyspace.IsLeaderBased ? now : null), created.StorageId, now, keyspace.IsLeaderBased ? LeaderRowBytesMax : RowBytesMax);
         var writer = new RestoreWriter(node, datacenter, keyspace, created, time, written => Advance(place, written));
         await writer.WriteAsync(living.Next, cancellationToken);
+    }
+
+    private void Note(string note)
+    {
+        using (_lock.Enter())
+        {
+            _notes = [.. _notes, note];
+        }
     }
 
     private void Finish(int place)

@@ -19,12 +19,13 @@ internal sealed class RestoreSteps
 
     private readonly RestorePlan _plan;
     private readonly ClusterMetadata _cluster;
+    private readonly TableIds _ids;
     private readonly List<RestoreStep> _left = [];
     private readonly List<RestoredTable> _finished = [];
 
     public RestoreSteps(RestorePlan plan, ClusterMetadata cluster)
     {
-        (_plan, _cluster) = (plan, cluster);
+        (_plan, _cluster, _ids) = (plan, cluster, new TableIds(cluster));
         var begun = plan.Tables.ToDictionary(static table => table, table => MarkedFor(table).FirstOrDefault(there => IsOf(there.Id, table, there)));
         var runs = begun.Values.OfType<TableSchema>().Select(static there => there.Id).ToList();
         IsResumed = runs.Count > 0;
@@ -61,6 +62,7 @@ internal sealed class RestoreSteps
         .. _finished.Select(static table => $"{table.FullName} was already restored, and is left as it is"),
         .. _plan.Notes,
         .. _plan.Tables.Select(static table => table.Schema.Keyspace).Distinct().Select(ReplicationNote).OfType<string>(),
+        .. _plan.Tables.Select(static table => table.Schema.Keyspace).Distinct().Select(ConsistencyNote).OfType<string>(),
     ];
 
     /// <summary>Returns the steps for the backup that an interrupted run of this request used, or else for the latest one.</summary>
@@ -170,7 +172,17 @@ internal sealed class RestoreSteps
 
     private bool IsOf(Guid run, RestoredTable table, TableSchema there) => there.Id == IdOf(run, table);
 
-    private Guid IdOf(Guid run, RestoredTable table) => RestoreMark.IdOf(run, $"{_plan.Backup} {table.Schema.Id} {table.Schema.StorageId.Value} {table.FullName}");
+    /// <summary>If this run has restored the table before, and that one was dropped with its feed, the table gets another id.</summary>
+    private Guid IdOf(Guid run, RestoredTable table)
+    {
+        var id = RestoreMark.IdOf(run, $"{_plan.Backup} {table.Schema.Id} {table.Schema.StorageId.Value} {table.FullName}");
+        while (_ids.IsOfDroppedFeed(id))
+        {
+            id = RestoreMark.IdOf(run, id.ToString());
+        }
+
+        return id;
+    }
 
     /// <param name="names">The names that the restore already uses. The new name is added to them.</param>
     private string TemporaryNameFor(RestoredTable table, HashSet<(string Keyspace, string Name)> names)
@@ -184,6 +196,16 @@ internal sealed class RestoreSteps
                 return name;
             }
         }
+    }
+
+    private string? ConsistencyNote(string keyspace)
+    {
+        var (then, now) = (_plan.Metadata.Keyspaces[keyspace], _cluster.Keyspaces.GetValueOrDefault(keyspace));
+        return now is null || now.Consistency == then.Consistency
+            ? null
+            : $"keyspace {keyspace} has consistency = '{Of(now)}' here, and had '{Of(then)}' in the backup";
+
+        static string Of(KeyspaceSchema schema) => schema.IsLeaderBased ? "global" : "eventual";
     }
 
     /// <summary>

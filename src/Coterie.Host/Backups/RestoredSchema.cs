@@ -1,14 +1,15 @@
 using Coterie.Cluster.Metadata;
-using Coterie.Model.Items;
 using Coterie.Model.Metadata;
 using Coterie.Model.Schema;
 using Coterie.Model.Types;
 
 namespace Coterie.Host.Backups;
 
-/// <summary>Creates the target tables of a restore, along with any missing keyspaces, types and indexes.</summary>
+/// <summary>Creates the target tables of a restore, along with any missing keyspaces, types and companions.</summary>
 /// <param name="from">The metadata of the backup.</param>
-internal sealed class RestoredSchema(IMetadataChanger changer, Func<ClusterMetadata> metadata, ClusterMetadata from)
+/// <param name="note">Reports a result that the operator may not expect.</param>
+internal sealed class RestoredSchema(
+    IMetadataChanger changer, Func<ClusterMetadata> metadata, ClusterMetadata from, TimeProvider time, Action<string> note)
 {
     /// <summary>Creates the step's target table, and returns its schema in the cluster.</summary>
     /// <exception cref="BackupException">The cluster rejected a change.</exception>
@@ -17,24 +18,16 @@ internal sealed class RestoredSchema(IMetadataChanger changer, Func<ClusterMetad
         var (table, name) = (step.Table.Schema, step.Target);
         await CreateKeyspaceAsync(from.Keyspaces[table.Keyspace], cancellationToken);
 
-        // The restored table has no feed or stream: its numbers would start again, and readers would take their old cursors for valid.
-        var role = table.Options.Items is ItemTable items ? items with { Streams = [] } : table.Options.Items;
-        var options = table.Options with { Comment = CanMark ? step.Mark.Comment : step.Table.Comment, Feed = null, Items = role };
+        // The feed or stream starts after the rows are written, so that no reader takes a half filled table as its starting point.
+        var options = Companions.WithoutHistory(table.Options) with { Comment = CanMark ? step.Mark.Comment : step.Table.Comment };
         await ChangeAsync(new CreateTable(new TableSchema(table.Keyspace, name, step.Id, default, table.Columns, options), IfNotExists: true), cancellationToken);
 
         // Check the table's id and types again: restoring earlier tables may have taken a long time since the plan was validated.
         Current(step);
         RestoreSteps.CheckTypes(metadata().Keyspaces[table.Keyspace], table);
-        foreach (var index in table.Indexes.Values)
+        while (Companions.BeforeRows(table, Current(step), metadata().Keyspaces[table.Keyspace]) is { } change)
         {
-            // Index names are unique per keyspace, and the table being replaced may still use this name. The index then gets a default name.
-            var keyspace = metadata().Keyspaces[table.Keyspace];
-            var there = keyspace.Tables[name].Indexes.Values.Any(one => one.Column == index.Column && one.Target == index.Target && one.Kind == index.Kind);
-            if (!there)
-            {
-                var isFree = keyspace.Tables.Values.All(one => !one.Indexes.ContainsKey(index.Name));
-                await ChangeAsync(new CreateIndex(table.Keyspace, name, isFree ? index : index with { Name = "" }, IfNotExists: true), cancellationToken);
-            }
+            await ChangeAsync(change, cancellationToken);
         }
 
         return Current(step);
@@ -53,7 +46,12 @@ internal sealed class RestoredSchema(IMetadataChanger changer, Func<ClusterMetad
 
         if (filled is not null)
         {
-            await RebuildItemIndexesAsync(step, cancellationToken);
+            for (var then = Current(step); Companions.AfterRows(then, Current(step)) is { } change;)
+            {
+                await ChangeAsync(change, cancellationToken);
+            }
+
+            await StartHistoryAsync(step, cancellationToken);
         }
 
         if (name != step.Target)
@@ -63,19 +61,37 @@ internal sealed class RestoredSchema(IMetadataChanger changer, Func<ClusterMetad
 
         if (CanMark)
         {
-            await ChangeAsync(new AlterTable(table.Keyspace, name, IfExists: false, new SetTableOptions(table.Options with { Comment = comment, Feed = null }, GivenOptions.Comment)), cancellationToken);
+            var unmark = new SetTableOptions(new TableOptions { Comment = comment }, GivenOptions.Comment);
+            await ChangeAsync(new AlterTable(table.Keyspace, name, IfExists: false, unmark), cancellationToken);
         }
     }
 
-    /// <summary>Rebuilds the DynamoDB indexes, because items are restored without their index entries.</summary>
-    private async Task RebuildItemIndexesAsync(RestoreStep step, CancellationToken cancellationToken)
+    /// <summary>Starts the table's feed or stream again. A refusal is only reported, so that the rows can still be restored.</summary>
+    private async Task StartHistoryAsync(RestoreStep step, CancellationToken cancellationToken)
     {
-        var before = (Current(step).Options.Items as ItemTable)?.Generation;
-        while (Current(step) is { Options.Items: ItemTable { Indexes.IsEmpty: false } items } table && items.Indexes.Any(index => index.Generation <= before))
+        var (table, name) = (step.Table.Schema, step.Table.FullName);
+        if (Companions.HistoryOf(table) is not { } history)
         {
-            var next = items with { Indexes = [.. items.Indexes.Select(static index => index with { Generation = ItemIndex.New })] };
-            await ChangeAsync(new ChangeItemTable(table.Keyspace, table.Name, table.Id, next), cancellationToken);
+            return;
         }
+
+        while (Companions.StartHistory(table, Current(step), time.GetUtcNow()) is { } change)
+        {
+            var (outcome, unconfirmed) = await ProposeAsync(change, cancellationToken);
+            if (outcome.Refusal != ChangeRefusal.None)
+            {
+                note($"{name} is restored without its {history}: {outcome.Message}");
+                return;
+            }
+
+            // A replacement gets its name later, so a node that knows it by that name also knows its feed.
+            if (change is AlterTable { StartsFeed: true } && unconfirmed is not null && step.Target == step.Table.Name)
+            {
+                note($"the feed of {name} may miss writes through nodes that have not confirmed it. {unconfirmed}");
+            }
+        }
+
+        note($"{name} has a new {history}, without records of the restored rows: its readers must start again from the table");
     }
 
     private bool CanMark => metadata().FormatLevel >= AlterTable.Since;
@@ -122,12 +138,14 @@ internal sealed class RestoredSchema(IMetadataChanger changer, Func<ClusterMetad
     }
 
     /// <summary>Applies a metadata change. Returns the reason if it is rejected, or null on success.</summary>
-    private async Task<string?> RefusalAsync(MetadataChange change, CancellationToken cancellationToken)
+    private async Task<string?> RefusalAsync(MetadataChange change, CancellationToken cancellationToken) =>
+        (await ProposeAsync(change, cancellationToken)).Outcome is { Refusal: not ChangeRefusal.None } refused ? refused.Message : null;
+
+    private async Task<ChangeResult> ProposeAsync(MetadataChange change, CancellationToken cancellationToken)
     {
         try
         {
-            var result = await changer.ChangeAsync(change, cancellationToken);
-            return result.Outcome.Refusal == ChangeRefusal.None ? null : result.Outcome.Message;
+            return await changer.ChangeAsync(change, cancellationToken);
         }
         catch (MetadataUnavailableException unavailable)
         {

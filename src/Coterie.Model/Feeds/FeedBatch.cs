@@ -1,4 +1,6 @@
 using System.Buffers;
+using Coterie.Model.Metadata;
+using Coterie.Model.Mutations;
 using Coterie.Model.Wire;
 
 namespace Coterie.Model.Feeds;
@@ -9,12 +11,19 @@ namespace Coterie.Model.Feeds;
 public sealed record FeedBatch(long First, long Last, long AppendedAt, long ExpiresAt, IReadOnlyList<ReadOnlyMemory<byte>> Writes) : IWritable
 {
     private const byte Format = 1;
+    private const byte FormatWithPeriod = 2;
 
     /// <summary>A row of the log ends at this size, so that a reader of a few records does not fetch a whole batch.</summary>
     private const int RowBytes = 32 * 1024;
 
     /// <summary>The position of a shard that has no records yet.</summary>
     public static FeedBatch None { get; } = new(1, 0, 0, 0, []);
+
+    /// <summary>The shard's <see cref="FeedOptions.Period"/> after this batch. It never falls.</summary>
+    public int Period { get; init; }
+
+    /// <summary>Whether <see cref="Last"/> is a <i>break</i>: a number without a record, which no read passes.</summary>
+    public bool EndsWithBreak { get; init; }
 
     public int Bytes => Writes.Sum(static write => write.Length);
 
@@ -24,32 +33,66 @@ public sealed record FeedBatch(long First, long Last, long AppendedAt, long Expi
     {
         var reader = new ByteReader(source.Span);
         var (format, writes) = (reader.ReadByte(), new List<ReadOnlyMemory<byte>>());
-        var batch = new FeedBatch(reader.ReadInt64(), reader.ReadInt64(), reader.ReadInt64(), reader.ReadInt64(), writes);
-        while (format == Format && reader.Remaining > 0)
+        if (format is not (Format or FormatWithPeriod))
+        {
+            throw new MalformedDataException($"feed batch format {format}; this node reads {Format} and {FormatWithPeriod}");
+        }
+
+        var batch = new FeedBatch(reader.ReadInt64(), reader.ReadInt64(), reader.ReadInt64(), reader.ReadInt64(), writes)
+        {
+            Period = format == FormatWithPeriod ? reader.ReadInt32() : 0,
+            EndsWithBreak = format == FormatWithPeriod && reader.ReadBoolean("break"),
+        };
+        while (reader.Remaining > 0)
         {
             var length = reader.ReadBlock(Limits.MutationBytesMax, "write of a feed").Length;
             writes.Add(source.Slice(reader.Position - length, length));
         }
 
-        return format == Format ? batch : throw new MalformedDataException($"feed batch format {format}; this node reads {Format}");
+        return batch;
     }
 
     public void Write(IBufferWriter<byte> destination)
     {
-        destination.WriteByte(Format);
+        destination.WriteByte(Period > 0 ? FormatWithPeriod : Format);
         destination.WriteInt64(First);
         destination.WriteInt64(Last);
         destination.WriteInt64(AppendedAt);
         destination.WriteInt64(ExpiresAt);
+        if (Period > 0)
+        {
+            destination.WriteInt32(Period);
+            destination.WriteBoolean(EndsWithBreak);
+        }
+
         foreach (var write in Writes)
         {
             destination.WriteBlock(write.Span);
         }
     }
 
-    /// <summary>Numbers the writes that follow this batch.</summary>
-    public FeedBatch Next(IReadOnlyList<ReadOnlyMemory<byte>> writes, long nowSeconds, int keepSeconds) =>
-        Next(writes) with { AppendedAt = Math.Max(AppendedAt, nowSeconds), ExpiresAt = Math.Max(ExpiresAt, nowSeconds + keepSeconds) };
+    public bool IsBreak(long number) => EndsWithBreak && number == Last;
+
+    /// <summary>Numbers the writes up to the first of a later period. If the first one is such a write, returns only a break.</summary>
+    /// <remarks>
+    /// A late write of an earlier period may have been deleted or truncated while the feed was off. A reader that has started after the
+    /// last break would keep it, so another break follows.
+    /// </remarks>
+    public FeedBatch Next(IReadOnlyList<ReadOnlyMemory<byte>> writes, long nowSeconds, int keepSeconds)
+    {
+        var taken = writes.TakeWhile(write => PeriodOf(write) <= Period).ToList();
+        var next = Next(taken) with
+        {
+            AppendedAt = Math.Max(AppendedAt, nowSeconds),
+            ExpiresAt = Math.Max(ExpiresAt, nowSeconds + keepSeconds),
+        };
+        return taken.Count == 0 && writes.Count > 0 ? next.WithBreak(PeriodOf(writes[0]))
+            : taken.Exists(write => PeriodOf(write) < Period) ? next.WithBreak(Period)
+            : next;
+    }
+
+    /// <summary>Adds a break, after which the shard is in the given period.</summary>
+    public FeedBatch WithBreak(int period) => this with { Last = Last + 1, Period = period, EndsWithBreak = true };
 
     /// <summary>Divides the batch into rows of the log. Every node that finishes the batch must get the same rows.</summary>
     public IEnumerable<FeedBatch> Rows()
@@ -65,8 +108,20 @@ public sealed record FeedBatch(long First, long Last, long AppendedAt, long Expi
                 (writes, bytes) = ([], 0);
             }
         }
+
+        if (EndsWithBreak)
+        {
+            yield return this with { First = Last, Writes = [] };
+        }
     }
 
-    private FeedBatch Next(IReadOnlyList<ReadOnlyMemory<byte>> writes) =>
-        this with { First = Last + 1, Last = Last + writes.Sum(static write => FeedRecords.CountOf(write.Span)), Writes = writes };
+    private static int PeriodOf(ReadOnlyMemory<byte> write) => new MutationReader(write.Span).Mark?.Period ?? 0;
+
+    private FeedBatch Next(IReadOnlyList<ReadOnlyMemory<byte>> writes) => this with
+    {
+        First = Last + 1,
+        Last = Last + writes.Sum(static write => FeedRecords.CountOf(write.Span)),
+        Writes = writes,
+        EndsWithBreak = false,
+    };
 }

@@ -13,8 +13,17 @@ public sealed record FeedOptions(bool IsOn, int Shards, int KeepSeconds)
     public const int DefaultShards = 4;
     public const int DefaultKeepSeconds = 24 * 60 * 60;
 
+    private const byte OnFlag = 1;
+    private const byte PeriodFlag = 2;
+
     /// <summary>The format level that introduced feeds.</summary>
     public static FormatLevel Since { get; } = new(9);
+
+    /// <summary>The format level from which a feed that is turned on again has a break.</summary>
+    public static FormatLevel BreaksSince { get; } = new(10);
+
+    /// <summary>How often the feed was turned on again. In each shard, a break separates the writes of different periods.</summary>
+    public int Period { get; init; }
 
     /// <summary>Identifies the feed. It is the storage id of the pending rows, and the log has the next one. Zero in a statement.</summary>
     public StorageId Id { get; init; }
@@ -22,20 +31,31 @@ public sealed record FeedOptions(bool IsOn, int Shards, int KeepSeconds)
     /// <summary>The option's value in CQL.</summary>
     public string Text => IsOn ? $"{{'keep_seconds': {KeepSeconds}, 'shards': {Shards}}}" : "{}";
 
+    private byte Flags => (byte)((IsOn ? OnFlag : 0) | (Period > 0 ? PeriodFlag : 0));
+
     internal static FeedOptions Read(ref ByteReader reader)
     {
-        var feed = new FeedOptions(reader.ReadBoolean("feed"), reader.ReadUInt16(), reader.ReadInt32()) { Id = new(reader.ReadUInt32()) };
-        return feed is { Shards: <= Limits.FeedShardsMax, KeepSeconds: >= 0 }
+        var flags = reader.ReadByte();
+        var feed = new FeedOptions((flags & OnFlag) != 0, reader.ReadUInt16(), reader.ReadInt32())
+        {
+            Id = new(reader.ReadUInt32()),
+            Period = (flags & PeriodFlag) != 0 ? reader.ReadInt32() : 0,
+        };
+        return feed is { Shards: <= Limits.FeedShardsMax, KeepSeconds: >= 0 } && flags == feed.Flags
             ? feed
-            : throw new MalformedDataException($"a feed of {feed.Shards} shards that keeps records for {feed.KeepSeconds} s");
+            : throw new MalformedDataException($"a feed with flags {flags} and {feed.Shards} shards, kept for {feed.KeepSeconds} s");
     }
 
     internal void Write(IBufferWriter<byte> destination)
     {
-        destination.WriteBoolean(IsOn);
+        destination.WriteByte(Flags);
         destination.WriteUInt16((ushort)Shards);
         destination.WriteInt32(KeepSeconds);
         destination.WriteUInt32(Id.Value);
+        if (Period > 0)
+        {
+            destination.WriteInt32(Period);
+        }
     }
 
     /// <summary>Returns these options with those that a statement gives.</summary>

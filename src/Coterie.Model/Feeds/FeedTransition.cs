@@ -1,3 +1,4 @@
+using Coterie.Model.Formats;
 using Coterie.Model.Items;
 using Coterie.Model.Metadata;
 using Coterie.Model.Schema;
@@ -31,6 +32,12 @@ internal static class FeedTransition
 
         return (metadata, null);
     }
+
+    /// <summary>Begins a new period if the alteration has turned the table's feed on again.</summary>
+    public static TableSchema WithPeriod(TableSchema before, TableSchema altered, FormatLevel level) =>
+        level >= FeedOptions.BreaksSince && before.Options.Feed is { IsOn: false } && altered.Options.Feed is { IsOn: true } feed
+            ? altered.WithOptions(altered.Options with { Feed = feed with { Period = feed.Period + 1 } })
+            : altered;
 
     private static string? Problem(KeyspaceSchema keyspace, TableSchema table)
     {

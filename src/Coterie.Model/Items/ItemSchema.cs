@@ -40,9 +40,6 @@ public static class ItemSchema
     /// <summary>The table's name for DynamoDB clients. A table restored or undropped under another name uses the new name.</summary>
     public static string NameOf(TableSchema table) => table.Options.Items is ItemTable { Name: var name } && CqlName(name) == table.Name ? name : table.Name;
 
-    /// <summary>Whether the table holds index entries or transaction records. Such a table is not backed up or dropped on its own.</summary>
-    public static bool IsInternal(TableSchema table) => table.Options.Items is ItemEntries or ItemTable { Name: Transactions };
-
     public static TableSchema TableOf(string keyspace, Guid id, ItemKeySchema key, ItemTable items)
     {
         ImmutableArray<ColumnSchema> columns =

@@ -23,4 +23,7 @@ public sealed record ChangeOutcome(ClusterMetadata Metadata, bool Changed, Chang
     internal static ChangeOutcome Refused(ClusterMetadata metadata, ChangeRefusal why, string message) => new(metadata, false, why, message);
 
     internal static ChangeOutcome Refused(ClusterMetadata metadata, string message) => Refused(metadata, ChangeRefusal.Invalid, message);
+
+    internal static ChangeOutcome NoStorageIds(ClusterMetadata metadata) =>
+        Refused(metadata, ChangeRefusal.LimitReached, "All storage ids have been given out");
 }

@@ -17,7 +17,7 @@ internal static class IndexChanges
             return (table, create.IfNotExists ? null : $"Index '{Quoted.Of(index.Name)}' already exists");
         }
 
-        if (table.Indexes.Values.FirstOrDefault(one => one.Column == index.Column && one.Target == index.Target && one.Kind == index.Kind) is { } same)
+        if (table.Indexes.Values.FirstOrDefault(index.IsLike) is { } same)
         {
             return (table, create.IfNotExists ? null : $"Index {Quoted.Of(index.Name)} is a duplicate of existing index {same.Name}");
         }

@@ -34,7 +34,7 @@ public static class MetadataCodec
     /// <summary>The encoding version from format level 7: adds the ring state and dropped keyspaces after the roles.</summary>
     private const byte VersionWithRing = 5;
 
-    /// <summary>The encoding version from format level 10: adds the last reset of floors at the end.</summary>
+    /// <summary>The encoding version from format level 10: adds the retired table ids and the last reset of floors at the end.</summary>
     private const byte VersionWithReset = 6;
     private const int NameBytesMax = 65_536;
     private const int LeastNodeBytes = 45;
@@ -299,6 +299,7 @@ public static class MetadataCodec
 
         if (version >= VersionWithReset)
         {
+            DropCodec.WriteRetiredIds(writer, metadata.RetiredTableIds);
             writer.WriteInt64(metadata.FloorReset.Epoch.Value);
             writer.WriteInt64(metadata.FloorReset.Floor.Milliseconds);
         }
@@ -333,6 +334,7 @@ public static class MetadataCodec
 
         if (source[0] >= VersionWithReset)
         {
+            metadata = metadata with { RetiredTableIds = DropCodec.ReadRetiredIds(ref reader) };
             metadata = metadata with { FloorReset = new FloorReset(new Epoch(reader.ReadInt64()), ReadFloor(ref reader)) };
         }
 

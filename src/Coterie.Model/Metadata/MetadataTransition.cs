@@ -20,15 +20,9 @@ public static class MetadataTransition
     {
         var next = metadata with { Epoch = metadata.Epoch.Next };
         var outcome = Apply(change, next);
-        if (outcome.Changed && metadata.FormatLevel >= ItemRole.Since && !ReferenceEquals(outcome.Metadata.Keyspaces, metadata.Keyspaces))
-        {
-            outcome = WithItemTables(next, outcome.Metadata, change);
-        }
-
         if (outcome.Changed && !ReferenceEquals(outcome.Metadata.Keyspaces, metadata.Keyspaces))
         {
-            var (complete, problem) = FeedTransition.Complete(outcome.Metadata);
-            outcome = problem is null ? outcome with { Metadata = complete } : Refused(next, ChangeRefusal.Invalid, problem);
+            outcome = Companions.Complete(next, outcome, change);
         }
 
         if (outcome.Changed && metadata.FormatLevel >= TypeNesting.Since && TypeNesting.Problem(metadata, outcome.Metadata) is { } tooDeep)
@@ -56,13 +50,16 @@ public static class MetadataTransition
             outcome = outcome with { Metadata = GroupCopies.CompleteReplicationChanges(outcome.Metadata) };
         }
 
+        outcome = outcome with { Metadata = TableIds.Retire(metadata, outcome.Metadata) };
+
         // Refuse a change that makes the metadata too large for nodes to load at their next start. Below format level 4 the check is skipped, because
         // older nodes do not make it and all nodes must reach the same result.
         var isTooLarge = outcome.Changed && metadata.FormatLevel >= AlterTable.Since && MetadataCodec.Encode(outcome.Metadata).Length > Limits.MetadataBytesMax;
         if (isTooLarge && DroppedThing.AllOf(outcome.Metadata) is { Count: > 0 } dropped)
         {
             // Live schema takes priority: discard the dropped objects to make room.
-            outcome = outcome with { Metadata = DropTransition.Forget(outcome.Metadata, dropped.Select(static thing => thing.Name)) };
+            var left = DropTransition.Forget(outcome.Metadata, dropped.Select(static thing => thing.Name));
+            outcome = outcome with { Metadata = TableIds.Retire(outcome.Metadata, left) };
             isTooLarge = MetadataCodec.Encode(outcome.Metadata).Length > Limits.MetadataBytesMax;
         }
 
@@ -98,17 +95,6 @@ public static class MetadataTransition
         MembershipChange membership => MembershipTransition.Apply(next, membership),
         _ => Refused(next, ChangeRefusal.Invalid, $"Unknown metadata change {change.GetType().Name}"),
     };
-
-    /// <summary>Updates the tables behind DynamoDB indexes, which count toward the table limit.</summary>
-    private static ChangeOutcome WithItemTables(ClusterMetadata before, ClusterMetadata changed, MetadataChange change)
-    {
-        var followed = ItemTransition.SyncIndexes(changed, change);
-        return followed.NextStorageId < changed.NextStorageId ? NoStorageIds(before)
-            : ItemTransition.SharedName(followed) is { } name ? Refused(before, ChangeRefusal.TableExists, $"Table '{name}' already exists in DynamoDB's API")
-            : followed.Keyspaces.Values.Sum(static keyspace => keyspace.Tables.Count) > Limits.TablesMax
-            ? Refused(before, ChangeRefusal.LimitReached, $"The cluster would have more than {Limits.TablesMax} tables and indexes of items, the most there can be")
-            : Done(followed);
-    }
 
     /// <summary>Also makes replicas refuse requests from earlier epochs, because their read repairs carry void horizons.</summary>
     private static ChangeOutcome Reset(ClusterMetadata metadata, ResetFloors reset) => Done(metadata with
@@ -263,7 +249,7 @@ public static class MetadataTransition
         table = TypeChanges.Current(keyspace, table);
         if ((SchemaNames.TableProblem(table.Name, metadata.FormatLevel) ?? SchemaRules.TableProblem(table)
             ?? AddWins.Problem(keyspace, table) ?? SchemaRules.CounterProblem(keyspace, table)
-            ?? TypeChanges.UnknownType(keyspace, table)) is { } problem)
+            ?? TypeChanges.UnknownType(keyspace, table) ?? IdProblem(metadata, table)) is { } problem)
         {
             return Refused(metadata, ChangeRefusal.Invalid, problem);
         }
@@ -289,7 +275,8 @@ public static class MetadataTransition
         }
 
         var (altered, problem) = TableAlterations.Apply(table, alter.Alteration);
-        altered = TypeChanges.Current(keyspace, altered);
+        altered = TypeChanges.Current(keyspace, FeedTransition.WithPeriod(table, altered, metadata.FormatLevel));
+        problem ??= table.Feed is null && altered.Feed is not null ? IdProblem(metadata, altered) : null;
         if ((problem ?? SchemaRules.TableProblem(altered) ?? AddWins.Problem(keyspace, altered)
             ?? TypeChanges.UnknownType(keyspace, altered)) is { } refusal)
         {
@@ -361,7 +348,7 @@ public static class MetadataTransition
         }
 
         // The feed stays with the table, not with its old rows.
-        var old = table.WithOptions(table.Options with { Feed = null });
+        var old = table.WithOptions(Companions.WithoutHistory(table.Options));
         return WithNewStorageId(metadata, DropTransition.Keep(keyspace, old, metadata.Epoch, truncate.DroppedAt, isTruncated: true), table);
     }
 
@@ -393,7 +380,8 @@ public static class MetadataTransition
         return Done(WithKeyspace(metadata, keyspace with { Tables = keyspace.Tables.SetItem(table.Name, stored) }));
     }
 
-    private static ChangeOutcome NoStorageIds(ClusterMetadata metadata) => Refused(metadata, ChangeRefusal.LimitReached, "All storage ids have been given out");
+    private static string? IdProblem(ClusterMetadata metadata, TableSchema table) =>
+        metadata.FormatLevel >= TableIds.Since ? new TableIds(metadata).Problem(table) : null;
 
     private static ClusterMetadata WithKeyspace(ClusterMetadata metadata, KeyspaceSchema keyspace) =>
         metadata with { Keyspaces = metadata.Keyspaces.SetItem(keyspace.Name, keyspace) };

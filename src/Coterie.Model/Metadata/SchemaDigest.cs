@@ -119,6 +119,7 @@ internal static class SchemaDigest
         properties.Add("conflicts", options.Conflicts, defaults.Conflicts);
         properties.Add("feed", options.Feed?.IsOn ?? false, false);
         properties.Add("feed shards", options.Feed?.Shards ?? 0, 0);
+        properties.Add("feed period", options.Feed?.Period ?? 0, 0);
         properties.Add("feed keep_seconds", options.Feed?.KeepSeconds ?? 0, 0);
         properties.Add("speculative_retry", options.SpeculativeRetry.Kind, defaults.SpeculativeRetry.Kind);
         properties.Add("speculative_retry value", options.SpeculativeRetry.Value, defaults.SpeculativeRetry.Value);

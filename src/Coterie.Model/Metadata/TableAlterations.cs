@@ -15,26 +15,9 @@ internal static class TableAlterations
         RenameColumns rename => Rename(table, rename),
         SetTableOptions { Values.Feed.Shards: > 0 and var shards } when table.Options.Feed is { } feed && feed.Shards != shards =>
             (table, $"The feed of table {table.Keyspace}.{table.Name} has {feed.Shards} shards, and that cannot be changed"),
-        SetTableOptions set => (Set(table, Merge(table.Options, set)), null),
+        SetTableOptions set => (Set(table, TableOption.Merge(table.Options, set)), null),
         _ => (table, $"Unknown alteration {alteration.GetType().Name}"),
     };
-
-    /// <summary>Returns the options with the given ones overwritten.</summary>
-    public static TableOptions Merge(TableOptions options, SetTableOptions set)
-    {
-        var (values, given) = (set.Values, set.Given);
-        return options with
-        {
-            Comment = given.HasFlag(GivenOptions.Comment) ? values.Comment : options.Comment,
-            GcGrace = given.HasFlag(GivenOptions.GcGrace) ? values.GcGrace : options.GcGrace,
-            DefaultTimeToLiveSeconds = given.HasFlag(GivenOptions.DefaultTimeToLive) ? values.DefaultTimeToLiveSeconds : options.DefaultTimeToLiveSeconds,
-            ReadRepair = given.HasFlag(GivenOptions.ReadRepair) ? values.ReadRepair : options.ReadRepair,
-            Timestamps = given.HasFlag(GivenOptions.Timestamps) ? values.Timestamps : options.Timestamps,
-            SpeculativeRetry = given.HasFlag(GivenOptions.SpeculativeRetry) ? values.SpeculativeRetry : options.SpeculativeRetry,
-            Feed = values.Feed is { } feed ? options.Feed?.With(feed) ?? (feed.IsOn ? feed : null) : options.Feed,
-            Extra = (given.HasFlag(GivenOptions.SpeculativeRetry) ? options.Extra.Remove(TableOptions.SpeculativeRetryName) : options.Extra).SetItems(values.Extra),
-        };
-    }
 
     private static TableSchema Set(TableSchema table, TableOptions options) =>
         options with { Extra = table.Options.Extra } == table.Options && options.Extra.SequenceEqual(table.Options.Extra) ? table : table.WithOptions(options);

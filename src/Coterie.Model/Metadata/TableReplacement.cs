@@ -37,7 +37,7 @@ internal static class TableReplacement
         var indexes = ImmutableSortedDictionary.CreateBuilder<string, IndexSchema>(StringComparer.Ordinal);
         foreach (var index in table.Indexes.Values)
         {
-            var same = replaced?.Indexes.Values.FirstOrDefault(one => one.Column == index.Column && one.Target == index.Target && one.Kind == index.Kind);
+            var same = replaced?.Indexes.Values.FirstOrDefault(index.IsLike);
             var next = index with { Name = same?.Name ?? index.Name };
             indexes.Add(next.Name, next);
         }

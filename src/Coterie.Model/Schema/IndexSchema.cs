@@ -50,6 +50,9 @@ public sealed record IndexSchema(string Name, string Column, IndexTarget Target,
         _ => null,
     };
 
+    /// <summary>Whether both index the same thing in the same way, whatever their names.</summary>
+    public bool IsLike(IndexSchema other) => Column == other.Column && Target == other.Target && Kind == other.Kind;
+
     /// <summary>Formats the index target as in CQL statements and <c>system_schema.indexes</c>.</summary>
     /// <param name="column">The indexed column.</param>
     public string TargetText(ColumnSchema column)

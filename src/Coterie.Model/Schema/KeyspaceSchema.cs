@@ -1,5 +1,5 @@
 using System.Collections.Immutable;
-using Coterie.Model.Items;
+using Coterie.Model.Metadata;
 using Coterie.Model.Types;
 
 namespace Coterie.Model.Schema;
@@ -75,7 +75,7 @@ public sealed record KeyspaceSchema(
     /// <summary>Dropped or truncated tables that can be restored, by their dropped names (<see cref="Metadata.Drops.DroppedNames"/>).</summary>
     public ImmutableSortedDictionary<string, DroppedTable> Dropped { get; init; } = NothingDropped;
 
-    /// <summary>The drop time of a keyspace in <see cref="Metadata.ClusterMetadata.DroppedKeyspaces"/>.</summary>
+    /// <summary>The drop time of a keyspace in <see cref="ClusterMetadata.DroppedKeyspaces"/>.</summary>
     public DateTimeOffset DroppedAt { get; init; }
 
     private static ImmutableSortedDictionary<string, DroppedTable> NothingDropped { get; } = ImmutableSortedDictionary.Create<string, DroppedTable>(StringComparer.Ordinal);
@@ -83,15 +83,15 @@ public sealed record KeyspaceSchema(
     public bool IsLeaderBased => Consistency == KeyspaceConsistency.Global;
 
     /// <summary>The tables visible to clients, which excludes those for DynamoDB index entries and transaction records.</summary>
-    public IEnumerable<TableSchema> VisibleTables => Tables.Values.Where(static table => !ItemSchema.IsInternal(table));
+    public IEnumerable<TableSchema> VisibleTables => Tables.Values.Where(static table => !table.IsCompanion());
 
     /// <summary>The tables that are not dropped, with the hidden tables of their feeds.</summary>
-    public IEnumerable<TableSchema> TablesInUse => Tables.Values.SelectMany(WithHidden);
+    public IEnumerable<TableSchema> TablesInUse => Tables.Values.SelectMany(Companions.WithDerived);
 
     /// <summary>Returns the keyspace with all stored tables in <see cref="Tables"/>: also the dropped ones, and the hidden ones of feeds.</summary>
     public KeyspaceSchema Stored()
     {
-        var all = TablesInUse.Concat(Dropped.Values.SelectMany(static dropped => WithHidden(dropped.Table))).ToList();
+        var all = TablesInUse.Concat(Dropped.Values.SelectMany(static dropped => Companions.WithDerived(dropped.Table))).ToList();
         return all.Count == Tables.Count
             ? this
             : this with { Tables = all.ToImmutableSortedDictionary(static table => table.Name, static table => table, StringComparer.Ordinal), Dropped = NothingDropped };
@@ -104,6 +104,4 @@ public sealed record KeyspaceSchema(
         Dropped = Dropped.SetItems(Dropped.Select(pair => KeyValuePair.Create(pair.Key, pair.Value with { Table = pair.Value.Table.WithName(name, pair.Key) }))),
         Types = Types.SetItems(Types.Select(pair => KeyValuePair.Create(pair.Key, (UserType)pair.Value.In(name)))),
     };
-
-    private static IEnumerable<TableSchema> WithHidden(TableSchema table) => [table, .. table.Feeds.SelectMany(static feed => new[] { feed.Pending, feed.Log })];
 }

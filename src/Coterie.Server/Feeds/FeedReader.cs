@@ -9,7 +9,8 @@ using Coterie.Server.Cql.SystemTables;
 namespace Coterie.Server.Feeds;
 
 /// <summary>Answers a read of one of a feed's read-only tables as replicas would, so that projection, paging and LIMIT work as for any table.</summary>
-internal sealed class FeedReader(ExecutionServices services, ReadRequest request)
+/// <param name="warn">Adds a warning to the answer.</param>
+internal sealed class FeedReader(ExecutionServices services, ReadRequest request, Action<string> warn)
 {
     private readonly FeedRows _rows = new(services, request.Keyspace, request.Table.PartOf!);
     private readonly ReadCommand _command = request.Command;
@@ -78,6 +79,11 @@ internal sealed class FeedReader(ExecutionServices services, ReadRequest request
                 {
                     break;
                 }
+            }
+
+            if (reader.IsAtBreak)
+            {
+                warn($"The records of shard {number} end at a break: the feed was turned off. Later ones follow the cursor {reader.Next}");
             }
 
             if (writer.Records is not [.., var newest])

@@ -20,6 +20,8 @@ internal sealed class FeedRows(ExecutionServices services, KeyspaceSchema keyspa
 
     public bool IsLeaderBased => keyspace.IsLeaderBased;
 
+    public TimeProvider Time => services.Time;
+
     public CreationTime Now => new(services.Time.GetUtcNow().ToUnixTimeMilliseconds());
 
     /// <summary>The time against which records expire.</summary>

@@ -15,6 +15,9 @@ internal sealed class PendingWrites(FeedRows rows)
     /// <summary>How many more rows a read of a leader-based partition may return than were offered.</summary>
     private const int EarlierRowsMax = 64;
 
+    private static readonly TimeSpan DrainTimeMax = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan DrainPause = TimeSpan.FromMilliseconds(20);
+
     public static byte[] KeyOf(ReadOnlyMemory<byte> write)
     {
         var mutation = new MutationReader(write.Span);
@@ -61,6 +64,24 @@ internal sealed class PendingWrites(FeedRows rows)
         foreach (var some in ByPartition(keys).Chunk(RequestsAtOnce))
         {
             await Task.WhenAll(some.Select(ofOne => rows.WriteAsync(rows.Feed.Pending, DataKey.TokenOf(ofOne[0]), PendingRow.Deletion(ofOne, rows.Now))));
+        }
+    }
+
+    /// <summary>Waits briefly until no write is pending. It gives up silently, since a late write only costs another break.</summary>
+    public async Task DrainAsync()
+    {
+        var any = new ReadCommand
+        {
+            Table = rows.Feed.Pending.StorageId, NowSeconds = rows.NowSeconds, IsLiveOnly = true,
+            Token = Token.Minimum, EndToken = new Token(long.MaxValue), Slices = [RowSlice.All], Limit = 1,
+        };
+        for (var began = rows.Time.GetTimestamp(); rows.Time.GetElapsedTime(began) < DrainTimeMax; await Task.Delay(DrainPause, rows.Time))
+        {
+            var read = await rows.ReadAsync(rows.Feed.Pending, any);
+            if (read.Partitions.SelectMany(static partition => partition.Rows).All(row => rows.ValueOf(row) is null))
+            {
+                return;
+            }
         }
     }
 

@@ -18,10 +18,13 @@ internal sealed class ShardReader(FeedRows rows, int shard, IRecordSink records,
     /// <summary>The number at which the last read ended: the first that it has not added.</summary>
     public long Next { get; private set; }
 
+    /// <summary>Whether the last read ended because it found a break at <see cref="Next"/>.</summary>
+    public bool IsAtBreak { get; private set; }
+
     /// <summary>Adds the records from one number on, as far as they follow each other, until there are <paramref name="limit"/> in all.</summary>
     /// <param name="first">Null to begin at the oldest record that is kept.</param>
     /// <returns>Whether it has reached <paramref name="last"/>.</returns>
-    /// <exception cref="InvalidCursorException">The first record has expired, or the number before it has not been given yet.</exception>
+    /// <exception cref="InvalidCursorException">The first number has expired or is a break, or the one before is not given.</exception>
     public async Task<bool> ReadAsync(long? first, long last, int limit)
     {
         if (first is { } given)
@@ -45,7 +48,7 @@ internal sealed class ShardReader(FeedRows rows, int shard, IRecordSink records,
     public async Task<(long Oldest, long Newest)> BoundsAsync()
     {
         // A binary search, since records expire in their order. All before the head's batch are published.
-        var head = await _log.PositionAsync();
+        var head = await HeadAsync();
         var (low, high) = _log.IsKept(head) ? (1L, head.First) : (head.Last + 1, head.Last + 1);
         for (var number = low; low < high; number = low + ((high - low) / 2))
         {
@@ -57,8 +60,18 @@ internal sealed class ShardReader(FeedRows rows, int shard, IRecordSink records,
             };
         }
 
+        // A break is not a record, so the oldest number is never one.
+        while (head.Period > 0 && high <= head.Last
+            && (head.IsBreak(high) || ((await _log.RowsFromAsync(high, 1)).Rows is [var oldest, ..] && oldest.IsBreak(high))))
+        {
+            high++;
+        }
+
         return (high, head.Last);
     }
+
+    /// <summary>Reads the head's position at QUORUM. A shard without writes since its feed was off gets its break here.</summary>
+    private Task<FeedBatch> HeadAsync() => new ShardSequencer(shard, rows.Time).BeginPeriodAsync(rows);
 
     /// <returns>Whether it has reached <paramref name="last"/>. Null if the first record is no longer kept.</returns>
     private async Task<bool?> TryReadAsync(long from, long last, int limit)
@@ -69,15 +82,21 @@ internal sealed class ShardReader(FeedRows rows, int shard, IRecordSink records,
             return next > last;
         }
 
+        if (IsAtBreak)
+        {
+            throw Broken(from);
+        }
+
         // There may be nothing new, but the replicas may also be stale, or the cursor invalid.
-        if ((await _log.PositionAsync(client)).Last == from - 1)
+        var position = await _log.PositionAsync(client);
+        if (position.Last == from - 1 && position.Period >= rows.Feed.Options.Period)
         {
             return false;
         }
 
         try
         {
-            var head = await _log.PositionAsync();
+            var head = await HeadAsync();
             if (from > head.Last + 1)
             {
                 throw Refusal(from, $"is beyond the shard's newest record, {head.Last}: it is of another table, or of an earlier one with this name");
@@ -85,6 +104,11 @@ internal sealed class ShardReader(FeedRows rows, int shard, IRecordSink records,
 
             // Only the head's batch can be unpublished.
             next = Next = await RunAsync(from, last, limit, level: null);
+            if (next == from && (IsAtBreak || head.IsBreak(from)))
+            {
+                throw Broken(from);
+            }
+
             return next > from || from > head.Last || (from >= head.First && _log.IsKept(head)) ? next > last : null;
         }
         catch (FeedUnavailableException)
@@ -105,7 +129,8 @@ internal sealed class ShardReader(FeedRows rows, int shard, IRecordSink records,
             var (found, isAll) = await _log.RowsFromAsync(next, RowsFor(last - next + 1), level);
             foreach (var row in found.TakeWhile(_ => next <= last && !records.IsFull))
             {
-                if (row.First > next || !_log.IsKept(row))
+                IsAtBreak = row.IsBreak(next);
+                if (IsAtBreak || row.First > next || !_log.IsKept(row))
                 {
                     return next;
                 }
@@ -131,11 +156,14 @@ internal sealed class ShardReader(FeedRows rows, int shard, IRecordSink records,
     private InvalidCursorException Expired(long number) =>
         Refusal(number, $"is before the oldest record that is kept: records expire after {rows.Feed.Options.KeepSeconds} seconds", hasExpired: true);
 
+    private InvalidCursorException Broken(long number) => Refusal(
+        number, $"is at a break: the feed was turned off, so changes may be missing. The later records follow the cursor {number}");
+
     private InvalidCursorException Refusal(long number, string why, bool hasExpired = false) =>
         new($"Feed cursor {number - 1} of {rows.Feed.Table.Keyspace}.{rows.Feed.Table.Name}, shard {shard}, {why}", hasExpired);
 }
 
-/// <summary>A read begins before a shard's oldest record, or beyond its newest.</summary>
+/// <summary>A read begins before a shard's oldest record, at a break, or beyond its newest record.</summary>
 internal sealed class InvalidCursorException(string message, bool hasExpired) : Exception(message)
 {
     public bool HasExpired => hasExpired;

@@ -1,4 +1,5 @@
 using System.IO.Hashing;
+using Coterie.Coordinator;
 using Coterie.Model.Feeds;
 using Coterie.Model.Messages;
 
@@ -8,7 +9,8 @@ namespace Coterie.Server.Feeds;
 /// <remarks>
 /// Invariant: pending rows are read only after the head's batch is <i>finished</i>, which means published and then deleted from the pending
 /// rows. The compare-and-set succeeds only if that batch is still the head. So no write is appended twice, and only the head's batch can be
-/// unpublished. Its pending rows are then still offered, and whichever node gets that offer finishes it.
+/// unpublished. Its pending rows are then still offered, and whichever node gets that offer finishes it. A break has no
+/// pending row, so readers also look for it in the head.
 /// </remarks>
 internal sealed class ShardSequencer(int shard, TimeProvider time)
 {
@@ -48,12 +50,7 @@ internal sealed class ShardSequencer(int shard, TimeProvider time)
         var (log, pending) = (new ShardLog(rows, shard), new PendingWrites(rows));
         for (var attempt = 0; attempt < AttemptsMax; attempt++)
         {
-            if (_finished is null && await log.HeadAsync() is { } found)
-            {
-                await FinishAsync(log, pending, found, []);
-            }
-
-            if (_finished is not { } head)
+            if (await FinishedHeadAsync(log, pending) is not { } head)
             {
                 continue;
             }
@@ -70,11 +67,41 @@ internal sealed class ShardSequencer(int shard, TimeProvider time)
             if (await log.TryAppendAsync(batch))
             {
                 await FinishAsync(log, pending, batch, deleted);
-                return true;
+
+                // After a batch that is only a break, the next attempt appends the writes.
+                if (batch.Writes.Count > 0)
+                {
+                    return true;
+                }
             }
         }
 
         return false;
+    }
+
+    /// <summary>Appends the break before the feed's current period, unless the shard has it. Returns the head's position.</summary>
+    /// <exception cref="FeedUnavailableException">A request failed, or other sequencers kept taking the numbers.</exception>
+    public async Task<FeedBatch> BeginPeriodAsync(FeedRows rows)
+    {
+        var (log, pending, feed) = (new ShardLog(rows, shard), new PendingWrites(rows), rows.Feed.Options);
+        for (var attempt = 0; ; attempt++)
+        {
+            if (await log.PositionAsync() is var position && position.Period >= feed.Period)
+            {
+                return position;
+            }
+
+            if (attempt == AttemptsMax)
+            {
+                throw new FeedUnavailableException(new(RequestResult.Overloaded, 0, 0, 0, DataPresent: false));
+            }
+
+            _finished = null;
+            if (await FinishedHeadAsync(log, pending) is { } head && head.Period < feed.Period)
+            {
+                await log.TryAppendAsync(head.Next([], rows.NowSeconds, feed.KeepSeconds).WithBreak(feed.Period));
+            }
+        }
     }
 
     /// <summary>The first writes, up to the size of the largest one that is allowed.</summary>
@@ -82,6 +109,17 @@ internal sealed class ShardSequencer(int shard, TimeProvider time)
     {
         var bytes = 0L;
         return [.. writes.TakeWhile((write, i) => (bytes += write.Length) <= Limits.FeedWriteBytesMax || i == 0)];
+    }
+
+    /// <returns>Null if the head was changing while it was read.</returns>
+    private async Task<FeedBatch?> FinishedHeadAsync(ShardLog log, PendingWrites pending)
+    {
+        if (_finished is null && await log.HeadAsync() is { } found)
+        {
+            await FinishAsync(log, pending, found, []);
+        }
+
+        return _finished;
     }
 
     /// <param name="deleted">Rows that are deleted already, but not on the replica that offered them.</param>

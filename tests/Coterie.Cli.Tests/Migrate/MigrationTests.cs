@@ -92,6 +92,54 @@ public sealed class MigrationTests : IDisposable
         Assert.Equal("2", await TextAsync(target, "SELECT id FROM k.t"));
     }
 
+    [Fact]
+    public async Task A_leader_based_keyspace_is_kept_up_to_date_except_for_rows_written_on_the_target()
+    {
+        await using var source = await PatientCluster.StartAsync(1);
+        await using var target = await PatientCluster.StartAsync(1);
+        await ExecuteAsync(
+            source,
+            [
+                $"{Keyspace} AND consistency = 'global'",
+                "CREATE TABLE k.t (p int, c int, s int static, v int, m map<int, int>, l list<int>, PRIMARY KEY (p, c))",
+                .. Enumerable.Range(1, 4).Select(static c => $"INSERT INTO k.t (p, c, s, v, m, l) VALUES (1, {c}, 1, 1, {{1: 1}}, [1, 2])"),
+                $"UPDATE k.t USING TTL 1000000 SET m[2] = 2 {Row}",
+            ]);
+        Assert.True(await MigrateAsync(source, target), _output.ToString());
+
+        await ExecuteAsync(
+            source,
+            "ALTER TABLE k.t ADD a int",
+            $"UPDATE k.t SET s = null, v = null, m = m - {{1}}, l = l - [1] {Row}",
+            "DELETE FROM k.t WHERE p = 1 AND c = 2",
+            "UPDATE k.t USING TTL 1000000 SET v = 1 WHERE p = 1 AND c = 3");
+        Assert.True(await MigrateAsync(source, target), _output.ToString());
+        Assert.NotEqual("null", await TextAsync(target, "SELECT ttl(v) FROM k.t WHERE p = 1 AND c = 3"));
+
+        await ExecuteAsync(target, "UPDATE k.t SET v = 9 WHERE p = 1 AND c IN (4, 5)");
+        Assert.False(await MigrateAsync(source, target));
+        Assert.Contains("copied: 0 rows written, 0 deleted", _output.ToString(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Options_that_differ_in_an_existing_target_are_named()
+    {
+        const string Table = "CREATE TABLE k.t (p int PRIMARY KEY)";
+        await using var source = await PatientCluster.StartAsync(1);
+        await using var target = await PatientCluster.StartAsync(1);
+        await ExecuteAsync(source, $"{Keyspace} AND consistency = 'global'", $"{Table} WITH timestamps = 'server'");
+        await ExecuteAsync(target, Keyspace, Table);
+
+        await MigrateAsync(source, target, verifyOnly: true);
+
+        Assert.Equal(
+            [
+                "not copied: option of k: consistency is 'global' in the source, and 'eventual' in the target",
+                "not copied: option of k.t: timestamps is 'server' in the source, and not set in the target",
+            ],
+            _output.ToString().Split('\n').Where(static line => line.StartsWith("not copied", StringComparison.Ordinal)));
+    }
+
     /// <summary>The target is add-wins either because the source is, or because the user has created it so.</summary>
     [Theory]
     [InlineData(true)]

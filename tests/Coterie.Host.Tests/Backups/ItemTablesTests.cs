@@ -90,9 +90,10 @@ public sealed class ItemTablesTests : IAsyncLifetime
     [Theory]
     [InlineData(null, true, "orders")]
     [InlineData("orders_then", false, "orders_then")]
-    public async Task A_restored_table_has_its_items_and_its_index(string? name, bool replaces, string restored)
+    public async Task A_restored_table_has_its_items_its_index_and_a_new_stream(string? name, bool replaces, string restored)
     {
         await AskAsync("UpdateTable", """{"TableName": "orders", "StreamSpecification": {"StreamEnabled": true, "StreamViewType": "KEYS_ONLY"}}""");
+        var before = await StreamOfAsync("orders");
         var backups = _directory.CreateSubdirectory("backups").FullName;
         var backup = await _admin.PostAsync(Admin, "/backup", new BackupRequest(backups, "one"), BackupJson.Default.BackupRequest, BackupJson.Default.RunBegun, Cancel);
         await Until.TrueAsync("the backup has ended", async () => (await _admin.GetAsync(Admin, $"/backup/{backup.Id}", BackupJson.Default.BackupProgress, Cancel)).Done);
@@ -104,7 +105,14 @@ public sealed class ItemTablesTests : IAsyncLifetime
 
         Assert.Null(progress!.Failure);
         Assert.Equal(["1.5", "2"], await BoughtAsync(restored));
-        Assert.Null((await AskAsync("DescribeTable", $$"""{"TableName": "{{restored}}"}"""))["Table"]!["LatestStreamArn"]);
+        var stream = await StreamOfAsync(restored);
+        Assert.NotEqual(before, stream);
+        await Until.TrueAsync("the stream is enabled", async () =>
+            (await AskAsync("DescribeStream", $$"""{"StreamArn": "{{stream}}"}"""))["StreamDescription"]!["StreamStatus"]!.ToString()
+            == "ENABLED");
+
+        async Task<string> StreamOfAsync(string table) =>
+            (await AskAsync("DescribeTable", $$"""{"TableName": "{{table}}"}"""))["Table"]!["LatestStreamArn"]!.ToString();
     }
 
     [Fact]
@@ -138,9 +146,10 @@ public sealed class ItemTablesTests : IAsyncLifetime
 
     private async Task<JsonNode> AskAsync(string operation, string json)
     {
+        var service = operation == "DescribeStream" ? "DynamoDBStreams" : "DynamoDB";
         using var request = new HttpRequestMessage(HttpMethod.Post, "/")
         {
-            Content = JsonContent(json, "application/x-amz-json-1.0"), Headers = { { "X-Amz-Target", $"DynamoDB_20120810.{operation}" } },
+            Content = JsonContent(json, "application/x-amz-json-1.0"), Headers = { { "X-Amz-Target", $"{service}_20120810.{operation}" } },
         };
         using var response = await _http.SendAsync(request, Cancel);
         var answer = await response.Content.ReadAsStringAsync(Cancel);

@@ -169,6 +169,21 @@ public sealed class RestoreStepsTests
     }
 
     [Fact]
+    public async Task A_resumed_restore_gives_a_new_id_to_a_table_that_was_dropped_with_its_feed()
+    {
+        var feed = new SetTableOptions(new TableOptions { Feed = new(IsOn: true, 2, 60) }, GivenOptions.None);
+        var backup = MetadataTransition.Apply(Shop, new AlterTable("shop", "a", false, feed)).Metadata;
+        var cluster = new MadeUpCluster(Empty, Part("one", backup));
+        await cluster.BreakOffAsync(All, steps: 6);
+        var first = cluster.Metadata.Table("shop", "a")!.Feed!;
+        await cluster.ChangeAsync(new DropTable("shop", "a", false), CancellationToken.None);
+
+        Assert.True((await cluster.RestoreAsync(All)).IsResumed);
+
+        Assert.NotEqual(first.Table.Id, cluster.Metadata.Table("shop", "a")!.Feed!.Table.Id);
+    }
+
+    [Fact]
     public void A_restore_reports_omitted_data_centres()
     {
         var topology = new NetworkTopologyStrategy(ImmutableSortedDictionary.Create<string, int>(StringComparer.Ordinal).Add("dc1", 3).Add("dc2", 2));
@@ -213,7 +228,8 @@ public sealed class RestoreStepsTests
         {
             var steps = RestoreSteps.Of(request, Metadata, name => Backups.FindLast(parts => name is null || parts[0].Description.Backup == name) ?? throw new BackupException("there is no backup"));
             steps.Check();
-            await steps.RunAsync(new RestoredSchema(this, () => Metadata, steps.Plan.Metadata), (place, _) => FillAsync(steps.Left[place]), static _ => { }, CancellationToken.None);
+            var schema = new RestoredSchema(this, () => Metadata, steps.Plan.Metadata, TimeProvider.System, static _ => { });
+            await steps.RunAsync(schema, (place, _) => FillAsync(steps.Left[place]), static _ => { }, CancellationToken.None);
             return steps;
         }
 

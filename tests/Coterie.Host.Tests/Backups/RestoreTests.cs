@@ -159,9 +159,8 @@ public sealed class RestoreTests : IAsyncLifetime
         static string Removing(string tag) => $"DELETE FROM s.cart WHERE k = 1 AND line = {tag}";
     }
 
-    /// <summary>A feed that began again at 1 would let readers take their old cursors for valid.</summary>
     [Fact]
-    public async Task A_table_with_a_feed_is_restored_without_it_and_can_get_a_new_one()
+    public async Task A_table_with_a_feed_is_restored_with_a_new_one_that_begins_at_1()
     {
         await RunAsync("CREATE TABLE s.log (k int PRIMARY KEY) WITH feed = {'shards': 2}", "INSERT INTO s.log (k) VALUES (1)");
         await BackUpAsync("one");
@@ -169,9 +168,9 @@ public sealed class RestoreTests : IAsyncLifetime
         Assert.Null((await RestoreAsync(new RestoreRequest(Backups, ["s.log"], Replace: true))).Failure);
 
         Assert.Equal(1, await CountAsync("s.log"));
-        Assert.Contains("does not exist", (await Assert.ThrowsAnyAsync<Exception>(() => CountAsync("s.log_feed"))).Message, StringComparison.Ordinal);
-        await RunAsync("ALTER TABLE s.log WITH feed = {'shards': 3}");
         Assert.Equal(0, await CountAsync("s.log_feed"));
+        await RunAsync("INSERT INTO s.log (k) VALUES (2)");
+        await Until.TrueAsync("the write is numbered", async () => await CountAsync("s.log_feed WHERE feed_seq = 1 ALLOW FILTERING") == 1);
     }
 
     /// <summary>Simulates a restore from the backup <c>one</c> that was interrupted while filling <c>s.b</c>.</summary>

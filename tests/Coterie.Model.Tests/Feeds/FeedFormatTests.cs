@@ -48,6 +48,36 @@ public sealed class FeedFormatTests
     }
 
     [Fact]
+    public void A_break_and_the_periods_match_their_golden_bytes()
+    {
+        var bytes = new FeedBatch(1, 2, 9, 10, []).Next([], nowSeconds: 4, keepSeconds: 7).WithBreak(5).ToBytes();
+        Assert.Equal(Bytes("02 0000000000000003 0000000000000003 0000000000000009 000000000000000B 00000005 01"), bytes);
+        Assert.Equal(bytes, FeedBatch.Read(bytes).ToBytes());
+        Assert.Equal(Guid.Parse("00000000000080008000000000000005"), FeedMark.Of(default, 5, Guid.Parse(Id)).Write);
+
+        var option = new ArrayBufferWriter<byte>();
+        new FeedOptions(IsOn: true, 2, 3) { Id = new(4), Period = 5 }.Write(option);
+        Assert.Equal(Bytes("03 0002 00000003 00000004 00000005"), option.WrittenSpan);
+    }
+
+    /// <summary>The shard is in period 1, and has two numbers.</summary>
+    [Theory]
+    [InlineData("3-4", 1, 1, 1)]
+    [InlineData("3-3", 1, 1, 2)]
+    [InlineData("break 3", 2, 2, 1)]
+    [InlineData("3-4, break 5", 1, 0, 1)]
+    public void A_break_precedes_a_later_period_and_follows_a_late_write(string rows, int period, params int[] periods)
+    {
+        var ids = periods.Select(static one => FeedMark.Of(default, one, Guid.Parse(Id)).Write.ToString("N"));
+        var head = new FeedBatch(1, 1, 9, 10, []).WithBreak(1);
+
+        var batch = head.Next([.. ids.Select(static id => Bytes(Mutation.Replace(Id, id, StringComparison.Ordinal)))], 4, 7);
+
+        var found = batch.Rows().Select(static row => row.EndsWithBreak ? $"break {row.First}" : $"{row.First}-{row.Last}");
+        Assert.Equal((rows, period), (string.Join(", ", found), batch.Period));
+    }
+
+    [Fact]
     public void An_offer_matches_its_golden_bytes_and_names_only_pending_rows_of_its_feed()
     {
         var offer = new FeedOffer(new StorageId(8), 2, [(Bytes(PendingKey), 56)]);

@@ -75,5 +75,5 @@ public sealed class IndexKeyFormatTests
         new CreateKeyspace(TestSchema.Keyspace(ItemSchema.Keyspace), false),
         ItemTransitionTests.Create(ItemSchema.Keyspace, table));
 
-    private static TableSchema Entries(ClusterMetadata metadata) => metadata.Keyspaces[ItemSchema.Keyspace].Tables.Values.Single(ItemSchema.IsInternal);
+    private static TableSchema Entries(ClusterMetadata metadata) => metadata.Keyspaces[ItemSchema.Keyspace].Tables.Values.Single(Companions.IsCompanion);
 }

@@ -97,7 +97,7 @@ public sealed class ItemTransitionTests
 
     private static ItemTable Definition(ClusterMetadata metadata) => (ItemTable)Table(metadata).Options.Items!;
 
-    private static List<Guid> Entries(ClusterMetadata metadata) => [.. metadata.Keyspaces[ItemSchema.Keyspace].Tables.Values.Where(ItemSchema.IsInternal).Select(static table => table.Id)];
+    private static List<Guid> Entries(ClusterMetadata metadata) => [.. metadata.Keyspaces[ItemSchema.Keyspace].Tables.Values.Where(Companions.IsCompanion).Select(static table => table.Id)];
 
     private static ClusterMetadata Changed(ClusterMetadata metadata, Func<ItemTable, ItemTable> change) =>
         TestSchema.After(metadata, new ChangeItemTable(ItemSchema.Keyspace, "orders", Table(metadata).Id, change(Definition(metadata))));

@@ -67,6 +67,19 @@ public sealed class FeedCommandTests(SharedCluster shared)
         Assert.Contains("ALTER TABLE shared.ready WITH feed", result.Error, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task A_break_is_a_failure_after_the_earlier_records()
+    {
+        await CreateAsync("broken");
+        await shared.Cluster.ExecuteAsync("ALTER TABLE shared.broken WITH feed = {}", Cancel);
+        await shared.Cluster.ExecuteAsync("ALTER TABLE shared.broken WITH feed = {'shards': 1}", Cancel);
+
+        var result = await CoterieCommand.RunAsync("feed", "shared.broken", "--from-oldest", "--contact", Contact);
+
+        Assert.Equal((1, "0:1 insert"), (result.ExitCode, result.Output[..10]));
+        Assert.Contains("Feed cursor 1 of shared.broken, shard 0, is at a break", result.Error, StringComparison.Ordinal);
+    }
+
     /// <summary>Creates a table whose feed has one record.</summary>
     private async Task CreateAsync(string table)
     {

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Security.Cryptography;
 using Coterie.Model.Formats;
 using Coterie.Model.Rows;
@@ -40,7 +39,8 @@ public sealed class FormatTests : IDisposable
         var node = await StoreAsync(FormatLevel.Newest);
         var before = Content(node);
 
-        await using (var old = new CoterieProcess(CoterieCommand.StartInfo(await ReleasedAsync("0.1.0"), ["start", "--config", WriteAsOneOfThree(node)])))
+        var released = await CoterieCommand.ReleasedAsync("0.1.0");
+        await using (var old = new CoterieProcess(CoterieCommand.StartInfo(released, ["start", "--config", WriteAsOneOfThree(node)])))
         {
             Assert.Equal(StorageFailed, await old.ExitAsync());
             Assert.Contains($"format-{FormatLevel.Newest} {FormatLevel.Newest.FirstVersion}", old.Lines[^1], StringComparison.Ordinal);
@@ -89,13 +89,4 @@ public sealed class FormatTests : IDisposable
             .Where(static path => Path.GetFileName(path) is var name && !name.StartsWith("LOG", StringComparison.Ordinal) && name != "coterie.pid")
             .Select(static path => $"{path} {Convert.ToHexString(SHA256.HashData(File.ReadAllBytes(path)))}"),
     ];
-
-    private static async Task<string> ReleasedAsync(string version)
-    {
-        using var script = Process.Start(new ProcessStartInfo(Path.Combine(Repository.Root, "tests", "released.sh"), [version]) { RedirectStandardOutput = true })!;
-        var path = await script.StandardOutput.ReadToEndAsync();
-        await script.WaitForExitAsync();
-        Assert.Equal(0, script.ExitCode);
-        return path.Trim();
-    }
 }

@@ -40,14 +40,14 @@ public sealed class FeedSchemaTests : FeedNode
     }
 
     [Fact]
-    public async Task Numbers_continue_after_the_feed_was_off_and_the_table_truncated()
+    public async Task A_feed_keeps_its_records_and_shards_while_it_is_off_and_the_table_is_truncated()
     {
         await Client.RunAsync("CREATE TABLE k.t (p int PRIMARY KEY)", Insert(1), $"ALTER TABLE k.t WITH {OneShard}", Insert(2), "ALTER TABLE k.t WITH feed = {}");
         await AwaitRecordsAsync("k.t", 1);
         Assert.DoesNotContain("feed", await DescribeAsync("k.t"), StringComparison.Ordinal);
         await Client.RunAsync(Insert(3), "TRUNCATE k.t", "ALTER TABLE k.t WITH feed = {'keep_seconds': 500}", Insert(4));
-        await AwaitRecordsAsync("k.t", 2);
-        Assert.Equal([2, 4], await Client.IntsAsync("SELECT p FROM k.t_feed"));
+        await AwaitRecordsAsync("k.t", 3);
+        Assert.Equal([2, 4], await Client.IntsAsync("SELECT p FROM k.t_feed WHERE feed_shard = 0 AND feed_seq IN (1, 3)"));
         Assert.Contains("AND feed = {'keep_seconds': 500, 'shards': 1}", await DescribeAsync("k.t"), StringComparison.Ordinal);
         Assert.Contains("feed_op text", await DescribeAsync("k.t_feed"), StringComparison.Ordinal);
     }

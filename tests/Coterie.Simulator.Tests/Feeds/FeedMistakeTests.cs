@@ -47,6 +47,14 @@ public sealed class FeedMistakeTests
     public void A_hint_that_loses_its_mark_is_found() =>
         (SingleCopies with { Cluster = Short.Cluster with { Tampering = static _ => FeedMistakes.HintsAreUnmarked() } }).MustBeFound(SingleCopies, 10, Missing);
 
+    /// <summary>Format level 9 has this mistake.</summary>
+    [Fact]
+    public void Numbers_that_just_continue_after_the_feed_was_off_are_found()
+    {
+        var breaks = Short with { Workload = FeedRun.Breaks.Workload };
+        (breaks with { Cluster = breaks.Cluster with { Program = new(9) } }).MustBeFound(breaks, 5, "no break");
+    }
+
     private static void MustBeFound(FeedRun run, SequencerMistake mistake, params string[] because) =>
         With(run, mistake).MustBeFound(With(run, SequencerMistake.None), 10, because);
 

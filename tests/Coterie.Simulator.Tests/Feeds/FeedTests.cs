@@ -19,6 +19,13 @@ public sealed class FeedTests
     public void A_leader_based_feed_outlasts_lost_disks_and_swept_tombstones() => FeedRun.SweptLeaders.MustHold(8, Compared, "fault: emptied", "entry swept");
 
     [Fact]
+    public void No_cursor_passes_a_time_when_the_feed_was_off() => FeedRun.Breaks.MustHold(12, "break of a feed reported");
+
+    [Fact]
+    [Long]
+    public void No_cursor_passes_a_time_when_a_leader_based_feed_was_off() => FeedRun.LeaderBreaks.MustHold(12, "break of a feed reported");
+
+    [Fact]
     public void A_feed_gets_writes_that_existed_only_as_hints() => FeedRun.SingleCopies.MustHold(8, Compared, "hint replayed");
 
     [Fact]

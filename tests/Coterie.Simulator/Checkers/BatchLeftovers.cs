@@ -1,5 +1,6 @@
 using Coterie.Model.Items;
 using Coterie.Model.Keys;
+using Coterie.Model.Metadata;
 using Coterie.Model.Mutations;
 using Coterie.Model.Rows;
 using Coterie.Simulator.Cluster;
@@ -19,7 +20,7 @@ public static class BatchLeftovers
             using var cursor = node.Engine!.Scan(StorageArea.Data, [], [0xFF, 0xFF, 0xFF, 0xFF, 0xFF], reverse: false);
             while (cursor.MoveNext())
             {
-                if (tables.TryGetValue(DataKey.TableOf(cursor.Key), out var table) && ItemSchema.IsInternal(table) is var isRecord
+                if (tables.TryGetValue(DataKey.TableOf(cursor.Key), out var table) && table.IsCompanion() is var isRecord
                     && Has(cursor.Value, isRecord ? ItemSchema.ItemColumn.Value : PartitionIntent.Column.Value)
                     && node.Node!.Maps!.For(table.Keyspace)!.Lookup(DataKey.TokenOf(cursor.Key)).Contains(node.Node.Id))
                 {

@@ -5,7 +5,8 @@ namespace Coterie.Simulator.Checkers;
 /// <param name="allowsRepeats">Whether a write may appear again, with the same id.</param>
 public sealed class FeedHistory(int shards, bool isOrdered, bool allowsRepeats)
 {
-    private readonly List<FeedRecord>[] _shards = [.. Enumerable.Range(0, shards).Select(static _ => new List<FeedRecord>())];
+    /// <summary>The records by their numbers. Null is a break.</summary>
+    private readonly List<FeedRecord?>[] _shards = [.. Enumerable.Range(0, shards).Select(static _ => new List<FeedRecord?>())];
     private readonly Dictionary<int, FeedRecord> _writes = [];
     private readonly Dictionary<int, List<FeedRecord>> _partitions = [];
 
@@ -18,6 +19,11 @@ public sealed class FeedHistory(int shards, bool isOrdered, bool allowsRepeats)
 
     public bool Has(int write) => _writes.ContainsKey(write);
 
+    public FeedRecord? RecordOf(int write) => _writes.GetValueOrDefault(write);
+
+    /// <summary>The number of the first break after the cursor; null if none has been seen.</summary>
+    public long? BreakAfter(int shard, long cursor) => _shards[shard].IndexOf(null, (int)cursor) is >= 0 and var place ? place + 1 : null;
+
     public IReadOnlyList<FeedRecord> Of(int partition) => _partitions.GetValueOrDefault(partition) ?? [];
 
     /// <summary>Records the answer to a read after the cursor, which is at most <see cref="NewestOf"/>.</summary>
@@ -27,9 +33,21 @@ public sealed class FeedHistory(int shards, bool isOrdered, bool allowsRepeats)
         {
             Wrong = record.FeedSeq != ++cursor ? $"a gap: {record} was read after {cursor - 1}"
                 : cursor > NewestOf(shard) ? Add(record)
-                : _shards[shard][(int)cursor - 1] is var known && known.ToString() != record.ToString() ? $"a number has changed: {known} is now {record}"
+                : _shards[shard][(int)cursor - 1] is var known && known?.ToString() != record.ToString()
+                    ? $"a number has changed: {known} is now {record}"
                 : null;
         }
+    }
+
+    /// <summary>Records that a read after the cursor was refused because of a break.</summary>
+    public void ObserveBreak(int shard, long cursor)
+    {
+        if (cursor == NewestOf(shard))
+        {
+            _shards[shard].Add(null);
+        }
+
+        Wrong ??= _shards[shard][(int)cursor] is { } known ? $"a number has changed: {known} is now a break" : null;
     }
 
     private string? Add(FeedRecord record)

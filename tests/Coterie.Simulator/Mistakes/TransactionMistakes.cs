@@ -3,6 +3,7 @@ using Coterie.Coordinator.Reads;
 using Coterie.Coordinator.Writes;
 using Coterie.Dynamo.Tables;
 using Coterie.Model.Items;
+using Coterie.Model.Metadata;
 using Coterie.Model.Reads;
 using Coterie.Simulator.Cluster;
 
@@ -62,7 +63,7 @@ public static class TransactionMistakes
     private sealed class RemovedRecords(SimulatedNode node, Coordinators own, Func<TransactionRecord, bool> isRemoved) : WrappedCoordinators(node, own)
     {
         public override ValueTask<ConditionalOutcome> WriteAsync(ConditionalRequest request) =>
-            base.WriteAsync(ItemSchema.IsInternal(request.Table) ? request with { Decide = rows => Changed(Catalog.Find(request.Table.StorageId)!, request.Decide(rows)) } : request);
+            base.WriteAsync(request.Table.IsCompanion() ? request with { Decide = rows => Changed(Catalog.Find(request.Table.StorageId)!, request.Decide(rows)) } : request);
 
         private ReadOnlyMemory<byte>? Changed(DynamoTable records, ReadOnlyMemory<byte>? decided) =>
             decided is { } mutation && ItemsOf(records, RowsOf(mutation)) is [var row] && TransactionRecord.Of(row.Stored.Item) is { } record && isRemoved(record)

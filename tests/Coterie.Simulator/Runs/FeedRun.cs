@@ -17,6 +17,10 @@ public sealed record FeedRun : ClusterRun
 
     public static FeedRun Leaders { get; } = new() { Workload = new() { IsLeaderBased = true, Partitions = 6 } };
 
+    public static FeedRun Breaks { get; } = new() { Workload = new() { HasBreaks = true } };
+
+    public static FeedRun LeaderBreaks { get; } = new() { Workload = Leaders.Workload with { HasBreaks = true } };
+
     /// <summary>Logs are so short that members fetch rows, disks are lost, and fast clocks sweep tombstones at once.</summary>
     public static FeedRun SweptLeaders { get; } = Leaders with
     {

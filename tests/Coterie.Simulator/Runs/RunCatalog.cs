@@ -92,6 +92,8 @@ public static class RunCatalog
         ["feed-two-datacenters"] = FeedRun.TwoDatacenters,
         ["feed-swept"] = FeedRun.Swept,
         ["feed-leaders"] = FeedRun.Leaders,
+        ["feed-breaks"] = FeedRun.Breaks,
+        ["feed-leaders-breaks"] = FeedRun.LeaderBreaks,
         ["feed-leaders-swept"] = FeedRun.SweptLeaders,
         ["batches"] = new BatchRun(),
         ["batches-five-nodes"] = new BatchRun { Cluster = new() { Nodes = 5 } },

@@ -42,6 +42,9 @@ public sealed class ClientPool
     /// <summary>A failure independent of the history, such as a statement rejected as invalid or unanswered at the end; or null.</summary>
     public string? Wrong { get; private set; }
 
+    /// <summary>Whether a refusal is a valid answer in this workload.</summary>
+    public Func<CqlAnswer, bool> IsExpected { get; init; } = static _ => false;
+
     /// <summary>Runs setup statements that must succeed, retrying while the cluster bootstraps.</summary>
     public void Prepare(IEnumerable<string> statements, TimeSpan limit) => _clients.Prepare(statements, RegisterWorkloadOptions.One, limit);
 
@@ -55,7 +58,7 @@ public sealed class ClientPool
     public CqlAnswer? Insist(string statement, ushort consistency, TimeSpan limit)
     {
         var answer = _clients.Insist(new CqlRequest(statement, consistency), limit);
-        if (answer.Outcome == CqlOutcome.Ok)
+        if (answer.Outcome == CqlOutcome.Ok || IsExpected(answer))
         {
             return answer;
         }
@@ -69,7 +72,7 @@ public sealed class ClientPool
         var answer = await connection.QueryAsync(request, timeout);
         Succeeded += answer.Outcome == CqlOutcome.Ok ? 1 : 0;
         Failed += answer.Outcome == CqlOutcome.Ok ? 0 : 1;
-        Wrong ??= answer.Outcome == CqlOutcome.Refused ? $"refused: {answer.Text}: {request.Statement}" : null;
+        Wrong ??= answer.Outcome == CqlOutcome.Refused && !IsExpected(answer) ? $"refused: {answer.Text}: {request.Statement}" : null;
         return answer;
     }
 

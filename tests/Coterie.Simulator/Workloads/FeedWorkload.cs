@@ -18,10 +18,14 @@ public sealed class FeedWorkload
 
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(3);
 
+    /// <summary>So long that no statement is still running when the next is sent.</summary>
+    private static readonly TimeSpan SwitchTimeout = TimeSpan.FromMinutes(1);
+
     private readonly SimulatedCluster _cluster;
     private readonly FeedWorkloadOptions _options;
     private readonly SeededRandom _random;
     private readonly FeedHistory _history;
+    private readonly FeedSwitch _switch;
     private readonly FeedProcessors? _processors;
     private readonly long[,] _cursors = new long[ClientCount, Shards];
     private readonly List<Write> _writes = [];
@@ -30,8 +34,12 @@ public sealed class FeedWorkload
     {
         (_cluster, _options, _random) = (cluster, options, cluster.Simulation.RandomStream("feed"));
         _history = new FeedHistory(Shards, isOrdered: options.IsLeaderBased, allowsRepeats: LosesTombstones);
+        _switch = new FeedSwitch(_history, Shards);
         _processors = options.HasProcessors ? new FeedProcessors(cluster, Shards) : null;
-        Clients = new ClientPool(cluster.Simulation, cluster.CqlAddresses, _random, ClientCount, network: 26, TimeSpan.FromHours(1));
+        Clients = new ClientPool(cluster.Simulation, cluster.CqlAddresses, _random, ClientCount, network: 26, TimeSpan.FromHours(1))
+        {
+            IsExpected = IsBreak,
+        };
     }
 
     private enum Fate
@@ -62,15 +70,26 @@ public sealed class FeedWorkload
     public void Start()
     {
         _processors?.Start();
-        Clients.Start((connection, client) => _random.Chance(0.3) ? FollowAsync(connection, client) : WriteAsync(connection, client), _options.ThinkTime);
+        Clients.Start(ActAsync, _options.ThinkTime);
     }
 
     /// <summary>Reads the whole feed and the table of a healed cluster. Returns what the feed still lacks; null if nothing.</summary>
     public string? ReadBack(TimeSpan limit)
     {
+        while (_switch.Period is null && Clients.Insist(_switch.Next(), Quorum, limit) is not null)
+        {
+            _switch.Succeeded();
+        }
+
         for (var shard = 0; shard < Shards; shard++)
         {
-            Observe(shard, 0, Clients.Insist($"SELECT JSON * FROM sim.t_feed WHERE feed_shard = {shard} AND feed_seq > 0", Quorum, limit));
+            long cursor, next = 0;
+            do
+            {
+                cursor = next;
+                next = Observe(shard, cursor, Clients.Insist(Select(shard, cursor), Quorum, limit));
+            }
+            while (_options.HasBreaks && next > cursor);
         }
 
         var unequal = Enumerable.Range(0, _options.Partitions).Where(IsComparable).Select(partition => Difference(partition, limit));
@@ -79,17 +98,22 @@ public sealed class FeedWorkload
         return _writes.Select(Violation).Concat(behind).Concat(unequal).FirstOrDefault(static wrong => wrong is not null);
     }
 
+    private static string Select(int shard, long cursor) =>
+        $"SELECT JSON * FROM sim.t_feed WHERE feed_shard = {shard} AND feed_seq > {cursor}";
+
     private string? Violation(Write write) => (write.Fate, _history.Has(write.Number)) switch
     {
         (Fate.NotApplied, true) => $"write {write.Number} was not applied, and is in the feed",
         (Fate.OnMajority or Fate.OnOneDisk, false) when !MayBeLost(write) => $"the feed misses write {write.Number} to partition {write.Partition}",
+        (Fate.OnMajority or Fate.OnOneDisk, true) => _switch.Violation(_history.RecordOf(write.Number)!, write.Period!.Value),
         _ => null,
     };
 
     private bool MayBeLost(Write write) => write.Fate is Fate.OnOneDisk or Fate.Unknown && write.DisksLost != DisksLost;
 
     /// <summary>If the only copy of a write has lost its disk, the table and the feed may each lack it.</summary>
-    private bool IsComparable(int partition) => _options.IsLeaderBased || !_writes.Exists(write => write.Partition == partition && MayBeLost(write));
+    private bool IsComparable(int partition) =>
+        !_options.HasBreaks && (_options.IsLeaderBased || !_writes.Exists(write => write.Partition == partition && MayBeLost(write)));
 
     private string? Difference(int partition, TimeSpan limit)
     {
@@ -99,17 +123,45 @@ public sealed class FeedWorkload
         return table == merged ? null : $"the records of partition {partition} give {merged}, and the table has {table}";
     }
 
+    private Task ActAsync(CqlClient connection, int client) =>
+        _options.HasBreaks && client == 0 && _random.Chance(_switch.Period is null ? 0.5 : 0.04) ? SwitchAsync(connection)
+        : _random.Chance(0.3) ? FollowAsync(connection, client)
+        : WriteAsync(connection, client);
+
+    private async Task SwitchAsync(CqlClient connection)
+    {
+        if ((await Clients.QueryAsync(connection, new CqlRequest(_switch.Next(), Quorum), SwitchTimeout)).Outcome == CqlOutcome.Ok)
+        {
+            _switch.Succeeded();
+        }
+    }
+
     private async Task FollowAsync(CqlClient connection, int client)
     {
         var shard = _random.Next(Shards);
         var cursor = _cursors[client, shard];
-        var select = $"SELECT JSON * FROM sim.t_feed WHERE feed_shard = {shard} AND feed_seq > {cursor} LIMIT {_random.Next(1, 60)}";
+        var select = $"{Select(shard, cursor)} LIMIT {_random.Next(1, 60)}";
         var answer = await Clients.QueryAsync(connection, new CqlRequest(select, _random.Chance(0.7) ? One : Quorum), RequestTimeout);
-        Observe(shard, cursor, answer);
-        _cursors[client, shard] = Math.Min(cursor + answer.Rows.Count, _history.NewestOf(shard));
+        _cursors[client, shard] = Observe(shard, cursor, answer);
     }
 
-    private void Observe(int shard, long cursor, CqlAnswer? answer) => _history.Observe(shard, cursor, (answer?.Rows ?? []).Select(static row => FeedRecord.Parse(row[0]!)));
+    private bool IsBreak(CqlAnswer? answer) =>
+        _options.HasBreaks && answer is not null && answer.Text.Contains("is at a break", StringComparison.Ordinal);
+
+    /// <returns>The next cursor.</returns>
+    private long Observe(int shard, long cursor, CqlAnswer? answer)
+    {
+        if (IsBreak(answer))
+        {
+            _cluster.Probes.Hit("break of a feed reported");
+            _history.ObserveBreak(shard, cursor);
+            return cursor + 1;
+        }
+
+        var rows = answer?.Rows ?? [];
+        _history.Observe(shard, cursor, rows.Select(static row => FeedRecord.Parse(row[0]!)));
+        return Math.Min(cursor + rows.Count, _history.NewestOf(shard));
+    }
 
     private async Task WriteAsync(CqlClient connection, int client)
     {
@@ -123,6 +175,7 @@ public sealed class FeedWorkload
         var answer = await Clients.QueryAsync(connection, new CqlRequest(statement, isConditional ? Quorum : level, Clients.Stamp(client)), RequestTimeout);
         var fate = answer.Outcome != CqlOutcome.Ok || (level == Any && LosesTombstones) ? Fate.Unknown
             : isConditional && answer.Rows[0][0] is [0] ? Fate.NotApplied
+            : first.Period is null || first.Period != _switch.Period ? Fate.Unknown
             : isConditional || level == Quorum || _options.IsLeaderBased ? Fate.OnMajority
             : Fate.OnOneDisk;
         Array.ForEach(writes, write => write.Fate = fate);
@@ -130,7 +183,7 @@ public sealed class FeedWorkload
 
     private Write NewWrite(int partition)
     {
-        _writes.Add(new Write(_writes.Count + 1, partition, DisksLost));
+        _writes.Add(new Write(_writes.Count + 1, partition, DisksLost, _switch.Period));
         return _writes[^1];
     }
 
@@ -148,7 +201,8 @@ public sealed class FeedWorkload
     }
 
     /// <param name="DisksLost">How many disks had been lost when it was sent.</param>
-    private sealed record Write(int Number, int Partition, long DisksLost)
+    /// <param name="Period">The feed's period when it was sent.</param>
+    private sealed record Write(int Number, int Partition, long DisksLost, int? Period)
     {
         public Fate Fate { get; set; }
     }

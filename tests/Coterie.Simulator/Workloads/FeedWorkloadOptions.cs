@@ -7,6 +7,9 @@ public sealed record FeedWorkloadOptions
     /// <summary>Whether <see cref="FeedProcessors"/> follow the feed too.</summary>
     public bool HasProcessors { get; init; }
 
+    /// <summary>Whether one client keeps turning the feed off and on (<see cref="FeedSwitch"/>).</summary>
+    public bool HasBreaks { get; init; }
+
     /// <summary>The number of partitions. The even ones are written at QUORUM, and the odd ones at ONE and ANY.</summary>
     public int Partitions { get; init; } = 16;
 

@@ -12,12 +12,13 @@ internal static class RowStatements
         var columns = change.Cells.Select(cell => shape.Values[cell.Column]);
         var values = change.Cells.Where(static cell => cell.Kind != CellChangeKind.Delete).Select(static cell => cell.Value);
         var key = change.Row.Key;
-        ReadOnlyMemory<byte>[] time = shape.IsAddWins ? [] : [Time(change)];
+        ReadOnlyMemory<byte>[] time = shape.TakesTimestamps ? [Time(change)] : [];
         return change.Kind switch
         {
             RowChangeKind.Insert => new WireStatement(shape.Insert(columns), [.. key, .. values, .. time, TimeToLive(change)]),
             RowChangeKind.Update => new WireStatement(
-                shape.Update(change.Cells.Select(cell => Assignment(shape, cell)), change.Row.IsStatic), [Time(change), TimeToLive(change), .. values, .. key]),
+                shape.Update(change.Cells.Select(cell => Assignment(shape, cell)), change.Row.IsStatic),
+                [.. time, TimeToLive(change), .. values, .. key]),
             _ => new WireStatement(shape.Delete(columns, change.Row.IsStatic), [.. time, .. key]),
         };
     }

@@ -36,6 +36,7 @@ internal sealed class TableShape
         _sourceReportsMultiCell = sourceReportsMultiCell;
         FullName = table.FullName;
         IsAddWins = table.IsAddWins;
+        IsLeaderBased = table.IsLeaderBased;
         PartitionKey = [.. table.PartitionKey.Select(static column => column.Name)];
         Clustering = [.. table.Clustering.Select(static column => column.Name)];
         Descending = [.. table.Clustering.Select(static column => column.Descending)];
@@ -52,8 +53,14 @@ internal sealed class TableShape
 
     public string FullName { get; }
 
-    /// <summary>Whether the target is an add-wins table. Its INSERT and DELETE statements have no timestamp.</summary>
+    /// <summary>Whether the target is an add-wins table.</summary>
     public bool IsAddWins { get; }
+
+    /// <summary>Whether the target orders its writes in a log, which assigns their timestamps.</summary>
+    public bool IsLeaderBased { get; }
+
+    /// <summary>Whether the target's statements take the source's write times.</summary>
+    public bool TakesTimestamps => !IsAddWins && !IsLeaderBased;
 
     public IReadOnlyList<string> PartitionKey { get; }
 
@@ -63,6 +70,8 @@ internal sealed class TableShape
 
     /// <summary>All columns outside the primary key, static ones first.</summary>
     public IReadOnlyList<ValueColumn> Values { get; }
+
+    private string Using => TakesTimestamps ? "USING TIMESTAMP ? AND TTL ?" : "USING TTL ?";
 
     /// <summary>Whether the SELECT returns the column's write time and TTL after its value.</summary>
     public bool IsStamped(ValueColumn column, bool ofSource) => !ofSource || (column.Kind == CellKind.Single ? SourceReportsFrozen || !column.IsFrozenCollection : _sourceReportsMultiCell);
@@ -92,16 +101,16 @@ internal sealed class TableShape
     {
         var names = PartitionKey.Concat(Clustering).Concat(columns.Select(static column => column.Name)).Select(CqlText.QuotedName).ToList();
         return $"INSERT INTO {_name} ({string.Join(", ", names)}) VALUES ({string.Join(", ", names.Select(static _ => "?"))}) "
-            + (IsAddWins ? "USING TTL ?" : "USING TIMESTAMP ? AND TTL ?");
+            + Using;
     }
 
     public string Update(IEnumerable<string> assignments, bool isStatic) =>
-        $"UPDATE {_name} USING TIMESTAMP ? AND TTL ? SET {string.Join(", ", assignments)} WHERE {Where(isStatic)}";
+        $"UPDATE {_name} {Using} SET {string.Join(", ", assignments)} WHERE {Where(isStatic)}";
 
     /// <param name="columns">The columns to delete. Empty deletes the whole row.</param>
     public string Delete(IEnumerable<ValueColumn> columns, bool isStatic) =>
         $"DELETE {string.Join(", ", columns.Select(static column => CqlText.QuotedName(column.Name)))} FROM {_name} "
-        + $"{(IsAddWins ? "" : "USING TIMESTAMP ? ")}WHERE {Where(isStatic)}";
+        + $"{(TakesTimestamps ? "USING TIMESTAMP ? " : "")}WHERE {Where(isStatic)}";
 
     private string Where(bool isStatic) =>
         string.Join(" AND ", (isStatic ? PartitionKey : PartitionKey.Concat(Clustering)).Select(static name => $"{CqlText.QuotedName(name)} = ?"));

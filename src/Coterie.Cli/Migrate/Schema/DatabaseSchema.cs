@@ -27,6 +27,9 @@ internal sealed record TableDefinition(
     /// <summary>Coterie only: the table's rows cannot be changed, and its writes take no timestamps.</summary>
     public bool IsAddWins { get; init; }
 
+    /// <summary>Whether the table's keyspace is leader-based in both clusters.</summary>
+    public bool IsLeaderBased { get; init; }
+
     public string FullName => $"{Keyspace}.{Name}";
 
     public IEnumerable<ColumnDefinition> PartitionKey => Of(ColumnRole.PartitionKey);

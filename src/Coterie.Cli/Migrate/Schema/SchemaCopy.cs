@@ -1,7 +1,6 @@
 using Coterie.Cli.Cql;
 using Coterie.Cli.Migrate.Links;
 using Coterie.Clients.Cql;
-using Coterie.Model.Items;
 
 namespace Coterie.Cli.Migrate.Schema;
 
@@ -20,9 +19,7 @@ internal sealed class SchemaCopy(CqlReader target, ReplicationFit replication)
         _skipped.AddRange(schema.Others);
         foreach (var keyspace in schema.Keyspaces)
         {
-            // Keep the DynamoDB API's keyspace leader-based: if it were leaderless, DynamoDB clients could not create tables.
-            var consistency = keyspace is { Name: ItemSchema.Keyspace, IsLeaderBased: true } ? " AND consistency = 'global'" : "";
-            await TryAsync("keyspace", keyspace.Name, SchemaStatements.Create(keyspace with { Replication = replication.Of(keyspace) }) + consistency, cancellationToken);
+            await TryAsync("keyspace", keyspace.Name, SchemaStatements.Create(keyspace with { Replication = replication.Of(keyspace) }), cancellationToken);
         }
 
         foreach (var type in SchemaStatements.InOrder(schema.Types))
@@ -50,7 +47,8 @@ internal sealed class SchemaCopy(CqlReader target, ReplicationFit replication)
     {
         var present = await SchemaReader.ReadAsync(target, [.. schema.Keyspaces.Select(static keyspace => keyspace.Name)], cancellationToken);
         var there = present.Tables.ToDictionary(static table => table.FullName, StringComparer.Ordinal);
-        var leaderBased = present.Keyspaces.Where(static keyspace => keyspace.IsLeaderBased).Select(static keyspace => keyspace.Name).ToHashSet(StringComparer.Ordinal);
+        var (leaderBased, leaderBasedSources) = (LeaderBased(present), LeaderBased(schema));
+        _skipped.AddRange(OptionDifferences.Between(schema, present));
         var found = new List<(TableDefinition, Guid)>();
         foreach (var table in schema.Tables)
         {
@@ -62,7 +60,7 @@ internal sealed class SchemaCopy(CqlReader target, ReplicationFit replication)
                     _skipped.Add(new SkippedItem("table", table.FullName, table.Obstacle ?? "the target does not have it"));
                 }
             }
-            else if (leaderBased.Contains(table.Keyspace))
+            else if (leaderBased.Contains(table.Keyspace) && !leaderBasedSources.Contains(table.Keyspace))
             {
                 _skipped.Add(new SkippedItem("table", table.FullName, "its keyspace in the target is leader-based, and would not keep the write times that distinguish old values from new ones"));
             }
@@ -73,7 +71,7 @@ internal sealed class SchemaCopy(CqlReader target, ReplicationFit replication)
             else
             {
                 // An ordinary table may be copied into an add-wins table that the user has created for it.
-                found.Add((table with { IsAddWins = copy.IsAddWins }, copy.Id));
+                found.Add((table with { IsAddWins = copy.IsAddWins, IsLeaderBased = leaderBased.Contains(table.Keyspace) }, copy.Id));
             }
         }
 
@@ -124,6 +122,9 @@ internal sealed class SchemaCopy(CqlReader target, ReplicationFit replication)
             ? "the target table has a different key"
             : null;
     }
+
+    private static HashSet<string> LeaderBased(DatabaseSchema schema) =>
+        [.. schema.Keyspaces.Where(static keyspace => keyspace.IsLeaderBased).Select(static keyspace => keyspace.Name)];
 
     /// <summary>Normalizes a type name for comparison, since servers differ in whether they print a nested <c>frozen</c> and how they quote names.</summary>
     private static string NormalizeType(string type) =>

@@ -1,6 +1,7 @@
 using Coterie.Cli.Migrate.Links;
 using Coterie.Clients.Cql;
 using Coterie.Model.Items;
+using Coterie.Model.Schema;
 
 namespace Coterie.Cli.Migrate.Schema;
 
@@ -10,7 +11,7 @@ namespace Coterie.Cli.Migrate.Schema;
 /// </summary>
 internal static class SchemaReader
 {
-    private static readonly string[] NotOptions = ["keyspace_name", "table_name", "flags", "id"];
+    private static readonly string[] NotOptions = ["keyspace_name", "table_name", "flags", "id", "extensions"];
 
     /// <param name="keyspaces">The keyspaces to read. Empty means all but the system keyspaces.</param>
     /// <exception cref="CqlErrorException">The server is not Cassandra 3.0 or later.</exception>
@@ -64,7 +65,8 @@ internal static class SchemaReader
     private static TableDefinition Table(SchemaRow row, IReadOnlyList<ColumnDefinition> columns)
     {
         var flags = row.Texts("flags");
-        return new TableDefinition(row.Text("keyspace_name"), row.Text("table_name"), row.Uuid("id"), columns, [.. Options(row)])
+        var own = TableOption.InExtensions(row.Map("extensions"));
+        return new TableDefinition(row.Text("keyspace_name"), row.Text("table_name"), row.Uuid("id"), columns, [.. Options(row), .. own])
         {
             IsAddWins = row.Map("extensions").ContainsKey("conflicts"),
             Obstacle = columns.Any(static column => column.Type == "counter") ? "counters are added up by each server, and cannot be written as values"

@@ -10,7 +10,9 @@ internal static partial class SchemaStatements
     public static string Name(string keyspace, string name) => $"{CqlText.QuotedName(keyspace)}.{CqlText.QuotedName(name)}";
 
     public static string Create(KeyspaceDefinition keyspace) =>
-        $"CREATE KEYSPACE IF NOT EXISTS {CqlText.QuotedName(keyspace.Name)} WITH replication = {CqlText.Map(keyspace.Replication)}" + (keyspace.DurableWrites ? "" : " AND durable_writes = false");
+        $"CREATE KEYSPACE IF NOT EXISTS {CqlText.QuotedName(keyspace.Name)} WITH replication = {CqlText.Map(keyspace.Replication)}"
+        + (keyspace.DurableWrites ? "" : " AND durable_writes = false")
+        + (keyspace.IsLeaderBased ? " AND consistency = 'global'" : "");
 
     public static string Create(TypeDefinition type) =>
         $"CREATE TYPE IF NOT EXISTS {Name(type.Keyspace, type.Name)} ({string.Join(", ", type.Fields.Select(static field => $"{CqlText.QuotedName(field.Name)} {field.Type}"))})";
@@ -29,7 +31,6 @@ internal static partial class SchemaStatements
         [
             .. clustering.Count > 0 ? [$"CLUSTERING ORDER BY ({Orders(clustering)})"] : Array.Empty<string>(),
             .. table.Options.Select(static option => $"{option.Name} = {option.Value}"),
-            .. table.IsAddWins ? ["conflicts = 'add_wins'"] : Array.Empty<string>(),
         ];
         return text.Append(properties.Any() ? " WITH " : "").AppendJoin(" AND ", properties).ToString();
     }

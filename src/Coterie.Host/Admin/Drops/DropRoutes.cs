@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Coterie.Cluster.Metadata;
+using Coterie.Host.Backups;
 using Coterie.Host.Configuration;
 using Coterie.Model.Keys;
 using Coterie.Model.Metadata;
@@ -50,7 +51,12 @@ internal sealed class DropRoutes(CoterieNode node, IStorageEngine engine, TimeSp
             return await ChangeAsync(changer, thing, new ForgetDropped([thing.Name]), null);
         }
 
-        var (change, name) = Undropping(metadata, thing.Name, request.As, Guid.NewGuid());
+        // A half restored table gets a new id, because its own would let it pass for complete under another name.
+        var table = thing.Tables[0];
+        var id = new TableIds(metadata).CanKeep(table) && !RestoreMark.IsFilling(table.WithName(DroppedNames.Original(table.Name)))
+            ? table.Id
+            : Guid.NewGuid();
+        var (change, name) = Undropping(metadata, thing.Name, request.As, id);
         return change is null ? AdminAnswer.Text(400, "a keyspace needs a keyspace name, not a table name") : await ChangeAsync(changer, thing, change, name);
     }
 

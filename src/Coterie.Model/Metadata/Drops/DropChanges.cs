@@ -17,7 +17,7 @@ public sealed record UndropKeyspace(string Name, string To) : DropChange;
 
 /// <summary>Restores a dropped table. If its keyspace was dropped, that is restored too, but the other tables stay dropped.</summary>
 /// <param name="ToKeyspace">The table's keyspace, or the new name for that keyspace if it was dropped.</param>
-/// <param name="Id">The new table id that drivers see. A truncated table's old id is still used by the live table.</param>
+/// <param name="Id">The table's own id if it can keep that (<see cref="TableIds"/>), or else a new one.</param>
 public sealed record UndropTable(DroppedName Name, string ToKeyspace, string To, Guid Id) : DropChange;
 
 /// <summary>Permanently deletes dropped keyspaces or tables and frees their space. Unknown names are ignored.</summary>

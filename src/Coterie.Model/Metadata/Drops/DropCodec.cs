@@ -11,6 +11,7 @@ internal static class DropCodec
     private const int NameBytesMax = 65_536;
     private const int LeastNameBytes = 5;
     private const int LeastKeyspaceBytes = 30;
+    private const int IdBytes = 16;
 
     private enum Kind : byte
     {
@@ -81,6 +82,26 @@ internal static class DropCodec
         }
 
         return keyspaces.ToImmutable();
+    }
+
+    public static void WriteRetiredIds(IBufferWriter<byte> writer, ImmutableArray<Guid> ids)
+    {
+        writer.WriteInt32(ids.Length);
+        foreach (var id in ids)
+        {
+            writer.WriteGuid(id);
+        }
+    }
+
+    public static ImmutableArray<Guid> ReadRetiredIds(ref ByteReader reader)
+    {
+        var ids = new Guid[reader.ReadCount(Limits.RetiredTableIdsMax, IdBytes, "retired table ids")];
+        for (var i = 0; i < ids.Length; i++)
+        {
+            ids[i] = reader.ReadGuid();
+        }
+
+        return [.. ids];
     }
 
     private static ForgetDropped ReadForget(ref ByteReader reader)

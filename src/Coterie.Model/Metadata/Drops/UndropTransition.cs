@@ -21,7 +21,14 @@ internal static class UndropTransition
     private static ChangeOutcome Undrop(ClusterMetadata metadata, UndropKeyspace undrop) =>
         !metadata.DroppedKeyspaces.TryGetValue(undrop.Name, out var keyspace) ? Gone(metadata, undrop.Name)
         : KeyspaceProblem(metadata, undrop.To) is { } refusal ? refusal
-        : WithinLimit(metadata, keyspace.Tables.Count) ?? Done(WithRestoredKeyspace(metadata, keyspace, undrop.To));
+        : WithinLimit(metadata, keyspace.Tables.Count) ?? Done(WithRestoredKeyspace(metadata, WithFreeIds(metadata, keyspace), undrop.To));
+
+    private static KeyspaceSchema WithFreeIds(ClusterMetadata metadata, KeyspaceSchema keyspace)
+    {
+        var ids = new TableIds(metadata);
+        var tables = keyspace.Tables.Select(pair => KeyValuePair.Create(pair.Key, ids.Undropped(pair.Value)));
+        return keyspace with { Tables = keyspace.Tables.SetItems(tables) };
+    }
 
     private static ChangeOutcome Undrop(ClusterMetadata metadata, UndropTable undrop)
     {
@@ -55,9 +62,10 @@ internal static class UndropTransition
         }
 
         var (current, problem) = (TypeChanges.Current(keyspace, found.Table), DroppedTypes.Problem(keyspace, found.Table));
+        var back = new TableIds(before).Undropped(current.WithName(name, undrop.To).WithId(undrop.Id));
         return (SchemaNames.TableProblem(undrop.To, metadata.FormatLevel) ?? problem) is { } why
             ? Refused(before, ChangeRefusal.Invalid, why)
-            : WithinLimit(before, 1) ?? Done(With(metadata, keyspace with { Dropped = keyspace.Dropped.Remove(table) }, current.WithName(name, undrop.To).WithId(undrop.Id)));
+            : WithinLimit(before, 1) ?? Done(With(metadata, keyspace with { Dropped = keyspace.Dropped.Remove(table) }, back));
     }
 
     /// <summary>Returns the keyspace with all of its tables marked as dropped.</summary>

@@ -1,11 +1,13 @@
 using Coterie.Cluster.Metadata;
 using Coterie.Cql.Plans;
+using Coterie.Model.Feeds;
 using Coterie.Model.Metadata;
 using Coterie.Model.Metadata.Access;
 using Coterie.Model.Metadata.Ring;
 using Coterie.Protocol;
 using Coterie.Server.Cql.Connections;
 using Coterie.Server.Cql.Messages;
+using Coterie.Server.Feeds;
 
 namespace Coterie.Server.Cql.Execution;
 
@@ -19,6 +21,7 @@ internal sealed class SchemaExecutor(CqlServices services)
             throw ClientErrorException.Invalid($"{plan.Keyspace} keyspace is not user-modifiable.");
         }
 
+        var feedWarning = await PrepareBreakAsync(plan.Change);
         var result = await services.Metadata.ChangeSchemaAsync(Owned(request, plan.Change), services.Stopping);
         ThrowIfRefused(result.Outcome, plan);
         if (plan.Change is AlterTable { StartsFeed: true } && result.Warning is { } unconfirmed)
@@ -27,7 +30,8 @@ internal sealed class SchemaExecutor(CqlServices services)
                 $"The feed is on, but may miss writes through nodes that have not confirmed that. Repeat the statement until it succeeds. {unconfirmed}");
         }
 
-        request.Warnings = [.. new[] { plan.Warning, Shortage(result.Outcome.Metadata, plan.Change), result.Warning }.OfType<string>()];
+        string?[] warnings = [plan.Warning, feedWarning, Shortage(result.Outcome.Metadata, plan.Change), result.Warning];
+        request.Warnings = [.. warnings.OfType<string>()];
         Answer.Begin(request);
         if (plan.ChangeType is { } change && result.Outcome.Changed)
         {
@@ -52,6 +56,26 @@ internal sealed class SchemaExecutor(CqlServices services)
         Answer.Begin(request);
         ResultMessages.WriteSetKeyspace(request.Response, plan.Keyspace);
         Answer.End(request, Opcode.Result);
+    }
+
+    /// <summary>If the change turns a feed on again, lets the earlier writes get their numbers before the break.</summary>
+    /// <returns>A warning if there will be no break.</returns>
+    private async Task<string?> PrepareBreakAsync(MetadataChange change)
+    {
+        var metadata = services.Metadata.Current;
+        if (change is not AlterTable { StartsFeed: true } alter
+            || metadata.Table(alter.Keyspace, alter.Name)?.Feed is not { Options.IsOn: false } feed)
+        {
+            return null;
+        }
+
+        if (metadata.FormatLevel < FeedOptions.BreaksSince)
+        {
+            return $"Below format level {FeedOptions.BreaksSince}, readers cannot tell that the feed was off. Rebuild what they derive";
+        }
+
+        await new PendingWrites(new FeedRows(services, metadata.Keyspaces[alter.Keyspace], feed)).DrainAsync();
+        return null;
     }
 
     private static string? Shortage(ClusterMetadata metadata, MetadataChange change) =>

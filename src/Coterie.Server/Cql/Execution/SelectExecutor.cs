@@ -128,13 +128,16 @@ internal sealed class SelectExecutor(CqlServices services)
         if (statement.Compiled.Keyspace is not null)
         {
             var read = RequestOf(request, statement, command, requirement);
-            return table.PartOf is null ? services.Coordinators.Reads.ReadAsync(read) : new(new FeedReader(services, read).ReadAsync());
+            return table.PartOf is null ? services.Coordinators.Reads.ReadAsync(read) : new(ReadFeedAsync(request, read));
         }
 
         return table.Keyspace == SystemKeyspaces.Traces
             ? services.Traces.ReadAsync(table, command, services.Stopping)
             : new ValueTask<ReadOutcome>(services.SystemTables.Read(table, command, services.Metadata.Current));
     }
+
+    private Task<ReadOutcome> ReadFeedAsync(ClientRequest request, ReadRequest read) =>
+        new FeedReader(services, read, warning => request.Warnings = [.. request.Warnings, warning]).ReadAsync();
 
     private ReadRequest RequestOf(ClientRequest request, in StatementContext statement, ReadCommand command, ReplicaRequirement requirement) => new(
         statement.Compiled.Keyspace!,

@@ -102,6 +102,7 @@ internal static class SchemaRows
             ["extensions"] = SystemValue.Map(Extensions(table)),
             ["incremental_backups"] = SystemValue.Boolean(kept.Boolean("incremental_backups")),
             ["max_index_interval"] = SystemValue.Int(kept.Int("max_index_interval", 2048)),
+            ["memtable"] = kept.Text("memtable", "default") is not "default" and var memtable ? SystemValue.Text(memtable) : null,
             ["memtable_flush_period_in_ms"] = SystemValue.Int(kept.Int("memtable_flush_period_in_ms", 0)),
             ["min_index_interval"] = SystemValue.Int(kept.Int("min_index_interval", 128)),
             ["read_repair_chance"] = SystemValue.Double(0.0),
@@ -109,28 +110,8 @@ internal static class SchemaRows
     }
 
     /// <summary>Coterie's own table options, for the <c>extensions</c> column that Cassandra provides for third parties.</summary>
-    private static IEnumerable<KeyValuePair<string, string>> Extensions(TableSchema table)
-    {
-        if (table.IsAddWins)
-        {
-            yield return new("conflicts", "add_wins");
-        }
-
-        if (table.Options.Feed is { IsOn: true } feed)
-        {
-            yield return new("feed", feed.Text);
-        }
-
-        if (table.Options.Items is not null)
-        {
-            yield return new(ItemSchema.Extension, ItemSchema.NameOf(table));
-        }
-
-        if (table.Options.Timestamps == TimestampSource.Server)
-        {
-            yield return new("timestamps", "server");
-        }
-    }
+    private static IEnumerable<KeyValuePair<string, string>> Extensions(TableSchema table) => TableOption.ExtensionsOf(table.Options)
+        .Concat(table.Options.Items is null ? [] : [new(ItemSchema.Extension, ItemSchema.NameOf(table))]);
 
     public static SystemRow Column(TableSchema table, ColumnSchema column) => new()
     {

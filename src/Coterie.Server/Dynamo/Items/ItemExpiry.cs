@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using Coterie.Cluster.Clocks;
 using Coterie.Dynamo.Tables;
 using Coterie.Model.Items;
+using Coterie.Model.Metadata;
 using Coterie.Model.Reads;
 using Coterie.Model.Schema;
 
@@ -23,7 +24,7 @@ internal sealed class ItemExpiry(LoopParts parts, TimeProvider expiryTime) : Tab
 
     protected override async Task VisitAsync(DynamoTable table)
     {
-        var (workers, isOfRecords) = (Parts.Workers(), ItemSchema.IsInternal(table.Schema));
+        var (workers, isOfRecords) = (Parts.Workers(), table.Schema.IsCompanion());
         if (!Parts.Time.IsConfirmed() || workers.IndexOf(Parts.Self) is not (>= 0 and var place))
         {
             return;

@@ -1,10 +1,9 @@
 using System.Globalization;
-using Coterie.Model.Schema;
 
-namespace Coterie.Cql;
+namespace Coterie.Model.Schema;
 
 /// <summary>Parses and formats the options <c>speculative_retry</c> and <c>additional_write_policy</c>.</summary>
-internal static class RetryPolicyText
+public static class RetryPolicyText
 {
     private static readonly (string Suffix, SpeculativeRetryKind Kind, double Max)[] Numbers =
     [

@@ -1,0 +1,38 @@
+using Coterie.Model.Schema;
+
+namespace Coterie.Cli.Migrate.Schema;
+
+/// <summary>Finds the options with an effect that differ in the target. A keyspace or table that exists there is not altered.</summary>
+internal static class OptionDifferences
+{
+    public static IEnumerable<SkippedItem> Between(DatabaseSchema source, DatabaseSchema target)
+    {
+        var ofKeyspaces =
+            from keyspace in source.Keyspaces
+            join copy in target.Keyspaces on keyspace.Name equals copy.Name
+            where keyspace.IsLeaderBased && !copy.IsLeaderBased
+            select Difference(keyspace.Name, "consistency", "'global'", "'eventual'");
+        var ofTables =
+            from table in source.Tables
+            join copy in target.Tables on table.FullName equals copy.FullName
+            where table.Obstacle is null
+            from option in TableOption.All
+            let wanted = ValueOf(table, option)
+            let found = ValueOf(copy, option)
+            where wanted != found && (wanted is not null || option.IsOwn)
+            select Difference(table.FullName, option.Name, wanted, found);
+        return ofKeyspaces.Concat(ofTables);
+    }
+
+    private static SkippedItem Difference(string name, string option, string? source, string? target) =>
+        new("option of", name, $"{option} is {source ?? "not set"} in the source, and {target ?? "not set"} in the target");
+
+    private static string? ValueOf(TableDefinition table, TableOption option)
+    {
+        // Versions of Cassandra spell one retry policy differently.
+        var value = table.Options.FirstOrDefault(one => one.Name == option.Name).Value;
+        return option.Name == TableOptions.SpeculativeRetryName && value is not null && RetryPolicyText.Read(value.Trim('\'')) is { } retry
+            ? CqlText.Text(retry.Shown)
+            : value;
+    }
+}

@@ -1,0 +1,83 @@
+using System.Collections.Immutable;
+using Coterie.Model.Metadata;
+
+namespace Coterie.Model.Schema;
+
+/// <summary>
+/// Defines a table option that has an effect. ALTER TABLE, DESCRIBE, <c>system_schema</c>, the console and <c>coterie migrate</c> work from
+/// <see cref="All"/>, and CQL accepts no option that is missing there, except the ignored ones of <see cref="TableOptions.Extra"/>.
+/// </summary>
+/// <param name="Flag">Says in a metadata change that ALTER TABLE gives the option. None if the value itself shows that.</param>
+public sealed record TableOption(string Name, GivenOptions Flag)
+{
+    public static ImmutableArray<TableOption> All { get; } =
+    [
+        new("comment", GivenOptions.Comment) { Alter = static (now, given) => now with { Comment = given.Comment } },
+        new("default_time_to_live", GivenOptions.DefaultTimeToLive)
+        {
+            Alter = static (now, given) => now with { DefaultTimeToLiveSeconds = given.DefaultTimeToLiveSeconds },
+        },
+        new("gc_grace_seconds", GivenOptions.GcGrace) { Alter = static (now, given) => now with { GcGrace = given.GcGrace } },
+        new("read_repair", GivenOptions.ReadRepair) { Alter = static (now, given) => now with { ReadRepair = given.ReadRepair } },
+        new(TableOptions.SpeculativeRetryName, GivenOptions.SpeculativeRetry)
+        {
+            Alter = static (now, given) =>
+                now with { SpeculativeRetry = given.SpeculativeRetry, Extra = now.Extra.Remove(TableOptions.SpeculativeRetryName) },
+        },
+        new("timestamps", GivenOptions.Timestamps)
+        {
+            Alter = static (now, given) => now with { Timestamps = given.Timestamps },
+            Extension = static options => options.Timestamps == TimestampSource.Server ? "server" : null,
+        },
+        new("conflicts", GivenOptions.None)
+        {
+            WhyFixed = "the stored rows have the timestamps of the rule that they were written under. Create another table and copy them",
+            Extension = static options => options.Conflicts == ConflictRule.AddWins ? "add_wins" : null,
+        },
+        new("feed", GivenOptions.None)
+        {
+            Alter = static (now, given) =>
+                given.Feed is { } feed ? now with { Feed = now.Feed?.With(feed) ?? (feed.IsOn ? feed : null) } : now,
+            Extension = static options => options.Feed is { IsOn: true } feed ? feed.Text : null,
+            IsMap = true,
+        },
+    ];
+
+    /// <summary>Why ALTER TABLE cannot change the option; null if it can.</summary>
+    public string? WhyFixed { get; private init; }
+
+    /// <summary>Whether only Coterie has the option. It then has no column in <c>system_schema.tables</c>, but is an extension.</summary>
+    public bool IsOwn => Extension is not null;
+
+    /// <summary>Takes the option from a statement's values into a table's.</summary>
+    private Func<TableOptions, TableOptions, TableOptions> Alter { get; init; } = static (now, _) => now;
+
+    /// <summary>Returns the value for the <c>extensions</c> column, or null if the option has its default.</summary>
+    private Func<TableOptions, string?>? Extension { get; init; }
+
+    private bool IsMap { get; init; }
+
+    public static TableOption? Named(string name) => All.FirstOrDefault(option => option.Name == name);
+
+    /// <summary>Those of Coterie's own options that are set, as entries of <c>system_schema.tables.extensions</c>.</summary>
+    public static IEnumerable<KeyValuePair<string, string>> ExtensionsOf(TableOptions options) =>
+        from option in All
+        let value = option.Extension?.Invoke(options)
+        where value is not null
+        select KeyValuePair.Create(option.Name, value);
+
+    /// <summary>Coterie's own options among a table's extensions, with their values in CQL.</summary>
+    public static IEnumerable<(string Name, string Value)> InExtensions(IEnumerable<KeyValuePair<string, string>> extensions) =>
+        from option in All
+        where option.IsOwn
+        join extension in extensions on option.Name equals extension.Key
+        select (option.Name, option.IsMap ? extension.Value : CqlText.Text(extension.Value));
+
+    /// <summary>Returns the options with those overwritten that ALTER TABLE gives.</summary>
+    internal static TableOptions Merge(TableOptions options, SetTableOptions set)
+    {
+        var given = All.Where(option => set.Given.HasFlag(option.Flag));
+        var merged = given.Aggregate(options, (now, option) => option.Alter(now, set.Values));
+        return merged with { Extra = merged.Extra.SetItems(set.Values.Extra) };
+    }
+}
