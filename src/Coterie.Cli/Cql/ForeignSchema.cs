@@ -57,6 +57,7 @@ internal static partial class ForeignSchema
                 omitted.Add(new OmittedOption(owner, option.Name, option.Value, reason));
                 if (option.IsAlone && head.Groups["alter"].Success)
                 {
+                    omitted[^1] = omitted[^1] with { Reason = $"{reason}. No option remains, so the ALTER was skipped" };
                     return omitted;
                 }
 
@@ -64,6 +65,14 @@ internal static partial class ForeignSchema
             }
         }
     }
+
+    /// <summary>Why an option that Coterie does not know is left out.</summary>
+    public static string Reason(string name) =>
+        Foreign.Contains(name) ? StorageReason(name) : "Coterie has no such option; check whether your application needs it";
+
+    private static string StorageReason(string option) => option.Contains("encrypt", StringComparison.OrdinalIgnoreCase)
+        ? "Coterie does not encrypt its files"
+        : "it concerns only another database's storage";
 
     private static (Clause Option, string Reason)? Choose(List<Clause> options, string error, bool omitsUnknown)
     {
@@ -73,8 +82,7 @@ internal static partial class ForeignSchema
             ?? shared.Find(option => option.Keys.Any(key => error.Contains(key, StringComparison.Ordinal)));
         if (storage is not null)
         {
-            var encrypts = (storage.Name + storage.Value).Contains("encrypt", StringComparison.OrdinalIgnoreCase);
-            return (storage, encrypts ? "Coterie does not encrypt its files" : "it concerns only another database's storage");
+            return (storage, StorageReason(storage.Name + storage.Value));
         }
 
         if (options.Exists(static option => option is { Name: "cdc", Value: ['{', ..] })
@@ -85,9 +93,7 @@ internal static partial class ForeignSchema
         }
 
         var other = options.Find(option => error.EndsWith($"Unknown property '{option.Name}'", StringComparison.Ordinal));
-        return omitsUnknown && other is not null
-            ? (other, "Coterie has no such option; check whether your application needs it")
-            : null;
+        return omitsUnknown && other is not null ? (other, Reason(other.Name)) : null;
     }
 
     /// <summary>ScyllaDB's options that change what a table does count only while they are switched off.</summary>

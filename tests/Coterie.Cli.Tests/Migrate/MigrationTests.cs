@@ -245,12 +245,14 @@ public sealed class MigrationTests : IDisposable
         await ExecuteAsync(source, Keyspace, "CREATE TABLE k.t (id int PRIMARY KEY) WITH read_repair = 'NONE'");
         using var foreign = new RewritingProxy(source.ContactPoints[0], static text => text.Replace(
             "* FROM system_schema.tables",
-            "keyspace_name, table_name, id, flags, read_repair, caching AS compression, comment AS novel FROM system_schema.tables",
+            "keyspace_name, table_name, id, flags, read_repair, caching AS compression, comment AS novel, "
+                + "(map<text, blob>){'cdc': 0x01} AS extensions FROM system_schema.tables",
             StringComparison.Ordinal));
 
         Assert.True(await MigrateAsync(source, target, through: foreign.Address), _output.ToString());
 
         Assert.Contains("option compression of k.t: it concerns only", _output.ToString(), StringComparison.Ordinal);
+        Assert.Contains("option cdc of k.t: Coterie has no such option", _output.ToString(), StringComparison.Ordinal);
         Assert.Contains("option novel of k.t: Coterie has no such option", _output.ToString(), StringComparison.Ordinal);
         Assert.Equal("NONE", await TextAsync(target, "SELECT read_repair FROM system_schema.tables WHERE keyspace_name = 'k'"));
     }

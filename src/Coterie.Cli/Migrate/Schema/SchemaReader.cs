@@ -1,3 +1,4 @@
+using Coterie.Cli.Cql;
 using Coterie.Cli.Migrate.Links;
 using Coterie.Clients.Cql;
 using Coterie.Model.Items;
@@ -18,16 +19,18 @@ internal static class SchemaReader
     public static async Task<DatabaseSchema> ReadAsync(CqlReader reader, IReadOnlyCollection<string> keyspaces, CancellationToken cancellationToken)
     {
         var columns = (await RowsAsync("columns")).ToLookup(static row => (row.Text("keyspace_name"), row.Text("table_name")), Column);
+        var tables = (await RowsAsync("tables")).ToList();
         return new DatabaseSchema(
             [.. (await RowsAsync("keyspaces")).Select(Keyspace)],
             [.. (await RowsAsync("types")).Select(static row => new TypeDefinition(row.Text("keyspace_name"), row.Text("type_name"), [.. row.Texts("field_names").Zip(row.Texts("field_types"))]))],
-            [.. (await RowsAsync("tables")).Select(row => Table(row, [.. columns[(row.Text("keyspace_name"), row.Text("table_name"))]]))],
+            [.. tables.Select(row => Table(row, [.. columns[(row.Text("keyspace_name"), row.Text("table_name"))]]))],
             [.. (await RowsAsync("indexes")).Select(Index)],
             [
                 .. Others(await RowsAsync("views"), "materialized view", "view_name"),
                 .. Others(await RowsAsync("functions"), "function", "function_name"),
                 .. Others(await RowsAsync("aggregates"), "aggregate", "aggregate_name"),
                 .. Others(await RowsAsync("triggers"), "trigger", "trigger_name"),
+                .. tables.SelectMany(ForeignExtensions),
             ]);
 
         async Task<IEnumerable<SchemaRow>> RowsAsync(string table)
@@ -45,6 +48,12 @@ internal static class SchemaReader
 
     private static IEnumerable<SkippedItem> Others(IEnumerable<SchemaRow> rows, string kind, string name) =>
         rows.Select(row => new SkippedItem(kind, $"{row.Text("keyspace_name")}.{row.Text(name)}", "Coterie has none"));
+
+    /// <summary>ScyllaDB keeps its own options, such as <c>cdc</c>, as extensions in a binary format.</summary>
+    private static IEnumerable<SkippedItem> ForeignExtensions(SchemaRow table) =>
+        from name in table.Map("extensions").Keys
+        where name != ItemSchema.Extension && TableOption.Named(name) is null
+        select new SkippedItem("option", $"{name} of {table.Text("keyspace_name")}.{table.Text("table_name")}", ForeignSchema.Reason(name));
 
     private static ColumnDefinition Column(SchemaRow row) => new(
         row.Text("column_name"),
