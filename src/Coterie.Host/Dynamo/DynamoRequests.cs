@@ -6,7 +6,6 @@ using Coterie.Cluster.Metadata;
 using Coterie.Dynamo;
 using Coterie.Dynamo.Answers;
 using Coterie.Dynamo.Signing;
-using Coterie.Host.Admin;
 using Coterie.Model.Pooling;
 using Coterie.Node;
 using Coterie.Server.Cql.Connections;
@@ -154,7 +153,7 @@ internal sealed class DynamoRequests(CoterieNode node, SignatureGate? gate, Dyna
             && !(Uri.TryCreate(page, UriKind.Absolute, out var origin) && origin.IsLoopback) && !_origins.Contains(page);
 
     /// <summary>
-    /// Serves load balancer probes as ScyllaDB's Alternator does: <c>/</c> reports whether the node can serve, and <c>/localnodes</c>
+    /// Serves load balancer probes as ScyllaDB's Alternator does: <c>/</c> reports whether the node is serving, and <c>/localnodes</c>
     /// lists a data centre's healthy nodes.
     /// </summary>
     private Task AnswerGetAsync(HttpContext context)
@@ -169,9 +168,9 @@ internal sealed class DynamoRequests(CoterieNode node, SignatureGate? gate, Dyna
         if (request.Path == "/")
         {
             response.ContentType = "text/plain; charset=utf-8";
-            var problem = node.RefusesClients ? "sick" : ClusterReports.SeesMajority(metadata, node.Liveness!) ? null : "no majority";
-            response.StatusCode = problem is null ? StatusCodes.Status200OK : StatusCodes.Status503ServiceUnavailable;
-            return response.WriteAsync($"{problem ?? "healthy"}: {request.Host}");
+            var isSick = node.RefusesClients;
+            response.StatusCode = isSick ? StatusCodes.Status503ServiceUnavailable : StatusCodes.Status200OK;
+            return response.WriteAsync($"{(isSick ? "sick" : "healthy")}: {request.Host}");
         }
 
         var (datacenter, rack) = (request.Query["dc"].FirstOrDefault() ?? metadata.Nodes[node.Id].Datacenter, request.Query["rack"].FirstOrDefault());

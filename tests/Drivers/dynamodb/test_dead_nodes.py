@@ -4,7 +4,6 @@ import concurrent.futures
 import itertools
 import json
 import threading
-import urllib.error
 import urllib.request
 
 import pytest
@@ -30,14 +29,6 @@ def cluster():
 def local_nodes(node, query=""):
     with urllib.request.urlopen(f"{node.dynamodb}/localnodes{query}", timeout=10) as answer:
         return sorted(json.load(answer))
-
-
-def status_of_probe(node):
-    try:
-        with urllib.request.urlopen(node.dynamodb, timeout=10) as answer:
-            return answer.status
-    except urllib.error.HTTPError as refusal:
-        return refusal.code
 
 
 def leader_of(cluster, table, key):
@@ -109,12 +100,10 @@ def test_with_two_of_three_dead_only_an_eventual_table_is_writable_and_localnode
     survivor, *others = cluster.nodes
     wait_until(lambda: local_nodes(survivor) == sorted(node.address for node in cluster.nodes), 30, "not all nodes are listed")
     assert local_nodes(survivor, "?dc=elsewhere") == []
-    assert status_of_probe(survivor) == 200
     tables = {kind: create_table(survivor, f"carts.{kind}", kind) for kind in ("global", "eventual", "agreed")}
     for node in others:
         node.kill()
     wait_until(lambda: local_nodes(survivor) == [survivor.address], 30, "dead nodes are listed")
-    wait_until(lambda: status_of_probe(survivor) == 503, 30, "a node without a majority passes a balancer's probe")
 
     item = {"id": "ann", "pears": 3}
     tables["eventual"].put_item(Item=item)
