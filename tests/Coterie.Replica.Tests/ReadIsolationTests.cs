@@ -4,6 +4,7 @@ using Coterie.Model.Ids;
 using Coterie.Model.Keys;
 using Coterie.Model.Reads;
 using Coterie.Replica.Reads.Isolation;
+using Microsoft.Extensions.Time.Testing;
 using static Coterie.Replica.Tests.TestData;
 
 namespace Coterie.Replica.Tests;
@@ -95,8 +96,7 @@ public sealed class ReadIsolationTests
     [Fact]
     public void Too_many_held_snapshots_are_refused_and_closing_releases_all()
     {
-        // The fake clock takes quadratic time for this many timers.
-        var snapshots = new ReadSnapshots(_replica.Engine, _replica.Notes, TimeProvider.System);
+        var snapshots = new ReadSnapshots(_replica.Engine, _replica.Notes, new StoppedTimers());
         Assert.Equal(Limits.HeldSnapshotsMax, Enumerable.Range(0, Limits.HeldSnapshotsMax + 1).Count(id => Acquires(LiveRows, id)));
         Assert.True(Acquires(ByKey, 0));
 
@@ -118,4 +118,11 @@ public sealed class ReadIsolationTests
     }
 
     private (ReplyStatus Status, byte[] Body) ReadHeld() => _replica.ReadRaw(ReplicaFixture.Request(ByKey, ReadRequestHead.Data, Id));
+
+    /// <summary>Gives each timer its own fake clock, since one clock takes quadratic time for many.</summary>
+    private sealed class StoppedTimers : TimeProvider
+    {
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
+            new FakeTimeProvider().CreateTimer(callback, state, dueTime, period);
+    }
 }

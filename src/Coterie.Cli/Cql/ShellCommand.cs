@@ -1,3 +1,4 @@
+using System.Buffers;
 using Coterie.Model.Consistency;
 using Coterie.Tools.Editing;
 
@@ -28,6 +29,8 @@ internal enum ShellCommandKind
 /// <summary>Parses the shell's own commands, which are not CQL. Except for JSON, they have the same names as in cqlsh.</summary>
 internal static class ShellCommand
 {
+    private static readonly SearchValues<char> WordEnds = SearchValues.Create(" \t\r\n';");
+
     public const string HelpText = """
         Statements end with a semicolon and can span several lines.
         Tab completes a word, Up recalls a statement, Ctrl-R searches the history.
@@ -98,7 +101,7 @@ internal static class ShellCommand
     public static bool TryParse(string statement, out ShellCommandKind command, out string argument)
     {
         var text = statement.Trim().TrimEnd(';').TrimEnd();
-        var end = text.AsSpan().IndexOfAny(" \t\r\n';");
+        var end = text.AsSpan().IndexOfAny(WordEnds);
         var word = end < 0 ? text : text[..end];
         argument = end < 0 || !IsName(word.ToUpperInvariant()) ? "" : WithoutComments(text[end..]).TrimEnd().TrimEnd(';').Trim();
         if (word.Equals("SERIAL", StringComparison.OrdinalIgnoreCase) && TryParse(argument, out command, out var level) && command == ShellCommandKind.Consistency)

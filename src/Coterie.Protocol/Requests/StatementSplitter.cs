@@ -88,7 +88,8 @@ public sealed partial class StatementSplitter
         else if (rest.StartsWith(_closer))
         {
             Keep(_closer);
-            (_closer, length) = (null, _closer.Length);
+            length = _closer.Length;
+            _closer = null;
         }
         else
         {

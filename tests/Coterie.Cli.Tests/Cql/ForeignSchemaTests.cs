@@ -1,6 +1,5 @@
 using Coterie.Cli.Cql;
 using Coterie.Clients.Cql;
-using Coterie.Testing;
 
 namespace Coterie.Cli.Tests.Cql;
 

@@ -14,7 +14,7 @@ public sealed class ReleasedClientTests(SharedCluster shared)
     [Fact]
     public async Task It_continues_after_undrop_and_fails_at_a_break_and_this_client_reports_its_checkpoints()
     {
-        var context = new ReleasedContext(Path.GetDirectoryName(await CoterieCommand.ReleasedAsync("0.10.0"))!);
+        var context = new ReleasedContext(Path.GetDirectoryName(await Repository.ReleasedAsync("0.10.0"))!);
         var released = context.LoadFromAssemblyPath(typeof(Application).Assembly.Location).GetType(typeof(Application).FullName!)!
             .GetMethod(nameof(Application.ProcessAsync))!.CreateDelegate<Func<string, int, Task<string>>>();
         var connection = shared.Cluster.ConnectionString;

@@ -20,17 +20,6 @@ internal static class CoterieCommand
     /// <summary>Runs the command and waits for it to exit.</summary>
     public static Task<CommandResult> RunAsync(params string[] arguments) => RunAsync(arguments, input: null, environment: []);
 
-    /// <summary>The path of a released version's command, which is built on first use.</summary>
-    public static async Task<string> ReleasedAsync(string version)
-    {
-        var file = System.IO.Path.Combine(Repository.Root, "tests", "released.sh");
-        using var script = Process.Start(new ProcessStartInfo(file, [version]) { RedirectStandardOutput = true })!;
-        var path = await script.StandardOutput.ReadToEndAsync();
-        await script.WaitForExitAsync();
-        Assert.Equal(0, script.ExitCode);
-        return path.Trim();
-    }
-
     public static async Task<CommandResult> RunAsync(
         IEnumerable<string> arguments, string? input, IEnumerable<(string Name, string? Value)> environment)
     {

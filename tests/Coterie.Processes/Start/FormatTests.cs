@@ -39,7 +39,7 @@ public sealed class FormatTests : IDisposable
         var node = await StoreAsync(FormatLevel.Newest);
         var before = Content(node);
 
-        var released = await CoterieCommand.ReleasedAsync("0.1.0");
+        var released = await Repository.ReleasedAsync("0.1.0");
         await using (var old = new CoterieProcess(CoterieCommand.StartInfo(released, ["start", "--config", WriteAsOneOfThree(node)])))
         {
             Assert.Equal(StorageFailed, await old.ExitAsync());
