@@ -65,9 +65,11 @@ internal sealed class MigrateOutput(TextWriter writer, bool isTerminal, TimeProv
         ShowProblems(tally, tables);
     }
 
-    public void ShowCompared(Tally tally, IReadOnlyList<TableCopy> tables)
+    public void ShowCompared(Tally tally, IReadOnlyList<TableCopy> tables, int differentOptions)
     {
-        var outcome = tally.Different == 0 ? "alike" : string.Create(Culture, $"{tally.Different:N0} different");
+        var outcome = tally.Different > 0 ? string.Create(Culture, $"{tally.Different:N0} different")
+            : differentOptions > 0 ? string.Create(Culture, $"the same rows, but different options ({differentOptions:N0}, listed above)")
+            : "alike";
         writer.WriteLine(string.Create(Culture, $"compared: {tally.SourceRows:N0} rows in the source, {tally.TargetRows:N0} in the target: {outcome}"));
         ShowProblems(tally, tables);
     }

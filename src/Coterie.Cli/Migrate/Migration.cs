@@ -45,7 +45,8 @@ internal sealed class Migration(MigrateSettings settings, MigrationLinks links, 
         }
 
         var copied = progress is null || await CopyAsync(tables, progress, cancellationToken);
-        return await VerifyAsync(tables, cancellationToken) && copied;
+        var differentOptions = copy.Skipped.Count(static item => item.Kind == OptionDifferences.Kind);
+        return await VerifyAsync(tables, differentOptions, cancellationToken) && copied;
     }
 
     public async ValueTask DisposeAsync()
@@ -107,7 +108,10 @@ internal sealed class Migration(MigrateSettings settings, MigrationLinks links, 
         {
             await output.WatchAsync("copying", tally, links.Retries, () => RangeLoop.RunAsync(ranges, settings.Parallel, tally, async (table, range, token) =>
             {
-                await new RangeCopy(links, writer, table, progress.State.CopiedUpTo, tally).RunAsync(range, progress.CopiedRowsPath(table.Progress, range), token);
+                var notes = progress.CopiedRowsPath(table.Progress, range);
+                await (table.Shape.IsLeaderBased
+                    ? new LeaderRangeCopy(links, writer, table, CopiedRows.Open(notes), tally, time).RunAsync(range, token)
+                    : new RangeCopy(links, writer, table, progress.State.CopiedUpTo, tally).RunAsync(range, notes, token));
                 progress.Finish(table.Progress, range);
             }, cancellationToken));
 
@@ -123,14 +127,14 @@ internal sealed class Migration(MigrateSettings settings, MigrationLinks links, 
         return tally.Different == 0 && tables.All(static table => table.Failure is null);
     }
 
-    private async Task<bool> VerifyAsync(List<TableCopy> tables, CancellationToken cancellationToken)
+    private async Task<bool> VerifyAsync(List<TableCopy> tables, int differentOptions, CancellationToken cancellationToken)
     {
         var healthy = tables.Where(static table => table.Failure is null).ToList();
         var tally = new Tally(healthy.Sum(static table => table.Progress.Ranges));
         var ranges = healthy.SelectMany(static table => Enumerable.Range(0, table.Progress.Ranges).Select(range => (table, range)));
         await output.WatchAsync("comparing", tally, links.Retries, () => RangeLoop.RunAsync(
             ranges, settings.Parallel, tally, (table, range, token) => RangeVerification.RunAsync(links, table, range, tally, token), cancellationToken));
-        output.ShowCompared(tally, tables);
+        output.ShowCompared(tally, tables, differentOptions);
         return tally.Different == 0 && tables.All(static table => table.Failure is null);
     }
 }

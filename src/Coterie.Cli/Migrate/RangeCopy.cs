@@ -16,8 +16,6 @@ internal sealed class RangeCopy(MigrationLinks links, CqlWriter writer, TableCop
 {
     private const int ChangesAtOnce = 500;
 
-    private readonly LeaderRows? _leaderRows = table.Shape.IsLeaderBased ? new LeaderRows(table.Shape) : null;
-
     /// <summary>Whether write times cannot tell the copied rows from the target's own.</summary>
     private bool NotesEachRow => table.Progress.HadRows || table.Shape.IsAddWins;
 
@@ -28,11 +26,11 @@ internal sealed class RangeCopy(MigrationLinks links, CqlWriter writer, TableCop
         await foreach (var (source, target) in RangeReader.ReadAsync(links, table, range, tally, cancellationToken))
         {
             var times = TimesOf((source ?? target)!, copied);
-            var rowChanges = _leaderRows is not null ? _leaderRows.Between(source, target, copied.TimeOf)
-                : table.Shape.IsAddWins ? RowDifference.ForAddWins(source, target, times)
+            var rowChanges = table.Shape.IsAddWins
+                ? RowDifference.ForAddWins(source, target, times)
                 : RowDifference.Between(source, target, times);
             changes.AddRange(rowChanges);
-            Count(rowChanges);
+            tally.CountChanges(rowChanges);
             if (changes.Count >= ChangesAtOnce)
             {
                 await WriteAsync(changes, copied, cancellationToken);
@@ -49,41 +47,14 @@ internal sealed class RangeCopy(MigrationLinks links, CqlWriter writer, TableCop
         return new CopyTimes(noted > known || known is null ? noted : known, Math.Max(copiedUpTo, (noted ?? long.MinValue) + 1));
     }
 
-    private void Count(IReadOnlyList<RowChange> changes)
-    {
-        if (changes.Count > 0 && changes[0].Kind == RowChangeKind.DeleteRow)
-        {
-            tally.CountDeleted();
-        }
-        else if (changes.Count > 0 && !changes[0].Row.IsStatic)
-        {
-            tally.CountChanged();
-        }
-    }
-
     private async Task WriteAsync(List<RowChange> changes, CopiedRows copied, CancellationToken cancellationToken)
     {
-        var writes = changes.Where(static change => change.Kind is RowChangeKind.Insert or RowChangeKind.Update);
-        if (_leaderRows is null)
-        {
-            copied.Note([
-                .. writes.Where(change => NotesEachRow || change.Time > copiedUpTo)
-                    .Select(static change => (change.Row.Place.Fingerprint(), change.Time)),
-            ]);
-            await Task.WhenAll(changes.Select(change => WriteAsync(change, cancellationToken)));
-        }
-        else
-        {
-            copied.Note([.. writes.Select(static change => change.Row).Distinct().SelectMany(_leaderRows.PartsOf)]);
-            await Task.WhenAll(changes.GroupBy(static change => change.Row).Select(async ofRow =>
-            {
-                foreach (var change in ofRow)
-                {
-                    await WriteAsync(change, cancellationToken);
-                }
-            }));
-        }
-
+        copied.Note([
+            .. changes.Where(change => change.Kind is RowChangeKind.Insert or RowChangeKind.Update
+                    && (NotesEachRow || change.Time > copiedUpTo))
+                .Select(static change => (change.Row.Place.Fingerprint(), change.Time)),
+        ]);
+        await Task.WhenAll(changes.Select(change => WriteAsync(change, cancellationToken)));
         changes.Clear();
     }
 

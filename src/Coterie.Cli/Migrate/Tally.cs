@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Coterie.Cli.Migrate.Rows;
 
 namespace Coterie.Cli.Migrate;
 
@@ -41,9 +42,18 @@ internal sealed class Tally(int rangesTotal)
         Interlocked.Add(ref _targetRows, inTarget ? 1 : 0);
     }
 
-    public void CountChanged() => Interlocked.Increment(ref _changed);
-
-    public void CountDeleted() => Interlocked.Increment(ref _deleted);
+    /// <param name="changes">The changes to one row.</param>
+    public void CountChanges(IReadOnlyList<RowChange> changes)
+    {
+        if (changes is [{ Kind: RowChangeKind.DeleteRow }, ..])
+        {
+            Interlocked.Increment(ref _deleted);
+        }
+        else if (changes is [{ Row.IsStatic: false }, ..])
+        {
+            Interlocked.Increment(ref _changed);
+        }
+    }
 
     public void CountDifferent(Func<string> example)
     {

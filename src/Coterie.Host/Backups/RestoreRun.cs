@@ -122,8 +122,9 @@ internal sealed class RestoreRun(RestoreRequest request, CoterieNode node, strin
         var keyspace = node.Metadata.Keyspaces[table.Keyspace];
         using var rows = new MergedRows([.. steps.Plan.SourcesOf(table).Select(source => new StoredRows(stores[source.Node], table.StorageId, source.Ranges))]);
         var now = new CreationTime(time.GetUtcNow().ToUnixTimeMilliseconds());
+        var content = RowContent.Of(table, created, Counted(table), keyspace.IsLeaderBased ? now : null);
         var living = new LiveRowMutations(
-            rows, RowContent.Of(table, Counted(table), keyspace.IsLeaderBased ? now : null), created.StorageId, now, keyspace.IsLeaderBased ? LeaderRowBytesMax : RowBytesMax);
+            rows, content, created.StorageId, now, keyspace.IsLeaderBased ? LeaderRowBytesMax : RowBytesMax);
         var writer = new RestoreWriter(node, datacenter, keyspace, created, time, written => Advance(place, written));
         await writer.WriteAsync(living.Next, cancellationToken);
     }

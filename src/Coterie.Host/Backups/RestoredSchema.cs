@@ -72,6 +72,13 @@ internal sealed class RestoredSchema(
         var (table, name) = (step.Table.Schema, step.Table.FullName);
         if (Companions.HistoryOf(table) is not { } history)
         {
+            if (step.Target != step.Table.Name && metadata().Table(table.Keyspace, step.Table.Name) is { } replaced
+                && Companions.HistoryOf(replaced) is { } lost)
+            {
+                note($"{name} no longer has a {lost}, because it had none in the backup: "
+                    + "turn it on again, and start its readers again from the table");
+            }
+
             return;
         }
 

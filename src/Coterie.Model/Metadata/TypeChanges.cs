@@ -99,22 +99,26 @@ internal static class TypeChanges
         }
 
         var fields = type.Fields.Add((add.Name, add.Type));
-        var holder = keyspace.Tables.Values.FirstOrDefault(table => table.Columns.Any(column => IsInElementKey(column.Type, type.Name)));
+        var obstacle = level < ElementKeys.Since ? $"that needs format level {ElementKeys.Since}"
+            : add.Type.AsFrozen().AllowedInKey ? null
+            : "durations are not allowed there";
+
+        // A dropped table keeps its keys for an undrop, but never prevents a change.
+        var dropped = obstacle is null ? keyspace.Dropped.Values.Select(static one => one.Table) : [];
+        var holder = keyspace.Tables.Values.Concat(dropped)
+            .FirstOrDefault(table => table.Columns.Any(column => IsInElementKey(column.Type, type.Name)));
         if (holder is null)
         {
             return (type.WithFields(fields, frozen: false), null);
         }
 
-        var obstacle = level < ElementKeys.Since ? $"that needs format level {ElementKeys.Since}"
-            : add.Type.AsFrozen().AllowedInKey ? null
-            : "durations are not allowed there";
         return obstacle is null
             ? (new UserType(type.Keyspace, type.Name, fields, frozen: false) { PinnedFields = type.KeyFields }, null)
             : (type, $"Cannot add new field {Quoted.Of(add.Name)} to user type {type.Name} "
                 + $"as it is used in elements of a set or keys of a map of table {holder.Name}: {obstacle}");
     }
 
-    internal static bool IsInElementKey(CqlType column, string type) => ElementKeys.TypeIn(column) is { } key && Uses(key, type);
+    private static bool IsInElementKey(CqlType column, string type) => ElementKeys.TypeIn(column) is { } key && Uses(key, type);
 
     private static (UserType Altered, string? Problem) Rename(UserType type, RenameFields rename)
     {

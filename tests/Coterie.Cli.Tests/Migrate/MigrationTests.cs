@@ -122,6 +122,52 @@ public sealed class MigrationTests : IDisposable
     }
 
     [Fact]
+    public async Task Writes_and_deletes_on_a_leader_based_target_are_kept_whatever_their_values()
+    {
+        await using var source = await PatientCluster.StartAsync(1);
+        await using var target = await PatientCluster.StartAsync(1);
+        await ExecuteAsync(source, $"{Keyspace} AND consistency = 'global'", "CREATE TABLE k.t (p int, c int, v int, PRIMARY KEY (p, c))");
+        await ExecuteAsync(source, Set(1, "1, 2, 3, 4, 5, 6, 7"));
+        Assert.True(await MigrateAsync(source, target), _output.ToString());
+        await ExecuteAsync(source, Set(2, "1, 7"), Delete(2));
+        Assert.True(await MigrateAsync(source, target), _output.ToString());
+
+        await ExecuteAsync(source, Set(3, "3, 5"), Delete(4), Set(1, "7"));
+        await ExecuteAsync(target, Set(1, "1, 2, 3, 4"), Delete(5), "DELETE v FROM k.t WHERE p = 1 AND c = 6");
+        for (var run = 0; run < 2; run++)
+        {
+            Assert.False(await MigrateAsync(source, target));
+            Assert.Equal("1 1; 2 1; 3 1; 4 1; 6 null; 7 1", await TextAsync(target, "SELECT c, v FROM k.t"));
+        }
+
+        Assert.Contains("in the target: 6 different", _output.ToString(), StringComparison.Ordinal);
+
+        static string Set(int value, string rows) => $"UPDATE k.t SET v = {value} WHERE p = 1 AND c IN ({rows})";
+
+        static string Delete(int row) => $"DELETE FROM k.t WHERE p = 1 AND c = {row}";
+    }
+
+    /// <summary>A proxy answers the second run's reads from a table that lacks the application's writes.</summary>
+    [Fact]
+    public async Task A_write_on_a_leader_based_target_is_kept_if_it_follows_the_read_of_its_row()
+    {
+        const string Global = $"{Keyspace} AND consistency = 'global'";
+        await using var source = await PatientCluster.StartAsync(1);
+        await using var target = await PatientCluster.StartAsync(1);
+        await ExecuteAsync(source, Global, "CREATE TABLE k.t (p int PRIMARY KEY, v int)", "UPDATE k.t SET v = 1 WHERE p IN (1, 2, 4)");
+        await ExecuteAsync(target, Global, "CREATE TABLE k.s (p int PRIMARY KEY, v int)", "UPDATE k.s SET v = 1 WHERE p IN (1, 2, 4)");
+        Assert.True(await MigrateAsync(source, target), _output.ToString());
+        await ExecuteAsync(source, "UPDATE k.t SET v = 2 WHERE p IN (1, 3, 4)", "DELETE FROM k.t WHERE p = 2");
+        await ExecuteAsync(target, "UPDATE k.t SET v = 9 WHERE p IN (1, 2, 3)");
+        using var stale = new RewritingProxy(
+            target.ContactPoints[0], static text => text.Replace("\"t\" WHERE token", "s WHERE token", StringComparison.Ordinal));
+
+        await MigrateAsync(Links(source, target) with { Target = stale.Address });
+
+        Assert.Equal("9; 9; 9; 2", await TextAsync(target, "SELECT v FROM k.t WHERE p IN (1, 2, 3, 4)"));
+    }
+
+    [Fact]
     public async Task Options_that_differ_in_an_existing_target_are_named()
     {
         const string Table = "CREATE TABLE k.t (p int PRIMARY KEY)";
@@ -138,6 +184,7 @@ public sealed class MigrationTests : IDisposable
                 "not copied: option of k.t: timestamps is 'server' in the source, and not set in the target",
             ],
             _output.ToString().Split('\n').Where(static line => line.StartsWith("not copied", StringComparison.Ordinal)));
+        Assert.EndsWith("the same rows, but different options (2, listed above)\n", _output.ToString(), StringComparison.Ordinal);
     }
 
     /// <summary>The target is add-wins either because the source is, or because the user has created it so.</summary>
@@ -290,10 +337,14 @@ public sealed class MigrationTests : IDisposable
         return string.Join("; ", result.Rows.Select(row => string.Join(' ', row.Zip(result.Columns!, static (value, column) => ValueText.Format(column.Type, value)))));
     }
 
-    private async Task<bool> MigrateAsync(CoterieCluster source, CoterieCluster target, bool verifyOnly = false, IPEndPoint? through = null)
+    private Task<bool> MigrateAsync(CoterieCluster source, CoterieCluster target, bool verifyOnly = false, IPEndPoint? through = null) =>
+        MigrateAsync(Links(source, target, through), verifyOnly);
+
+    private async Task<bool> MigrateAsync(MigrationLinks links, bool verifyOnly = false)
     {
         var settings = new MigrateSettings("", null, null, "", [], new Dictionary<string, int>(), null, 2, Path.Combine(_directory.FullName, "state"), verifyOnly);
-        await using var migration = new Migration(settings, Links(source, target, through), new MigrateOutput(_output, isTerminal: false, TimeProvider.System), TimeProvider.System);
+        await using var migration = new Migration(
+            settings, links, new MigrateOutput(_output, isTerminal: false, TimeProvider.System), TimeProvider.System);
         return await migration.RunAsync(CancellationToken.None);
     }
 

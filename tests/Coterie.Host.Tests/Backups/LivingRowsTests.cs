@@ -85,7 +85,9 @@ public sealed class LivingRowsTests
             new StorageId(1),
             [new ColumnSchema("id", ColumnKind.PartitionKey, NativeType.Text, 0, false, default), new ColumnSchema("n", ColumnKind.Regular, NativeType.Counter, 0, false, Column)],
             TableOptions.Default);
-        var restored = Assert.Single(Mutations([[Counted((one, 4, 5), (two, 1, 2))], [Counted((one, 6, 7))]], RowContent.Of(table, restoring, written: null), rowBytesMax: 1_000));
+        var restored = Assert.Single(Mutations(
+            [[Counted((one, 4, 5), (two, 1, 2))], [Counted((one, 6, 7))]], RowContent.Of(table, table, restoring, written: null),
+            rowBytesMax: 1_000));
         var mutation = new MutationReader(restored.Mutation.Span);
         Assert.True(mutation.MoveNext());
         var row = new RowReader(mutation.Row);
@@ -107,7 +109,8 @@ public sealed class LivingRowsTests
             writer.Element([1], Cell(3, "a"));
             writer.Element([2], Cell(900, "b"));
         });
-        var mutation = new MutationReader(Assert.Single(Mutations([[list]], RowContent.Of(table, default, Now), rowBytesMax: 1_000)).Mutation.Span);
+        var mutation = new MutationReader(
+            Assert.Single(Mutations([[list]], RowContent.Of(table, table, default, Now), rowBytesMax: 1_000)).Mutation.Span);
         Assert.True(mutation.MoveNext());
         var row = new RowReader(mutation.Row);
         Assert.True(row.MoveNext());

@@ -51,7 +51,7 @@ public sealed class RestoreTests : IAsyncLifetime
     [InlineData("frozen<addr>", "zip int, street text")]
     [InlineData("frozen<addr>", "street text")]
     [InlineData("list<frozen<home>>", "zip int, street text")]
-    [InlineData("set<frozen<addr>>", "street text, zip int, town text")]
+    [InlineData("set<frozen<addr>>", "street text, town text, zip int")]
     public async Task Rows_are_not_restored_into_another_type_of_the_same_name(string column, string fields)
     {
         await RunAsync("CREATE TYPE s.addr (street text, zip int)", "CREATE TYPE s.home (at frozen<addr>)", $"CREATE TABLE s.u (k int PRIMARY KEY, a {column})");
@@ -73,6 +73,37 @@ public sealed class RestoreTests : IAsyncLifetime
 
         Assert.Null((await RestoreAsync(new RestoreRequest(Backups, ["s.u"]))).Failure);
         Assert.Equal(7, Client.Int(Assert.Single((await _client.AskAsync("SELECT a.zip FROM s.u")).Rows)[0]));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Elements_are_restored_whether_their_type_was_created_with_a_field_or_gained_it(bool hadGained)
+    {
+        const string Table = "CREATE TABLE s.u (k int PRIMARY KEY, e set<frozen<z>>, m map<frozen<z>, int>, v int)";
+        string[] gained = ["CREATE TYPE s.z (a int)", Table, "ALTER TYPE s.z ADD b int"];
+        string[] whole = ["CREATE TYPE s.z (a int, b int)", Table];
+        await RunAsync(hadGained ? gained : whole);
+        await RunAsync("INSERT INTO s.u (k, e, m, v) VALUES (1, {{a: 1}, {a: 1, b: 2}}, {{a: 1}: 5, {a: 1, b: 2}: 6}, 7)");
+        await BackUpAsync("one");
+        await RunAsync(["DROP TABLE s.u", "DROP TYPE s.z", .. hadGained ? whole : gained]);
+
+        Assert.Null((await RestoreAsync(new RestoreRequest(Backups, ["s.u"]) { Replace = true })).Failure);
+
+        await RunAsync("UPDATE s.u SET e = e - {{a: 1}}, m[{a: 1}] = 4 WHERE k = 1");
+        var row = Assert.Single((await _client.AskAsync("SELECT JSON e, map_values(m) AS m, v FROM s.u")).Rows);
+        Assert.Equal("""{"e": [{"a": 1, "b": 2}], "m": [4, 6], "v": 7}"""u8, row[0]!.Value.Span);
+    }
+
+    [Fact]
+    public async Task A_replacement_reports_the_feed_that_it_removes()
+    {
+        await BackUpAsync("one");
+        await RunAsync("ALTER TABLE s.a WITH feed = {'shards': 1}");
+
+        var restored = await RestoreAsync(new RestoreRequest(Backups, ["s.a", "s.b"]) { Replace = true });
+
+        Assert.StartsWith("s.a no longer has a feed", Assert.Single(restored.Notes!), StringComparison.Ordinal);
     }
 
     [Fact]

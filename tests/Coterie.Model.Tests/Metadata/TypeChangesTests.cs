@@ -37,9 +37,15 @@ public sealed class TypeChangesTests
 
         // The same fields give other keys if they were added while no set had the type.
         var unpinned = TestSchema.After(WithTypes, AddToPhone("a", "int"), AddToPhone("b", "int")).Keyspaces["shop"];
-        Assert.Null(DroppedTypes.Problem(grown, table));
-        Assert.NotNull(DroppedTypes.Problem(unpinned, table));
-        Assert.NotNull(DroppedTypes.Problem(unpinned, grown.Tables["sets"]));
+        Assert.Null(DroppedTypes.ProblemInPlace(grown, table));
+        Assert.NotNull(DroppedTypes.ProblemInPlace(unpinned, table));
+        Assert.NotNull(DroppedTypes.ProblemInPlace(unpinned, grown.Tables["sets"]));
+
+        // A dropped table counts too, from level 10.
+        var dropped = TestSchema.After(withSet, new DropTable("shop", "sets", false) { DroppedAt = DateTimeOffset.UnixEpoch });
+        Assert.Null(DroppedTypes.ProblemInPlace(TestSchema.After(dropped, AddToPhone("a", "int")).Keyspaces["shop"], table));
+        var atNine = TestSchema.After(dropped with { FormatLevel = new(9) }, AddToPhone("a", "int"));
+        Assert.Null(atNine.Keyspaces["shop"].Types["phone"].PinnedFields);
     }
 
     [Fact]

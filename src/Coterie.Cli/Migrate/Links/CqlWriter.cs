@@ -14,12 +14,12 @@ internal sealed class CqlWriter(CqlServer server, Retries retries) : IAsyncDispo
     private NodeClient? _connection;
 
     /// <exception cref="CqlErrorException">The server rejected the statement with an error that is not retried.</exception>
-    public async Task ExecuteAsync(WireStatement statement, long timestamp, CancellationToken cancellationToken)
+    public async Task<CqlResult> ExecuteAsync(WireStatement statement, long timestamp, CancellationToken cancellationToken)
     {
         await _places.WaitAsync(cancellationToken);
         try
         {
-            await retries.RunAsync(
+            return await retries.RunAsync(
                 async (_, end) => await (await ConnectionAsync(end)).ExecuteAsync(statement, ConsistencyLevel.Quorum, timestamp).WaitAsync(end), cancellationToken);
         }
         finally

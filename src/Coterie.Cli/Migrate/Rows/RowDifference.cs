@@ -38,6 +38,22 @@ internal static class RowDifference
         _ => Between(source, target, times),
     };
 
+    /// <summary>Like <see cref="Between"/>, for a leader-based target: every value of the source replaces the target's.</summary>
+    public static IReadOnlyList<RowChange> ForLeader(StoredRow? source, StoredRow? target) =>
+        Between(WrittenAt(source, 1), WrittenAt(target, 0), new CopyTimes(CopiedUpTo: 0, Fresh: 1));
+
+    private static StoredRow? WrittenAt(StoredRow? row, long time) => row is null ? null : row with
+    {
+        Cells =
+        [
+            .. row.Cells.Select(cell => cell is null ? null : cell with
+            {
+                Stamp = cell.Stamp with { Time = time },
+                Elements = cell.Elements?.Select(element => element with { Stamp = element.Stamp with { Time = time } }).ToList(),
+            }),
+        ],
+    };
+
     private static IReadOnlyList<RowChange> Deletion(StoredRow target, CopyTimes times)
     {
         if (times.CopiedUpTo is not { } copiedUpTo)

@@ -23,6 +23,31 @@ internal static class RowStatements
         };
     }
 
+    /// <summary>One statement that makes all changes to a row, if the row still has the values that were read.</summary>
+    /// <param name="read">The target's row; null if it had none.</param>
+    public static WireStatement IfStill(TableShape shape, StoredRow? read, IReadOnlyList<RowChange> changes)
+    {
+        List<WireStatement> all = [Conditional(shape, read, changes[0]), .. changes.Skip(1).Select(change => Of(shape, change))];
+        return all.Count == 1 ? all[0] : new WireStatement(
+            $"BEGIN BATCH {string.Join("; ", all.Select(static one => one.Text))}; APPLY BATCH",
+            [.. all.SelectMany(static one => one.Values)]);
+    }
+
+    private static WireStatement Conditional(TableShape shape, StoredRow? read, RowChange change)
+    {
+        var plain = Of(shape, change);
+        if (change.Kind == RowChangeKind.Insert)
+        {
+            return plain with { Text = shape.Insert(change.Cells.Select(cell => shape.Values[cell.Column]), ifNotExists: true) };
+        }
+
+        var conditions = shape.Values.Index().Where(column => column.Item.IsStatic == change.Row.IsStatic)
+            .Select(column => $"{CqlText.QuotedName(column.Item.Name)} = {(read?.Cells[column.Index] is null ? "null" : "?")}");
+        return new WireStatement(
+            $"{plain.Text} IF {string.Join(" AND ", conditions.DefaultIfEmpty("EXISTS"))}",
+            [.. plain.Values, .. (read?.Cells ?? []).OfType<StoredCell>().Select(static cell => cell.Value)]);
+    }
+
     private static string Assignment(TableShape shape, CellChange cell)
     {
         var name = CqlText.QuotedName(shape.Values[cell.Column].Name);

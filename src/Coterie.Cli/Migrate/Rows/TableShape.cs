@@ -97,11 +97,11 @@ internal sealed class TableShape
     /// <summary>Builds a SELECT for the primary keys of up to <paramref name="limit"/> rows.</summary>
     public string SelectKeys(int limit) => $"SELECT {string.Join(", ", PartitionKey.Concat(Clustering).Select(CqlText.QuotedName))} FROM {_name} LIMIT {limit}";
 
-    public string Insert(IEnumerable<ValueColumn> columns)
+    public string Insert(IEnumerable<ValueColumn> columns, bool ifNotExists = false)
     {
         var names = PartitionKey.Concat(Clustering).Concat(columns.Select(static column => column.Name)).Select(CqlText.QuotedName).ToList();
         return $"INSERT INTO {_name} ({string.Join(", ", names)}) VALUES ({string.Join(", ", names.Select(static _ => "?"))}) "
-            + Using;
+            + (ifNotExists ? "IF NOT EXISTS " : "") + Using;
     }
 
     public string Update(IEnumerable<string> assignments, bool isStatic) =>

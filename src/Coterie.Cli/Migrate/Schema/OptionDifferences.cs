@@ -5,13 +5,15 @@ namespace Coterie.Cli.Migrate.Schema;
 /// <summary>Finds the options with an effect that differ in the target. A keyspace or table that exists there is not altered.</summary>
 internal static class OptionDifferences
 {
+    public const string Kind = "option of";
+
     public static IEnumerable<SkippedItem> Between(DatabaseSchema source, DatabaseSchema target)
     {
         var ofKeyspaces =
             from keyspace in source.Keyspaces
             join copy in target.Keyspaces on keyspace.Name equals copy.Name
-            where keyspace.IsLeaderBased && !copy.IsLeaderBased
-            select Difference(keyspace.Name, "consistency", "'global'", "'eventual'");
+            where keyspace.IsLeaderBased != copy.IsLeaderBased
+            select Difference(keyspace.Name, "consistency", ConsistencyOf(keyspace.IsLeaderBased), ConsistencyOf(copy.IsLeaderBased));
         var ofTables =
             from table in source.Tables
             join copy in target.Tables on table.FullName equals copy.FullName
@@ -25,7 +27,9 @@ internal static class OptionDifferences
     }
 
     private static SkippedItem Difference(string name, string option, string? source, string? target) =>
-        new("option of", name, $"{option} is {source ?? "not set"} in the source, and {target ?? "not set"} in the target");
+        new(Kind, name, $"{option} is {source ?? "not set"} in the source, and {target ?? "not set"} in the target");
+
+    private static string ConsistencyOf(bool isLeaderBased) => isLeaderBased ? "'global'" : "'eventual'";
 
     private static string? ValueOf(TableDefinition table, TableOption option)
     {

@@ -24,18 +24,20 @@ public static class DroppedTypes
                 {
                     return $"Its column {Quoted.Of(column.Name)} is of the type {CqlText.Name(type.Name)}, which has changed since. The rows were written with ({FieldsOf(type)})";
                 }
-
-                if (now.KeyFields != type.KeyFields && TypeChanges.IsInElementKey(column.Type, type.Name))
-                {
-                    return $"Its column {Quoted.Of(column.Name)} is of the type {CqlText.Name(type.Name)}, which has changed since. "
-                        + $"The rows were written with ({FieldsOf(type)}), and its elements are matched by {type.KeyFields} "
-                        + $"or more fields, not by {now.KeyFields}";
-                }
             }
         }
 
         return null;
     }
+
+    /// <summary>Like <see cref="Problem"/>, for rows that are not rewritten, and so keep their <see cref="ElementKeys"/>.</summary>
+    public static string? ProblemInPlace(KeyspaceSchema keyspace, TableSchema table) => Problem(keyspace, table) ?? (
+        from column in table.Columns
+        from type in ElementKeys.TypeIn(column.Type)?.UserTypes ?? []
+        where keyspace.Types[type.Name].KeyFields != type.KeyFields
+        select $"Its column {Quoted.Of(column.Name)} is of the type {CqlText.Name(type.Name)}, which is now stored differently in sets "
+            + $"and maps. Drop the type, create it with the first {type.KeyFields} of the fields ({FieldsOf(type)}), "
+            + "and add any others with ALTER TYPE").FirstOrDefault();
 
     /// <summary>Whether the current type can read values of the old type. Only appended fields are allowed, and none if the type is in a key.</summary>
     private static bool Reads(UserType now, UserType then, bool inKey) =>

@@ -61,7 +61,7 @@ internal static class UndropTransition
             return Refused(before, ChangeRefusal.TableExists, $"Table '{name}.{undrop.To}' already exists");
         }
 
-        var (current, problem) = (TypeChanges.Current(keyspace, found.Table), DroppedTypes.Problem(keyspace, found.Table));
+        var (current, problem) = (TypeChanges.Current(keyspace, found.Table), DroppedTypes.ProblemInPlace(keyspace, found.Table));
         var back = new TableIds(before).Undropped(current.WithName(name, undrop.To).WithId(undrop.Id));
         return (SchemaNames.TableProblem(undrop.To, metadata.FormatLevel) ?? problem) is { } why
             ? Refused(before, ChangeRefusal.Invalid, why)
