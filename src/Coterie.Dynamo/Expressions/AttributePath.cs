@@ -9,7 +9,7 @@ internal readonly record struct PathStep(string? Name, int Index = 0)
 {
     public ItemValue? In(ItemValue value) =>
         Name is not null ? value.Kind == ItemKind.M ? value.Members[Name] : null
-        : value.Kind == ItemKind.L && Index < value.Elements.Length ? value.Elements[Index]
+        : value.Kind == ItemKind.L && Index < value.ElementCount ? value.ElementAt(Index)
         : null;
 
     public override string ToString() => Name is null ? $"[{Index}]" : Quoted.Of(Name);

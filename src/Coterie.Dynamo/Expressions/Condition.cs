@@ -105,7 +105,8 @@ internal sealed record Comparison : Condition
             Comparator.AtLeast => Order(value, other) >= 0,
             Comparator.Between => Order(value, other) >= 0 && Order(value, Others[1].Evaluate(item)) <= 0,
             Comparator.BeginsWith => AreStrings(value, other) && value.Bytes.Span.StartsWith(other.Bytes.Span),
-            Comparator.Contains => AreStrings(value, other) ? value.Bytes.Span.IndexOf(other.Bytes.Span) >= 0 : (value.Kind.IsSet || value.Kind == ItemKind.L) && value.Elements.Contains(other),
+            Comparator.Contains => AreStrings(value, other) ? value.Bytes.Span.IndexOf(other.Bytes.Span) >= 0
+                : (value.Kind.IsSet || value.Kind == ItemKind.L) && value.Contains(other),
             _ => ItemKinds.Parse(other.Text) == value.Kind,
         };
     }

@@ -39,7 +39,7 @@ internal sealed record SizeOf(Operand Subject) : Operand
         { Kind: ItemKind.S } text => ItemValue.Of(text.Text.Length),
         { Kind: ItemKind.B } bytes => ItemValue.Of(bytes.Bytes.Length),
         { Kind: ItemKind.M } map => ItemValue.Of(map.Members.Count),
-        var other => ItemValue.Of(other.Elements.Length),
+        var other => ItemValue.Of(other.ElementCount),
     };
 }
 

@@ -127,7 +127,7 @@ internal sealed class Update
         foreach (var (step, child) in node.Children.OrderBy(static child => child.Key.Index))
         {
             var value = Apply(child, step.In(list), item, ref written);
-            if (step.Index < list.Elements.Length)
+            if (step.Index < list.ElementCount)
             {
                 elements[step.Index] = value;
             }

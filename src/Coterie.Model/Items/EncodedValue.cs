@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Runtime.InteropServices;
+using System.Text;
 using Coterie.Model.Wire;
 
 namespace Coterie.Model.Items;
@@ -16,6 +17,7 @@ internal sealed class EncodedValue
     private readonly ItemKind _kind;
     private readonly Item _key;
     private WeakReference<object>? _decoded;
+    private WeakReference<object>? _index;
 
     private EncodedValue(ItemKind kind, Item key) => (_kind, _key) = (kind, key);
 
@@ -28,10 +30,15 @@ internal sealed class EncodedValue
     /// <inheritdoc cref="ItemValue.Depth"/>
     public int Depth { get; private init; }
 
-    public Dictionary<string, ItemValue> Attributes => Cached(static encoded => encoded.ReadAttributes());
+    /// <summary>The number of elements or attributes.</summary>
+    public int Count { get; private init; }
+
+    public Dictionary<string, ItemValue> Attributes => Cached(ref _decoded, static encoded => encoded.ReadAttributes());
 
     public ImmutableArray<ItemValue> Elements =>
-        ImmutableCollectionsMarshal.AsImmutableArray(Cached(static encoded => encoded.ReadElements().ToArray()));
+        ImmutableCollectionsMarshal.AsImmutableArray(Cached(ref _decoded, static encoded => encoded.ReadElements().ToArray()));
+
+    private PartIndex Parts => Cached(ref _index, static encoded => encoded.ReadIndex());
 
     /// <summary>Reads a value without decoding it. If it holds only a few values, returns null and reads nothing.</summary>
     /// <param name="kind"><c>M</c> for an item.</param>
@@ -51,9 +58,37 @@ internal sealed class EncodedValue
         }
 
         var bytes = cell[reader.Position..ahead.Position];
-        var overhead = kind == ItemKind.M ? ItemValue.DocumentBytes + reader.ReadCount(reader.Remaining, "attributes") : 0;
+        var count = reader.ReadCount(reader.Remaining, "elements");
+        var overhead = kind == ItemKind.M ? ItemValue.DocumentBytes + count : 0;
         reader = ahead;
-        return new EncodedValue(kind, key) { Bytes = bytes, Size = key.Size + size - overhead, Depth = levels };
+        return new EncodedValue(kind, key) { Bytes = bytes, Size = key.Size + size - overhead, Depth = levels, Count = key.Count + count };
+    }
+
+    /// <summary>Decodes only one element of a list or set.</summary>
+    public ItemValue ElementAt(int place)
+    {
+        var parts = Parts;
+        var rest = Bytes[parts.Starts[place]..];
+        var reader = new ByteReader(rest.Span);
+        return parts.Large.GetValueOrDefault(place) ?? ReadPart(ref reader, rest);
+    }
+
+    /// <summary>Decodes only one attribute. Returns null if there is none of that name.</summary>
+    public ItemValue? Attribute(string name)
+    {
+        var (parts, wanted) = (Parts, Encoding.UTF8.GetBytes(name));
+        var hash = HashOf(wanted);
+        for (var place = Array.IndexOf(parts.NameHashes, hash); place >= 0; place = Array.IndexOf(parts.NameHashes, hash, place + 1))
+        {
+            var rest = Bytes[parts.Starts[place]..];
+            var reader = new ByteReader(rest.Span);
+            if (reader.ReadBlock(reader.Remaining, "name").SequenceEqual(wanted))
+            {
+                return parts.Large.GetValueOrDefault(place) ?? ReadPart(ref reader, rest);
+            }
+        }
+
+        return _key[name];
     }
 
     /// <summary>Decodes the elements of a list or set one by one, and keeps none.</summary>
@@ -100,6 +135,40 @@ internal sealed class EncodedValue
         return kind.IsSet ? (size, 1, values) : (ItemValue.DocumentBytes + count + size, 1 + deepest, values);
     }
 
+    private static int HashOf(ReadOnlySpan<byte> name)
+    {
+        var hash = default(HashCode);
+        hash.AddBytes(name);
+        return hash.ToHashCode();
+    }
+
+    private PartIndex ReadIndex()
+    {
+        var reader = new ByteReader(Bytes.Span);
+        var count = reader.ReadCount(reader.Remaining, "elements");
+        var parts = new PartIndex(new int[count], _kind == ItemKind.M ? new int[count] : [], []);
+        for (var i = 0; i < count; i++)
+        {
+            parts.Starts[i] = reader.Position;
+            if (_kind == ItemKind.M)
+            {
+                parts.NameHashes[i] = HashOf(reader.ReadBlock(reader.Remaining, "name"));
+            }
+
+            var kind = _kind.IsSet ? _kind.Element : (ItemKind)reader.ReadByte();
+            if (TryRead(ref reader, Bytes, kind, Item.Empty, depth: 1) is { } encoded)
+            {
+                parts.Large[i] = ItemValue.OfEncoded(kind, encoded);
+            }
+            else
+            {
+                Measure(ref reader, kind, depth: 1);
+            }
+        }
+
+        return parts;
+    }
+
     private Dictionary<string, ItemValue> ReadAttributes()
     {
         var attributes = _key.Copy();
@@ -122,14 +191,18 @@ internal sealed class EncodedValue
             : ItemCodec.ReadValue(ref reader, cell, kind, depth: 1);
     }
 
-    private T Cached<T>(Func<EncodedValue, T> decode)
+    private T Cached<T>(ref WeakReference<object>? cache, Func<EncodedValue, T> decode)
         where T : class
     {
-        if (_decoded is null || !_decoded.TryGetTarget(out var decoded))
+        if (cache is null || !cache.TryGetTarget(out var decoded))
         {
-            _decoded = new WeakReference<object>(decoded = decode(this));
+            cache = new WeakReference<object>(decoded = decode(this));
         }
 
         return (T)decoded;
     }
+
+    /// <summary>Where each element or attribute starts, so that an expression with many paths scans the bytes once.</summary>
+    /// <param name="Large">The parts that stay encoded, by their place.</param>
+    private sealed record PartIndex(int[] Starts, int[] NameHashes, Dictionary<int, ItemValue> Large);
 }

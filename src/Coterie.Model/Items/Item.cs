@@ -15,7 +15,7 @@ public sealed class Item : IEquatable<Item>
 
     public static Item Empty { get; } = new([]);
 
-    public int Count => Decoded.Count;
+    public int Count => _content is EncodedValue encoded ? encoded.Count : Decoded.Count;
 
     /// <summary>The size in bytes, including attribute names, as DynamoDB counts it for its limits.</summary>
     public int Size
@@ -48,7 +48,7 @@ public sealed class Item : IEquatable<Item>
         _content is EncodedValue encoded ? encoded.Attributes : (Dictionary<string, ItemValue>)_content;
 
     /// <summary>Null if the item has no such attribute.</summary>
-    public ItemValue? this[string name] => Decoded.GetValueOrDefault(name);
+    public ItemValue? this[string name] => _content is EncodedValue encoded ? encoded.Attribute(name) : Decoded.GetValueOrDefault(name);
 
     public Dictionary<string, ItemValue>.Enumerator GetEnumerator() => Decoded.GetEnumerator();
 
@@ -57,7 +57,7 @@ public sealed class Item : IEquatable<Item>
 
     public Item Where(Func<string, bool> isKept) => new(Decoded.Where(attribute => isKept(attribute.Key)).ToDictionary());
 
-    public bool Equals(Item? other) => other?.Decoded is { } others && Count == others.Count
+    public bool Equals(Item? other) => other is not null && Count == other.Count && other.Decoded is var others
         && Decoded.All(attribute => attribute.Value.Equals(others.GetValueOrDefault(attribute.Key)));
 
     public override bool Equals(object? obj) => Equals(obj as Item);

@@ -37,6 +37,8 @@ public sealed class ItemValue : IEquatable<ItemValue>
     /// <summary>The elements of a list, or of a set sorted by <see cref="Order"/>.</summary>
     public ImmutableArray<ItemValue> Elements => Encoded?.Elements ?? (ImmutableArray<ItemValue>)_content!;
 
+    public int ElementCount => Encoded?.Count ?? Elements.Length;
+
     public Item Members => (Item)_content!;
 
     /// <summary>The size in bytes, as DynamoDB counts it for its limits.</summary>
@@ -86,11 +88,17 @@ public sealed class ItemValue : IEquatable<ItemValue>
     /// <summary>Encodes a scalar as the value of a CQL column.</summary>
     public ReadOnlyMemory<byte> ToColumn() => Kind == ItemKind.N ? Number.ToDecimal() : Bytes;
 
+    /// <summary>Unlike <see cref="Elements"/>, decodes only this element of a large list.</summary>
+    public ItemValue ElementAt(int index) => Encoded?.ElementAt(index) ?? Elements[index];
+
+    public bool Contains(ItemValue element) => Encoded?.ReadElements().Contains(element) ?? Elements.Contains(element);
+
     public bool Equals(ItemValue? other) => other is not null && Kind == other.Kind && Kind switch
     {
         ItemKind.S or ItemKind.B => Bytes.Span.SequenceEqual(other.Bytes.Span),
         _ when Encoded is { } encoded && other.Encoded is { } others && encoded.Bytes.Span.SequenceEqual(others.Bytes.Span) => true,
-        ItemKind.L or ItemKind.SS or ItemKind.NS or ItemKind.BS => Elements.AsSpan().SequenceEqual(other.Elements.AsSpan()),
+        ItemKind.L or ItemKind.SS or ItemKind.NS or ItemKind.BS =>
+            ElementCount == other.ElementCount && Elements.AsSpan().SequenceEqual(other.Elements.AsSpan()),
         _ => Equals(_content, other._content),
     };
 

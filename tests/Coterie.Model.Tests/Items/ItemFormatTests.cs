@@ -69,6 +69,26 @@ public sealed class ItemFormatTests
     }
 
     [Fact]
+    public void One_part_of_a_large_list_or_map_is_read_without_decoding_the_others()
+    {
+        const int Count = 20_000;
+        var numbers = Enumerable.Range(0, Count).Select(static number => ItemValue.Of($"{number}")).ToList();
+        var item = ItemCodec.Compact(new Item(new()
+        {
+            ["list"] = ItemValue.OfList([.. numbers]),
+            ["map"] = ItemValue.Of(new Item(numbers.ToDictionary(static number => number.Text))),
+        }));
+
+        var before = GC.GetAllocatedBytesForCurrentThread();
+        var (list, map) = (item["list"]!, item["map"]!.Members);
+        var found = (list.ElementCount, list.ElementAt(Count - 1).Text, map.Count, map["77"]!.Text);
+        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 20 * Count);
+        Assert.Equal((Count, "19999", Count, "77"), found);
+        Assert.Equal((true, false), (list.Contains(numbers[^1]), list.Contains(ItemValue.Null)));
+        Assert.Null(map["none"]);
+    }
+
+    [Fact]
     public void The_encoding_matches_the_golden_file() => GoldenFile.Check("items.txt",
     [
         .. Cells.Select(static cell => $"{cell.Name} {Convert.ToHexString(Encode(cell.Stored))}"),
