@@ -16,7 +16,11 @@ internal sealed record OmittedOption(string Owner, string Name, string Value, st
 internal static partial class ForeignSchema
 {
     /// <summary>Storage options that Cassandra 5 has too, but with other values.</summary>
-    private static readonly string[] Shared = ["caching", "compaction", "compression", "memtable"];
+    private static readonly string[] Shared =
+    [
+        "bloom_filter_fp_chance", "caching", "compaction", "compression", "crc_check_chance", "max_index_interval", "memtable",
+        "memtable_flush_period_in_ms", "min_index_interval",
+    ];
 
     private static readonly string[] Foreign =
     [
@@ -78,7 +82,7 @@ internal static partial class ForeignSchema
     {
         var shared = options.FindAll(static option => Shared.Contains(option.Name));
         var storage = options.Find(IsForeignStorage)
-            ?? shared.Find(option => error.Contains(option.Name, StringComparison.Ordinal))
+            ?? shared.Where(option => error.Contains(option.Name, StringComparison.Ordinal)).MaxBy(static option => option.Name.Length)
             ?? shared.Find(option => option.Keys.Any(key => error.Contains(key, StringComparison.Ordinal)));
         if (storage is not null)
         {

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Coterie.Cli.Terminals;
 using Coterie.Protocol;
 using Spectre.Console;
 
@@ -21,7 +22,9 @@ internal sealed class ShellOutput(bool terminal) : IDisposable
     public string? CapturePath { get; private set; }
 
     /// <summary>Where results go that are not tables.</summary>
-    public TextWriter Results => _capture ?? Console.Out;
+    public TextWriter Results => _capture is { BaseStream: FileStream file } && TerminalOutput.IsTerminal(file)
+        ? new EscapingWriter(_capture)
+        : _capture ?? Console.Out;
 
     private IAnsiConsole Tables => _capture is null ? _console : ResultTable.CreateConsole(terminal: false, _capture);
 

@@ -1,4 +1,5 @@
 using System.IO.Pipelines;
+using System.Runtime.InteropServices;
 using System.Text;
 using Microsoft.Extensions.Logging.Console;
 using Spectre.Console;
@@ -39,11 +40,32 @@ internal static class TerminalOutput
     /// <summary>Writes to standard output. A pipe or a file gets the bytes unchanged, and a terminal gets them as escaped text.</summary>
     public static async Task WriteBytesAsync(Func<Stream, Task> write)
     {
-        var pipe = Console.IsOutputRedirected ? null : new Pipe();
-        var showing = pipe is null ? Task.CompletedTask : ShowAsync(pipe.Reader.AsStream());
+        await using var output = Console.OpenStandardOutput();
+        await (Console.IsOutputRedirected ? write(output) : WriteAsTextAsync(Console.Out, write));
+    }
+
+    /// <summary>Writes to a file, with escapes if it is a terminal such as /dev/tty.</summary>
+    public static async Task WriteBytesAsync(FileStream file, Func<Stream, Task> write)
+    {
+        await using var text = new StreamWriter(file, leaveOpen: true);
+        await using var escaping = new EscapingWriter(text);
+        await (IsTerminal(file) ? WriteAsTextAsync(escaping, write) : write(file));
+    }
+
+    public static bool IsTerminal(FileStream file) =>
+        !OperatingSystem.IsWindows() && IsTerminal((int)file.SafeFileHandle.DangerousGetHandle()) == 1;
+
+    [DllImport("libc", EntryPoint = "isatty")]
+    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
+    private static extern int IsTerminal(int descriptor);
+
+    private static async Task WriteAsTextAsync(TextWriter terminal, Func<Stream, Task> write)
+    {
+        var pipe = new Pipe();
+        var showing = ShowAsync(pipe.Reader.AsStream(), terminal);
         try
         {
-            await using var output = pipe?.Writer.AsStream() ?? Console.OpenStandardOutput();
+            await using var output = pipe.Writer.AsStream();
             await write(output);
         }
         finally
@@ -52,13 +74,13 @@ internal static class TerminalOutput
         }
     }
 
-    private static async Task ShowAsync(Stream bytes)
+    private static async Task ShowAsync(Stream bytes, TextWriter terminal)
     {
         using var text = new StreamReader(bytes);
         var buffer = new char[4096];
         while (await text.ReadAsync(buffer) is > 0 and var count)
         {
-            await Console.Out.WriteAsync(buffer, 0, count);
+            await terminal.WriteAsync(buffer, 0, count);
         }
     }
 

@@ -8,7 +8,8 @@ namespace Coterie.Tools.Copy;
 /// <summary>The outcome of importing one file.</summary>
 /// <param name="RefusedPath">The file with the rejected rows, or null if there were none.</param>
 /// <param name="Failure">Why the import stopped before the end of the file, or null if it did not.</param>
-public sealed record ImportResult(long Written, long Refused, string? RefusedPath, string? Failure);
+/// <param name="Escape">The escape that was given or detected, or null if none was needed.</param>
+public sealed record ImportResult(long Written, long Refused, string? RefusedPath, string? Failure, byte? Escape = null);
 
 /// <summary>Imports CSV files into a table. Rejected rows go to a separate file with the reason, and the import continues.</summary>
 /// <remarks>
@@ -57,7 +58,7 @@ public sealed class CsvImport(CqlServer server, ConsistencyLevel level, CopyTabl
         var isWhole = await SendAllAsync(source, encoder, refused, sender, cancellationToken);
         source.ReviewEscapes();
         return new ImportResult(sender.Written, refused.Count, refused.Path, cancellationToken.IsCancellationRequested ? "interrupted"
-            : sender.Failure ?? (isWhole ? null : $"more than {options.RefusedMax} rows were refused"));
+            : sender.Failure ?? (isWhole ? null : $"more than {options.RefusedMax} rows were refused"), source.Escape);
     }
 
     /// <summary>Returns null if the record is rejected.</summary>

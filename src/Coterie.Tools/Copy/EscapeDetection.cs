@@ -13,7 +13,7 @@ internal sealed class EscapeDetection(Stream file, ImportOptions options)
     /// <exception cref="IOException">The file cannot be read.</exception>
     public async Task<byte> FindAsync(byte delimiter, CancellationToken cancellationToken)
     {
-        var standard = new CsvDialect(delimiter, options.Quote, options.Quote);
+        var standard = options.DialectWith(delimiter) with { Escape = options.Quote, IsEscapedTwice = false };
         var escaped = standard with { Escape = CsvDialect.Backslash };
         var evidence = new BackslashEvidence(escaped);
         await FirstLineAsync(escaped, CompletesEvidence, cancellationToken);

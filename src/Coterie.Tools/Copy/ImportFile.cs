@@ -8,14 +8,18 @@ namespace Coterie.Tools.Copy;
 /// Detecting the escape takes extra passes over the file. Records without a backslash are the same with either escape, so those passes
 /// wait for the first backslash, and most files are read once.
 /// </remarks>
-internal sealed class ImportFile(CsvReader reader, FileLayout layout, EscapeDetection escapes, bool isEscapeKnown)
+internal sealed class ImportFile(CsvReader reader, FileLayout layout, EscapeDetection escapes, ImportOptions options)
 {
     private readonly BackslashEvidence _imported = new(layout.Dialect);
-    private bool _isEscapeKnown = isEscapeKnown;
+    private bool _isEscapeKnown = options.Escape is not null;
+    private bool _warnsOfEndMark = options.WarnsOfEndMark;
     private int _recordsBefore = layout.RecordsBefore;
 
     /// <summary>Its escape can change once, at the first backslash.</summary>
     public FileLayout Layout { get; private set; } = layout;
+
+    /// <summary>Null if no escape was given, and none had to be detected so far.</summary>
+    public byte? Escape => _isEscapeKnown ? Layout.Dialect.Escape : null;
 
     public CsvReader Record => reader;
 
@@ -39,7 +43,7 @@ internal sealed class ImportFile(CsvReader reader, FileLayout layout, EscapeDete
 
         var layout = new LayoutDetection(table, types, options).Find(sample);
         reader.Use(layout.Dialect);
-        return new ImportFile(reader, layout, escapes, isEscapeKnown: options.Escape is not null);
+        return new ImportFile(reader, layout, escapes, options);
     }
 
     /// <summary>Advances to the next record after the titles and the header. Returns false at the end of the file.</summary>
@@ -48,6 +52,12 @@ internal sealed class ImportFile(CsvReader reader, FileLayout layout, EscapeDete
     {
         while (reader.TryRead())
         {
+            if (_warnsOfEndMark && reader.Raw.Trim(" \t"u8).SequenceEqual(@"\."u8))
+            {
+                _warnsOfEndMark = false;
+                options.Report($@"warning: line {reader.Line} is \., where cqlsh would stop. It is read as a row, as are any later lines");
+            }
+
             // A malformed record is cut off after its first line, and may have a backslash in a later one.
             if (!_isEscapeKnown && (reader.Problem is not null || reader.Raw.Contains(CsvDialect.Backslash)))
             {

@@ -54,10 +54,17 @@ public sealed record ImportOptions
     /// <summary>Null for no limit.</summary>
     public long? RowsPerSecond { get; init; }
 
+    /// <summary>Whether to warn of a line <c>\.</c>, at which cqlsh stops reading standard input.</summary>
+    public bool WarnsOfEndMark { get; init; }
+
     /// <summary>Receives messages for the user about the detected format and skipped lines.</summary>
     public Action<string> Report { get; init; } = static _ => { };
 
-    internal CsvDialect DialectWith(byte delimiter) => new(delimiter, Quote, Escape ?? Quote) { IsEscapedTwice = IsEscapedTwice == true };
+    internal CsvDialect DialectWith(byte delimiter) => new(delimiter, Quote, Escape ?? Quote)
+    {
+        IsEscapedTwice = IsEscapedTwice == true,
+        NullMarker = Null.Contains('\\', StringComparison.Ordinal) ? Null : null,
+    };
 
     /// <summary>Whether a field with this name in the header is left out.</summary>
     internal bool Skips(string name) => name == FileLayout.ReasonColumn || SkippedColumns.Contains(name);

@@ -127,7 +127,7 @@ internal ref struct LiteralReader(ReadOnlySpan<byte> text, ReadOnlySpan<byte> nu
         for (var i = 0; i < type.Fields!.Count; i++)
         {
             ExpectSeparator(isFirst: i == 0);
-            WriteField(destination, ReadField(type.Fields[i].Type));
+            WriteField(destination, ReadField(type.Fields[i].Type, isInTuple: true));
         }
 
         Expect(close);
@@ -143,7 +143,7 @@ internal ref struct LiteralReader(ReadOnlySpan<byte> text, ReadOnlySpan<byte> nu
             ExpectSeparator(isFirst);
             var place = ReadFieldName(type);
             Expect(':');
-            fields[place] = ReadField(type.Fields[place].Type);
+            fields[place] = ReadField(type.Fields[place].Type, isInTuple: false);
         }
 
         foreach (var field in fields)
@@ -208,12 +208,14 @@ internal ref struct LiteralReader(ReadOnlySpan<byte> text, ReadOnlySpan<byte> nu
     }
 
     /// <summary>Reads a field. For null, cqlsh writes None in a tuple, and the NULL option in a user-defined type.</summary>
-    private byte[]? ReadField(WireType type)
+    private byte[]? ReadField(WireType type, bool isInTuple)
     {
         SkipSpace();
         var bare = Bare(isKey: false);
         var isNullText = bare.SequenceEqual(_null) && !IsLiteral(type, bare);
-        if (bare.IsEmpty || Ascii.EqualsIgnoreCase(bare, "null"u8) || bare.SequenceEqual("None"u8) || isNullText)
+        var isText = type.Id is WireTypeId.Varchar or WireTypeId.Ascii;
+        var isNullWord = isText ? bare.SequenceEqual("null"u8) : Ascii.EqualsIgnoreCase(bare, "null"u8);
+        if (bare.IsEmpty || isNullWord || (isInTuple && bare.SequenceEqual("None"u8)) || isNullText)
         {
             _at += bare.Length;
             return null;

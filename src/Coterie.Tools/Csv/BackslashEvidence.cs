@@ -29,6 +29,11 @@ internal sealed class BackslashEvidence(CsvDialect dialect)
         for (var field = 0; field < record.FieldCount; field++)
         {
             var raw = record.RawField(field, out var isQuoted);
+            if (dialect.IsNullMarker(raw, isQuoted))
+            {
+                continue;
+            }
+
             AddRaw(raw, isQuoted, record.Line);
 
             // The writer that escapes twice quotes a field only for a delimiter.

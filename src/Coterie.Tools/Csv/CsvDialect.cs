@@ -1,3 +1,5 @@
+using System.Text;
+
 namespace Coterie.Tools.Csv;
 
 /// <summary>The special characters of a CSV file, all ASCII.</summary>
@@ -21,4 +23,9 @@ public readonly record struct CsvDialect(byte Delimiter, byte Quote, byte Escape
     public bool IsEscapedTwice { get; init; }
 
     public bool HasEscape => Escape != Quote;
+
+    /// <summary>An unquoted field, such as <c>\N</c>, whose backslash is never an escape.</summary>
+    internal string? NullMarker { get; init; }
+
+    internal bool IsNullMarker(ReadOnlySpan<byte> raw, bool isQuoted) => !isQuoted && NullMarker is { } marker && Ascii.Equals(raw, marker);
 }

@@ -19,6 +19,7 @@ internal sealed class CsvReader(Stream source, CsvDialect dialect)
 
     private byte[] _buffer = new byte[BufferBytes];
     private CsvFields _fields = new(dialect);
+    private CsvDialect _dialect = dialect;
     private int _start;
     private int _end;
     private int _rawLength;
@@ -58,10 +59,13 @@ internal sealed class CsvReader(Stream source, CsvDialect dialect)
     }
 
     /// <summary>Sets the dialect for all following records.</summary>
-    public void Use(CsvDialect found) => _fields = new CsvFields(found);
+    public void Use(CsvDialect found) => (_fields, _dialect) = (new CsvFields(found), found);
 
     /// <summary>Returns a field without its quotes. The span is valid until the next call.</summary>
-    public ReadOnlySpan<byte> Field(int index, out bool isQuoted) => _fields.Get(_buffer.AsSpan(_start - _rawLength, _rawLength), index, out isQuoted);
+    public ReadOnlySpan<byte> Field(int index, out bool isQuoted) =>
+        _dialect.NullMarker is not null && RawField(index, out isQuoted) is var raw && _dialect.IsNullMarker(raw, isQuoted)
+            ? raw
+            : _fields.Get(_buffer.AsSpan(_start - _rawLength, _rawLength), index, out isQuoted);
 
     /// <summary>Returns a field without its quotes, but with its escapes.</summary>
     public ReadOnlySpan<byte> RawField(int index, out bool isQuoted) =>

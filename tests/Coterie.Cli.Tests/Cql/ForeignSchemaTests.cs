@@ -16,6 +16,7 @@ public sealed class ForeignSchemaTests
         ("compaction = {'class': 'UnifiedCompactionStrategy', 'num_shards': '8'} AND memtable = {}", "compaction memtable"),
         ("caching = {'enabled': 'true'} AND tombstone_gc = {'mode': 'repair'} AND cdc = {'enabled': false}", "tombstone_gc cdc caching"),
         ("CUSTOM_PROPERTIES = {'capacity_mode': {'throughput_mode': 'PAY_PER_REQUEST'}} AND TAGS = {'a': '}'}", "custom_properties tags"),
+        ("bloom_filter_fp_chance = 0.0 AND crc_check_chance = 1.0 AND min_index_interval = 0", "bloom_filter_fp_chance min_index_interval"),
         ("cdc = {'enabled': 'true', 'preimage': 'false'}", Refused),
         ("per_partition_rate_limit = {'max_reads_per_second': 5}", Refused),
         ("scylla_tags = {'system:ttl_attribute': 'v'}", Refused),

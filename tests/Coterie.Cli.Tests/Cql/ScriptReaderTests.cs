@@ -30,6 +30,19 @@ public sealed class ScriptReaderTests
     [InlineData($";\na,b\n{Copy};\nc,d\n\\.\nUSE k;", " refused")]
     [InlineData(";\na,\"b\n\\.\nUSE k;", " refused")]
     [InlineData("; a,b\nc,d\n\\.", " refused")]
+    [InlineData($";\na,b\nSELECT k, v FROM t;\nUSE v; {Copy};\nc,d\n\\.", " refused")]
+    [InlineData(";\na,it's\nCOPY s (k,v)\nFROM STDIN;\nc,d\n\\.", " refused")]
+    [InlineData(";\na,b\n/* next\n*/ copy\n\"S\" from -- here\n\nstdin;\nc,d\n\\.", " refused")]
+    [InlineData($";\na,\"12\\\"\"\n{Copy};\nc,d\n\\.", " refused")]
+    [InlineData(";\na,b\n/* check */ SELECT k, v FROM t;", " refused")]
+    [InlineData(";\na,b\nSELEC k, v FROM t;", " refused")]
+    [InlineData($";\na,\"USE v; {Copy};\"\n\\.", $"<a,\"USE v; {Copy};\"\n>")]
+    [InlineData(";\ncopy\nfrom\nsalt\nstdin\n\\.", "<copy\nfrom\nsalt\nstdin\n>")]
+    [InlineData(";\na,\"x, 12\\\"\"\nb,z\n\\.\nUSE k;", "<a,\"x, 12\\\"\"\nb,z\n>|5 USE k")]
+    [InlineData($";\n\"1\\\"\"\n\\.\n{Copy};\n\"2\\\"\"\n\\.", $"<\"1\\\"\"\n>|4 {Copy}<\"2\\\"\"\n>")]
+    [InlineData(";\n\"1\\\"\"\n\\.\nDROP TABLE t;\n\"\n\\.", "<\"1\\\"\"\n\\.\nDROP TABLE t;\n\"\n>")]
+    [InlineData(";\n;\nUSE k", "|3 USE k")]
+    [InlineData(";\n; USE\"k\"", "|2 USE\"k\"")]
     public void Rows_and_statements_are_kept_apart(string afterCopy, string steps) =>
         Assert.Equal($"1 {Copy}{steps}", Read(Copy + afterCopy));
 

@@ -125,8 +125,9 @@ public sealed class CqlTerminalTests(SharedCluster shared) : IDisposable
         await using var terminal = await StartAsync(columns: 200);
         var shown = await terminal.TypeAsync(
             "USE shared; DESCRIBE TABLE titles; DESCRIBE TYPE titled; COPY titles TO STDOUT WITH HEADER = true; SELECT * FROM titles; "
+                + "COPY titles TO '/dev/tty'; "
                 + "EXPAND ON; SELECT * FROM titles; JSON ON; SELECT JSON * FROM titles; COPY titles (nothing) TO STDOUT;\r",
-            "stopped at statement 10");
+            "stopped at statement 11");
 
         Assert.Contains(@"comment = '<\x1b]0;x\x07\u009b>'", shown, StringComparison.Ordinal);
         Assert.All(["\e]", "\a", "\u009b", @"\x1b["], wrong => Assert.DoesNotContain(wrong, shown, StringComparison.Ordinal));

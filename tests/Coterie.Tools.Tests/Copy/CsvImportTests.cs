@@ -89,6 +89,18 @@ public sealed class CsvImportTests : IDisposable
     public async Task Bytes_invalid_in_the_encoding_are_an_error() =>
         await Assert.ThrowsAsync<IOException>(() => RunAsync("1,é", new ImportOptions { Encoding = CsvEncoding.Named("ascii") }));
 
+    [Fact]
+    public async Task The_result_has_the_detected_escape() =>
+        Assert.Equal(new ImportResult(1, 1, RefusedPath, null, (byte)'\\'), await RunAsync("1,2\n3,4\\\"", new ImportOptions()));
+
+    [Fact]
+    public async Task An_end_mark_that_is_read_as_a_row_gets_a_warning()
+    {
+        var reports = new List<string>();
+        await RunAsync("1,2\n\\.\n3,4", new ImportOptions { WarnsOfEndMark = true, Report = reports.Add });
+        Assert.Single(reports, static report => report.StartsWith(@"warning: line 2 is \.", StringComparison.Ordinal));
+    }
+
     private static CsvImport Import(ImportOptions options) => new(new IPEndPoint(IPAddress.None, 0), ConsistencyLevel.One, Table, options);
 
     private Task<ImportResult> RunAsync(string text, ImportOptions options) => RunAsync(new MemoryStream(Encoding.UTF8.GetBytes(text)), options);

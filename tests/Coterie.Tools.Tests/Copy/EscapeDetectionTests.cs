@@ -58,6 +58,15 @@ public sealed class EscapeDetectionTests
         Assert.StartsWith("warning: line 2 ", Assert.Single(_warnings), StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task The_null_marker_is_not_an_escape_and_no_evidence_against_one()
+    {
+        Assert.Equal(@"12""~\N", await ReadAsync(@"12\""~\N", new ImportOptions { Null = @"\N" }));
+        Assert.Empty(_warnings);
+        Assert.Equal(@"x\\y~\N", await ReadAsync(@"""x\\y""~\N", new ImportOptions { Null = @"\N" }));
+        Assert.StartsWith("warning: line 1 ", Assert.Single(_warnings), StringComparison.Ordinal);
+    }
+
     /// <param name="gap">The number of other rows before each cell.</param>
     private async Task<string> ReadAsync(string cells, ImportOptions options, int gap = 0, char delimiter = ',')
     {

@@ -59,7 +59,7 @@ internal sealed class CopyCommand(CqlServer server, ConsistencyLevel level, stri
 
     private async Task<bool> ImportAsync(CopyStatement statement, CopyTable table, CancellationToken cancellationToken)
     {
-        var options = CopyOptions.ForImport(statement) with { Report = Console.Error.WriteLine };
+        var options = CopyOptions.ForImport(statement) with { Report = Console.Error.WriteLine, WarnsOfEndMark = statement.Path is null };
         var import = new CsvImport(server, level, table, options);
         List<string?> paths = statement.Path is null ? [null] : [.. FilePatterns.Find(statement.Path)];
         var refusedPath = statement.Options.GetValueOrDefault("ERRFILE") is { Length: > 0 } given ? FilePath.Expand(given) : null;
@@ -92,14 +92,14 @@ internal sealed class CopyCommand(CqlServer server, ConsistencyLevel level, stri
             if (results.Count > 0)
             {
                 progress.Finish("written");
-                results.ForEach(Report);
+                results.ForEach(result => Report(statement, result));
             }
         }
 
         return results.TrueForAll(static result => result is { Refused: 0, Failure: null });
     }
 
-    private static void Report(ImportResult result)
+    private static void Report(CopyStatement statement, ImportResult result)
     {
         if (result.Failure is { } failure)
         {
@@ -112,7 +112,8 @@ internal sealed class CopyCommand(CqlServer server, ConsistencyLevel level, stri
             Console.Error.WriteLine(string.Create(
                 CultureInfo.InvariantCulture,
                 $"{result.Refused:N0} row{(result.Refused == 1 ? " was" : "s were")} refused: {result.RefusedPath} lists them "
-                    + $"with the reasons. Correct them, then load that file with COPY FROM."));
+                    + $"with the reasons. Correct them, then load that file with COPY FROM"
+                    + $"{CopyOptions.ForRefusedRows(statement, result.Escape)}."));
         }
     }
 

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Coterie.Model;
+using Coterie.Model.Schema;
 using Coterie.Tools.Copy;
 using Coterie.Tools.Csv;
 
@@ -18,6 +19,13 @@ internal sealed class CopyOptions
 
     /// <summary>Options for which the empty string, cqlsh's default, is the same as leaving them out.</summary>
     private static readonly string[] EmptyByDefault = ["BEGINTOKEN", "CONFIGFILE", "ENDTOKEN", "THOUSANDSSEP"];
+
+    /// <summary>The options that also apply to a file of refused rows, which is in UTF-8 and has its own header.</summary>
+    private static readonly string[] OfValues =
+    [
+        "BOOLSTYLE", "DATETIMEFORMAT", "DECIMALSEP", "DELIMITER", "EMPTY", "ESCAPEFORMULAS", "ESCAPETWICE", "NULL", "NULLVAL", "QUOTE",
+        "SKIPCOLS", "THOUSANDSSEP", "TTL",
+    ];
 
     private readonly Dictionary<string, string> _left;
     private readonly List<string> _known = [];
@@ -80,6 +88,19 @@ internal sealed class CopyOptions
         };
         options.CheckAllKnown("TO");
         return statement.Path is null or "/dev/stdout" ? export with { FileRowsMax = long.MaxValue } : export;
+    }
+
+    /// <summary>The WITH clause that reads refused rows as their import did. It is empty or begins with a space.</summary>
+    public static string ForRefusedRows(CopyStatement statement, byte? escape)
+    {
+        List<string> options =
+            [.. OfValues.Where(statement.Options.ContainsKey).Select(name => $"{name} = {CqlText.Text(statement.Options[name])}")];
+        if (escape is { } character)
+        {
+            options.Add($"ESCAPE = {CqlText.Text($"{(char)character}")}");
+        }
+
+        return options.Count == 0 ? "" : $" ... WITH {string.Join(" AND ", options)}";
     }
 
     private static bool? Boolean(string text) => bool.TryParse(text, out var value) ? value : throw new FormatException("must be 'true' or 'false'");

@@ -1,3 +1,5 @@
+using Coterie.Cli.Terminals;
+
 namespace Coterie.Cli.Cql.Copy;
 
 /// <summary>Helpers for the file paths in shell statements.</summary>
@@ -18,7 +20,7 @@ internal static class FilePath
         {
             await using (var file = new FileStream(written, isFile ? FileMode.Create : FileMode.Open, FileAccess.Write, FileShare.Read, bufferSize: 0))
             {
-                await write(file);
+                await TerminalOutput.WriteBytesAsync(file, write);
             }
 
             if (isFile)

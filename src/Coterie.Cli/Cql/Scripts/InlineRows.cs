@@ -14,23 +14,23 @@ internal sealed partial class InlineRows(IReadOnlyDictionary<string, string> opt
 {
     private const string EndMark = @"\.";
 
-    private readonly char _quote = options.GetValueOrDefault("QUOTE") is [var quote] ? quote : '"';
-    private readonly char? _escape = options.GetValueOrDefault("ESCAPE") is [var escape, ..] ? escape : null;
-    private readonly string _delimiters = options.GetValueOrDefault("DELIMITER") is [_] delimiter ? delimiter : ",;|\t";
+    // Without an option, the import chooses the escape from all rows, so their end must be found with either escape.
+    private readonly RowScanner _standard = new(options, EscapeOf(options));
+    private readonly RowScanner _escaped = new(options, EscapeOf(options) ?? '\\');
+    private readonly List<string> _ahead = [];
 
-    private bool _isInQuotes;
     private bool _hasQuotedMark;
     private bool _hasStatement;
     private bool _hasCopy;
-    private bool? _beginsWithRow;
+    private string? _firstLine;
 
-    /// <summary>Whether the rows have backslash escapes without the ESCAPE option. No value of such rows can look like the mark.</summary>
-    private bool _isEscaped = bool.TryParse(options.GetValueOrDefault("ESCAPETWICE"), out var isTwice) && isTwice;
+    /// <summary>The lines that were read beyond the end mark.</summary>
+    public IReadOnlyList<string> LinesAfter => _ahead;
 
     public bool HasEndMark { get; private set; }
 
     /// <summary>False if there is no text, or its first line looks like a statement or a comment.</summary>
-    public bool BeginsWithRow => _beginsWithRow == true;
+    public bool BeginsWithRow => _firstLine is not null && !IsStatement(_firstLine);
 
     public int LineCount { get; private set; }
 
@@ -38,6 +38,7 @@ internal sealed partial class InlineRows(IReadOnlyDictionary<string, string> opt
     public string? Problem =>
         HasEndMark && !_hasCopy ? null
         : _hasQuotedMark ? $"a quote in the rows is not closed before the line {EndMark} (check QUOTE and ESCAPE); no row was stored"
+        : _hasCopy ? $"the rows must end with the line {EndMark} before the next COPY (if that is a value, quote it); no row was stored"
         : _hasStatement ? $"the rows of COPY FROM STDIN must end with the line {EndMark} before the next statement; no row was stored"
         : null;
 
@@ -48,9 +49,10 @@ internal sealed partial class InlineRows(IReadOnlyDictionary<string, string> opt
     public Stream Read(IEnumerator<string> lines)
     {
         Stream bytes = new MemoryStream();
-        while (lines.MoveNext() && Accept(lines.Current))
+        foreach (var line in Rows(lines))
         {
-            bytes.Write(Encoding.UTF8.GetBytes(lines.Current));
+            LineCount++;
+            bytes.Write(Encoding.UTF8.GetBytes(line));
             if (bytes is MemoryStream memory && memory.Length > bytesInMemoryMax)
             {
                 // Only this user can read the file. It is deleted while open, so nothing remains if the process is killed.
@@ -61,61 +63,79 @@ internal sealed partial class InlineRows(IReadOnlyDictionary<string, string> opt
             }
         }
 
+        LineCount += HasEndMark ? 1 : 0;
+        _hasCopy = _standard.IsValid ? _standard.HasCopy : _escaped.HasCopy || (!_escaped.IsValid && _standard.HasCopy);
         bytes.Position = 0;
         return bytes;
     }
 
+    private static char? EscapeOf(IReadOnlyDictionary<string, string> options) =>
+        options.GetValueOrDefault("ESCAPE") is [var escape, ..] ? escape
+        : bool.TryParse(options.GetValueOrDefault("ESCAPETWICE"), out var isTwice) && isTwice ? '\\'
+        : null;
+
+    /// <summary>Whether the line begins like a statement, which may be empty, or like a comment.</summary>
     private static bool IsStatement(string line) =>
-        FirstWord().Match(line) is { Success: true } first && first.Groups["word"].Value.ToUpperInvariant() is var word
-            && (CqlKeywords.Statements.ContainsKey(word) || ShellCommand.IsName(word));
+        StatementStart().Match(line) is { Success: true } first && first.Groups["word"].Value.ToUpperInvariant() is var word
+            && (word.Length == 0 || CqlKeywords.Statements.ContainsKey(word) || ShellCommand.IsName(word));
 
-    /// <returns>False for the end mark.</returns>
-    private bool Accept(string line)
+    private IEnumerable<string> Rows(IEnumerator<string> lines)
     {
-        LineCount++;
-        var text = line.AsSpan().Trim();
-        if (text is EndMark)
+        while (lines.MoveNext())
         {
-            HasEndMark = !_isInQuotes;
-            _hasQuotedMark |= _isInQuotes;
-        }
-        else if (!text.IsEmpty)
-        {
-            _beginsWithRow ??= text is not (['-', '-', ..] or ['/', '/' or '*', ..]) && !IsStatement(line);
-            _hasStatement = _hasStatement || IsStatement(line);
-            _hasCopy |= (!_isInQuotes || _hasQuotedMark) && Follow(line);
-            TrackQuotes(line);
-            _isInQuotes &= !_isEscaped;
-        }
+            var line = lines.Current;
+            if (line.AsSpan().Trim() is EndMark)
+            {
+                HasEndMark = !_standard.IsInQuotes || (_escaped.IsValid && !ClosesQuoteLater(lines));
+                if (HasEndMark)
+                {
+                    yield break;
+                }
 
-        return !HasEndMark;
+                _hasQuotedMark = true;
+            }
+            else if (!string.IsNullOrWhiteSpace(line))
+            {
+                Scan(line);
+            }
+
+            yield return line;
+            foreach (var quoted in _ahead)
+            {
+                _escaped.Add(quoted, trustsQuotes: false);
+                yield return quoted;
+            }
+
+            _ahead.Clear();
+        }
     }
 
-    private void TrackQuotes(string line)
+    /// <summary>Reads ahead to see whether the mark is inside a valid RFC 4180 value, whose rest must not run as statements.</summary>
+    private bool ClosesQuoteLater(IEnumerator<string> lines)
     {
-        // A quote opens at the start of a field, and directly after a closing quote, where the two stand for one.
-        var mayOpen = true;
-        for (var i = 0; i < line.Length; i++)
+        while (_standard is { IsInQuotes: true, HasMisplacedQuote: false } && lines.MoveNext())
         {
-            if (line[i] == _quote)
-            {
-                var isMisplaced = !_isInQuotes
-                    || (line.AsSpan(i + 1).TrimStart() is [var next, ..] && next != _quote && line[i + 1] != '\t'
-                        && !_delimiters.Contains(next, StringComparison.Ordinal));
-                _isEscaped |= _escape is null && i > 0 && line[i - 1] == '\\' && isMisplaced;
-                (_isInQuotes, mayOpen) = (!_isInQuotes && mayOpen, _isInQuotes);
-            }
-            else
-            {
-                mayOpen = _delimiters.Contains(line[i], StringComparison.Ordinal) || (mayOpen && line[i] == ' ');
-                i += line[i] == _escape ? 1 : 0;
-            }
+            _ahead.Add(lines.Current);
+            _standard.Add(lines.Current, trustsQuotes: false);
         }
+
+        return _standard.IsValid;
+    }
+
+    private void Scan(string line)
+    {
+        _firstLine ??= line;
+
+        // A misspelled statement shows only by its end.
+        _hasStatement = _hasStatement || IsStatement(line)
+            || (line.AsSpan().TrimEnd() is [.., ';'] && !_firstLine.Contains(';', StringComparison.Ordinal));
+        _standard.Add(line, trustsQuotes: !_hasQuotedMark);
+        _escaped.Add(line, trustsQuotes: !_hasQuotedMark);
     }
 
     [GeneratedRegex("""\A\s*COPY\b(?>[^'";]|"[^"]*")*?\bFROM\s+STDIN\b""", RegexOptions.IgnoreCase)]
     private static partial Regex CopyFromStdin();
 
-    [GeneratedRegex(@"\A\s*(?<word>[a-zA-Z]+)([\s;'*]|\z)")]
-    private static partial Regex FirstWord();
+    [GeneratedRegex("""\A[\s;]*((?<word>[a-zA-Z]+|\?)([\s;'"*(]|--|/[/*]|\z)|--|/[/*]|\z)""")]
+    private static partial Regex StatementStart();
 }

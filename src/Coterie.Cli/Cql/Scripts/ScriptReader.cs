@@ -11,6 +11,7 @@ internal sealed class ScriptReader(TextReader script, bool isTyped = false) : ID
     private const int RowBytesInMemoryMax = 4 * 1024 * 1024;
 
     private readonly StatementSplitter _splitter = new();
+    private readonly Stack<string> _unread = new();
     private IEnumerator<string> _lines = Lines(script).GetEnumerator();
 
     /// <summary>After the last step: whether typed text ends inside a statement, a comment or rows.</summary>
@@ -53,11 +54,18 @@ internal sealed class ScriptReader(TextReader script, bool isTyped = false) : ID
         }
     }
 
+    private IEnumerable<string> RemainingLines()
+    {
+        while (_unread.TryPop(out var line) || _lines.MoveNext())
+        {
+            yield return line ?? _lines.Current;
+        }
+    }
+
     private IEnumerable<ScriptStatement> Statements()
     {
-        while (_lines.MoveNext())
+        foreach (var line in RemainingLines())
         {
-            var line = _lines.Current;
             var isCommand = !_splitter.HasPending && (isTyped ? ShellCommand.IsLine(line) : ShellCommand.IsScriptLine(line));
             foreach (var statement in _splitter.Add(line))
             {
@@ -89,7 +97,8 @@ internal sealed class ScriptReader(TextReader script, bool isTyped = false) : ID
         Stream bytes;
         try
         {
-            bytes = rows.Read(_lines);
+            using var lines = RemainingLines().GetEnumerator();
+            bytes = rows.Read(lines);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -102,6 +111,11 @@ internal sealed class ScriptReader(TextReader script, bool isTyped = false) : ID
             // The rest of the script is statements, so the rows come from standard input.
             _lines = Lines(new StreamReader(bytes)).GetEnumerator();
             return new ScriptStep(statement);
+        }
+
+        foreach (var line in rows.LinesAfter.Reverse())
+        {
+            _unread.Push(line);
         }
 
         _splitter.Skip(rows.LineCount);

@@ -15,6 +15,11 @@ public sealed class CopyStatementTests
         Assert.Equal("HEADER=TRUE NULL=- PAGESIZE=50", string.Join(' ', statement.Options.Select(static option => $"{option.Key}={option.Value}")));
     }
 
+    [Fact]
+    public void Refused_rows_are_loaded_with_the_options_that_decide_their_values() => Assert.Equal(
+        @" ... WITH NULL = '-' AND ESCAPE = '\'",
+        CopyOptions.ForRefusedRows(CopyStatement.Parse("COPY t FROM 'f' WITH SKIPROWS = 2 AND NULL = '-'"), (byte)'\\'));
+
     [Theory]
     [InlineData("COPY t FROM STDIN", true)]
     [InlineData("COPY t TO STDOUT", false)]
