@@ -65,8 +65,8 @@ public static class Limits
     /// <summary>Bytes of one comparison value in a pushed-down row filter.</summary>
     public const int TestedValueBytesMax = 64 * 1024;
 
-    /// <summary>Rows that an ALLOW FILTERING query reads at a time.</summary>
-    public const int FilteredRowsAtOnceMax = 2_000;
+    /// <summary>The fewest rows that a coordinator reads at a time if it filters them itself.</summary>
+    public const int FilteredRowsAtOnceMin = 2_000;
 
     /// <summary>Rows that a filtering query scans before it ends the page early. A page without any matching row is not ended.</summary>
     public const int FilteredRowsOfPageMax = 100_000;

@@ -43,13 +43,13 @@ internal sealed class IndexReader
             {
                 if (index.Answers(test) && _indexes.IsBuilt(index.Id))
                 {
-                    var wanted = (int)Math.Clamp(4L * command.Limit, RowsMin, IndexSearch.RowsMax);
+                    var wanted = (int)Math.Clamp(4L * command.Limit, RowsMin, Limits.PageRowsMax);
                     if (_search.TryFind(command, index, test, wanted, out var isAll) is not { } found)
                     {
                         continue;
                     }
 
-                    Read(command, found, isAll);
+                    Read(command, found, isAll, isCut: found.Count == wanted + IndexSearch.ExtraRowsMax);
                     if (found.Count - tester.Found >= SuspectRowsMin && tester.Found < found.Count / 2)
                     {
                         _indexes.Suspect(index.Id);
@@ -72,7 +72,8 @@ internal sealed class IndexReader
 
     /// <param name="places">The candidate rows' keys without the table id, in order.</param>
     /// <param name="isAll">True if there are no further candidates.</param>
-    private void Read(in ReadCommandReader command, List<byte[]> places, bool isAll)
+    /// <param name="isCut">True if the last partition may have further candidates.</param>
+    private void Read(in ReadCommandReader command, List<byte[]> places, bool isAll, bool isCut)
     {
         var rows = new List<byte[]>();
         for (var next = 0; next < places.Count;)
@@ -87,7 +88,7 @@ internal sealed class IndexReader
 
             if (_page.IsFull || (next == places.Count && !isAll))
             {
-                var isPartitionSearched = !_page.IsFull && places.Count < IndexSearch.RowsMax;
+                var isPartitionSearched = !_page.IsFull && !isCut;
                 _page.FinishStopped(_page.IsPartitionDone || isPartitionSearched ? [] : last);
                 return;
             }

@@ -12,8 +12,8 @@ namespace Coterie.Replica.Reads;
 /// <summary>Searches an index for the rows that may pass a filter, and returns their data keys without the table id, in order.</summary>
 internal sealed class IndexSearch(ReadSource source)
 {
-    /// <summary>The most candidate rows for one reply.</summary>
-    public const int RowsMax = 4_096;
+    /// <summary>The most candidates beyond the wanted number that are taken to complete a partition.</summary>
+    public const int ExtraRowsMax = 4_096;
 
     /// <summary>The most index matches for a filter on several values, since these must all be read and sorted. With more, a full scan is faster.</summary>
     private const int UnorderedMax = 16_384;
@@ -29,7 +29,7 @@ internal sealed class IndexSearch(ReadSource source)
     /// <summary>Whether the filter matches a single value, whose rows are adjacent in an index.</summary>
     public static bool IsOfOneValue(RowFilter test) => test.Ranges is [{ IsSingle: true }];
 
-    /// <param name="wanted">The search ends with the partition that brings it to this many rows, or at <see cref="RowsMax"/>.</param>
+    /// <param name="wanted">The search ends with the partition that brings it to this many rows.</param>
     /// <param name="isAll">True if there are no more matches in the command's range.</param>
     /// <returns>The keys; null if there are so many that the index does not help.</returns>
     public List<byte[]>? TryFind(in ReadCommandReader command, IndexedColumn index, RowFilter test, int wanted, out bool isAll)
@@ -82,7 +82,7 @@ internal sealed class IndexSearch(ReadSource source)
 
     /// <summary>A place begins with its token. A reply that ended inside a partition could show part of a batch.</summary>
     private static bool EndsBefore(ReadOnlySpan<byte> next, List<byte[]> places, int count, int wanted) =>
-        count == RowsMax || (count >= wanted && !next.StartsWith(places[count - 1].AsSpan(0, sizeof(long))));
+        count == wanted + ExtraRowsMax || (count >= wanted && !next.StartsWith(places[count - 1].AsSpan(0, sizeof(long))));
 
     private bool TryAdd(IndexedColumn index, RowFilter test, in ValueRange range, List<byte[]> places)
     {

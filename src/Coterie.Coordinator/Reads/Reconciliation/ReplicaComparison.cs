@@ -15,7 +15,7 @@ internal sealed class ReplicaComparison(ReadRoundSender rounds, ILogger logger, 
     private const int LimitGrowth = 16;
 
     /// <summary>A short read with this limit is not repeated. The caller continues it instead.</summary>
-    private const int RaisedLimitMax = Limits.FilteredRowsAtOnceMax;
+    private const int RaisedLimitMax = 2_000;
 
     private const int FailedAttemptsMax = 8;
 

@@ -88,8 +88,8 @@ internal sealed class ResultPage
         }
 
         var command = _reads[_command];
-        var limit = _projector!.IsFiltering ? Limits.FilteredRowsAtOnceMax : Limits.PageRowsMax;
-        limit = _projector.IsFiltering && !command.FiltersSuffice ? limit : Math.Min(limit, Math.Min(_pageLeft, _limitLeft));
+        var room = Math.Min(Limits.PageRowsMax, Math.Min(_pageLeft, _limitLeft));
+        var limit = _projector!.IsFiltering && !command.FiltersSuffice ? Math.Max(room, Limits.FilteredRowsAtOnceMin) : room;
         if (_taken > 0)
         {
             var left = _projector.IsFiltering ? int.MaxValue : _partitionLimit - _taken;
