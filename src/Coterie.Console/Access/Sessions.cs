@@ -118,7 +118,10 @@ internal sealed partial class Sessions(ConsoleCluster cluster, FirstNode first, 
     private async Task<(SelfReport? Self, LoginProblem? Problem)> AskAsync(CqlCredentials credentials, IPAddress? from, CancellationToken cancellationToken)
     {
         var problem = "This console is not connected to a cluster.";
-        for (var tried = 0; tried < cluster.Nodes.Count; tried++)
+
+        // Connecting has a short timeout, which a busy machine can miss. So an only node gets a second attempt.
+        var attempts = cluster.Nodes.Count == 1 ? 2 : cluster.Nodes.Count;
+        for (var tried = 0; tried < attempts; tried++)
         {
             var node = cluster.Nodes[first.Of(cluster.Nodes.Count)];
             using var admin = new AdminClient(MaxWait, credentials, askedFor: For(from, node));
