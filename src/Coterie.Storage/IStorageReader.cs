@@ -15,8 +15,12 @@ public interface IStorageReader
     /// <summary>Scans a consistent snapshot of <c>lower ≤ key &lt; upper</c> in byte order, or in reverse. Dispose the cursor.</summary>
     IStorageCursor Scan(StorageArea area, ReadOnlySpan<byte> lower, ReadOnlySpan<byte> upper, bool reverse);
 
-    /// <summary>Like <see cref="Scan"/>, but ends early instead of reading the disk or merging a long row. Check <see cref="IStorageCursor.NeedsDisk"/> at its end.</summary>
-    IStorageCursor ScanCached(StorageArea area, ReadOnlySpan<byte> lower, ReadOnlySpan<byte> upper, bool reverse) => Scan(area, lower, upper, reverse);
+    /// <summary>
+    /// Like <see cref="Scan"/>, but ends early instead of reading the disk or merging a long row.
+    /// Check <see cref="IStorageCursor.NeedsDisk"/> at its end.
+    /// </summary>
+    IStorageCursor ScanCached(StorageArea area, ReadOnlySpan<byte> lower, ReadOnlySpan<byte> upper, bool reverse) =>
+        Scan(area, lower, upper, reverse);
 }
 
 /// <summary>A store's state at one moment, in all areas. It keeps overwritten data and the engine alive, so dispose it soon.</summary>

@@ -38,8 +38,8 @@ public sealed class ReadIsolationTests
             _ => new ReadCommand
             {
                 Table = ReplicaFixture.Table, NowSeconds = 1, Token = Token.Minimum, EndToken = new Token(long.MaxValue),
-                ResumeAfter = new ResumePoint(ByKey.Token, ByKey.PartitionKey!.Value, RowKey(0)), Slices = [RowSlice.All], WithStatic = true,
-                Limit = 9,
+                ResumeAfter = new ResumePoint(ByKey.Token, ByKey.PartitionKey!.Value, RowKey(0)), Slices = [RowSlice.All],
+                WithStatic = true, Limit = 9,
             },
         };
         for (var step = 1; step <= 3; step++)
@@ -53,7 +53,8 @@ public sealed class ReadIsolationTests
                 if (--left == 0)
                 {
                     replica.Apply(
-                        "a", (EntryKey.Header.ToArray(), Deletion(2)), (EntryKey.Static.ToArray(), Value(3, "new")), (RowKey(2), Value(3, "new")));
+                        "a", (EntryKey.Header.ToArray(), Deletion(2)), (EntryKey.Static.ToArray(), Value(3, "new")),
+                        (RowKey(2), Value(3, "new")));
                 }
 
                 return false;

@@ -76,7 +76,8 @@ internal sealed class MemoryReader(MemoryDisk disk, Action throwIfClosed, Memory
 
             if (disk.IsDamaged is { } isDamaged && isDamaged(area, cursor.Key.ToArray()))
             {
-                throw new StorageCorruptException($"Damaged bytes on the simulated disk, area {area}, key {Convert.ToHexString(cursor.Key)}.");
+                throw new StorageCorruptException(
+                    $"Damaged bytes on the simulated disk, area {area}, key {Convert.ToHexString(cursor.Key)}.");
             }
 
             return true;

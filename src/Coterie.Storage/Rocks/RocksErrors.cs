@@ -40,7 +40,8 @@ internal static class RocksErrors
 
     /// <summary>Whether the error means corruption. RocksDB also reports a failed merge as corruption, but Coterie's merge operator fails only for lack of
     /// memory, by a bug, or on a long row in a cached scan, and the store is then intact.</summary>
-    internal static bool IsDamage(string status) => status.StartsWith(Corruption, StringComparison.Ordinal) && !FailedMerges.Any(merge => status.Contains(merge, StringComparison.Ordinal));
+    internal static bool IsDamage(string status) => status.StartsWith(Corruption, StringComparison.Ordinal)
+        && !FailedMerges.Any(merge => status.Contains(merge, StringComparison.Ordinal));
 
     private static bool IsFull(string status) =>
         (status.StartsWith(NoSpace, StringComparison.Ordinal) || status.StartsWith(SpaceLimit, StringComparison.Ordinal))

@@ -30,7 +30,7 @@ public sealed class AuditFileTests : IDisposable
         Assert.InRange(lines[1].GetProperty("text").GetString()!.Length, 1_000, 20_000);
     }
 
-    /// <summary>A missing folder fails when the file is opened. A full disk, where the system has that device, fails when it is closed.</summary>
+    /// <summary>A missing folder fails when the file is opened. Linux's full device fails when it is closed.</summary>
     [Theory]
     [InlineData("missing/audit")]
     [InlineData("/dev/full")]

@@ -57,7 +57,8 @@ public sealed class LeaderMistakeTests
         var rows = 0UL;
         var mistaken = run.Cluster with
         {
-            Configure = options => run.Cluster.Configure(options) with { Groups = new() { RowHash = _ => Interlocked.Increment(ref rows) } },
+            Configure = options =>
+                run.Cluster.Configure(options) with { Groups = new() { RowHash = _ => Interlocked.Increment(ref rows) } },
         };
         (run with { Cluster = mistaken }).MustBeFound(run, 10, Displaced);
     }

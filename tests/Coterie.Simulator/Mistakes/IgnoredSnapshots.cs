@@ -3,7 +3,7 @@ using Coterie.Storage;
 
 namespace Coterie.Simulator.Mistakes;
 
-/// <summary>Planted mistake: a snapshot shows the current state, so disputed rows are read from a later state than the first reply.</summary>
+/// <summary>Planted mistake: a snapshot shows the current state, so disputed rows come from a later state than the first reply.</summary>
 public sealed class IgnoredSnapshots(IStorageEngine inner) : WrappedEngine(inner)
 {
     public override IEngineSnapshot OpenSnapshot() => new CurrentState(Inner);

@@ -1,5 +1,6 @@
 using System.Buffers;
 using Coterie.Cluster.Transport;
+using Coterie.Model.Pooling;
 using Coterie.Model.Reads;
 using Coterie.Model.Wire;
 
@@ -15,7 +16,7 @@ internal sealed class DisputedRows(ReadRoundSender rounds, ReadCommand command, 
 {
     private const int PartitionsAtOnce = 16;
 
-    /// <returns>The corrected rows; null if a replica failed or was slow, so that the comparison must start again.</returns>
+    /// <returns>The corrected rows; null if a replica failed or was slow, or memory is short.</returns>
     public async Task<ReconciledRows?> ResolveAsync(ReconciledRows merged)
     {
         var disputed = merged.Missing.SelectMany(static repairs => repairs).Select(static repair => repair.Token).ToHashSet();
@@ -111,7 +112,7 @@ internal sealed class DisputedRows(ReadRoundSender rounds, ReadCommand command, 
         byKey.Encode(body, isBrief: false, context.Snapshot);
         var replies = await Task.WhenAll(
             nodes.Select(node => rounds.Messenger.AskAsync(node, Verb.Read, body.WrittenSpan, wait, context.Placed, default)));
-        return Array.TrueForAll(replies, static reply => reply.Status == ReplyStatus.Ok)
+        return Array.TrueForAll(replies, static reply => reply.Status == ReplyStatus.Ok && HeapRoom.HasForPart(reply.Body.Length))
             ? Reconciler.Of(byKey, Array.ConvertAll(replies, static reply => reply.Body)).Reconcile()
             : null;
     }

@@ -19,7 +19,7 @@ internal sealed class ReplicaComparison(ReadRoundSender rounds, ILogger logger, 
 
     private const int FailedAttemptsMax = 8;
 
-    /// <summary>A replica has this long for disputed rows, plus twice the time of the first round. Each failed attempt doubles it.</summary>
+    /// <summary>A replica has this long for disputed rows, plus twice the time of the first round. Each failure doubles it.</summary>
     private static readonly TimeSpan DisputeTimeout = TimeSpan.FromMilliseconds(100);
 
     private int _failedAttempts;
@@ -60,7 +60,8 @@ internal sealed class ReplicaComparison(ReadRoundSender rounds, ILogger logger, 
     private static List<Participant>? WithoutRows(IReadOnlyList<Participant>? participants) =>
         participants?.Select(static one => one with { Rows = null }).ToList();
 
-    private static ComparedRows Failed(RequestOutcome outcome) => new(outcome with { Result = RequestResult.Failure, Failed = 1 }, [], null);
+    private static ComparedRows Failed(RequestOutcome outcome) =>
+        new(outcome with { Result = RequestResult.Failure, Failed = 1 }, [], null);
 
     /// <summary>Whether the merged rows end inside a partition, before the command has the rows that it wants.</summary>
     private static bool IsShort(ReconciledRows rows, ReadCommand command)

@@ -6,7 +6,7 @@ using Coterie.Storage;
 
 namespace Coterie.Replica.Reads.Isolation;
 
-/// <summary>A replica's state at one moment, with the cached tombstones that match it. It is reference-counted, and starts at one.</summary>
+/// <summary>A replica's state at one moment, with the cached tombstones that match it. Its reference count starts at one.</summary>
 internal sealed class ReadSnapshot
 {
     private readonly IEngineSnapshot _store;
