@@ -8,7 +8,7 @@ public sealed class IgnoredSnapshots(IStorageEngine inner) : WrappedEngine(inner
 {
     public override IEngineSnapshot OpenSnapshot() => new CurrentState(Inner);
 
-    private sealed class CurrentState(IStorageReader engine) : IEngineSnapshot
+    internal sealed class CurrentState(IStorageReader engine) : IEngineSnapshot
     {
         public GetResult Get(StorageArea area, ReadOnlySpan<byte> key, IBufferWriter<byte> destination, bool cachedOnly) =>
             engine.Get(area, key, destination, cachedOnly);

@@ -9,6 +9,9 @@ public sealed class StaleCache(IStorageEngine inner) : WrappedEngine(inner)
     private readonly SortedDictionary<string, byte[]> _rows = new(StringComparer.Ordinal);
     private int _reads;
 
+    /// <summary>Reads during a batch use a snapshot, and must meet the stale cache too.</summary>
+    public override IEngineSnapshot OpenSnapshot() => new IgnoredSnapshots.CurrentState(this);
+
     public override GetResult Get(StorageArea area, ReadOnlySpan<byte> key, IBufferWriter<byte> destination, bool cachedOnly)
     {
         if (area == StorageArea.Local || !cachedOnly)
