@@ -84,14 +84,14 @@ public sealed class CqlShellTests(SharedCluster shared)
             $"""
             the password
             PAGING 500; SHOW VERSION; SHOW HOST; ELAPSED ON; CLEAR;
-            CREATE TABLE piped (k int PRIMARY KEY, v text) WITH caching = 'KEYS_ONLY';
-            COPY piped (k, v) FROM STDIN WITH ENCODING = 'latin1';
+            CREATE TABLE scripted_rows (k int PRIMARY KEY, v text) WITH caching = 'KEYS_ONLY';
+            COPY scripted_rows (k, v) FROM STDIN WITH ENCODING = 'latin1';
             {string.Join('\n', Enumerable.Range(0, 5_000).Select(static k => $"{k},a cup of café au lait"))}
             \.
             CAPTURE '{directory["out"]}'
-            SELECT v FROM piped WHERE k = 0;
+            SELECT v FROM scripted_rows WHERE k = 0;
             CAPTURE OFF
-            SELECT count(*) FROM piped;
+            SELECT count(*) FROM scripted_rows;
             LOGIN ann secret
             """,
             []);
@@ -99,7 +99,7 @@ public sealed class CqlShellTests(SharedCluster shared)
         Assert.Equal("{\"count\":5000}\n", ran.Output);
         Assert.Equal("{\"v\":\"a cup of café au lait\"}\n", File.ReadAllText(directory["out"]));
         Assert.All(
-            ["| CQL spec 3.", $" at {shared.Cluster.Cql(1)}", " ms elapsed)", "note: piped: left out caching", "on line 5009: LOGIN\n"],
+            ["| CQL spec 3.", $" at {shared.Cluster.Cql(1)}", " ms elapsed)", "note: scripted_rows: left out caching", "on line 5009: LOGIN\n"],
             expected => Assert.Contains(expected, ran.Error, StringComparison.Ordinal));
     }
 
