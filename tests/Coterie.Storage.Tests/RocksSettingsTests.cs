@@ -37,6 +37,10 @@ public sealed class RocksSettingsTests
     }
 
     [Fact]
+    public async Task The_compaction_after_the_release_of_a_snapshot_is_turned_off() =>
+        Assert.Equal($"{uint.MaxValue}", (await Options())["CFOptions \"default\""]["bottommost_file_compaction_delay"]);
+
+    [Fact]
     public async Task Only_row_blocks_are_cached_on_write()
     {
         var options = await Options();

@@ -11,6 +11,9 @@ internal static unsafe partial class RocksNativeOptions
     internal static partial nint rocksdb_options_create();
 
     [LibraryImport(Library)]
+    internal static partial void rocksdb_options_set_bottommost_file_compaction_delay(nint options, uint seconds);
+
+    [LibraryImport(Library)]
     internal static partial void rocksdb_options_destroy(nint options);
 
     [LibraryImport(Library)]

@@ -127,6 +127,9 @@ internal sealed class RocksSettings : IDisposable
         rocksdb_options_set_level0_stop_writes_trigger(family, Level0FilesMax);
         rocksdb_options_set_soft_pending_compaction_bytes_limit(family, 0);
 
+        // By default, releasing a read's snapshot makes RocksDB rewrite the files of the last level, only to clear their sequence numbers.
+        rocksdb_options_set_bottommost_file_compaction_delay(family, uint.MaxValue);
+
         // Bloom filters on memtables and files make lookups of absent keys cheap: each point read looks for a partition header that rarely exists.
         rocksdb_options_set_memtable_prefix_bloom_size_ratio(family, 0.02);
         rocksdb_options_set_memtable_whole_key_filtering(family, 1);
