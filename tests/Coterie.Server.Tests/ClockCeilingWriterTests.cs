@@ -15,7 +15,7 @@ public sealed class ClockCeilingWriterTests
     private readonly FakeTimeProvider _time = new(new DateTimeOffset(2026, 1, 1, 0, 0, 0, TimeSpan.Zero));
 
     [Fact]
-    public async Task After_a_crash_the_clock_issues_no_timestamp_until_peers_would_accept_it()
+    public async Task After_a_crash_the_clock_issues_no_timestamp_until_its_lead_is_gone()
     {
         await using var store = new Store();
         var ceiling = new HybridClock(_time, 0).NextCeiling;
@@ -28,7 +28,11 @@ public sealed class ClockCeilingWriterTests
         Assert.False(starting.IsCompleted);
         Assert.False(clock.TryNext(out _));
 
-        _time.Advance(HybridClock.CeilingStep - TimeSpan.FromSeconds(0.5) - (HybridClock.MaximumAdoption / 2));
+        _time.Advance(HybridClock.CeilingStep - TimeSpan.FromSeconds(0.51));
+        await store.State.SetClockResetAsync(0); // Any write that the start has queued is done after this one.
+        Assert.Equal(ceiling, store.State.ClockCeiling());
+
+        _time.Advance(TimeSpan.FromSeconds(0.01));
         await starting;
         Assert.True(clock.TryNext(out var stamp));
         Assert.True(stamp.Microseconds > ceiling, "it is above all that was stamped before");

@@ -30,9 +30,6 @@ internal sealed class ClockCeilingWriter(HybridClock clock, LocalState state, Ti
     /// <summary>How much longer raising the ceiling may wait while the clock is idle. The clock still has room for a second of timestamps.</summary>
     private static readonly TimeSpan IdleAllowance = TimeSpan.FromSeconds(1);
 
-    /// <summary>How far the hybrid clock may be ahead of the wall clock at startup: half of what other nodes adopt, as their clocks may lag.</summary>
-    private static readonly TimeSpan LeadMax = HybridClock.MaximumAdoption / 2;
-
     /// <summary>The longest wait at startup for the wall clock to catch up. This suffices after a crash, but not if the clock was set back.</summary>
     private static readonly TimeSpan StartupWaitMax = HybridClock.CeilingStep;
 
@@ -50,9 +47,10 @@ internal sealed class ClockCeilingWriter(HybridClock clock, LocalState state, Ti
 
     private bool IsRewindDue => _reset < LastReset().Value && IsTimeConfirmed();
 
-    /// <summary>Completes when the clock may issue timestamps. After a crash, the clock restarts at its old ceiling, which is further ahead of the wall clock
-    /// than other nodes will adopt. This method waits for that lead to shrink; otherwise this node's writes would win over later writes from other
-    /// nodes.</summary>
+    /// <summary>
+    /// Completes when the clock may issue timestamps. After a crash, the clock restarts at its old ceiling, ahead of the wall clock. This
+    /// method waits until that lead is gone; otherwise this node's writes would win over later writes from other nodes.
+    /// </summary>
     /// <exception cref="IOException">The first ceiling could not be made durable.</exception>
     public async Task StartAsync(CancellationToken cancellationToken)
     {
@@ -70,11 +68,11 @@ internal sealed class ClockCeilingWriter(HybridClock clock, LocalState state, Ti
             log.ClockFarAhead(clock.Lead);
         }
 
-        var excess = clock.Lead - LeadMax;
-        if (excess > TimeSpan.Zero)
+        var lead = clock.Lead;
+        if (lead > TimeSpan.Zero)
         {
-            log.ClockAhead(clock.Lead);
-            await Task.Delay(excess < StartupWaitMax ? excess : StartupWaitMax, time, cancellationToken);
+            log.ClockAhead(lead);
+            await Task.Delay(lead < StartupWaitMax ? lead : StartupWaitMax, time, cancellationToken);
         }
 
         await PersistAsync();

@@ -15,7 +15,7 @@ public sealed partial class StatementSplitter
     /// <summary>The current statement, from its first word on.</summary>
     private readonly StringBuilder _pending = new();
 
-    /// <summary>What ends the open quotes or comment, or null outside of them.</summary>
+    /// <summary>The closing delimiter of the current string or comment; null outside of one.</summary>
     private string? _closer;
 
     /// <summary>The index in <see cref="_pending"/> of an open batch's last semicolon, or 0.</summary>
