@@ -47,6 +47,7 @@ public sealed partial class RocksEngine : IStorageEngine
         _probedFile = Path.Combine(options.Path, "CURRENT");
         _space = new SpaceGuard(options.Path, options.FreeBytesMin, () => Opened.Sum(Unflushed));
         _compactions = new RocksCompactions(db, settings.TableFiles, _families, _space, options.FreeBytesMin, () => Flush());
+        Ingestion = new RocksIngestion(db, Family(StorageArea.Data), settings.Families[(int)StorageArea.Data]);
         _writer = new RocksWriter(db, _families, options.StallMax, _space, _compactions);
         _format = new RocksFormat(db, settings.Mark, LevelOf(marks), families[areas..], _space, new LaterAreas(db, settings.Families, _families));
         _snapshots = new RocksSnapshots(db, options.Path, _space);
@@ -81,6 +82,12 @@ public sealed partial class RocksEngine : IStorageEngine
 
     /// <summary>The engine's write path.</summary>
     internal RocksWriter Writer => _writer;
+
+    internal RocksIngestion Ingestion { get; }
+
+    /// <summary>The memory of the block cache, and of the open files of rows outside it.</summary>
+    internal long TableMemoryBytes => IntProperty(_db, Family(StorageArea.Data), "rocksdb.block-cache-usage\0"u8)
+        + IntProperty(_db, Family(StorageArea.Data), "rocksdb.estimate-table-readers-mem\0"u8);
 
     /// <summary>Opens or creates the database in <see cref="RocksOptions.Path"/>. Blocks while the log is replayed.</summary>
     /// <exception cref="StorageCorruptException">The store is damaged; the message names the file. Nothing was changed.</exception>

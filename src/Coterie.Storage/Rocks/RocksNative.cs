@@ -177,6 +177,40 @@ internal static unsafe partial class RocksNative
     [LibraryImport(Library)]
     internal static partial void rocksdb_writeoptions_destroy(nint options);
 
+    // Ingestion.
+    [LibraryImport(Library)]
+    internal static partial nint rocksdb_envoptions_create();
+
+    [LibraryImport(Library)]
+    internal static partial void rocksdb_envoptions_destroy(nint options);
+
+    [LibraryImport(Library)]
+    internal static partial nint rocksdb_sstfilewriter_create(nint environment, nint options);
+
+    [LibraryImport(Library, StringMarshalling = StringMarshalling.Utf8)]
+    internal static partial void rocksdb_sstfilewriter_open(nint writer, string path, byte** error);
+
+    [LibraryImport(Library)]
+    internal static partial void rocksdb_sstfilewriter_put(nint writer, byte* key, nuint keyLength, byte* row, nuint length, byte** error);
+
+    [LibraryImport(Library)]
+    internal static partial void rocksdb_sstfilewriter_merge(nint writer, byte* key, nuint keyLength, byte* row, nuint length, byte** error);
+
+    [LibraryImport(Library)]
+    internal static partial void rocksdb_sstfilewriter_finish(nint writer, byte** error);
+
+    [LibraryImport(Library)]
+    internal static partial void rocksdb_sstfilewriter_destroy(nint writer);
+
+    [LibraryImport(Library)]
+    internal static partial void rocksdb_ingestexternalfileoptions_set_link_files(nint options, byte value);
+
+    [LibraryImport(Library)]
+    internal static partial void rocksdb_ingestexternalfileoptions_set_allow_blocking_flush(nint options, byte value);
+
+    [LibraryImport(Library)]
+    internal static partial void rocksdb_ingest_external_file_cf(nint db, nint family, nint* files, nuint count, nint options, byte** error);
+
     // Reads.
     [LibraryImport(Library)]
     internal static partial nint rocksdb_get_pinned_cf(nint db, nint options, nint family, byte* key, nuint keyLength, byte** error);

@@ -53,6 +53,9 @@ internal static unsafe partial class RocksNativeOptions
     internal static partial void rocksdb_options_set_max_open_files(nint options, int count);
 
     [LibraryImport(Library)]
+    internal static partial void rocksdb_options_set_target_file_size_multiplier(nint options, int factor);
+
+    [LibraryImport(Library)]
     internal static partial void rocksdb_options_set_max_total_wal_size(nint options, ulong bytes);
 
     [LibraryImport(Library)]
@@ -128,6 +131,18 @@ internal static unsafe partial class RocksNativeOptions
 
     [LibraryImport(Library)]
     internal static partial void rocksdb_block_based_options_set_prepopulate_block_cache(nint options, int which);
+
+    [LibraryImport(Library)]
+    internal static partial void rocksdb_block_based_options_set_index_type(nint options, int type);
+
+    [LibraryImport(Library)]
+    internal static partial void rocksdb_block_based_options_set_partition_filters(nint options, byte value);
+
+    [LibraryImport(Library)]
+    internal static partial void rocksdb_block_based_options_set_cache_index_and_filter_blocks(nint options, byte value);
+
+    [LibraryImport(Library)]
+    internal static partial void rocksdb_block_based_options_set_pin_l0_filter_and_index_blocks_in_cache(nint options, byte value);
 
     [LibraryImport(Library)]
     internal static partial nint rocksdb_filterpolicy_create_bloom_full(double bitsPerKey);

@@ -19,6 +19,9 @@ internal sealed class RocksSettings : IDisposable
     private const int NothingWritten = 0;
     private const int FlushesAndCompactions = 2;
 
+    // rocksdb/table.h: IndexType.
+    private const int TwoLevelIndex = 2;
+
     public const int Level0FilesMax = 36;
     private const double BloomBitsPerKey = 10;
     private const long LocalWriteBufferBytes = 4L * 1024 * 1024;
@@ -130,12 +133,22 @@ internal sealed class RocksSettings : IDisposable
         // By default, releasing a read's snapshot makes RocksDB rewrite the files of the last level, only to clear their sequence numbers.
         rocksdb_options_set_bottommost_file_compaction_delay(family, uint.MaxValue);
 
+        // Deeper levels get larger files, so that all files of a terabyte can stay open. Opening one costs a read several disk reads.
+        rocksdb_options_set_target_file_size_multiplier(family, 2);
+
         // Bloom filters on memtables and files make lookups of absent keys cheap: each point read looks for a partition header that rarely exists.
         rocksdb_options_set_memtable_prefix_bloom_size_ratio(family, 0.02);
         rocksdb_options_set_memtable_whole_key_filtering(family, 1);
         var table = rocksdb_block_based_options_create();
         rocksdb_block_based_options_set_block_cache(table, _cache);
         rocksdb_block_based_options_set_filter_policy(table, rocksdb_filterpolicy_create_bloom_full(BloomBitsPerKey));
+
+        // By default, each open file's whole index and filter stay in memory, outside the cache. In blocks of 4 KiB they are cached like
+        // rows. Only their top levels are pinned there, and those of the few level-0 files, which every read consults.
+        rocksdb_block_based_options_set_index_type(table, TwoLevelIndex);
+        rocksdb_block_based_options_set_partition_filters(table, 1);
+        rocksdb_block_based_options_set_cache_index_and_filter_blocks(table, 1);
+        rocksdb_block_based_options_set_pin_l0_filter_and_index_blocks_in_cache(table, 1);
 
         // Caches the blocks of new files; otherwise most rows would be read from disk again after each flush or compaction. Blocks that are never read are
         // evicted first; half of the cache is reserved for blocks that were read twice.
