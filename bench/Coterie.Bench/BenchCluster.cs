@@ -20,7 +20,7 @@ internal sealed class BenchCluster : IAsyncDisposable
 
     private const int RowsPerBatch = 100;
     private const int Writers = 8;
-    private const string Replication = "replication = {'class': 'SimpleStrategy', 'replication_factor': 3}";
+    public const string Replication = "replication = {'class': 'SimpleStrategy', 'replication_factor': 3}";
 
     private readonly TemporaryDirectory _directory;
     private readonly ImmutableArray<NodeConfiguration> _nodes;
@@ -57,7 +57,7 @@ internal sealed class BenchCluster : IAsyncDisposable
         }
 
         await using var client = await cluster.ConnectAsync(0);
-        await client.AskAsync($"CREATE KEYSPACE k WITH {Replication}");
+        await client.AskAsync($"CREATE KEYSPACE IF NOT EXISTS k WITH {Replication}");
         return cluster;
     }
 
@@ -69,9 +69,13 @@ internal sealed class BenchCluster : IAsyncDisposable
 
     public int ProcessId(int node) => _processes[node]!.Id;
 
-    public async Task KillAsync(int node)
+    public Task KillAsync(int node) => EndAsync(node, PosixSignalNumber.Kill);
+
+    public Task StopAsync(int node) => EndAsync(node, PosixSignalNumber.Terminate);
+
+    private async Task EndAsync(int node, PosixSignalNumber signal)
     {
-        _processes[node]!.Signal(PosixSignalNumber.Kill);
+        _processes[node]!.Signal(signal);
         await _processes[node]!.ExitAsync();
         await _processes[node]!.DisposeAsync();
         _processes[node] = null;
@@ -150,7 +154,14 @@ internal sealed class BenchCluster : IAsyncDisposable
     {
         await using var client = await ConnectAsync(0);
         await client.AskAsync("CREATE TABLE k.load (id bigint PRIMARY KEY, value blob)");
-        var load = new LoadOptions
+        var load = await LoadOfAsync("k.load", rows);
+        new LoadLoop(load).Fill(CancellationToken.None);
+        return load;
+    }
+
+    /// <summary>Like <see cref="CreateLoadAsync"/>, for a table that has its rows already.</summary>
+    public async Task<LoadOptions> LoadOfAsync(string table, long rows) =>
+        new()
         {
             Workload = LoadWorkload.Write,
             Consistency = ConsistencyLevel.Quorum,
@@ -162,12 +173,9 @@ internal sealed class BenchCluster : IAsyncDisposable
             Duration = TimeSpan.FromSeconds(5),
             ValueBytes = 100,
             Rows = rows,
-            WriteId = await PrepareAsync("INSERT INTO k.load (id, value) VALUES (?, ?)"),
-            ReadId = await PrepareAsync("SELECT value FROM k.load WHERE id = ?"),
+            WriteId = await PrepareAsync($"INSERT INTO {table} (id, value) VALUES (?, ?)"),
+            ReadId = await PrepareAsync($"SELECT value FROM {table} WHERE id = ?"),
         };
-        new LoadLoop(load).Fill(CancellationToken.None);
-        return load;
-    }
 
     public async Task CreateTableAsync(bool onePartition)
     {

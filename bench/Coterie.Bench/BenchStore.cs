@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Coterie.Cluster.Metadata;
 using Coterie.Cluster.Ring;
+using Coterie.Model.Formats;
 using Coterie.Model.Ids;
 using Coterie.Model.Metadata;
 using Coterie.Model.Rows;
@@ -25,13 +26,16 @@ internal sealed class BenchStore : IAsyncDisposable
     private readonly TemporaryDirectory _directory = new();
     private readonly OneTable _table = new();
 
-    public BenchStore()
+    /// <param name="path">The directory of an existing store; null for a new one.</param>
+    public BenchStore(string? path = null)
     {
-        Engine = RocksEngine.Open(new RocksOptions { Path = Path.Combine(_directory.Path, "store") }, RowMerge.Merge, NullLogger<RocksEngine>.Instance);
+        Engine = RocksEngine.Open(new RocksOptions { Path = path ?? _directory["store"] }, RowMerge.Merge, NullLogger<RocksEngine>.Instance);
         Leaves = new MerkleLeaves(Engine, TimeProvider.System, new MerkleLeavesOptions(), NullLogger<MerkleLeaves>.Instance);
         Writer = new StorageWriter(Engine, new StorageWriterOptions(), NullLogger<StorageWriter>.Instance, Leaves);
         Writer.Start();
     }
+
+    public static StorageId Table { get; } = new(1);
 
     public RocksEngine Engine { get; }
 
@@ -63,10 +67,10 @@ internal sealed class BenchStore : IAsyncDisposable
     /// <summary>Completes when the table is split into Merkle tree leaves and all are hashed, as on a long-running node.</summary>
     public async Task CutAsync()
     {
-        await using var keeper = StartKeeper(new TreeOptions { RowsPerSecond = 100_000_000, Interval = TimeSpan.FromMilliseconds(100) }, new MerkleCounters());
+        await using var keeper = StartKeeper(new TreeOptions { RowsPerSecond = 100_000_000, Interval = TimeSpan.FromMilliseconds(2) }, new MerkleCounters());
         while (Leaves.Survey.Describe(1) is not { Dirty: 0, Leaves: > 1 })
         {
-            await Task.Delay(50);
+            await Task.Delay(200);
         }
     }
 
@@ -97,10 +101,11 @@ internal sealed class BenchStore : IAsyncDisposable
 
         public ClusterMetadata Current { get; } = ClusterMetadata.Empty with
         {
+            FormatLevel = FormatLevel.Newest,
             Keyspaces = ClusterMetadata.Empty.Keyspaces.Add("k", new KeyspaceSchema("k", new SimpleStrategy(1)) with
             {
                 Tables = ImmutableSortedDictionary.Create<string, TableSchema>(StringComparer.Ordinal)
-                    .Add("t", new TableSchema("k", "t", Guid.Empty, new StorageId(1), [], TableOptions.Default)),
+                    .Add("t", new TableSchema("k", "t", Guid.Empty, Table, [], TableOptions.Default)),
             }),
         };
     }

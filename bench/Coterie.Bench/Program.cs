@@ -44,6 +44,8 @@ switch (args.FirstOrDefault())
         return await CountCase.RunAsync(number ?? 1_000_000);
     case "memory":
         return await MemoryCase.RunAsync(number ?? 1_000_000);
+    case "scale":
+        return await ScaleCase.RunAsync(number ?? 20_000_000);
     case "index":
         return await IndexCase.RunAsync(number ?? 1_000_000);
     case "size":
@@ -89,7 +91,7 @@ switch (args.FirstOrDefault())
         return await OverloadCase.RunAsync(number ?? 300);
     default:
         Console.Error.WriteLine(
-            "cases: marks [PAIRS], survey, drift [ROWS], drift-one-partition [ROWS], refill [ROWS], join [ROWS], grow [ROWS], "
+            "cases: marks [PAIRS], survey, drift [ROWS], drift-one-partition [ROWS], refill [ROWS], join [ROWS], grow [ROWS], scale [ROWS], "
             + "steady [SECONDS], handoff [WRITES], idle [SECONDS], conditional [SECONDS [KIND ...]], sweep [ROWS], keeper [ROWS], "
             + "count [ROWS], memory [ROWS], index [ROWS], size, values, disk [ROWS], day [MINUTES], events [MINUTES], tls [SECONDS], dynamodb [SECONDS], "
             + "test-cluster [CLUSTERS], allocation, client [ROWS], messages, connections, rest, stop, failover, carts, feed [SECONDS], serial [ROWS], overload [SECONDS]");

@@ -13,10 +13,10 @@ internal static class ProcessFigures
     }
 
     /// <summary>Bytes the process has read from disk.</summary>
-    public static long BytesRead(int process) => Io(process, "read_bytes:");
+    public static long BytesRead(int process) => Io($"/proc/{process}", "read_bytes:");
 
     /// <summary>Bytes the process has caused to be written to disk.</summary>
-    public static long BytesWritten(int process) => Io(process, "write_bytes:");
+    public static long BytesWritten(int process) => Io($"/proc/{process}", "write_bytes:");
 
     public static double CpuSeconds(int process)
     {
@@ -28,6 +28,10 @@ internal static class ProcessFigures
     public static double CpuSecondsOf(int process, string name) => PerThread(process, thread => File.ReadAllText($"{thread}/comm").TrimEnd() == name
         ? long.Parse(File.ReadAllText($"{thread}/schedstat").Split(' ')[0], CultureInfo.InvariantCulture)
         : 0).Values.Sum() / 1e9;
+
+    /// <summary>The read system calls of the threads whose names begin with this one.</summary>
+    public static long ReadCallsOf(int process, string name) => PerThread(process, thread =>
+        File.ReadAllText($"{thread}/comm").StartsWith(name, StringComparison.Ordinal) ? Io(thread, "syscr:") : 0).Values.Sum();
 
     /// <summary>Context switches per thread, voluntary and involuntary.</summary>
     public static Dictionary<string, long> Switches(int process) => PerThread(process, static thread => File.ReadLines($"{thread}/status")
@@ -55,6 +59,6 @@ internal static class ProcessFigures
         return figures;
     }
 
-    private static long Io(int process, string name) => long.Parse(
-        File.ReadLines($"/proc/{process}/io").First(line => line.StartsWith(name, StringComparison.Ordinal)).Split(' ')[1], CultureInfo.InvariantCulture);
+    private static long Io(string directory, string name) => long.Parse(
+        File.ReadLines($"{directory}/io").First(line => line.StartsWith(name, StringComparison.Ordinal)).Split(' ')[1], CultureInfo.InvariantCulture);
 }

@@ -1,0 +1,93 @@
+using System.Diagnostics;
+using System.Globalization;
+using Coterie.Model.Consistency;
+using Coterie.Processes.Fixtures;
+using Coterie.Tools.LoadGenerator;
+
+namespace Coterie.Bench;
+
+/// <summary>Checks that a node's memory, start and metrics cost no more with ten times the rows, and counts a key's disk reads.</summary>
+internal static class ScaleCase
+{
+    private const double GrowthMax = 1.2;
+    private const double FileReadsMax = 3;
+    private const int Starts = 5;
+    private const int Scrapes = 201;
+    private const int ColdKeys = 2_000;
+
+    /// <summary>Enough requests to fill the block cache at either size.</summary>
+    private const int Requests = 150_000;
+
+    /// <returns>1 if an aim is missed.</returns>
+    public static async Task<int> RunAsync(int rows)
+    {
+        int[] sizes = [rows / 10, rows];
+        await using var small = await LargeTable.StartAsync(sizes[0]);
+        await using var large = await LargeTable.StartAsync(sizes[1]);
+        BenchCluster[] clusters = [small, large];
+        Console.WriteLine($"with {sizes[0]} and {sizes[1]} rows:");
+        await CompareAsync("a node's files, MB", 1, i => Task.FromResult(BenchCluster.BytesIn(clusters[i].Node(0).StoreDirectory) / 1e6));
+        var reads = await CompareAsync("file reads for a key after a start", 1, i => FileReadsAsync(clusters[i], sizes[i]));
+        var memory = await CompareAsync("memory after reads and writes, MB", 1, i => MemoryAsync(clusters[i], sizes[i]));
+        await CompareAsync("open files", 1, i => Task.FromResult<double>(ProcessFigures.OpenFiles(clusters[i].ProcessId(0))));
+        var metrics = await CompareAsync("/metrics, ms", Scrapes, i => TimeAsync(() => clusters[i].MetricAsync("coterie_tree_leaves", 0)));
+        var start = await CompareAsync("until ready, ms", Starts, async i =>
+        {
+            await clusters[i].StopAsync(0);
+            return await TimeAsync(() => clusters[i].StartNodeAsync(0));
+        });
+        return reads.Large > FileReadsMax || new[] { memory, metrics, start }.Any(static one => one.Large > GrowthMax * one.Small) ? 1 : 0;
+    }
+
+    /// <summary>Measures the two clusters in turns, and prints and returns the medians.</summary>
+    private static async Task<(double Small, double Large)> CompareAsync(string what, int times, Func<int, Task<double>> measure)
+    {
+        List<double>[] figures = [[], []];
+        for (var i = 0; i < 2 * times; i++)
+        {
+            figures[i % 2].Add(await measure(i % 2));
+        }
+
+        var (small, large) = (Figures.Median(figures[0]), Figures.Median(figures[1]));
+        Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{what}: {small:F2} and {large:F2}, {large / small:F2} times"));
+        return (small, large);
+    }
+
+    private static async Task<double> TimeAsync(Func<Task> work)
+    {
+        var watch = Stopwatch.StartNew();
+        await work();
+        return watch.Elapsed.TotalMilliseconds;
+    }
+
+    /// <summary>Counts the system calls of one replica's read threads, so the operating system's cache hides none.</summary>
+    private static async Task<double> FileReadsAsync(BenchCluster cluster, int rows)
+    {
+        await using var client = await cluster.ConnectAsync(0);
+        var before = Calls();
+        for (var i = 0; i < ColdKeys; i++)
+        {
+            var read = await client.AskAsync($"SELECT value FROM {LargeTable.Name} WHERE id = {rows - 1 - i}", ConsistencyLevel.All);
+            _ = read.Rows.Single();
+        }
+
+        return (double)(Calls() - before) / ColdKeys;
+
+        long Calls() => ProcessFigures.ReadCallsOf(cluster.ProcessId(0), "storage read");
+    }
+
+    private static async Task<double> MemoryAsync(BenchCluster cluster, int rows)
+    {
+        var load = await cluster.LoadOfAsync(LargeTable.Name, rows) with
+        {
+            Workload = LoadWorkload.Mixed,
+            Duration = TimeSpan.FromSeconds(1),
+        };
+        for (var done = 0L; done < Requests;)
+        {
+            done += new LoadLoop(load).Run(CancellationToken.None).Operations;
+        }
+
+        return cluster.MemoryOfLargest() / 1e6;
+    }
+}
