@@ -74,12 +74,15 @@ internal sealed class BenchStore : IAsyncDisposable
         }
     }
 
-    public MerkleTreeBuilder StartKeeper(TreeOptions options, MerkleCounters counters)
+    public IAsyncDisposable StartKeeper(TreeOptions options, MerkleCounters counters)
     {
+        var tables = new LiveTables(_table);
+        var hasher = new LeafHasher(Engine, Writer, Leaves, tables, TimeProvider.System, counters, NullLogger<LeafHasher>.Instance);
         var keeper = new MerkleTreeBuilder(
-            Engine, Writer, Leaves, new LiveTables(_table), NewHorizons(), TimeProvider.System, options, counters, NullLogger<MerkleTreeBuilder>.Instance);
+            Engine, Writer, Leaves, hasher, tables, NewHorizons(), TimeProvider.System, options, counters,
+            NullLogger<MerkleTreeBuilder>.Instance);
         keeper.Start(TimeProvider.System, Console.Error.WriteLine);
-        return keeper;
+        return new Upkeep(hasher, keeper);
     }
 
     public Horizons NewHorizons() => new(default, Engine, Writer, _table, new ReplicaMaps(_table, "dc1"), TimeProvider.System, new HorizonsOptions());
@@ -89,6 +92,15 @@ internal sealed class BenchStore : IAsyncDisposable
         await Writer.StopAsync();
         await Engine.DisposeAsync();
         _directory.Dispose();
+    }
+
+    private sealed class Upkeep(LeafHasher hasher, MerkleTreeBuilder builder) : IAsyncDisposable
+    {
+        public async ValueTask DisposeAsync()
+        {
+            await builder.DisposeAsync();
+            await hasher.DisposeAsync();
+        }
     }
 
     private sealed class OneTable : IMetadataView

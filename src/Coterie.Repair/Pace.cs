@@ -3,13 +3,17 @@ using Coterie.Repair.Exchanges;
 namespace Coterie.Repair;
 
 /// <summary>Throttles a repair exchange to a rate of rows read, and aborts the exchange once it is obsolete.</summary>
-/// <param name="rowsPerSecond">The rate limit; null for none.</param>
+/// <param name="rowsPerSecond">Returns the current rate limit; null for none.</param>
 /// <param name="isNeeded">Returns false once a move of the ranges has advanced to its next step, which requires a new comparison.</param>
-internal sealed class Pace(TimeProvider time, ExchangeFigures figures, int? rowsPerSecond, Func<bool> isNeeded, CancellationToken cancellationToken)
+internal sealed class Pace(
+    TimeProvider time, ExchangeFigures figures, Func<double>? rowsPerSecond, Func<bool> isNeeded, CancellationToken cancellationToken)
 {
     private readonly long _started = time.GetTimestamp();
-    private readonly long _rowsBefore = figures.RowsRead;
-    private int? _rowsPerSecond = rowsPerSecond;
+    private long _rowsBefore = figures.RowsRead;
+    private Func<double>? _rowsPerSecond = rowsPerSecond;
+
+    /// <summary>The time that the rows read so far should have taken.</summary>
+    private TimeSpan _owed;
 
     /// <summary>Whether there is no rate limit.</summary>
     public bool IsUnthrottled => _rowsPerSecond is null;
@@ -32,7 +36,9 @@ internal sealed class Pace(TimeProvider time, ExchangeFigures figures, int? rows
             return;
         }
 
-        var ahead = TimeSpan.FromSeconds((double)(figures.RowsRead - _rowsBefore) / rate) - time.GetElapsedTime(_started);
+        _owed += TimeSpan.FromSeconds((figures.RowsRead - _rowsBefore) / rate());
+        _rowsBefore = figures.RowsRead;
+        var ahead = _owed - time.GetElapsedTime(_started);
         if (ahead > TimeSpan.FromMilliseconds(1))
         {
             await Task.Delay(ahead, time, cancellationToken);

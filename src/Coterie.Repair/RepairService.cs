@@ -13,12 +13,17 @@ namespace Coterie.Repair;
 
 /// <summary>
 /// Anti-entropy: compares this node's data with each other replica and repairs both sides, continuously and on request. Background
-/// comparisons run one at a time to limit their load. Idle tables are skipped: one request per peer confirms that they are all unchanged.
+/// comparisons start one at a time; a long one continues beside those of other tables, and shares the rate limit with them.
+/// Idle tables are skipped: one request per peer confirms that they are all unchanged.
 /// </summary>
 public sealed class RepairService : BackgroundLoop
 {
     private const int AttemptsMax = 30;
+    private const int RunningMax = 8;
     private static readonly TimeSpan Tick = TimeSpan.FromSeconds(1);
+
+    /// <summary>How long a background comparison may keep those of other tables waiting.</summary>
+    private static readonly TimeSpan Turn = TimeSpan.FromSeconds(1);
 
     /// <summary>How long fetched change marks (<see cref="TableMarks"/>), which reveal idle tables, are reused before they are fetched again.</summary>
     private static readonly TimeSpan MarksAgeMax = TimeSpan.FromSeconds(5);
@@ -32,7 +37,8 @@ public sealed class RepairService : BackgroundLoop
     private readonly List<Task> _runs = [];
     private bool _isDisposed;
 
-    // Used only by the background loop.
+    // Changed only by the background loop.
+    private readonly List<Comparison> _running = [];
     private readonly IdlePairs _resting = new();
     private ClusterMetadata? _followed;
     private List<RepairTarget> _targets = [];
@@ -91,6 +97,7 @@ public sealed class RepairService : BackgroundLoop
 
         await base.DisposeAsync();
         await Task.WhenAll(runs);
+        await ReplicaRequests.EndOf(Task.WhenAll(_running.Select(static comparison => comparison.Task)));
     }
 
     private List<RepairTarget> Targets() => RepairTarget.DrivenBy(_parts.Cluster.Self, _parts.Cluster.Metadata.Current, _parts.Cluster.Maps);
@@ -99,7 +106,9 @@ public sealed class RepairService : BackgroundLoop
     {
         while (_parts.Options.Enabled)
         {
-            await Task.Delay(_parts.Cluster.Time.UntilNext(Tick), _parts.Cluster.Time, Stopping);
+            await WaitAsync(_parts.Cluster.Time.UntilNext(Tick));
+            Stopping.ThrowIfCancellationRequested();
+            await RecordEndedAsync();
             await CompareDueAsync();
         }
     }
@@ -119,26 +128,61 @@ public sealed class RepairService : BackgroundLoop
                 continue;
             }
 
-            var before = MarksOf(target, marks);
             var part = new RepairPart(target.Table.Keyspace, target.Table.Name, target.Peer, new ExchangeFigures());
-            await CompareAsync(target, part, dryRun: false, isAwaited ? null : _parts.Options.RowsPerSecond);
-            _resting.Exchanged(target, before, part is { Failure: null, End.IsRefilling: false, Figures.RowsDifferent: 0 }, Now);
-            using (_lock.Enter())
+            var task = CompareAsync(target, part, dryRun: false, isAwaited ? null : ShareOfRate);
+            _running.Add(new Comparison(target, isAwaited, MarksOf(target, marks), part, task));
+            _ = SignalAfterAsync(task);
+            var end = Now + Turn;
+            while (!task.IsCompleted && end - Now is { Ticks: > 0 } left)
             {
-                if (part.Failure is null && part.End.Counts)
-                {
-                    _schedule.Exchanged(target);
-                }
-
-                if (target.IsRelay && part is { Failure: not null, IsPeerAhead: false })
-                {
-                    _schedule.AbandonRelay(target);
-                }
-
-                // An incomplete replica is normally compared again early, but not while its ranges move: a new replica is complete once it has compared with
-                // enough peers, and the move's next step makes the target due again.
-                _schedule.Ended(target, part.Failure is null && (!part.End.IsRefilling || target.Group.IsMoving), Now);
+                await WaitAsync(left);
+                Stopping.ThrowIfCancellationRequested();
             }
+
+            await RecordEndedAsync();
+        }
+    }
+
+    private double ShareOfRate() => (double)_parts.Options.RowsPerSecond / Math.Max(1, _running.Count);
+
+    /// <summary>A table has one background comparison at a time, and so have all range moves together, which are not throttled.</summary>
+    private bool MayStart(RepairTarget target) => _running.Count < RunningMax && !_running.Exists(
+        running => running.Target.Table.StorageId == target.Table.StorageId || (running.IsAwaited && _schedule.IsAwaited(target)));
+
+    private async Task SignalAfterAsync(Task comparison)
+    {
+        await ReplicaRequests.EndOf(comparison);
+        Signal();
+    }
+
+    private async Task RecordEndedAsync()
+    {
+        while (_running.Find(static comparison => comparison.Task.IsCompleted) is { } ended)
+        {
+            _running.Remove(ended);
+            await ended.Task;
+            Record(ended.Target, ended.MarksBefore, ended.Part);
+        }
+    }
+
+    private void Record(RepairTarget target, PairMarks? before, RepairPart part)
+    {
+        _resting.Exchanged(target, before, part is { Failure: null, End.IsRefilling: false, Figures.RowsDifferent: 0 }, Now);
+        using (_lock.Enter())
+        {
+            if (part.Failure is null && part.End.Counts)
+            {
+                _schedule.Exchanged(target);
+            }
+
+            if (target.IsRelay && part is { Failure: not null, IsPeerAhead: false })
+            {
+                _schedule.AbandonRelay(target);
+            }
+
+            // An incomplete replica is normally compared again early, but not while its ranges move: a new replica is complete once it
+            // has compared with enough peers, and the move's next step makes the target due again.
+            _schedule.Ended(target, part.Failure is null && (!part.End.IsRefilling || target.Group.IsMoving), Now);
         }
     }
 
@@ -210,7 +254,7 @@ public sealed class RepairService : BackgroundLoop
         Follow(_parts.Cluster.Metadata.Current);
         using (_lock.Enter())
         {
-            return _schedule.Next(Now, _parts.Cluster.Liveness.IsAlive) is { } next ? (next, _schedule.IsAwaited(next)) : null;
+            return _schedule.Next(Now, _parts.Cluster.Liveness.IsAlive, MayStart) is { } next ? (next, _schedule.IsAwaited(next)) : null;
         }
     }
 
@@ -266,7 +310,7 @@ public sealed class RepairService : BackgroundLoop
         part.IsDone = true;
     }
 
-    private async Task CompareAsync(RepairTarget target, RepairPart part, bool dryRun, int? rowsPerSecond)
+    private async Task CompareAsync(RepairTarget target, RepairPart part, bool dryRun, Func<double>? rowsPerSecond)
     {
         var began = _parts.Cluster.Time.GetUtcNow();
         var figures = part.Figures;
@@ -347,6 +391,9 @@ public sealed class RepairService : BackgroundLoop
             }
         }
     }
+
+    /// <summary>A background comparison whose end has not been recorded yet.</summary>
+    private sealed record Comparison(RepairTarget Target, bool IsAwaited, PairMarks? MarksBefore, RepairPart Part, Task Task);
 }
 
 /// <summary>A table's repair state with one other replica, over all ranges that the two share.</summary>

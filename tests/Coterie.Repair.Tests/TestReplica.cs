@@ -36,7 +36,9 @@ internal sealed class TestReplica : IAsyncDisposable
         _writer = new StorageWriter(Engine, new StorageWriterOptions(), NullLogger<StorageWriter>.Instance, Leaves);
         _writer.Start();
         _tables = new LiveTables(metadata);
-        _trees = new MerkleHandler(Engine, Leaves, _tables, time, new ClientsFirst(time, static () => 0), Counters, NullLogger<MerkleHandler>.Instance);
+        Hasher = new LeafHasher(Engine, _writer, Leaves, _tables, time, Counters, NullLogger<LeafHasher>.Instance);
+        _trees = new MerkleHandler(
+            Engine, Leaves, Hasher, _tables, time, new ClientsFirst(time, static () => 0), Counters, NullLogger<MerkleHandler>.Instance);
         _horizons = new Horizons(
             default, Engine, _writer, metadata, new ReplicaMaps(metadata, "dc1"), time, new HorizonsOptions { WritesWaitedFor = TimeSpan.FromSeconds(5) });
         _repairs = new MerkleRepairHandler(_writer, _tables, _horizons.Index, Counters, NullLogger<MerkleRepairHandler>.Instance);
@@ -46,10 +48,13 @@ internal sealed class TestReplica : IAsyncDisposable
 
     public MerkleLeaves Leaves { get; }
 
+    public LeafHasher Hasher { get; }
+
     public MerkleCounters Counters { get; } = new();
 
     public async ValueTask DisposeAsync()
     {
+        await Hasher.DisposeAsync();
         await _writer.StopAsync();
         await Engine.DisposeAsync();
     }
@@ -87,7 +92,7 @@ internal sealed class TestReplica : IAsyncDisposable
     public async Task ReadLeavesAsync()
     {
         await using var keeper = new MerkleTreeBuilder(
-            Engine, _writer, Leaves, _tables, _horizons, _time, new TreeOptions(), Counters, NullLogger<MerkleTreeBuilder>.Instance);
+            Engine, _writer, Leaves, Hasher, _tables, _horizons, _time, new TreeOptions(), Counters, NullLogger<MerkleTreeBuilder>.Instance);
         keeper.Start(_time, static error => Assert.Fail(error.ToString()));
         for (var turn = 0; Leaves.Survey.Tables().Any(table => Leaves.Survey.Describe(table).Dirty > 0); turn++)
         {

@@ -387,6 +387,7 @@ internal sealed partial class RunningNode : IAsyncDisposable
         Transport = new TransportOptions { IncomingMax = descriptors.IncomingPeers },
         Repair = options.Repair,
         Trees = options.Trees,
+        Leaves = new() { LeavesMax = CacheSizes.LeavesBeside(options.BlockCacheBytes) },
         Outliers = options.Outliers,
         Formats = options.Formats,
         DynamoMode = options.Dynamo?.Mode ?? default,

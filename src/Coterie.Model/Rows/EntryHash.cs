@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using System.IO.Hashing;
+using System.Numerics;
 
 namespace Coterie.Model.Rows;
 
@@ -11,8 +12,8 @@ namespace Coterie.Model.Rows;
 /// <remarks>This is the additive hash, modulo 2^128, of Clarke et al., "Incremental Multiset Hash Functions" (2003).</remarks>
 public static class EntryHash
 {
-    /// <summary>A key starts a Merkle tree leaf if these bits of its hash are zero, so leaves have 256 entries on average.</summary>
-    private const ulong LeafStartMask = 0xFF;
+    /// <summary>A key starts a Merkle tree leaf if its hash ends in this many zero bits, or more on a node with very many rows.</summary>
+    public const int LeafBitsMin = 8;
 
     /// <summary>Hashes one entry: its key (see "Data key" in docs/formats.md) and its row.</summary>
     /// <returns>False if the row has no logical content and does not count. Always true when hashing the encoding.</returns>
@@ -37,7 +38,7 @@ public static class EntryHash
     /// <summary>
     /// Whether the entry starts a Merkle tree leaf. This depends only on the key, so replicas agree on boundaries without coordination.
     /// </summary>
-    public static bool StartsLeaf(ulong keyHash) => (keyHash & LeafStartMask) == 0;
+    public static bool StartsLeaf(ulong keyHash, int bits = LeafBitsMin) => BitOperations.TrailingZeroCount(keyHash) >= bits;
 
     /// <summary>A 64-bit digest of an entry. The salt changes with each comparison, so a chance collision does not repeat.</summary>
     public static ulong Short(UInt128 hash, ulong salt)

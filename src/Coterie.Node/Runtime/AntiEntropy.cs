@@ -16,6 +16,7 @@ internal sealed class AntiEntropy : IAsyncDisposable
     private readonly NodeContext _node;
     private readonly ClusterRuntime _cluster;
     private readonly Random _random;
+    private readonly LeafHasher _hasher;
     private readonly MerkleTreeBuilder _builder;
     private readonly LeafSweep _sweep;
     private GroupSweeps? _groupSweeps;
@@ -27,7 +28,9 @@ internal sealed class AntiEntropy : IAsyncDisposable
         _random = node.NextRandom();
         var (messenger, counters) = (cluster.Messenger, node.Counters.Trees);
         var clientsFirst = new ClientsFirst(node.Time, () => node.Counters.Replica.Served);
-        var answers = new MerkleHandler(node.Engine, node.Leaves, tables, node.Time, clientsFirst, counters, node.CreateLogger<MerkleHandler>());
+        _hasher = new LeafHasher(node.Engine, node.Writer, node.Leaves, tables, node.Time, counters, node.CreateLogger<LeafHasher>());
+        var answers = new MerkleHandler(
+            node.Engine, node.Leaves, _hasher, tables, node.Time, clientsFirst, counters, node.CreateLogger<MerkleHandler>());
         messenger.Register(answers, Verb.TreeHash, Verb.TreeSplit, Verb.RowDigests, Verb.RowDifference, Verb.RowFetch, Verb.RowScan);
         _sweep = new LeafSweep(new Sweeper(node.Engine, node.Writer, node.Leaves, horizons), node.Leaves, counters);
         Sweeps = new Sweeps(_sweep, node.Time, node.CreateLogger<Sweeps>());
@@ -36,7 +39,8 @@ internal sealed class AntiEntropy : IAsyncDisposable
         messenger.Register(new MerkleRepairHandler(node.Writer, tables, horizons.Index, counters, node.CreateLogger<MerkleRepairHandler>()), Verb.TreeRepair);
         messenger.Register(new TableMarksHandler(node.Leaves), Verb.TreeMarks);
         _builder = new MerkleTreeBuilder(
-            node.Engine, node.Writer, node.Leaves, tables, horizons, node.Time, node.Options.Trees, counters, node.CreateLogger<MerkleTreeBuilder>());
+            node.Engine, node.Writer, node.Leaves, _hasher, tables, horizons, node.Time, node.Options.Trees, counters,
+            node.CreateLogger<MerkleTreeBuilder>());
     }
 
     /// <summary>The repair service; null until <see cref="Start"/> is called.</summary>
@@ -77,6 +81,7 @@ internal sealed class AntiEntropy : IAsyncDisposable
         }
 
         await Sweeps.DisposeAsync();
+        await _hasher.DisposeAsync();
         await _builder.DisposeAsync();
     }
 

@@ -24,11 +24,12 @@ internal sealed class RepairSchedule(NodeId self, RepairOptions options)
     }
 
     /// <summary>The target to compare next; null if none is ready.</summary>
-    public RepairTarget? Next(TimeSpan now, Func<NodeId, bool> isAlive)
+    /// <param name="mayStart">Whether a target may start beside the comparisons that are running; null if all may.</param>
+    public RepairTarget? Next(TimeSpan now, Func<NodeId, bool> isAlive, Func<RepairTarget, bool>? mayStart = null)
     {
         RepairTarget? first = null;
         var order = (int.MaxValue, TimeSpan.MaxValue);
-        foreach (var entry in _entries.Values.Where(entry => entry.Due <= now))
+        foreach (var entry in _entries.Values.Where(entry => entry.Due <= now && mayStart?.Invoke(entry.Target) != false))
         {
             var rank = _awaited.RankOf(entry.Target);
             var place = (Rank: rank ?? int.MaxValue, Due: entry.IsNew && entry.Target.Group.IsMoving && rank is null ? entry.Due + options.Interval : entry.Due);

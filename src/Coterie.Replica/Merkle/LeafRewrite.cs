@@ -3,70 +3,61 @@ using Coterie.Storage.Merkle;
 
 namespace Coterie.Replica.Merkle;
 
-/// <summary>Replaces a Merkle tree leaf with the leaves that a read of its rows produced. They are clean only if the leaf was not written to since the read.
-/// The leaf is split either way, since leaf boundaries do not depend on the values written.</summary>
-internal sealed class LeafRewrite : OptimisticWrite
+/// <summary>
+/// Replaces a Merkle tree leaf with the leaves that a read of its rows produced. They are clean if the leaf was not written to since the
+/// read, and tracked if all later writes were logged. The leaf is split either way, since boundaries do not depend on values.
+/// </summary>
+/// <param name="reading">Taken from a snapshot that includes the last write that the view records.</param>
+internal sealed class LeafRewrite(MerkleLeaves leaves, LeafView view, LeafReading reading)
+    : OptimisticWrite(leaves, new LeafBasis([(view.Leaf, view.LastBatch)]))
 {
-    private readonly MerkleLeaves _leaves;
-    private readonly LeafView _view;
-    private readonly LeafReading _reading;
-    private readonly bool _readAll;
+    private readonly MerkleLeaves _leaves = leaves;
 
-    /// <param name="readAll">True if the leaf's last write was visible to the read.</param>
-    public LeafRewrite(MerkleLeaves leaves, in LeafView view, LeafReading reading, bool readAll)
-        : base(leaves, new LeafBasis([(view.Leaf, view.LastBatch)]))
+    public override int Bytes => 128 * reading.Contents.Count;
+
+    /// <summary>The number of clean or tracked leaves that resulted. Valid once the write is durable.</summary>
+    public int Hashed { get; private set; }
+
+    protected override void AppendUnchanged(StorageBatch batch) => Append(batch, LeafState.Clean);
+
+    protected override void AppendChanged(StorageBatch batch)
     {
-        _leaves = leaves;
-        _view = view;
-        _reading = reading;
-        _readAll = readAll;
+        // A replaced leaf's records would be orphans. A leaf that was clean when it was chosen keeps following its old hash.
+        if (view.Leaf is { IsCurrent: true, State: LeafState.Rehashing or LeafState.Unknown })
+        {
+            Append(batch, view.Leaf.State == LeafState.Rehashing ? LeafState.Tracked : LeafState.Unknown);
+        }
     }
 
-    public override int Bytes => 128 * _reading.Contents.Count;
-
-    protected override void AppendUnchanged(StorageBatch batch) => Append(batch, _readAll);
-
-    protected override void AppendChanged(StorageBatch batch) => Append(batch, clean: false);
-
-    private void Append(StorageBatch batch, bool clean)
+    private void Append(StorageBatch batch, LeafState state)
     {
-        if (!_leaves.IsCurrent(_view.Leaf))
-        {
-            // The leaf has been replaced meanwhile, so these records would be orphans.
-            return;
-        }
-
-        if (!clean && _reading.Contents.Count == 1 && _reading.ResumeAt is null)
-        {
-            return;
-        }
-
-        var leaves = new List<Leaf>(_reading.Contents.Count + 1);
-        foreach (var content in _reading.Contents)
+        var parts = new List<Leaf>(reading.Contents.Count + 1);
+        foreach (var (start, sum) in reading.Contents)
         {
             // An empty leaf merges into its predecessor, except for a table's first leaf, which has none.
-            if (clean && content.Count == 0 && content.Start.Length > sizeof(uint))
+            if (state == LeafState.Clean && sum.Count == 0 && start.Length > sizeof(uint))
             {
-                batch.Delete(StorageArea.Trees, content.Start);
+                batch.Delete(StorageArea.Trees, start);
                 continue;
             }
 
-            leaves.Add(clean
-                ? Leaf.Clean(content.Start, _reading.Form, content.Hash, content.Count, content.OldestPurgeable, content.Tombstones)
-                : Leaf.Dirty(content.Start, Math.Min(_view.Leaf.OldestPurgeable, content.OldestPurgeable)));
+            parts.Add(state == LeafState.Clean
+                ? Leaf.Clean(start, reading.Form, sum)
+                : Leaf.Written(start, reading.Form, sum, state, view.Leaf.OldestPurgeable));
         }
 
-        if (_reading.ResumeAt is { } rest)
+        if (reading.ResumeAt is { } rest)
         {
-            // The unread rows become a dirty leaf with an estimated row count. A leaf whose count is too large is split even while it is being written.
-            leaves.Add(Leaf.Dirty(rest, _view.Leaf.OldestPurgeable, _view.Count + _view.WritesSince - _reading.RowsRead));
+            // The unread rows become a dirty leaf with an estimated row count. If that is too large, it is split even while it is hot.
+            parts.Add(Leaf.Dirty(rest, view.Leaf.OldestPurgeable, view.EstimatedEntries - reading.RowsRead));
         }
 
-        foreach (var leaf in leaves)
+        foreach (var leaf in parts)
         {
             leaf.PutRecord(batch);
         }
 
-        _leaves.Replace(_view.Leaf, leaves);
+        _leaves.Replace(view.Leaf, parts);
+        Hashed = state == LeafState.Unknown ? 0 : reading.Contents.Count;
     }
 }

@@ -10,7 +10,7 @@ using Coterie.Storage.Merkle;
 namespace Coterie.Replica.Merkle;
 
 /// <summary>Computes replies to Merkle tree requests: range hashes, split points, row digests and rows. May block on the disk.</summary>
-/// <remarks>Recent writes are flagged, since they may not have reached the other replica yet. A clean leaf has no recent writes.</remarks>
+/// <remarks>Recent writes are flagged, since they may not have reached the other replica yet.</remarks>
 internal sealed class MerkleAnswers(IStorageEngine engine, MerkleLeaves leaves)
 {
     /// <summary>The most entries that one reply may read to compute hashes: a few leaves' worth.</summary>
@@ -18,6 +18,29 @@ internal sealed class MerkleAnswers(IStorageEngine engine, MerkleLeaves leaves)
 
     private const int EntryListBytesMax = 512 * 1024;
 
+    /// <summary>The leaves with an unknown hash in as many of the ranges as a budget of entries covers.</summary>
+    public List<LeafView> UnknownLeaves(IReadOnlyList<KeyRange> ranges, long budget)
+    {
+        var views = new List<LeafView>();
+        var chosen = new HashSet<Leaf>();
+        foreach (var range in ranges)
+        {
+            var before = views.Count;
+            foreach (var view in leaves.Survey.Unknown(range.Lower, range.Upper).Where(view => chosen.Add(view.Leaf)))
+            {
+                views.Add(view);
+                budget -= view.EstimatedEntries;
+                if (budget < 0)
+                {
+                    return views[..before];
+                }
+            }
+        }
+
+        return views;
+    }
+
+    /// <summary>Hashes ranges. Tracked leaves must have been updated since the request arrived.</summary>
     public RangeHashes Hash(in TreeRequestHead head, IReadOnlyList<KeyRange> ranges)
     {
         var hashes = new RangeHash[ranges.Count];
@@ -27,12 +50,12 @@ internal sealed class MerkleAnswers(IStorageEngine engine, MerkleLeaves leaves)
         {
             unread.Clear();
             if (rowsRead >= HashedEntriesMax
-                || !leaves.Survey.TrySummarize(head.Form, ranges[i].Lower, ranges[i].Upper, HashedEntriesMax - rowsRead, out var hash, out var count, unread))
+                || !leaves.Survey.TrySummarize(head.Form, ranges[i].Lower, ranges[i].Upper, HashedEntriesMax - rowsRead, out var sum, unread))
             {
                 continue;
             }
 
-            var hasRecent = false;
+            var (hash, count, hasRecent) = (sum.Hash, sum.Count, !head.WithRecent && sum.LastBatch > leaves.SettledBatch);
             if (TryRead(head, ranges[i], unread, ref hash, ref count, ref hasRecent, ref rowsRead))
             {
                 hashes[i] = new RangeHash(true, hash, count, hasRecent);

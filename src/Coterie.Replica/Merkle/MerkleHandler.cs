@@ -11,9 +11,13 @@ namespace Coterie.Replica.Merkle;
 
 /// <summary>Handles the Merkle tree requests by which replicas compare their data. Reads use the I/O pool and yield to clients.</summary>
 public sealed class MerkleHandler(
-    IStorageEngine engine, MerkleLeaves leaves, LiveTables tables, TimeProvider time, ClientsFirst clientsFirst, MerkleCounters counters, ILogger<MerkleHandler> logger) : IRequestHandler
+    IStorageEngine engine, MerkleLeaves leaves, LeafHasher hasher, LiveTables tables, TimeProvider time, ClientsFirst clientsFirst,
+    MerkleCounters counters, ILogger<MerkleHandler> logger) : IRequestHandler
 {
     private readonly MerkleAnswers _answers = new MerkleAnswers(engine, leaves);
+
+    /// <summary>The most entries that one request for hashes makes the node rehash. Later requests profit from the stored hashes.</summary>
+    internal long RehashedMax { get; init; } = 128 * 1024;
 
     public void Handle(in Request request)
     {
@@ -24,26 +28,20 @@ public sealed class MerkleHandler(
             return;
         }
 
-        if (!engine.TrySchedule(new TreeWork(this, request.From, request.Verb, request.Body.ToArray(), request.Deadline, request.Reply)))
-        {
-            request.Reply.Send(ReplyStatus.Overloaded, []);
-        }
+        _ = AnswerAsync(request.From, request.Verb, request.Body.ToArray(), request.Deadline, request.Reply);
     }
 
-    private void Answer(NodeId from, Verb verb, byte[] body, long deadline, ReplyTo reply)
+    private async Task AnswerAsync(NodeId from, Verb verb, byte[] body, long deadline, ReplyTo reply)
     {
-        if (time.GetTimestamp() > deadline)
-        {
-            reply.Send(ReplyStatus.Overloaded, []);
-            return;
-        }
-
         var work = clientsFirst.Begin();
-        var status = ReplyStatus.Ok;
         var destination = new ArrayBufferWriter<byte>();
+        ReplyStatus status;
         try
         {
-            Write(verb, body, destination);
+            var answer = verb == Verb.TreeHash
+                ? TryHashAsync(TreeHashRequest.Read(body), deadline, destination)
+                : TryOnPoolAsync(deadline, () => Write(verb, body, destination));
+            status = await answer ? ReplyStatus.Ok : ReplyStatus.Overloaded;
         }
         catch (MalformedDataException exception)
         {
@@ -53,7 +51,7 @@ public sealed class MerkleHandler(
         }
         catch (Exception exception)
         {
-            // No exception may escape into the I/O pool.
+            // This task is not awaited, so reply with a failure whatever the cause.
             if (exception is StorageCorruptException)
             {
                 counters.Corrupt.Increment();
@@ -63,25 +61,39 @@ public sealed class MerkleHandler(
             status = ReplyStatus.Failed;
         }
 
-        _ = ReplyAsync(reply, status, status == ReplyStatus.Ok ? destination.WrittenMemory : default, clientsFirst.End(work));
+        await Task.Delay(clientsFirst.End(work), time);
+        reply.Send(status, status == ReplyStatus.Ok ? destination.WrittenSpan : []);
     }
 
-    private async Task ReplyAsync(ReplyTo reply, ReplyStatus status, ReadOnlyMemory<byte> body, TimeSpan rest)
+    /// <summary>
+    /// Hashes the store as it is when the request arrives. Both replicas get it at about the same time, so they differ only by the writes
+    /// that are in flight. An older hash would also hide writes that the exchange must vouch for.
+    /// </summary>
+    private async Task<bool> TryHashAsync(TreeHashRequest request, long deadline, ArrayBufferWriter<byte> destination) =>
+        await hasher.TryUpdateAsync(() => _answers.UnknownLeaves(request.Ranges, RehashedMax), RehashedMax) is { } rehashed
+        && await TryOnPoolAsync(deadline, () =>
+        {
+            var hashes = _answers.Hash(request.Head, request.Ranges);
+            counters.RowsRead.Add(hashes.RowsRead);
+            (hashes with { RowsRead = Math.Min(hashes.RowsRead + rehashed.RowsRead, Limits.TreeRowsReadMax) }).Write(destination);
+        });
+
+    /// <summary>Runs work on the I/O pool. Returns false if the pool is full, or reaches the work after the deadline.</summary>
+    private Task<bool> TryOnPoolAsync(long deadline, Action work) => StorageWork<bool>.TryRun(engine, () =>
     {
-        await Task.Delay(rest, time);
-        reply.Send(status, body.Span);
-    }
+        var isInTime = time.GetTimestamp() <= deadline;
+        if (isInTime)
+        {
+            work();
+        }
+
+        return isInTime;
+    }) ?? Task.FromResult(false);
 
     private void Write(Verb verb, byte[] body, ArrayBufferWriter<byte> destination)
     {
         switch (verb)
         {
-            case Verb.TreeHash:
-                var hashed = TreeHashRequest.Read(body);
-                var hashes = _answers.Hash(hashed.Head, hashed.Ranges);
-                counters.RowsRead.Add(hashes.RowsRead);
-                hashes.Write(destination);
-                break;
             case Verb.TreeSplit:
                 new RangeBounds(_answers.Cut(TreeRangeRequest.Read(body).Range)).Write(destination);
                 break;
@@ -92,7 +104,9 @@ public sealed class MerkleHandler(
                 digests.Write(destination);
                 break;
             case Verb.RowDifference:
-                _answers.Difference(RowDifferenceRequest.Read(body)).Write(destination);
+                var difference = _answers.Difference(RowDifferenceRequest.Read(body));
+                counters.RowsRead.Add(difference.Others.RowsRead);
+                difference.Write(destination);
                 break;
             case Verb.RowFetch:
                 Fetch(RowFetchRequest.Read(body).Keys, destination);
@@ -122,10 +136,5 @@ public sealed class MerkleHandler(
         destination.WriteBlock(next ?? []);
         destination.WriteInt64(rowsRead);
         destination.Write(entries.WrittenSpan);
-    }
-
-    private sealed class TreeWork(MerkleHandler owner, NodeId from, Verb verb, byte[] body, long deadline, ReplyTo reply) : IStorageWork
-    {
-        public void Run() => owner.Answer(from, verb, body, deadline, reply);
     }
 }

@@ -9,13 +9,14 @@ using Microsoft.Extensions.Logging;
 namespace Coterie.Replica.Merkle;
 
 /// <summary>
-/// Keeps a node's Merkle trees current: rehashes modified leaves at a limited rate, and deletes the data of dropped tables. Leaves of
+/// Keeps a node's Merkle trees current in the background: updates, saves, verifies and joins leaves, and deletes dropped tables. Leaves of
 /// leader-based tables are never compared; they are only split when they grow, so that a sweep need not read the whole table.
 /// </summary>
 public sealed class MerkleTreeBuilder(
     IStorageEngine engine,
     IStorageWriter writer,
     MerkleLeaves leaves,
+    LeafHasher hasher,
     LiveTables tables,
     Horizons horizons,
     TimeProvider time,
@@ -23,8 +24,10 @@ public sealed class MerkleTreeBuilder(
     MerkleCounters counters,
     ILogger<MerkleTreeBuilder> logger) : BackgroundLoop
 {
-    private const long RowsPerReadMax = 8_192;
+    /// <summary>The most hashes saved in one write, since clients' writes wait behind it.</summary>
+    private const int LeavesPerSave = 256;
 
+    private readonly LeafJoiner _joiner = new(engine, writer, leaves);
     private readonly CleanLeaves _clean = new CleanLeaves(leaves.Survey, options, time);
     private readonly LeafMigration _migration = new LeafMigration(leaves.Survey, tables);
 
@@ -36,33 +39,19 @@ public sealed class MerkleTreeBuilder(
             await Task.Delay(time.UntilNext(hasWork ? options.Interval : options.RestInterval), time, Stopping);
             leaves.Tick();
             await ForgetDeadTablesAsync();
-            hasWork = await ReadDirtyAsync();
+            hasWork = await UpdateAsync();
+            await SaveAsync();
+            hasWork |= await _joiner.StepAsync();
             hasWork |= await ReadCleanAsync();
         }
     }
 
-    /// <returns>Whether there was anything to read.</returns>
-    private async Task<bool> ReadDirtyAsync()
+    /// <returns>Whether any leaf had to be read whole.</returns>
+    private async Task<bool> UpdateAsync()
     {
         var budget = (long)(options.RowsPerSecond * options.Interval.TotalSeconds);
-        var views = leaves.TakeDirty(budget, table => !tables.IsLeaderBased(new StorageId(table)));
-        foreach (var view in views)
-        {
-            if (budget <= 0 || Stopping.IsCancellationRequested)
-            {
-                leaves.Requeue(view.Leaf);
-                continue;
-            }
-
-            var rows = await TryReadAsync(view, budget);
-            budget -= rows ?? budget;
-            if (rows is null)
-            {
-                leaves.Requeue(view.Leaf);
-            }
-        }
-
-        return await MigrateAsync(budget) || views.Count > 0;
+        var update = hasher.TryUpdateAsync(() => leaves.TakeDirty(budget, table => !tables.IsLeaderBased(new StorageId(table))), budget);
+        return await update is not { } rehashed || await MigrateAsync(budget - rehashed.RowsRead) || rehashed.Tried > 0;
     }
 
     /// <summary>Rehashes leaves of an old digest form, with the budget that the modified leaves left over.</summary>
@@ -70,18 +59,27 @@ public sealed class MerkleTreeBuilder(
     private async Task<bool> MigrateAsync(long budget)
     {
         var views = _migration.Take(tables.DigestForm, budget);
-        foreach (var view in views)
+        if (views.Count > 0 && ((await hasher.TryUpdateAsync(() => views, budget))?.Tried ?? 0) is var tried && tried < views.Count)
         {
-            if (budget <= 0 || Stopping.IsCancellationRequested || await TryReadAsync(view, budget) is not { } rows)
-            {
-                _migration.GoBackTo(view);
-                return true;
-            }
-
-            budget -= rows;
+            _migration.GoBackTo(views[tried]);
         }
 
         return views.Count > 0;
+    }
+
+    /// <summary>Stores the hashes of tracked leaves, so that a crash does not make the node read them whole.</summary>
+    private async Task SaveAsync()
+    {
+        foreach (var some in leaves.Tracker.Unsaved().Chunk(LeavesPerSave))
+        {
+            var save = new LeafSave(leaves, some);
+            if (!writer.TryEnqueue(save) || await save.Done != WriteResult.Durable)
+            {
+                return;
+            }
+
+            counters.LeavesHashed.Add(save.Saved);
+        }
     }
 
     private async Task<bool> ReadCleanAsync()
@@ -102,81 +100,23 @@ public sealed class MerkleTreeBuilder(
 
     private async Task TryCheckAsync(LeafView view)
     {
-        try
+        if (await hasher.TryReadAsync(engine, view, view.Form, long.MaxValue) is not { } reading)
         {
-            var now = new CreationTime(time.GetUtcNow().ToUnixTimeMilliseconds());
-            if (StorageWork<LeafReading>.TryRun(engine, () => LeafReading.Of(view.Form, engine, view.Start, view.End, now, RowsPerReadMax)) is not { } read)
-            {
-                return;
-            }
-
-            var reading = await read;
-            counters.CleanLeavesRead.Increment();
-            if (reading.ResumeAt is null && reading.Contents is [var content] && content.Hash == view.Hash && content.Count == view.Count)
-            {
-                return;
-            }
-
-            // The hash differs. Unless a write explains that, the stored hash is wrong: replace it, so that the next exchange finds any difference.
-            var rewrite = new LeafRewrite(leaves, view, reading, readAll: true);
-            if (writer.TryEnqueue(rewrite) && await rewrite.Done == WriteResult.Durable && rewrite.WasUnchanged)
-            {
-                counters.LeavesWrong.Increment();
-                ReplicaLog.LeafWrong(logger, Convert.ToHexString(view.Start), view.Count, reading.RowsRead);
-            }
+            return;
         }
-        catch (Exception exception)
-        {
-            if (exception is StorageCorruptException or MalformedDataException)
-            {
-                counters.Corrupt.Increment();
-            }
 
-            ReplicaLog.LeafNotRead(logger, exception);
+        counters.CleanLeavesRead.Increment();
+        var sum = reading.Contents.Aggregate(LeafSum.Empty, static (total, content) => total.Plus(content.Sum));
+        if (sum.Hash == view.Hash && sum.Count == view.Count)
+        {
+            return;
         }
-    }
 
-    /// <summary>Rehashes a leaf. Returns the number of entries read; null if it could not be read or the result not stored.</summary>
-    private async Task<long?> TryReadAsync(LeafView view, long budget)
-    {
-        try
+        // Unless a write explains the difference, the stored hash is wrong. Replace it, so that the next exchange compares the real rows.
+        if (view.Leaf.LastBatch == view.LastBatch && await hasher.TryUpdateAsync(() => [view], long.MaxValue) is { Hashed: > 0 })
         {
-            // Check before reading: the leaf's last write must be visible to the read, or the hash would miss it.
-            var readAll = view.LastBatch <= leaves.CommittedBatch;
-            var form = tables.DigestForm;
-            var now = new CreationTime(time.GetUtcNow().ToUnixTimeMilliseconds());
-            if (StorageWork<LeafReading>.TryRun(engine, () => LeafReading.Of(form, engine, view.Start, view.End, now, Math.Min(budget, RowsPerReadMax))) is not { } read)
-            {
-                return null;
-            }
-
-            var reading = await read;
-            counters.RowsRead.Add(reading.RowsRead);
-            var rewrite = new LeafRewrite(leaves, view, reading, readAll);
-            if (!writer.TryEnqueue(rewrite) || await rewrite.Done != WriteResult.Durable)
-            {
-                return null;
-            }
-
-            if (!rewrite.WasUnchanged || !readAll)
-            {
-                leaves.Requeue(view.Leaf);
-                return reading.RowsRead;
-            }
-
-            counters.LeavesHashed.Add(reading.Contents.Count);
-            return reading.RowsRead;
-        }
-        catch (Exception exception)
-        {
-            // Whatever the disk error, only this leaf fails. The next one is still tried.
-            if (exception is StorageCorruptException or MalformedDataException)
-            {
-                counters.Corrupt.Increment();
-            }
-
-            ReplicaLog.LeafNotRead(logger, exception);
-            return null;
+            counters.LeavesWrong.Increment();
+            ReplicaLog.LeafWrong(logger, Convert.ToHexString(view.Start), view.Count, reading.RowsRead);
         }
     }
 
@@ -194,6 +134,7 @@ public sealed class MerkleTreeBuilder(
             if (writer.TryEnqueue(removal) && await removal.Done == WriteResult.Durable)
             {
                 leaves.Forget(table);
+                _joiner.Forget(table);
                 removed = true;
                 ReplicaLog.TableRemoved(logger, new StorageId(table));
             }

@@ -11,11 +11,11 @@ namespace Coterie.Replica.Merkle;
 internal static class StoredRows
 {
     /// <summary>Scans one snapshot from <paramref name="lower"/> to <paramref name="upper"/> (exclusive). Dispose the cursor.</summary>
-    public static RowCursor Scan(IStorageEngine engine, ReadOnlySpan<byte> lower, ReadOnlySpan<byte> upper) =>
-        new(engine.Scan(StorageArea.Data, lower, upper, reverse: false), DataKey.RowOf);
+    public static RowCursor Scan(IStorageReader store, ReadOnlySpan<byte> lower, ReadOnlySpan<byte> upper) =>
+        new(store.Scan(StorageArea.Data, lower, upper, reverse: false), DataKey.RowOf);
 
     /// <summary>Appends the row with this key to the destination. Returns false if there is none.</summary>
     /// <exception cref="StorageCorruptException">The data on disk is corrupt.</exception>
-    public static bool TryGet(IStorageEngine engine, ReadOnlySpan<byte> key, IBufferWriter<byte> destination) =>
-        engine.Get(StorageArea.Data, key, destination, cachedOnly: false) == GetResult.Found;
+    public static bool TryGet(IStorageReader store, ReadOnlySpan<byte> key, IBufferWriter<byte> destination) =>
+        store.Get(StorageArea.Data, key, destination, cachedOnly: false) == GetResult.Found;
 }

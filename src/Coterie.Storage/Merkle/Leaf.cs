@@ -20,6 +20,12 @@ public sealed class Leaf
     /// <summary>Added to a clean leaf's state byte if its hash covers the rows' meaning instead of their encoding. Since format level 1.</summary>
     private const byte MeaningStates = 2;
 
+    /// <summary>The totals of the index that the leaf is in; null before it is added and after it is replaced.</summary>
+    private LeafTotals? _totals;
+
+    /// <summary>Like <see cref="OldestPurgeable"/>, for the entries that <see cref="Hash"/> covers. Blind writes do not lower it.</summary>
+    private long _hashedOldest;
+
     private Leaf(byte[] start)
     {
         Start = start;
@@ -30,9 +36,11 @@ public sealed class Leaf
     public byte[] Start { get; }
 
     /// <summary>True if the hash matches the leaf's entries. A write makes the leaf dirty until it is hashed again.</summary>
-    public bool IsClean { get; private set; }
+    public bool IsClean => State == LeafState.Clean;
 
-    /// <summary>The sum of the entries' hashes; valid only while the leaf is clean.</summary>
+    public LeafState State { get; private set; }
+
+    /// <summary>The sum of the entries' hashes; valid only while the leaf is clean or tracked.</summary>
     public UInt128 Hash { get; private set; }
 
     /// <summary>Whether <see cref="Hash"/> was computed from the rows' encoding or from their meaning.</summary>
@@ -56,14 +64,21 @@ public sealed class Leaf
     /// <summary>The number of writes since the leaf was last hashed, as an estimate of its growth.</summary>
     public int WritesSince { get; internal set; }
 
-    /// <summary>True if the leaf's hash is not needed. The leaf is then queued for hashing only when it is so large that it must be split.</summary>
-    internal bool IsHashingSkipped { get; set; }
+    /// <summary>Whether the leaf is in its index and not being replaced. For optimistic writes, on the writer loop.</summary>
+    public bool IsCurrent => IsInIndex && !IsBeingReplaced;
 
-    /// <summary>The backoff level: how many times in a row the leaf was written soon after hashing. See <see cref="LeafHashBackoff"/>.</summary>
-    internal int BackoffLevel { get; set; }
+    internal LeafSum Sum => new(Hash, Count, OldestPurgeable, Tombstones);
 
-    /// <summary>The period of <see cref="LeafHashBackoff"/> (a few seconds each) in which the leaf was last hashed.</summary>
-    internal long CleanSince { get; set; } = int.MinValue;
+    internal LeafHeat Heat { get; set; }
+
+    internal bool IsInIndex => _totals is not null;
+
+    internal bool IsQueuedToRehash { get; set; }
+
+    internal bool IsQueuedToSave { get; set; }
+
+    /// <summary>True if the batch being written replaces the leaf.</summary>
+    internal bool IsBeingReplaced { get; set; }
 
     /// <summary>True if the batch being written changes the leaf and carries its new hash: see <see cref="LeafUpdates"/>.</summary>
     internal bool IsUpdating { get; set; }
@@ -75,10 +90,23 @@ public sealed class Leaf
     public static Leaf Dirty(byte[] start, long oldestPurgeable = long.MinValue, long writes = 0) =>
         new(start) { OldestPurgeable = oldestPurgeable, WritesSince = (int)Math.Clamp(writes, 0, int.MaxValue) };
 
-    public static Leaf Clean(byte[] start, DigestForm form, UInt128 hash, long count, long oldestPurgeable, long tombstones = 0)
+    public static Leaf Clean(byte[] start, DigestForm form, UInt128 hash, long count, long oldestPurgeable, long tombstones = 0) =>
+        Clean(start, form, new LeafSum(hash, count, oldestPurgeable, tombstones));
+
+    public static Leaf Clean(byte[] start, DigestForm form, in LeafSum sum)
     {
         var leaf = new Leaf(start) { Form = form };
-        leaf.SetClean(hash, count, oldestPurgeable, tombstones);
+        leaf.SetClean(sum);
+        return leaf;
+    }
+
+    /// <summary>A leaf that has been written to since its sum was computed.</summary>
+    /// <param name="oldestWritten">A lower bound on the purgeable times of those writes.</param>
+    public static Leaf Written(byte[] start, DigestForm form, in LeafSum sum, LeafState state, long oldestWritten)
+    {
+        var leaf = Clean(start, form, sum);
+        leaf.SetState(state);
+        leaf.NoteCreated(oldestWritten);
         return leaf;
     }
 
@@ -109,12 +137,18 @@ public sealed class Leaf
 
     public void PutRecord(StorageBatch batch)
     {
-        if (!IsClean)
+        if (IsClean)
+        {
+            PutClean(batch);
+        }
+        else
         {
             PutDirty(batch);
-            return;
         }
+    }
 
+    internal void PutClean(StorageBatch batch)
+    {
         Span<byte> record = stackalloc byte[TombstonesRecordBytes];
         record[0] = (byte)((Tombstones > 0 ? TombstonesState : CleanState) + (Form == DigestForm.Meaning ? MeaningStates : 0));
         BinaryPrimitives.WriteUInt128BigEndian(record[1..], Hash);
@@ -129,7 +163,19 @@ public sealed class Leaf
 
     internal void PutDirty(StorageBatch batch) => batch.Put(StorageArea.Trees, Start, [DirtyState]);
 
-    internal void SetDirty() => IsClean = false;
+    internal void SetState(LeafState state)
+    {
+        _hashedOldest = IsClean ? OldestPurgeable : _hashedOldest;
+        Set(state, Count, Tombstones);
+    }
+
+    /// <summary>Counts the leaf in these totals instead of its present ones.</summary>
+    internal void MoveTo(LeafTotals? totals)
+    {
+        _totals?.Remove(this);
+        _totals = totals;
+        _totals?.Add(this);
+    }
 
     /// <summary>Like <see cref="OldestPurgeable"/>, but only for data written since the current scan of the leaf began.</summary>
     internal long OldestNoted { get; set; } = long.MaxValue;
@@ -142,16 +188,24 @@ public sealed class Leaf
 
     internal void SetOldest(long oldest) => OldestPurgeable = oldest;
 
-    internal void SetCleanAgain() => IsClean = true;
+    /// <summary>Takes the better of the two lower bounds. Call it only while the hash covers all writes.</summary>
+    internal void AdoptHashedOldest() => OldestPurgeable = Math.Max(OldestPurgeable, _hashedOldest);
 
-    internal void SetClean(UInt128 hash, long count, long oldestPurgeable, long tombstones)
+    internal void SetClean(in LeafSum sum)
     {
-        Tombstones = tombstones;
-        Hash = hash;
-        Count = count;
-        OldestPurgeable = oldestPurgeable;
+        (Hash, OldestPurgeable, WritesSince) = (sum.Hash, sum.OldestPurgeable, 0);
+        Set(LeafState.Clean, sum.Count, sum.Tombstones);
+    }
+
+    /// <summary>Adds the difference that a write has made to one entry.</summary>
+    internal void Add(in LeafSum difference)
+    {
+        Hash += difference.Hash;
         WritesSince = 0;
-        IsClean = true;
+        _hashedOldest = Math.Min(_hashedOldest, difference.OldestPurgeable);
+
+        // A cell that expired after it was hashed is subtracted as a tombstone, but was not counted as one.
+        Set(State, Count + difference.Count, Math.Max(0, Tombstones + difference.Tombstones));
     }
 
     /// <summary>Compares the leaf's start with a key: negative if the start is before it, zero if equal, positive if after.</summary>
@@ -159,5 +213,12 @@ public sealed class Leaf
     {
         var order = Prefix.CompareTo(prefix);
         return order != 0 ? order : Start.AsSpan().SequenceCompareTo(key);
+    }
+
+    private void Set(LeafState state, long count, long tombstones)
+    {
+        _totals?.Remove(this);
+        (State, Count, Tombstones) = (state, count, tombstones);
+        _totals?.Add(this);
     }
 }

@@ -10,10 +10,10 @@ internal sealed class LeafCuts
     private readonly Dictionary<Leaf, SortedSet<byte[]>> _starts = [];
 
     /// <summary>Notes that a record from another replica is being written to this leaf.</summary>
-    public void Note(Leaf leaf, ReadOnlySpan<byte> recordKey)
+    public void Note(Leaf leaf, ReadOnlySpan<byte> recordKey, int bits)
     {
         var key = DataKey.RowOf(recordKey);
-        if (!EntryHash.StartsLeaf(EntryHash.OfKey(key)) || key.SequenceEqual(leaf.Start))
+        if (!EntryHash.StartsLeaf(EntryHash.OfKey(key), bits) || key.SequenceEqual(leaf.Start))
         {
             return;
         }

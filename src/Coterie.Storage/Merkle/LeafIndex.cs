@@ -24,7 +24,6 @@ internal sealed class LeafIndex
             }
 
             _chunks[^1].Insert(_chunks[^1].Count, [leaf]);
-            Count++;
         }
 
         var first = new byte[sizeof(uint)];
@@ -33,19 +32,24 @@ internal sealed class LeafIndex
         {
             _chunks.Add(new Chunk());
             _chunks[0].Insert(0, [Leaf.Dirty(first)]);
-            Count = 1;
         }
         else if (!_chunks[0][0].Start.AsSpan().SequenceEqual(first))
         {
             // The first leaf's record was lost or damaged, so its range is hashed again.
             _chunks[0].Insert(0, [Leaf.Dirty(first)]);
-            Count++;
+        }
+
+        foreach (var leaf in All())
+        {
+            leaf.MoveTo(Totals);
         }
     }
 
     public uint Table { get; }
 
-    public int Count { get; private set; }
+    public LeafTotals Totals { get; } = new();
+
+    public int Count => Totals.Leaves;
 
     /// <summary>The number of the last batch that changed the table or its leaves; 0 if none has since the node started.</summary>
     public long LastBatch { get; set; }
@@ -71,9 +75,6 @@ internal sealed class LeafIndex
     /// <summary>The leaf's exclusive upper bound: the next leaf's start, or the end of the table.</summary>
     public byte[] EndOf(Leaf leaf) => After(leaf)?.Start ?? MerkleLeaves.EndOfTable(Table);
 
-    /// <summary>Whether this leaf instance is still in the index. It may have been split or merged since it was looked up.</summary>
-    public bool Contains(Leaf leaf) => ReferenceEquals(Find(leaf.Start), leaf);
-
     /// <summary>Replaces a leaf with others. If there are none, its range passes to the preceding leaf.</summary>
     public void Replace(Leaf leaf, IReadOnlyList<Leaf> leaves)
     {
@@ -82,7 +83,12 @@ internal sealed class LeafIndex
         Check.That(leaves.Count > 0 || chunk > 0 || index > 0, "the first leaf of a table stays");
         _chunks[chunk].RemoveAt(index);
         _chunks[chunk].Insert(index, leaves);
-        Count += leaves.Count - 1;
+        leaf.MoveTo(null);
+        foreach (var added in leaves)
+        {
+            added.MoveTo(Totals);
+        }
+
         if (_chunks[chunk].Count == 0)
         {
             _chunks.RemoveAt(chunk);

@@ -45,38 +45,28 @@ public sealed class LeafSurvey
     /// <param name="form">If not null, leaves with a hash of another form are counted too.</param>
     public TableLeaves Describe(uint table, DigestForm? form = null)
     {
-        var described = default(TableLeaves);
-        foreach (var view in Walk(_tables.GetValueOrDefault, StartOfTable(table), MerkleLeaves.EndOfTable(table)))
+        using (_lock.Enter())
         {
-            described = described with
-            {
-                Leaves = described.Leaves + 1,
-                Dirty = described.Dirty + (view.IsClean ? 0 : 1),
-                Entries = described.Entries + view.Count,
-                Tombstones = described.Tombstones + view.Tombstones,
-                OtherForm = described.OtherForm + (form is not null && view.IsClean && view.Form != form ? 1 : 0),
-            };
+            return _tables.GetValueOrDefault(table)?.Totals.Describe(form) ?? default;
         }
-
-        return described;
     }
 
-    /// <summary>Sums the hashes and counts of the clean leaves that lie wholly within the range. Lists the other leaves, which the caller must read: dirty
-    /// leaves, leaves with another hash form, and leaves that the range covers only partly. Returns false if those have more than an estimated
-    /// <paramref name="entriesMax"/> entries.</summary>
-    public bool TrySummarize(DigestForm form, byte[] lower, byte[] upper, long entriesMax, out UInt128 hash, out long count, List<LeafView> unread)
+    /// <summary>
+    /// Sums the clean and tracked leaves that lie wholly within the range. A tracked leaf lacks the writes whose keys are still logged.
+    /// Lists the other leaves, which the caller must read. Returns false if those have more than an estimated
+    /// <paramref name="entriesMax"/> entries.
+    /// </summary>
+    public bool TrySummarize(DigestForm form, byte[] lower, byte[] upper, long entriesMax, out RangeSum sum, List<LeafView> unread)
     {
-        hash = 0;
-        count = 0;
+        sum = default;
         var entries = 0L;
         var passed = lower;
         foreach (var view in Walk(_indexOf, lower, upper))
         {
             var isWhole = passed.AsSpan().SequenceCompareTo(view.Start) <= 0 && upper.AsSpan().SequenceCompareTo(view.End) >= 0;
-            if (view.IsClean && view.Form == form && isWhole)
+            if (view.State is LeafState.Clean or LeafState.Tracked && view.Form == form && isWhole)
             {
-                hash += view.Hash;
-                count += view.Count;
+                sum = new RangeSum(sum.Hash + view.Hash, sum.Count + view.Count, Math.Max(sum.LastBatch, view.LastBatch));
             }
             else
             {
@@ -94,11 +84,19 @@ public sealed class LeafSurvey
         return true;
     }
 
+    /// <summary>The leaves with an unknown hash that overlap the range, in order.</summary>
+    public IEnumerable<LeafView> Unknown(byte[] lower, byte[] upper) =>
+        Walk(_indexOf, lower, upper).Where(static view => view.State == LeafState.Unknown);
+
+    /// <summary>The leaf of this key and those that follow it in its table, up to this many.</summary>
+    public List<LeafView> From(byte[] key, int max) =>
+        [.. Walk(_tables.GetValueOrDefault, key, MerkleLeaves.EndOfTable(MerkleLeaves.TableOf(key))).Take(max)];
+
     /// <summary>Up to <paramref name="max"/> evenly spread split points: leaf starts within the range, excluding its lower bound.</summary>
     public List<byte[]> Cut(byte[] lower, byte[] upper, int max)
     {
         // Samples every n-th start, doubling n as needed, so that the list stays large enough but bounded.
-        const int Finer = 32;
+        const int Finer = 128;
         var starts = new List<byte[]>();
         var every = 1;
         var since = 0;
@@ -125,7 +123,20 @@ public sealed class LeafSurvey
             }
         }
 
-        return starts.Count <= max ? starts : [.. Enumerable.Range(1, max).Select(i => starts[(int)((long)i * starts.Count / (max + 1))])];
+        if (starts.Count <= max)
+        {
+            return starts;
+        }
+
+        // Among neighbouring samples, prefer a key that also starts a leaf on a replica with larger leaves, which then reads no rows.
+        const int ReachMax = 3;
+        var reach = Math.Min(ReachMax, starts.Count / (max + 1) / 4);
+        return
+        [
+            .. Enumerable.Range(1, max).Select(i => starts
+                .GetRange((int)((long)i * starts.Count / (max + 1)) - reach, (2 * reach) + 1)
+                .MaxBy(static start => ulong.TrailingZeroCount(EntryHash.OfKey(start)))!),
+        ];
     }
 
     /// <summary>Up to max leaves of the range that may have purgeable data older than the horizon (milliseconds).</summary>
@@ -135,8 +146,9 @@ public sealed class LeafSurvey
     /// <summary>The table's clean leaves from this key on, in order, until their total number of entries reaches the limit.</summary>
     public List<LeafView> CleanFrom(byte[] from, long entriesMax) => From(from, entriesMax, static view => view.IsClean);
 
-    /// <summary>Like CleanFrom, but only the clean leaves whose hash has another form.</summary>
-    public List<LeafView> OfOtherForm(DigestForm form, byte[] from, long entriesMax) => From(from, entriesMax, view => view.IsClean && view.Form != form);
+    /// <summary>Like CleanFrom, but only the leaves with a valid hash of another form.</summary>
+    public List<LeafView> OfOtherForm(DigestForm form, byte[] from, long entriesMax) =>
+        From(from, entriesMax, view => view.State is LeafState.Clean or LeafState.Tracked && view.Form != form);
 
     private List<LeafView> From(byte[] from, long entriesMax, Func<LeafView, bool> isWanted)
     {
@@ -212,11 +224,7 @@ public sealed class LeafSurvey
             return null;
         }
     }
-
-    private static byte[] StartOfTable(uint table)
-    {
-        var start = new byte[sizeof(uint)];
-        BinaryPrimitives.WriteUInt32BigEndian(start, table);
-        return start;
-    }
 }
+
+/// <summary>The sum of some leaves, and the number of the last batch that wrote to one of them.</summary>
+public readonly record struct RangeSum(UInt128 Hash, long Count, long LastBatch);

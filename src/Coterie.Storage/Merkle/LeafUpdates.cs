@@ -15,11 +15,11 @@ internal sealed class LeafUpdates
     }
 
     /// <summary>Adds the leaves' new records to the filled batch, skipping leaves that another write dirtied or replaced.</summary>
-    public void PutRecords(StorageBatch batch, Func<Leaf, bool> isCurrent)
+    public void PutRecords(StorageBatch batch)
     {
         foreach (var (leaf, after) in _updates)
         {
-            if (leaf.IsClean && isCurrent(leaf))
+            if (leaf.IsClean && leaf.IsCurrent)
             {
                 after.PutRecord(batch);
             }
@@ -33,7 +33,7 @@ internal sealed class LeafUpdates
             leaf.IsUpdating = false;
             if (durable && leaf.IsClean)
             {
-                leaf.SetClean(after.Hash, after.Count, after.OldestPurgeable, after.Tombstones);
+                leaf.SetClean(after.Sum);
                 leaf.LastBatch = batch;
             }
         }

@@ -13,54 +13,86 @@ namespace Coterie.Storage.Merkle;
 /// leaf is marked clean only if no batch, including the current one, has written to it since it was hashed, except for writes that the new hash includes. If a
 /// later optimistic write in the same batch (such as a repeated sweep) changes the leaf, the leaves that replace it are marked dirty again. If a batch is
 /// rejected for lack of space, its dirty marks are undone in memory, so that the next write stores them again.</remarks>
-public sealed class MerkleLeaves(IStorageEngine engine, TimeProvider time, MerkleLeavesOptions options, ILogger<MerkleLeaves> logger)
+public sealed class MerkleLeaves
 {
     private const int TableBytes = sizeof(uint);
 
-    /// <summary>The maximum number of leaves examined per search for leaves to hash, because the writer loop waits meanwhile.</summary>
-    private const int LookedAtMax = 4_096;
-
-    /// <summary>The number of writes after which a leaf is split even though it is still being written to.</summary>
-    private const int OversizeWrites = 2_048;
-
     private readonly TrackedLock _lock = new();
     private readonly SortedDictionary<uint, LeafIndex> _tables = [];
-    private readonly RecentWrites _recent = new(time, options.RecentWindow, options.RecentMax);
+    private readonly RecentWrites _recent;
+    private readonly RehashQueue _unknown;
+    private readonly LeafLoading _loading;
+    private readonly int _leavesMax;
 
     // The state of the batch being filled. Used only on the writer loop.
     private readonly List<OptimisticWrite> _deferred = [];
+    private readonly List<LeafRecordsWrite> _recordWrites = [];
     private readonly List<Leaf> _marked = [];
     private readonly List<(LeafIndex Index, Leaf Old, IReadOnlyList<Leaf> New)> _replaced = [];
     private readonly LeafUpdates _updates = new();
     private readonly LeafCuts _cuts = new();
-    private readonly LeafHashBackoff _rest = new();
-    private readonly Queue<Leaf> _dirty = [];
-    private readonly long _start = time.GetUtcNow().Ticks;
+    private readonly long _start;
     private LeafIndex? _last;
     private long _filled;
     private long _committed;
     private long _filledBefore;
     private long _settled;
 
+    public MerkleLeaves(IStorageEngine engine, TimeProvider time, MerkleLeavesOptions options, ILogger<MerkleLeaves> logger)
+    {
+        _recent = new RecentWrites(time, options.RecentWindow, options.RecentMax);
+        _unknown = new RehashQueue(_tables);
+        _loading = new LeafLoading(engine, logger);
+        _leavesMax = options.LeavesMax;
+        _start = time.GetUtcNow().Ticks;
+        Survey = new LeafSurvey(_lock, _tables, IndexOf);
+        Tracker = new LeafTracker(engine, _lock, _tables, _unknown, options.LoggedBytesMax);
+    }
+
     /// <summary>The last durable and visible batch. A leaf written by a later batch must not be hashed yet.</summary>
     public long CommittedBatch => Volatile.Read(ref _committed);
 
+    /// <summary>The last batch that is too old for its writes to be still on their way to other replicas.</summary>
+    public long SettledBatch => Volatile.Read(ref _settled);
+
+    /// <summary>A key starts a leaf if its hash ends in this many zero bits. Each further bit doubles the size of leaves.</summary>
+    public int Bits { get; private set; } = EntryHash.LeafBitsMin;
+
     /// <summary>The number of leaf records that could not be decoded at startup. Their ranges are hashed again.</summary>
-    public long DamagedRecords { get; private set; }
+    public long DamagedRecords => _loading.Damaged;
 
     /// <summary>Queries the leaves from outside the writer loop.</summary>
-    public LeafSurvey Survey => field ??= new LeafSurvey(_lock, _tables, IndexOf);
+    public LeafSurvey Survey { get; }
+
+    public LeafTracker Tracker { get; }
 
     /// <summary>Loads the leaves from disk. Call it before the writer starts.</summary>
     /// <exception cref="StorageCorruptException">The data on disk is corrupt.</exception>
     public void Load()
     {
-        var loading = new LeafLoading(engine, logger);
-        loading.Load(_tables);
-        DamagedRecords = loading.Damaged;
+        _loading.Load(_tables);
         foreach (var leaf in _tables.Values.SelectMany(static index => index.All()).Where(static leaf => !leaf.IsClean))
         {
-            _dirty.Enqueue(leaf);
+            _unknown.Add(leaf);
+        }
+
+        TryEnlarge();
+    }
+
+    /// <summary>Raises <see cref="Bits"/> if the node's entries would otherwise need too many leaves. Returns whether it did.</summary>
+    public bool TryEnlarge()
+    {
+        using (_lock.Enter())
+        {
+            var before = Bits;
+            var entries = _tables.Values.Select(static index => index.Totals.Describe(null))
+                .Sum(static table => Math.Max(table.Entries, (table.Dirty - 1L) << EntryHash.LeafBitsMin));
+            while (entries >> Bits > _leavesMax)
+            {
+                Bits++;
+            }
+
+            return Bits > before;
         }
     }
 
@@ -73,7 +105,7 @@ public sealed class MerkleLeaves(IStorageEngine engine, TimeProvider time, Merkl
             {
                 Volatile.Write(ref _settled, _filledBefore);
                 _filledBefore = _filled;
-                _rest.EndPeriod(_filled);
+                _unknown.Period++;
             }
         }
     }
@@ -100,51 +132,16 @@ public sealed class MerkleLeaves(IStorageEngine engine, TimeProvider time, Merkl
     }
 
     /// <summary>
-    /// Takes dirty leaves that are due for hashing: those that have been quiet long enough (<see cref="LeafHashBackoff"/>), and those that are far
-    /// too large. Each is handed out once; a caller that cannot hash it must give it back.
+    /// Takes leaves with an unknown hash that are due to be read: those that are not hot (<see cref="LeafHeat"/>), and those that are far
+    /// too large. Each is handed out once; a caller that cannot hash it gives it back with <see cref="LeafTracker.Abandon"/>.
     /// </summary>
     /// <param name="entriesMax">The approximate limit on the total number of entries.</param>
     /// <param name="isCompared">Whether a table's hashes are needed. If not, only oversized leaves are taken, to be split.</param>
     public List<LeafView> TakeDirty(long entriesMax, Func<uint, bool> isCompared)
     {
-        var views = new List<LeafView>();
         using (_lock.Enter())
         {
-            var entries = 0L;
-            for (var left = Math.Min(_dirty.Count, LookedAtMax); left > 0 && entries < entriesMax; left--)
-            {
-                var leaf = _dirty.Dequeue();
-                if (leaf.IsClean || _tables.GetValueOrDefault(TableOf(leaf.Start)) is not { } index || !index.Contains(leaf))
-                {
-                    continue;
-                }
-
-                if (leaf.WritesSince < OversizeWrites && !isCompared(TableOf(leaf.Start)))
-                {
-                    leaf.IsHashingSkipped = true;
-                    continue;
-                }
-
-                if (!_rest.HasRested(leaf) && leaf.WritesSince < OversizeWrites)
-                {
-                    _dirty.Enqueue(leaf);
-                    continue;
-                }
-
-                entries += leaf.Count + leaf.WritesSince;
-                views.Add(LeafView.Of(leaf, index.EndOf(leaf)));
-            }
-        }
-
-        return views;
-    }
-
-    /// <summary>Requeues a dirty leaf that could not be hashed.</summary>
-    public void Requeue(Leaf leaf)
-    {
-        using (_lock.Enter())
-        {
-            _dirty.Enqueue(leaf);
+            return _unknown.Take(entriesMax, isCompared, _settled, Bits);
         }
     }
 
@@ -188,23 +185,30 @@ public sealed class MerkleLeaves(IStorageEngine engine, TimeProvider time, Merkl
     {
         using (_lock.Enter())
         {
-            _tables.Remove(table);
+            _tables.Remove(table, out var index);
+            foreach (var leaf in index?.All() ?? [])
+            {
+                leaf.MoveTo(null);
+            }
+
             _last = null;
         }
     }
 
     internal void Defer(OptimisticWrite write) => _deferred.Add(write);
 
-    /// <summary>Whether the leaf is in its index and not being replaced. For optimistic writes, on the writer loop.</summary>
-    public bool IsCurrent(Leaf leaf) =>
-        _tables.GetValueOrDefault(TableOf(leaf.Start)) is { } index && index.Contains(leaf) && !_replaced.Exists(replaced => ReferenceEquals(replaced.Old, leaf));
+    internal void Defer(LeafRecordsWrite write) => _recordWrites.Add(write);
+
+    /// <summary>The successor of a current leaf; null if it is the last. For writes that are being decided.</summary>
+    internal Leaf? After(Leaf leaf) => IndexOf(TableOf(leaf.Start)).After(leaf);
 
     /// <summary>Replaces a leaf with others once the current batch is durable. For optimistic writes, on the writer loop.</summary>
     public void Replace(Leaf old, IReadOnlyList<Leaf> leaves)
     {
-        if (_tables.GetValueOrDefault(TableOf(old.Start)) is { } index && index.Contains(old))
+        if (old.IsCurrent)
         {
-            _replaced.Add((index, old, leaves));
+            old.IsBeingReplaced = true;
+            _replaced.Add((IndexOf(TableOf(old.Start)), old, leaves));
         }
     }
 
@@ -213,7 +217,7 @@ public sealed class MerkleLeaves(IStorageEngine engine, TimeProvider time, Merkl
     {
         using (_lock.Enter())
         {
-            _filled++;
+            Tracker.BeginBatch(++_filled);
             MarkFrom(batch, 0);
             foreach (var write in _deferred)
             {
@@ -231,13 +235,17 @@ public sealed class MerkleLeaves(IStorageEngine engine, TimeProvider time, Merkl
             }
 
             _deferred.Clear();
-            foreach (var (old, leaves) in _cuts.Take().Where(cut => IsCurrent(cut.Old)))
+            foreach (var (old, leaves) in _cuts.Take())
             {
                 Replace(old, leaves);
             }
 
             MarkReplacements(batch);
-            _updates.PutRecords(batch, IsCurrent);
+            _updates.PutRecords(batch);
+            foreach (var write in _recordWrites)
+            {
+                write.Decide(batch);
+            }
         }
     }
 
@@ -264,49 +272,56 @@ public sealed class MerkleLeaves(IStorageEngine engine, TimeProvider time, Merkl
     {
         using (_lock.Enter())
         {
+            foreach (var (index, old, leaves) in _replaced)
+            {
+                old.IsBeingReplaced = false;
+                if (durable && old.IsInIndex)
+                {
+                    CompleteReplacement(index, old, leaves);
+                }
+            }
+
             if (durable)
             {
-                foreach (var (index, old, leaves) in _replaced)
-                {
-                    if (!index.Contains(old))
-                    {
-                        continue;
-                    }
-
-                    index.Replace(old, leaves);
-                    index.LastBatch = _filled;
-                    foreach (var leaf in leaves)
-                    {
-                        leaf.LastBatch = old.LastBatch;
-                        _rest.Begin(leaf, old);
-                        if (!leaf.IsClean)
-                        {
-                            _dirty.Enqueue(leaf);
-                        }
-                    }
-                }
-
+                _recordWrites.ForEach(static write => write.OnDurable());
                 Volatile.Write(ref _committed, _filled);
             }
             else
             {
-                foreach (var leaf in _marked)
-                {
-                    leaf.SetCleanAgain();
-                }
+                _marked.ForEach(static leaf => leaf.SetState(LeafState.Clean));
             }
 
             _updates.End(durable, _filled);
+            _recordWrites.Clear();
             _replaced.Clear();
             _marked.Clear();
+            Tracker.EndBatch(durable);
         }
     }
 
-    private bool IsUnchanged(LeafBasis basis)
+    private void CompleteReplacement(LeafIndex index, Leaf old, IReadOnlyList<Leaf> leaves)
+    {
+        index.Replace(old, leaves);
+        index.LastBatch = _filled;
+        foreach (var leaf in leaves)
+        {
+            (leaf.LastBatch, leaf.Heat) = (Math.Max(leaf.LastBatch, old.LastBatch), old.Heat);
+            if (leaf.State == LeafState.Tracked && old.State == LeafState.Rehashing)
+            {
+                Tracker.Track(leaf);
+            }
+            else if (!leaf.IsClean)
+            {
+                _unknown.Add(leaf);
+            }
+        }
+    }
+
+    private static bool IsUnchanged(LeafBasis basis)
     {
         foreach (var (leaf, lastBatch) in basis.Leaves)
         {
-            if (leaf.LastBatch != lastBatch || leaf.IsUpdating || !IsCurrent(leaf))
+            if (leaf.LastBatch != lastBatch || leaf.IsUpdating || !leaf.IsCurrent)
             {
                 return false;
             }
@@ -327,17 +342,18 @@ public sealed class MerkleLeaves(IStorageEngine engine, TimeProvider time, Merkl
 
             if (item.Operation == BatchOperation.DeleteRange)
             {
-                MarkRange(item.Key.ToArray(), item.Value.ToArray());
+                MarkRange(batch, item.Key.ToArray(), item.Value.ToArray());
                 continue;
             }
 
             var index = IndexOf(TableOf(item.Key));
             index.LastBatch = _filled;
             var leaf = index.Find(item.Key);
-            Mark(leaf, item.Operation is BatchOperation.Merge or BatchOperation.MergeSettled ? batch.OldestCreated : long.MaxValue);
+            var isMerge = item.Operation is BatchOperation.Merge or BatchOperation.MergeSettled;
+            Mark(leaf, DataKey.RowOf(item.Key), isMerge ? batch.OldestCreated : long.MaxValue);
             if (item.Operation == BatchOperation.MergeSettled)
             {
-                _cuts.Note(leaf, item.Key);
+                _cuts.Note(leaf, item.Key, Bits);
             }
         }
 
@@ -366,45 +382,60 @@ public sealed class MerkleLeaves(IStorageEngine engine, TimeProvider time, Merkl
                 _replaced[i] = (index, old, leaves);
             }
 
-            foreach (var leaf in leaves)
+            foreach (var leaf in leaves.Where(static leaf => leaf.State != LeafState.Tracked))
             {
-                leaf.SetDirty();
+                leaf.SetState(LeafState.Unknown);
                 leaf.PutDirty(batch);
             }
         }
     }
 
-    private void MarkRange(byte[] lower, byte[] upper)
+    private void MarkRange(StorageBatch batch, byte[] lower, byte[] upper)
     {
-        // A whole table is deleted together with its leaves; a dirty mark would recreate one of its leaf records.
-        var isTable = lower.Length == TableBytes && upper.AsSpan().SequenceEqual(EndOfTable(TableOf(lower)));
-        if (!isTable && _tables.GetValueOrDefault(TableOf(lower)) is { } index)
+        // A dropped table is deleted together with its leaves; a dirty mark would recreate one of its leaf records.
+        var isDropped = lower.Length == TableBytes && DeletesLeaves(batch, lower);
+        if (!isDropped && _tables.GetValueOrDefault(TableOf(lower)) is { } index)
         {
             index.LastBatch = _filled;
             foreach (var leaf in index.Covering(lower, upper))
             {
-                Mark(leaf, long.MaxValue);
+                Mark(leaf, key: [], long.MaxValue);
             }
         }
     }
 
-    private void Mark(Leaf leaf, long oldest)
+    private static bool DeletesLeaves(StorageBatch batch, byte[] table)
     {
-        leaf.LastBatch = _filled;
-        leaf.WritesSince++;
-        leaf.NoteCreated(oldest);
+        foreach (var item in batch)
+        {
+            if (item is { Area: StorageArea.Trees, Operation: BatchOperation.DeleteRange } && item.Key.SequenceEqual(table))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    /// <param name="key">The written row; empty if a range was removed.</param>
+    private void Mark(Leaf leaf, ReadOnlySpan<byte> key, long oldest)
+    {
         if (leaf.IsClean)
         {
-            _rest.End(leaf);
-            leaf.SetDirty();
             _marked.Add(leaf);
-            _dirty.Enqueue(leaf);
         }
-        else if (leaf.IsHashingSkipped && leaf.WritesSince >= OversizeWrites)
+
+        leaf.WritesSince++;
+        var isLogged = !key.IsEmpty && Tracker.TryLog(leaf, key);
+
+        // A leaf whose hash is not needed has left the queue, and returns when it must be split.
+        if (!isLogged && (leaf.State != LeafState.Unknown || RehashQueue.IsOversize(leaf, Bits)))
         {
-            leaf.IsHashingSkipped = false;
-            _dirty.Enqueue(leaf);
+            _unknown.Add(leaf);
         }
+
+        leaf.LastBatch = _filled;
+        leaf.NoteCreated(oldest);
     }
 
     private LeafIndex IndexOf(uint table)
@@ -418,18 +449,9 @@ public sealed class MerkleLeaves(IStorageEngine engine, TimeProvider time, Merkl
         {
             index = new LeafIndex(table, []);
             _tables.Add(table, index);
-            _dirty.Enqueue(index.First);
+            _unknown.Add(index.First);
         }
 
         return _last = index;
     }
-}
-
-public sealed record MerkleLeavesOptions
-{
-    /// <summary>How long a write counts as recent. It must exceed the time that a write may take to reach all its replicas.</summary>
-    public TimeSpan RecentWindow { get; init; } = TimeSpan.FromSeconds(5);
-
-    /// <summary>The number of keys tracked per window.</summary>
-    public int RecentMax { get; init; } = Limits.RecentKeysMax;
 }

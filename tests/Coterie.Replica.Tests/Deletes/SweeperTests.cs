@@ -355,7 +355,7 @@ public sealed class SweeperTests : IAsyncLifetime, IStorageWriter
         var table = KeyRange.Of(Table);
         foreach (var view in _leaves.Survey.Unswept(table.Lower, table.Upper, long.MaxValue, int.MaxValue))
         {
-            var rewrite = new LeafRewrite(_leaves, view, Read(form, view), readAll: true);
+            var rewrite = new LeafRewrite(_leaves, view, Read(form, view));
             Assert.True(_writer.TryEnqueue(rewrite));
             Assert.Equal(WriteResult.Durable, await rewrite.Done);
         }
@@ -379,7 +379,7 @@ public sealed class SweeperTests : IAsyncLifetime, IStorageWriter
             Assert.Equal((1, isClean), (leaves.Survey.Describe(Table.Value).Leaves, view.IsClean));
             if (isClean)
             {
-                var content = Assert.Single(Read(form, view).Contents);
+                var content = Assert.Single(Read(form, view).Contents).Sum;
                 Assert.Equal((content.Hash, content.Count), (view.Hash, view.Count));
             }
         }

@@ -31,13 +31,14 @@ internal sealed class TreeFixture : IMetadataView, IAsyncDisposable
     public static readonly StorageId Table = new(7);
     private readonly StorageWriter _writer;
     private readonly LiveTables _tables;
-    private readonly MerkleLeavesOptions _options = new();
+    private readonly MerkleLeavesOptions _options;
     private readonly Horizons _horizons;
     private readonly MerkleHandler _trees;
     private readonly MerkleRepairHandler _repairs;
 
-    public TreeFixture(MemoryDisk? disk = null)
+    public TreeFixture(MemoryDisk? disk = null, MerkleLeavesOptions? options = null, long rehashedMax = 100_000)
     {
+        _options = options ?? new MerkleLeavesOptions();
         Disk = disk ?? new MemoryDisk();
         Current = WithTable(Table);
         Engine = new MemoryEngine(Disk, Time, static () => TimeSpan.Zero, RowMerge.Merge);
@@ -46,7 +47,12 @@ internal sealed class TreeFixture : IMetadataView, IAsyncDisposable
         _writer = new StorageWriter(Engine, new StorageWriterOptions(), NullLogger<StorageWriter>.Instance, Leaves);
         _writer.Start();
         _tables = new LiveTables(this);
-        _trees = new MerkleHandler(Engine, Leaves, _tables, Time, new ClientsFirst(Time, () => Served()), Counters, NullLogger<MerkleHandler>.Instance);
+        Hasher = new LeafHasher(Engine, _writer, Leaves, _tables, Time, Counters, NullLogger<LeafHasher>.Instance);
+        _trees = new MerkleHandler(
+            Engine, Leaves, Hasher, _tables, Time, new ClientsFirst(Time, () => Served()), Counters, NullLogger<MerkleHandler>.Instance)
+        {
+            RehashedMax = rehashedMax,
+        };
         _horizons = new Horizons(default, Engine, _writer, this, new ReplicaMaps(this, "dc1"), Time, new HorizonsOptions());
         _repairs = new MerkleRepairHandler(_writer, _tables, _horizons.Index, Counters, NullLogger<MerkleRepairHandler>.Instance);
     }
@@ -93,6 +99,8 @@ internal sealed class TreeFixture : IMetadataView, IAsyncDisposable
     public MemoryEngine Engine { get; }
 
     public MerkleLeaves Leaves { get; }
+
+    public LeafHasher Hasher { get; }
 
     public IStorageWriter Writer => _writer;
 
@@ -207,7 +215,7 @@ internal sealed class TreeFixture : IMetadataView, IAsyncDisposable
     /// <summary>Runs the tree builder on fake time until the condition holds.</summary>
     public async Task KeepUntilAsync(Func<bool> isSo)
     {
-        await using var keeper = new MerkleTreeBuilder(Engine, _writer, Leaves, _tables, _horizons, Time, new TreeOptions(), Counters, NullLogger<MerkleTreeBuilder>.Instance);
+        await using var keeper = new MerkleTreeBuilder(Engine, _writer, Leaves, Hasher, _tables, _horizons, Time, new TreeOptions(), Counters, NullLogger<MerkleTreeBuilder>.Instance);
         keeper.Start(Time, static error => Assert.Fail(error.ToString()));
         for (var turn = 0; !isSo(); turn++)
         {
@@ -233,6 +241,7 @@ internal sealed class TreeFixture : IMetadataView, IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
+        await Hasher.DisposeAsync();
         await _writer.StopAsync();
         await Engine.DisposeAsync();
     }

@@ -24,6 +24,14 @@ public sealed class RepairTests
         AfterPowerLoss.MustHold(4, "rows sent by anti-entropy");
 
     [Fact]
+    public void A_slow_comparison_does_not_delay_those_of_other_tables() => new SlowComparisonRun().MustSucceed(2, requestsMin: 1);
+
+    [Fact]
     public void A_dirty_mark_that_is_not_durable_is_found() =>
         (AfterPowerLoss with { Cluster = new() { Engine = static engine => new LostMarks(engine) } }).MustBeFound(AfterPowerLoss, 5, "not equal within", "rows were sent");
+
+    [Fact]
+    public void A_leaf_hash_that_subtracts_the_new_row_instead_of_the_old_is_found() =>
+        (Missed with { Cluster = new() { Engine = static engine => new IgnoredSnapshots(engine) } })
+            .MustBeFound(Missed, 5, "not equal within", "does not match its rows");
 }

@@ -1,4 +1,5 @@
 using Coterie.Node;
+using Coterie.Simulator.Checkers;
 using Coterie.Simulator.Client;
 using Coterie.Simulator.Cluster;
 using Coterie.Simulator.Faults;
@@ -53,7 +54,7 @@ public abstract record ClusterRun
         }
 
         cluster.CollectProbes();
-        report.Wrong ??= cluster.OverfullQueue ?? cluster.FallenHorizon ?? cluster.BrokenGroup;
+        report.Wrong ??= cluster.OverfullQueue ?? cluster.FallenHorizon ?? cluster.BrokenGroup ?? LeafChecker.Wrong(cluster);
         report.Faults = faults.Done.Count;
         if (report.Wrong is not null)
         {

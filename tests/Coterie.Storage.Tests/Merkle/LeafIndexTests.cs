@@ -74,7 +74,7 @@ public sealed class LeafIndexTests
         index.Replace(old, leaves);
         model.RemoveAt(at);
         leaves.ForEach(leaf => model.Add(leaf.Start, leaf));
-        Assert.Equal(leaves.Contains(old), index.Contains(old));
+        Assert.Equal(leaves.Contains(old), old.IsInIndex);
     }
 
     private static void AssertFinds(Random random, SortedList<byte[], Leaf> model, LeafIndex index)

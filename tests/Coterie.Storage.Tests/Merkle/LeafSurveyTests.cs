@@ -35,9 +35,9 @@ public sealed class LeafSurveyTests
     {
         Fill(leaves);
         var unread = new List<LeafView>();
-        Assert.True(_survey.TrySummarize(DigestForm.Encoding, First, End, 0, out var hash, out var count, unread));
+        Assert.True(_survey.TrySummarize(DigestForm.Encoding, First, End, 0, out var sum, unread));
         Assert.Empty(unread);
-        Assert.Equal(((UInt128)leaves, 2L * leaves), (hash, count));
+        Assert.Equal(((UInt128)leaves, 2L * leaves), (sum.Hash, sum.Count));
         Assert.Equal(new TableLeaves(leaves, 0, 2L * leaves), _survey.Describe(TreeStore.Table));
         Assert.Equal(default, _survey.Describe(TreeStore.Table + 1));
         Assert.Equal(leaves, _survey.BasisOf(First, End).Leaves.Count);
@@ -50,10 +50,10 @@ public sealed class LeafSurveyTests
     {
         Fill(2_000);
         var unread = new List<LeafView>();
-        Assert.True(_survey.TrySummarize(DigestForm.Encoding, [.. Start(10), 1], [.. Start(1_500), 1], 1_000, out var hash, out _, unread));
-        Assert.Equal(1_489, (int)hash);
+        Assert.True(_survey.TrySummarize(DigestForm.Encoding, [.. Start(10), 1], [.. Start(1_500), 1], 1_000, out var sum, unread));
+        Assert.Equal(1_489, (int)sum.Hash);
         Assert.Equal([[.. Start(10), 1], Start(1_500)], unread.Select(static view => view.Start));
-        Assert.False(_survey.TrySummarize(DigestForm.Encoding, [.. Start(10), 1], [.. Start(1_500), 1], 1, out _, out _, []));
+        Assert.False(_survey.TrySummarize(DigestForm.Encoding, [.. Start(10), 1], [.. Start(1_500), 1], 1, out _, []));
     }
 
     [Fact]
@@ -66,8 +66,8 @@ public sealed class LeafSurveyTests
             index.Replace(index.Find(Start(256)), []);
         };
         var unread = new List<LeafView>();
-        Assert.True(_survey.TrySummarize(DigestForm.Encoding, First, End, 1_000, out var hash, out _, unread));
-        Assert.Equal(999, (int)hash);
+        Assert.True(_survey.TrySummarize(DigestForm.Encoding, First, End, 1_000, out var sum, unread));
+        Assert.Equal(999, (int)sum.Hash);
         var view = Assert.Single(unread);
         Assert.Equal([Start(256), Start(257)], [view.Start, view.End]);
     }
@@ -82,8 +82,8 @@ public sealed class LeafSurveyTests
             Cut(index, 5);
             Cut(index, 900);
         };
-        Assert.True(_survey.TrySummarize(DigestForm.Encoding, First, End, 1_000, out var hash, out _, []));
-        Assert.Equal(1_001, (int)hash);
+        Assert.True(_survey.TrySummarize(DigestForm.Encoding, First, End, 1_000, out var sum, []));
+        Assert.Equal(1_001, (int)sum.Hash);
 
         static void Cut(LeafIndex index, int at) =>
             index.Replace(index.Find(Start(at)), [Leaf.Clean(Start(at), DigestForm.Encoding, 1, 2, 5), Leaf.Clean([.. Start(at), 7], DigestForm.Encoding, 1, 2, 5)]);

@@ -60,7 +60,7 @@ internal sealed class TreeStore
     public List<LeafView> Views()
     {
         var views = new List<LeafView>();
-        Leaves.Survey.TrySummarize(DigestForm.Encoding, Lower(Table), MerkleLeaves.EndOfTable(Table), long.MaxValue, out _, out _, views);
+        Leaves.Survey.TrySummarize(DigestForm.Encoding, Lower(Table), MerkleLeaves.EndOfTable(Table), long.MaxValue, out _, views);
         return views;
     }
 

@@ -1,0 +1,16 @@
+namespace Coterie.Storage.Merkle;
+
+public sealed record MerkleLeavesOptions
+{
+    /// <summary>How long a write counts as recent. It must exceed the time that a write may take to reach all its replicas.</summary>
+    public TimeSpan RecentWindow { get; init; } = TimeSpan.FromSeconds(5);
+
+    /// <summary>The number of keys tracked per window.</summary>
+    public int RecentMax { get; init; } = Limits.RecentKeysMax;
+
+    /// <summary>The size of the log of written keys. While it is full, a written leaf must be read whole.</summary>
+    public int LoggedBytesMax { get; init; } = 3 * 1024 * 1024;
+
+    /// <summary>The number of leaves of all tables above which leaves grow instead. A leaf takes about 200 bytes and its key.</summary>
+    public int LeavesMax { get; init; } = 128 * 1024;
+}

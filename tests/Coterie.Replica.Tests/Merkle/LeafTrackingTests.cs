@@ -1,0 +1,263 @@
+using Coterie.Model.Deletes;
+using Coterie.Model.Rows;
+using Coterie.Replica.Deletes;
+using Coterie.Replica.Merkle;
+using Coterie.Storage;
+using Coterie.Storage.Merkle;
+using Coterie.Storage.Writer;
+using static Coterie.Replica.Tests.Merkle.TreeFixture;
+
+namespace Coterie.Replica.Tests.Merkle;
+
+/// <summary>Leaf hashes follow writes by difference, and stay equal to what a scan of the rows gives.</summary>
+public sealed class LeafTrackingTests
+{
+    private const int Rows = 10_000;
+
+    [Fact]
+    public async Task A_scattered_write_costs_two_row_reads_and_none_after_a_restart()
+    {
+        await using var replica = await HashedAsync();
+        var before = replica.Counters.RowsRead.Value;
+        await OverwriteAsync(replica, Enumerable.Range(0, 200), timestamp: 2);
+        await OverwriteAsync(replica, Enumerable.Range(0, 200), timestamp: 3);
+
+        AssertHashIsTrue(replica);
+        await CleanAsync(replica);
+        Assert.Equal(2 * 200, replica.Counters.RowsRead.Value - before);
+
+        await using var again = new TreeFixture(replica.Disk);
+        AssertHashIsTrue(again);
+        Assert.Equal(0, again.Counters.RowsRead.Value);
+    }
+
+    [Fact]
+    public async Task After_a_crash_only_leaves_with_unsaved_hashes_are_read()
+    {
+        await using var replica = await HashedAsync();
+        await OverwriteAsync(replica, [7], timestamp: 2);
+        AssertHashIsTrue(replica);
+
+        await using var again = new TreeFixture(replica.Disk);
+        AssertHashIsTrue(again);
+        Assert.Equal(LeafOf(again, 7).Count, again.Counters.RowsRead.Value);
+    }
+
+    [Fact]
+    public async Task A_hash_is_not_saved_if_its_leaf_was_written_to_again()
+    {
+        await using var replica = await HashedAsync();
+        await OverwriteAsync(replica, [7], timestamp: 2);
+        AssertHashIsTrue(replica);
+        var save = new LeafSave(replica.Leaves, [Assert.Single(replica.Leaves.Tracker.Unsaved())]);
+
+        await OverwriteAsync(replica, [7], timestamp: 3);
+        await WriteAsync(replica, save);
+
+        await using var again = new TreeFixture(replica.Disk);
+        AssertHashIsTrue(again);
+    }
+
+    [Fact]
+    public async Task A_full_log_makes_further_leaves_be_read_whole()
+    {
+        await using var replica = await HashedAsync(new MerkleLeavesOptions { LoggedBytesMax = 200 });
+        await OverwriteAsync(replica, Enumerable.Range(0, 200), timestamp: 2);
+
+        Assert.NotEmpty(replica.Leaves.Survey.Unknown(Whole.Lower, Whole.Upper));
+        AssertHashIsTrue(replica);
+    }
+
+    [Fact]
+    public async Task A_row_that_was_swept_after_the_logs_snapshot_is_not_subtracted_twice()
+    {
+        await using var replica = await HashedAsync();
+        await OverwriteAsync(replica, [Enumerable.Range(0, Rows).First(id => LeafOf(replica, id).Leaf != LeafOf(replica, 7).Leaf)], 2);
+
+        await WriteAsync(replica, new Sweep(replica, 7));
+        Assert.True(LeafOf(replica, 7).IsClean);
+        await OverwriteAsync(replica, [7], timestamp: 2);
+
+        AssertHashIsTrue(replica);
+    }
+
+    [Fact]
+    public async Task A_write_that_a_full_disk_refused_changes_no_hash()
+    {
+        await using var replica = await HashedAsync();
+        await OverwriteAsync(replica, Enumerable.Range(0, 20), timestamp: 2);
+        replica.Disk.NoSpace = true;
+        Assert.Equal(WriteResult.Full, await OverwriteAsync(replica, Enumerable.Range(0, 200), timestamp: 3));
+        AssertHashIsTrue(replica);
+
+        replica.Disk.NoSpace = false;
+        await CleanAsync(replica);
+        AssertHashIsTrue(replica);
+    }
+
+    [Fact]
+    public async Task A_node_that_gives_up_the_whole_ring_no_longer_reports_its_rows()
+    {
+        await using var replica = await HashedAsync();
+        await OverwriteAsync(replica, [7], timestamp: 2);
+
+        await WriteAsync(replica, new Change(static batch => batch.DeleteRange(StorageArea.Data, Whole.Lower, Whole.Upper)));
+
+        Assert.True(replica.Hash().IsEmpty);
+    }
+
+    [Fact]
+    public async Task A_plain_overwrite_gives_sweeps_no_reason_to_read_the_leaf_but_a_tombstone_does()
+    {
+        await using var replica = await HashedAsync();
+        await OverwriteAsync(replica, Enumerable.Range(0, 200), timestamp: 2);
+        var tombstone = TestData.Tombstone(5, new(1_000));
+        await WriteAsync(replica, new Change(batch => batch.Merge(StorageArea.Data, Key(7), tombstone)));
+        await CleanAsync(replica);
+
+        var leaf = Assert.Single(replica.Leaves.Survey.Unswept(Whole.Lower, Whole.Upper, long.MaxValue, max: 100));
+        Assert.Equal((RowPurge.OldestPurgeable(tombstone), 1), (leaf.OldestPurgeable, leaf.Tombstones));
+    }
+
+    [Fact]
+    public async Task Inserted_rows_split_leaves_as_a_scan_would()
+    {
+        await using var replica = await HashedAsync();
+        foreach (var some in Enumerable.Range(Rows, 2_000).Chunk(200))
+        {
+            await OverwriteAsync(replica, some, timestamp: 2);
+            await CleanAsync(replica);
+        }
+
+        Assert.Equal(Scan(replica).Contents.Count, Described(replica).Leaves);
+        AssertHashIsTrue(replica);
+    }
+
+    [Fact]
+    public async Task Too_many_leaves_are_joined_without_reading_their_rows()
+    {
+        await using var replica = await HashedAsync(rows: 30_000);
+        await using var small = new TreeFixture(replica.Disk, new MerkleLeavesOptions { LeavesMax = 10 });
+        Assert.InRange(Described(small).Leaves, 80, 160);
+
+        await small.KeepUntilAsync(() => Described(small).Leaves <= 15);
+
+        AssertHashIsTrue(small);
+        Assert.Equal(0, small.Counters.RowsRead.Value);
+        await using var again = new TreeFixture(replica.Disk);
+        Assert.Equal(Described(small), Described(again));
+        AssertHashIsTrue(again);
+    }
+
+    [Fact]
+    public async Task Leaves_whose_first_rows_are_gone_are_joined()
+    {
+        await using var replica = await HashedAsync(rows: 30_000);
+        var gone = Enumerable.Range(0, 27_000).ToList();
+        await WriteAsync(replica, new Change(batch => gone.ForEach(id => batch.Delete(StorageArea.Data, Key(id)))));
+        AssertHashIsTrue(replica);
+        var leaves = Scan(replica).Contents.Count;
+        Assert.True(Described(replica).Leaves > 4 * leaves);
+
+        await replica.KeepUntilAsync(() => Described(replica).Leaves == leaves);
+        AssertHashIsTrue(replica);
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    [InlineData(3)]
+    public async Task Hashes_stay_true_when_writes_sweeps_joins_saves_and_updates_overlap(int seed)
+    {
+        const int Few = 3_000;
+        var random = new Random(seed);
+        await using var replica = await HashedAsync(rows: Few);
+        for (var round = 2; round < 150; round++)
+        {
+            await Task.WhenAll([.. Enumerable.Range(0, 20).Select(_ => StepAsync(replica, random, random.Next(Few + 500), round))]);
+            AssertHashIsTrue(replica);
+            replica.Settle();
+        }
+
+        await using var again = new TreeFixture(replica.Disk);
+        AssertHashIsTrue(again);
+    }
+
+    private static Task StepAsync(TreeFixture replica, Random random, int id, long timestamp)
+    {
+        var (leaves, key) = (replica.Leaves, Key(id));
+        return random.Next(16) switch
+        {
+            0 => WriteAsync(replica, new Change(batch => batch.Delete(StorageArea.Data, key))),
+            1 => WriteAsync(replica, new Change(batch => batch.DeleteRange(StorageArea.Data, key, [.. key, 0]))),
+            2 => WriteAsync(replica, new LeafJoin(leaves, leaves.Survey.From(key, 2).ConvertAll(static view => view.Leaf))),
+            3 or 4 => WriteAsync(replica, new LeafSave(leaves, leaves.Tracker.Unsaved())),
+            5 or 6 => WriteAsync(replica, new Sweep(replica, id)),
+            7 or 8 => replica.Hasher.TryUpdateAsync(() => leaves.TakeDirty(1_000, static _ => true), budget: 500),
+            _ => OverwriteAsync(replica, [id], timestamp),
+        };
+    }
+
+    private static async Task<TreeFixture> HashedAsync(MerkleLeavesOptions? options = null, int rows = Rows)
+    {
+        var replica = new TreeFixture(options: options);
+        replica.Write(Enumerable.Range(0, rows));
+        await CleanAsync(replica);
+        replica.Settle();
+        replica.Settle();
+        return replica;
+    }
+
+    private static TableLeaves Described(TreeFixture replica) => replica.Leaves.Survey.Describe(Table.Value);
+
+    private static LeafView LeafOf(TreeFixture replica, int id) => replica.Leaves.Survey.From(Key(id), 1)[0];
+
+    private static Task CleanAsync(TreeFixture replica) => replica.KeepUntilAsync(() => Described(replica).Dirty == 0);
+
+    private static LeafReading Scan(TreeFixture replica) =>
+        LeafReading.Of(DigestForm.Meaning, replica.Engine, Whole.Lower, Whole.Upper, default, long.MaxValue);
+
+    private static void AssertHashIsTrue(TreeFixture replica)
+    {
+        var scanned = Scan(replica).Contents.Aggregate(LeafSum.Empty, static (sum, content) => sum.Plus(content.Sum));
+        var answered = replica.Hash();
+        Assert.Equal((scanned.Count, scanned.Hash), (answered.Count, answered.Hash));
+    }
+
+    private static Task<WriteResult> OverwriteAsync(TreeFixture replica, IEnumerable<int> ids, long timestamp) => WriteAsync(
+        replica, new Change(batch => ids.ToList().ForEach(id => batch.Merge(StorageArea.Data, Key(id), TestData.Value(timestamp, "new")))));
+
+    private static Task<WriteResult> WriteAsync(TreeFixture replica, AwaitedWrite write)
+    {
+        Assert.True(replica.Writer.TryEnqueue(write));
+        return write.Done;
+    }
+
+    private sealed class Change(Action<StorageBatch> append) : AwaitedWrite
+    {
+        public override int Bytes => 1;
+
+        public override void AppendTo(StorageBatch batch) => append(batch);
+    }
+
+    /// <summary>Removes a row and, like a sweep, supplies its leaf's new hash.</summary>
+    private sealed class Sweep(TreeFixture replica, int id)
+        : OptimisticWrite(replica.Leaves, replica.Leaves.Survey.BasisOf(Key(id), [.. Key(id), 0]))
+    {
+        private readonly Leaf _leaf = LeafOf(replica, id).Leaf;
+
+        public override int Bytes => 1;
+
+        protected override void AppendUnchanged(StorageBatch batch)
+        {
+            var row = new System.Buffers.ArrayBufferWriter<byte>();
+            if (StoredRows.TryGet(replica.Engine, Key(id), row))
+            {
+                var remainder = new LeafRemainder(_leaf);
+                remainder.Replace(Key(id), row.WrittenSpan, []);
+                batch.Delete(StorageArea.Data, Key(id));
+                LeafAfter = remainder.ToLeaf();
+            }
+        }
+    }
+}
