@@ -37,6 +37,8 @@ switch (args.FirstOrDefault())
         return await ConditionalCase.RunAsync(number ?? 5, args[Math.Min(2, args.Length)..]);
     case "sweep":
         return await SweepCase.RunAsync(number ?? 1_200_000);
+    case "anti-entropy":
+        return await AntiEntropyCase.RunAsync(number ?? 2_000_000);
     case "keeper":
         await TreeUpkeepCase.RunAsync(number ?? 2_000_000);
         break;
@@ -93,6 +95,7 @@ switch (args.FirstOrDefault())
         Console.Error.WriteLine(
             "cases: marks [PAIRS], survey, drift [ROWS], drift-one-partition [ROWS], refill [ROWS], join [ROWS], grow [ROWS], scale [ROWS], "
             + "steady [SECONDS], handoff [WRITES], idle [SECONDS], conditional [SECONDS [KIND ...]], sweep [ROWS], keeper [ROWS], "
+            + "anti-entropy [ROWS], "
             + "count [ROWS], memory [ROWS], index [ROWS], size, values, disk [ROWS], day [MINUTES], events [MINUTES], tls [SECONDS], dynamodb [SECONDS], "
             + "test-cluster [CLUSTERS], allocation, client [ROWS], messages, connections, rest, stop, failover, carts, feed [SECONDS], serial [ROWS], overload [SECONDS]");
         return 64;

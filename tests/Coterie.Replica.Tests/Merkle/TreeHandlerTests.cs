@@ -150,7 +150,7 @@ public sealed class TreeHandlerTests : IAsyncDisposable
     public async Task A_leaf_of_unknown_size_is_not_read_to_its_end_for_one_answer()
     {
         _replica.WriteNow(Enumerable.Range(0, 30_000));
-        await using var again = new TreeFixture(_replica.Disk, rehashedMax: 1_000);
+        await using var again = new TreeFixture(_replica.Disk, rehashedMax: 256);
 
         Assert.False(again.Hash().IsKnown);
         Assert.InRange(again.Counters.RowsRead.Value, 0, 10_000);

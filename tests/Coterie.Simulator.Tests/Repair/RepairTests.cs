@@ -24,7 +24,7 @@ public sealed class RepairTests
         AfterPowerLoss.MustHold(4, "rows sent by anti-entropy");
 
     [Fact]
-    public void A_slow_comparison_does_not_delay_those_of_other_tables() => new SlowComparisonRun().MustSucceed(2, requestsMin: 1);
+    public void A_slow_comparison_does_not_delay_those_of_other_tables() => new SlowComparisonRun().MustSucceed(2, requestsMin: 5);
 
     [Fact]
     public void A_dirty_mark_that_is_not_durable_is_found() =>

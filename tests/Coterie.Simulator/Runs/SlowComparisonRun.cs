@@ -36,11 +36,11 @@ public sealed record SlowComparisonRun : ClusterRun
         for (var turn = 0; turn < 6; turn++)
         {
             clients.Insist($"INSERT INTO sim.small (k) VALUES ({turn})", All, HealLimit);
+            report.Succeeded++;
             cluster.Simulation.RunFor(Interval);
         }
 
         var (large, small) = (OldestComparison(cluster, "large"), OldestComparison(cluster, "small"));
-        report.Succeeded++;
         report.Wrong = large < 5 * Interval ? $"the large table was compared {large} ago, so the run has tested nothing"
             : small > 1.5 * Interval ? $"the small table was last compared {small} ago"
             : null;
