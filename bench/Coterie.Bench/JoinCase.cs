@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using System.Globalization;
-using Coterie.Model.Consistency;
 
 namespace Coterie.Bench;
 
@@ -11,16 +10,14 @@ internal static class JoinCase
 
     public static async Task RunAsync(int rows)
     {
-        await using var cluster = await BenchCluster.StartAsync();
-        await cluster.CreateTableAsync(onePartition: false);
-        await cluster.WriteAsync(0, rows, onePartition: false, ConsistencyLevel.All);
-        await cluster.SettleAsync();
+        await using var cluster = await LargeTable.StartAsync(rows);
         await using var clients = await BenchClients.StartAsync(cluster.Servers);
-        clients.Begin(Clients, (asking, number) => asking.AskAsync($"SELECT v FROM k.t WHERE id = {number * 7919 % rows}"));
-        clients.Begin(Clients, (asking, number) => asking.AskAsync($"INSERT INTO k.t (id, v) VALUES ({number * 7919 % rows}, 'as it is')"));
+        clients.Begin(Clients, (asking, number) => asking.AskAsync($"SELECT value FROM {LargeTable.Name} WHERE id = {number * 7919 % rows}"));
+        clients.Begin(Clients, (asking, number) =>
+            asking.AskAsync($"INSERT INTO {LargeTable.Name} (id, value) VALUES ({number * 7919 % rows}, 0x01)"));
         await Task.Delay(TimeSpan.FromSeconds(10));
         clients.TakeTimes();
-        await Task.Delay(TimeSpan.FromSeconds(20));
+        await Task.Delay(TimeSpan.FromSeconds(10));
         var before = clients.TakeTimes();
         var node = await cluster.JoinAsync();
         var during = clients.TakeTimes();

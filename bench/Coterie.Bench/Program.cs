@@ -17,10 +17,16 @@ switch (args.FirstOrDefault())
         await DriftCase.RunAsync(number ?? 1_000_000, onePartition: true);
         break;
     case "refill":
-        await RefillCase.RunAsync(number ?? 1_000_000);
+        await RefillCase.RunAsync(number ?? 2_000_000);
         break;
     case "join":
-        await JoinCase.RunAsync(number ?? 1_000_000);
+        await JoinCase.RunAsync(number ?? 2_000_000);
+        break;
+    case "restore":
+        await RestoreCase.RunAsync(number ?? 2_000_000);
+        break;
+    case "ingest":
+        await IngestCase.RunAsync(number ?? 3_000_000);
         break;
     case "grow":
         await GrowCase.RunAsync(number ?? 100_000);
@@ -93,7 +99,8 @@ switch (args.FirstOrDefault())
         return await OverloadCase.RunAsync(number ?? 300);
     default:
         Console.Error.WriteLine(
-            "cases: marks [PAIRS], survey, drift [ROWS], drift-one-partition [ROWS], refill [ROWS], join [ROWS], grow [ROWS], scale [ROWS], "
+            "cases: marks [PAIRS], survey, drift [ROWS], drift-one-partition [ROWS], refill [ROWS], join [ROWS], grow [ROWS], "
+            + "restore [ROWS], ingest [ROWS], scale [ROWS], "
             + "steady [SECONDS], handoff [WRITES], idle [SECONDS], conditional [SECONDS [KIND ...]], sweep [ROWS], keeper [ROWS], "
             + "anti-entropy [ROWS], "
             + "count [ROWS], memory [ROWS], index [ROWS], size, values, disk [ROWS], day [MINUTES], events [MINUTES], tls [SECONDS], dynamodb [SECONDS], "

@@ -1,29 +1,33 @@
 using System.Diagnostics;
 using System.Globalization;
-using Coterie.Model.Consistency;
 
 namespace Coterie.Bench;
 
-/// <summary>Deletes the data directory of one of three nodes, and compares that node's time to recover its rows with the time it took to write them.</summary>
+/// <summary>Deletes the data directory of one of three nodes, and measures that node's time to recover its rows.</summary>
 internal static class RefillCase
 {
+    private const string Received = "coterie_tree_rows_repaired_total";
+
+    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(200);
+
     public static async Task RunAsync(int rows)
     {
-        await using var cluster = await BenchCluster.StartAsync("--Hints:Window=0s");
-        await cluster.CreateTableAsync(onePartition: false);
-        var written = await cluster.WriteAsync(0, rows, onePartition: false, ConsistencyLevel.All);
-        await cluster.SettleAsync();
+        await using var cluster = await LargeTable.StartAsync(rows, "--Hints:Window=0s");
         await cluster.KillAsync(2);
         Directory.Delete(cluster.Node(2).DataDirectory, recursive: true);
         await cluster.StartNodeAsync(2, "--Hints:Window=0s");
-        var watch = Stopwatch.StartNew();
-        while (await cluster.MetricAsync("coterie_replica_incomplete_groups") > 0)
-        {
-            await Task.Delay(100);
-        }
+        var (watch, cpu) = (Stopwatch.StartNew(), cluster.CpuSeconds());
+        await ReportAsync("the first rows arrive", async () => await cluster.MetricAsync(Received, 2) > 0);
+        await ReportAsync($"{rows} have arrived", async () => await cluster.MetricAsync(Received, 2) >= rows);
+        await ReportAsync("the node is complete", async () => await cluster.MetricAsync("coterie_replica_incomplete_groups", 2) == 0);
+        var (sent, read) = (await cluster.MetricAsync(Received) / rows, await cluster.MetricAsync("coterie_tree_rows_read_total") / rows);
+        Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"each row was sent {sent:F2} times, and read {read:F2} times"));
 
-        watch.Stop();
-        Console.WriteLine(string.Create(CultureInfo.InvariantCulture,
-            $"{rows} rows: written in {written.TotalSeconds:F1} s, refilled in {watch.Elapsed.TotalSeconds:F1} s: {written / watch.Elapsed:F2} times the speed of writing"));
+        async Task ReportAsync(string step, Func<Task<bool>> isReached)
+        {
+            await Polling.UntilAsync(step, Pause, isReached);
+            Console.WriteLine(string.Create(CultureInfo.InvariantCulture,
+                $"{step} after {watch.Elapsed.TotalSeconds:F1} s, and {cluster.CpuSeconds() - cpu:F1} s of CPU time"));
+        }
     }
 }

@@ -127,6 +127,10 @@ public enum Verb : byte
     [Message(ConnectionClass.Bulk)]
     TreeMarks = 52,
 
+    /// <summary>Stores a backup's rows of many partitions, on the terms of <see cref="Mutate"/>. Since format level 10.</summary>
+    [Message(ConnectionClass.Bulk, IsPlaced = true)]
+    RestoreRows = 54,
+
     /// <summary>Carries Raft messages. Acknowledged at once; Raft's own responses are sent as separate messages of this verb.</summary>
     Raft = 60,
 

@@ -22,7 +22,6 @@ internal sealed class BackupRoutes : IAsyncDisposable
     private readonly PartJobs _parts;
     private readonly CoterieNode _node;
     private readonly PeerAdminProxy _peers;
-    private readonly string _datacenter;
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
 
@@ -30,7 +29,6 @@ internal sealed class BackupRoutes : IAsyncDisposable
     {
         _node = node;
         _peers = peers;
-        _datacenter = datacenter;
         _time = time;
         _logger = logger;
         _parts = new PartJobs(node, engine, datacenter, time, _stopping.Token);
@@ -77,7 +75,7 @@ internal sealed class BackupRoutes : IAsyncDisposable
             return AdminAnswer.Text(400, "not a request to restore: expected a JSON object with a directory (from) and tables");
         }
 
-        var run = new RestoreRun(request, _node, _datacenter, _time, _logger);
+        var run = new RestoreRun(request, _node, _time, _logger);
         return Begin(() => Json(run.Progress, BackupJson.Default.RestoreProgress), run.RunAsync);
     }
 

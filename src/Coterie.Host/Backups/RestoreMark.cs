@@ -1,5 +1,7 @@
+using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
+using Coterie.Model.Formats;
 using Coterie.Model.Metadata;
 using Coterie.Model.Schema;
 
@@ -12,16 +14,32 @@ internal sealed record RestoreMark(string Backup, string? Replaces)
 {
     private const string Before = "being restored from the backup ";
     private const string Between = " to replace ";
+    private const string BeforePosition = "; storage ";
+    private const string BeforeToken = " is complete up to token ";
     private const int RunBytes = 6;
 
     /// <summary>The UUID version for custom, application-defined layouts.</summary>
     private const int IdVersion = 8;
 
+    /// <summary>The first format level at which a marker may end with a position.</summary>
+    public static FormatLevel PositionSince { get; } = new(10);
+
     public string Comment => Replaces is null ? Before + Backup : Before + Backup + Between + Replaces;
+
+    public string CommentAt(StorageId storage, Token done) =>
+        string.Create(CultureInfo.InvariantCulture, $"{Comment}{BeforePosition}{storage.Value}{BeforeToken}{done.Value}");
+
+    /// <summary>The token up to which a marked table has all its rows. A position from before a TRUNCATE does not count.</summary>
+    public static Token DoneOf(TableSchema table) =>
+        table.Options.Comment.Split($"{BeforePosition}{table.StorageId.Value}{BeforeToken}") is [_, var token]
+        && long.TryParse(token, CultureInfo.InvariantCulture, out var done)
+            ? new Token(done)
+            : Token.Minimum;
 
     /// <summary>Returns the table's marker, or null if it has none.</summary>
     public static RestoreMark? Of(TableSchema table) =>
-        table.Options.Comment.StartsWith(Before, StringComparison.Ordinal) && table.Options.Comment[Before.Length..].Split(Between, 2) is var words
+        table.Options.Comment.StartsWith(Before, StringComparison.Ordinal)
+        && table.Options.Comment[Before.Length..].Split(BeforePosition)[0].Split(Between, 2) is var words
             ? new RestoreMark(words[0], words.ElementAtOrDefault(1))
             : null;
 

@@ -15,7 +15,7 @@ namespace Coterie.Host.Backups;
 /// Restores tables from a backup into this node's cluster, of any size: merges the rows of all replicas as a read would, and writes the
 /// live data to new tables. In the old tables, newer tombstones would shadow the restored rows.
 /// </summary>
-internal sealed class RestoreRun(RestoreRequest request, CoterieNode node, string datacenter, TimeProvider time, ILogger logger)
+internal sealed class RestoreRun(RestoreRequest request, CoterieNode node, TimeProvider time, ILogger logger)
 {
     /// <summary>Larger rows are split into several mutations.</summary>
     private const int RowBytesMax = 1024 * 1024;
@@ -93,7 +93,8 @@ internal sealed class RestoreRun(RestoreRequest request, CoterieNode node, strin
             }
 
             var schema = new RestoredSchema(changer, () => node.Metadata, plan.Metadata, time, Note);
-            await steps.RunAsync(schema, (place, created) => FillAsync(place, steps, created, stores, cancellationToken), Finish, cancellationToken);
+            await steps.RunAsync(
+                schema, (place, created) => FillAsync(place, steps, schema, created, stores, cancellationToken), Finish, cancellationToken);
         }
         finally
         {
@@ -116,17 +117,38 @@ internal sealed class RestoreRun(RestoreRequest request, CoterieNode node, strin
         }
     }
 
-    private async Task FillAsync(int place, RestoreSteps steps, TableSchema created, Dictionary<NodeId, ClosedStore> stores, CancellationToken cancellationToken)
+    private async Task FillAsync(
+        int place, RestoreSteps steps, RestoredSchema schema, TableSchema created, Dictionary<NodeId, ClosedStore> stores,
+        CancellationToken cancellationToken)
     {
         var table = steps.Left[place].Table.Schema;
         var keyspace = node.Metadata.Keyspaces[table.Keyspace];
-        using var rows = new MergedRows([.. steps.Plan.SourcesOf(table).Select(source => new StoredRows(stores[source.Node], table.StorageId, source.Ranges))]);
+        var done = RestoreMark.DoneOf(created);
+        if (done != Token.Minimum)
+        {
+            Note($"{steps.Left[place].Table.FullName} continues at {(int)(100 * FractionOf(done))} %; earlier rows are not counted again");
+        }
+
+        using var rows = new MergedRows([
+            .. from source in steps.Plan.SourcesOf(table)
+               let left = source.Ranges
+                   .Where(range => range.End.Value > done.Value)
+                   .Select(range => (range.After.Value > done.Value ? range.After : done, range.End))
+               select new StoredRows(stores[source.Node], table.StorageId, left)]);
         var now = new CreationTime(time.GetUtcNow().ToUnixTimeMilliseconds());
         var content = RowContent.Of(table, created, Counted(table), keyspace.IsLeaderBased ? now : null);
         var living = new LiveRowMutations(
             rows, content, created.StorageId, now, keyspace.IsLeaderBased ? LeaderRowBytesMax : RowBytesMax);
-        var writer = new RestoreWriter(node, datacenter, keyspace, created, time, written => Advance(place, written));
-        await writer.WriteAsync(living.Next, cancellationToken);
+        var checkpoints = new RestoreCheckpoints(time);
+        await new RestoreWriter(node, keyspace, created, time).WriteAsync(living.Next, WrittenAsync, cancellationToken);
+
+        Task WrittenAsync(RestorePage page)
+        {
+            Advance(place, page);
+            return checkpoints.Pass(page.Last) is { } token
+                ? schema.MarkAsync(steps.Left[place], created.StorageId, token, cancellationToken)
+                : Task.CompletedTask;
+        }
     }
 
     private void Note(string note)
@@ -145,15 +167,17 @@ internal sealed class RestoreRun(RestoreRequest request, CoterieNode node, strin
         }
     }
 
-    private void Advance(int place, RestoredRows written)
+    private void Advance(int place, RestorePage written)
     {
-        var fraction = (written.Token.Value - (double)long.MinValue) / Math.ScaleB(1, 64);
+        var fraction = FractionOf(written.Last);
         using (_lock.Enter())
         {
             var table = _tables[place];
             _tables[place] = table with { Rows = table.Rows + written.Rows, Fraction = Math.Max(table.Fraction, fraction) };
         }
     }
+
+    private static double FractionOf(Token token) => (token.Value - (double)long.MinValue) / Math.ScaleB(1, 64);
 
     private CountingId Counted(TableSchema table) => new(new Guid(SHA256.HashData(Encoding.UTF8.GetBytes($"{_backup} {table.Id}")).AsSpan(0, 16)));
 }

@@ -1,79 +1,114 @@
 using System.Buffers;
-using System.Threading.Channels;
 using Coterie.Cluster.Ring;
+using Coterie.Cluster.Transport;
 using Coterie.Coordinator;
 using Coterie.Coordinator.Writes;
 using Coterie.Model.Consistency;
-using Coterie.Model.Metadata;
+using Coterie.Model.Formats;
 using Coterie.Model.Mutations;
+using Coterie.Model.Pooling;
 using Coterie.Model.Schema;
 using Coterie.Model.Time;
 using Coterie.Node;
 
 namespace Coterie.Host.Backups;
 
-/// <summary>Writes restored rows concurrently through the normal write path. Writes wait for all replicas, so that no repair is needed afterwards. If a replica
-/// is down, a majority suffices, and that replica catches up automatically when it returns.</summary>
+/// <summary>
+/// Writes restored rows to all their replicas, a page in one message, so that no repair is needed afterwards. If a replica does not take
+/// a page, or the keyspace is leader-based, its mutations take the normal write path, where a majority suffices while a replica is down.
+/// </summary>
 /// <remarks>Failed writes are retried, which is safe because writing a row is idempotent.</remarks>
-/// <param name="written">Called after each written mutation, to report the row count and approximate token progress.</param>
-internal sealed class RestoreWriter(CoterieNode node, string datacenter, KeyspaceSchema keyspace, TableSchema table, TimeProvider time, Action<RestoredRows> written)
+internal sealed class RestoreWriter(CoterieNode node, KeyspaceSchema keyspace, TableSchema table, TimeProvider time)
 {
-    private const int AtOnce = 256;
-    private const int WaitingMax = 1_024;
+    private const int PagesAtOnce = 4;
+    private const int MutationsOfPageAtOnce = 64;
 
+    private static readonly FormatLevel PagesSince = new(10);
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
 
     /// <summary>How long to retry a write. A cluster that rejects writes for this long needs an operator.</summary>
     private static readonly TimeSpan TimeoutMax = TimeSpan.FromMinutes(2);
 
-    private ReplicaMap? _map;
-    private ClusterMetadata? _mapped;
+    private ReplicaMap Map => node.Maps?.For(keyspace.Name) ?? throw new BackupException($"{keyspace.Name} was dropped in the meantime");
 
     /// <summary>Completes when all rows are written.</summary>
+    /// <param name="written">Called for each page, once it and all earlier pages are written.</param>
     /// <exception cref="BackupException">The cluster did not accept the rows.</exception>
-    public async Task WriteAsync(Func<RestoredRows?> next, CancellationToken cancellationToken)
+    public async Task WriteAsync(Func<RestoredRows?> next, Func<RestorePage, Task> written, CancellationToken cancellationToken)
     {
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        var waiting = Channel.CreateBounded<RestoredRows>(new BoundedChannelOptions(WaitingMax) { SingleWriter = true });
-        var writers = Enumerable.Range(0, AtOnce).Select(_ => WriteAsync(waiting.Reader, ended)).ToList();
+        var writing = new Queue<Task<RestorePage>>();
         try
         {
-            while (next() is { } rows)
+            foreach (var page in Pages(next))
             {
-                await waiting.Writer.WriteAsync(rows, ended.Token);
+                writing.Enqueue(WriteAsync(page, ended.Token));
+                await WaitAsync(left: PagesAtOnce - 1);
             }
-        }
-        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
-        {
-            // A writer has failed; awaiting it below throws its error.
+
+            await WaitAsync(left: 0);
         }
         finally
         {
-            waiting.Writer.Complete();
+            await ended.CancelAsync();
+            await ((Task)Task.WhenAll(writing)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
-        await Task.WhenAll(writers);
-    }
-
-    private async Task WriteAsync(ChannelReader<RestoredRows> waiting, CancellationTokenSource ended)
-    {
-        try
+        async Task WaitAsync(int left)
         {
-            await foreach (var rows in waiting.ReadAllAsync(ended.Token))
+            while (writing.Count > left)
             {
-                await WriteAsync(rows, ended.Token);
-                written(rows);
+                await written(await writing.Dequeue());
             }
         }
-        catch (BackupException)
+    }
+
+    private IEnumerable<RestorePage> Pages(Func<RestoredRows?> next)
+    {
+        for (var rows = next(); rows is not null;)
         {
-            await ended.CancelAsync();
-            throw;
+            // Read the epoch first. If it is older than the map, replicas refuse the page; a newer one would hide an outdated map.
+            var epoch = node.Metadata.Epoch;
+            var map = Map;
+            var page = new RestorePage(map.LookupForWrite(rows.Token), epoch);
+            for (; rows is not null && !page.IsFull && map.LookupForWrite(rows.Token) == page.Replicas; rows = next())
+            {
+                page.Add(rows);
+            }
+
+            yield return page;
         }
     }
 
-    private async Task WriteAsync(RestoredRows rows, CancellationToken cancellationToken)
+    private async Task<RestorePage> WriteAsync(RestorePage page, CancellationToken cancellationToken)
+    {
+        if (!await TrySendAsync(page, cancellationToken))
+        {
+            var options = new ParallelOptions { MaxDegreeOfParallelism = MutationsOfPageAtOnce, CancellationToken = cancellationToken };
+            await Parallel.ForEachAsync(page.Mutations, options, WriteAsync);
+        }
+
+        return page;
+    }
+
+    /// <returns>Whether all replicas have stored the page.</returns>
+    private async Task<bool> TrySendAsync(RestorePage page, CancellationToken cancellationToken)
+    {
+        var body = new PooledBuffer();
+        if (node.Metadata.FormatLevel < PagesSince || !CanWaitForAll(page.Replicas) || node.Messenger is not { } messenger
+            || !page.TryWrite(table.StorageId, new CreationTime(time.GetUtcNow().ToUnixTimeMilliseconds()), body))
+        {
+            return false;
+        }
+
+        var replies = await Task.WhenAll(page.Replicas.Nodes.Select(
+            replica => messenger.AskAsync(replica, Verb.RestoreRows, body.Span, Timeout, page.Placed, cancellationToken)));
+        body.Release();
+        return replies.Length > 0 && replies.All(static reply => reply.Status == ReplyStatus.Ok);
+    }
+
+    private async ValueTask WriteAsync(RestoredRows rows, CancellationToken cancellationToken)
     {
         var began = time.GetTimestamp();
         var mutation = rows.Mutation;
@@ -107,24 +142,16 @@ internal sealed class RestoreWriter(CoterieNode node, string datacenter, Keyspac
     /// <summary>Returns how many replicas must acknowledge: all if the keyspace is leaderless and all are alive, otherwise a majority.</summary>
     private ReplicaRequirement RequirementOf(RestoredRows rows)
     {
-        var replicas = MapOf(node.Metadata).Lookup(rows.Token);
-        var areAllHealthy = !keyspace.IsLeaderBased && node.Liveness is { } liveness && replicas.Nodes.All(liveness.IsHealthy);
+        var replicas = Map.Lookup(rows.Token);
+        var areAllHealthy = CanWaitForAll(replicas);
         return new ReplicaRequirement(RequirementScope.Anywhere, areAllHealthy ? replicas.Count : ReplicaCounts.Majority(replicas.Count))
         {
             Share = areAllHealthy ? ReplicaShare.All : ReplicaShare.Majority,
         };
     }
 
-    private ReplicaMap MapOf(ClusterMetadata metadata)
-    {
-        if (!ReferenceEquals(_mapped, metadata) || _map is null)
-        {
-            _map = ReplicaMap.Create(metadata, metadata.Keyspaces[keyspace.Name], datacenter);
-            _mapped = metadata;
-        }
-
-        return _map;
-    }
+    private bool CanWaitForAll(ReplicaSet replicas) =>
+        !keyspace.IsLeaderBased && node.Liveness is { } liveness && replicas.Nodes.All(liveness.IsHealthy);
 
     /// <summary>Copies the mutation with the current creation time, so that replicas do not reject it as too old.</summary>
     private byte[] CreatedNow(ReadOnlyMemory<byte> mutation)

@@ -61,10 +61,30 @@ internal sealed class RestoredSchema(
 
         if (CanMark)
         {
-            var unmark = new SetTableOptions(new TableOptions { Comment = comment }, GivenOptions.Comment);
-            await ChangeAsync(new AlterTable(table.Keyspace, name, IfExists: false, unmark), cancellationToken);
+            await ChangeAsync(SetComment(table.Keyspace, name, comment), cancellationToken);
         }
     }
+
+    /// <summary>Records that the step's table has all rows up to the token. If the schema cannot be changed now, the rows go on.</summary>
+    /// <exception cref="BackupException">The table was dropped.</exception>
+    public async Task MarkAsync(RestoreStep step, StorageId storage, Token done, CancellationToken cancellationToken)
+    {
+        var table = Current(step);
+        try
+        {
+            if (metadata().FormatLevel >= RestoreMark.PositionSince && RestoreMark.IsFilling(table))
+            {
+                await changer.ChangeAsync(SetComment(table.Keyspace, table.Name, step.Mark.CommentAt(storage, done)), cancellationToken);
+            }
+        }
+        catch (MetadataUnavailableException)
+        {
+            // The earlier position stays valid.
+        }
+    }
+
+    private static AlterTable SetComment(string keyspace, string table, string comment) =>
+        new(keyspace, table, IfExists: false, new SetTableOptions(new TableOptions { Comment = comment }, GivenOptions.Comment));
 
     /// <summary>Starts the table's feed or stream again. A refusal is only reported, so that the rows can still be restored.</summary>
     private async Task StartHistoryAsync(RestoreStep step, CancellationToken cancellationToken)

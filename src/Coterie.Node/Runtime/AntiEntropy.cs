@@ -36,7 +36,8 @@ internal sealed class AntiEntropy : IAsyncDisposable
         Sweeps = new Sweeps(_sweep, node.Time, node.CreateLogger<Sweeps>());
         var exchanges = new ExchangeHandler(horizons, Sweeps, tables, counters, node.CreateLogger<ExchangeHandler>());
         messenger.Register(exchanges, Verb.TreeBegin, Verb.TreeBarrier, Verb.TreeEnd);
-        messenger.Register(new MerkleRepairHandler(node.Writer, tables, horizons.Index, counters, node.CreateLogger<MerkleRepairHandler>()), Verb.TreeRepair);
+        var repairs = new MerkleRepairHandler(node.Writer, tables, horizons.Index, counters, node.CreateLogger<MerkleRepairHandler>());
+        messenger.Register(repairs, Verb.TreeRepair, Verb.RestoreRows);
         messenger.Register(new TableMarksHandler(node.Leaves), Verb.TreeMarks);
         _builder = new MerkleTreeBuilder(
             node.Engine, node.Writer, node.Leaves, _hasher, tables, horizons, node.Time, node.Options.Trees, counters,

@@ -52,7 +52,7 @@ internal readonly record struct FetchedRows(ReadOnlyMemory<byte> Entries, int Ro
         var said = reader.ReadInt64();
         var entries = body.AsMemory(reader.Position);
         var rows = 0;
-        byte[] last = [];
+        scoped ReadOnlySpan<byte> last = [];
         while (EntryList.TryRead(ref reader, out var key, out _))
         {
             if (key.SequenceCompareTo(range.Lower) < 0 || key.SequenceCompareTo(range.Upper) >= 0 || (rows > 0 && key.SequenceCompareTo(last) <= 0))
@@ -60,7 +60,7 @@ internal readonly record struct FetchedRows(ReadOnlyMemory<byte> Entries, int Ro
                 throw new MalformedDataException("rows out of order, or outside of the range asked for");
             }
 
-            last = key.ToArray();
+            last = key;
             rows++;
         }
 

@@ -1,3 +1,4 @@
+using System.Buffers;
 using Coterie.Cluster.Transport;
 using Coterie.Model.Deletes;
 using Coterie.Model.Keys;
@@ -14,8 +15,8 @@ using Microsoft.Extensions.Logging;
 namespace Coterie.Replica.Merkle;
 
 /// <summary>
-/// Applies repair entries from another replica that this one is missing. A request is fully validated, stored as one write, and answered
-/// when it is durable.
+/// Stores rows that this replica is missing, from another replica or from a backup. A request is fully validated, stored as one write,
+/// and answered when it is durable.
 /// </summary>
 public sealed class MerkleRepairHandler(
     IStorageWriter writer, LiveTables tables, HorizonIndex horizons, MerkleCounters counters, ILogger<MerkleRepairHandler> logger) : IRequestHandler
@@ -28,7 +29,9 @@ public sealed class MerkleRepairHandler(
         try
         {
             var reader = new ByteReader(request.Body);
-            var source = new RepairSource(new CreationTime(reader.ReadInt64()), reader.ReadInt64(), request.Epoch);
+            RowSource source = request.Verb == Verb.RestoreRows
+                ? new FromBackup(new CreationTime(reader.ReadInt64()), request.Epoch)
+                : new FromReplica(new CreationTime(reader.ReadInt64()), reader.ReadInt64(), request.Epoch);
             var table = new StorageId(reader.ReadUInt32());
             if (!tables.Keeps(table))
             {
@@ -36,14 +39,7 @@ public sealed class MerkleRepairHandler(
                 return;
             }
 
-            if (Validated(request, table, source, ref reader) is not { } validated)
-            {
-                _counters.RepairsRefused.Increment();
-                request.Reply.Send(ReplyStatus.Failed, []);
-                return;
-            }
-
-            write = validated;
+            write = Validated(request, table, source, ref reader);
         }
         catch (MalformedDataException exception)
         {
@@ -59,8 +55,8 @@ public sealed class MerkleRepairHandler(
         }
     }
 
-    /// <summary>Validates the entries and builds their write. Returns null if the source's horizon or incarnation is out of date for any entry.</summary>
-    private TreeRepairWrite? Validated(in Request request, StorageId table, RepairSource source, ref ByteReader reader)
+    /// <exception cref="MalformedDataException">An entry is invalid.</exception>
+    private TreeRepairWrite Validated(in Request request, StorageId table, RowSource source, ref ByteReader reader)
     {
         var partitionKey = new PooledBuffer();
         var entries = reader.Position;
@@ -75,11 +71,6 @@ public sealed class MerkleRepairHandler(
                 throw new MalformedDataException("an entry of another table, or with a token that is not its key's");
             }
 
-            if (Refuses(table, source, key))
-            {
-                return null;
-            }
-
             Model.Mutations.MutationReader.ValidateEntryKey(key[entryKeyAt..]);
             RowMerge.ValidateStored(row);
             oldest = Math.Min(oldest, RowPurge.OldestPurgeable(row));
@@ -87,18 +78,40 @@ public sealed class MerkleRepairHandler(
         }
 
         partitionKey.Release();
-        return new TreeRepairWrite(this, table, source, request.Body[entries..].ToArray(), count, oldest, request.Reply);
+        var body = new PooledBuffer();
+        body.Write(request.Body[entries..]);
+        return new TreeRepairWrite(this, table, source, body, count, oldest, request.Reply);
     }
 
-    private bool Refuses(StorageId table, in RepairSource source, ReadOnlySpan<byte> key) =>
-        horizons.WasResetSince(source.Epoch) || horizons.RefusesRepair(table, DataKey.TokenOf(key), source.Horizon, source.Incarnation);
+    /// <summary>Whether the source is out of date for any entry. A backup's rows are refused whenever a mutation would be.</summary>
+    private bool Refuses(StorageId table, RowSource source, ReadOnlySpan<byte> entries)
+    {
+        var isRefused = source is FromBackup backup
+            ? !tables.Contains(table) || source.Epoch < tables.LeastPlaced || horizons.RefusesMutation(table, backup.Created)
+            : horizons.WasResetSince(source.Epoch);
+        var reader = new ByteReader(entries);
+        while (!isRefused && EntryList.TryRead(ref reader, out var key, out _))
+        {
+            isRefused = source is FromReplica replica
+                ? horizons.RefusesRepair(table, DataKey.TokenOf(key), replica.Horizon, replica.Incarnation)
+                : !horizons.Keeps(table, DataKey.TokenOf(key));
+        }
+
+        return isRefused;
+    }
+
+    private abstract record RowSource(Epoch Epoch);
 
     /// <param name="Horizon">The horizon under which the rows were read.</param>
     /// <param name="Incarnation">This node's incarnation, as known to the exchange.</param>
-    private readonly record struct RepairSource(CreationTime Horizon, long Incarnation, Epoch Epoch);
+    private sealed record FromReplica(CreationTime Horizon, long Incarnation, Epoch Epoch) : RowSource(Epoch);
+
+    /// <param name="Created">When the request was made.</param>
+    private sealed record FromBackup(CreationTime Created, Epoch Epoch) : RowSource(Epoch);
 
     private sealed class TreeRepairWrite(
-        MerkleRepairHandler owner, StorageId table, RepairSource source, byte[] entries, int count, long oldest, ReplyTo reply) : IPendingWrite
+        MerkleRepairHandler owner, StorageId table, RowSource source, PooledBuffer entries, int count, long oldest, ReplyTo reply)
+        : IPendingWrite
     {
         private bool _isRefused;
 
@@ -106,20 +119,15 @@ public sealed class MerkleRepairHandler(
 
         public void AppendTo(StorageBatch batch)
         {
-            // Check again on the writer loop. If a sweep began while this write was queued, the write must precede the sweep or be refused.
-            var reader = new ByteReader(entries);
-            while (!_isRefused && EntryList.TryRead(ref reader, out var key, out _))
-            {
-                _isRefused = owner.Refuses(table, source, key);
-            }
-
+            // Check on the writer loop. If a sweep began while this write was queued, the write must precede the sweep or be refused.
+            _isRefused = owner.Refuses(table, source, entries.Span);
             if (_isRefused)
             {
                 return;
             }
 
             batch.NoteCreated(oldest);
-            reader = new ByteReader(entries);
+            var reader = new ByteReader(entries.Span);
             while (EntryList.TryRead(ref reader, out var key, out var row))
             {
                 batch.MergeSettled(StorageArea.Data, key, row);
@@ -131,9 +139,7 @@ public sealed class MerkleRepairHandler(
         /// and is never compared or sent, so repair must set it, or deleted rows would reappear.</summary>
         private static void MarkRanges(StorageBatch batch, ReadOnlySpan<byte> key)
         {
-            var partitionKey = new PooledBuffer();
-            var entryKeyAt = DataKey.Read(key, out _, out _, partitionKey);
-            partitionKey.Release();
+            var entryKeyAt = DataKey.PartitionLengthOf(key);
             if (key[entryKeyAt] == (byte)EntryKind.RangeTombstone)
             {
                 batch.MergeSettled(StorageArea.Data, [.. key[..entryKeyAt], .. EntryKey.Header], RowWriter.HeaderWithRanges);
@@ -142,11 +148,12 @@ public sealed class MerkleRepairHandler(
 
         public void Completed(WriteResult result)
         {
+            entries.Release();
             if (_isRefused)
             {
                 owner._counters.RepairsRefused.Increment();
             }
-            else if (result == WriteResult.Durable)
+            else if (result == WriteResult.Durable && source is FromReplica)
             {
                 owner._counters.RowsRepaired.Add(count);
             }

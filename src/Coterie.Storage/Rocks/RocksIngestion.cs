@@ -13,7 +13,6 @@ internal sealed unsafe class RocksIngestion(nint db, nint family, nint familyOpt
     {
         var (name, options) = (Marshal.StringToCoTaskMemUTF8(path), rocksdb_ingestexternalfileoptions_create());
         rocksdb_ingestexternalfileoptions_set_link_files(options, 1);
-        rocksdb_ingestexternalfileoptions_set_allow_blocking_flush(options, 0);
         byte* error = null;
         rocksdb_ingest_external_file_cf(db, family, &name, 1, options, &error);
         rocksdb_ingestexternalfileoptions_destroy(options);

@@ -206,9 +206,6 @@ internal static unsafe partial class RocksNative
     internal static partial void rocksdb_ingestexternalfileoptions_set_link_files(nint options, byte value);
 
     [LibraryImport(Library)]
-    internal static partial void rocksdb_ingestexternalfileoptions_set_allow_blocking_flush(nint options, byte value);
-
-    [LibraryImport(Library)]
     internal static partial void rocksdb_ingest_external_file_cf(nint db, nint family, nint* files, nuint count, nint options, byte** error);
 
     // Reads.

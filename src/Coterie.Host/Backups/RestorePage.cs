@@ -1,0 +1,67 @@
+using System.Buffers;
+using Coterie.Cluster.Ring;
+using Coterie.Model.Keys;
+using Coterie.Model.Messages;
+using Coterie.Model.Mutations;
+using Coterie.Model.Pooling;
+using Coterie.Model.Time;
+using Coterie.Model.Wire;
+
+namespace Coterie.Host.Backups;
+
+/// <summary>Consecutive restored rows that have the same replicas, and fit one message.</summary>
+/// <param name="placed">The epoch by which the replicas were chosen.</param>
+internal sealed class RestorePage(ReplicaSet replicas, Epoch placed)
+{
+    /// <summary>Clients' writes wait while a replica stores a page, so pages are small.</summary>
+    private const int BytesMax = 256 * 1024;
+
+    private readonly List<RestoredRows> _mutations = [];
+    private int _bytes;
+
+    public ReplicaSet Replicas => replicas;
+
+    public Epoch Placed => placed;
+
+    public IReadOnlyList<RestoredRows> Mutations => _mutations;
+
+    public bool IsFull => _bytes >= BytesMax;
+
+    public int Rows { get; private set; }
+
+    /// <summary>The token of the last partition, which may continue on the next page.</summary>
+    public Token Last => _mutations[^1].Token;
+
+    public void Add(RestoredRows rows)
+    {
+        _mutations.Add(rows);
+        _bytes += rows.Mutation.Length;
+        Rows += rows.Rows;
+    }
+
+    /// <summary>Writes the body of a <see cref="Cluster.Transport.Verb.RestoreRows"/> request.</summary>
+    /// <returns>False if it is too large, because it repeats a long partition key for each row.</returns>
+    public bool TryWrite(StorageId table, CreationTime now, PooledBuffer body)
+    {
+        body.WriteInt64(now.Milliseconds);
+        body.WriteUInt32(table.Value);
+        var key = new PooledBuffer();
+        foreach (var rows in _mutations)
+        {
+            var reader = new MutationReader(rows.Mutation.Span);
+            key.Clear();
+            DataKey.WritePartition(table, reader.Token, reader.PartitionKey, key);
+            for (var prefix = key.Length; reader.MoveNext(); key.Truncate(prefix))
+            {
+                key.Write(reader.EntryKey);
+                EntryList.Write(body, key.Span, reader.Row);
+                if (body.Length > Limits.TreeKeyBytesMax)
+                {
+                    return false;
+                }
+            }
+        }
+
+        return true;
+    }
+}
