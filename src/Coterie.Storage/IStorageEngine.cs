@@ -57,6 +57,12 @@ public interface IStorageEngine : IStorageReader, IAsyncDisposable
     /// <summary>True if disk space is so low that dispensable data should be deleted before writes are rejected.</summary>
     bool IsRunningFull => false;
 
+    /// <summary>
+    /// The size from which a batch of settled rows in key order is cheaper to commit, as a table file; 0 if there is none. Such a batch's
+    /// Merkle leaves and index entries are committed before its rows, so a crash may keep them alone.
+    /// </summary>
+    int IngestedBytes => 0;
+
     /// <summary>True if row writes are being rejected because the disk is full.</summary>
     bool IsFull => false;
 

@@ -157,6 +157,34 @@ public sealed class ExchangeTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task An_interrupted_copy_does_not_send_its_rows_again()
+    {
+        var rows = Enumerable.Range(0, 40_000).Select(static id => (Key: Key(id), Row: Value(1, "v"))).ToList();
+        await _pair.Peer.WriteAsync(rows);
+        await _pair.Local.WriteAsync(rows.OrderBy(static row => row.Key, Model.Keys.ByteOrder.Instance).Take(4_900));
+        await _pair.Peer.ReadLeavesAsync();
+        await _pair.Local.ReadLeavesAsync();
+
+        await _pair.CompareAsync(withRecent: true);
+
+        Assert.Equal(_pair.Peer.Rows(), _pair.Local.Rows());
+        Assert.InRange(_pair.Figures.RowsSent, 35_100, 38_000);
+    }
+
+    [Fact]
+    public async Task Pages_are_joined_to_the_size_that_the_target_wants()
+    {
+        const int Wanted = 2 << 20;
+        await _pair.Local.WriteAsync(Enumerable.Range(0, 1_000).Select(static id => (Key(id), Value(1, new string('v', 5_000)))));
+        _pair.Lie = static (verb, answer) => verb == Verb.TreeRepair ? new Model.Messages.RowsStored(Wanted).ToBytes() : answer;
+
+        await _pair.CompareAsync(withRecent: true);
+
+        Assert.Equal(_pair.Local.Rows(), _pair.Peer.Rows());
+        Assert.InRange(_pair.LargestMessage, Wanted, Wanted + (600 << 10));
+    }
+
+    [Fact]
     public async Task A_replica_that_lost_few_rows_gets_only_those()
     {
         await BothAsync(Enumerable.Range(0, 20_000));

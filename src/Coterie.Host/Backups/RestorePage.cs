@@ -11,10 +11,11 @@ namespace Coterie.Host.Backups;
 
 /// <summary>Consecutive restored rows that have the same replicas, and fit one message.</summary>
 /// <param name="placed">The epoch by which the replicas were chosen.</param>
-internal sealed class RestorePage(ReplicaSet replicas, Epoch placed)
+/// <param name="wantedBytes">See <see cref="RowsStored.WantedBytes"/>.</param>
+internal sealed class RestorePage(ReplicaSet replicas, Epoch placed, int wantedBytes)
 {
-    /// <summary>Clients' writes wait while a replica stores a page, so pages are small.</summary>
-    private const int BytesMax = 256 * 1024;
+    /// <summary>Clients' writes wait while a replica stores a page, so pages are small unless all replicas are idle.</summary>
+    private const int SmallBytes = 256 * 1024;
 
     private readonly List<RestoredRows> _mutations = [];
     private int _bytes;
@@ -25,7 +26,7 @@ internal sealed class RestorePage(ReplicaSet replicas, Epoch placed)
 
     public IReadOnlyList<RestoredRows> Mutations => _mutations;
 
-    public bool IsFull => _bytes >= BytesMax;
+    public bool IsFull => _bytes >= Math.Max(SmallBytes, wantedBytes);
 
     public int Rows { get; private set; }
 
@@ -35,7 +36,10 @@ internal sealed class RestorePage(ReplicaSet replicas, Epoch placed)
     public void Add(RestoredRows rows)
     {
         _mutations.Add(rows);
-        _bytes += rows.Mutation.Length;
+
+        // The request repeats the partition's key for each row.
+        var keyBytes = DataKey.TokenStartBytes + new MutationReader(rows.Mutation.Span).PartitionKey.Length;
+        _bytes += rows.Mutation.Length + (Math.Max(0, rows.Rows - 1) * keyBytes);
         Rows += rows.Rows;
     }
 
@@ -43,6 +47,7 @@ internal sealed class RestorePage(ReplicaSet replicas, Epoch placed)
     /// <returns>False if it is too large, because it repeats a long partition key for each row.</returns>
     public bool TryWrite(StorageId table, CreationTime now, PooledBuffer body)
     {
+        _ = body.GetSpan(Math.Min(_bytes, Limits.MutationBytesMax));
         body.WriteInt64(now.Milliseconds);
         body.WriteUInt32(table.Value);
         var key = new PooledBuffer();
@@ -55,7 +60,7 @@ internal sealed class RestorePage(ReplicaSet replicas, Epoch placed)
             {
                 key.Write(reader.EntryKey);
                 EntryList.Write(body, key.Span, reader.Row);
-                if (body.Length > Limits.TreeKeyBytesMax)
+                if (body.Length > Limits.MutationBytesMax)
                 {
                     return false;
                 }

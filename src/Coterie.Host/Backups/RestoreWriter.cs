@@ -5,6 +5,7 @@ using Coterie.Coordinator;
 using Coterie.Coordinator.Writes;
 using Coterie.Model.Consistency;
 using Coterie.Model.Formats;
+using Coterie.Model.Messages;
 using Coterie.Model.Mutations;
 using Coterie.Model.Pooling;
 using Coterie.Model.Schema;
@@ -20,8 +21,8 @@ namespace Coterie.Host.Backups;
 /// <remarks>Failed writes are retried, which is safe because writing a row is idempotent.</remarks>
 internal sealed class RestoreWriter(CoterieNode node, KeyspaceSchema keyspace, TableSchema table, TimeProvider time)
 {
-    private const int PagesAtOnce = 4;
-    private const int MutationsOfPageAtOnce = 64;
+    private const int PagesAtOnce = 2;
+    private const int MutationsOfPageAtOnce = 128;
 
     private static readonly FormatLevel PagesSince = new(10);
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
@@ -29,6 +30,8 @@ internal sealed class RestoreWriter(CoterieNode node, KeyspaceSchema keyspace, T
 
     /// <summary>How long to retry a write. A cluster that rejects writes for this long needs an operator.</summary>
     private static readonly TimeSpan TimeoutMax = TimeSpan.FromMinutes(2);
+
+    private volatile int _wantedBytes;
 
     private ReplicaMap Map => node.Maps?.For(keyspace.Name) ?? throw new BackupException($"{keyspace.Name} was dropped in the meantime");
 
@@ -71,7 +74,7 @@ internal sealed class RestoreWriter(CoterieNode node, KeyspaceSchema keyspace, T
             // Read the epoch first. If it is older than the map, replicas refuse the page; a newer one would hide an outdated map.
             var epoch = node.Metadata.Epoch;
             var map = Map;
-            var page = new RestorePage(map.LookupForWrite(rows.Token), epoch);
+            var page = new RestorePage(map.LookupForWrite(rows.Token), epoch, _wantedBytes);
             for (; rows is not null && !page.IsFull && map.LookupForWrite(rows.Token) == page.Replicas; rows = next())
             {
                 page.Add(rows);
@@ -85,6 +88,7 @@ internal sealed class RestoreWriter(CoterieNode node, KeyspaceSchema keyspace, T
     {
         if (!await TrySendAsync(page, cancellationToken))
         {
+            _wantedBytes = 0;
             var options = new ParallelOptions { MaxDegreeOfParallelism = MutationsOfPageAtOnce, CancellationToken = cancellationToken };
             await Parallel.ForEachAsync(page.Mutations, options, WriteAsync);
         }
@@ -105,7 +109,9 @@ internal sealed class RestoreWriter(CoterieNode node, KeyspaceSchema keyspace, T
         var replies = await Task.WhenAll(page.Replicas.Nodes.Select(
             replica => messenger.AskAsync(replica, Verb.RestoreRows, body.Span, Timeout, page.Placed, cancellationToken)));
         body.Release();
-        return replies.Length > 0 && replies.All(static reply => reply.Status == ReplyStatus.Ok);
+        var isStored = replies.Length > 0 && replies.All(static reply => reply.Status == ReplyStatus.Ok);
+        _wantedBytes = isStored ? replies.Min(static reply => RowsStored.Read(reply.Body).WantedBytes) : 0;
+        return isStored;
     }
 
     private async ValueTask WriteAsync(RestoredRows rows, CancellationToken cancellationToken)

@@ -36,7 +36,10 @@ internal sealed class AntiEntropy : IAsyncDisposable
         Sweeps = new Sweeps(_sweep, node.Time, node.CreateLogger<Sweeps>());
         var exchanges = new ExchangeHandler(horizons, Sweeps, tables, counters, node.CreateLogger<ExchangeHandler>());
         messenger.Register(exchanges, Verb.TreeBegin, Verb.TreeBarrier, Verb.TreeEnd);
-        var repairs = new MerkleRepairHandler(node.Writer, tables, horizons.Index, counters, node.CreateLogger<MerkleRepairHandler>());
+        var repairs = new MerkleRepairHandler(node.Writer, tables, horizons.Index, counters, node.CreateLogger<MerkleRepairHandler>())
+        {
+            WantedBytes = () => clientsFirst.IsIdle() ? node.Engine.IngestedBytes : 0,
+        };
         messenger.Register(repairs, Verb.TreeRepair, Verb.RestoreRows);
         messenger.Register(new TableMarksHandler(node.Leaves), Verb.TreeMarks);
         _builder = new MerkleTreeBuilder(

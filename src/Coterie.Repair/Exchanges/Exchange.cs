@@ -48,6 +48,9 @@ internal sealed class Exchange
     /// <summary>A range is copied instead of compared if one replica has at least this many times as many rows in it as the other.</summary>
     private const int CopyThresholdDivisor = 8;
 
+    /// <summary>If the smaller side has more rows, the range is split first, so that an interrupted copy does not start again.</summary>
+    private const int CopiedAgainMax = 2_048;
+
     /// <summary>The maximum number of ranges in one hash request.</summary>
     private const int RangesPerRequest = 64;
 
@@ -164,7 +167,7 @@ internal sealed class Exchange
     /// <summary>Whether copying is cheaper than comparing: one side's range is empty or, while a replica recovers lost data, much smaller. At other times,
     /// recent rows may be in flight and must be compared individually.</summary>
     private bool HasLittle(RangeHash one, RangeHash other) => _topic.WithRecent
-        ? one.IsKnown && one.Count <= (other.IsKnown ? other.Count : Limits.TreeRowsMax) / CopyThresholdDivisor
+        ? one.IsKnown && one.Count <= Math.Min((other.IsKnown ? other.Count : Limits.TreeRowsMax) / CopyThresholdDivisor, CopiedAgainMax)
         : one.IsEmpty && other is { IsKnown: true, HasRecent: false };
 
     /// <summary>Copies the range both ways, from the side with fewer rows first. In the other order, it would send back the rows it just got.</summary>

@@ -22,25 +22,27 @@ internal sealed class RangeCopy(ReplicaRequests replicas, ExchangeFigures figure
     {
         // Allow for concurrent writes, but do not trust a source that never ends.
         var left = checked((2 * Math.Min(expected ?? 0, long.MaxValue / 4)) + UnexpectedMax);
-        var reading = ReadAsync(range, source);
+        var reading = ReadAsync(range, source, delivery.WantedBytes(target));
         while (true)
         {
-            var page = await reading;
-            figures.Count(rowsRead: page.Rows, rowsDifferent: page.Rows);
-            left -= page.Rows;
+            var pages = await reading;
+            var (rows, next) = (pages.Sum(static one => one.Rows), pages[^1].Next);
+            figures.Count(rowsRead: rows, rowsDifferent: rows);
+            left -= rows;
             if (left < 0 && expected is not null)
             {
                 throw new ExchangeFailedException($"{source} reported {expected} rows but keeps sending more.");
             }
 
-            var writing = delivery.SendAsync(target, page);
-            if (page.Next is not { } next || left < 0)
+            var wantedBytes = delivery.WantedBytes(target);
+            var writing = delivery.SendAsync(target, pages);
+            if (next is null || left < 0)
             {
                 await writing;
-                return page.Next is null ? null : range with { Lower = page.Next };
+                return next is null ? null : range with { Lower = next };
             }
 
-            reading = ReadAsync(range with { Lower = next }, source);
+            reading = ReadAsync(range with { Lower = next }, source, wantedBytes);
 
             // Wait for the read first, so that it has ended even if the write throws.
             await ReplicaRequests.EndOf(reading);
@@ -49,6 +51,22 @@ internal sealed class RangeCopy(ReplicaRequests replicas, ExchangeFigures figure
         }
     }
 
-    private async Task<FetchedRows> ReadAsync(KeyRange range, NodeId source) =>
-        FetchedRows.OfPage(await replicas.AskAsync(source, Verb.RowScan, new TreeRangeRequest(head, range).ToBytes()), range);
+    /// <summary>Reads one page, and more until they have the wanted size.</summary>
+    private async Task<List<FetchedRows>> ReadAsync(KeyRange range, NodeId source, int wantedBytes)
+    {
+        List<FetchedRows> pages = [];
+        while (true)
+        {
+            var answer = await replicas.AskAsync(source, Verb.RowScan, new TreeRangeRequest(head, range).ToBytes());
+            var page = FetchedRows.OfPage(answer, range);
+            pages.Add(page);
+            wantedBytes -= page.Entries.Length;
+            if (wantedBytes <= 0 || page.Next is null)
+            {
+                return pages;
+            }
+
+            range = range with { Lower = page.Next };
+        }
+    }
 }

@@ -23,13 +23,13 @@ internal sealed class ReplicaRequests(IMessenger messenger, NodeId self, TimeSpa
     }
 
     /// <exception cref="ExchangeFailedException">The replica did not reply, or refused.</exception>
-    public async Task<byte[]> AskAsync(NodeId node, Verb verb, byte[] body)
+    public async Task<byte[]> AskAsync(NodeId node, Verb verb, ReadOnlyMemory<byte> body)
     {
         for (var attempt = 1; ; attempt++)
         {
             var reply = Began is { } began
-                ? await messenger.AskAsync(node, verb, body, timeout, began, cancellationToken)
-                : await messenger.AskAsync(node, verb, body, timeout, cancellationToken);
+                ? await messenger.AskAsync(node, verb, body.Span, timeout, began, cancellationToken)
+                : await messenger.AskAsync(node, verb, body.Span, timeout, cancellationToken);
             if (node != self)
             {
                 figures.Count(bytesSent: (2 * PeerFrame.HeaderBytes) + body.Length + reply.Body.Length);

@@ -21,11 +21,25 @@ public sealed class ClientsFirst(TimeProvider time, Func<long> served)
     /// <summary>The longest pause. It is far below the peers' timeouts, and limits how many delayed replies are held in memory.</summary>
     private static readonly TimeSpan RestMax = TimeSpan.FromSeconds(1);
 
+    private static readonly TimeSpan IdleAfter = TimeSpan.FromSeconds(1);
+
     private readonly long _started = time.GetTimestamp();
     private readonly TrackedLock _lock = new();
     private TimeSpan _restsUntil;
+    private Work _lastSeen;
 
     private TimeSpan Now => time.GetElapsedTime(_started);
+
+    /// <summary>Whether calls of this method have seen no new client request for a second.</summary>
+    public bool IsIdle()
+    {
+        var now = Begin();
+        using (_lock.Enter())
+        {
+            _lastSeen = now.Served > _lastSeen.Served ? now : _lastSeen;
+            return now.Began - _lastSeen.Began >= IdleAfter;
+        }
+    }
 
     public Work Begin() => new(Now, served());
 

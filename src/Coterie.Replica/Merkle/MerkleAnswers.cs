@@ -186,7 +186,7 @@ internal sealed class MerkleAnswers(IStorageEngine engine, MerkleLeaves leaves)
     {
         rowsRead = 0;
         var bytes = 0;
-        using var cursor = StoredRows.Scan(engine, range.Lower, range.Upper);
+        using var cursor = StoredRows.ScanOnce(engine, range.Lower, range.Upper);
         while (cursor.MoveNext())
         {
             if (bytes >= EntryListBytesMax)

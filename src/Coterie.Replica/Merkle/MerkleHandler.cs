@@ -2,6 +2,7 @@ using System.Buffers;
 using Coterie.Cluster.Transport;
 using Coterie.Model.Keys;
 using Coterie.Model.Messages;
+using Coterie.Model.Pooling;
 using Coterie.Model.Wire;
 using Coterie.Storage;
 using Coterie.Storage.Merkle;
@@ -130,11 +131,12 @@ public sealed class MerkleHandler(
 
     private void Scan(KeyRange range, ArrayBufferWriter<byte> destination)
     {
-        var entries = new ArrayBufferWriter<byte>();
+        var entries = new PooledBuffer();
         var next = _answers.Scan(range, entries, out var rowsRead);
         counters.RowsRead.Add(rowsRead);
         destination.WriteBlock(next ?? []);
         destination.WriteInt64(rowsRead);
-        destination.Write(entries.WrittenSpan);
+        destination.Write(entries.Span);
+        entries.Release();
     }
 }

@@ -23,6 +23,9 @@ public sealed class MerkleRepairHandler(
 {
     private readonly MerkleCounters _counters = counters;
 
+    /// <summary>Returns the <see cref="RowsStored.WantedBytes"/> of an answer.</summary>
+    public Func<int> WantedBytes { get; init; } = static () => 0;
+
     public void Handle(in Request request)
     {
         TreeRepairWrite write;
@@ -158,7 +161,8 @@ public sealed class MerkleRepairHandler(
                 owner._counters.RowsRepaired.Add(count);
             }
 
-            reply.Send(result == WriteResult.Durable && !_isRefused ? ReplyStatus.Ok : ReplyStatus.Failed, []);
+            var isStored = result == WriteResult.Durable && !_isRefused;
+            reply.Send(isStored ? ReplyStatus.Ok : ReplyStatus.Failed, isStored ? new RowsStored(owner.WantedBytes()).ToBytes() : []);
         }
     }
 }

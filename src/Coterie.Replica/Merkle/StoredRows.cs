@@ -14,6 +14,10 @@ internal static class StoredRows
     public static RowCursor Scan(IStorageReader store, ReadOnlySpan<byte> lower, ReadOnlySpan<byte> upper) =>
         new(store.Scan(StorageArea.Data, lower, upper, reverse: false), DataKey.RowOf);
 
+    /// <summary>Like <see cref="Scan"/>, but reads ahead, and leaves the clients' rows in the block cache.</summary>
+    public static RowCursor ScanOnce(IStorageEngine engine, ReadOnlySpan<byte> lower, ReadOnlySpan<byte> upper) =>
+        new(engine.ScanOnce(StorageArea.Data, lower, upper), DataKey.RowOf);
+
     /// <summary>Appends the row with this key to the destination. Returns false if there is none.</summary>
     /// <exception cref="StorageCorruptException">The data on disk is corrupt.</exception>
     public static bool TryGet(IStorageReader store, ReadOnlySpan<byte> key, IBufferWriter<byte> destination) =>

@@ -47,8 +47,9 @@ public sealed partial class RocksEngine : IStorageEngine
         _probedFile = Path.Combine(options.Path, "CURRENT");
         _space = new SpaceGuard(options.Path, options.FreeBytesMin, () => Opened.Sum(Unflushed));
         _compactions = new RocksCompactions(db, settings.TableFiles, _families, _space, options.FreeBytesMin, () => Flush());
-        Ingestion = new RocksIngestion(db, Family(StorageArea.Data), settings.Families[(int)StorageArea.Data]);
-        _writer = new RocksWriter(db, _families, options.StallMax, _space, _compactions);
+        Ingestion = new RocksIngestion(db, Family(StorageArea.Data), settings.Families[(int)StorageArea.Data], options);
+        Ingestion.TryClear();
+        _writer = new RocksWriter(db, _families, options.StallMax, _space, Ingestion, _compactions);
         _format = new RocksFormat(db, settings.Mark, LevelOf(marks), families[areas..], _space, new LaterAreas(db, settings.Families, _families));
         _snapshots = new RocksSnapshots(db, options.Path, _space);
         _commits = new CommitThread(_writer.Commit, _writer.Seal, options.SealAfter);
@@ -63,6 +64,8 @@ public sealed partial class RocksEngine : IStorageEngine
     public FormatLevel Format => _format.Level;
 
     public bool IsRunningFull => _space.IsRunningOut;
+
+    public int IngestedBytes => _options.IngestedBytes;
 
     public bool IsFull
     {

@@ -1,22 +1,108 @@
+using System.Globalization;
 using System.Runtime.InteropServices;
 using static Coterie.Storage.Rocks.RocksNative;
 
 namespace Coterie.Storage.Rocks;
 
 /// <summary>Adds rows to <see cref="StorageArea.Data"/> as whole table files, past the log and the memtable.</summary>
-internal sealed unsafe class RocksIngestion(nint db, nint family, nint familyOptions)
+/// <remarks>See docs/decisions/0037-moving-rows.md. <see cref="RocksWriter"/> calls it on the commit thread.</remarks>
+internal sealed unsafe class RocksIngestion(nint db, nint family, nint familyOptions, RocksOptions store)
 {
+    /// <summary>The file that is being written, in the store's directory.</summary>
+    public const string FileName = "coterie.ingest";
+
+    /// <summary>A file that overlaps stored rows may go to level 0. None is added to so many there, or writes would stall.</summary>
+    public const int Level0FilesMax = RocksSettings.Level0FilesMax / 4;
+
+    private readonly string _path = Path.Combine(store.Path, FileName);
+
+    /// <summary>The number of batches ingested.</summary>
+    public long Files { get; private set; }
+
+    /// <summary>Removes the file of a finished or interrupted ingestion. Returns false if it cannot.</summary>
+    public bool TryClear()
+    {
+        try
+        {
+            File.Delete(_path);
+            return true;
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+        {
+            return false;
+        }
+    }
+
+    /// <summary>Writes the batch's rows to the file. Returns false if the batch must take the log. The store does not change.</summary>
+    public bool TryPrepare(StorageBatch batch)
+    {
+        // An old file may be a second name of a table file, so it must not be overwritten.
+        if (batch.Bytes < store.IngestedBytes / 4 * 3 || !IsSortedCopy(batch) || Level0Files() >= Level0FilesMax || !TryClear())
+        {
+            return false;
+        }
+
+        using var file = Create(_path);
+        foreach (var item in batch)
+        {
+            if (item.Area == StorageArea.Data)
+            {
+                file.Add(item.Key, item.Value, merges: true);
+            }
+        }
+
+        return file.Finish() is null;
+    }
+
+    /// <summary>Ingests the prepared file. Returns false if that fails, as it does if a memtable has rows in its range.</summary>
+    public bool TryIngestPrepared()
+    {
+        var isIngested = Ingest(_path, mayFlush: false) is null;
+        Files += isIngested ? 1 : 0;
+        TryClear();
+        return isIngested;
+    }
+
     public RowFile Create(string path) => new(familyOptions, path);
 
     /// <summary>Links a finished file into the store, atomically and durably. Returns the error, or null on success.</summary>
-    public string? Ingest(string path)
+    /// <param name="mayFlush">Whether to stop all writes and flush a memtable that has rows in the file's range.</param>
+    public string? Ingest(string path, bool mayFlush = true)
     {
         var (name, options) = (Marshal.StringToCoTaskMemUTF8(path), rocksdb_ingestexternalfileoptions_create());
         rocksdb_ingestexternalfileoptions_set_link_files(options, 1);
+        rocksdb_ingestexternalfileoptions_set_allow_blocking_flush(options, mayFlush ? (byte)1 : (byte)0);
         byte* error = null;
         rocksdb_ingest_external_file_cf(db, family, &name, 1, options, &error);
         rocksdb_ingestexternalfileoptions_destroy(options);
         Marshal.FreeCoTaskMem(name);
         return TakeError(error);
+    }
+
+    /// <summary>Whether the batch has settled rows in key order, and besides them only what is harmless if a crash loses them.</summary>
+    private static bool IsSortedCopy(StorageBatch batch)
+    {
+        scoped ReadOnlySpan<byte> last = [];
+        foreach (var item in batch)
+        {
+            if (item.Operation == BatchOperation.MergeSettled && item.Key.SequenceCompareTo(last) > 0)
+            {
+                last = item.Key;
+            }
+            else if (item.Area is not (StorageArea.Trees or StorageArea.Indexes))
+            {
+                return false;
+            }
+        }
+
+        return !last.IsEmpty;
+    }
+
+    private int Level0Files()
+    {
+        var text = rocksdb_property_value_cf(db, family, "rocksdb.num-files-at-level0");
+        var files = int.Parse(MemoryMarshal.CreateReadOnlySpanFromNullTerminated(text), CultureInfo.InvariantCulture);
+        rocksdb_free(text);
+        return files;
     }
 }

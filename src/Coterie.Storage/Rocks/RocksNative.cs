@@ -208,6 +208,12 @@ internal static unsafe partial class RocksNative
     [LibraryImport(Library)]
     internal static partial void rocksdb_ingest_external_file_cf(nint db, nint family, nint* files, nuint count, nint options, byte** error);
 
+    [LibraryImport(Library)]
+    internal static partial void rocksdb_ingestexternalfileoptions_set_allow_blocking_flush(nint options, byte value);
+
+    [LibraryImport(Library, StringMarshalling = StringMarshalling.Utf8)]
+    internal static partial byte* rocksdb_property_value_cf(nint db, nint family, string name);
+
     // Reads.
     [LibraryImport(Library)]
     internal static partial nint rocksdb_get_pinned_cf(nint db, nint options, nint family, byte* key, nuint keyLength, byte** error);

@@ -1,4 +1,5 @@
 using Coterie.Model.Formats;
+using Coterie.Model.Messages;
 
 namespace Coterie.Storage.Rocks;
 
@@ -22,6 +23,9 @@ public sealed record RocksOptions
 
     /// <summary>The size of a memtable before it is flushed to a table file. Two memtables may exist at once.</summary>
     public long WriteBufferBytes { get; init; } = 32L * 1024 * 1024;
+
+    /// <summary>The size of a batch that is ingested as a file. It is in memory several times, so it follows the cache's size.</summary>
+    internal int IngestedBytes => (int)Math.Clamp(BlockCacheBytes / 16, 2 * Limits.WriterBatchBytesMax, RowsStored.WantedBytesMax);
 
     /// <summary>The log size that forces a flush, and so the most that a restart has to replay.</summary>
     public long LogBytesMax { get; init; } = 128L * 1024 * 1024;

@@ -8,9 +8,12 @@ namespace Coterie.Storage.Rocks;
 /// commit is attempted again.
 /// Sealing: damage to the log's last record looks like a torn write, and would silently drop an acknowledged commit. So after a short idle
 /// time, an empty record is appended and synced to prove that the last one was synced (<see cref="LogDamage"/>).
+/// Ingestion: a large batch of copied rows becomes a table file, after its marks and index entries are synced to the log.
 /// Folding: a row with many merge operands is occasionally rewritten whole, so that reads need not merge them (<see cref="MergeChains"/>).
 /// </remarks>
-internal sealed class RocksWriter(nint db, nint[] families, TimeSpan stallMax, SpaceGuard space, RocksCompactions compactions) : IDisposable
+internal sealed class RocksWriter(
+    nint db, nint[] families, TimeSpan stallMax, SpaceGuard space, RocksIngestion ingestion, RocksCompactions compactions)
+    : IDisposable
 {
     /// <summary>The maximum number of rows whose merge operands are folded with the next batch. One batch rarely makes more rows due.</summary>
     private const int HighMax = 256;
@@ -65,9 +68,10 @@ internal sealed class RocksWriter(nint db, nint[] families, TimeSpan stallMax, S
         }
 
         FoldLongChains();
-        Fill(batch);
-        _isSealDue = batch.IsSynced;
-        var status = WriteThroughStalls(batch.IsSynced ? _syncedWrite : _unsyncedWrite);
+        var isIngested = batch.Bytes > Limits.WriterBatchBytesMax && !space.IsRunningOut && ingestion.TryPrepare(batch);
+        Fill(batch, rows: !isIngested, others: true);
+        _isSealDue = batch.IsSynced || isIngested;
+        var status = WriteThroughStalls(_isSealDue ? _syncedWrite : _unsyncedWrite, stallMax);
         rocksdb_writebatch_clear(_writeBatch);
         if (status is null)
         {
@@ -75,7 +79,7 @@ internal sealed class RocksWriter(nint db, nint[] families, TimeSpan stallMax, S
         }
 
         _removed.Clear();
-        return Outcome(status);
+        return Outcome(status) ?? (isIngested && !ingestion.TryIngestPrepared() ? WriteRows(batch) : null);
     }
 
     /// <summary>Appends a synced empty record to the log, to prove that the last commit was synced. Called when idle.</summary>
@@ -100,6 +104,15 @@ internal sealed class RocksWriter(nint db, nint[] families, TimeSpan stallMax, S
         rocksdb_writeoptions_set_sync(options, sync ? (byte)1 : (byte)0);
         rocksdb_writeoptions_set_no_slowdown(options, 1);
         return options;
+    }
+
+    // Writes the rows whose file was not ingested. The rest of their batch is applied, so it is too late to refuse it as "full".
+    private Exception? WriteRows(StorageBatch batch)
+    {
+        Fill(batch, rows: true, others: false);
+        var status = WriteThroughStalls(_syncedWrite, TimeSpan.MaxValue);
+        rocksdb_writebatch_clear(_writeBatch);
+        return _failure = status is null ? null : new StorageFailedException(status);
     }
 
     // Syncs the log without writing a record, so it needs no space. Seal appends the proof of this sync at the next idle time.
@@ -130,13 +143,13 @@ internal sealed class RocksWriter(nint db, nint[] families, TimeSpan stallMax, S
 
     // Retries a write while RocksDB stalls for a memtable flush. RocksDB's own waiting is disabled, because it would block as long as the disk is full. This
     // loop gives up as soon as a background error has occurred since the last commit.
-    private string? WriteThroughStalls(nint options)
+    private string? WriteThroughStalls(nint options, TimeSpan waitMax)
     {
         var waited = TimeSpan.Zero;
         while (true)
         {
             var status = Write(options);
-            if (status is null || !RocksErrors.IsStall(status) || waited >= stallMax || IntProperty(db, _data, "rocksdb.background-errors\0"u8) != _errorsSeen)
+            if (status is null || !RocksErrors.IsStall(status) || waited >= waitMax || IntProperty(db, _data, "rocksdb.background-errors\0"u8) != _errorsSeen)
             {
                 return status;
             }
@@ -201,10 +214,15 @@ internal sealed class RocksWriter(nint db, nint[] families, TimeSpan stallMax, S
         }
     }
 
-    private unsafe void Fill(StorageBatch batch)
+    private unsafe void Fill(StorageBatch batch, bool rows, bool others)
     {
         foreach (var item in batch)
         {
+            if (!(item.Area == StorageArea.Data ? rows : others))
+            {
+                continue;
+            }
+
             var family = families[(int)item.Area];
             fixed (byte* key = item.Key, value = item.Value)
             {

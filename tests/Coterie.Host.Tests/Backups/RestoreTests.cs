@@ -3,6 +3,7 @@ using System.Text.Json;
 using Coterie.Clients.Cql;
 using Coterie.Host.Admin;
 using Coterie.Host.Backups;
+using Coterie.Model.Keys;
 using Coterie.Processes.Fixtures;
 using Coterie.Testing;
 
@@ -115,6 +116,38 @@ public sealed class RestoreTests : IAsyncLifetime
         Assert.Null((await RestoreAsync(request)).Failure);
         Assert.Equal((0, 2), (await CountAsync("s.a"), await CountAsync("s.b")));
         Assert.Contains("the cluster already has s.a, s.b", (await RestoreAsync(request)).Failure, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(false, 1)]
+    [InlineData(true, 2)]
+    public async Task A_rerun_continues_after_the_recorded_token_unless_the_table_was_truncated(bool truncates, int written)
+    {
+        var request = await BreakOffAsync("s.b");
+        await BackUpAsync("two");
+        var storage = BackupDirectory.Read(Backups, "two")[0].Metadata.Table("s", "b")!.StorageId;
+        var comment = new RestoreMark("one", null).CommentAt(storage, Partitioner.TokenOf([0, 0, 0, 1]));
+        await RunAsync($"ALTER TABLE s.b WITH comment = '{comment}'");
+        await RunAsync(truncates ? ["TRUNCATE s.b"] : []);
+
+        var restored = await RestoreAsync(request);
+
+        Assert.Equal(written, Assert.Single(restored.Tables).Rows);
+        Assert.Equal(2, await CountAsync("s.b"));
+    }
+
+    [Fact]
+    public async Task Many_pages_are_restored_with_their_index_entries()
+    {
+        await RunAsync("CREATE TABLE s.big (k int PRIMARY KEY, n int, v text)", "CREATE INDEX ON s.big (n)");
+        var value = new string('v', 200_000);
+        await RunAsync([.. Enumerable.Range(0, 100).Select(k => $"INSERT INTO s.big (k, n, v) VALUES ({k}, {k % 2}, '{value}')")]);
+        await BackUpAsync("one");
+        await RunAsync("DROP TABLE s.big");
+
+        Assert.Null((await RestoreAsync(new RestoreRequest(Backups, ["s.big"]))).Failure);
+
+        Assert.Equal((100, 50), (await CountAsync("s.big"), await CountAsync("s.big WHERE n = 1")));
     }
 
     [Fact]

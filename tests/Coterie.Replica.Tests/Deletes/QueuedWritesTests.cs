@@ -106,6 +106,38 @@ public sealed class QueuedWritesTests
         Assert.Empty(_replica.Read(Single("a", Slice(0, 9))).Partitions);
     }
 
+    [Theory]
+    [InlineData("nothing")]
+    [InlineData("floor")]
+    [InlineData("placement")]
+    [InlineData("drop")]
+    public async Task Restored_rows_are_refused_like_a_mutation_by_a_change_meanwhile(string change)
+    {
+        var handler = new MerkleRepairHandler(
+            _replica, new LiveTables(_replica), _replica.Horizons.Index, _counters, NullLogger<MerkleRepairHandler>.Instance);
+        var repair = Repair(Rules.FloorOf(Now));
+        byte[] withoutIncarnation = [.. repair[..8], .. repair[16..]];
+        _replica.Hold = true;
+        handler.Handle(new Request(Second, Verb.RestoreRows, withoutIncarnation, long.MaxValue, new ReplyTo(_replica, 99)));
+        _replica.Hold = false;
+        switch (change)
+        {
+            case "floor":
+                await _replica.Horizons.Exchanges.BeginAsync(Table, Group, Second, new CreationTime(Now.Milliseconds + 1), null, default);
+                break;
+            case "placement":
+                _replica.ResetFloors(Rules.FloorOf(Now));
+                break;
+            case "drop":
+                _replica.Drop();
+                break;
+        }
+
+        _replica.Complete(_replica.Held.Dequeue());
+
+        Assert.Equal(change == "nothing" ? ReplyStatus.Ok : ReplyStatus.Failed, _replica.LastReply);
+    }
+
     private async Task RaiseHorizonAsync() =>
         await _replica.Horizons.Exchanges.BeginAsync(Table, Group, Second, Now, PairCuts.None(3).Raise(0, 1, Cut).Raise(0, 2, Cut).Raise(1, 2, Cut), default);
 

@@ -11,6 +11,8 @@ internal sealed class LabDisk(IStorageEngine engine, TimeProvider time) : IStora
 
     public FormatLevel Format => engine.Format;
 
+    public int IngestedBytes => engine.IngestedBytes;
+
     public bool IsRunningFull => engine.IsRunningFull;
 
     public bool IsFull => engine.IsFull;
