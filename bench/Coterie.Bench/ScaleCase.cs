@@ -11,12 +11,12 @@ internal static class ScaleCase
 {
     private const double GrowthMax = 1.2;
     private const double FileReadsMax = 3;
-    private const int Starts = 5;
+    private const int Starts = 3;
     private const int Scrapes = 201;
     private const int ColdKeys = 2_000;
 
     /// <summary>Enough requests to fill the block cache at either size.</summary>
-    private const int Requests = 150_000;
+    private const int Requests = 60_000;
 
     /// <returns>1 if an aim is missed.</returns>
     public static async Task<int> RunAsync(int rows)

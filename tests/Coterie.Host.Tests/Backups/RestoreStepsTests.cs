@@ -183,6 +183,22 @@ public sealed class RestoreStepsTests
         Assert.NotEqual(first.Table.Id, cluster.Metadata.Table("shop", "a")!.Feed!.Table.Id);
     }
 
+    [Theory]
+    [InlineData(9, long.MinValue)]
+    [InlineData(10, -5)]
+    public async Task A_position_is_recorded_once_all_members_can_read_it(ushort level, long expected)
+    {
+        var cluster = new MadeUpCluster(Empty with { FormatLevel = new(level) });
+        var step = RestoreSteps.Of(All with { Replace = true }, cluster.Metadata, _ => [Part("one", Shop)]).Left[0];
+        var schema = new RestoredSchema(cluster, () => cluster.Metadata, Shop, TimeProvider.System, static _ => { });
+        var created = await schema.CreateAsync(step, CancellationToken.None);
+
+        await schema.MarkAsync(step, created.StorageId, new(-5), CancellationToken.None);
+
+        var marked = cluster.Metadata.Table("shop", step.Target)!;
+        Assert.Equal((step.Mark, expected), (RestoreMark.Of(marked), RestoreMark.DoneOf(marked).Value));
+    }
+
     [Fact]
     public void A_restore_reports_omitted_data_centres()
     {
