@@ -3,6 +3,7 @@ using System.Net;
 using Coterie.Cluster.Metadata;
 using Coterie.Cluster.Ring;
 using Coterie.Cluster.Transport;
+using Coterie.Model.Formats;
 using Coterie.Model.Ids;
 using Coterie.Model.Metadata;
 using Coterie.Model.Rows;
@@ -30,6 +31,7 @@ internal sealed class ReplicaPair : IMetadataView, IMessenger, IAsyncDisposable
         var keyspace = new KeyspaceSchema("ks", new SimpleStrategy(2));
         Current = ClusterMetadata.Empty with
         {
+            FormatLevel = FormatLevel.Newest,
             Keyspaces = ClusterMetadata.Empty.Keyspaces.Add("ks", keyspace with { Tables = keyspace.Tables.Add("t", table) }),
         };
         Local = new TestReplica(this, Time);

@@ -59,6 +59,7 @@ internal sealed class Exchange
     private readonly ExchangeFigures _figures;
     private readonly TreeRequestHead _head;
     private readonly Func<Task> _pace;
+    private readonly ExchangeClock _clock;
     private readonly InFlightRows _onTheirWay;
     private readonly RowDelivery _delivery;
     private readonly RangeCopy _copy;
@@ -78,6 +79,7 @@ internal sealed class Exchange
         _figures = figures;
         _head = new TreeRequestHead(topic.Table, topic.Cut, salt, topic.WithRecent, topic.Form);
         _pace = pace;
+        _clock = clock;
         _onTheirWay = new InFlightRows(topic, replicas, figures, _head, clock);
         _delivery = new RowDelivery(topic, replicas, figures);
         _copy = new RangeCopy(replicas, figures, _head, _delivery, pace);
@@ -94,14 +96,18 @@ internal sealed class Exchange
 
         while (_left.TryPeek(out var next))
         {
-            if (next.Differs is { } difference)
+            if (next.Busy is not null)
+            {
+                await NarrowBusyAsync();
+            }
+            else if (next.Differs is { } difference)
             {
                 _left.Pop();
-                await ResolveAsync(next.Range, difference.Mine, difference.Theirs);
+                await ResolveAsync(next.Range, difference.Mine, difference.Theirs, next.Rechecks);
             }
             else
             {
-                await CompareAsync(TakeSome());
+                await CompareAsync(TakeSome(RangesPerRequest));
             }
 
             await _pace();
@@ -111,14 +117,14 @@ internal sealed class Exchange
     }
 
     /// <summary>Pops the next batch of ranges that have not been compared yet.</summary>
-    private List<KeyRange> TakeSome()
+    private List<Item> TakeSome(int max)
     {
-        var ranges = new List<KeyRange>();
+        var ranges = new List<Item>();
         var bytes = 0;
-        while (ranges.Count < RangesPerRequest && bytes < Limits.TreeKeyBytesMax
+        while (ranges.Count < max && bytes < Limits.TreeKeyBytesMax
             && _left.TryPeek(out var next) && next.Differs is null && (!next.Alone || ranges.Count == 0))
         {
-            ranges.Add(_left.Pop().Range);
+            ranges.Add(_left.Pop());
             bytes += next.Range.Lower.Length + next.Range.Upper.Length;
             if (next.Alone)
             {
@@ -129,13 +135,46 @@ internal sealed class Exchange
         return ranges;
     }
 
-    private async Task CompareAsync(List<KeyRange> ranges)
+    /// <summary>Pops the next busy ranges, and hashes their parts. Those without parts are hashed again after a pause.</summary>
+    private async Task NarrowBusyAsync()
     {
+        var taken = new List<(KeyRange Range, BusyRange Busy)>();
+        for (var width = 0; width < BusyRange.PartsPerStep && _left.TryPeek(out var next) && next.Busy is { } busy; width += busy.Parts)
+        {
+            taken.Add((_left.Pop().Range, busy));
+        }
+
+        var splits = await Task.WhenAll(taken.Select(async one => one.Busy.Parts > 1 ? await SplitAsync(_topic.Driver, one.Range) : []));
+        var due = _clock.Now();
+        foreach (var ((range, busy), bounds) in taken.Zip(splits).Reverse())
+        {
+            due = bounds.Count == 0 && busy.RecheckAt > due ? busy.RecheckAt : due;
+            foreach (var part in Enumerable.Reverse(range.CutAt(bounds)))
+            {
+                _left.Push(new Item(part) { Rechecks = bounds.Count == 0 ? busy.Rechecks + 1 : 0 });
+            }
+        }
+
+        if (due - _clock.Now() is { Ticks: > 0 } pause)
+        {
+            await _clock.WaitAsync(pause);
+        }
+
+        await CompareAsync(TakeSome(Math.Min(splits.Sum(static bounds => bounds.Count + 1), Limits.TreeRangesMax)));
+    }
+
+    private async Task<IReadOnlyList<byte[]>> SplitAsync(NodeId node, KeyRange range) =>
+        RangeBounds.Read(await _replicas.AskAsync(node, Verb.TreeSplit, RangeRequest(range)), range).Bounds;
+
+    private async Task CompareAsync(List<Item> items)
+    {
+        var ranges = items.ConvertAll(static item => item.Range);
         var request = new TreeHashRequest(_head, ranges).ToBytes();
         var (here, there) = await _replicas.AskBothAsync(_topic.Driver, _topic.Peer, Verb.TreeHash, request);
         var local = RangeHashes.Read(here, ranges.Count);
         var peer = RangeHashes.Read(there, ranges.Count);
         _figures.Count(rangesCompared: ranges.Count, rowsRead: local.RowsRead + peer.RowsRead);
+        var isCheap = BusyRange.IsCheap(local) && BusyRange.IsCheap(peer);
 
         // Push in reverse, so that differences are resolved in key order and a tombstone is sent before the rows that it shadows.
         for (var i = ranges.Count - 1; i >= 0; i--)
@@ -149,20 +188,21 @@ internal sealed class Exchange
             else if (ranges.Count > 1 && (_topic.WithRecent ? !mine.IsKnown || !theirs.IsKnown : !mine.IsKnown && !theirs.IsKnown))
             {
                 // The hash may be unknown only because this range shared one request's limits with other ranges, so retry it in a request of its own.
-                _left.Push(new Item(ranges[i]) { Alone = true });
+                _left.Push(items[i] with { Alone = true });
             }
             else
             {
-                _left.Push(new Item(ranges[i]) { Differs = (mine, theirs) });
+                var busy = isCheap ? BusyRange.Of(ranges[i], mine, theirs, items[i].Rechecks, _clock.Now()) : null;
+                _left.Push(items[i] with { Differs = (mine, theirs), Busy = busy });
             }
         }
     }
 
-    private Task ResolveAsync(KeyRange range, RangeHash mine, RangeHash theirs) =>
-        _topic.DryRun ? DescendAsync(range, mine, theirs)
+    private Task ResolveAsync(KeyRange range, RangeHash mine, RangeHash theirs, int rechecks) =>
+        _topic.DryRun ? DescendAsync(range, theirs, rechecks)
         : HasLittle(mine, theirs) ? CopyAsync(range, _topic.Driver, mine, _topic.Peer, theirs)
         : HasLittle(theirs, mine) ? CopyAsync(range, _topic.Peer, theirs, _topic.Driver, mine)
-        : DescendAsync(range, mine, theirs);
+        : DescendAsync(range, theirs, rechecks);
 
     /// <summary>Whether copying is cheaper than comparing: one side's range is empty or, while a replica recovers lost data, much smaller. At other times,
     /// recent rows may be in flight and must be compared individually.</summary>
@@ -186,13 +226,12 @@ internal sealed class Exchange
     }
 
     /// <summary>Splits the range at this node's leaf boundaries or else the peer's. If neither splits it, compares the range's rows.</summary>
-    private async Task DescendAsync(KeyRange range, RangeHash mine, RangeHash theirs)
+    private async Task DescendAsync(KeyRange range, RangeHash theirs, int rechecks)
     {
-        var request = RangeRequest(range);
-        var bounds = RangeBounds.Read(await _replicas.AskAsync(_topic.Driver, Verb.TreeSplit, request), range).Bounds;
+        var bounds = await SplitAsync(_topic.Driver, range);
         if (bounds.Count == 0 && (!theirs.IsKnown || theirs.Count > Limits.TreeRowsMax))
         {
-            bounds = RangeBounds.Read(await _replicas.AskAsync(_topic.Peer, Verb.TreeSplit, request), range).Bounds;
+            bounds = await SplitAsync(_topic.Peer, range);
             CutForPeer(bounds.Count);
         }
 
@@ -200,7 +239,7 @@ internal sealed class Exchange
         {
             foreach (var part in Enumerable.Reverse(range.CutAt(bounds)))
             {
-                _left.Push(new Item(part));
+                _left.Push(new Item(part) { Rechecks = rechecks });
             }
         }
         else
@@ -327,5 +366,11 @@ internal sealed class Exchange
         public bool Alone { get; init; }
 
         public (RangeHash Mine, RangeHash Theirs)? Differs { get; init; }
+
+        /// <summary>Set if writes in flight may explain the difference.</summary>
+        public BusyRange? Busy { get; init; }
+
+        /// <summary>See <see cref="BusyRange.Rechecks"/>.</summary>
+        public int Rechecks { get; init; }
     }
 }

@@ -34,7 +34,6 @@ public sealed class MerkleHandler(
 
     private async Task AnswerAsync(NodeId from, Verb verb, byte[] body, long deadline, ReplyTo reply)
     {
-        var work = clientsFirst.Begin();
         var destination = new ArrayBufferWriter<byte>();
         ReplyStatus status;
         try
@@ -42,7 +41,9 @@ public sealed class MerkleHandler(
             var answer = verb == Verb.TreeHash
                 ? TryHashAsync(TreeHashRequest.Read(body), deadline, destination)
                 : TryOnPoolAsync(deadline, () => Write(verb, body, destination));
-            status = await answer ? ReplyStatus.Ok : ReplyStatus.Overloaded;
+            var rest = await answer;
+            status = rest is null ? ReplyStatus.Overloaded : ReplyStatus.Ok;
+            await Task.Delay(rest ?? TimeSpan.Zero, time);
         }
         catch (MalformedDataException exception)
         {
@@ -62,7 +63,6 @@ public sealed class MerkleHandler(
             status = ReplyStatus.Failed;
         }
 
-        await Task.Delay(clientsFirst.End(work), time);
         reply.Send(status, status == ReplyStatus.Ok ? destination.WrittenSpan : []);
     }
 
@@ -70,26 +70,38 @@ public sealed class MerkleHandler(
     /// Hashes the store as it is when the request arrives. Both replicas get it at about the same time, so they differ only by the writes
     /// that are in flight. An older hash would also hide writes that the exchange must vouch for.
     /// </summary>
-    private async Task<bool> TryHashAsync(TreeHashRequest request, long deadline, ArrayBufferWriter<byte> destination) =>
-        await hasher.TryUpdateAsync(() => _answers.UnknownLeaves(request.Ranges, RehashedMax), RehashedMax) is { } rehashed
-        && await TryOnPoolAsync(deadline, () =>
+    private async Task<TimeSpan?> TryHashAsync(TreeHashRequest request, long deadline, ArrayBufferWriter<byte> destination)
+    {
+        var update = clientsFirst.Begin();
+        if (await hasher.TryUpdateAsync(() => _answers.UnknownLeaves(request.Ranges, RehashedMax), RehashedMax) is not { } rehashed)
+        {
+            return null;
+        }
+
+        // Logged keys are applied with or without this request, so only a rehash earns clients a pause.
+        var rest = rehashed.RowsRead > 0 ? clientsFirst.End(update) : TimeSpan.Zero;
+        var restAfterSum = await TryOnPoolAsync(deadline, () =>
         {
             var hashes = _answers.Hash(request.Head, request.Ranges);
             counters.RowsRead.Add(hashes.RowsRead);
             (hashes with { RowsRead = Math.Min(hashes.RowsRead + rehashed.RowsRead, Limits.TreeRowsReadMax) }).Write(destination);
         });
+        return restAfterSum < rest ? rest : restAfterSum;
+    }
 
-    /// <summary>Runs work on the I/O pool. Returns false if the pool is full, or reaches the work after the deadline.</summary>
-    private Task<bool> TryOnPoolAsync(long deadline, Action work) => StorageWork<bool>.TryRun(engine, () =>
+    /// <summary>Runs a read on the I/O pool.</summary>
+    /// <returns>How long to delay the reply; null if the pool is full, or reaches the read after the deadline.</returns>
+    private Task<TimeSpan?> TryOnPoolAsync(long deadline, Action read) => StorageWork<TimeSpan?>.TryRun(engine, () =>
     {
-        var isInTime = time.GetTimestamp() <= deadline;
-        if (isInTime)
+        if (time.GetTimestamp() > deadline)
         {
-            work();
+            return null;
         }
 
-        return isInTime;
-    }) ?? Task.FromResult(false);
+        var work = clientsFirst.Begin();
+        read();
+        return clientsFirst.End(work);
+    }) ?? Task.FromResult<TimeSpan?>(null);
 
     private void Write(Verb verb, byte[] body, ArrayBufferWriter<byte> destination)
     {

@@ -1,0 +1,39 @@
+using Coterie.Cluster.Transport;
+using Coterie.Model.Messages;
+using static Coterie.Repair.Tests.TestRows;
+
+namespace Coterie.Repair.Tests;
+
+/// <summary>An exchange under scattered writes reads the leaves that really differ, not those with a write in flight.</summary>
+public sealed class BusyExchangeTests : IAsyncDisposable
+{
+    private readonly ReplicaPair _pair = new();
+
+    public ValueTask DisposeAsync() => _pair.DisposeAsync();
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    public async Task Only_leaves_whose_writes_never_arrive_are_read(int lost)
+    {
+        foreach (var replica in new[] { _pair.Local, _pair.Peer })
+        {
+            await replica.WriteAsync(Enumerable.Range(0, 20_000).Select(static id => (Key(id), Value(1, "old"))));
+        }
+
+        await _pair.CompareAsync();
+        var writes = Enumerable.Range(0, 40).Select(static id => (Key(id), Value(2, "new"))).ToList();
+        await _pair.Local.WriteAsync(writes);
+        _pair.Waiting = () => _pair.Peer.WriteAsync(writes.Skip(lost));
+        var leavesRead = 0;
+
+        // Ranges of a few rows are read without waiting.
+        _pair.Asked = (verb, body) =>
+            leavesRead += verb == Verb.RowDifference && RowDifferenceRequest.Read(body).Digests.Length >= 64 ? 1 : 0;
+
+        await _pair.CompareAsync();
+
+        Assert.Equal((lost, lost), (leavesRead, (int)_pair.Figures.RowsSent));
+        Assert.Equal(_pair.Local.Rows(), _pair.Peer.Rows());
+    }
+}
