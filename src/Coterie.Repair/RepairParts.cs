@@ -18,8 +18,8 @@ public sealed record RepairParts
     /// <summary>Called when an invariant is broken. The node's owner must then stop it.</summary>
     public required Action<Exception> Broken { get; init; }
 
-    /// <summary>The maximum clock skew between connected nodes, as enforced by the handshake.</summary>
-    public required TimeSpan ClockSkewMax { get; init; }
+    /// <summary>Chooses the floor and the cut of each exchange.</summary>
+    public required BacklogWatch Backlog { get; init; }
 
     public RepairOptions Options { get; init; } = new();
 }

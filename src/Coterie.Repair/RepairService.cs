@@ -1,6 +1,5 @@
 using Coterie.Cluster.Clocks;
 using Coterie.Cluster.Transport;
-using Coterie.Model.Deletes;
 using Coterie.Model.Formats;
 using Coterie.Model.Messages;
 using Coterie.Model.Metadata;
@@ -323,12 +322,12 @@ public sealed class RepairService : BackgroundLoop
             {
                 Began = _parts.Cluster.Metadata.Current.Epoch,
             };
-            var rules = DeletionRules.Of(target.Table, _parts.ClockSkewMax);
+            var begun = StartOfExchange();
+            var rules = _parts.Backlog.RulesOf(target.Table, begun);
             var clock = ExchangeClock.Of(_parts.Cluster.Time, Stopping);
             var session = new ExchangeSession(target.Table.StorageId, rules, target.Group, _parts.Cluster.Self, target.Peer, replicas, _parts.Cluster.Metadata.Current.DigestForm, clock);
             var ring = _parts.Cluster.Metadata.Current.Ring;
             var pace = new Pace(_parts.Cluster.Time, figures, rowsPerSecond, () => ReferenceEquals(ring, _parts.Cluster.Metadata.Current.Ring) || IsCurrent(target), Stopping);
-            var begun = StartOfExchange();
             var salt = (ulong)_parts.Random.NextInt64();
             if (dryRun)
             {

@@ -110,6 +110,7 @@ public sealed class SchemaTests
     [InlineData("CREATE TABLE t (k int PRIMARY KEY) WITH gc_grace_seconds = -1", "gc_grace_seconds")]
     [InlineData("CREATE TABLE t (k int PRIMARY KEY) WITH default_time_to_live = 630720001", "default_time_to_live")]
     [InlineData("CREATE TABLE t (k int PRIMARY KEY) WITH read_repair = 'maybe'", "read_repair")]
+    [InlineData("CREATE TABLE t (k int PRIMARY KEY) WITH sweep_expired = 'soon'", "'early' or 'after_grace'")]
     [InlineData("CREATE TABLE t (k int PRIMARY KEY) WITH timestamps = 'both'", "timestamps")]
     [InlineData("CREATE TABLE t (k int PRIMARY KEY) WITH speculative_retry = 'MIN(99p,98p)'", "speculative_retry")]
     [InlineData("CREATE TABLE t (k int PRIMARY KEY) WITH speculative_retry = '101p'", "speculative_retry")]

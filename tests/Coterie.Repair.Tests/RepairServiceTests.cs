@@ -52,24 +52,25 @@ public sealed class RepairServiceTests
     private static RepairService Create(IMessenger messenger, Action<Exception> broken)
     {
         var view = new RepairTargetTests.View(RepairTargetTests.Cluster(2, 2));
+        var cluster = new Cluster.ClusterContext
+        {
+            Self = view.Current.Nodes.Keys.Min(),
+            Messenger = messenger,
+            Metadata = view,
+            Maps = new ReplicaMaps(view, "dc1"),
+            Liveness = new NobodyAlive(),
+            Time = new FakeTimeProvider(),
+            Ids = null!,
+            CatchUpAsync = static () => ValueTask.CompletedTask,
+        };
         return new RepairService(new RepairParts
         {
-            Cluster = new()
-            {
-                Self = view.Current.Nodes.Keys.Min(),
-                Messenger = messenger,
-                Metadata = view,
-                Maps = new ReplicaMaps(view, "dc1"),
-                Liveness = new NobodyAlive(),
-                Time = new FakeTimeProvider(),
-                Ids = null!,
-                CatchUpAsync = static () => ValueTask.CompletedTask,
-            },
+            Cluster = cluster,
             Random = new Random(1),
             Counters = new RepairCounters(),
             Logger = NullLogger.Instance,
             Broken = broken,
-            ClockSkewMax = TimeSpan.FromSeconds(1),
+            Backlog = new BacklogWatch(cluster, TimeSpan.FromSeconds(1)),
         });
     }
 

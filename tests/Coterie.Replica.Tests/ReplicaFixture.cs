@@ -148,6 +148,15 @@ internal sealed class ReplicaFixture : IMetadataView, IReplyChannel, IStorageWri
 
     public void ResetFloors(CreationTime floor) => Current = MetadataTransition.Apply(Current, new ResetFloors(floor)).Metadata;
 
+    public void SetSweep(ExpirySweep sweep)
+    {
+        var keyspace = Current.Keyspaces["ks"];
+        var (name, table) = keyspace.Tables.Single();
+        var altered = new TableSchema("ks", name, table.Id, Table, table.Columns, table.Options with { SweepExpired = sweep });
+        keyspace = keyspace with { Tables = keyspace.Tables.SetItem(name, altered) };
+        Current = Current with { Keyspaces = Current.Keyspaces.SetItem("ks", keyspace) };
+    }
+
     public void Truncate() => Current = WithTable(new StorageId(8));
 
     /// <summary>Drops the table so that it can still be restored.</summary>

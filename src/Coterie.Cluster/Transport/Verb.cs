@@ -127,6 +127,9 @@ public enum Verb : byte
     [Message(ConnectionClass.Bulk)]
     TreeMarks = 52,
 
+    /// <summary>Asks for the creation time of the oldest hint or logged batch that a member holds. Since format level 10.</summary>
+    Backlog = 53,
+
     /// <summary>Stores a backup's rows of many partitions, on the terms of <see cref="Mutate"/>. Since format level 10.</summary>
     [Message(ConnectionClass.Bulk, IsPlaced = true)]
     RestoreRows = 54,

@@ -50,6 +50,9 @@ internal sealed class HintLedger(HintOptions options)
     /// <summary>The last sequence number assigned.</summary>
     public ulong LastSequence => _sequence;
 
+    /// <summary>A lower bound on the creation times of all hints, in Unix milliseconds; the maximum value if there are none.</summary>
+    public long OldestCreated => _targets.Values.Select(static target => target.OldestSinceEmpty).DefaultIfEmpty(long.MaxValue).Min();
+
     /// <summary>Adds the totals found in the store at startup.</summary>
     public void Load(IReadOnlyList<HintsOfTarget> found)
     {
@@ -59,6 +62,7 @@ internal sealed class HintLedger(HintOptions options)
             target.Count += one.Count;
             target.Bytes += one.Bytes;
             target.Oldest = Math.Min(target.Oldest, one.OldestCreated);
+            target.OldestSinceEmpty = Math.Min(target.OldestSinceEmpty, one.OldestCreated);
             Count += one.Count;
             Bytes += one.Bytes;
 
@@ -113,6 +117,7 @@ internal sealed class HintLedger(HintOptions options)
         sequence = _sequence;
         Add(target, 1, bytes);
         target.Oldest = Math.Min(target.Oldest, formed);
+        target.OldestSinceEmpty = Math.Min(target.OldestSinceEmpty, formed);
         return null;
     }
 
@@ -156,7 +161,13 @@ internal sealed class HintLedger(HintOptions options)
     /// <summary>Whether the hint is too old to be replayed.</summary>
     public bool IsTooOld(long formed, long now) => now - formed > (long)options.Window.TotalMilliseconds;
 
-    private static void ResetOldestIfEmpty(Target target) => target.Oldest = target.Count == 0 ? long.MaxValue : target.Oldest;
+    private static void ResetOldestIfEmpty(Target target)
+    {
+        if (target.Count == 0)
+        {
+            target.Oldest = target.OldestSinceEmpty = long.MaxValue;
+        }
+    }
 
     private void Add(Target target, long count, long bytes)
     {
@@ -184,6 +195,9 @@ internal sealed class HintLedger(HintOptions options)
 
         /// <summary>A lower bound on the creation time of the oldest hint.</summary>
         public long Oldest { get; set; } = long.MaxValue;
+
+        /// <summary>Unlike <see cref="Oldest"/>, a replay does not raise it: part of an old batch may wait behind newer hints.</summary>
+        public long OldestSinceEmpty { get; set; } = long.MaxValue;
 
         public long? DownSince { get; set; }
     }

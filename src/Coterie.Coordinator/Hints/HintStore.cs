@@ -65,6 +65,15 @@ public sealed class HintStore : IDisposable
         }
     }
 
+    /// <inheritdoc cref="HintLedger.OldestCreated"/>
+    internal long OldestCreated()
+    {
+        using (_lock.Enter())
+        {
+            return _ledger.OldestCreated;
+        }
+    }
+
     /// <summary>Loads the totals of the stored hints. Must complete before clients are served.</summary>
     /// <exception cref="IOException">The store could not be read.</exception>
     public async Task LoadAsync(TimeSpan timeout)

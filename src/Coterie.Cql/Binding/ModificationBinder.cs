@@ -257,7 +257,7 @@ internal sealed class ModificationBinder
             Ids = _ids,
             Partitions = where.Partitions,
             Rows = where.Rows,
-            Stamps = Stamps(delete.Using),
+            Stamps = Stamps(delete.Using, isInsert: false),
             Condition = ConditionBinder.Bind(_condition, _table, _terms),
             PartitionKeyMarkers = RoutingKey.Of(_table, _markers.ToImmutable()),
             Markers = _markers.ToImmutable(),
@@ -320,7 +320,7 @@ internal sealed class ModificationBinder
         RegularWrites = InOrder(writes, ColumnKind.Regular),
         WritesMarker = writesMarker,
         IsDeletion = isDeletion,
-        Stamps = Stamps(clause),
+        Stamps = Stamps(clause, isInsert: writesMarker),
         Condition = ConditionBinder.Bind(_condition, _table, _terms),
         PartitionKeyMarkers = RoutingKey.Of(_table, _markers.ToImmutable()),
         Markers = _markers.ToImmutable(),
@@ -329,10 +329,11 @@ internal sealed class ModificationBinder
     private static ImmutableArray<ColumnWrite> InOrder(List<ColumnWrite> writes, ColumnKind kind) =>
         [.. writes.Where(w => w.Column.Kind == kind).OrderBy(w => w.Column.Id)];
 
-    private StampTerms Stamps(UsingClause clause) => new(
+    private StampTerms Stamps(UsingClause clause, bool isInsert) => new(
         clause.Timestamp is null ? null : _terms.Bind(clause.Timestamp, NativeType.BigInt, "[timestamp]"),
         clause.TimeToLive is null ? null : _terms.Bind(clause.TimeToLive, NativeType.Int, "[ttl]"),
-        _table.Options.DefaultTimeToLiveSeconds);
+        _table.Options,
+        isInsert);
 
     private ColumnSchema Column(string name) => _table.RequiredColumn(name);
 }

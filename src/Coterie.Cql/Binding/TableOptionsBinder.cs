@@ -3,6 +3,7 @@ using System.Globalization;
 using Coterie.Cql.Plans;
 using Coterie.Cql.Syntax;
 using Coterie.Model.Feeds;
+using Coterie.Model.Formats;
 using Coterie.Model.Schema;
 
 namespace Coterie.Cql.Binding;
@@ -36,6 +37,23 @@ internal static class TableOptionsBinder
         return bound;
     }
 
+    /// <summary>
+    /// Binds the options of a new table. With a default TTL it sweeps early, unless it names a grace period. DESCRIBE always names one, so
+    /// a table that is created from a description behaves like the original.
+    /// </summary>
+    public static TableOptions BindNew(ImmutableArray<OptionSyntax> options, FormatLevel level, out Guid? id)
+    {
+        var bound = Bind(options, out id);
+        var sweepsEarly = bound is { DefaultTimeToLiveSeconds: > 0, SweepExpired: ExpirySweep.Unset, Conflicts: ConflictRule.LastWriteWins }
+            && level >= TableOptions.SweepExpiredSince
+            && !options.Any(static option => option.Name == "gc_grace_seconds");
+        return bound with
+        {
+            Feed = bound.Feed is { IsOn: true } ? bound.Feed : null,
+            SweepExpired = sweepsEarly ? ExpirySweep.Early : bound.SweepExpired,
+        };
+    }
+
     private static TableOptions Apply(TableOptions bound, OptionSyntax option) => TableOption.Named(option.Name)?.Name switch
     {
         "comment" => bound with { Comment = OptionValues.Constant(option) },
@@ -44,6 +62,7 @@ internal static class TableOptionsBinder
         "read_repair" => bound with { ReadRepair = ReadRepairOf(option) },
         "timestamps" => bound with { Timestamps = TimestampsOf(option) },
         "conflicts" => bound with { Conflicts = ConflictsOf(option) },
+        "sweep_expired" => bound with { SweepExpired = SweepOf(option) },
         "feed" => bound with { Feed = FeedOf(option) },
         TableOptions.SpeculativeRetryName => WithSpeculativeRetry(bound, OptionValues.SpeculativeRetry(option)),
         _ when KeptOptions.TryCheck(option) => bound with { Extra = bound.Extra.SetItem(option.Name, option.Text) },
@@ -70,6 +89,13 @@ internal static class TableOptionsBinder
         "LAST_WRITE_WINS" => ConflictRule.LastWriteWins,
         "ADD_WINS" => ConflictRule.AddWins,
         _ => throw OptionValues.Invalid(option, "'last_write_wins' or 'add_wins'"),
+    };
+
+    private static ExpirySweep SweepOf(OptionSyntax option) => option.Value?.Text.ToUpperInvariant() switch
+    {
+        "EARLY" => ExpirySweep.Early,
+        "AFTER_GRACE" => ExpirySweep.AfterGrace,
+        _ => throw OptionValues.Invalid(option, "'early' or 'after_grace'"),
     };
 
     private static FeedOptions FeedOf(OptionSyntax option)

@@ -16,13 +16,16 @@ internal readonly struct CellStamp(WriteTimestamp timestamp, CreationTime create
 
     public bool IsConditional { get; init; }
 
-    public Deletion Deletion => new(Timestamp, Created);
+    /// <summary>The creation time in tombstones. In a table that sweeps early it is postdated, so that they are kept longer.</summary>
+    public CreationTime TombstoneDate { get; init; } = created;
+
+    public Deletion Deletion => new(Timestamp, TombstoneDate);
 
     /// <summary>A partition or range deletion. In a conditional write, it does not cover cells written by the same batch, as in Cassandra.</summary>
     public Deletion RangeDeletion => IsConditional ? DeletionBefore : Deletion;
 
     /// <summary>A deletion one microsecond earlier, as in Cassandra: it covers older data, but not this statement's writes.</summary>
-    public Deletion DeletionBefore => new(new WriteTimestamp(Timestamp.Microseconds - 1), Created);
+    public Deletion DeletionBefore => new(new WriteTimestamp(Timestamp.Microseconds - 1), TombstoneDate);
 
     public Cell Live(ReadOnlySpan<byte> value) => timeToLiveSeconds == 0
         ? new Cell { Kind = CellKind.Plain, Timestamp = Timestamp, Value = value }
@@ -35,5 +38,5 @@ internal readonly struct CellStamp(WriteTimestamp timestamp, CreationTime create
             ExpiresAtSeconds = expiresAtSeconds,
         };
 
-    public Cell Tombstone() => new() { Kind = CellKind.Tombstone, Timestamp = Timestamp, Created = Created };
+    public Cell Tombstone() => new() { Kind = CellKind.Tombstone, Timestamp = Timestamp, Created = TombstoneDate };
 }

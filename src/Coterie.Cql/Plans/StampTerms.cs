@@ -1,10 +1,12 @@
 using System.Buffers.Binary;
+using Coterie.Model.Deletes;
+using Coterie.Model.Schema;
 using Coterie.Model.Time;
 
 namespace Coterie.Cql.Plans;
 
 /// <summary>The terms of USING TIMESTAMP and USING TTL, with the table's default TTL.</summary>
-internal sealed class StampTerms(BoundTerm? timestamp, BoundTerm? timeToLive, int defaultTimeToLiveSeconds)
+internal sealed class StampTerms(BoundTerm? timestamp, BoundTerm? timeToLive, TableOptions table, bool isInsert)
 {
     /// <summary>20 years, as in Cassandra.</summary>
     public const int TimeToLiveSecondsMax = 20 * 365 * 24 * 60 * 60;
@@ -22,6 +24,7 @@ internal sealed class StampTerms(BoundTerm? timestamp, BoundTerm? timeToLive, in
         return new CellStamp(stamp.IsConditional ? stamp.Timestamp : given ?? stamp.Timestamp, stamp.Created, seconds, ExpiresAt(seconds, stamp))
         {
             IsConditional = stamp.IsConditional,
+            TombstoneDate = DeletionRules.TombstoneDate(table, stamp.Created, isInsert ? seconds : 0),
             NowSeconds = stamp.NowSeconds ?? (stamp.Created.Milliseconds / 1000),
         };
     }
@@ -65,14 +68,14 @@ internal sealed class StampTerms(BoundTerm? timestamp, BoundTerm? timeToLive, in
     {
         if (timeToLive is null)
         {
-            return defaultTimeToLiveSeconds;
+            return table.DefaultTimeToLiveSeconds;
         }
 
         var state = timeToLive.Evaluate(context, out var bytes);
         if (state != ValueState.Set || bytes.Length != sizeof(int))
         {
             // As in Cassandra, null means no TTL, and unset means the table's default.
-            return state == ValueState.Unset ? defaultTimeToLiveSeconds : 0;
+            return state == ValueState.Unset ? table.DefaultTimeToLiveSeconds : 0;
         }
 
         var seconds = BinaryPrimitives.ReadInt32BigEndian(bytes);

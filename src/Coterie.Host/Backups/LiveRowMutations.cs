@@ -65,7 +65,7 @@ internal sealed class LiveRowMutations(MergedRows entries, RowContent? content, 
             _prefix.Write(entries.Key[..length]);
             _partitionKey.ResetWrittenCount();
             DataKey.Read(entries.Key, out _, out _token, _partitionKey);
-            _purge.Begin(now);
+            _purge.Begin(PurgeLimit.AllDeadAt(now));
         }
 
         var key = entries.Key[length..];

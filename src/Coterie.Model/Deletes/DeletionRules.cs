@@ -17,6 +17,9 @@ public readonly record struct DeletionRules
     /// <summary><see cref="CutOf"/> rounds its result down to whole steps. A step is the result's lag behind the exchange, divided by this.</summary>
     private const int StepsBehind = 4;
 
+    /// <summary>An <see cref="Early"/> step is the default TTL divided by this. A sweep then reads nine rows to remove one.</summary>
+    private const int StepsPerTimeToLive = 8;
+
     /// <summary>The tolerance with which another node's times are checked against this node's time.</summary>
     private static long MarginMilliseconds => (long)GraceMin.TotalMilliseconds / 2;
 
@@ -30,7 +33,26 @@ public readonly record struct DeletionRules
     }
 
     /// <summary>A mutation older than this, by the receiver's clock, is rejected.</summary>
-    public long AgeMaxMilliseconds { get; }
+    public long AgeMaxMilliseconds { get; private init; }
+
+    /// <summary>
+    /// The rules of an early exchange, which has the minimum grace period. Its driver must know that no member holds a hint or a logged
+    /// batch from before its floor. See docs/decisions/0038-expired-data.md.
+    /// </summary>
+    public DeletionRules Early =>
+        this with { IsEarly = true, AgeMaxMilliseconds = (long)GraceMin.TotalMilliseconds + _skewMaxMilliseconds };
+
+    public bool IsEarly { get; private init; }
+
+    /// <summary>Whether the table may have had early exchanges. The maximum age then does not keep mutations above the horizon.</summary>
+    public bool HasEarlyCuts => EarlyStepMilliseconds > 0;
+
+    private long EarlyStepMilliseconds { get; init; }
+
+    /// <summary>How far a cut lags behind its exchange, before it is rounded.</summary>
+    private long LagMilliseconds => AgeMaxMilliseconds + RetryMilliseconds + (2 * _skewMaxMilliseconds);
+
+    private long StepMilliseconds => Math.Max(LagMilliseconds / StepsBehind, Math.Max(1, EarlyStepMilliseconds));
 
     /// <summary>How long after a deletion a mutation may be created that the deletion must still shadow.</summary>
     private long RetryMilliseconds { get; init; }
@@ -42,7 +64,30 @@ public readonly record struct DeletionRules
     public static DeletionRules Of(TableSchema table, TimeSpan skewMax)
     {
         var rules = new DeletionRules(table.Options.GcGrace, skewMax);
-        return table.IsAddWins ? rules with { RetryMilliseconds = rules.AgeMaxMilliseconds - rules._skewMaxMilliseconds } : rules;
+        var earlyStep = Math.Min(rules.StepMilliseconds, (long)EarlyStepOf(table.Options).TotalMilliseconds);
+        return table.IsAddWins ? rules with { RetryMilliseconds = rules.AgeMaxMilliseconds - rules._skewMaxMilliseconds }
+            : table.Options.SweepExpired == ExpirySweep.Unset ? rules
+            : rules with { EarlyStepMilliseconds = earlyStep };
+    }
+
+    /// <summary>The intended time between two early sweeps. Without a default TTL, rows are assumed to live for a day.</summary>
+    public static TimeSpan EarlyStepOf(TableOptions table) =>
+        TimeSpan.FromSeconds(table.DefaultTimeToLiveSeconds is > 0 and var seconds ? seconds : TimeSpan.SecondsPerDay) / StepsPerTimeToLive;
+
+    /// <summary>
+    /// The creation time to store in a new tombstone. An early horizon does not lag by the grace period, so the tombstone is postdated by
+    /// it instead. A later date is always safe: it only delays the sweep.
+    /// </summary>
+    /// <param name="insertSeconds">The TTL of an INSERT, whose nulls and collection deletions leave with its values; otherwise 0.</param>
+    public static CreationTime TombstoneDate(TableOptions table, CreationTime created, int insertSeconds)
+    {
+        if (table.SweepExpired != ExpirySweep.Early)
+        {
+            return created;
+        }
+
+        var delay = Math.Max(0, (long)(table.GcGrace - GraceMin).TotalMilliseconds);
+        return new CreationTime(created.Milliseconds + (insertSeconds > 0 ? Math.Min(delay, insertSeconds * 1000L) : delay));
     }
 
     /// <summary>The floor (oldest accepted mutation creation time) that both replicas set when a repair exchange begins.</summary>
@@ -53,12 +98,19 @@ public readonly record struct DeletionRules
     /// an expiring row many times.</summary>
     public CreationTime CutOf(CreationTime begun)
     {
-        var behind = AgeMaxMilliseconds + RetryMilliseconds + (2 * _skewMaxMilliseconds);
-        var cut = Math.Max(0, begun.Milliseconds - behind);
-        return new CreationTime(cut - (cut % Math.Max(1, behind / StepsBehind)));
+        var cut = Math.Max(0, begun.Milliseconds - LagMilliseconds);
+        return new CreationTime(cut - (cut % StepMilliseconds));
     }
 
     public bool IsTooOld(CreationTime created, long nowMilliseconds) => nowMilliseconds - created.Milliseconds > AgeMaxMilliseconds;
+
+    /// <summary>Whether an early horizon rules a mutation out. The floor does so too, unless it was lost with the store.</summary>
+    public bool IsBehindHorizon(CreationTime created, GroupDeletes group) =>
+        HasEarlyCuts && group.Horizon != default && MayBeSwept(created, group.Horizon);
+
+    /// <summary>Whether a mutation may be behind an early horizon that this replica has lost, or has not heard of yet.</summary>
+    public bool MustWait(CreationTime created, GroupDeletes group, long nowMilliseconds) =>
+        HasEarlyCuts && group.IsIncomplete && Early.IsTooOld(created, nowMilliseconds);
 
     /// <summary>Whether a mutation is dated later than any healthy coordinator's clock.</summary>
     public bool IsFromFuture(CreationTime created, long nowMilliseconds) =>

@@ -75,7 +75,7 @@ public sealed class PartitionPurge
     {
         var outer = Over(entryKey);
         oldestLeft = RowPurge.OldestPurgeable(row);
-        if (outer.IsNone && oldestLeft >= _limit.Horizon.Milliseconds)
+        if (outer.IsNone && oldestLeft >= (_limit.CoversAllTombstones ? long.MaxValue : _limit.Horizon.Milliseconds))
         {
             return PurgeAction.Keep;
         }

@@ -7,6 +7,12 @@ namespace Coterie.Model.Deletes;
 /// no older write can follow. Otherwise it is the maximum timestamp, because the horizon alone rules out late writes.</param>
 public readonly record struct PurgeLimit(CreationTime Horizon, WriteTimestamp Newest)
 {
+    /// <summary>Whether tombstones are purged whatever their creation time, which may be postdated.</summary>
+    public bool CoversAllTombstones { get; private init; }
+
+    /// <summary>Creates a limit that leaves only the data that is live at the given time.</summary>
+    public static PurgeLimit AllDeadAt(CreationTime now) => FromCreationTime(now) with { CoversAllTombstones = true };
+
     public static implicit operator PurgeLimit(CreationTime horizon) => FromCreationTime(horizon);
 
     /// <summary>Creates a limit with no bound on write timestamps.</summary>

@@ -87,10 +87,13 @@ public static class RowPurge
 
     /// <summary>Whether the limit allows this deletion to be swept.</summary>
     public static bool IsPurgeable(Deletion deletion, PurgeLimit limit) =>
-        !deletion.IsNone && deletion.Created.CompareTo(limit.Horizon) < 0 && deletion.Timestamp.CompareTo(limit.Newest) <= 0;
+        !deletion.IsNone
+        && (deletion.Created.CompareTo(limit.Horizon) < 0 || limit.CoversAllTombstones)
+        && deletion.Timestamp.CompareTo(limit.Newest) <= 0;
 
     private static bool IsPurgeable(in Cell cell, PurgeLimit limit) =>
-        PurgeableFrom(cell) < limit.Horizon.Milliseconds && cell.Timestamp.CompareTo(limit.Newest) <= 0;
+        (PurgeableFrom(cell) < limit.Horizon.Milliseconds || (limit.CoversAllTombstones && cell.Kind == CellKind.Tombstone))
+        && cell.Timestamp.CompareTo(limit.Newest) <= 0;
 
     private static Deletion Kept(Deletion deletion, PurgeLimit limit) => IsPurgeable(deletion, limit) ? Deletion.None : deletion;
 

@@ -21,6 +21,12 @@ public sealed record ExchangeRequest(
     /// <summary>A flag in the node count: an explicit group id follows the node ids. Since format level 7.</summary>
     private const uint IsNamed = 1 << 16;
 
+    /// <summary>A flag in the node count, for <see cref="IsEarly"/>. Since format level 10.</summary>
+    private const uint EarlyFlag = 1 << 17;
+
+    /// <summary>Whether the exchange has the floor and the cut of <see cref="DeletionRules.Early"/>.</summary>
+    public bool IsEarly { get; init; }
+
     /// <summary>The replica group's id. The node ids alone do not identify a group: ranges that the same nodes acquired at different times belong to different
     /// groups (<see cref="Tenure"/>).</summary>
     public UInt128 Group { get; init; } = Tenure.NameOf(Nodes);
@@ -31,7 +37,7 @@ public sealed record ExchangeRequest(
         destination.WriteInt64(Begun.Milliseconds);
         destination.WriteNode(Peer);
         var isNamed = Group != Tenure.NameOf(Nodes);
-        destination.WriteVariable((uint)Nodes.Length | (isNamed ? IsNamed : 0));
+        destination.WriteVariable((uint)Nodes.Length | (isNamed ? IsNamed : 0) | (IsEarly ? EarlyFlag : 0));
         foreach (var node in Nodes)
         {
             destination.WriteNode(node);
@@ -57,7 +63,8 @@ public sealed record ExchangeRequest(
         var peer = reader.ReadNode();
         var count = reader.ReadVariable();
         var isNamed = (count & IsNamed) != 0;
-        count &= ~IsNamed;
+        var isEarly = (count & EarlyFlag) != 0;
+        count &= ~(IsNamed | EarlyFlag);
         if (count is 0 or > Limits.NodesMax)
         {
             throw new MalformedDataException($"{count} nodes of a group");
@@ -69,7 +76,7 @@ public sealed record ExchangeRequest(
             nodes.Add(reader.ReadNode());
         }
 
-        var request = new ExchangeRequest(table, nodes.ToImmutable(), peer, begun, null, default);
+        var request = new ExchangeRequest(table, nodes.ToImmutable(), peer, begun, null, default) { IsEarly = isEarly };
         request = isNamed ? request with { Group = reader.ReadUInt128() } : request;
         if (reader.Remaining == 0)
         {

@@ -30,6 +30,9 @@ internal static class SchemaCodec
 
     /// <summary>A flag in the same byte, since format level 9: the feed's options follow the others.</summary>
     private const byte FeedFlag = 0x20;
+
+    /// <summary>A flag in the same byte, since format level 10: the rule for sweeping expired cells comes last.</summary>
+    private const byte SweepFlag = 0x10;
     private const int LeastColumnBytes = 12;
     private const int LeastTableBytes = 48;
     private const int LeastDroppedBytes = 19;
@@ -336,7 +339,8 @@ internal static class SchemaCodec
         writer.WriteInt32(options.DefaultTimeToLiveSeconds);
         writer.WriteByte((byte)options.ReadRepair);
         writer.WriteByte((byte)((byte)options.Timestamps | (options.Items is null ? 0 : ItemsFlag)
-            | (options.Conflicts == ConflictRule.AddWins ? AddWinsFlag : 0) | (options.Feed is null ? 0 : FeedFlag)));
+            | (options.Conflicts == ConflictRule.AddWins ? AddWinsFlag : 0) | (options.Feed is null ? 0 : FeedFlag)
+            | (options.SweepExpired == ExpirySweep.Unset ? 0 : SweepFlag)));
         writer.WriteByte((byte)options.SpeculativeRetry.Kind);
         writer.WriteInt64(BitConverter.DoubleToInt64Bits(options.SpeculativeRetry.Value));
         writer.WriteInt32(options.Extra.Count);
@@ -352,6 +356,10 @@ internal static class SchemaCodec
         }
 
         options.Feed?.Write(writer);
+        if (options.SweepExpired != ExpirySweep.Unset)
+        {
+            writer.WriteByte((byte)options.SweepExpired);
+        }
     }
 
     internal static TableOptions ReadOptions(ref ByteReader reader)
@@ -364,7 +372,9 @@ internal static class SchemaCodec
             DefaultTimeToLiveSeconds = reader.ReadInt32(),
             ReadRepair = (ReadRepair)AtMost(reader.ReadByte(), (byte)ReadRepair.None, "read repair"),
             Timestamps = (TimestampSource)AtMost(
-                (byte)((timestamps = reader.ReadByte()) & ~(ItemsFlag | AddWinsFlag | FeedFlag)), (byte)TimestampSource.Server, "timestamps"),
+                (byte)((timestamps = reader.ReadByte()) & ~(ItemsFlag | AddWinsFlag | FeedFlag | SweepFlag)),
+                (byte)TimestampSource.Server,
+                "timestamps"),
             Conflicts = (timestamps & AddWinsFlag) == 0 ? ConflictRule.LastWriteWins : ConflictRule.AddWins,
             SpeculativeRetry = new SpeculativeRetry(
                 (SpeculativeRetryKind)AtMost(reader.ReadByte(), (byte)SpeculativeRetryKind.Percentile, "speculative retry"),
@@ -384,7 +394,15 @@ internal static class SchemaCodec
             Extra = extra.ToImmutable(),
             Items = (timestamps & ItemsFlag) == 0 ? null : ItemTableCodec.Read(ref reader),
             Feed = (timestamps & FeedFlag) == 0 ? null : FeedOptions.Read(ref reader),
+            SweepExpired = (timestamps & SweepFlag) == 0 ? ExpirySweep.Unset : ReadSweep(ref reader),
         };
+    }
+
+    private static ExpirySweep ReadSweep(ref ByteReader reader)
+    {
+        var sweep = (ExpirySweep)reader.ReadByte();
+        Require(sweep is ExpirySweep.Early or ExpirySweep.AfterGrace, "an unknown value of sweep_expired");
+        return sweep;
     }
 
     private static byte AtMost(byte value, byte most, string what) =>

@@ -117,6 +117,7 @@ internal static class SchemaDigest
         properties.Add("read_repair", options.ReadRepair, defaults.ReadRepair);
         properties.Add("timestamps", options.Timestamps, defaults.Timestamps);
         properties.Add("conflicts", options.Conflicts, defaults.Conflicts);
+        properties.Add("sweep_expired", options.SweepExpired, defaults.SweepExpired);
         properties.Add("feed", options.Feed?.IsOn ?? false, false);
         properties.Add("feed shards", options.Feed?.Shards ?? 0, 0);
         properties.Add("feed period", options.Feed?.Period ?? 0, 0);

@@ -66,6 +66,7 @@ internal static class SchemaRules
         table.Columns.FirstOrDefault(static column => !column.IsKey && !column.IsCounter) is { } other
             ? $"Cannot have a non counter column (\"{Quoted.Of(other.Name)}\") in counter table '{table.Name}'"
         : table.Options.DefaultTimeToLiveSeconds > 0 ? "Cannot set default_time_to_live on a table with counters"
+        : table.SweepsEarly ? "Cannot set sweep_expired = 'early' on a table with counters, which never expire"
         : !table.Indexes.IsEmpty ? "Secondary indexes on counter tables aren't supported"
         : null;
 

@@ -34,6 +34,16 @@ public sealed record TableOption(string Name, GivenOptions Flag)
             WhyFixed = "the stored rows have the timestamps of the rule that they were written under. Create another table and copy them",
             Extension = static options => options.Conflicts == ConflictRule.AddWins ? "add_wins" : null,
         },
+        new("sweep_expired", GivenOptions.None)
+        {
+            Alter = static (now, given) => given.SweepExpired == ExpirySweep.Unset ? now : now with { SweepExpired = given.SweepExpired },
+            Extension = static options => options.SweepExpired switch
+            {
+                ExpirySweep.Early => "early",
+                ExpirySweep.AfterGrace => "after_grace",
+                _ => null,
+            },
+        },
         new("feed", GivenOptions.None)
         {
             Alter = static (now, given) =>

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Coterie.Model.Feeds;
+using Coterie.Model.Formats;
 using Coterie.Model.Items;
 
 namespace Coterie.Model.Schema;
@@ -29,6 +30,19 @@ public enum ConflictRule : byte
     AddWins = 1,
 }
 
+/// <summary>When expired cells are swept. See docs/decisions/0038-expired-data.md.</summary>
+public enum ExpirySweep : byte
+{
+    /// <summary>After the grace period, and the table has never had another rule. In ALTER TABLE, the option is not given.</summary>
+    Unset = 0,
+
+    /// <summary>As soon as no older write can still arrive.</summary>
+    Early = 1,
+
+    /// <summary>After the grace period. The table may still have a horizon from the time when it was <see cref="Early"/>.</summary>
+    AfterGrace = 2,
+}
+
 /// <summary>When a read queries an extra replica: never, always, after a fixed time, or after a table latency percentile.</summary>
 public readonly record struct SpeculativeRetry(SpeculativeRetryKind Kind, double Value)
 {
@@ -51,12 +65,17 @@ public sealed record TableOptions
 
     public static TableOptions Default { get; } = new();
 
+    /// <summary>The format level that introduced <see cref="SweepExpired"/>.</summary>
+    public static FormatLevel SweepExpiredSince { get; } = new(10);
+
     public string Comment { get; init; } = "";
 
     public TimeSpan GcGrace { get; init; } = TimeSpan.FromDays(10);
 
     /// <summary>The TTL of writes that specify none. Zero means that they do not expire.</summary>
     public int DefaultTimeToLiveSeconds { get; init; }
+
+    public ExpirySweep SweepExpired { get; init; }
 
     public ReadRepair ReadRepair { get; init; } = ReadRepair.Blocking;
 

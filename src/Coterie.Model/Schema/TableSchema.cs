@@ -75,6 +75,8 @@ public sealed class TableSchema
     /// <summary>Whether this is an <see cref="AddWins"/> table.</summary>
     public bool IsAddWins => Options.Conflicts == ConflictRule.AddWins;
 
+    public bool SweepsEarly => Options.SweepExpired == ExpirySweep.Early;
+
     /// <summary>The table's change feed, even if it is turned off; null if it has never had one.</summary>
     public Feed? Feed { get; }
 

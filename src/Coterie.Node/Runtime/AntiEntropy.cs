@@ -20,6 +20,7 @@ internal sealed class AntiEntropy : IAsyncDisposable
     private readonly MerkleTreeBuilder _builder;
     private readonly LeafSweep _sweep;
     private GroupSweeps? _groupSweeps;
+    private BacklogWatch? _backlog;
 
     public AntiEntropy(NodeContext node, ClusterRuntime cluster, LiveTables tables, Horizons horizons)
     {
@@ -59,6 +60,8 @@ internal sealed class AntiEntropy : IAsyncDisposable
         _node.Start(_builder);
         _groupSweeps = new GroupSweeps(groups, _sweep, GroupSweepsParts(), _node.CreateLogger<GroupSweeps>());
         _node.Start(_groupSweeps);
+        _backlog = new BacklogWatch(_cluster.Context, _node.ClockSkewMax);
+        _node.Start(_backlog);
         Repair = new RepairService(new RepairParts
         {
             Cluster = _cluster.Context,
@@ -66,7 +69,7 @@ internal sealed class AntiEntropy : IAsyncDisposable
             Counters = _node.Counters.Repair,
             Logger = _node.CreateLogger<RepairService>(),
             Broken = _node.Fail,
-            ClockSkewMax = _node.ClockSkewMax,
+            Backlog = _backlog,
             Options = _node.Options.Repair,
         });
         _node.Start(Repair);
@@ -77,6 +80,11 @@ internal sealed class AntiEntropy : IAsyncDisposable
         if (_groupSweeps is { } groupSweeps)
         {
             await groupSweeps.DisposeAsync();
+        }
+
+        if (_backlog is { } backlog)
+        {
+            await backlog.DisposeAsync();
         }
 
         if (Repair is { } repair)

@@ -48,6 +48,7 @@ internal sealed class ReplicaRuntime : IAsyncDisposable
         deletes.Exchanges.OldestPendingProposal = PendingProposals.OldestOf;
         Counting = new CountingIdentity(node.State, deletes.Index);
         cluster.Messenger.Register(Counts, Verb.Count);
+        cluster.Messenger.Register(Backlog, Verb.Backlog);
         cluster.Messenger.Register(new WaitQueueHandler(node.Time, cluster.Context.Distances), Verb.WaitQueueJoin, Verb.WaitQueueLeave);
         var writes = new IndexWrites(node.Engine, _tables);
         Indexes = new IndexMaintainer(node.Engine, node.Writer, _tables, writes, node.Time, node.Options.Indexes, node.CreateLogger<IndexMaintainer>());
@@ -91,6 +92,9 @@ internal sealed class ReplicaRuntime : IAsyncDisposable
 
     /// <summary>The handler of counter increments. It is set later, because it needs a write coordinator.</summary>
     public LateHandler Counts { get; } = new();
+
+    /// <summary>Reports this node's oldest hint or batch, once the coordinator has counted the stored hints.</summary>
+    public LateHandler Backlog { get; } = new();
 
     /// <summary>Offers this node's pending rows to the sequencers of their feeds.</summary>
     public FeedOutboxes Feeds { get; }

@@ -96,11 +96,15 @@ internal sealed class ExchangeSession(
             : throw new ExchangeFailedException("Deletions are being swept; the exchange begins again after that.");
     }
 
-    private async Task<ExchangeReply> BeginAtAsync(NodeId node, NodeId other, CreationTime begun, ExchangeReply? known)
-    {
-        var request = new ExchangeRequest(table, group.Nodes, other, begun, known?.Cuts, known?.Horizon ?? default) { Group = group.Name };
-        return ExchangeReply.Read(await replicas.AskAsync(node, Verb.TreeBegin, request.ToBytes()), group.Nodes.Length);
-    }
+    private async Task<ExchangeReply> BeginAtAsync(NodeId node, NodeId other, CreationTime begun, ExchangeReply? known) =>
+        ExchangeReply.Read(await replicas.AskAsync(node, Verb.TreeBegin, RequestOf(other, begun, known)), group.Nodes.Length);
+
+    private byte[] RequestOf(NodeId other, CreationTime begun, ExchangeReply? known) =>
+        new ExchangeRequest(table, group.Nodes, other, begun, known?.Cuts, known?.Horizon ?? default)
+        {
+            Group = group.Name,
+            IsEarly = rules.IsEarly,
+        }.ToBytes();
 
     private async Task EndAsync(CreationTime begun)
     {
@@ -109,7 +113,7 @@ internal sealed class ExchangeSession(
         {
             foreach (var (node, other) in driver == peer ? [(driver, driver)] : new[] { (driver, peer), (peer, driver) })
             {
-                await replicas.AskAsync(node, verb, new ExchangeRequest(table, group.Nodes, other, begun, null, default) { Group = group.Name }.ToBytes());
+                await replicas.AskAsync(node, verb, RequestOf(other, begun, null));
             }
         }
     }

@@ -7,7 +7,7 @@ namespace Coterie.Repair.Schedule;
 /// monotonic.</summary>
 /// <remarks>An exchange also shares knowledge of deletions and data loss, and advances the time up to which tombstones are swept. So a pair is skipped only
 /// after several idle exchanges in a row, by which time all replicas have that knowledge. The pair is compared again after a tenth of the table's GC grace
-/// period, so that sweeps are not delayed for longer.</remarks>
+/// period, or of the time between its early sweeps, so that sweeps are not delayed for longer.</remarks>
 internal sealed class IdlePairs
 {
     private const int ExchangesMin = 3;
@@ -22,7 +22,8 @@ internal sealed class IdlePairs
         && _pairs.TryGetValue(target.Key, out var pair)
         && pair.Marks == marks
         && pair.Exchanges >= ExchangesMin
-        && now - pair.At < Grace(target) / PartOfGrace;
+        && now - pair.At < Grace(target) / PartOfGrace
+        && (!target.Table.SweepsEarly || now - pair.At < DeletionRules.EarlyStepOf(target.Table.Options) / PartOfGrace);
 
     /// <summary>Records the result of an exchange.</summary>
     /// <param name="marks">The change marks from before the exchange began.</param>

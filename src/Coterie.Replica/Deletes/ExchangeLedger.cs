@@ -39,10 +39,10 @@ public sealed class ExchangeLedger
     /// <exception cref="ExchangeRefusedException">A time is ahead of this node's, or the epoch precedes a reset of floors.</exception>
     public async Task<GroupState> BeginAsync(
         StorageId table, ReplicaGroup group, NodeId peer, CreationTime begun, PairCuts? theirCuts, CreationTime theirHorizon,
-        Epoch epoch = default)
+        Epoch epoch = default, bool isEarly = false)
     {
         var (entry, deletes) = _index.Member(table, group);
-        var floor = deletes.Rules.FloorOf(begun);
+        var floor = (isEarly ? deletes.Rules.Early : deletes.Rules).FloorOf(begun);
         if (Refusal(epoch, floor, theirCuts, theirHorizon) is { } refusal)
         {
             throw new ExchangeRefusedException(refusal);
@@ -91,7 +91,7 @@ public sealed class ExchangeLedger
     /// <remarks>If writes are acknowledged before they are synced, <see cref="BarrierAsync"/> must complete on both nodes after the last row is sent and before
     /// either node calls this method, because a cut takes effect as soon as one node records it.</remarks>
     /// <exception cref="IOException">The new cut could not be made durable.</exception>
-    public async Task<bool> EndAsync(StorageId table, ReplicaGroup group, NodeId peer, CreationTime begun)
+    public async Task<bool> EndAsync(StorageId table, ReplicaGroup group, NodeId peer, CreationTime begun, bool isEarly = false)
     {
         var (entry, deletes) = _index.Member(table, group);
         Task durable;
@@ -116,7 +116,8 @@ public sealed class ExchangeLedger
                 return false;
             }
 
-            var raised = state.Deletes.Exchanged(state.IndexOf(_self), state.IndexOf(peer), deletes.Rules.CutOf(begun), incarnations);
+            var cut = (isEarly ? deletes.Rules.Early : deletes.Rules).CutOf(begun);
+            var raised = state.Deletes.Exchanged(state.IndexOf(_self), state.IndexOf(peer), cut, incarnations);
             state = state with { Deletes = raised };
             durable = _index.Publish(entry, state.WithExchanged(group, _self, peer));
         }

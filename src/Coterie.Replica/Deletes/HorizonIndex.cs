@@ -76,16 +76,27 @@ public sealed class HorizonIndex
     /// Whether the mutation is too old to be applied, by the table's floor or by this node's clock. After a reset, one from the future is
     /// refused too: the floor that kept it from outliving its tombstone is gone.
     /// </summary>
-    public bool RefusesMutation(StorageId table, CreationTime created) =>
+    public bool RefusesMutation(StorageId table, Token token, CreationTime created) =>
         Of(table) is { } deletes
         && (created.CompareTo(deletes.Floor) < 0
             || deletes.Rules.IsTooOld(created, Now)
+            || deletes.IsBehindHorizon(token, created)
             || (deletes.Reset.Epoch != Epoch.Zero && deletes.Rules.IsFromFuture(created, Now)));
+
+    /// <summary>Whether this replica must become complete before it can tell if the mutation is too old.</summary>
+    public bool DefersMutation(StorageId table, Token token, CreationTime created) =>
+        Of(table) is { Rules.HasEarlyCuts: true } deletes
+        && deletes.Of(token) is { } entry
+        && deletes.Rules.MustWait(created, entry.State.Deletes, Now);
+
+    /// <summary>Whether the mutation is refused or deferred, for callers that answer both alike.</summary>
+    public bool MayBeTooOld(StorageId table, Token token, CreationTime created) =>
+        DefersMutation(table, token, created) || RefusesMutation(table, token, created);
 
     /// <summary>Whether a tombstone that shadows the mutation may be gone from this replica. No clock is consulted.</summary>
     public bool MayResurrect(StorageId table, Token token, CreationTime created) =>
         Of(table) is { } deletes
-        && created.CompareTo(deletes.Floor) < 0
+        && (created.CompareTo(deletes.Floor) < 0 || deletes.IsBehindHorizon(token, created))
         && (created.CompareTo(deletes.Reset.Floor) < 0 || deletes.Rules.MayBeSwept(created, HorizonOf(table, token)));
 
     /// <summary>Whether the table's floor is in the future, so that every write is refused until the floors are reset.</summary>

@@ -79,5 +79,9 @@ internal sealed class TableDeletes
         return index < _groups.Length ? _groups[index] : null;
     }
 
+    /// <inheritdoc cref="DeletionRules.IsBehindHorizon"/>
+    public bool IsBehindHorizon(Token token, CreationTime created) =>
+        Rules.HasEarlyCuts && Of(token) is { } entry && Rules.IsBehindHorizon(created, entry.State.Deletes);
+
     public void RaiseFloor(CreationTime floor) => Atomic.Raise(ref _floor, floor.Milliseconds);
 }

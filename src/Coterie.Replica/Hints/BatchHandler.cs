@@ -1,6 +1,7 @@
 using Coterie.Cluster.Transport;
 using Coterie.Model.Keys;
 using Coterie.Model.Messages;
+using Coterie.Model.Mutations;
 using Coterie.Model.Pooling;
 using Coterie.Model.Threading;
 using Coterie.Model.Wire;
@@ -26,7 +27,7 @@ public sealed class BatchHandler : IRequestHandler
     private readonly BoundedPool<HintWrite> _pool;
 
     // In order of arrival, so that the batches that are due come first.
-    private readonly OrderedDictionary<Guid, (long Since, int Bytes)> _held = [];
+    private readonly OrderedDictionary<Guid, (long Since, int Bytes, long Created)> _held = [];
     private long _bytes;
 
     public BatchHandler(
@@ -50,6 +51,15 @@ public sealed class BatchHandler : IRequestHandler
             {
                 return _held.Count;
             }
+        }
+    }
+
+    /// <summary>The creation time of the oldest mutation in any batch, in Unix milliseconds; the maximum value if there is none.</summary>
+    public long OldestCreated()
+    {
+        using (_lock.Enter())
+        {
+            return _held.Count == 0 ? long.MaxValue : _held.Values.Min(static batch => batch.Created);
         }
     }
 
@@ -88,7 +98,8 @@ public sealed class BatchHandler : IRequestHandler
             {
                 if (HintKey.TryReadBatch(cursor.Key, out var id))
                 {
-                    Hold(id, cursor.Value.Length);
+                    // Its age counts as unlimited until it is replayed, which saves decoding it here.
+                    Hold(id, cursor.Value.Length, created: 0);
                 }
             }
         }
@@ -101,8 +112,9 @@ public sealed class BatchHandler : IRequestHandler
 
     private void Store(in Request request)
     {
-        var id = BatchRecord.Read(request.Body.ToArray()).Id;
-        if (!TryHold(id, request.Body.Length))
+        var (id, _, mutations) = BatchRecord.Read(request.Body.ToArray());
+        var created = mutations.Min(static mutation => new MutationReader(mutation.Span).Created.Milliseconds);
+        if (!TryHold(id, request.Body.Length, created))
         {
             _counters.Overloaded.Increment();
             request.Reply.Send(ReplyStatus.Overloaded, []);
@@ -118,19 +130,19 @@ public sealed class BatchHandler : IRequestHandler
             }
             else
             {
-                HoldAgain(id, bytes);
+                HoldAgain(id, bytes, created);
             }
         });
     }
 
     /// <summary>Tracks a batch again once it is durable. During a slow write, a replay may have found no batch on disk and stopped tracking it.</summary>
-    private void HoldAgain(Guid id, int bytes)
+    private void HoldAgain(Guid id, int bytes, long created)
     {
         using (_lock.Enter())
         {
             if (!_held.ContainsKey(id))
             {
-                Hold(id, bytes);
+                Hold(id, bytes, created);
             }
         }
     }
@@ -179,7 +191,7 @@ public sealed class BatchHandler : IRequestHandler
         var due = new List<Guid>();
         using (_lock.Enter())
         {
-            foreach (var (id, (since, _)) in _held)
+            foreach (var (id, (since, _, _)) in _held)
             {
                 if (due.Count == Limits.BatchesReplayedMax || _time.GetElapsedTime(since) < age)
                 {
@@ -193,14 +205,14 @@ public sealed class BatchHandler : IRequestHandler
             foreach (var id in due)
             {
                 _held.Remove(id, out var entry);
-                _held.Add(id, (_time.GetTimestamp(), entry.Bytes));
+                _held.Add(id, entry with { Since = _time.GetTimestamp() });
             }
         }
 
         return due;
     }
 
-    private bool TryHold(Guid id, int bytes)
+    private bool TryHold(Guid id, int bytes, long created)
     {
         using (_lock.Enter())
         {
@@ -214,14 +226,14 @@ public sealed class BatchHandler : IRequestHandler
                 return false;
             }
 
-            Hold(id, bytes);
+            Hold(id, bytes, created);
             return true;
         }
     }
 
-    private void Hold(Guid id, int bytes)
+    private void Hold(Guid id, int bytes, long created)
     {
-        _held[id] = (_time.GetTimestamp(), bytes);
+        _held[id] = (_time.GetTimestamp(), bytes, created);
         _bytes += bytes;
     }
 

@@ -54,7 +54,8 @@ public sealed class ExchangeHandler(
                     status = ReplyStatus.Ok;
                     break;
                 default:
-                    status = await horizons.Exchanges.EndAsync(exchange.Table, group, exchange.Peer, exchange.Begun) ? ReplyStatus.Ok : ReplyStatus.Failed;
+                    var counts = await horizons.Exchanges.EndAsync(exchange.Table, group, exchange.Peer, exchange.Begun, exchange.IsEarly);
+                    status = counts ? ReplyStatus.Ok : ReplyStatus.Failed;
                     break;
             }
         }
@@ -79,7 +80,7 @@ public sealed class ExchangeHandler(
     private async Task<byte[]> BeginAsync(ExchangeRequest exchange, ReplicaGroup group, Epoch epoch)
     {
         var state = await horizons.Exchanges.BeginAsync(
-            exchange.Table, group, exchange.Peer, exchange.Begun, exchange.Cuts, exchange.Horizon, epoch);
+            exchange.Table, group, exchange.Peer, exchange.Begun, exchange.Cuts, exchange.Horizon, epoch, exchange.IsEarly);
         var isSwept = await sweeps.IsSweptAsync(exchange.Table, group, state.Deletes.Horizon, state.ResetAt);
         var isTooSoon = horizons.Exchanges.IsTooSoon(exchange.Table, group, exchange.Peer);
         return new ExchangeReply(isSwept, state.Deletes.IsIncomplete, isTooSoon, state.Deletes.Cuts, state.Deletes.Horizon).ToBytes();

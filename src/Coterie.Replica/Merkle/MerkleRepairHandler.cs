@@ -89,15 +89,16 @@ public sealed class MerkleRepairHandler(
     /// <summary>Whether the source is out of date for any entry. A backup's rows are refused whenever a mutation would be.</summary>
     private bool Refuses(StorageId table, RowSource source, ReadOnlySpan<byte> entries)
     {
-        var isRefused = source is FromBackup backup
-            ? !tables.Contains(table) || source.Epoch < tables.LeastPlaced || horizons.RefusesMutation(table, backup.Created)
+        var isRefused = source is FromBackup
+            ? !tables.Contains(table) || source.Epoch < tables.LeastPlaced
             : horizons.WasResetSince(source.Epoch);
         var reader = new ByteReader(entries);
         while (!isRefused && EntryList.TryRead(ref reader, out var key, out _))
         {
+            var token = DataKey.TokenOf(key);
             isRefused = source is FromReplica replica
-                ? horizons.RefusesRepair(table, DataKey.TokenOf(key), replica.Horizon, replica.Incarnation)
-                : !horizons.Keeps(table, DataKey.TokenOf(key));
+                ? horizons.RefusesRepair(table, token, replica.Horizon, replica.Incarnation)
+                : !horizons.Keeps(table, token) || horizons.MayBeTooOld(table, token, ((FromBackup)source).Created);
         }
 
         return isRefused;

@@ -101,7 +101,13 @@ public sealed class MutationHandler : IRequestHandler
                 return ReplyStatus.Stale;
             }
         }
-        else if (_horizons.RefusesMutation(mutation.Table, mutation.Created))
+        else if (_horizons.DefersMutation(mutation.Table, mutation.Token, mutation.Created))
+        {
+            // The sender keeps its hint or logged batch, and tries again.
+            _counters.Overloaded.Increment();
+            return ReplyStatus.Overloaded;
+        }
+        else if (_horizons.RefusesMutation(mutation.Table, mutation.Token, mutation.Created))
         {
             // The mutation is too old ever to be applied, so a hint for it is discarded.
             _counters.MutationsTooOld.Increment();

@@ -55,7 +55,8 @@ internal sealed class AcceptStep(PaxosHandler owner, byte[] key, PartitionAccept
 
         // A proposal that may have been chosen, or that writes nothing, is accepted at any age. Otherwise the partition would be stuck.
         var mutation = new MutationReader(accept.Proposal.Mutation.Span);
-        IsTooOld = accept.IsNew && Owner.Parts.Horizons.RefusesMutation(mutation.Table, mutation.Created) && mutation.MoveNext();
+        IsTooOld = accept.IsNew && Owner.Parts.Horizons.MayBeTooOld(mutation.Table, mutation.Token, mutation.Created)
+            && mutation.MoveNext();
         if (IsTooOld)
         {
             return (state, false);

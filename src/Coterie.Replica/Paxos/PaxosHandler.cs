@@ -69,7 +69,7 @@ public sealed class PaxosHandler : IRequestHandler
         var mutation = new MutationReader(proposal.Mutation.Span);
         var isRefused = wasAccepted
             ? Parts.Horizons.MayResurrect(mutation.Table, mutation.Token, mutation.Created)
-            : Parts.Horizons.RefusesMutation(mutation.Table, mutation.Created);
+            : Parts.Horizons.MayBeTooOld(mutation.Table, mutation.Token, mutation.Created);
         if (isRefused)
         {
             return !mutation.MoveNext();

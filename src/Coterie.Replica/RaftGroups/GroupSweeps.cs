@@ -41,8 +41,12 @@ public sealed class GroupSweeps(GroupMembers members, LeafSweep sweep, GroupSwee
     }
 
     /// <summary>The table's horizon by the confirmed time. Cells that expired before it are removed; tombstones also need the sweep permit.</summary>
-    private CreationTime HorizonOf(TableSchema table) =>
-        DeletionRules.Of(table, parts.ClockSkewMax).FloorOf(new CreationTime(parts.Time.GetConfirmedNow().ToUnixTimeMilliseconds()));
+    private CreationTime HorizonOf(TableSchema table)
+    {
+        var rules = DeletionRules.Of(table, parts.ClockSkewMax);
+        var now = new CreationTime(parts.Time.GetConfirmedNow().ToUnixTimeMilliseconds());
+        return table.SweepsEarly ? rules.Early.CutOf(now) : rules.FloorOf(now);
+    }
 
     private async Task TrySweepAsync(TableSchema table, ReplicaGroup group, AppliedRule rule)
     {

@@ -44,7 +44,11 @@ public static class CqlKeywords
     internal static IReadOnlyDictionary<string, string[]> Options { get; } = new Dictionary<string, string[]>
     {
         ["KEYSPACE"] = ["REPLICATION", "CONSISTENCY", "DURABLE_WRITES"],
-        ["TABLE"] = ["CLUSTERING", "COMMENT", "CONFLICTS", "DEFAULT_TIME_TO_LIVE", "FEED", "GC_GRACE_SECONDS", "READ_REPAIR", "TIMESTAMPS"],
+        ["TABLE"] =
+        [
+            "CLUSTERING", "COMMENT", "CONFLICTS", "DEFAULT_TIME_TO_LIVE", "FEED", "GC_GRACE_SECONDS", "READ_REPAIR", "SWEEP_EXPIRED",
+            "TIMESTAMPS",
+        ],
     };
 
     public static FrozenSet<string> All { get; } = Statements

@@ -22,6 +22,7 @@ internal static class TableSamples
         ["speculative_retry"] = "'MIN(90p,50ms)'",
         ["timestamps"] = "'server'",
         ["conflicts"] = "'add_wins'",
+        ["sweep_expired"] = "'early'",
         ["feed"] = "{'shards': 2, 'keep_seconds': 5000}",
         ["additional_write_policy"] = "'50ms'",
         ["allow_auto_snapshot"] = "false",

@@ -29,10 +29,12 @@ public sealed class LivingRowsTests
         Assert.Equal(["p a new@7", "p b b@1", "q a c@2"], restored);
     }
 
-    [Fact]
-    public void Neither_a_deleted_cell_nor_its_tombstone_is_restored()
+    [Theory]
+    [InlineData(1)]
+    [InlineData(NowSeconds * 2_000)]
+    public void Neither_a_deleted_cell_nor_its_tombstone_is_restored(long created)
     {
-        var deleted = new Cell { Kind = CellKind.Tombstone, Timestamp = new WriteTimestamp(9), Created = new CreationTime(1) };
+        var deleted = new Cell { Kind = CellKind.Tombstone, Timestamp = new WriteTimestamp(9), Created = new CreationTime(created) };
         Assert.Equal(["p b b@1"], Restore([Row("p", "a", Cell(5, "a")), Row("p", "b", Cell(1, "b"))], [Row("p", "a", deleted)]));
     }
 

@@ -4,6 +4,7 @@ using Coterie.Model;
 using Coterie.Model.Deletes;
 using Coterie.Model.Ids;
 using Coterie.Model.Reads;
+using Coterie.Model.Schema;
 using Coterie.Model.Time;
 using Coterie.Model.Wire;
 using Coterie.Replica.Deletes;
@@ -58,7 +59,7 @@ public sealed class HorizonsTests
 
         Assert.Equal(Cut, again.Index.HorizonOf(Table, new Token(5)));
         Assert.Equal(_replica.Horizons.Index.StateOf(Table, Group)!.ToBytes(), again.Index.StateOf(Table, Group)!.ToBytes());
-        Assert.True(again.Index.RefusesMutation(Table, Floored(-1)));
+        Assert.True(again.Index.RefusesMutation(Table, new Token(5), Floored(-1)));
         Assert.True(again.Index.RefusesReadRepair(Table, new Token(5), new CreationTime(Cut.Milliseconds - 1)));
         Assert.False(again.Index.RefusesReadRepair(Table, new Token(5), Cut));
     }
@@ -82,6 +83,38 @@ public sealed class HorizonsTests
         Assert.Equal(ReplyStatus.Stale, _replica.Mutate(Mutation("a", Floored(Minute - 1), (RowKey(1), Value(1, "x")))));
         Assert.Equal(ReplyStatus.Ok, _replica.Mutate(Mutation("a", Floored(Minute), (RowKey(1), Value(1, "x")))));
         Assert.Equal(1, _replica.Counters.MutationsTooOld.Value);
+    }
+
+    [Theory]
+    [InlineData(ExpirySweep.Early)]
+    [InlineData(ExpirySweep.AfterGrace)]
+    public async Task After_a_loss_old_mutations_wait_and_are_then_judged_by_the_early_horizon(ExpirySweep sweep)
+    {
+        _replica.SetSweep(sweep);
+        await _replica.Horizons.RecordDataLossAsync(1_000);
+        _replica.Time.Advance(TimeSpan.FromMinutes(1));
+        Assert.Equal([ReplyStatus.Ok, ReplyStatus.Overloaded, ReplyStatus.Overloaded], [Write(0), Write(1), Write(3)]);
+
+        await _replica.Horizons.Exchanges.BeginAsync(Table, Group, Second, Now, PairCuts.None(3), Ago(2));
+        await ExchangeAsync(Second);
+        await ExchangeAsync(Third);
+        Assert.Equal([ReplyStatus.Ok, ReplyStatus.Stale], [Write(1), Write(3)]);
+        Assert.True(_replica.Horizons.Index.MayResurrect(Table, new Token(5), Ago(3)));
+
+        static CreationTime Ago(int hours) => new(Now.Milliseconds - (hours * TimeSpan.MillisecondsPerHour));
+
+        ReplyStatus Write(int hoursAgo) => _replica.Mutate(Mutation("a", Ago(hoursAgo), (RowKey(1), Value(1, "x"))))!.Value;
+    }
+
+    [Fact]
+    public async Task A_pending_proposal_holds_back_an_early_exchange()
+    {
+        var proposed = new CreationTime(Now.Milliseconds - TimeSpan.MillisecondsPerHour);
+        var exchanges = _replica.Horizons.Exchanges;
+        _replica.SetSweep(ExpirySweep.Early);
+        exchanges.OldestPendingProposal = _ => proposed;
+        Assert.Equal(proposed, (await exchanges.BeginAsync(Table, Group, Second, Now, null, default, isEarly: true)).Floor);
+        Assert.False(await exchanges.EndAsync(Table, Group, Second, Now, isEarly: true));
     }
 
     [Fact]

@@ -25,6 +25,11 @@ public sealed class DeleteSearchTests(ITestOutputHelper output)
         new("a reset, missed for long") { Reset = true, ValueFormed = 1, Hours = [0, 1, 6] },
         new("a reset, a future value") { Reset = true, ValueFormed = 7, Hours = [0, 1] },
         new("a reset, a loss") { Reset = true, Losses = 1, Hours = [0, 1, 2] },
+        new("early, a batch") { Early = true, Shape = DeleteShape.Expiry, Batch = true, FastClock = true, Hours = [0, 4, 5] },
+        new("early, a read repair") { Early = true, Shape = DeleteShape.Expiry, ReadRepairs = 1, StoppedClock = true, Hours = [0, 5] },
+        new("early, a loss") { Early = true, Shape = DeleteShape.Expiry, Losses = 1, Hours = [0, 5, 6] },
+        new("early, a loss, a slow clock") { Early = true, Shape = DeleteShape.Expiry, Losses = 1, FastClock = true, Hours = [0, 3, 4] },
+        new("early, a deletion") { Early = true, Hours = [0, 5, 14] },
     ];
 
     /// <summary>The scenes to search exhaustively. All of them take minutes, so outside the long tier only two are used.</summary>
@@ -67,6 +72,11 @@ public sealed class DeleteSearchTests(ITestOutputHelper output)
         { Rule.ResetOnce, "a reset, a later value" },
         { Rule.ResetRefusesFuture, "a reset, a future value" },
         { Rule.ResetFloorOfLostStore, "a reset, a loss" },
+        { Rule.EarlyNeedsNoBacklog, "early, a batch" },
+        { Rule.EarlyFloor, "early, a batch" },
+        { Rule.EarlyHorizonRefuses, "early, a loss" },
+        { Rule.EarlyIncompleteWaits, "early, a loss" },
+        { Rule.EarlyPostdates, "early, a deletion" },
     };
 
     [Theory]

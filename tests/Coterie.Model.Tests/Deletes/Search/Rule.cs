@@ -110,4 +110,19 @@ public enum Rule
 
     /// <summary>A replica that has lost its store starts with the reset's floor.</summary>
     ResetFloorOfLostStore,
+
+    /// <summary>No exchange is early while a member holds an old hint or logged batch.</summary>
+    EarlyNeedsNoBacklog,
+
+    /// <summary>An early exchange raises the floors as far as its cut needs.</summary>
+    EarlyFloor,
+
+    /// <summary>A mutation from before an early horizon is refused, whatever the floor.</summary>
+    EarlyHorizonRefuses,
+
+    /// <summary>An incomplete replica takes no mutation that an early horizon may have passed.</summary>
+    EarlyIncompleteWaits,
+
+    /// <summary>In a table that sweeps early, tombstones are postdated by the grace period.</summary>
+    EarlyPostdates,
 }

@@ -42,6 +42,12 @@ public sealed record Scene(string Name)
     /// <summary>The value's creation time: 1 if it is written after the reset, and more if a wrong clock dates it at hour 0.</summary>
     public int ValueFormed { get; init; }
 
+    /// <summary>The table sweeps early and has a long grace period. Each exchange may be early or ordinary.</summary>
+    public bool Early { get; init; }
+
+    /// <summary>The value is part of a logged batch, which is held until a replica has taken the value.</summary>
+    public bool Batch { get; init; }
+
     /// <summary>The hours at which events happen. Hours at which nothing new can happen are omitted.</summary>
     public IReadOnlyList<int> Hours { get; init; } = [0, 1, 5, 6];
 

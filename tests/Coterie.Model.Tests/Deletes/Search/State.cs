@@ -24,6 +24,8 @@ internal sealed record Session(int Driver, int Peer, CreationTime Begun, Creatio
 
     public bool IsAfterReset { get; init; }
 
+    public bool IsEarly { get; init; }
+
     public Data? ReadOfDriver { get; init; }
 
     public Data? ReadOfPeer { get; init; }
@@ -49,6 +51,9 @@ internal sealed record State(Replica First, Replica Second, Replica Third)
 
     /// <summary>Whether any replica has swept the delete.</summary>
     public bool Swept { get; init; }
+
+    /// <summary>Whether a member holds the value in a logged batch.</summary>
+    public bool HoldsBatch { get; init; }
 
     public Session? Session { get; init; }
 

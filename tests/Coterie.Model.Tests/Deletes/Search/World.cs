@@ -1,6 +1,7 @@
 using System.Numerics;
 using Coterie.Model.Deletes;
 using Coterie.Model.Ids;
+using Coterie.Model.Schema;
 using Coterie.Model.Time;
 
 namespace Coterie.Model.Tests.Deletes.Search;
@@ -17,17 +18,36 @@ internal sealed class World(Scene scene, Rule leftOut)
     private const int DeleteCoordinator = 1;
     private const int WrongHour = 10;
     private const int ResetHour = 1;
+    private const int LongGraceHours = 10;
 
-    private static readonly DeletionRules Rules = new(TimeSpan.FromMilliseconds(Hour), TimeSpan.FromMilliseconds(Hour));
+    private static readonly TableOptions OrdinaryTable = new() { GcGrace = TimeSpan.FromMilliseconds(Hour) };
+
+    private static readonly TableOptions EarlyTable = new()
+    {
+        GcGrace = TimeSpan.FromMilliseconds(LongGraceHours * Hour),
+        DefaultTimeToLiveSeconds = 1,
+        SweepExpired = ExpirySweep.Early,
+    };
 
     private readonly DataTable _data = new();
 
     public DataTable Data => _data;
 
+    private DeletionRules Rules { get; } = DeletionRules.Of(
+        new TableSchema("k", "t", Guid.Empty, default, [], scene.Early ? EarlyTable : OrdinaryTable), TimeSpan.FromMilliseconds(Hour));
+
+    private int ValueFormed => scene.FastClock ? 1 : scene.ValueFormed;
+
     public State Start()
     {
         var fresh = new Replica(_data.Nothing, GroupDeletes.Of(Replicas), 0, 0, Waits: false);
-        return new State(fresh, fresh, fresh) { ReadRepairs = scene.ReadRepairs, Broken = scene.Broken, Losses = scene.Losses };
+        return new State(fresh, fresh, fresh)
+        {
+            ReadRepairs = scene.ReadRepairs,
+            Broken = scene.Broken,
+            Losses = scene.Losses,
+            HoldsBatch = scene.Batch,
+        };
     }
 
     /// <summary>Every possible successor state, with a description of the step.</summary>
@@ -69,6 +89,17 @@ internal sealed class World(Scene scene, Rule leftOut)
     /// <summary>Describes the invariant that the state violates; null if there is none.</summary>
     public string? Wrong(State state)
     {
+        var isInGrace = scene.Early && state.Hour <= LongGraceHours;
+        if (isInGrace && state.Swept && scene.Shape != DeleteShape.Expiry)
+        {
+            return "a tombstone was swept within its grace period";
+        }
+
+        if (isInGrace && state.HoldsBatch && Enumerable.Range(0, Replicas).Any(i => Deliver(state, i, _data.Nothing, ValueFormed) is null))
+        {
+            return "a logged batch is refused within the grace period";
+        }
+
         for (var i = 0; i < Replicas; i++)
         {
             if (state.Swept && state[i].Data.ShowsDeleted)
@@ -115,7 +146,7 @@ internal sealed class World(Scene scene, Rule leftOut)
     /// <summary>Runs one whole exchange, without faults and without skipping rows.</summary>
     public State ExchangeWhole(State state, int driver, int peer, out bool sent)
     {
-        var begun = Begin(state, driver, peer);
+        var begun = Begin(state, driver, peer, MayBeEarly(state));
         var session = begun.Session!;
         var ofDriver = Sendable(begun[driver], session);
         var ofPeer = Sendable(begun[peer], session);
@@ -196,15 +227,14 @@ internal sealed class World(Scene scene, Rule leftOut)
             yield return ("another value is written, with an old timestamp", state with { LaterFormed = Clock(state, ValueCoordinator) });
         }
 
-        var first = scene.FastClock ? 1 : scene.ValueFormed;
         for (var replica = 0; replica < Replicas; replica++)
         {
-            if (Deliver(state, replica, _data.Value(DataTable.DeletedValue), first) is { } written)
+            if (Deliver(state, replica, _data.Value(DataTable.DeletedValue), ValueFormed) is { } written)
             {
-                yield return ($"{replica} takes the value", written);
+                yield return ($"{replica} takes the value", written with { HoldsBatch = false });
             }
 
-            if (state.DeleteFormed >= 0 && Deliver(state, replica, _data.Delete(scene.Shape, Time(state.DeleteFormed)), state.DeleteFormed) is { } deleted)
+            if (state.DeleteFormed >= 0 && Deliver(state, replica, DeleteOf(state), state.DeleteFormed) is { } deleted)
             {
                 // Coordinators wait for less than an hour, so a later acknowledgement does not count.
                 var counts = state.Hour == state.DeleteFormed ? 1 << replica : 0;
@@ -218,10 +248,19 @@ internal sealed class World(Scene scene, Rule leftOut)
         }
     }
 
+    private Data DeleteOf(State state)
+    {
+        var isPostdated = scene.Early && scene.Shape != DeleteShape.Expiry && leftOut != Rule.EarlyPostdates;
+        var created = Time(state.DeleteFormed);
+        return _data.Delete(scene.Shape, isPostdated ? DeletionRules.TombstoneDate(EarlyTable, created, insertSeconds: 0) : created);
+    }
+
     private State? Deliver(State state, int replica, Data data, int formed)
     {
         var there = state[replica];
         var refused = (leftOut != Rule.Floor && formed < there.Floor)
+            || (leftOut != Rule.EarlyHorizonRefuses && Rules.IsBehindHorizon(Time(formed), there.Group))
+            || (leftOut != Rule.EarlyIncompleteWaits && Rules.MustWait(Time(formed), there.Group, Clock(state, replica) * Hour))
             || (leftOut != Rule.ResetRefusesFuture && there.IsReset && Rules.IsFromFuture(Time(formed), Clock(state, replica) * Hour))
             || (leftOut != Rule.Age && Rules.IsTooOld(Time(formed), Clock(state, replica) * Hour));
         return refused ? null : state.With(replica, there with { Data = _data.Merge(there.Data, data) });
@@ -276,10 +315,16 @@ internal sealed class World(Scene scene, Rule leftOut)
         {
             for (var peer = 0; peer < Replicas; peer++)
             {
-                if ((driver < peer || (driver != peer && scene.FastClock)) && IsOfUse(state, driver, peer)
-                    && Handles(state[peer], state[driver].IsReset, Rule.ResetRefusesExchanges))
+                var mayBegin = (driver < peer || (driver != peer && scene.FastClock))
+                    && Handles(state[peer], state[driver].IsReset, Rule.ResetRefusesExchanges);
+                if (mayBegin && MayBeEarly(state) && IsOfUse(state, driver, peer, isEarly: true))
                 {
-                    yield return ($"{driver} begins an exchange with {peer}", Begin(state, driver, peer));
+                    yield return ($"{driver} begins an early exchange with {peer}", Begin(state, driver, peer, isEarly: true));
+                }
+
+                if (mayBegin && IsOfUse(state, driver, peer, isEarly: false))
+                {
+                    yield return ($"{driver} begins an exchange with {peer}", Begin(state, driver, peer, isEarly: false));
                 }
             }
         }
@@ -290,18 +335,20 @@ internal sealed class World(Scene scene, Rule leftOut)
         }
     }
 
+    private bool MayBeEarly(State state) => scene.Early && state.Hour > 0 && (!state.HoldsBatch || leftOut == Rule.EarlyNeedsNoBacklog);
+
     /// <summary>Whether the exchange could raise a cut, refill a replica or undo a reset. Others are skipped to save states.</summary>
-    private bool IsOfUse(State state, int driver, int peer) =>
-        CutOf(ExchangeTime(state, driver)).CompareTo(state[driver].Group.Cuts.Of(driver, peer)) > 0
+    private bool IsOfUse(State state, int driver, int peer, bool isEarly) =>
+        CutOf(ExchangeTime(state, driver), isEarly).CompareTo(state[driver].Group.Cuts.Of(driver, peer)) > 0
         || state[driver].Group.IsIncomplete || state[peer].Group.IsIncomplete
         || ((state[driver].IsReset || state[peer].IsReset) && !state[driver].Group.Cuts.Equals(state[peer].Group.Cuts));
 
-    private State Begin(State state, int driver, int peer)
+    private State Begin(State state, int driver, int peer, bool isEarly)
     {
         var begun = ExchangeTime(state, driver);
         if (leftOut != Rule.FloorFirst)
         {
-            state = RaiseFloor(RaiseFloor(state, driver, begun), peer, begun);
+            state = RaiseFloor(RaiseFloor(state, driver, begun, isEarly), peer, begun, isEarly);
         }
 
         state = Learn(Learn(state, driver, state[peer].Group), peer, state[driver].Group);
@@ -311,17 +358,24 @@ internal sealed class World(Scene scene, Rule leftOut)
             Session = new Session(driver, peer, begun, horizon, state[driver].Group.Cuts)
             {
                 IsAfterReset = state[driver].IsReset,
+                IsEarly = isEarly,
                 CountsForDriver = !state[driver].Waits || leftOut == Rule.WaitForWrites,
                 CountsForPeer = !state[peer].Waits || leftOut == Rule.WaitForWrites,
             },
         };
     }
 
-    private CreationTime CutOf(CreationTime begun) =>
-        leftOut == Rule.SecondSkew ? new(Math.Max(0, Rules.CutOf(begun).Milliseconds + (begun.Milliseconds >= 4 * Hour ? Hour : 0))) : Rules.CutOf(begun);
+    private CreationTime CutOf(Session session) => CutOf(session.Begun, session.IsEarly);
 
-    private static State RaiseFloor(State state, int replica, CreationTime begun) =>
-        state.With(replica, state[replica] with { Floor = Math.Max(state[replica].Floor, Rules.FloorOf(begun).Milliseconds / Hour) });
+    private CreationTime CutOf(CreationTime begun, bool isEarly) => isEarly ? Rules.Early.CutOf(begun)
+        : leftOut == Rule.SecondSkew ? new(Math.Max(0, Rules.CutOf(begun).Milliseconds + (begun.Milliseconds >= 4 * Hour ? Hour : 0)))
+        : Rules.CutOf(begun);
+
+    private State RaiseFloor(State state, int replica, CreationTime begun, bool isEarly = false)
+    {
+        var floor = (isEarly && leftOut != Rule.EarlyFloor ? Rules.Early : Rules).FloorOf(begun);
+        return state.With(replica, state[replica] with { Floor = Math.Max(state[replica].Floor, floor.Milliseconds / Hour) });
+    }
 
     private static long Incarnation(State state, int replica) => state[replica].Group.Cuts.Incarnations()[replica];
 
@@ -397,7 +451,7 @@ internal sealed class World(Scene scene, Rule leftOut)
     /// Whether the row may be skipped as recently written. A client can choose any timestamp, so any row may look recent.
     /// </summary>
     private bool MayBeLeftOut(State state, Session session, int replica) =>
-        (leftOut == Rule.OldTombstones || state[replica].Data.OldestPurgeable >= CutOf(session.Begun).Milliseconds)
+        (leftOut == Rule.OldTombstones || state[replica].Data.OldestPurgeable >= CutOf(session).Milliseconds)
         && (leftOut == Rule.IncompleteComparesAll || !(state[session.Driver].Group.IsIncomplete || state[session.Peer].Group.IsIncomplete));
 
     private State? Arrive(State state, bool atPeer)
@@ -450,11 +504,11 @@ internal sealed class World(Scene scene, Rule leftOut)
             return state;
         }
 
-        var group = Heard(before.Group, before.Group.Exchanged(replica, other, CutOf(session.Begun), session.Cuts.Incarnations()));
+        var group = Heard(before.Group, before.Group.Exchanged(replica, other, CutOf(session), session.Cuts.Incarnations()));
         if (leftOut == Rule.AllPairs)
         {
             group = group with { Cuts = Enumerable.Range(0, Replicas).SelectMany(i => Enumerable.Range(i + 1, Replicas - i - 1).Select(j => (i, j)))
-                .Aggregate(group.Cuts, (cuts, pair) => cuts.Raise(pair.i, pair.j, CutOf(session.Begun))) };
+                .Aggregate(group.Cuts, (cuts, pair) => cuts.Raise(pair.i, pair.j, CutOf(session))) };
         }
 
         var exchanged = before.Exchanged | ((replica == session.Driver ? session.CountsForDriver : session.CountsForPeer) ? 1 << other : 0);

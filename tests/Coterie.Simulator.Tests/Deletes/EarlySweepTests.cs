@@ -1,0 +1,147 @@
+using Coterie.Cluster.Transport;
+using Coterie.Model.Keys;
+using Coterie.Simulator.Client;
+using Coterie.Simulator.Cluster;
+using Coterie.Simulator.Mistakes;
+using Coterie.Simulator.Runs;
+using Coterie.Simulator.Tests.Runs;
+using Coterie.Simulator.Workloads;
+using Coterie.Storage;
+using static Coterie.Simulator.Workloads.RegisterWorkloadOptions;
+
+namespace Coterie.Simulator.Tests.Deletes;
+
+/// <summary>Tables with a default TTL of one day. Time passes in jumps of all clocks, with 100 seconds of work after each.</summary>
+public sealed class EarlySweepTests(ITestOutputHelper output)
+{
+    private const string Events = "(k bigint PRIMARY KEY, v bigint, tags set<int>) WITH default_time_to_live = 86400";
+
+    private static readonly SimulatedClusterOptions Options = new() { Configure = Hurried.Sweeps };
+
+    [Fact]
+    public void An_event_log_holds_little_more_than_its_live_rows() => Script.Run(Options, script =>
+    {
+        const int PerDay = 12;
+        Create(script);
+        script.Must(
+            $"CREATE KEYSPACE g WITH replication = {Replication.Three} AND consistency = 'global'",
+            $"CREATE TABLE g.t {Events}",
+            $"CREATE TABLE s.kept {Events} AND sweep_expired = 'after_grace'");
+        var most = new Dictionary<string, int> { ["s.t"] = 0, ["g.t"] = 0, ["s.kept"] = 0 };
+        for (var k = 0; k < Tier.Count(2, 21) * PerDay; k++)
+        {
+            Pass(script, TimeSpan.FromDays(1) / PerDay);
+            foreach (var table in most.Keys)
+            {
+                script.Must($"INSERT INTO {table} (k, v, tags) VALUES ({k}, null, {{1}})");
+                Assert.Equal(Math.Min(k + 1, PerDay), script.Longs($"SELECT k FROM {table}").Count);
+                most[table] = Math.Max(most[table], Stored(script, table));
+            }
+        }
+
+        output.WriteLine($"most rows stored, for {PerDay} live ones: {string.Join(", ", most)}");
+        Assert.InRange(Math.Max(most["s.t"], most["g.t"]), PerDay, PerDay * 3 / 2);
+        Assert.InRange(most["s.kept"], 2 * PerDay, 14 * PerDay);
+    });
+
+    [Fact]
+    [Quick]
+    public void An_expired_row_leaves_within_hours_and_deletions_stay_for_the_grace_period() => Script.Run(Options, script =>
+    {
+        Create(script);
+        script.Must("INSERT INTO s.t (k) VALUES (1)", "DELETE FROM s.t WHERE k = 2", "UPDATE s.t SET v = null WHERE k = 3");
+        Pass(script, TimeSpan.FromHours(28));
+        Assert.Equal(2, Stored(script, "s.t"));
+
+        Pass(script, TimeSpan.FromDays(8.8));
+        script.Must("UPDATE s.t USING TIMESTAMP 1 AND TTL 0 SET v = 1 WHERE k IN (2, 3)");
+        Assert.Empty(script.Longs("SELECT k FROM s.t", All));
+
+        Pass(script, TimeSpan.FromHours(5));
+        Assert.Equal(0, Stored(script, "s.t"));
+    });
+
+    [Fact]
+    public void An_overwritten_value_does_not_return_from_a_replica_that_was_away() => Script.Run(Options, script =>
+    {
+        Create(script);
+        script.Must(new CqlRequest("INSERT INTO s.t (k, v) VALUES (1, 1) USING TTL 0", All));
+        script.Cluster.Nodes[2].Crash(silent: false);
+        script.Must("INSERT INTO s.t (k, v) VALUES (1, 2)");
+        Pass(script, TimeSpan.FromDays(5));
+        script.Cluster.Nodes[2].Start();
+        Work(script, 120);
+        Assert.Equal(0, Stored(script, "s.t"));
+    });
+
+    /// <summary>The holders of the batch are no replicas of its rows, so exchanges go on while the batch cannot be replayed.</summary>
+    [Theory]
+    [InlineData(true, false)]
+    [InlineData(true, true)]
+    [InlineData(false, false)]
+    [InlineData(false, true)]
+    public void A_logged_batch_completes_after_nine_days_unless_the_backlog_is_ignored(bool areHoldersDown, bool isPlanted) =>
+        Script.Run(Options with { Nodes = 6, Datacenters = 2 }, script =>
+        {
+            Create(script, "{'class': 'NetworkTopologyStrategy', 'dc2': 3}");
+            var mistake = areHoldersDown ? BacklogMistakes.AlwaysEarly : BacklogMistakes.BacklogIsHidden;
+            var blocked = new List<Verb> { Verb.Mutate, Verb.MutateStamped, Verb.Replay };
+            script.Reconnect(_ => new FrameTampering((verb, header, body) =>
+                blocked.Contains(verb) ? (header, []) : isPlanted ? mistake(verb, header, body) : (header, body)));
+            script.Wait(5);
+
+            const string Insert = "INSERT INTO s.t (k, v) VALUES";
+            script.AskOnce($"BEGIN BATCH {Insert} (1, 1) USING TTL 0; {Insert} (2, 1) USING TTL 0; APPLY BATCH", node: 0);
+            var holders = script.Cluster.Nodes.Where(static node => node.Node!.BatchesHeld > 0).ToList();
+            Assert.Equal(["dc1", "dc1"], holders.Select(static node => node.Datacenter));
+            holders.ForEach(static node => node.Crash(silent: false));
+            blocked.RemoveAll(static verb => verb != Verb.Replay);
+            script.Must(new CqlRequest($"{Insert} (2, 2)", All), node: 1);
+            Pass(script, TimeSpan.FromDays(9));
+            holders.ForEach(static node => node.Start());
+            Work(script, areHoldersDown ? 0 : 90);
+
+            blocked.Clear();
+            Work(script, 120);
+            Assert.Equal(isPlanted ? [] : [1L], script.Longs("SELECT k FROM s.t", All));
+            Assert.Equal(isPlanted ? 0 : 1, Stored(script, "s.t"));
+        });
+
+    private static void Create(Script script, string? replication = null) =>
+        script.Must($"CREATE KEYSPACE s WITH replication = {replication ?? Replication.Three.ToString()}", $"CREATE TABLE s.t {Events}");
+
+    private static void Pass(Script script, TimeSpan time)
+    {
+        foreach (var node in script.Cluster.Nodes)
+        {
+            node.Machine.Clock.Offset += time;
+        }
+
+        Work(script, 100);
+    }
+
+    /// <summary>Keeps writing one entry. An idle table is compared by the monotonic clock, which the jumps do not move.</summary>
+    private static void Work(Script script, int seconds)
+    {
+        for (var passed = 0; passed < seconds; passed += 20)
+        {
+            script.Must(new CqlRequest("DELETE FROM s.t WHERE k = -1", Quorum), node: 1);
+            script.Wait(20);
+        }
+    }
+
+    /// <summary>The number of the table's entries in the fullest store, without the one of <see cref="Work"/>.</summary>
+    private static int Stored(Script script, string table) => script.Cluster.Nodes.Max(node =>
+    {
+        var name = table.Split('.');
+        var range = KeyRange.Of(node.LastMetadata.Table(name[0], name[1])!.StorageId);
+        using var cursor = node.Engine!.Scan(StorageArea.Data, range.Lower, range.Upper, reverse: false);
+        var entries = table == "s.t" ? -1 : 0;
+        while (cursor.MoveNext())
+        {
+            entries++;
+        }
+
+        return entries;
+    });
+}
