@@ -225,6 +225,8 @@ public sealed class Sweeper(IStorageEngine engine, IStorageWriter writer, Merkle
     /// <param name="remainder">Notified of each row that changes.</param>
     private Step ReadStep(byte[] lower, byte[] upper, PurgeLimit limit, PartitionDeletions? shown, int entriesMax = int.MaxValue, LeafRemainder? remainder = null)
     {
+        // Only deletions that were loaded are removed. A partition without rows would otherwise never load its own.
+        shown?.MoveTo(lower, purgeableOnly: true);
         var reading = new SweepReading(shown ?? new PartitionDeletions(engine, limit), limit, isOfPartition: shown is not null, remainder);
         using var cursor = engine.ScanOnce(StorageArea.Data, lower, upper);
         byte[]? next = null;

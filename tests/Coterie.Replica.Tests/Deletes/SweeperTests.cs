@@ -76,6 +76,15 @@ public sealed class SweeperTests : IAsyncLifetime, IStorageWriter
     }
 
     [Fact]
+    public async Task A_partition_tombstone_is_swept_when_no_row_is_left()
+    {
+        await PutAsync("a", (EntryKey.Header.ToArray(), Deletion(5, Old)));
+        await PutAsync("b", (EntryKey.Header.ToArray(), Deletion(5, Old)), (RowKey(1), Value(4, "gone")));
+        Assert.True((await SweepAllAsync()).IsDone);
+        Assert.Empty(Keys("a").Concat(Keys("b")));
+    }
+
+    [Fact]
     public async Task A_large_partition_is_swept_in_steps_and_its_tombstone_last()
     {
         const int Rows = 2_000;
