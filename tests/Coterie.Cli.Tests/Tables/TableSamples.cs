@@ -16,7 +16,9 @@ internal static class TableSamples
     public static Dictionary<string, string> Options { get; } = new()
     {
         ["comment"] = "'it''s kept'",
-        ["default_time_to_live"] = "900000",
+
+        // Alone, a default TTL turns early sweeps on in CREATE, but not in ALTER.
+        ["default_time_to_live"] = "900000 AND sweep_expired = 'after_grace'",
         ["gc_grace_seconds"] = "7000",
         ["read_repair"] = "'ASYNC'",
         ["speculative_retry"] = "'MIN(90p,50ms)'",
