@@ -18,7 +18,7 @@ namespace Coterie.Repair;
 public sealed class RepairService : BackgroundLoop
 {
     private const int AttemptsMax = 30;
-    private const int RunningMax = 8;
+    private const int RunningMax = 4;
     private static readonly TimeSpan Tick = TimeSpan.FromSeconds(1);
 
     /// <summary>How long a background comparison may keep those of other tables waiting.</summary>
@@ -144,9 +144,10 @@ public sealed class RepairService : BackgroundLoop
 
     private double ShareOfRate() => (double)_parts.Options.RowsPerSecond / Math.Max(1, _running.Count);
 
-    /// <summary>A table has one background comparison at a time, and so have all range moves together, which are not throttled.</summary>
-    private bool MayStart(RepairTarget target) => _running.Count < RunningMax && !_running.Exists(
-        running => running.Target.Table.StorageId == target.Table.StorageId || (running.IsAwaited && _schedule.IsAwaited(target)));
+    /// <summary>Range moves have one comparison at a time, which waits for no other. Beside it, each table has at most one.</summary>
+    private bool MayStart(RepairTarget target) => _schedule.IsAwaited(target)
+        ? !_running.Exists(running => running.IsAwaited || running.Target.Key == target.Key)
+        : _running.Count < RunningMax && !_running.Exists(running => running.Target.Table.StorageId == target.Table.StorageId);
 
     private async Task SignalAfterAsync(Task comparison)
     {

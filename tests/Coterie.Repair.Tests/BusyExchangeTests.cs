@@ -16,12 +16,7 @@ public sealed class BusyExchangeTests : IAsyncDisposable
     [InlineData(1)]
     public async Task Only_leaves_whose_writes_never_arrive_are_read(int lost)
     {
-        foreach (var replica in new[] { _pair.Local, _pair.Peer })
-        {
-            await replica.WriteAsync(Enumerable.Range(0, 20_000).Select(static id => (Key(id), Value(1, "old"))));
-        }
-
-        await _pair.CompareAsync();
+        await FillAsync();
         var writes = Enumerable.Range(0, 40).Select(static id => (Key(id), Value(2, "new"))).ToList();
         await _pair.Local.WriteAsync(writes);
         _pair.Waiting = () => _pair.Peer.WriteAsync(writes.Skip(lost));
@@ -35,5 +30,31 @@ public sealed class BusyExchangeTests : IAsyncDisposable
 
         Assert.Equal((lost, lost), (leavesRead, (int)_pair.Figures.RowsSent));
         Assert.Equal(_pair.Local.Rows(), _pair.Peer.Rows());
+    }
+
+    [Fact]
+    public async Task Busy_leaves_share_their_pauses_even_if_quiet_leaves_between_them_differ()
+    {
+        await FillAsync();
+        await _pair.Local.WriteAsync(Enumerable.Range(0, 200).Select(static id => (Key(id), Value(2, "missed"))));
+        _pair.Settle();
+        await _pair.Local.WriteAsync(Enumerable.Range(200, 40).Select(static id => (Key(id), Value(2, "recent"))));
+        var pauses = 0;
+        _pair.Waiting = () => Task.FromResult(pauses++);
+
+        await _pair.CompareAsync();
+
+        Assert.InRange(pauses, 1, 12);
+        Assert.Equal(_pair.Local.Rows(), _pair.Peer.Rows());
+    }
+
+    private async Task FillAsync()
+    {
+        foreach (var replica in new[] { _pair.Local, _pair.Peer })
+        {
+            await replica.WriteAsync(Enumerable.Range(0, 20_000).Select(static id => (Key(id), Value(1, "old"))));
+        }
+
+        await _pair.CompareAsync();
     }
 }

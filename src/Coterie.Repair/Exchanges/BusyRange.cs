@@ -20,7 +20,7 @@ internal readonly record struct BusyRange(long Count, int Rechecks, TimeSpan At)
     /// <summary>Fewer rows are cheaper to read than to wait for.</summary>
     private const int EntriesMin = 64;
 
-    /// <summary>Longer bounds would make a step's messages too large.</summary>
+    /// <summary>Longer bounds would make a step take too much memory.</summary>
     private const int BoundBytesMax = 4 * 1024;
 
     /// <summary>Writes in flight explain a difference of up to this share of the entries.</summary>

@@ -107,7 +107,7 @@ internal sealed class Exchange
             }
             else
             {
-                await CompareAsync(TakeSome(RangesPerRequest));
+                await CompareAsync(TakeSome());
             }
 
             await _pace();
@@ -117,15 +117,12 @@ internal sealed class Exchange
     }
 
     /// <summary>Pops the next batch of ranges that have not been compared yet.</summary>
-    private List<Item> TakeSome(int max)
+    private List<Item> TakeSome()
     {
         var ranges = new List<Item>();
-        var bytes = 0;
-        while (ranges.Count < max && bytes < Limits.TreeKeyBytesMax
-            && _left.TryPeek(out var next) && next.Differs is null && (!next.Alone || ranges.Count == 0))
+        while (ranges.Count < RangesPerRequest && _left.TryPeek(out var next) && next.Differs is null && (!next.Alone || ranges.Count == 0))
         {
             ranges.Add(_left.Pop());
-            bytes += next.Range.Lower.Length + next.Range.Upper.Length;
             if (next.Alone)
             {
                 break;
@@ -135,23 +132,34 @@ internal sealed class Exchange
         return ranges;
     }
 
-    /// <summary>Pops the next busy ranges, and hashes their parts. Those without parts are hashed again after a pause.</summary>
+    /// <summary>Hashes the parts of the next busy ranges. Those without parts are hashed again, after one pause for all.</summary>
     private async Task NarrowBusyAsync()
     {
-        var taken = new List<(KeyRange Range, BusyRange Busy)>();
-        for (var width = 0; width < BusyRange.PartsPerStep && _left.TryPeek(out var next) && next.Busy is { } busy; width += busy.Parts)
+        var taken = new List<Item>();
+        for (var width = 0; width < BusyRange.PartsPerStep && _left.TryPeek(out var next) && next.Differs is not null;)
         {
-            taken.Add((_left.Pop().Range, busy));
+            taken.Add(_left.Pop());
+            width += next.Busy?.Parts ?? 1;
         }
 
-        var splits = await Task.WhenAll(taken.Select(async one => one.Busy.Parts > 1 ? await SplitAsync(_topic.Driver, one.Range) : []));
+        var splits = await Task.WhenAll(
+            taken.Select(async item => item.Busy?.Parts > 1 ? await SplitAsync(_topic.Driver, item.Range) : []));
         var due = _clock.Now();
-        foreach (var ((range, busy), bounds) in taken.Zip(splits).Reverse())
+        var items = new List<Item>();
+        foreach (var (item, bounds) in taken.Zip(splits))
         {
-            due = bounds.Count == 0 && busy.RecheckAt > due ? busy.RecheckAt : due;
-            foreach (var part in Enumerable.Reverse(range.CutAt(bounds)))
+            if (bounds.Count > 0)
             {
-                _left.Push(new Item(part) { Rechecks = bounds.Count == 0 ? busy.Rechecks + 1 : 0 });
+                items.AddRange(item.Range.CutAt(bounds).Select(static part => new Item(part)));
+            }
+            else if (item.Busy is { } busy)
+            {
+                due = busy.RecheckAt > due ? busy.RecheckAt : due;
+                items.Add(new Item(item.Range) { Rechecks = busy.Rechecks + 1 });
+            }
+            else
+            {
+                items.Add(item);
             }
         }
 
@@ -160,15 +168,33 @@ internal sealed class Exchange
             await _clock.WaitAsync(pause);
         }
 
-        await CompareAsync(TakeSome(Math.Min(splits.Sum(static bounds => bounds.Count + 1), Limits.TreeRangesMax)));
+        await CompareAsync(items);
     }
 
     private async Task<IReadOnlyList<byte[]>> SplitAsync(NodeId node, KeyRange range) =>
         RangeBounds.Read(await _replicas.AskAsync(node, Verb.TreeSplit, RangeRequest(range)), range).Bounds;
 
+    /// <summary>The positions of the first items that have not been compared yet, as many as fit in one request.</summary>
+    private static List<int> ToHash(List<Item> items)
+    {
+        var positions = new List<int>();
+        for (int i = 0, bytes = 0; i < items.Count && positions.Count < Limits.TreeRangesMax && bytes < Limits.TreeKeyBytesMax; i++)
+        {
+            if (items[i] is { Differs: null, Range: var range })
+            {
+                positions.Add(i);
+                bytes += range.Lower.Length + range.Upper.Length;
+            }
+        }
+
+        return positions;
+    }
+
+    /// <summary>Hashes popped items, and pushes back all that are not equal.</summary>
     private async Task CompareAsync(List<Item> items)
     {
-        var ranges = items.ConvertAll(static item => item.Range);
+        var asked = ToHash(items);
+        var ranges = asked.ConvertAll(i => items[i].Range);
         var request = new TreeHashRequest(_head, ranges).ToBytes();
         var (here, there) = await _replicas.AskBothAsync(_topic.Driver, _topic.Peer, Verb.TreeHash, request);
         var local = RangeHashes.Read(here, ranges.Count);
@@ -177,10 +203,15 @@ internal sealed class Exchange
         var isCheap = BusyRange.IsCheap(local) && BusyRange.IsCheap(peer);
 
         // Push in reverse, so that differences are resolved in key order and a tombstone is sent before the rows that it shadows.
-        for (var i = ranges.Count - 1; i >= 0; i--)
+        for (var i = items.Count - 1; i >= 0; i--)
         {
-            var mine = local.Hashes[i];
-            var theirs = peer.Hashes[i];
+            if (asked.BinarySearch(i) is not (>= 0 and var answer))
+            {
+                _left.Push(items[i]);
+                continue;
+            }
+
+            var (mine, theirs) = (local.Hashes[answer], peer.Hashes[answer]);
             if (mine.IsKnown && theirs.IsKnown && mine.Hash == theirs.Hash && mine.Count == theirs.Count)
             {
                 _figures.Count(rangesEqual: 1);
@@ -192,7 +223,7 @@ internal sealed class Exchange
             }
             else
             {
-                var busy = isCheap ? BusyRange.Of(ranges[i], mine, theirs, items[i].Rechecks, _clock.Now()) : null;
+                var busy = isCheap ? BusyRange.Of(items[i].Range, mine, theirs, items[i].Rechecks, _clock.Now()) : null;
                 _left.Push(items[i] with { Differs = (mine, theirs), Busy = busy });
             }
         }

@@ -35,7 +35,7 @@ internal sealed class LeafPass(IStorageEngine engine, MerkleLeaves leaves, Purge
     public List<PassedLeaf> Read(KeyRange range, IReadOnlyList<LeafView> views)
     {
         // Check before reading: the read can compute a leaf's oldest purgeable time only if the leaf's last write is visible to the read.
-        var areVisible = views.Select(view => leaves.TryBeginAgeScan(view.Leaf)).ToArray();
+        var areVisible = views.Select(view => leaves.TryBeginAgeScan(view)).ToArray();
         var all = range.Within(views[0].Start, views[^1].End);
         using var cursor = engine.ScanOnce(StorageArea.Data, all.Lower, all.Upper);
         var passed = new List<PassedLeaf>(views.Count);

@@ -12,6 +12,11 @@ internal sealed class CleanLeaves(LeafSurvey survey, TreeOptions options, TimePr
     private byte[]? _next;
     private long _passBegan;
 
+    /// <summary>The entries that may still be read; negative after a leaf that was larger than the budget.</summary>
+    private long _credit;
+
+    public bool IsInPass => _next is not null;
+
     public List<LeafView> Take()
     {
         var budget = (long)(options.CleanRowsPerSecond * options.Interval.TotalSeconds);
@@ -20,7 +25,14 @@ internal sealed class CleanLeaves(LeafSurvey survey, TreeOptions options, TimePr
             return [];
         }
 
-        var views = survey.CleanFrom(from, budget);
+        _credit = Math.Min(_credit + budget, budget);
+        if (_credit <= 0)
+        {
+            return [];
+        }
+
+        var views = survey.CleanFrom(from, _credit);
+        _credit -= views.Sum(static view => view.Count);
         _next = views.Count > 0 ? views[^1].End : MerkleLeaves.EndOfTable(MerkleLeaves.TableOf(from));
         if (!survey.Tables().Any(table => table >= MerkleLeaves.TableOf(_next)))
         {

@@ -9,46 +9,69 @@ namespace Coterie.Replica.Merkle;
 /// <summary>Applies a log of written keys to their Merkle leaves: subtracts each row's old hash, and adds its new one.</summary>
 /// <param name="failed">Called if a row cannot be read. Its leaf is then no longer tracked.</param>
 internal sealed class LeafDifferences(
-    WrittenKeys log, MerkleLeaves leaves, LiveTables tables, CreationTime now, MerkleCounters counters, Action<Exception> failed)
+    WrittenKeys log, MerkleLeaves leaves, LiveTables tables, TimeProvider time, MerkleCounters counters, Action<Exception> failed)
     : IDisposable
 {
-    private const int KeysPerStep = 256;
+    private const int KeysPerStep = 128;
 
-    private readonly PooledBuffer _rows = new();
-    private List<int>? _positions;
-    private int _done;
+    /// <summary>Rows that are not cached cost a disk read each, so several steps run at once. The I/O pool has more threads.</summary>
+    private const int LanesMax = 3;
 
-    public bool IsDone => _done == _positions?.Count;
+    /// <summary>
+    /// The time for one log. The leaves of its remaining keys are no longer tracked. Otherwise a disk that cannot keep up with the writes
+    /// would make the hash requests of all tables time out.
+    /// </summary>
+    private static readonly TimeSpan TimeMax = TimeSpan.FromSeconds(5);
 
-    /// <summary>Applies the next few keys, and returns how many. May block on the disk.</summary>
-    public int Step()
+    private readonly long _began = time.GetTimestamp();
+    private readonly CreationTime _now = new(time.GetUtcNow().ToUnixTimeMilliseconds());
+    private readonly List<int> _positions = log.Sort();
+    private int _taken;
+
+    private int KeysLeft => Math.Max(0, _positions.Count - Volatile.Read(ref _taken));
+
+    /// <summary>Applies the remaining keys on the I/O pool. Returns false if the pool was full; a later call continues.</summary>
+    public async Task<bool> TryApplyAsync(IStorageEngine engine)
     {
-        _positions ??= log.Sort();
-        var count = Math.Min(KeysPerStep, _positions.Count - _done);
-        for (var end = _done + count; _done < end; _done++)
+        await Task.WhenAll(Enumerable.Range(0, Math.Min(LanesMax, 1 + (KeysLeft / KeysPerStep))).Select(_ => RunLaneAsync(engine)));
+        if (KeysLeft == 0)
         {
-            var key = log.KeyAt(_positions[_done]);
-            if (leaves.Tracker.LeafOf(key) is { } leaf && !TryApply(leaf, key))
+            leaves.Tracker.Applied(log);
+        }
+
+        return KeysLeft == 0;
+    }
+
+    public void Dispose() => log.Dispose();
+
+    private async Task RunLaneAsync(IStorageEngine engine)
+    {
+        for (var hasMore = KeysLeft > 0; hasMore && StorageWork<bool>.TryRun(engine, Step) is { } step;)
+        {
+            hasMore = await step;
+        }
+    }
+
+    /// <returns>Whether keys are left.</returns>
+    private bool Step()
+    {
+        var isLate = time.GetElapsedTime(_began) > TimeMax;
+        var count = isLate ? _positions.Count : KeysPerStep;
+        var rows = new PooledBuffer();
+        foreach (var position in _positions.Skip(Interlocked.Add(ref _taken, count) - count).Take(count))
+        {
+            var key = log.KeyAt(position);
+            if (leaves.Tracker.LeafOf(key) is { } leaf && (isLate || !TryApply(leaf, key, rows)))
             {
                 leaves.Tracker.Abandon(leaf, LeafState.Tracked);
             }
         }
 
-        if (IsDone)
-        {
-            leaves.Tracker.Applied(log);
-        }
-
-        return count;
+        rows.Release();
+        return KeysLeft > 0;
     }
 
-    public void Dispose()
-    {
-        _rows.Release();
-        log.Dispose();
-    }
-
-    private bool TryApply(Leaf leaf, ReadOnlySpan<byte> key)
+    private bool TryApply(Leaf leaf, ReadOnlySpan<byte> key, PooledBuffer rows)
     {
         // A split needs the hashes of all rows. Leader-based tables are never compared.
         var splits = EntryHash.StartsLeaf(EntryHash.OfKey(key), leaves.Bits) && !key.SequenceEqual(leaf.Start);
@@ -59,9 +82,9 @@ internal sealed class LeafDifferences(
 
         try
         {
-            _rows.Truncate(0);
-            var difference = Read(log.After, leaf.Form, key).Minus(Read(log.Before, leaf.Form, key));
-            leaves.Tracker.Apply(leaf, difference, _rows.Length);
+            rows.Truncate(0);
+            var difference = Read(log.After, leaf.Form, key, rows).Minus(Read(log.Before, leaf.Form, key, rows));
+            leaves.Tracker.Apply(leaf, difference, rows.Length);
             return true;
         }
         catch (Exception exception)
@@ -71,15 +94,15 @@ internal sealed class LeafDifferences(
         }
     }
 
-    private LeafSum Read(IStorageReader snapshot, DigestForm form, ReadOnlySpan<byte> key)
+    private LeafSum Read(IStorageReader snapshot, DigestForm form, ReadOnlySpan<byte> key, PooledBuffer rows)
     {
-        var start = _rows.Length;
-        if (!StoredRows.TryGet(snapshot, key, _rows))
+        var start = rows.Length;
+        if (!StoredRows.TryGet(snapshot, key, rows))
         {
             return LeafSum.Empty;
         }
 
         counters.RowsRead.Increment();
-        return LeafSum.Of(form, key, _rows.Span[start..], now);
+        return LeafSum.Of(form, key, rows.Span[start..], _now);
     }
 }

@@ -15,6 +15,9 @@ public sealed class LeafHasher : IAsyncDisposable
 {
     private const int WaitingMax = 256;
 
+    /// <summary>An update begins no further leaf after this time, since other updates wait for it.</summary>
+    private static readonly TimeSpan RehashTimeMax = TimeSpan.FromSeconds(2);
+
     private readonly IStorageEngine _engine;
     private readonly IStorageWriter _writer;
     private readonly MerkleLeaves _leaves;
@@ -24,6 +27,10 @@ public sealed class LeafHasher : IAsyncDisposable
     private readonly ILogger _logger;
     private Task _lastUpdate = Task.CompletedTask;
     private int _waiting;
+    private long _updates;
+
+    /// <summary>The number of the last update that took a log.</summary>
+    private long _lastTaken;
 
     /// <summary>The log being applied. It outlives an update only if the I/O pool was full.</summary>
     private LeafDifferences? _differences;
@@ -58,8 +65,17 @@ public sealed class LeafHasher : IAsyncDisposable
                 return null;
             }
 
+            var updatesBefore = Volatile.Read(ref _updates);
             using var turn = await TakeTurnAsync();
-            return await TryApplyDifferencesAsync() ? await TryUpdateAsync(select(), budget) : null;
+            if (!await TryApplyDifferencesAsync())
+            {
+                return null;
+            }
+
+            // An update that began after this call has applied all the keys that this one must.
+            DropDifferences();
+            var views = select();
+            return views.Count == 0 && _lastTaken > updatesBefore ? default(Rehashed) : await TryUpdateAsync(views, budget);
         }
         catch (OperationCanceledException)
         {
@@ -91,15 +107,16 @@ public sealed class LeafHasher : IAsyncDisposable
 
     private async Task<Rehashed?> TryUpdateAsync(IReadOnlyList<LeafView> views, long budget)
     {
-        DropDifferences();
         try
         {
+            var update = Interlocked.Increment(ref _updates);
             if (await _leaves.Tracker.TakeAsync(views) is not { } log)
             {
                 return default(Rehashed);
             }
 
-            _differences = new LeafDifferences(log, _leaves, _tables, Now, _counters, ReadFailed);
+            _lastTaken = update;
+            _differences = new LeafDifferences(log, _leaves, _tables, _time, _counters, ReadFailed);
             if (!await TryApplyDifferencesAsync())
             {
                 return null;
@@ -118,20 +135,7 @@ public sealed class LeafHasher : IAsyncDisposable
         }
     }
 
-    private async Task<bool> TryApplyDifferencesAsync()
-    {
-        while (_differences is { IsDone: false })
-        {
-            if (StorageWork<int>.TryRun(_engine, _differences.Step) is not { } step)
-            {
-                return false;
-            }
-
-            await step;
-        }
-
-        return true;
-    }
+    private Task<bool> TryApplyDifferencesAsync() => _differences?.TryApplyAsync(_engine) ?? Task.FromResult(true);
 
     private void DropDifferences()
     {
@@ -143,7 +147,7 @@ public sealed class LeafHasher : IAsyncDisposable
     {
         var rewrites = new List<LeafRewrite>();
         var (tried, rows, hashed) = (0, 0L, 0);
-        for (; tried < views.Count && budget > 0; tried++)
+        for (var began = _time.GetTimestamp(); tried < views.Count && budget > 0 && _time.GetElapsedTime(began) < RehashTimeMax; tried++)
         {
             if (await TryReadAsync(snapshot, views[tried], _tables.DigestForm, budget) is { } reading)
             {

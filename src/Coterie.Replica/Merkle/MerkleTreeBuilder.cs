@@ -87,13 +87,13 @@ public sealed class MerkleTreeBuilder(
         var views = _clean.Take();
         foreach (var view in views)
         {
-            if (view.LastBatch <= leaves.CommittedBatch && !Stopping.IsCancellationRequested && !tables.IsLeaderBased(TableOf(view)))
+            if (!Stopping.IsCancellationRequested && !tables.IsLeaderBased(TableOf(view)))
             {
                 await TryCheckAsync(view);
             }
         }
 
-        return views.Count > 0;
+        return _clean.IsInPass;
     }
 
     private static StorageId TableOf(LeafView view) => new(MerkleLeaves.TableOf(view.Start));
@@ -112,8 +112,12 @@ public sealed class MerkleTreeBuilder(
             return;
         }
 
-        // Unless a write explains the difference, the stored hash is wrong. Replace it, so that the next exchange compares the real rows.
-        if (view.Leaf.LastBatch == view.LastBatch && await hasher.TryUpdateAsync(() => [view], long.MaxValue) is { Hashed: > 0 })
+        // Unless a write explains the difference, the stored hash is wrong. It is replaced either way, since differences never correct it.
+        if (!view.IsClean || view.Leaf.LastBatch != view.LastBatch)
+        {
+            leaves.Tracker.Abandon(view.Leaf, LeafState.Tracked);
+        }
+        else if (await hasher.TryUpdateAsync(() => [view], long.MaxValue) is { Hashed: > 0 })
         {
             counters.LeavesWrong.Increment();
             ReplicaLog.LeafWrong(logger, Convert.ToHexString(view.Start), view.Count, reading.RowsRead);

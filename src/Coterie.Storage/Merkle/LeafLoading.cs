@@ -44,9 +44,17 @@ internal sealed partial class LeafLoading(IStorageEngine engine, ILogger logger)
     {
         try
         {
+            var empty = tables.Keys.ToHashSet();
             foreach (var one in TablesOnDisk.Of(engine))
             {
                 tables.TryAdd(one, new LeafIndex(one, []));
+                empty.Remove(one);
+            }
+
+            // Up to 0.10.0, a node that gave up a table's whole ring kept the hashes of the removed rows.
+            foreach (var leaf in empty.SelectMany(table => tables[table].All()).Where(static leaf => leaf.Count > 0))
+            {
+                leaf.SetState(LeafState.Unknown);
             }
         }
         catch (StorageCorruptException exception)

@@ -64,13 +64,14 @@ public sealed class LeafSurvey
         foreach (var view in Walk(_indexOf, lower, upper))
         {
             var isWhole = passed.AsSpan().SequenceCompareTo(view.Start) <= 0 && upper.AsSpan().SequenceCompareTo(view.End) >= 0;
-            if (view.State is LeafState.Clean or LeafState.Tracked && view.Form == form && isWhole)
+            if (view.HasHash && view.Form == form && isWhole)
             {
                 sum = new RangeSum(sum.Hash + view.Hash, sum.Count + view.Count, Math.Max(sum.LastBatch, view.LastBatch));
             }
             else
             {
-                entries += view.Count + view.WritesSince;
+                // A part of a large leaf may be small.
+                entries += Math.Min(view.Count + view.WritesSince, isWhole ? long.MaxValue : 1 << EntryHash.LeafBitsMin);
                 unread.Add(passed.AsSpan().SequenceCompareTo(view.Start) > 0 ? view with { Start = passed } : view);
                 if (entries > entriesMax)
                 {
@@ -143,12 +144,12 @@ public sealed class LeafSurvey
     public List<LeafView> Unswept(byte[] lower, byte[] upper, long horizon, int max) =>
         [.. Walk(_indexOf, lower, upper).Where(view => view.OldestPurgeable < horizon).Take(max)];
 
-    /// <summary>The table's clean leaves from this key on, in order, until their total number of entries reaches the limit.</summary>
-    public List<LeafView> CleanFrom(byte[] from, long entriesMax) => From(from, entriesMax, static view => view.IsClean);
+    /// <summary>The table's clean and tracked leaves from this key on, in order, until their entries reach the limit.</summary>
+    public List<LeafView> CleanFrom(byte[] from, long entriesMax) => From(from, entriesMax, static view => view.HasHash);
 
     /// <summary>Like CleanFrom, but only the leaves with a valid hash of another form.</summary>
     public List<LeafView> OfOtherForm(DigestForm form, byte[] from, long entriesMax) =>
-        From(from, entriesMax, view => view.State is LeafState.Clean or LeafState.Tracked && view.Form != form);
+        From(from, entriesMax, view => view.HasHash && view.Form != form);
 
     private List<LeafView> From(byte[] from, long entriesMax, Func<LeafView, bool> isWanted)
     {

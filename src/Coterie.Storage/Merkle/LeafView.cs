@@ -13,6 +13,8 @@ public readonly record struct LeafView(
 {
     public bool IsClean => State == LeafState.Clean;
 
+    public bool HasHash => State is LeafState.Clean or LeafState.Tracked;
+
     /// <summary>A guess at the cost of reading the leaf. A dirty record on disk has no count, so the usual size stands in for it.</summary>
     public long EstimatedEntries => (Count == 0 && !IsClean ? 1 << EntryHash.LeafBitsMin : Count) + WritesSince;
 

@@ -145,12 +145,16 @@ public sealed class MerkleLeaves
         }
     }
 
-    /// <summary>Begins a scan for the leaf's oldest purgeable data. Returns false if the leaf's last write is not visible yet.</summary>
-    public bool TryBeginAgeScan(Leaf leaf)
+    /// <summary>
+    /// Begins a scan for the leaf's oldest purgeable data. Returns false if the scan could miss a write: the leaf's last one is not visible
+    /// yet, or the leaf has taken over the range of an empty successor.
+    /// </summary>
+    public bool TryBeginAgeScan(in LeafView view)
     {
         using (_lock.Enter())
         {
-            if (leaf.LastBatch > _committed)
+            var leaf = view.Leaf;
+            if (leaf.LastBatch > _committed || !leaf.IsInIndex || !IndexOf(TableOf(leaf.Start)).EndOf(leaf).SequenceEqual(view.End))
             {
                 return false;
             }

@@ -107,6 +107,50 @@ public sealed class LeafTrackingTests
     }
 
     [Fact]
+    public async Task Stored_hashes_of_a_table_without_rows_are_not_trusted()
+    {
+        await using var replica = await HashedAsync();
+        var unmarked = new StorageBatch();
+        unmarked.DeleteRange(StorageArea.Data, Whole.Lower, Whole.Upper);
+        await replica.Engine.CommitAsync(unmarked);
+
+        await using var again = new TreeFixture(replica.Disk);
+        Assert.True(again.Hash().IsEmpty);
+    }
+
+    [Fact]
+    public async Task A_slow_disk_does_not_make_an_update_read_the_whole_log()
+    {
+        await using var replica = await HashedAsync();
+        await OverwriteAsync(replica, Enumerable.Range(0, 500), timestamp: 2);
+        var before = replica.Counters.RowsRead.Value;
+        replica.Disk.IsDamaged = (_, _) =>
+        {
+            replica.Time.Advance(TimeSpan.FromMilliseconds(50));
+            return false;
+        };
+
+        Assert.NotNull(await replica.Hasher.TryUpdateAsync(static () => [], budget: 0));
+
+        Assert.InRange(replica.Counters.RowsRead.Value - before, 1, 300);
+        replica.Disk.IsDamaged = null;
+        AssertHashIsTrue(replica);
+    }
+
+    [Fact]
+    public async Task A_sweep_cannot_date_a_leaf_that_has_grown_since_it_was_chosen()
+    {
+        await using var replica = await HashedAsync();
+        var views = replica.Leaves.Survey.From(Whole.Lower, 2);
+        await WriteAsync(replica, new Change(batch => batch.DeleteRange(StorageArea.Data, views[1].Start, views[1].End)));
+        Assert.True(replica.Leaves.TryBeginAgeScan(views[0]));
+
+        await CleanAsync(replica);
+
+        Assert.False(replica.Leaves.TryBeginAgeScan(views[0]));
+    }
+
+    [Fact]
     public async Task A_plain_overwrite_gives_sweeps_no_reason_to_read_the_leaf_but_a_tombstone_does()
     {
         await using var replica = await HashedAsync();
