@@ -18,6 +18,10 @@ public readonly record struct RowSlice(ReadOnlyMemory<byte> Start, ReadOnlyMemor
     public static bool IsSingleRow(ReadOnlySpan<byte> start, ReadOnlySpan<byte> end) =>
         end.Length == start.Length + 1 && end[^1] == 0 && end.StartsWith(start);
 
+    /// <summary>Whether the bounds are those of <see cref="All"/>.</summary>
+    public static bool IsAll(ReadOnlySpan<byte> start, ReadOnlySpan<byte> end) =>
+        start.SequenceEqual(AllStart) && end.SequenceEqual(AllEnd);
+
     /// <summary>The rows that are in any of the slices, as sorted slices that do not overlap.</summary>
     public static List<RowSlice> Union(List<RowSlice> slices)
     {

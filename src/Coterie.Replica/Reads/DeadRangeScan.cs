@@ -42,6 +42,9 @@ internal ref struct DeadRangeScan : IDisposable
         _watch = source.Watch(prefix);
     }
 
+    /// <summary>Whether the cursor was moved past a cached range.</summary>
+    public bool HasSkipped { get; private set; }
+
     /// <summary>Whether this is a read of live rows only, in a partition that is known to have many dead rows.</summary>
     private readonly bool CachesGaps => _view.IsLiveOnly && (_allRows >= RowsMin || _known is [{ IsLiveOnly: true }, ..]);
 
@@ -137,7 +140,7 @@ internal ref struct DeadRangeScan : IDisposable
     /// <summary>Moves the cursor past a cached range and those that touch it, and returns the dead rows that they report.</summary>
     private DeadRows Skip(int at, IStorageCursor cursor)
     {
-        _touchesKnown = true;
+        HasSkipped = _touchesKnown = true;
         EndAt(_isReversed ? _known[at].To : _known[at].From);
         var skipped = _known[at].Dead;
         for (var next = Next(at); next >= 0 && next < _known.Length && IsUsable(next) && Touch(at, next); next = Next(at))

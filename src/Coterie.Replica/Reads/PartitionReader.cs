@@ -25,6 +25,7 @@ internal sealed class PartitionReader(ReadSource source, Page page, SliceSet sli
     private readonly PooledBuffer _upper = new();
     private readonly PooledBuffer _value = new();
     private readonly List<RangeDeletion> _ranges = [];
+    private readonly FirstRowsRead _firstRows = new(source, page);
     private int _prefix;
 
     private bool _isResumed;
@@ -84,6 +85,7 @@ internal sealed class PartitionReader(ReadSource source, Page page, SliceSet sli
         _key.Clear();
         _upper.Clear();
         _value.Clear();
+        _firstRows.Clear();
         _ranges.Clear();
         if (_ranges.Capacity > KeptRangesMax)
         {
@@ -225,6 +227,13 @@ internal sealed class PartitionReader(ReadSource source, Page page, SliceSet sli
     /// <param name="pageEnd">The limit that ended the scan, if any. The key buffer then holds the last row's key.</param>
     private bool TryScanSlice(in ReadCommandReader command, ReadOnlySpan<byte> start, ReadOnlySpan<byte> end, bool cachedOnly, out PageEnd pageEnd)
     {
+        if (_firstRows.Begin(command, _key.Span[.._prefix], isWhole: !_isResumed && RowSlice.IsAll(start, end), mayFail: cachedOnly))
+        {
+            var isAnswered = _firstRows.TryAnswer(_key.Span[.._prefix], out pageEnd, out var lastRow);
+            Key(lastRow);
+            return isAnswered;
+        }
+
         pageEnd = PageEnd.None;
         Key(start);
         UpperOf(end);
@@ -255,9 +264,11 @@ internal sealed class PartitionReader(ReadSource source, Page page, SliceSet sli
 
             pageEnd = page.Row(rowKey, cursor.Value);
             scan.Row(rowKey, page.LastLeftOut);
+            _firstRows.Row(rowKey, cursor.Value);
             if (pageEnd != PageEnd.None)
             {
                 scan.EndAfter(rowKey);
+                _firstRows.End(scan.HasSkipped, isComplete: false);
                 Key(rowKey);
                 return true;
             }
@@ -271,6 +282,7 @@ internal sealed class PartitionReader(ReadSource source, Page page, SliceSet sli
         }
 
         scan.End();
+        _firstRows.End(scan.HasSkipped, isComplete: true);
         return true;
     }
 

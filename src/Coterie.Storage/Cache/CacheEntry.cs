@@ -44,14 +44,23 @@ internal readonly unsafe struct CacheEntry(byte* memory)
     /// <summary>The entry's total size, including its header and spare room.</summary>
     public int Bytes => Head->Bytes;
 
+    /// <summary>The longest value that fits.</summary>
+    public int Capacity => Head->Bytes - sizeof(EntryHead) - Head->KeyLength;
+
+    /// <summary>For <see cref="FirstRows"/>, the number of writes since the last read.</summary>
+    public ref byte UnreadWrites => ref Head->UnreadWrites;
+
     private EntryHead* Head => (EntryHead*)memory;
 
     public static int BytesFor(int keyLength, int valueLength) =>
-        (sizeof(EntryHead) + keyLength + valueLength + (valueLength > MergedBytesMax ? SpareBytesOfLong : SpareBytes) + Alignment - 1) & -Alignment;
+        BytesFor(keyLength, valueLength, valueLength > MergedBytesMax ? SpareBytesOfLong : SpareBytes);
 
-    public void Begin(uint hash, ReadOnlySpan<byte> key, int valueLength)
+    public static int BytesFor(int keyLength, int valueLength, int spareBytes) =>
+        (sizeof(EntryHead) + keyLength + valueLength + spareBytes + Alignment - 1) & -Alignment;
+
+    public void Begin(uint hash, ReadOnlySpan<byte> key, int bytes)
     {
-        *Head = new EntryHead { Hash = hash, KeyLength = key.Length, Bytes = BytesFor(key.Length, valueLength) };
+        *Head = new EntryHead { Hash = hash, KeyLength = key.Length, Bytes = bytes };
         key.CopyTo(new Span<byte>(memory + sizeof(EntryHead), key.Length));
     }
 
@@ -99,5 +108,6 @@ internal readonly unsafe struct CacheEntry(byte* memory)
         public bool IsLinked;
         public bool Exists;
         public bool IsTooLong;
+        public byte UnreadWrites;
     }
 }

@@ -17,7 +17,7 @@ internal sealed unsafe class CacheSegment(int bytes)
     public CacheEntry At(int offset) => new(_memory + offset);
 
     /// <summary>Reserves space for an entry, and returns its offset.</summary>
-    /// <param name="entryBytes">The size from <see cref="CacheEntry.BytesFor"/>. The segment must have room for it.</param>
+    /// <param name="entryBytes">The size from <c>CacheEntry.BytesFor</c>. The segment must have room for it.</param>
     public int Append(int entryBytes)
     {
         var offset = Filled;

@@ -1,10 +1,11 @@
+using Coterie.Model.Keys;
 using Coterie.Model.Pooling;
 using Coterie.Model.Threading;
 
 namespace Coterie.Storage.Cache;
 
 /// <summary>Lets a reader cache the value that it reads after a miss, unless a key in the same hash stripe was written in between.</summary>
-internal readonly record struct CachePermit(bool IsGiven, uint Closings, uint Version);
+public readonly record struct CachePermit(bool IsGiven, uint Closings, uint Version);
 
 /// <summary>
 /// One shard of the row cache: a hash table whose entries live in native-memory segments. When all segments are full, the oldest is evicted
@@ -29,6 +30,10 @@ internal sealed class CacheShard
     /// <summary>The largest row that a non-blocking (cachedOnly) read may process.</summary>
     private const int NonBlockingBytesMax = 64 * 1024;
 
+    /// <summary>First rows are dropped after so many writes without a read, which have then cost about as much as a scan.</summary>
+    private const int UnreadWritesMax = 32;
+
+    private readonly PooledBuffer _edited = new();
     private readonly TrackedLock _lock = new();
     private readonly (uint Version, int Writes)[] _stripes = new (uint, int)[StripeCount];
     private readonly CacheSegment?[] _segments;
@@ -85,9 +90,7 @@ internal sealed class CacheShard
                 return true;
             }
 
-            _misses++;
-            ref var stripe = ref StripeOf(hash);
-            permit = new CachePermit(_closed == 0 && stripe.Writes == 0, _closings, stripe.Version);
+            permit = Miss(hash);
             found = default;
             return false;
         }
@@ -106,14 +109,9 @@ internal sealed class CacheShard
     /// <param name="exists">False if the engine has no value for the key.</param>
     public void Add(ulong hash, ReadOnlySpan<byte> key, bool exists, ReadOnlySpan<byte> value, in CachePermit permit, bool isSelected = false)
     {
-        if (!permit.IsGiven)
-        {
-            return;
-        }
-
         using (_lock.Enter())
         {
-            if (permit.Closings != _closings || permit.Version != StripeOf(hash).Version)
+            if (!IsValid(permit, hash))
             {
                 return;
             }
@@ -126,6 +124,64 @@ internal sealed class CacheShard
             else if (!EntryAt(position).LaterWrites.IsEmpty || EntryAt(position).IsTooLong)
             {
                 Replace(position, hash, key, exists, value, isSelected);
+            }
+        }
+    }
+
+    /// <inheritdoc cref="RowCache.TryGetFirstRows"/>
+    public bool TryGetFirstRows(
+        ulong hash, ReadOnlySpan<byte> partition, bool isReversed, int rows, PooledBuffer destination, out CachePermit permit)
+    {
+        using (_lock.Enter())
+        {
+            var position = Find(hash, FirstRows.KeyOf(partition));
+            if (position >= 0 && EntryAt(position) is { Writes: 0 } entry && new FirstRows(entry.Value).Covers(partition, isReversed, rows))
+            {
+                _hits++;
+                entry.UnreadWrites = 0;
+                destination.Truncate(0);
+                destination.Write(entry.Value);
+                permit = default;
+                return true;
+            }
+
+            permit = Miss(hash);
+            return false;
+        }
+    }
+
+    /// <summary>Caches first rows with a quarter to spare. Writes never enlarge the entry; they push its last rows out.</summary>
+    public void AddFirstRows(ulong hash, ReadOnlySpan<byte> key, ReadOnlySpan<byte> rows, in CachePermit permit)
+    {
+        var bytes = CacheEntry.BytesFor(key.Length, rows.Length, spareBytes: rows.Length / 4);
+        using (_lock.Enter())
+        {
+            if (!IsValid(permit, hash) || bytes > _segmentBytes / EntriesOfSegmentMin)
+            {
+                return;
+            }
+
+            if (Find(hash, key) is >= 0 and var position)
+            {
+                if (EntryAt(position).TrySet(exists: true, rows))
+                {
+                    return;
+                }
+
+                Unlink(position);
+            }
+
+            Allocate(hash, key, bytes).TrySet(exists: true, rows);
+        }
+    }
+
+    public void Remove(ulong hash, ReadOnlySpan<byte> key)
+    {
+        using (_lock.Enter())
+        {
+            if (Find(hash, key) is >= 0 and var position)
+            {
+                Unlink(position);
             }
         }
     }
@@ -151,16 +207,8 @@ internal sealed class CacheShard
     {
         using (_lock.Enter())
         {
-            StripeOf(hash).Writes--;
-            var position = Find(hash, item.Key);
-            if (position < 0)
-            {
-                return;
-            }
-
-            var entry = EntryAt(position);
-            entry.Writes--;
-            if (!isApplied)
+            var position = Unhide(hash, item.Key);
+            if (position < 0 || !isApplied)
             {
                 return;
             }
@@ -176,6 +224,19 @@ internal sealed class CacheShard
                 default:
                     Merge(position, hash, item, merge, merged);
                     break;
+            }
+        }
+    }
+
+    /// <summary>Like <see cref="Show"/>, for the first rows of the written partition.</summary>
+    public void ShowFirstRows(ulong hash, in StorageBatch.Item item, bool isApplied, RowMergeFunction merge, PooledBuffer merged)
+    {
+        using (_lock.Enter())
+        {
+            var position = Unhide(hash, FirstRows.KeyOf(item.Key));
+            if (position >= 0 && isApplied && !TryEditFirstRows(EntryAt(position), item, merge, merged))
+            {
+                Unlink(position);
             }
         }
     }
@@ -238,6 +299,53 @@ internal sealed class CacheShard
     private ref int HeadOf(uint hash) => ref _heads[hash & (uint)(_heads.Length - 1)];
 
     private CacheEntry EntryAt(int position) => _segments[position / _segmentBytes]!.At(position % _segmentBytes);
+
+    private CachePermit Miss(ulong hash)
+    {
+        _misses++;
+        ref var stripe = ref StripeOf(hash);
+        return new CachePermit(_closed == 0 && stripe.Writes == 0, _closings, stripe.Version);
+    }
+
+    private bool IsValid(in CachePermit permit, ulong hash) =>
+        permit.IsGiven && permit.Closings == _closings && permit.Version == StripeOf(hash).Version;
+
+    /// <summary>Undoes <see cref="Hide"/>, and returns the entry's position.</summary>
+    private int Unhide(ulong hash, ReadOnlySpan<byte> key)
+    {
+        StripeOf(hash).Writes--;
+        var position = Find(hash, key);
+        if (position >= 0)
+        {
+            EntryAt(position).Writes--;
+        }
+
+        return position;
+    }
+
+    private bool TryEditFirstRows(CacheEntry entry, in StorageBatch.Item item, RowMergeFunction merge, PooledBuffer merged)
+    {
+        var rows = new FirstRows(entry.Value);
+        if (!item.Key.StartsWith(rows.Partition) || item.Key[rows.Partition.Length] != (byte)EntryKind.Row)
+        {
+            return true;
+        }
+
+        if (++entry.UnreadWrites > UnreadWritesMax || item.Value.Length > FirstRows.BytesMax)
+        {
+            return false;
+        }
+
+        try
+        {
+            rows.Apply(item, merge, merged, _edited, entry.Capacity);
+            return entry.TrySet(exists: true, _edited.Span);
+        }
+        catch (MalformedDataException)
+        {
+            return false;
+        }
+    }
 
     private int Find(ulong hash, ReadOnlySpan<byte> key)
     {
@@ -326,6 +434,14 @@ internal sealed class CacheShard
             }
         }
 
+        var entry = Allocate(hash, key, bytes);
+        entry.TrySet(exists, value);
+        entry.IsTooLong = isTooLong;
+        entry.Writes = writes;
+    }
+
+    private CacheEntry Allocate(ulong hash, ReadOnlySpan<byte> key, int bytes)
+    {
         var segment = _segments[_filling] ??= new CacheSegment(_segmentBytes);
         if (!segment.HasRoom(bytes))
         {
@@ -341,12 +457,10 @@ internal sealed class CacheShard
 
         var offset = segment.Append(bytes);
         var entry = segment.At(offset);
-        entry.Begin((uint)hash, key, value.Length);
-        entry.TrySet(exists, value);
-        entry.IsTooLong = isTooLong;
-        entry.Writes = writes;
+        entry.Begin((uint)hash, key, bytes);
         Link(_filling * _segmentBytes + offset, entry);
         _count++;
+        return entry;
     }
 
     private void Link(int position, CacheEntry entry)

@@ -1,12 +1,14 @@
 using System.IO.Hashing;
 using System.Numerics;
+using Coterie.Model.Keys;
 using Coterie.Model.Pooling;
 using Coterie.Storage.Writer;
 
 namespace Coterie.Storage.Cache;
 
-/// <summary>A cache of recently read, fully merged rows of <see cref="StorageArea.Data"/>, including absent keys. It serves clients' point reads; scans, sweeps
-/// and comparisons bypass it. Acknowledged data is always in the engine.</summary>
+/// <summary>A cache of recently read, fully merged rows of <see cref="StorageArea.Data"/>, including absent keys. It serves
+/// clients' point reads and the <see cref="FirstRows"/> of partitions; other scans, sweeps and comparisons bypass it.
+/// Acknowledged data is always in the engine.</summary>
 /// <remarks>Invariant: the cache returns what the engine would. From <see cref="BeginWrite"/> until a batch ends, the batch's keys are read from the engine and
 /// not cached; <see cref="EndWrite"/> then applies the batch to the cache. A reader caches a value only if no batch that writes its key overlapped the read;
 /// otherwise data that the engine has dropped could stay cached.</remarks>
@@ -84,6 +86,29 @@ public sealed class RowCache : IWriteListener
         return ShardOf(hash).IsTooLong(hash, key);
     }
 
+    /// <summary>Replaces the buffer's contents with a partition's <see cref="FirstRows"/>, if that many, or all, are cached.</summary>
+    /// <param name="partition">The partition's data key prefix.</param>
+    /// <param name="permit">After a miss, lets the caller cache the rows of a scan that it opens after this call.</param>
+    public bool TryGetFirstRows(ReadOnlySpan<byte> partition, bool isReversed, int rows, PooledBuffer destination, out CachePermit permit)
+    {
+        var hash = XxHash3.HashToUInt64(FirstRows.KeyOf(partition));
+        return ShardOf(hash).TryGetFirstRows(hash, partition, isReversed, rows, destination, out permit);
+    }
+
+    /// <summary>Caches encoded <see cref="FirstRows"/>, unless a write to the partition has overlapped their scan.</summary>
+    public void AddFirstRows(ReadOnlySpan<byte> rows, in CachePermit permit)
+    {
+        var key = FirstRows.KeyOf(new FirstRows(rows).Partition);
+        var hash = XxHash3.HashToUInt64(key);
+        ShardOf(hash).AddFirstRows(hash, key, rows, permit);
+    }
+
+    public void RemoveFirstRows(ReadOnlySpan<byte> partition)
+    {
+        var hash = XxHash3.HashToUInt64(FirstRows.KeyOf(partition));
+        ShardOf(hash).Remove(hash, FirstRows.KeyOf(partition));
+    }
+
     /// <inheritdoc/>
     public void BeginWrite(StorageBatch batch)
     {
@@ -102,6 +127,11 @@ public sealed class RowCache : IWriteListener
             {
                 var hash = XxHash3.HashToUInt64(item.Key);
                 ShardOf(hash).Hide(hash, item.Key);
+                if (item.Key.Length > DataKey.TokenStartBytes)
+                {
+                    hash = XxHash3.HashToUInt64(FirstRows.KeyOf(item.Key));
+                    ShardOf(hash).Hide(hash, FirstRows.KeyOf(item.Key));
+                }
             }
         }
     }
@@ -124,6 +154,11 @@ public sealed class RowCache : IWriteListener
             {
                 var hash = XxHash3.HashToUInt64(item.Key);
                 ShardOf(hash).Show(hash, item, isApplied, _merge, _merged);
+                if (item.Key.Length > DataKey.TokenStartBytes)
+                {
+                    hash = XxHash3.HashToUInt64(FirstRows.KeyOf(item.Key));
+                    ShardOf(hash).ShowFirstRows(hash, item, isApplied, _merge, _merged);
+                }
             }
         }
     }

@@ -12,6 +12,9 @@ internal sealed class ReadSource(IStorageEngine engine, RowCache rows, Tombstone
 
     public IStorageReader Store => Snapshot?.Store ?? engine;
 
+    /// <summary>The row cache; null for a snapshot, which neither uses nor fills it.</summary>
+    public RowCache? Rows => Snapshot is null ? rows : null;
+
     public TombstoneCache Tombstones => tombstones;
 
     /// <inheritdoc cref="RowCache.Get"/>
