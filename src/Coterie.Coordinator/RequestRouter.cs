@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using Coterie.Cluster;
 using Coterie.Coordinator.Reads;
 using Coterie.Coordinator.Writes;
+using Coterie.Model.Reads;
 
 namespace Coterie.Coordinator;
 
@@ -9,6 +10,7 @@ namespace Coterie.Coordinator;
 public sealed record RequestRouter : IReadCoordinator, IWriteCoordinator, IConditionalWriteCoordinator
 {
     private readonly ClusterContext _cluster;
+    private readonly IReadCoordinator _leaderlessReads;
     private readonly Func<ReadRequest, ValueTask<ReadOutcome>> _read;
     private readonly Func<WriteRequest, ValueTask<WriteOutcome>> _write;
     private readonly Func<ConditionalRequest, ValueTask<ConditionalOutcome>> _writeIf;
@@ -19,6 +21,7 @@ public sealed record RequestRouter : IReadCoordinator, IWriteCoordinator, ICondi
         ClusterContext cluster, Coordinators leaderless, Coordinators leaderBased, IReadCoordinator serialReads, IWriteCoordinator increments)
     {
         _cluster = cluster;
+        _leaderlessReads = leaderless.Reads;
         _read = read => (read.Keyspace.IsLeaderBased ? leaderBased.Reads : read.IsSerial ? serialReads : leaderless.Reads).ReadAsync(read);
         _write = write =>
             (write.Keyspace.IsLeaderBased ? leaderBased.Writes : write.IsIncrement ? increments : leaderless.Writes).WriteAsync(write);
@@ -31,6 +34,9 @@ public sealed record RequestRouter : IReadCoordinator, IWriteCoordinator, ICondi
     public Coordinators All => new(this, this, this);
 
     public ValueTask<ReadOutcome> ReadAsync(ReadRequest request) => SendAsync(request, _read);
+
+    public ValueTask<ReadOutcome?[]> TryReadManyAsync(ReadRequest request, IReadOnlyList<ReadCommand> commands) =>
+        request.Keyspace.IsLeaderBased || request.IsSerial ? new([]) : _leaderlessReads.TryReadManyAsync(request, commands);
 
     public ValueTask<WriteOutcome> WriteAsync(WriteRequest request) => SendAsync(request, _write);
 

@@ -12,6 +12,7 @@ using Coterie.Coordinator.Hints;
 using Coterie.Coordinator.Reads;
 using Coterie.Coordinator.Writes;
 using Coterie.Model.Consistency;
+using Coterie.Model.Formats;
 using Coterie.Model.Ids;
 using Coterie.Model.Keys;
 using Coterie.Model.Metadata;
@@ -150,6 +151,8 @@ internal sealed class TestCluster : IMetadataView, ILiveness, IMessenger
         Troubles.Remove(node);
         LivenessChanged?.Invoke(TestReplicas.Node(node), true);
     }
+
+    public void SetFormat(FormatLevel level) => Current = Current with { FormatLevel = level };
 
     /// <summary>Drops the table and its storage id.</summary>
     public void DropTable() => Current = Current with

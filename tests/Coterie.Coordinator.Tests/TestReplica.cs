@@ -74,7 +74,7 @@ internal sealed class TestReplica : IReplyChannel, IStorageWriter
             IRequestHandler handler = verb switch
             {
                 Verb.Mutate or Verb.MutateStamped or Verb.Replay or Verb.ReadRepair => _mutations,
-                Verb.Read => _reads,
+                Verb.Read or Verb.ReadMany => _reads,
                 Verb.ReadRelease => _reads.Snapshots,
                 Verb.HorizonLearn => _horizons,
                 Verb.HintStore or Verb.HintRead or Verb.HintForget => _hints,

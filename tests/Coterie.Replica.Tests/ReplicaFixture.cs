@@ -213,10 +213,10 @@ internal sealed class ReplicaFixture : IMetadataView, IReplyChannel, IStorageWri
         return _reply?.Status;
     }
 
-    public (ReplyStatus Status, byte[] Body) ReadRaw(byte[] body, long? deadline = null)
+    public (ReplyStatus Status, byte[] Body) ReadRaw(byte[] body, long? deadline = null, Verb verb = Verb.Read)
     {
         _reply = null;
-        _reads.Handle(new Request(Peer, Verb.Read, body, deadline ?? long.MaxValue, new ReplyTo(this, ++_requests)));
+        _reads.Handle(new Request(Peer, verb, body, deadline ?? long.MaxValue, new ReplyTo(this, ++_requests)));
         return _reply ?? throw new InvalidOperationException("no reply");
     }
 

@@ -128,6 +128,19 @@ public sealed class ReplicaSet
 
     public bool Contains(NodeId node) => IndexOf(node) >= 0;
 
+    /// <summary>Whether the same replies satisfy both sets of one keyspace, which then differ at most in their order.</summary>
+    public bool HasSameQuorums(ReplicaSet other)
+    {
+        var isSame = _sides.IsEmpty && other._sides.IsEmpty
+            && (Count, _factor, _localFactor) == (other.Count, other._factor, other._localFactor);
+        for (var i = 0; isSame && i < Count; i++)
+        {
+            isSame = other.Contains(Nodes[i]);
+        }
+
+        return isSame || other == this;
+    }
+
     /// <summary>Computes <see cref="Required"/> for a moving range. It is a separate method so that other ranges allocate no closure.</summary>
     private int RequiredOfSides(ReplicaRequirement requirement) => requirement.Scope == RequirementScope.LocalDatacenter
         ? Over(LocalIndexes.Length, static side => side.LocalIndexes.Length, side => side.Required(requirement))

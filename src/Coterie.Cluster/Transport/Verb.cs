@@ -80,6 +80,10 @@ public enum Verb : byte
     /// <summary>Releases a snapshot that a <see cref="Read"/> has opened. Since format level 10.</summary>
     ReadRelease = 31,
 
+    /// <summary>Several small reads at once (<c>Coterie.Model.Reads.ManyReads</c>). Since format level 10.</summary>
+    [Message(IsPlaced = true)]
+    ReadMany = 38,
+
     /// <summary>Applies another replica's data during read repair: a mutation, with the purge horizon under which it was read.</summary>
     [Message(IsPlaced = true)]
     ReadRepair = 40,

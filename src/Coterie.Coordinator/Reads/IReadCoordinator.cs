@@ -12,6 +12,11 @@ namespace Coterie.Coordinator.Reads;
 public interface IReadCoordinator
 {
     ValueTask<ReadOutcome> ReadAsync(ReadRequest request);
+
+    /// <summary>Tries to read several partitions with one message for each replica. It neither repairs nor reports a failure.</summary>
+    /// <param name="request">The request for any of the commands.</param>
+    /// <returns>Each command's outcome, or null where it needs <see cref="ReadAsync"/>. Empty if all such requests do.</returns>
+    ValueTask<ReadOutcome?[]> TryReadManyAsync(ReadRequest request, IReadOnlyList<ReadCommand> commands) => new([]);
 }
 
 public readonly record struct ReadRequest(

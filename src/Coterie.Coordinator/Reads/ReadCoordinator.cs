@@ -4,6 +4,7 @@ using Coterie.Cluster.Ring;
 using Coterie.Coordinator.Reads.Repair;
 using Coterie.Model.Metadata;
 using Coterie.Model.Reads;
+using Coterie.Model.Schema;
 using Microsoft.Extensions.Logging;
 
 namespace Coterie.Coordinator.Reads;
@@ -47,6 +48,27 @@ public sealed class ReadCoordinator : IReadCoordinator, IAsyncDisposable
     }
 
     public ValueTask<ReadOutcome> ReadAsync(ReadRequest request) => ReadFromAsync(request, null);
+
+    public async ValueTask<ReadOutcome?[]> TryReadManyAsync(ReadRequest request, IReadOnlyList<ReadCommand> commands)
+    {
+        var metadata = _cluster.Metadata.Current;
+        if (metadata.FormatLevel < ManyReads.Since || request.WantReport || request.Table.Options.ReadRepair == ReadRepair.Async
+            || Unanswered >= _options.ReadsInFlightMax || _cluster.Maps.For(request.Keyspace.Name) is not { } map)
+        {
+            return [];
+        }
+
+        // The single reads that follow a failure have their own timeouts, so this attempt gives up early.
+        var deadline = _rounds.DeadlineAfter(request.Timeout / 4);
+        var context = new ReadContext(request.Keyspace, request.Table, request.Requirement, request.Timeout, deadline, Report: null)
+        {
+            Placed = metadata.Epoch,
+            WithDeletions = request.WithDeletions,
+        };
+        var outcomes = new ReadOutcome?[commands.Count];
+        await Task.WhenAll(ReadGroup.Of(commands, map).ConvertAll(group => ReadGroupAsync(group, context, outcomes)));
+        return outcomes;
+    }
 
     /// <summary>Reads from some of the replicas only.</summary>
     /// <param name="choose">Selects which of a range's replicas to query; null for all.</param>
@@ -105,6 +127,46 @@ public sealed class ReadCoordinator : IReadCoordinator, IAsyncDisposable
 
             _counters.ReadEnded(outcome.Outcome.Result);
             return outcome;
+        }
+        finally
+        {
+            Interlocked.Decrement(ref _unanswered);
+        }
+    }
+
+    /// <summary>Sets the outcomes of those reads for which enough replicas return the same rows.</summary>
+    private async Task ReadGroupAsync(ReadGroup group, ReadContext context, ReadOutcome?[] outcomes)
+    {
+        Interlocked.Increment(ref _unanswered);
+        try
+        {
+            var round = await _rounds.AskAsync(group.Commands[0], group.Replicas, context, ReadMode.Rows, many: group.Commands);
+            if (round.Verdict != ReadVerdict.Complete)
+            {
+                return;
+            }
+
+            var messages = round.Participants!.Select(static replica => new ReadOnlyMemory<byte>(replica.Rows)).ToArray();
+            for (var i = 0; i < group.Commands.Count; i++)
+            {
+                if (ReadGroup.TakeAgreed(messages) is not { IsEmpty: false } reply)
+                {
+                    continue;
+                }
+
+                var response = ReadReply.Decode(reply);
+                var result = new RangeResult(round.Outcome, response.Partitions, response.StoppedAfter, Reconciled: false);
+                if (IsFinal(result, group.Commands[i]))
+                {
+                    outcomes[group.Positions[i]] = Answer(result, context);
+                    _counters.ReadEnded(RequestResult.Success);
+                }
+            }
+        }
+        catch (MalformedDataException exception)
+        {
+            _counters.MalformedReplies.Increment();
+            CoordinatorLog.MalformedRows(_logger, context.Table.StorageId, exception.Message);
         }
         finally
         {

@@ -33,6 +33,7 @@ internal sealed class ReadOperation : IReplySink, IValueTaskSource<ReadRoundResu
     private ReadContext _context;
     private ReadCommand? _command;
     private ReadMode _mode;
+    private Verb _verb;
     private long _started;
     private long _slowAt;
     private int _references;
@@ -41,8 +42,11 @@ internal sealed class ReadOperation : IReplySink, IValueTaskSource<ReadRoundResu
     public ReadOperation(ReadRoundSender owner) => _owner = owner;
 
     /// <param name="known">For a row comparison: the previous round's replicas, to be preferred, with any rows they sent.</param>
-    public ValueTask<ReadRoundResult> Start(ReadCommand command, ReplicaSet replicas, in ReadContext context, ReadMode mode, IReadOnlyList<Participant>? known)
+    public ValueTask<ReadRoundResult> Start(
+        ReadCommand command, ReplicaSet replicas, in ReadContext context, ReadMode mode, IReadOnlyList<Participant>? known,
+        IReadOnlyList<ReadCommand>? many)
     {
+        _verb = many is null ? Verb.Read : Verb.ReadMany;
         _replicas = replicas;
         _context = context;
         _command = command;
@@ -58,7 +62,15 @@ internal sealed class ReadOperation : IReplySink, IValueTaskSource<ReadRoundResu
             return new ValueTask<ReadRoundResult>(result);
         }
 
-        Encode(command);
+        if (many is null)
+        {
+            Encode(command);
+        }
+        else
+        {
+            ManyReads.WriteRequest(many, isBrief: !context.WithDeletions, _dataRequest, scratch: _digestRequest);
+        }
+
         _references = 2;
         var answer = new ValueTask<ReadRoundResult>(this, _completion.Version);
         using (_lock.Enter())
@@ -277,13 +289,13 @@ internal sealed class ReadOperation : IReplySink, IValueTaskSource<ReadRoundResu
         }
         else
         {
-            _owner.Messenger.Send(node, Verb.Read, ask.ForData ? _dataRequest.Span : _digestRequest.Span, timeout, this, tag, _context.Placed);
+            _owner.Messenger.Send(node, _verb, ask.ForData ? _dataRequest.Span : _digestRequest.Span, timeout, this, tag, _context.Placed);
         }
     }
 
     private void Answer(in ReadRoundResult result)
     {
-        if (result.Verdict != ReadVerdict.Failed && _mode is ReadMode.Digests or ReadMode.DigestsOfAll)
+        if (result.Verdict != ReadVerdict.Failed && (_verb == Verb.ReadMany || _mode is ReadMode.Digests or ReadMode.DigestsOfAll))
         {
             _owner.Speculation.Of(_context.Table.StorageId).Record(_owner.Time.GetElapsedTime(_started));
         }
@@ -306,7 +318,7 @@ internal sealed class ReadOperation : IReplySink, IValueTaskSource<ReadRoundResu
         {
             if (_core.HasAnswered(slot))
             {
-                participants.Add(new Participant(slot, MergeableRowsOf(slot)));
+                participants.Add(new Participant(slot, _verb == Verb.ReadMany ? _rows[slot] : MergeableRowsOf(slot)));
             }
         }
 

@@ -47,8 +47,10 @@ internal sealed class ReadRoundSender : IDisposable
     /// <summary>Called after the last reply to a read with read_repair = ASYNC, if the replicas differed.</summary>
     public Action<ReadCommand, ReplicaSet, ReadContext>? DifferenceFound { get; set; }
 
+    /// <param name="many">Commands to send in one message in place of <paramref name="command"/>, in a round of rows.</param>
     public ValueTask<ReadRoundResult> AskAsync(
-        ReadCommand command, ReplicaSet replicas, in ReadContext context, ReadMode mode, IReadOnlyList<Participant>? known = null)
+        ReadCommand command, ReplicaSet replicas, in ReadContext context, ReadMode mode, IReadOnlyList<Participant>? known = null,
+        IReadOnlyList<ReadCommand>? many = null)
     {
         if (Interlocked.Increment(ref _held) > _options.ReadsHeldMax)
         {
@@ -58,7 +60,7 @@ internal sealed class ReadRoundSender : IDisposable
         }
 
         _ticker.ReadBegins();
-        return _pool.Rent().Start(command, replicas, context, mode, known);
+        return _pool.Rent().Start(command, replicas, context, mode, known, many);
     }
 
     /// <summary>Converts a timeout to a deadline, as a timestamp of the time provider.</summary>

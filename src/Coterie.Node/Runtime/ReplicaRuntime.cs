@@ -61,7 +61,7 @@ internal sealed class ReplicaRuntime : IAsyncDisposable
         var closed = new ClosedGroups(groupTables);
         var guards = new ReadGuards(closed, Indexes, PendingProposals);
         var reads = new ReadHandler(replica, guards, node.Engine, node.Rows, node.Notes, node.CreateLogger<ReadHandler>());
-        cluster.Messenger.Register(reads, Verb.Read);
+        cluster.Messenger.Register(reads, Verb.Read, Verb.ReadMany);
         _snapshots = reads.Snapshots;
         cluster.Messenger.Register(_snapshots, Verb.ReadRelease);
         node.Writer.Followers = [writes, RegisterPaxos(reads, out _recall)];

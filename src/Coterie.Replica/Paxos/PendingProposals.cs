@@ -81,6 +81,15 @@ public sealed class PendingProposals : IDisposable
         free.ForEach(static held => held.Work.Resume());
     }
 
+    /// <summary>Whether a proposal is pending at this token.</summary>
+    internal bool Contains(StorageId table, Token token)
+    {
+        using (_lock.Enter())
+        {
+            return _pendingProposals.ContainsKey((table, token));
+        }
+    }
+
     /// <summary>Parks a read that covers a pending proposal, to be resumed or failed later. Returns false if it covers none.</summary>
     internal bool TryHold(in ReadCommandReader command, IProposalWaiter read)
     {

@@ -2,6 +2,7 @@ using Coterie.Cluster.Transport;
 using Coterie.Model.Pooling;
 using Coterie.Model.Reads;
 using Coterie.Model.Time;
+using Coterie.Model.Wire;
 using Coterie.Replica.Deletes;
 using Coterie.Replica.Outliers;
 using Coterie.Replica.Paxos;
@@ -62,7 +63,13 @@ public sealed class ReadHandler : IRequestHandler
             return;
         }
 
-        var refusal = Examine(request, out var tryInline);
+        if (request.Verb == Verb.ReadMany)
+        {
+            HandleMany(request);
+            return;
+        }
+
+        var refusal = Examine(request.Body, request.From, out var tryInline);
         if (refusal != ReplyStatus.Ok)
         {
             request.Reply.Send(refusal, []);
@@ -160,6 +167,54 @@ public sealed class ReadHandler : IRequestHandler
     private static bool IsKnown(ReadRequestHead head) => head <= (ReadRequestHead.Digest | ReadRequestHead.WithNewest | ReadRequestHead.ByMeaning)
         || head is ReadRequestHead.Brief or (ReadRequestHead.Brief | ReadRequestHead.Digest | ReadRequestHead.ByMeaning);
 
+    private void HandleMany(in Request request)
+    {
+        var (work, replies) = (_pool.Rent(), new PooledBuffer());
+        ReplyStatus status;
+        try
+        {
+            status = ReadMany(request, work, replies);
+        }
+        catch (MalformedDataException exception)
+        {
+            status = Malformed(request.From, exception);
+        }
+
+        _pool.Return(work);
+        request.Reply.Send(status, status == ReplyStatus.Ok ? replies.Span : []);
+        replies.Release();
+    }
+
+    /// <summary>Answers those of <see cref="ManyReads"/> that need not wait, until the message is full.</summary>
+    private ReplyStatus ReadMany(in Request request, ReadWork work, PooledBuffer replies)
+    {
+        var reads = new ByteReader(request.Body);
+        for (var (count, room) = (0, ManyReads.ReplyBytesMax); count < ManyReads.CountMax && reads.Remaining > 0; count++)
+        {
+            var body = reads.ReadBlock(reads.Remaining, "read");
+            if (Examine(body, request.From, out var tryInline) is not ReplyStatus.Ok and var refusal)
+            {
+                return refusal;
+            }
+
+            scoped ReadOnlySpan<byte> answer = [];
+            if (tryInline && room > 0 && (_pendingProposals.IsEmpty || !HasPendingProposal(new ReadCommandReader(body[1..]))))
+            {
+                // The answer stays empty if the read fails or needs the disk.
+                work.TryRead((ReadRequestHead)body[0], body[1..], cachedOnly: true, out answer);
+            }
+
+            room -= answer.Length;
+            replies.WriteBlock(room >= 0 ? answer : []);
+            work.Clear();
+        }
+
+        reads.ExpectEnd("the most reads that a message may have");
+        return ReplyStatus.Ok;
+    }
+
+    private bool HasPendingProposal(in ReadCommandReader command) => _pendingProposals.Contains(command.Table, command.Token);
+
     /// <summary>Parks the read if it covers a pending Paxos proposal. Returns true if it did.</summary>
     private bool IsHeld(in Request request, ReadWork work)
     {
@@ -181,17 +236,17 @@ public sealed class ReadHandler : IRequestHandler
             : _horizons.AnswersReads(command.Table, command.Token, command.EndToken);
     }
 
-    private ReplyStatus Examine(in Request request, out bool tryInline)
+    private ReplyStatus Examine(ReadOnlySpan<byte> body, NodeId from, out bool tryInline)
     {
         tryInline = false;
         try
         {
-            if (request.Body.IsEmpty || !IsKnown((ReadRequestHead)request.Body[0]))
+            if (body.IsEmpty || !IsKnown((ReadRequestHead)body[0]))
             {
                 throw new MalformedDataException("neither data nor a digest is asked for");
             }
 
-            var command = new ReadCommandReader(request.Body[1..]);
+            var command = new ReadCommandReader(body[1..]);
             if (!_tables.Contains(command.Table))
             {
                 _counters.Stale.Increment();
@@ -215,9 +270,14 @@ public sealed class ReadHandler : IRequestHandler
         }
         catch (MalformedDataException exception)
         {
-            _counters.Malformed.Increment();
-            ReplicaLog.Malformed(_logger, "read", request.From, exception.Message);
-            return ReplyStatus.Failed;
+            return Malformed(from, exception);
         }
+    }
+
+    private ReplyStatus Malformed(NodeId from, MalformedDataException exception)
+    {
+        _counters.Malformed.Increment();
+        ReplicaLog.Malformed(_logger, "read", from, exception.Message);
+        return ReplyStatus.Failed;
     }
 }

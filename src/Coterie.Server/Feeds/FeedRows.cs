@@ -52,12 +52,16 @@ internal sealed class FeedRows(ExecutionServices services, KeyspaceSchema keyspa
     /// <param name="client">The client's read whose consistency level applies; null for QUORUM.</param>
     /// <param name="withDeletions">Whether deleted rows are returned too.</param>
     public ValueTask<ReadOutcome> ReadAsync(TableSchema table, ReadCommand command, ReadRequest? client = null, bool withDeletions = false) =>
-        services.Coordinators.Reads.ReadAsync(
-            new ReadRequest(keyspace, table, command, client?.Requirement ?? _quorum, services.Timeouts.Read, WantReport: false)
-            {
-                AnyReplica = client?.AnyReplica ?? false,
-                WithDeletions = withDeletions,
-            });
+        services.Coordinators.Reads.ReadAsync(RequestOf(table, command, client, withDeletions));
+
+    /// <summary>Reads several partitions at once, in as few messages as possible.</summary>
+    public async Task<ReadOutcome[]> ReadAllAsync(TableSchema table, ReadCommand[] commands, bool withDeletions)
+    {
+        var known = await services.Coordinators.Reads.TryReadManyAsync(RequestOf(table, commands[0], null, withDeletions), commands);
+        return await Task.WhenAll(commands.Select((command, i) => known.ElementAtOrDefault(i) is { } outcome
+            ? Task.FromResult(outcome)
+            : ReadAsync(table, command, null, withDeletions).AsTask()));
+    }
 
     /// <exception cref="FeedUnavailableException">The write may not be on a majority.</exception>
     public async Task WriteAsync(TableSchema table, Token token, ReadOnlyMemory<byte> mutation)
@@ -82,6 +86,13 @@ internal sealed class FeedRows(ExecutionServices services, KeyspaceSchema keyspa
 
         ReadOnlyMemory<byte>? Decide(IReadOnlyList<PartitionRows> rows) => isExpected(rows) ? mutation : default(ReadOnlyMemory<byte>?);
     }
+
+    private ReadRequest RequestOf(TableSchema table, ReadCommand command, ReadRequest? client, bool withDeletions) =>
+        new(keyspace, table, command, client?.Requirement ?? _quorum, services.Timeouts.Read, WantReport: false)
+        {
+            AnyReplica = client?.AnyReplica ?? false,
+            WithDeletions = withDeletions,
+        };
 }
 
 /// <summary>A request for a feed's hidden tables has failed.</summary>

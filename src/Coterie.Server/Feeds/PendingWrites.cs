@@ -35,8 +35,8 @@ internal sealed class PendingWrites(FeedRows rows)
         RequestOutcome? best = null;
         foreach (var some in ByPartition(keys).Chunk(RequestsAtOnce))
         {
-            var reads = Array.ConvertAll(some, ofOne => rows.ReadAsync(rows.Feed.Pending, CommandOf(ofOne), withDeletions: !rows.IsLeaderBased).AsTask());
-            foreach (var (ofOne, read) in some.Zip(await Task.WhenAll(reads)))
+            var reads = await rows.ReadAllAsync(rows.Feed.Pending, Array.ConvertAll(some, CommandOf), withDeletions: !rows.IsLeaderBased);
+            foreach (var (ofOne, read) in some.Zip(reads))
             {
                 best = best is { IsSuccess: true } ? best : read.Outcome;
                 foreach (var row in read.Partitions.SelectMany(static partition => partition.Rows))

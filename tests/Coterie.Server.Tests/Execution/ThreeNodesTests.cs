@@ -221,10 +221,27 @@ public sealed class ThreeNodesTests
         Assert.Equal(ids, await answer);
     }
 
+    [Theory]
+    [InlineData(100)]
+    [InlineData(37)]
+    public async Task An_IN_keeps_its_order_when_some_rows_are_too_large_to_be_read_together(int limit)
+    {
+        await using var cluster = await StartQuietAsync();
+        await using var client = await cluster.ConnectAsync(0);
+        await client.RunAsync(Schema.KeyspaceOf(1), Schema.Table);
+        var ids = Enumerable.Range(0, 100).Where(static id => id % 5 != 0).ToList();
+        await client.RunAsync(
+            $"UPDATE k.t SET v = 'tea' WHERE id IN ({string.Join(", ", ids)})",
+            $"UPDATE k.t SET v = '{new string('x', 70_000)}' WHERE id IN (11, 31, 32, 77)");
+        var all = string.Join(", ", Enumerable.Range(0, 100));
+        Assert.Equal(ids.Take(limit), await client.IntsAsync($"SELECT id, v FROM k.t WHERE id IN ({all}) LIMIT {limit}"));
+    }
+
+    /// <summary>Fills a table with asynchronous read repair, whose rows are read with one message each.</summary>
     /// <returns>The keys. The second row is on node 2, and all others are on node 0.</returns>
     private static async Task<List<int>> WriteTenRowsAsync(TestCluster cluster, TestClient client)
     {
-        await client.RunAsync(Schema.KeyspaceOf(1), Schema.Table);
+        await client.RunAsync(Schema.KeyspaceOf(1), Schema.Table, "ALTER TABLE k.t WITH read_repair = 'ASYNC'");
         var ids = new List<int>();
         for (var id = 0; ids.Count < 10; id++)
         {

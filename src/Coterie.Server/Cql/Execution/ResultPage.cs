@@ -37,6 +37,11 @@ internal sealed class ResultPage
     private int _partitionLimit;
     private PagePosition? _restOfGroups;
 
+    /// <summary>The outcomes of the reads from <see cref="_knownFrom"/> on that were made together; null if missing or taken.</summary>
+    private ReadOutcome?[] _known = [];
+    private int _knownFrom;
+    private bool _triesMany;
+
     /// <summary>The rows already returned from the current partition, if there is a PER PARTITION LIMIT.</summary>
     private int _taken;
 
@@ -66,13 +71,15 @@ internal sealed class ResultPage
         _pageLeft = pageSize == 0 || isAggregate ? int.MaxValue : Math.Min(pageSize, Limits.PageRowsMax);
         _restOfGroups = null;
         projector.BeginGroups(new GroupPosition(position.After, position.Taken, position.Left), pageSize == 0 ? int.MaxValue : Math.Min(pageSize, Limits.PageRowsMax));
-        Count = _filtered = _aheadAllowed = 0;
+        Count = _filtered = _aheadAllowed = _knownFrom = 0;
+        _triesMany = true;
     }
 
     /// <summary>Releases the references to the current request, so that the page can be pooled.</summary>
     public void Clear()
     {
         _reads = [];
+        _known = [];
         _projector = null;
         _rows = null;
         _after = null;
@@ -102,18 +109,50 @@ internal sealed class ResultPage
     /// <summary>A later read that may start now, or null. It is one of a list of single rows, as with IN, and the page has room for them all.</summary>
     public ReadCommand? NextAhead()
     {
-        var at = _command + _ahead.Count + 1;
-        return at < _reads.Count && _ahead.Count < Math.Min(_aheadAllowed, Math.Min(_pageLeft, _limitLeft) - 1)
-            && _reads[at] is { PartitionKey: not null, Slices: [var only] } command && RowSlice.IsSingleRow(only.Start.Span, only.End.Span)
-            ? command
-            : null;
+        var end = _triesMany && _known.Length > 0 ? _knownFrom + _known.Length : _reads.Count;
+        var allowed = Math.Min(_aheadAllowed, Math.Min(_pageLeft, _limitLeft) - 1);
+        for (var at = _command + _ahead.Count + 1; at < end && _ahead.Count < allowed; at++)
+        {
+            if (TakeKnown(at) is not { } known)
+            {
+                return IsSingleRow(_reads[at]) ? _reads[at] : null;
+            }
+
+            Started(known);
+        }
+
+        return null;
     }
+
+    /// <summary>The reads of single rows from the current one on, if several have not been tried and the page has room for them.</summary>
+    public List<ReadCommand>? NextMany()
+    {
+        var count = Math.Min(Math.Min(_reads.Count - _command, ManyReads.CountMax), Math.Min(_pageLeft, _limitLeft));
+        var hasBegun = _after is not null || _ahead.Count > 0 || _command < _knownFrom + _known.Length;
+        if (count < 2 || hasBegun || !_triesMany || !IsSingleRow(_reads[_command]))
+        {
+            return null;
+        }
+
+        var many = new List<ReadCommand>(count);
+        for (var at = _command; many.Count < count && IsSingleRow(_reads[at]); at++)
+        {
+            many.Add(_reads[at]);
+        }
+
+        return many;
+    }
+
+    /// <summary>Keeps the outcomes of <see cref="NextMany"/>. If there are none, the rest of the page uses single reads.</summary>
+    public void Known(ReadOutcome?[] outcomes) =>
+        (_known, _knownFrom, _triesMany) = (outcomes, _command, Array.Exists(outcomes, static outcome => outcome is not null));
 
     /// <summary>Keeps the running read of <see cref="NextAhead"/>.</summary>
     public void Started(ValueTask<ReadOutcome> read) => _ahead.Enqueue((_command + _ahead.Count + 1, read));
 
     /// <summary>Takes the current read if it was started ahead.</summary>
-    public ValueTask<ReadOutcome>? TakeStarted() => _ahead.TryPeek(out var first) && first.Command == _command ? _ahead.Dequeue().Outcome : null;
+    public ValueTask<ReadOutcome>? TakeStarted() =>
+        _ahead.TryPeek(out var first) && first.Command == _command ? _ahead.Dequeue().Outcome : TakeKnown(_command);
 
     /// <summary>Waits for the reads that were started ahead, and discards their results.</summary>
     public async ValueTask DropStartedAsync()
@@ -158,6 +197,21 @@ internal sealed class ResultPage
         }
 
         Advance(outcome, isRest);
+    }
+
+    private static bool IsSingleRow(ReadCommand command) =>
+        command is { PartitionKey: not null, Slices: [var only] } && RowSlice.IsSingleRow(only.Start.Span, only.End.Span);
+
+    private ValueTask<ReadOutcome>? TakeKnown(int command)
+    {
+        var at = command - _knownFrom;
+        if (at >= _known.Length || _known[at] is not { } outcome)
+        {
+            return null;
+        }
+
+        _known[at] = null;
+        return new ValueTask<ReadOutcome>(outcome);
     }
 
     /// <summary>Returns the position after the last complete group, or null at the LIMIT. The next page may have to repeat the current read.</summary>

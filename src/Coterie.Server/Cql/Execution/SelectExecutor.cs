@@ -39,6 +39,11 @@ internal sealed class SelectExecutor(CqlServices services)
             var (mayRunAhead, hasRunAhead) = (turn.IsNone, false);
             while (page.Next() is { } command)
             {
+                if (mayRunAhead && statement.Compiled is { Keyspace: not null, Table.PartOf: null } && page.NextMany() is { } many)
+                {
+                    await ReadManyAsync(page, RequestOf(request, statement, command, requirement), many);
+                }
+
                 var reading = page.TakeStarted() ?? ReadAsync(request, statement, command, requirement);
                 for (; mayRunAhead && page.NextAhead() is { } ahead; hasRunAhead = true)
                 {
@@ -135,6 +140,9 @@ internal sealed class SelectExecutor(CqlServices services)
             ? services.Traces.ReadAsync(table, command, services.Stopping)
             : new ValueTask<ReadOutcome>(services.SystemTables.Read(table, command, services.Metadata.Current));
     }
+
+    private async ValueTask ReadManyAsync(ResultPage page, ReadRequest read, List<ReadCommand> commands) =>
+        page.Known(await services.Coordinators.Reads.TryReadManyAsync(read, commands));
 
     private Task<ReadOutcome> ReadFeedAsync(ClientRequest request, ReadRequest read) =>
         new FeedReader(services, read, warning => request.Warnings = [.. request.Warnings, warning]).ReadAsync();
