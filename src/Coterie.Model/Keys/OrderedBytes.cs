@@ -19,11 +19,11 @@ internal static class OrderedBytes
         {
             var zero = value.IndexOf(Escape);
             var plain = zero < 0 ? value : value[..zero];
-            var span = destination.GetSpan(plain.Length + 2);
+            var span = destination.Room(plain.Length + 2);
             plain.CopyTo(span);
             span[plain.Length] = Escape;
             span[plain.Length + 1] = zero < 0 ? End : EscapedZero;
-            destination.Advance(plain.Length + 2);
+            destination.Wrote(plain.Length + 2);
             if (zero < 0)
             {
                 return;

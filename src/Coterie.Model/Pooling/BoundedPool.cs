@@ -12,8 +12,16 @@ public sealed class BoundedPool<T>(int capacity, Func<T> create)
     private readonly ConcurrentQueue<T> _kept = new();
     private int _count;
 
+    /// <summary>A recently returned object, which is probably still in the processor's cache. The queue's next one is not.</summary>
+    private T? _recent;
+
     public T Rent()
     {
+        if (_recent is not null && Interlocked.Exchange(ref _recent, null) is { } recent)
+        {
+            return recent;
+        }
+
         if (!_kept.TryDequeue(out var item))
         {
             return create();
@@ -25,6 +33,7 @@ public sealed class BoundedPool<T>(int capacity, Func<T> create)
 
     public void Clear()
     {
+        _recent = null;
         while (_kept.TryDequeue(out _))
         {
             Interlocked.Decrement(ref _count);
@@ -33,7 +42,12 @@ public sealed class BoundedPool<T>(int capacity, Func<T> create)
 
     public void Return(T item)
     {
-        if (Interlocked.Increment(ref _count) > capacity)
+        if (capacity > 0 && _recent is null && Interlocked.CompareExchange(ref _recent, item, null) is null)
+        {
+            return;
+        }
+
+        if (Interlocked.Increment(ref _count) >= capacity)
         {
             Interlocked.Decrement(ref _count);
             return;

@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Runtime.CompilerServices;
 
 namespace Coterie.Model.Pooling;
 
@@ -31,13 +32,17 @@ public static class PooledArray
     }
 
     /// <summary>Ensures room for more bytes after those written, moving to a larger array if needed.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static void Reserve(ref byte[] array, int written, int more)
     {
-        if (array.Length - written >= more)
+        if (array.Length - written < more)
         {
-            return;
+            Grow(ref array, written, more);
         }
+    }
 
+    private static void Grow(ref byte[] array, int written, int more)
+    {
         // Add some slack: a few bytes usually follow a large value, and must not cause another copy.
         var wanted = checked(written + more);
         var larger = Rent((int)Math.Min(Array.MaxLength, Math.Max(wanted + (wanted / 16L), Math.Max(LengthMin, array.Length * 2L))));

@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using System.Runtime.CompilerServices;
 using Coterie.Model.Time;
 using Coterie.Model.Wire;
 
@@ -42,7 +43,7 @@ public ref struct RowReader
         _flags = ReadByte();
         if ((_flags & ~RowFormat.KnownFlags) != 0)
         {
-            throw new MalformedDataException($"A row begins with unknown flags 0x{_flags:x2}.");
+            throw Unknown("A row begins with unknown flags", _flags);
         }
 
         if ((_flags & RowFormat.HasDeletion) != 0)
@@ -110,6 +111,8 @@ public ref struct RowReader
         ReadColumn();
         return true;
     }
+
+    private static MalformedDataException Unknown(string what, byte bits) => new($"{what} 0x{bits:x2}.");
 
     private void ReadColumn()
     {
@@ -180,7 +183,7 @@ public ref struct RowReader
     {
         if ((head & ~RowFormat.KnownCellBits) != 0 || (head & RowFormat.KindBits) == RowFormat.EndOfCollection)
         {
-            throw new MalformedDataException($"A cell begins with unknown bits 0x{head:x2}.");
+            throw Unknown("A cell begins with unknown bits", head);
         }
 
         if (isElement)
@@ -207,6 +210,7 @@ public ref struct RowReader
         };
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private WriteTimestamp ReadTimestamp(byte head)
     {
         long difference = 0;
@@ -252,6 +256,7 @@ public ref struct RowReader
         }
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private ReadOnlySpan<byte> ReadValue(byte head, CellKind kind)
     {
         if ((head & RowFormat.HasValue) == 0)
@@ -276,6 +281,7 @@ public ref struct RowReader
 
     private byte ReadByte() => Take(1)[0];
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private ReadOnlySpan<byte> Take(int length)
     {
         if (length > _rest.Length)

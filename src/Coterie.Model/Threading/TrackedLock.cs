@@ -10,7 +10,8 @@ namespace Coterie.Model.Threading;
 /// <param name="file">With <paramref name="member"/>, names the lock. All instances of a field count as one lock.</param>
 public sealed class TrackedLock([CallerFilePath] string file = "", [CallerMemberName] string member = "")
 {
-    private static readonly TimeSpan LongWait = TimeSpan.FromSeconds(1);
+    private const int LongWaitMilliseconds = 1_000;
+
     private static readonly ConcurrentDictionary<ProgressMark, bool> Waiters = [];
 
 #pragma warning disable RS0030 // The one place where the ban does not apply.
@@ -30,7 +31,7 @@ public sealed class TrackedLock([CallerFilePath] string file = "", [CallerMember
             LockOrder.Entering(this);
         }
 
-        if (!_lock.TryEnter(LongWait))
+        if (!_lock.TryEnter(LongWaitMilliseconds))
         {
             WaitLong();
         }

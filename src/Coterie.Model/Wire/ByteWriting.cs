@@ -20,46 +20,46 @@ public static class ByteWriting
 
     public static void WriteByte(this IBufferWriter<byte> destination, byte value)
     {
-        destination.GetSpan(1)[0] = value;
-        destination.Advance(1);
+        destination.Room(1)[0] = value;
+        destination.Wrote(1);
     }
 
     public static void WriteUInt16(this IBufferWriter<byte> destination, ushort value)
     {
-        BinaryPrimitives.WriteUInt16BigEndian(destination.GetSpan(2), value);
-        destination.Advance(2);
+        BinaryPrimitives.WriteUInt16BigEndian(destination.Room(2), value);
+        destination.Wrote(2);
     }
 
     public static void WriteUInt32(this IBufferWriter<byte> destination, uint value)
     {
-        BinaryPrimitives.WriteUInt32BigEndian(destination.GetSpan(4), value);
-        destination.Advance(4);
+        BinaryPrimitives.WriteUInt32BigEndian(destination.Room(4), value);
+        destination.Wrote(4);
     }
 
     /// <summary>Writes a node id: 16 bytes, big endian.</summary>
     public static void WriteNode(this IBufferWriter<byte> destination, Ids.NodeId node)
     {
-        node.Value.TryWriteBytes(destination.GetSpan(16), bigEndian: true, out _);
-        destination.Advance(16);
+        node.Value.TryWriteBytes(destination.Room(16), bigEndian: true, out _);
+        destination.Wrote(16);
     }
 
     public static void WriteInt64(this IBufferWriter<byte> destination, long value)
     {
-        BinaryPrimitives.WriteInt64BigEndian(destination.GetSpan(8), value);
-        destination.Advance(8);
+        BinaryPrimitives.WriteInt64BigEndian(destination.Room(8), value);
+        destination.Wrote(8);
     }
 
     public static void WriteUInt64(this IBufferWriter<byte> destination, ulong value) => destination.WriteInt64((long)value);
 
     public static void WriteUInt128(this IBufferWriter<byte> destination, UInt128 value)
     {
-        BinaryPrimitives.WriteUInt128BigEndian(destination.GetSpan(16), value);
-        destination.Advance(16);
+        BinaryPrimitives.WriteUInt128BigEndian(destination.Room(16), value);
+        destination.Wrote(16);
     }
 
     public static void WriteVariable(this IBufferWriter<byte> destination, uint value)
     {
-        var span = destination.GetSpan(5);
+        var span = destination.Room(5);
         var length = 0;
         while (value >= 0x80)
         {
@@ -68,7 +68,7 @@ public static class ByteWriting
         }
 
         span[length++] = (byte)value;
-        destination.Advance(length);
+        destination.Wrote(length);
     }
 
     /// <summary>Writes a varint length, then the bytes.</summary>

@@ -1,4 +1,6 @@
 using System.Buffers;
+using System.Buffers.Binary;
+using System.Numerics;
 using System.Runtime.CompilerServices;
 
 namespace Coterie.Model.Wire;
@@ -26,10 +28,12 @@ public static class Varint
         return length;
     }
 
-    public static void Write(IBufferWriter<byte> destination, ulong value) => destination.Advance(Write(destination.GetSpan(BytesMax), value));
+    public static void Write(IBufferWriter<byte> destination, ulong value) =>
+        destination.Wrote(Write(destination.Room(BytesMax), value));
 
     /// <summary>Reads the number at the front of the span and moves past it.</summary>
     /// <exception cref="MalformedDataException">The number is truncated, exceeds 64 bits, or is not in its shortest form.</exception>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static ulong Read(ref ReadOnlySpan<byte> source)
     {
         if (!source.IsEmpty && source[0] < 0x80)
@@ -44,10 +48,11 @@ public static class Varint
 
     /// <summary>Reads a number that may be at most <paramref name="max"/>: a length or a count.</summary>
     /// <exception cref="MalformedDataException">Not a number, or over the maximum.</exception>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static int ReadCount(ref ReadOnlySpan<byte> source, int max)
     {
         var value = Read(ref source);
-        return value <= (ulong)max ? (int)value : throw new MalformedDataException($"A count of {value} is over the limit of {max}.");
+        return value <= (ulong)max ? (int)value : throw OverLimit(value, max);
     }
 
     /// <summary>Maps signed numbers to unsigned ones, small magnitudes first: 0, −1, 1, −2, …</summary>
@@ -57,7 +62,32 @@ public static class Varint
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static long UnZigZag(ulong value) => (long)(value >> 1) ^ -(long)(value & 1);
 
+    private static MalformedDataException OverLimit(ulong value, int max) => new($"A count of {value} is over the limit of {max}.");
+
+    /// <summary>Decodes up to eight bytes at once, as every timestamp needs.</summary>
     private static ulong ReadLong(ref ReadOnlySpan<byte> source)
+    {
+        const ulong MoreBits = 0x8080_8080_8080_8080;
+        if (!BinaryPrimitives.TryReadUInt64LittleEndian(source, out var word))
+        {
+            return ReadBytewise(ref source);
+        }
+
+        var length = (BitOperations.TrailingZeroCount(~word & MoreBits) / 8) + 1;
+        if (length > sizeof(ulong) || source[length - 1] == 0)
+        {
+            return ReadBytewise(ref source);
+        }
+
+        // Joins the groups of 7 bits into groups of 14, 28 and 56.
+        source = source[length..];
+        word &= ulong.MaxValue >> (64 - (8 * length));
+        word = (word & 0x007F_007F_007F_007F) | ((word & 0x7F00_7F00_7F00_7F00) >> 1);
+        word = (word & 0x0000_3FFF_0000_3FFF) | ((word & 0x3FFF_0000_3FFF_0000) >> 2);
+        return (word & 0x0000_0000_0FFF_FFFF) | ((word & 0x0FFF_FFFF_0000_0000) >> 4);
+    }
+
+    private static ulong ReadBytewise(ref ReadOnlySpan<byte> source)
     {
         ulong value = 0;
         for (var i = 0; i < BytesMax; i++)

@@ -40,6 +40,9 @@ public sealed class VarintTests
     [InlineData("80")]
     [InlineData("8000")]
     [InlineData("FF00")]
+    [InlineData("FF00010101010101")]
+    [InlineData("FFFFFFFFFFFFFF00")]
+    [InlineData("FFFFFFFFFFFFFFFF")]
     [InlineData("FFFFFFFFFFFFFFFFFF02")]
     [InlineData("FFFFFFFFFFFFFFFFFFFF01")]
     public void A_malformed_varint_is_refused(string hex) => Assert.Throws<MalformedDataException>(() =>
