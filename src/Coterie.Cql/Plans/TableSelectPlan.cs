@@ -10,7 +10,8 @@ namespace Coterie.Cql.Plans;
 /// <summary>SELECT bound to one table: which partitions, which rows of them, and how they become result rows.</summary>
 internal sealed class TableSelectPlan : SelectPlan
 {
-    private List<RowSlice>? _allRows;
+    private static readonly RowSlice[] WholePartition = [RowSlice.All];
+    private static readonly RowSlice[] OnlyRow = [RowSlice.Of(RowSlice.All.Start)];
 
     /// <summary>The partitions to read; null to read all within <see cref="Tokens"/>.</summary>
     public required PartitionKeys? Partitions { get; init; }
@@ -109,19 +110,16 @@ internal sealed class TableSelectPlan : SelectPlan
         buffer.Write([0x00]);
         var bytes = buffer.WrittenMemory;
         var slice = new RowSlice(bytes.Slice(rowStart, rowLength), bytes.Slice(rowStart, rowLength + 1));
-        var slices = Rows.IsEmpty ? AllRows(context) : (IReadOnlyList<RowSlice>)[slice];
+        var slices = Rows.IsEmpty ? OnlyRow : (IReadOnlyList<RowSlice>)[slice];
         return rowLength >= Limits.EntryKeyBytesMax ? null : PartitionRead.Of(
             Table, bytes[..rowStart], slices, nowSeconds, reversed: false, WithStatic, Math.Min(limit, 2), int.MaxValue,
             Projection.ColumnsToRead);
     }
 
-    /// <summary>The slices of a statement that restricts no clustering column. All of its executions share them.</summary>
-    private List<RowSlice> AllRows(in TermContext context) => _allRows ??= Rows.SlicesToRead(context);
-
     private List<ReadCommand> ReadPartitions(in TermContext context, long nowSeconds, int limit)
     {
         var commands = new List<ReadCommand>();
-        var slices = Rows.IsEmpty ? AllRows(context) : Rows.SlicesToRead(context);
+        IReadOnlyList<RowSlice> slices = !Rows.IsEmpty ? Rows.SlicesToRead(context) : Rows.IsRows ? OnlyRow : WholePartition;
         if (slices.Count == 0 || !Tokens.TryEvaluate(context, out var start, out var end))
         {
             return commands;

@@ -221,6 +221,23 @@ public sealed class ThreeNodesTests
         Assert.Equal(ids, await answer);
     }
 
+    [Fact]
+    public async Task A_repeated_read_of_the_newest_events_finds_them_in_the_row_cache()
+    {
+        await using var cluster = await StartQuietAsync();
+        await using var client = await cluster.ConnectAsync(0);
+        const string Newest = "SELECT n FROM k.events WHERE id = 1 ORDER BY n DESC LIMIT 1";
+        await client.RunAsync(Schema.KeyspaceOf(1), "CREATE TABLE k.events (id int, n int, PRIMARY KEY (id, n))");
+        await client.RunAsync("INSERT INTO k.events (id, n) VALUES (1, 1)", Newest, "INSERT INTO k.events (id, n) VALUES (1, 2)");
+        var before = Hits();
+        Assert.Equal([2], await client.IntsAsync(Newest));
+
+        // One hit is for the partition's header.
+        Assert.Equal(2, Hits() - before);
+
+        long Hits() => cluster.Nodes.Sum(static node => node.Rows.Lookups.Hits);
+    }
+
     [Theory]
     [InlineData(100)]
     [InlineData(37)]
