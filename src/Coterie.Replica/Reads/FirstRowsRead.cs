@@ -6,7 +6,10 @@ using Coterie.Storage.Cache;
 namespace Coterie.Replica.Reads;
 
 /// <summary>Answers a scan from a partition's start out of the row cache, or collects its rows for the cache. Reused.</summary>
-/// <remarks>A scan that meets a dead row is left to <see cref="TombstoneCache"/>, which can skip such rows.</remarks>
+/// <remarks>
+/// A scan that meets a dead row is left to <see cref="TombstoneCache"/>, which can skip such rows. So is a read of live rows only, which
+/// expects them.
+/// </remarks>
 internal sealed class FirstRowsRead(ReadSource source, Page page)
 {
     private readonly PooledBuffer _rows = new();
@@ -21,7 +24,7 @@ internal sealed class FirstRowsRead(ReadSource source, Page page)
     {
         _isCollecting = false;
         _passedOver = page.PassedOver;
-        if (!isWhole || source.Rows is not { } cache)
+        if (!isWhole || command.IsLiveOnly || source.Rows is not { } cache)
         {
             return false;
         }
