@@ -29,7 +29,8 @@ internal sealed class BenchStore : IAsyncDisposable
     /// <param name="path">The directory of an existing store; null for a new one.</param>
     public BenchStore(string? path = null)
     {
-        Engine = RocksEngine.Open(new RocksOptions { Path = path ?? _directory["store"] }, RowMerge.Merge, NullLogger<RocksEngine>.Instance);
+        Engine = RocksEngine.Open(
+            new RocksOptions { Path = path ?? _directory["store"] }, RowMerge.Merge, NullLogger<RocksEngine>.Instance);
         Leaves = new MerkleLeaves(Engine, TimeProvider.System, new MerkleLeavesOptions(), NullLogger<MerkleLeaves>.Instance);
         Writer = new StorageWriter(Engine, new StorageWriterOptions(), NullLogger<StorageWriter>.Instance, Leaves);
         Writer.Start();
@@ -67,7 +68,8 @@ internal sealed class BenchStore : IAsyncDisposable
     /// <summary>Completes when the table is split into Merkle tree leaves and all are hashed, as on a long-running node.</summary>
     public async Task CutAsync()
     {
-        await using var keeper = StartKeeper(new TreeOptions { RowsPerSecond = 100_000_000, Interval = TimeSpan.FromMilliseconds(2) }, new MerkleCounters());
+        await using var keeper = StartKeeper(
+            new TreeOptions { RowsPerSecond = 100_000_000, Interval = TimeSpan.FromMilliseconds(2) }, new MerkleCounters());
         while (Leaves.Survey.Describe(1) is not { Dirty: 0, Leaves: > 1 })
         {
             await Task.Delay(200);

@@ -12,7 +12,8 @@ internal static class JoinCase
     {
         await using var cluster = await LargeTable.StartAsync(rows);
         await using var clients = await BenchClients.StartAsync(cluster.Servers);
-        clients.Begin(Clients, (asking, number) => asking.AskAsync($"SELECT value FROM {LargeTable.Name} WHERE id = {number * 7919 % rows}"));
+        clients.Begin(Clients, (asking, number) =>
+            asking.AskAsync($"SELECT value FROM {LargeTable.Name} WHERE id = {number * 7919 % rows}"));
         clients.Begin(Clients, (asking, number) =>
             asking.AskAsync($"INSERT INTO {LargeTable.Name} (id, value) VALUES ({number * 7919 % rows}, 0x01)"));
         await Task.Delay(TimeSpan.FromSeconds(10));

@@ -209,7 +209,8 @@ internal static unsafe partial class RocksNative
     internal static partial void rocksdb_sstfilewriter_put(nint writer, byte* key, nuint keyLength, byte* row, nuint length, byte** error);
 
     [LibraryImport(Library)]
-    internal static partial void rocksdb_sstfilewriter_merge(nint writer, byte* key, nuint keyLength, byte* row, nuint length, byte** error);
+    internal static partial void rocksdb_sstfilewriter_merge(
+        nint writer, byte* key, nuint keyLength, byte* row, nuint length, byte** error);
 
     [LibraryImport(Library)]
     internal static partial void rocksdb_sstfilewriter_finish(nint writer, byte** error);
@@ -221,7 +222,8 @@ internal static unsafe partial class RocksNative
     internal static partial void rocksdb_ingestexternalfileoptions_set_link_files(nint options, byte value);
 
     [LibraryImport(Library)]
-    internal static partial void rocksdb_ingest_external_file_cf(nint db, nint family, nint* files, nuint count, nint options, byte** error);
+    internal static partial void rocksdb_ingest_external_file_cf(
+        nint db, nint family, nint* files, nuint count, nint options, byte** error);
 
     [LibraryImport(Library)]
     internal static partial void rocksdb_ingestexternalfileoptions_set_allow_blocking_flush(nint options, byte value);

@@ -19,8 +19,9 @@ internal sealed class RocksSettings : IDisposable
     private const int NothingWritten = 0;
     private const int FlushesAndCompactions = 2;
 
-    // rocksdb/table.h: IndexType.
+    // rocksdb/table.h: IndexType, PinningTier.
     private const int TwoLevelIndex = 2;
+    private const int AllFiles = 3;
 
     public const int Level0FilesMax = 36;
     private const double BloomBitsPerKey = 10;
@@ -149,6 +150,9 @@ internal sealed class RocksSettings : IDisposable
         rocksdb_block_based_options_set_partition_filters(table, 1);
         rocksdb_block_based_options_set_cache_index_and_filter_blocks(table, 1);
         rocksdb_block_based_options_set_pin_l0_filter_and_index_blocks_in_cache(table, 1);
+
+        // A file from before 0.11.0 has its index and filter in one piece each, which is too large to read again for a key.
+        rocksdb_block_based_options_set_unpartitioned_pinning_tier(table, AllFiles);
 
         // Caches the blocks of new files; otherwise most rows would be read from disk again after each flush or compaction. Blocks that are never read are
         // evicted first; half of the cache is reserved for blocks that were read twice.

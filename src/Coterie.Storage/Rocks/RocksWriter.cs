@@ -149,7 +149,8 @@ internal sealed class RocksWriter(
         while (true)
         {
             var status = Write(options);
-            if (status is null || !RocksErrors.IsStall(status) || waited >= waitMax || IntProperty(db, _data, "rocksdb.background-errors\0"u8) != _errorsSeen)
+            if (status is null || !RocksErrors.IsStall(status) || waited >= waitMax
+                || IntProperty(db, _data, "rocksdb.background-errors\0"u8) != _errorsSeen)
             {
                 return status;
             }
