@@ -22,6 +22,7 @@ public sealed class MerkleRepairHandler(
     IStorageWriter writer, LiveTables tables, HorizonIndex horizons, MerkleCounters counters, ILogger<MerkleRepairHandler> logger) : IRequestHandler
 {
     private readonly MerkleCounters _counters = counters;
+    private readonly CopyLeases _leases = new(horizons);
 
     /// <summary>Returns the <see cref="RowsStored.WantedBytes"/> of an answer.</summary>
     public Func<int> WantedBytes { get; init; } = static () => 0;
@@ -34,7 +35,7 @@ public sealed class MerkleRepairHandler(
             var reader = new ByteReader(request.Body);
             RowSource source = request.Verb == Verb.RestoreRows
                 ? new FromBackup(new CreationTime(reader.ReadInt64()), request.Epoch)
-                : new FromReplica(new CreationTime(reader.ReadInt64()), reader.ReadInt64(), request.Epoch);
+                : new FromReplica(request.From, new CreationTime(reader.ReadInt64()), reader.ReadInt64(), request.Epoch);
             var table = new StorageId(reader.ReadUInt32());
             if (!tables.Keeps(table))
             {
@@ -104,11 +105,19 @@ public sealed class MerkleRepairHandler(
         return isRefused;
     }
 
+    /// <summary>Whether the entries are a page of a copy that another peer is already making.</summary>
+    private bool IsSecondCopy(StorageId table, RowSource source, ReadOnlySpan<byte> entries)
+    {
+        var reader = new ByteReader(entries);
+        return source is FromReplica replica && entries.Length >= CopyLeases.PageBytesMin
+            && EntryList.TryRead(ref reader, out var key, out _) && !_leases.TryTake(table, DataKey.TokenOf(key), replica.Sender);
+    }
+
     private abstract record RowSource(Epoch Epoch);
 
     /// <param name="Horizon">The horizon under which the rows were read.</param>
     /// <param name="Incarnation">This node's incarnation, as known to the exchange.</param>
-    private sealed record FromReplica(CreationTime Horizon, long Incarnation, Epoch Epoch) : RowSource(Epoch);
+    private sealed record FromReplica(NodeId Sender, CreationTime Horizon, long Incarnation, Epoch Epoch) : RowSource(Epoch);
 
     /// <param name="Created">When the request was made.</param>
     private sealed record FromBackup(CreationTime Created, Epoch Epoch) : RowSource(Epoch);
@@ -124,7 +133,7 @@ public sealed class MerkleRepairHandler(
         public void AppendTo(StorageBatch batch)
         {
             // Check on the writer loop. If a sweep began while this write was queued, the write must precede the sweep or be refused.
-            _isRefused = owner.Refuses(table, source, entries.Span);
+            _isRefused = owner.Refuses(table, source, entries.Span) || owner.IsSecondCopy(table, source, entries.Span);
             if (_isRefused)
             {
                 return;

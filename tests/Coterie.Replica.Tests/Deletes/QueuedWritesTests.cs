@@ -138,19 +138,41 @@ public sealed class QueuedWritesTests
         Assert.Equal(change == "nothing" ? ReplyStatus.Ok : ReplyStatus.Failed, _replica.LastReply);
     }
 
+    [Fact]
+    public async Task An_incomplete_replica_takes_a_copy_from_one_peer_at_a_time()
+    {
+        var handler = new MerkleRepairHandler(
+            _replica, new LiveTables(_replica), _replica.Horizons.Index, _counters, NullLogger<MerkleRepairHandler>.Instance);
+        var requests = 0UL;
+        Assert.Equal((true, true), (Takes(Second), Takes(Third)));
+
+        await _replica.Horizons.RecordDataLossAsync(1_000);
+        Assert.Equal((true, false, true, true), (Takes(Second), Takes(Third), Takes(Second), Takes(Third, bytes: 1)));
+
+        _replica.Time.Advance(TimeSpan.FromMilliseconds(CopyLeases.Milliseconds));
+        Assert.Equal((true, false), (Takes(Third), Takes(Second)));
+
+        bool Takes(Model.Ids.NodeId sender, int bytes = CopyLeases.PageBytesMin)
+        {
+            var page = Repair(Before, _replica.Horizons.Index.IncarnationOf(Table, Partitioner.TokenOf(Key("a"))), bytes);
+            handler.Handle(new Request(sender, Verb.TreeRepair, page, long.MaxValue, new ReplyTo(_replica, ++requests)));
+            return _replica.LastReply == ReplyStatus.Ok;
+        }
+    }
+
     private async Task RaiseHorizonAsync() =>
         await _replica.Horizons.Exchanges.BeginAsync(Table, Group, Second, Now, PairCuts.None(3).Raise(0, 1, Cut).Raise(0, 2, Cut).Raise(1, 2, Cut), default);
 
-    private static byte[] Repair(CreationTime horizon)
+    private static byte[] Repair(CreationTime horizon, long incarnation = 0, int bytes = 1)
     {
         var key = new ArrayBufferWriter<byte>();
         DataKey.WritePartition(Table, Partitioner.TokenOf(Key("a")), Key("a"), key);
         key.Write(RowKey(1));
         var body = new ArrayBufferWriter<byte>();
         body.WriteInt64(horizon.Milliseconds);
-        body.WriteInt64(0);
+        body.WriteInt64(incarnation);
         body.WriteUInt32(Table.Value);
-        EntryList.Write(body, key.WrittenSpan, Value(1, "x"));
+        EntryList.Write(body, key.WrittenSpan, Value(1, new string('x', bytes)));
         return body.WrittenSpan.ToArray();
     }
 }

@@ -29,7 +29,7 @@ internal static class RepairMeter
         Counter(meter, "tree_leaves_rehashed", "Leaves read again after they were written to", () => counters.LeavesHashed.Value);
         Counter(meter, "tree_rows_read", "Rows read to keep the trees current and to answer other replicas about them", () => counters.RowsRead.Value);
         Counter(meter, "tree_rows_repaired", "Rows taken from other replicas because they were missing or older here", () => counters.RowsRepaired.Value);
-        Counter(meter, "tree_repairs_refused", "Repairs refused because their source knew an older horizon", () => counters.RepairsRefused.Value);
+        Counter(meter, "tree_repairs_refused", "Pages of rows refused as outdated, or as a second copy", () => counters.RepairsRefused.Value);
         Counter(meter, "tree_requests_malformed", "Requests of other replicas about trees that could not be decoded", () => counters.Malformed.Value);
         Counter(meter, "tree_reads_corrupt", "Times that a read for a tree hit damaged data", () => counters.Corrupt.Value);
         Gauge(meter, "tree_records_damaged", "Records of leaves that could not be read at the start", () => node.Leaves.DamagedRecords);
