@@ -257,8 +257,9 @@ internal sealed class BenchCluster : IAsyncDisposable
     /// <summary>Bytes of all nodes' files.</summary>
     public long DiskBytes() => _nodes.Sum(static node => BytesIn(node.DataDirectory));
 
-    public static long BytesIn(string directory) =>
-        new DirectoryInfo(directory).EnumerateFiles("*", SearchOption.AllDirectories).Sum(static file => file.Exists ? file.Length : 0);
+    public static long BytesIn(string directory, string pattern = "*") =>
+        new DirectoryInfo(directory).EnumerateFiles(pattern, SearchOption.AllDirectories)
+            .Sum(static file => file.Exists ? file.Length : 0);
 
     public async ValueTask DisposeAsync()
     {

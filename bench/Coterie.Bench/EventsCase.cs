@@ -32,7 +32,7 @@ internal static class EventsCase
             logs.Add(await Log.CreateAsync("Cassandra", address, 1, int.Parse(process, CultureInfo.InvariantCulture), directory, CassandraOptions));
         }
 
-        Console.WriteLine("minute            append µs  latest µs  by key µs  all CPU s  disk MB  bytes written for each byte");
+        Console.WriteLine("minute            append µs  latest µs  by key µs  all CPU s files MB  bytes written for each byte");
         using var timer = new PeriodicTimer(TimeSpan.FromMinutes(1));
         for (var minute = 1; minute <= minutes; minute++, await timer.WaitForNextTickAsync())
         {
@@ -71,9 +71,12 @@ internal static class EventsCase
             var byKey = await CostAsync(2 * ReadsPerMinute, device => Db.QueryFirstOrDefaultAsync<byte[]>($"SELECT v FROM devices WHERE device = {device}"));
             var before = _cpuSeconds;
             _cpuSeconds = ProcessFigures.CpuSeconds(Process);
+
+            // RocksDB's and Cassandra's table files, without their logs.
+            var files = BenchCluster.BytesIn(Directory, "*.sst") + BenchCluster.BytesIn(Directory, "*.db");
             var written = (ProcessFigures.BytesWritten(Process) - _writtenAtStart) / ((double)minute * AppendsPerMinute * EventBytes);
             Console.WriteLine(FormattableString.Invariant(
-                $"{minute,6} {Name,-10} {append,9:F0}  {latest,9:F0}  {byKey,9:F0}  {_cpuSeconds - before,9:F1}  {BenchCluster.BytesIn(Directory) / 1e6,7:F0}  {written,5:F1}"));
+                $"{minute,6} {Name,-10} {append,9:F0}  {latest,9:F0}  {byKey,9:F0}  {_cpuSeconds - before,9:F1}  {files / 1e6,7:F0}  {written,5:F1}"));
         }
 
         private static byte[] Value()

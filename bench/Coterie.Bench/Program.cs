@@ -65,6 +65,8 @@ switch (args.FirstOrDefault())
     case "events":
         await EventsCase.RunAsync(number ?? 60);
         break;
+    case "expiry":
+        return await ExpiryCase.RunAsync(number ?? 600_000, isText: args.Contains("text"));
     case "day":
         return await DayCase.RunAsync(number ?? 60);
     case "tls":
@@ -102,7 +104,7 @@ switch (args.FirstOrDefault())
             "cases: marks [PAIRS], survey, drift [ROWS], drift-one-partition [ROWS], refill [ROWS], join [ROWS], grow [ROWS], "
             + "restore [ROWS], ingest [ROWS], scale [ROWS], "
             + "steady [SECONDS], handoff [WRITES], idle [SECONDS], conditional [SECONDS [KIND ...]], sweep [ROWS], keeper [ROWS], "
-            + "anti-entropy [ROWS], "
+            + "anti-entropy [ROWS], expiry [ROWS [text]], "
             + "count [ROWS], memory [ROWS], index [ROWS], size, values, disk [ROWS], day [MINUTES], events [MINUTES], tls [SECONDS], dynamodb [SECONDS], "
             + "test-cluster [CLUSTERS], allocation, client [ROWS], messages, connections, rest, stop, failover, carts, feed [SECONDS], serial [ROWS], overload [SECONDS]");
         return 64;

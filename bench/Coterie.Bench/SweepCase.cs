@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using System.Globalization;
-using Coterie.Model.Deletes;
 using Coterie.Model.Ids;
 using Coterie.Model.Keys;
 using Coterie.Model.Time;
@@ -67,7 +66,8 @@ internal static class SweepCase
     private static async Task<double> SweepAsync(LeafSweep sweep, KeyRange range, int rows, DateTimeOffset? expiry = null)
     {
         var (begun, watch) = (ProcessorTime(), Stopwatch.StartNew());
-        while (!await sweep.SweepAsync(new AllRule(expiry ?? Expiry), range, CancellationToken.None))
+        var horizon = new CreationTime((expiry ?? Expiry).AddDays(1).ToUnixTimeMilliseconds());
+        while (!await sweep.SweepAsync(new FixedRule(horizon), range, CancellationToken.None))
         {
         }
 
@@ -88,13 +88,5 @@ internal static class SweepCase
         }
 
         return written;
-    }
-
-    /// <summary>A rule that allows purging everything that has expired.</summary>
-    private sealed class AllRule(DateTimeOffset expiry) : SweepRule
-    {
-        public override PurgeLimit? Limit { get; } = PurgeLimit.FromCreationTime(new CreationTime(expiry.AddDays(1).ToUnixTimeMilliseconds()));
-
-        protected override Task<PurgeLimit> SecureAsync() => Task.FromResult(Limit!.Value);
     }
 }

@@ -62,6 +62,29 @@ public sealed class RocksSettingsTests
         Assert.Equal(GetResult.Found, engine.Get(StorageArea.Data, "a"u8, new ArrayBufferWriter<byte>(), cachedOnly: true));
     }
 
+    [Fact]
+    public async Task Removed_rows_leave_the_table_files_without_further_writes()
+    {
+        await using var home = new TemporaryStore();
+        await using var engine = TemporaryStore.Open(home.Options, static (_, right, destination) => destination.Write(right));
+        var (rows, removals, value) = (new StorageBatch(), new StorageBatch(), new byte[10_000]);
+        new Random(1).NextBytes(value);
+        for (byte key = 1; key <= 100; key++)
+        {
+            rows.Merge(StorageArea.Data, [key], value);
+            removals.Delete(StorageArea.Data, [key]);
+        }
+
+        await engine.CommitAsync(rows);
+        await engine.SnapshotAsync("written");
+        Assert.True(Bytes() > 50 * value.Length);
+        await engine.CommitAsync(removals);
+        await engine.SnapshotAsync("removed");
+        Assert.True(SpinWait.SpinUntil(() => Bytes() < value.Length, TimeSpan.FromMinutes(1)));
+
+        long Bytes() => new DirectoryInfo(home.Path).GetFiles("*.sst").Sum(static file => file.Exists ? file.Length : 0);
+    }
+
     private static async Task<Dictionary<string, Dictionary<string, string>>> Options()
     {
         await using var home = new TemporaryStore();

@@ -96,6 +96,10 @@ internal static unsafe partial class RocksNativeOptions
     internal static partial void rocksdb_options_set_compression(nint options, int compression);
 
     [LibraryImport(Library)]
+    internal static partial void rocksdb_options_add_compact_on_deletion_collector_factory_del_ratio(
+        nint options, nuint window, nuint deletions, double ratio);
+
+    [LibraryImport(Library)]
     internal static partial void rocksdb_options_set_memtable_prefix_bloom_size_ratio(nint options, double ratio);
 
     [LibraryImport(Library)]

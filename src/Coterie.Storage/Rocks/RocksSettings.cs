@@ -25,6 +25,7 @@ internal sealed class RocksSettings : IDisposable
 
     public const int Level0FilesMax = 36;
     private const double BloomBitsPerKey = 10;
+    private const double DeletionShareMax = 0.25;
     private const long LocalWriteBufferBytes = 4L * 1024 * 1024;
     private const long HintsWriteBufferBytes = 8L * 1024 * 1024;
     private const long MarkWriteBufferBytes = 64L * 1024;
@@ -49,6 +50,9 @@ internal sealed class RocksSettings : IDisposable
         Mark = FamilyOptions(MarkWriteBufferBytes);
         rocksdb_options_set_merge_operator(Families[(int)StorageArea.Data], RocksMergeOperator.Create(merge, logger, out var mergeOperator));
         MergeOperator = mergeOperator;
+
+        // A sweep's deletions are small, so by their size they would stay above the rows that they remove. Compacts such files at once.
+        rocksdb_options_add_compact_on_deletion_collector_factory_del_ratio(Families[(int)StorageArea.Data], 0, 0, DeletionShareMax);
     }
 
     public nint Database { get; }

@@ -1,0 +1,90 @@
+using Coterie.Model.Deletes;
+using Coterie.Model.Ids;
+using Coterie.Model.Keys;
+using Coterie.Model.Schema;
+using Coterie.Model.Time;
+using Coterie.Processes.Fixtures;
+using Coterie.Replica.Deletes;
+using Coterie.Replica.Merkle;
+
+namespace Coterie.Bench;
+
+/// <summary>
+/// Measures the table files of one store under an event log, with a clock that runs as fast as the store can follow. The store is swept at
+/// each early cut. Its files are measured just before and after each sweep, and compared with their size when the first row expired.
+/// </summary>
+internal static class ExpiryCase
+{
+    private const double RatioMax = 1.5;
+    private const int Sweeps = 8;
+    private const int TimeToLiveSeconds = 86_400;
+
+    /// <param name="isText">Whether the values compress.</param>
+    /// <returns>1 if the files outgrow the aim.</returns>
+    public static async Task<int> RunAsync(int liveRows, bool isText)
+    {
+        var options = new TableOptions { DefaultTimeToLiveSeconds = TimeToLiveSeconds, SweepExpired = ExpirySweep.Early };
+        var table = new TableSchema("k", "t", Guid.Empty, new StorageId(1), [], options);
+        var rules = DeletionRules.Of(table, new HorizonsOptions().ClockSkewMax).Early;
+        var bursts = Math.Max(1, liveRows / EventBurst.Devices);
+        var now = new CreationTime(1_800_000_000_000);
+        using var directory = new TemporaryDirectory();
+        await using (var first = new BenchStore(directory["store"]))
+        {
+            for (var i = 0; i < bursts; i++)
+            {
+                await AppendAsync(first);
+            }
+        }
+
+        // Reopening writes the rows of the log to a table file.
+        await using var store = new BenchStore(directory["store"]);
+        var live = await SettledBytesAsync(directory.Path);
+        var (cpu, written) = (ProcessFigures.CpuSeconds(Environment.ProcessId), ProcessFigures.BytesWritten(Environment.ProcessId));
+        var sweeper = new Sweeper(store.Engine, store.Writer, store.Leaves, store.NewHorizons());
+        var sweep = new LeafSweep(sweeper, store.Leaves, new MerkleCounters());
+        var sizes = new List<double>();
+        var rows = 0L;
+        for (var round = 0; round < Sweeps; round++)
+        {
+            for (var cut = rules.CutOf(now); cut == rules.CutOf(now); rows += EventBurst.Devices)
+            {
+                await AppendAsync(store);
+            }
+
+            sizes.Add(await SettledBytesAsync(directory.Path));
+            while (!await sweep.SweepAsync(new FixedRule(rules.CutOf(now)), KeyRange.Of(table.StorageId), CancellationToken.None))
+            {
+            }
+
+            sizes.Add(await SettledBytesAsync(directory.Path));
+            Console.WriteLine(FormattableString.Invariant($"{sizes[^2] / 1e6:F0} MB before a sweep, {sizes[^1] / 1e6:F0} MB after it"));
+        }
+
+        cpu = ProcessFigures.CpuSeconds(Environment.ProcessId) - cpu;
+        written = ProcessFigures.BytesWritten(Environment.ProcessId) - written;
+        var (median, most) = (Figures.Median(sizes.Skip(Sweeps)), sizes.Max());
+        Console.WriteLine(FormattableString.Invariant($"live {live / 1e6:F0} MB; median x {median / live:F2}, most x {most / live:F2}"));
+        Console.WriteLine(FormattableString.Invariant($"for each row: {cpu * 1e6 / rows:F1} µs of CPU, {written / rows} bytes written"));
+        return most > live * RatioMax ? 1 : 0;
+
+        Task AppendAsync(BenchStore target)
+        {
+            now = new CreationTime(now.Milliseconds + Math.Max(1, TimeToLiveSeconds * 1000L / bursts));
+            return new EventBurst(now, TimeToLiveSeconds, isText).WriteAsync(target.Writer);
+        }
+    }
+
+    /// <summary>Waits until no compaction changes the files. At the real pace, compactions would have hours for that.</summary>
+    private static async Task<long> SettledBytesAsync(string directory)
+    {
+        var (before, bytes) = (-1L, BenchCluster.BytesIn(directory, "*.sst"));
+        while (bytes != before)
+        {
+            await Task.Delay(400);
+            (before, bytes) = (bytes, BenchCluster.BytesIn(directory, "*.sst"));
+        }
+
+        return bytes;
+    }
+}
