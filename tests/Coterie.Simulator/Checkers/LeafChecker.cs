@@ -14,28 +14,30 @@ public static class LeafChecker
         from node in cluster.Nodes
         where node.IsServing && node.Disk.IsDamaged is null
         from table in node.Node!.Leaves.Survey.Tables()
-        where !AreRight(node.Engine!, KeyRange.Of(new StorageId(table)))
-        select $"a clean Merkle leaf of table {table} on n{node.Number} does not match its rows").FirstOrDefault();
+        let wrong = WrongIn(node.Engine!, KeyRange.Of(new StorageId(table)))
+        where wrong is not null
+        select $"a clean Merkle leaf of table {table} on n{node.Number} does not match its rows: {wrong}").FirstOrDefault();
 
-    private static bool AreRight(IStorageReader store, KeyRange table)
+    private static string? WrongIn(IStorageReader store, KeyRange table)
     {
         var end = table.Upper;
         using var records = store.Scan(StorageArea.Trees, table.Lower, table.Upper, reverse: true);
         while (records.MoveNext())
         {
             var leaf = Leaf.Decode(records.Key, records.Value);
-            if (leaf.IsClean && !IsRight(store, leaf, end))
+            if (leaf.IsClean && SumOf(store, leaf, end) is var rows
+                && (rows.Hash != leaf.Hash || rows.Count != leaf.Count || rows.OldestPurgeable < leaf.OldestPurgeable))
             {
-                return false;
+                return $"it has {new LeafSum(leaf.Hash, leaf.Count, leaf.OldestPurgeable, leaf.Tombstones)}, and they have {rows}";
             }
 
             end = leaf.Start;
         }
 
-        return true;
+        return null;
     }
 
-    private static bool IsRight(IStorageReader store, Leaf leaf, byte[] end)
+    private static LeafSum SumOf(IStorageReader store, Leaf leaf, byte[] end)
     {
         var sum = LeafSum.Empty;
         using var rows = store.Scan(StorageArea.Data, leaf.Start, end, reverse: false);
@@ -44,6 +46,6 @@ public static class LeafChecker
             sum = sum.Plus(LeafSum.Of(leaf.Form, rows.Key, rows.Value, now: default));
         }
 
-        return sum.Hash == leaf.Hash && sum.Count == leaf.Count && sum.OldestPurgeable >= leaf.OldestPurgeable;
+        return sum;
     }
 }
