@@ -252,6 +252,7 @@ public sealed class Sweeper(IStorageEngine engine, IStorageWriter writer, Merkle
         var entries = new List<SweptEntry>();
         byte[]? header = null;
         var anyLeft = false;
+        var oldestLeft = long.MaxValue;
         long read = 0;
         using var cursor = engine.Scan(StorageArea.Data, prefix, upper, reverse: false);
         while (cursor.MoveNext())
@@ -268,6 +269,7 @@ public sealed class Sweeper(IStorageEngine engine, IStorageWriter writer, Merkle
                     break;
                 case EntryKind.RangeTombstone:
                     anyLeft = true;
+                    oldestLeft = Math.Min(oldestLeft, RowPurge.OldestPurgeable(cursor.Value));
                     break;
             }
         }
@@ -284,7 +286,8 @@ public sealed class Sweeper(IStorageEngine engine, IStorageWriter writer, Merkle
             remainder?.Replace(entry.Key, entry.Last!.Seen, entry.Left);
         }
 
-        return new Step(entries, [], null, new SweepResult(0, read, IsDone: true, long.MaxValue));
+        oldestLeft = left is null ? oldestLeft : Math.Min(oldestLeft, RowPurge.OldestPurgeable(left));
+        return new Step(entries, [], null, new SweepResult(0, read, IsDone: true, oldestLeft));
     }
 
     private static byte[]? HeaderLeft(PartitionDeletions shown, byte[] header, bool anyRangeLeft)

@@ -107,7 +107,10 @@ public sealed class MerkleTreeBuilder(
 
         counters.CleanLeavesRead.Increment();
         var sum = reading.Contents.Aggregate(LeafSum.Empty, static (total, content) => total.Plus(content.Sum));
-        if (sum.Hash == view.Hash && sum.Count == view.Count)
+        var isHashRight = sum.Hash == view.Hash && sum.Count == view.Count;
+
+        // Up to 0.10.0, a sweep could keep a partition's deletion and record the leaf as having none.
+        if (isHashRight && sum.OldestPurgeable >= view.OldestPurgeable)
         {
             return;
         }
@@ -117,7 +120,7 @@ public sealed class MerkleTreeBuilder(
         {
             leaves.Tracker.Abandon(view.Leaf, LeafState.Tracked);
         }
-        else if (await hasher.TryUpdateAsync(() => [view], long.MaxValue) is { Hashed: > 0 })
+        else if (await hasher.TryUpdateAsync(() => [view], long.MaxValue) is { Hashed: > 0 } && !isHashRight)
         {
             counters.LeavesWrong.Increment();
             ReplicaLog.LeafWrong(logger, Convert.ToHexString(view.Start), view.Count, reading.RowsRead);

@@ -203,6 +203,7 @@ public sealed class Leaf
         Hash += difference.Hash;
         WritesSince = 0;
         _hashedOldest = Math.Min(_hashedOldest, difference.OldestPurgeable);
+        NoteCreated(difference.OldestPurgeable);
 
         // A cell that expired after it was hashed is subtracted as a tombstone, but was not counted as one.
         Set(State, Count + difference.Count, Math.Max(0, Tombstones + difference.Tombstones));
