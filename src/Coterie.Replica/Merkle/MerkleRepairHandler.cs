@@ -1,4 +1,3 @@
-using System.Buffers;
 using Coterie.Cluster.Transport;
 using Coterie.Model.Deletes;
 using Coterie.Model.Keys;

@@ -14,7 +14,7 @@ internal sealed partial class LeafLoading(IStorageEngine engine, ILogger logger)
     {
         var leaves = new List<Leaf>();
         var table = 0u;
-        using var cursor = engine.Scan(StorageArea.Trees, [], [0xFF, 0xFF, 0xFF, 0xFF, 0xFF], reverse: false);
+        using var cursor = engine.ScanOnce(StorageArea.Trees, [], [0xFF, 0xFF, 0xFF, 0xFF, 0xFF]);
         while (cursor.MoveNext())
         {
             var next = BinaryPrimitives.ReadUInt32BigEndian(cursor.Key);

@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using Coterie.Model.Threading;
 
 namespace Coterie.Storage.Merkle;
@@ -11,6 +12,7 @@ namespace Coterie.Storage.Merkle;
 /// be applied, and all other keys as they are now. A leaf becomes <see cref="LeafState.Unknown"/> when a change cannot be logged. Public
 /// methods take the leaves' lock; internal ones are called under it.
 /// </remarks>
+[SuppressMessage("Design", "CA1001", Justification = "Only a started tracker has a log, and Stop disposes it.")]
 public sealed class LeafTracker
 {
     /// <summary>Reading a written row counts as one more write towards a leaf's heat for each this many bytes.</summary>
