@@ -1,4 +1,3 @@
-using System.Buffers;
 using Coterie.Cluster.Ring;
 using Coterie.Model.Keys;
 using Coterie.Model.Messages;
