@@ -49,8 +49,7 @@ public sealed partial class RocksEngine : IStorageEngine
         _compactions = new RocksCompactions(db, settings.TableFiles, _families, _space, options.FreeBytesMin, () => Flush());
         Ingestion = new RocksIngestion(db, Family(StorageArea.Data), settings.Families[(int)StorageArea.Data], options);
         Ingestion.TryClear();
-        var padding = new LogPadding(db, options.Path, () => Format);
-        _writer = new RocksWriter(db, _families, options.StallMax, _space, Ingestion, _compactions, padding);
+        _writer = new RocksWriter(db, _families, options.StallMax, _space, Ingestion, _compactions);
         _format = new RocksFormat(db, settings.Mark, LevelOf(marks), families[areas..], _space, new LaterAreas(db, settings.Families, _families));
         _snapshots = new RocksSnapshots(db, options.Path, _space);
         _commits = new CommitThread(_writer.Commit, _writer.Seal, options.SealAfter);
@@ -110,11 +109,6 @@ public sealed partial class RocksEngine : IStorageEngine
 
         RocksScrub.Clear(options.Path);
         RocksSnapshots.ClearHidden(options.Path);
-        if (LogPadding.Remove(options.Path) is { Length: > 0 } torn)
-        {
-            LogTail(logger, torn);
-        }
-
         if (options.MayHaveLostTail && LogCut.Apply(options.Path) is { Length: > 0 } cut)
         {
             LogCutOff(logger, cut);

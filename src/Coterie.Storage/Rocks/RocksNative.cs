@@ -142,21 +142,6 @@ internal static unsafe partial class RocksNative
     internal static partial void rocksdb_writebatch_clear(nint batch);
 
     [LibraryImport(Library)]
-    internal static partial byte* rocksdb_writebatch_data(nint batch, nuint* length);
-
-    [LibraryImport(Library)]
-    internal static partial nint rocksdb_get_current_wal_file(nint db, byte** error);
-
-    [LibraryImport(Library)]
-    internal static partial ulong rocksdb_wal_file_log_number(nint log);
-
-    [LibraryImport(Library)]
-    internal static partial ulong rocksdb_wal_file_size_file_bytes(nint log);
-
-    [LibraryImport(Library)]
-    internal static partial void rocksdb_wal_file_destroy(nint log);
-
-    [LibraryImport(Library)]
     internal static partial void rocksdb_writebatch_destroy(nint batch);
 
     [LibraryImport(Library)]

@@ -12,8 +12,8 @@ namespace Coterie.Storage.Rocks;
 /// Folding: a row with many merge operands is occasionally rewritten whole, so that reads need not merge them (<see cref="MergeChains"/>).
 /// </remarks>
 internal sealed class RocksWriter(
-    nint db, nint[] families, TimeSpan stallMax, SpaceGuard space, RocksIngestion ingestion, RocksCompactions compactions,
-    LogPadding padding) : IDisposable
+    nint db, nint[] families, TimeSpan stallMax, SpaceGuard space, RocksIngestion ingestion, RocksCompactions compactions)
+    : IDisposable
 {
     /// <summary>The maximum number of rows whose merge operands are folded with the next batch. One batch rarely makes more rows due.</summary>
     private const int HighMax = 256;
@@ -164,13 +164,6 @@ internal sealed class RocksWriter(
     {
         byte* error = null;
         rocksdb_write(db, options, _writeBatch, &error);
-        if (error is null)
-        {
-            nuint bytes;
-            _ = rocksdb_writebatch_data(_writeBatch, &bytes);
-            padding.Written((long)bytes, isSynced: options == _syncedWrite);
-        }
-
         return TakeError(error);
     }
 

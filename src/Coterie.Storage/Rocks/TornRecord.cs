@@ -14,7 +14,7 @@ internal static class TornRecord
     private const int BytesMax = 16 * 1024;
 
     /// <summary>The unit that a disk writes atomically.</summary>
-    internal const int SectorBytes = 512;
+    private const int SectorBytes = 512;
 
     /// <param name="log">The log, as a seekable stream.</param>
     /// <param name="offset">The first byte that is not part of an intact record.</param>
