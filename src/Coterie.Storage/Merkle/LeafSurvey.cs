@@ -179,7 +179,7 @@ public sealed class LeafSurvey
 
     private IEnumerable<LeafView> Walk(Func<uint, LeafIndex?> indexOf, byte[] lower, byte[] upper)
     {
-        var step = new List<LeafView>(LeavesPerStep);
+        var step = new List<LeafView>();
         for (byte[]? from = lower; from is not null;)
         {
             step.Clear();
