@@ -32,7 +32,7 @@ suites() {
         grep -qs CoterieTestLibrary "$project" || basename "$project" .csproj
     done | awk '!seen[$0]++'
     if [[ $tier == long ]]; then
-        printf '%s\n' Packages.clone Soak.{seeds,day,crashes,lab} Bench.{allocation,client,messages,connections,rest,stop,failover,test-cluster,idle,conditional,dynamodb,sweep,expiry,count,memory,scale,index,size,values,carts,feed,overload,disk,day}
+        printf '%s\n' Packages.clone Soak.{seeds,day,crashes,lab} Bench.{allocation,client,messages,connections,rest,stop,failover,test-cluster,idle,conditional,dynamodb,sweep,expiry,count,memory,scale,anti-entropy,index,size,values,carts,feed,overload,disk,day}
     fi
 }
 
