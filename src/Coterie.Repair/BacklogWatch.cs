@@ -9,7 +9,7 @@ using Coterie.Model.Time;
 namespace Coterie.Repair;
 
 /// <summary>
-/// Asks all members for their oldest hint or logged batch, and allows an early exchange only if its floor would refuse none of them.
+/// Asks all members for their oldest hint, batch or proposal, and allows an early exchange only if its floor would refuse none of them.
 /// See docs/decisions/0038-expired-data.md.
 /// </summary>
 public sealed class BacklogWatch(ClusterContext cluster, TimeSpan skewMax) : BackgroundLoop

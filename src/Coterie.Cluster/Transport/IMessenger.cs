@@ -54,6 +54,9 @@ public enum ReplyStatus : byte
     /// </summary>
     Moved = 4,
 
+    /// <summary>The replica cannot judge a replayed mutation until it is complete. It was not applied. Since format level 10.</summary>
+    Incomplete = 5,
+
     /// <summary>No reply arrived in time. The request may or may not have been applied.</summary>
     Timeout = 100,
 

@@ -131,7 +131,7 @@ public enum Verb : byte
     [Message(ConnectionClass.Bulk)]
     TreeMarks = 52,
 
-    /// <summary>Asks for the creation time of the oldest hint or logged batch that a member holds. Since format level 10.</summary>
+    /// <summary>Asks for the creation time of the oldest hint, batch or proposal that a member holds. Since format level 10.</summary>
     Backlog = 53,
 
     /// <summary>Stores a backup's rows of many partitions, on the terms of <see cref="Mutate"/>. Since format level 10.</summary>

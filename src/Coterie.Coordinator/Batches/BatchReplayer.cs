@@ -5,6 +5,7 @@ using Coterie.Cluster.Transport;
 using Coterie.Coordinator.Hints;
 using Coterie.Model.Messages;
 using Coterie.Model.Mutations;
+using Coterie.Model.Schema;
 using Coterie.Model.Time;
 using Coterie.Model.Wire;
 using Microsoft.Extensions.Logging;
@@ -188,10 +189,11 @@ public sealed class BatchReplayer(ClusterContext cluster, HintStore hints, TimeS
         }
 
         var replicas = cluster.Maps.For(keyspace)?.LookupForWrite(token) ?? ReplicaSet.Empty;
+        var mayBeDeferred = MayBeDeferred(new MutationReader(mutation.Span).Table);
         var under = new Task<ReplicaReplayResult>[replicas.Count];
         for (var slot = 0; slot < under.Length; slot++)
         {
-            under[slot] = ReplayToAsync(replicas.Nodes[slot], mutation);
+            under[slot] = ReplayToAsync(replicas.Nodes[slot], mutation, mayHint: !mayBeDeferred);
         }
 
         var ends = new ReplicaReplayResult[under.Length];
@@ -200,8 +202,22 @@ public sealed class BatchReplayer(ClusterContext cluster, HintStore hints, TimeS
             ends[slot] = await under[slot];
         }
 
+        if (mayBeDeferred && ends.Contains(ReplicaReplayResult.Applied))
+        {
+            var lacking = replicas.Nodes.Where((_, slot) => ends[slot] is ReplicaReplayResult.Missed or ReplicaReplayResult.Refused);
+            foreach (var replica in lacking)
+            {
+                await AwaitedHint.StoreAsync(hints, replica, mutation);
+            }
+        }
+
         return BatchReplayCore.EndOf(ends, cluster.Time.GetConfirmedNow().ToUnixTimeMilliseconds() - formed > (long)GiveUpAge.TotalMilliseconds);
     }
+
+    /// <summary>Whether replicas may defer the table's hints until they expire. Hints alone then cannot replace the batch.</summary>
+    private bool MayBeDeferred(StorageId table) =>
+        _tables.KeyspaceOf(table)?.Tables.Values
+            .Any(one => one.StorageId == table && one.Options.SweepExpired != ExpirySweep.Unset) == true;
 
     private (string? Keyspace, Token Token, long Created) HeadOf(ReadOnlySpan<byte> mutation)
     {
@@ -209,7 +225,7 @@ public sealed class BatchReplayer(ClusterContext cluster, HintStore hints, TimeS
         return (_tables.KeyspaceOf(reader.Table)?.Name, reader.Token, reader.Created.Milliseconds);
     }
 
-    private async Task<ReplicaReplayResult> ReplayToAsync(NodeId replica, ReadOnlyMemory<byte> mutation)
+    private async Task<ReplicaReplayResult> ReplayToAsync(NodeId replica, ReadOnlyMemory<byte> mutation, bool mayHint)
     {
         var status = ReplyStatus.Unreachable;
         if (cluster.Liveness.IsAlive(replica))
@@ -221,7 +237,7 @@ public sealed class BatchReplayer(ClusterContext cluster, HintStore hints, TimeS
         {
             ReplyStatus.Ok => ReplicaReplayResult.Applied,
             ReplyStatus.Stale => ReplicaReplayResult.Gone,
-            _ when await AwaitedHint.StoreAsync(hints, replica, mutation) => ReplicaReplayResult.Hinted,
+            _ when mayHint && await AwaitedHint.StoreAsync(hints, replica, mutation) => ReplicaReplayResult.Hinted,
             ReplyStatus.Failed => ReplicaReplayResult.Refused,
             _ => ReplicaReplayResult.Missed,
         };

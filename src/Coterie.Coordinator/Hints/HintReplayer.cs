@@ -22,6 +22,7 @@ public sealed class HintReplayer : BackgroundLoop
     private static readonly TimeSpan StoreTimeout = TimeSpan.FromSeconds(30);
 
     private static readonly TimeSpan EmptyPause = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan DeferredPause = TimeSpan.FromSeconds(10);
 
     private readonly ClusterContext _cluster;
     private readonly HintStore _hints;
@@ -125,7 +126,7 @@ public sealed class HintReplayer : BackgroundLoop
         }
 
         progress.Pause = end == ChunkEnd.Troubled ? ReplayPace.PauseAfter(progress.Pause) : TimeSpan.Zero;
-        progress.PausedUntil = Now + (end == ChunkEnd.Empty ? EmptyPause : progress.Pause);
+        progress.PausedUntil = Now + end switch { ChunkEnd.Empty => EmptyPause, ChunkEnd.Deferred => DeferredPause, _ => progress.Pause };
         return progress.PausedUntil > Now ? progress.PausedUntil - Now : TimeSpan.Zero;
     }
 
@@ -140,6 +141,12 @@ public sealed class HintReplayer : BackgroundLoop
         }
 
         var chunk = HintChunk.Read(body);
+        if (chunk.Hints.Count == 0 && progress.KeptFrom is { } kept)
+        {
+            (progress.From, progress.KeptFrom) = (kept, null);
+            return (ChunkEnd.Deferred, 0);
+        }
+
         if (chunk.Hints.Count == 0)
         {
             return (await HandleEmptyChunkAsync(target, progress, chunk.IsDamaged), 0);
@@ -156,7 +163,14 @@ public sealed class HintReplayer : BackgroundLoop
         await operation.RunAsync();
         var end = progress.Core.End(out var refused);
         _hints.Counters.HintDropped(HintDrop.Refused, refused);
-        var forgotten = await ForgetAsync(target, progress, end, hints);
+        var forgotten = progress.KeptFrom is not null || await ForgetAsync(target, progress, end, hints);
+        if (!progress.Core.MustBackOff && (progress.Core.AnyDeferred || progress.KeptFrom is not null))
+        {
+            // Only a prefix can be deleted. So the hints after a deferred one are delivered, but stay until a later pass.
+            progress.KeptFrom ??= progress.From;
+            progress.From = hints[^1].Sequence + 1;
+        }
+
         return (forgotten && !progress.Core.MustBackOff ? ChunkEnd.Through : ChunkEnd.Troubled, operation.SentBytes);
     }
 
@@ -298,6 +312,9 @@ public sealed class HintReplayer : BackgroundLoop
 
         /// <summary>There was nothing to send yet.</summary>
         Empty,
+
+        /// <summary>All hints were sent, and the replica deferred some.</summary>
+        Deferred,
     }
 
     /// <summary>The state of the replay to one replica.</summary>
@@ -305,8 +322,11 @@ public sealed class HintReplayer : BackgroundLoop
     {
         public ReplayCore Core { get; } = new(Limits.HintsReplayingMax);
 
-        /// <summary>The next sequence number to read; earlier hints have been deleted.</summary>
+        /// <summary>The next sequence number to read; earlier hints have been deleted, or are kept for the next pass.</summary>
         public ulong From { get; set; }
+
+        /// <summary>Where the next pass begins; null unless a hint was deferred in this one.</summary>
+        public ulong? KeptFrom { get; set; }
 
         public TimeSpan Pause { get; set; }
 

@@ -31,6 +31,9 @@ internal sealed class ReplayCore(int inFlightMax)
     /// <summary>Whether the replica was overloaded or did not reply. The rest of the chunk is not sent, and the next one waits.</summary>
     public bool MustBackOff { get; private set; }
 
+    /// <summary>Whether the replica cannot judge some hint until it is complete. Replay goes on, but the chunk must be kept.</summary>
+    public bool AnyDeferred { get; private set; }
+
     public bool IsEnded => InFlight == 0 && (MustBackOff || _next == _hints.Count);
 
     public void Begin(IReadOnlyList<ReplayHint> hints)
@@ -41,6 +44,7 @@ internal sealed class ReplayCore(int inFlightMax)
         _next = 0;
         InFlight = 0;
         MustBackOff = false;
+        AnyDeferred = false;
         _anyTaken = false;
     }
 
@@ -69,6 +73,9 @@ internal sealed class ReplayCore(int inFlightMax)
                 break;
             case ReplyStatus.Stale:
                 _done[index] = true;
+                break;
+            case ReplyStatus.Incomplete:
+                AnyDeferred = true;
                 break;
             case ReplyStatus.Failed:
                 _refused[index] = true;

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Coterie.Model.Deletes;
 using Coterie.Model.Schema;
 using Coterie.Model.Types;
 
@@ -15,6 +16,10 @@ internal static class TableAlterations
         RenameColumns rename => Rename(table, rename),
         SetTableOptions { Values.Feed.Shards: > 0 and var shards } when table.Options.Feed is { } feed && feed.Shards != shards =>
             (table, $"The feed of table {table.Keyspace}.{table.Name} has {feed.Shards} shards, and that cannot be changed"),
+        SetTableOptions { Values.SweepExpired: ExpirySweep.Early }
+            when table is { SweepsEarly: false, IsAddWins: false } && table.Options.GcGrace > DeletionRules.GraceMin =>
+            (table, "Cannot change to sweep_expired = 'early': existing tombstones would lose their grace period. "
+                + "Create a new table, or give that period up by setting gc_grace_seconds = 0 first"),
         SetTableOptions set => (Set(table, TableOption.Merge(table.Options, set)), null),
         _ => (table, $"Unknown alteration {alteration.GetType().Name}"),
     };

@@ -32,7 +32,7 @@ internal sealed class CoordinatorRuntime : IAsyncDisposable
         _hintReplayer = new HintReplayer(context, hints, node.CreateLogger<HintReplayer>());
         _hintHandover = new HintHandover(context, hints);
         replica.Progress.KeepsForOthers = () => _hintHandover.BlocksLeaving;
-        replica.Backlog.Set(new BacklogHandler(replica.Batches.OldestCreated, hints));
+        replica.Backlog.Set(new BacklogHandler(replica.Batches.OldestCreated, replica.PendingProposals.OldestCreated, hints));
         _batchReplayer = new BatchReplayer(context, hints, options.Timeouts.Write, node.CreateLogger<BatchReplayer>());
         _reads = new ReadCoordinator(context, counters, options.Coordinator, node.CreateLogger<ReadCoordinator>());
         _writes = new WriteCoordinator(context, hints, counters, options.Coordinator);

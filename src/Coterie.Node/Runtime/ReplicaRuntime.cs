@@ -93,7 +93,7 @@ internal sealed class ReplicaRuntime : IAsyncDisposable
     /// <summary>The handler of counter increments. It is set later, because it needs a write coordinator.</summary>
     public LateHandler Counts { get; } = new();
 
-    /// <summary>Reports this node's oldest hint or batch, once the coordinator has counted the stored hints.</summary>
+    /// <summary>Reports this node's oldest hint, batch or proposal, once the coordinator has counted the stored hints.</summary>
     public LateHandler Backlog { get; } = new();
 
     /// <summary>Offers this node's pending rows to the sequencers of their feeds.</summary>

@@ -105,7 +105,7 @@ public sealed class MutationHandler : IRequestHandler
         {
             // The sender keeps its hint or logged batch, and tries again.
             _counters.Overloaded.Increment();
-            return ReplyStatus.Overloaded;
+            return placed == Replayed ? ReplyStatus.Incomplete : ReplyStatus.Overloaded;
         }
         else if (_horizons.RefusesMutation(mutation.Table, mutation.Token, mutation.Created))
         {

@@ -136,7 +136,12 @@ public sealed class PendingProposals : IDisposable
 
     /// <summary>The creation time of the table's oldest pending proposal; null if there is none. A proposal that stays pending for long although a majority is
     /// up is ignored, since those replicas may have lost writes and need an exchange, which the proposal would otherwise hold up.</summary>
-    public CreationTime? OldestOf(StorageId table)
+    public CreationTime? OldestOf(StorageId table) => Oldest((of, pending) => of == table && !IsStuck(pending));
+
+    /// <summary>The creation time of the oldest pending proposal, stuck or not, in Unix milliseconds.</summary>
+    public long OldestCreated() => Oldest(static (_, _) => true)?.Milliseconds ?? long.MaxValue;
+
+    private CreationTime? Oldest(Func<StorageId, PendingProposal, bool> counts)
     {
         if (_isEmpty)
         {
@@ -145,7 +150,7 @@ public sealed class PendingProposals : IDisposable
 
         using (_lock.Enter())
         {
-            var formed = _pendingProposals.Where(one => one.Key.Table == table && !IsStuck(one.Value)).SelectMany(static one => one.Value.Partitions)
+            var formed = _pendingProposals.Where(one => counts(one.Key.Table, one.Value)).SelectMany(static one => one.Value.Partitions)
                 .Select(static one => new MutationReader(Proposal.Read(one.Proposal).Mutation.Span).Created).ToList();
             return formed.Count == 0 ? null : formed.Min();
         }

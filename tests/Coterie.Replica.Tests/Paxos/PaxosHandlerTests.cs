@@ -173,6 +173,16 @@ public sealed class PaxosHandlerTests : IReplyChannel, IMessenger, ILiveness, ID
         Assert.False(await IsTooSoonAsync());
     }
 
+    [Fact]
+    public void A_stuck_proposal_stays_in_the_backlog()
+    {
+        Assert.True(Accept(Proposal(1, "new")).IsGranted);
+        var created = _pendingProposals.OldestOf(ReplicaFixture.Table)!.Value;
+        _replica.Time.Advance(TimeSpan.FromMinutes(40));
+        Assert.Null(_pendingProposals.OldestOf(ReplicaFixture.Table));
+        Assert.Equal(created.Milliseconds, _pendingProposals.OldestCreated());
+    }
+
     /// <summary>A proposal is new if its ballot is fast (odd), or was chosen before the proposal's number.</summary>
     [Theory]
     [InlineData(101)]

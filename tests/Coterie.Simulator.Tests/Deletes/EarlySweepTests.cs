@@ -1,4 +1,5 @@
 using Coterie.Cluster.Transport;
+using Coterie.Model;
 using Coterie.Model.Keys;
 using Coterie.Simulator.Client;
 using Coterie.Simulator.Cluster;
@@ -107,6 +108,64 @@ public sealed class EarlySweepTests(ITestOutputHelper output)
             Assert.Equal(isPlanted ? 0 : 1, Stored(script, "s.t"));
         });
 
+    [Fact]
+    public void A_logged_batch_outlasts_the_hint_window_while_no_replica_applies_it() =>
+        Script.Run(Options with { Nodes = 6, Datacenters = 2 }, script =>
+        {
+            Create(script, "{'class': 'NetworkTopologyStrategy', 'dc2': 3}");
+            var blocked = new List<Verb> { Verb.Mutate, Verb.MutateStamped, Verb.Replay };
+            script.Reconnect(_ => new FrameTampering((verb, header, body) => blocked.Contains(verb) ? (header, []) : (header, body)));
+            script.Wait(5);
+            script.AskOnce("BEGIN BATCH INSERT INTO s.t (k) VALUES (1); INSERT INTO s.t (k) VALUES (2); APPLY BATCH", node: 0);
+            script.Wait(30);
+            blocked.RemoveAll(static verb => verb != Verb.Replay);
+            Pass(script, TimeSpan.FromHours(4));
+            blocked.Clear();
+            script.Wait(20);
+            Assert.Equal(2, script.Longs("SELECT k FROM s.t", All).Count);
+        });
+
+    /// <summary>The replica lost its store, and stays incomplete while exchanges are blocked.</summary>
+    [Fact]
+    public void A_deferred_hint_is_kept_and_does_not_block_later_ones() => Script.Run(Options, script =>
+    {
+        const int Later = Limits.HintChunkCountMax + 10;
+        Create(script);
+        script.Must("CREATE TABLE s.plain (k int PRIMARY KEY)");
+        var isBlocked = true;
+        script.Reconnect(_ => new FrameTampering((verb, header, body) => (header, isBlocked && verb == Verb.TreeBegin ? [] : body)));
+        script.Wait(5);
+        var (holder, replica) = (script.Cluster.Nodes[0], script.Cluster.Nodes[2]);
+        replica.LoseStore();
+        script.Must(new CqlRequest("INSERT INTO s.t (k) VALUES (1)", Quorum), node: 0);
+        Pass(script, TimeSpan.FromHours(1));
+        for (var k = 0; k < Later; k++)
+        {
+            script.Must(new CqlRequest($"INSERT INTO s.plain (k) VALUES ({k})", Quorum), node: 0);
+        }
+
+        replica.Start();
+        script.Wait(40);
+        Assert.Equal(Later, Stored(replica, "s.plain"));
+        Assert.NotEmpty(holder.Node!.HintsWaiting);
+
+        isBlocked = false;
+        script.Wait(120);
+        Assert.Empty(holder.Node.HintsWaiting);
+    });
+
+    [Theory]
+    [InlineData("CREATE INDEX ON s.t (v)")]
+    [InlineData("ALTER TABLE s.t WITH feed = {'shards': 1}")]
+    public void Expired_rows_leave_a_table_with_an_index_or_a_feed(string statement) => Script.Run(Options, script =>
+    {
+        Create(script);
+        script.Must(statement, "INSERT INTO s.t (k, v) VALUES (1, 7)", "INSERT INTO s.t (k, v) VALUES (2, 7) USING TTL 0");
+        Pass(script, TimeSpan.FromHours(28));
+        Assert.Equal(1, Stored(script, "s.t"));
+        Assert.Equal([2L], script.Longs("SELECT k FROM s.t WHERE v = 7 ALLOW FILTERING", All));
+    });
+
     private static void Create(Script script, string? replication = null) =>
         script.Must($"CREATE KEYSPACE s WITH replication = {replication ?? Replication.Three.ToString()}", $"CREATE TABLE s.t {Events}");
 
@@ -131,7 +190,9 @@ public sealed class EarlySweepTests(ITestOutputHelper output)
     }
 
     /// <summary>The number of the table's entries in the fullest store, without the one of <see cref="Work"/>.</summary>
-    private static int Stored(Script script, string table) => script.Cluster.Nodes.Max(node =>
+    private static int Stored(Script script, string table) => script.Cluster.Nodes.Max(node => Stored(node, table));
+
+    private static int Stored(SimulatedNode node, string table)
     {
         var name = table.Split('.');
         var range = KeyRange.Of(node.LastMetadata.Table(name[0], name[1])!.StorageId);
@@ -143,5 +204,5 @@ public sealed class EarlySweepTests(ITestOutputHelper output)
         }
 
         return entries;
-    });
+    }
 }

@@ -21,7 +21,10 @@ public sealed class SweepOptionTests
         Assert.Equal(ExpirySweep.Unset, After(script, "CREATE", "b", $"{Expiring} AND gc_grace_seconds = 864000"));
         Assert.Equal(ExpirySweep.Unset, After(script, "CREATE", "c", "(k int PRIMARY KEY)"));
         Assert.Equal(ExpirySweep.Unset, After(script, "ALTER", "c", "WITH default_time_to_live = 60"));
-        Assert.Equal(ExpirySweep.Early, After(script, "ALTER", "c", $"WITH {Early}"));
+        AssertRefused(script, $"ALTER TABLE s.a WITH {Early}", "would lose their grace period");
+        AssertRefused(script, $"ALTER TABLE s.c WITH {Early}", "would lose their grace period");
+        script.Must("ALTER TABLE s.c WITH gc_grace_seconds = 0");
+        Assert.Equal(ExpirySweep.Early, After(script, "ALTER", "c", $"WITH {Early} AND gc_grace_seconds = 864000"));
         Assert.Equal(ExpirySweep.Unset, After(script, "CREATE", "d", $"{Expiring} AND conflicts = 'add_wins'"));
         AssertRefused(script, $"ALTER TABLE s.d WITH {Early}", "may be retried");
         AssertRefused(script, $"CREATE TABLE s.e (k int PRIMARY KEY, n counter) WITH {Early}", "never expire");
