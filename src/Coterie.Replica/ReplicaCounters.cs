@@ -10,6 +10,9 @@ public sealed class ReplicaCounters
 
     public Counter Reads { get; } = new();
 
+    /// <summary>Batches with Raft or Paxos records. Such writes are not among <see cref="MutationsApplied"/>.</summary>
+    public Counter ConsensusBatches { get; } = new();
+
     public long Served => Reads.Value + MutationsApplied.Value;
 
     /// <summary>Reads that were not answered from the cache at once but went to the I/O pool.</summary>

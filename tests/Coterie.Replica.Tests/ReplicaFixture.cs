@@ -331,6 +331,8 @@ internal sealed class ReplicaFixture : IMetadataView, IReplyChannel, IStorageWri
 
     public ReplyStatus? LastReply => _reply?.Status;
 
+    public byte[]? LastBody => _reply?.Body;
+
     private ClusterMetadata WithTable(StorageId storageId)
     {
         ImmutableArray<ColumnSchema> columns = [new("k", ColumnKind.PartitionKey, NativeType.Text, 0, false, default)];

@@ -41,6 +41,26 @@ public sealed class ColdReadTests : IAsyncLifetime
     public void Indexes_and_filters_stay_within_the_cache() => Assert.InRange(_engine.TableMemoryBytes, 1, CacheBytes + (16 * 1024));
 
     [Fact]
+    public void The_whole_index_of_an_old_file_leaves_the_cache_to_rows()
+    {
+        var unpartitioned = RocksNativeOptions.rocksdb_options_create();
+        using (var file = new RowFile(unpartitioned, _store.Path + ".old"))
+        {
+            for (var row = Rows; row < Rows + 20_000; row++)
+            {
+                file.Add(Key(row), new byte[4096], merges: false);
+            }
+
+            Assert.Null(file.Finish() ?? _engine.Ingestion.Ingest(_store.Path + ".old"));
+        }
+
+        RocksNativeOptions.rocksdb_options_destroy(unpartitioned);
+
+        Assert.Equal((GetResult.Found, GetResult.Found), (Get(Key(Rows)), Get(Key(Rows), cachedOnly: true)));
+        Assert.True(_engine.TableMemoryBytes > 2 * CacheBytes);
+    }
+
+    [Fact]
     public void A_row_and_its_absent_header_take_three_file_reads()
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "Only Linux counts a thread's reads.");

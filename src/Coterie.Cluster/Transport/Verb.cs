@@ -138,6 +138,9 @@ public enum Verb : byte
     [Message(ConnectionClass.Bulk, IsPlaced = true)]
     RestoreRows = 54,
 
+    /// <summary>Asks for the incarnation that a member took when it last lost writes. Since format level 10.</summary>
+    LastLoss = 55,
+
     /// <summary>Carries Raft messages. Acknowledged at once; Raft's own responses are sent as separate messages of this verb.</summary>
     Raft = 60,
 

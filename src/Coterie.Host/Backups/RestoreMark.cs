@@ -14,7 +14,7 @@ internal sealed record RestoreMark(string Backup, string? Replaces)
 {
     private const string Before = "being restored from the backup ";
     private const string Between = " to replace ";
-    private const string BeforePosition = "; storage ";
+    private const string BeforePosition = "; attempt ";
     private const string BeforeToken = " is complete up to token ";
     private const int RunBytes = 6;
 
@@ -26,12 +26,12 @@ internal sealed record RestoreMark(string Backup, string? Replaces)
 
     public string Comment => Replaces is null ? Before + Backup : Before + Backup + Between + Replaces;
 
-    public string CommentAt(StorageId storage, Token done) =>
-        string.Create(CultureInfo.InvariantCulture, $"{Comment}{BeforePosition}{storage.Value}{BeforeToken}{done.Value}");
+    public string CommentAt(string basis, Token done) =>
+        string.Create(CultureInfo.InvariantCulture, $"{Comment}{BeforePosition}{basis}{BeforeToken}{done.Value}");
 
-    /// <summary>The token up to which a marked table has all its rows. A position from before a TRUNCATE does not count.</summary>
-    public static Token DoneOf(TableSchema table) =>
-        table.Options.Comment.Split($"{BeforePosition}{table.StorageId.Value}{BeforeToken}") is [_, var token]
+    /// <summary>The token up to which a table has all its rows. A position with another <see cref="RestoreBasis"/> is ignored.</summary>
+    public static Token DoneOf(TableSchema table, string basis) =>
+        table.Options.Comment.Split($"{BeforePosition}{basis}{BeforeToken}") is [_, var token]
         && long.TryParse(token, CultureInfo.InvariantCulture, out var done)
             ? new Token(done)
             : Token.Minimum;

@@ -123,7 +123,8 @@ internal sealed class RestoreRun(RestoreRequest request, CoterieNode node, TimeP
     {
         var table = steps.Left[place].Table.Schema;
         var keyspace = node.Metadata.Keyspaces[table.Keyspace];
-        var done = RestoreMark.DoneOf(created);
+        var basis = await RestoreBasis.AskAsync(node, created.StorageId, stores.Keys, cancellationToken);
+        var done = basis is null ? Token.Minimum : RestoreMark.DoneOf(created, basis);
         if (done != Token.Minimum)
         {
             Note($"{steps.Left[place].Table.FullName} continues at {(int)(100 * FractionOf(done))} %; earlier rows are not counted again");
@@ -145,8 +146,8 @@ internal sealed class RestoreRun(RestoreRequest request, CoterieNode node, TimeP
         Task WrittenAsync(RestorePage page)
         {
             Advance(place, page);
-            return checkpoints.Pass(page.Last) is { } token
-                ? schema.MarkAsync(steps.Left[place], created.StorageId, token, cancellationToken)
+            return basis is not null && checkpoints.Pass(page.Last) is { } token
+                ? schema.MarkAsync(steps.Left[place], basis, token, cancellationToken)
                 : Task.CompletedTask;
         }
     }

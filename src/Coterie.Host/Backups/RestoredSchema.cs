@@ -67,14 +67,14 @@ internal sealed class RestoredSchema(
 
     /// <summary>Records that the step's table has all rows up to the token. If the schema cannot be changed now, the rows go on.</summary>
     /// <exception cref="BackupException">The table was dropped.</exception>
-    public async Task MarkAsync(RestoreStep step, StorageId storage, Token done, CancellationToken cancellationToken)
+    public async Task MarkAsync(RestoreStep step, string basis, Token done, CancellationToken cancellationToken)
     {
         var table = Current(step);
         try
         {
             if (metadata().FormatLevel >= RestoreMark.PositionSince && RestoreMark.IsFilling(table))
             {
-                await changer.ChangeAsync(SetComment(table.Keyspace, table.Name, step.Mark.CommentAt(storage, done)), cancellationToken);
+                await changer.ChangeAsync(SetComment(table.Keyspace, table.Name, step.Mark.CommentAt(basis, done)), cancellationToken);
             }
         }
         catch (MetadataUnavailableException)

@@ -37,9 +37,10 @@ internal sealed class AntiEntropy : IAsyncDisposable
         Sweeps = new Sweeps(_sweep, node.Time, node.CreateLogger<Sweeps>());
         var exchanges = new ExchangeHandler(horizons, Sweeps, tables, counters, node.CreateLogger<ExchangeHandler>());
         messenger.Register(exchanges, Verb.TreeBegin, Verb.TreeBarrier, Verb.TreeEnd);
+        var allClients = new ClientsFirst(node.Time, () => node.Counters.Replica.Served + node.Counters.Replica.ConsensusBatches.Value);
         var repairs = new MerkleRepairHandler(node.Writer, tables, horizons.Index, counters, node.CreateLogger<MerkleRepairHandler>())
         {
-            WantedBytes = () => clientsFirst.IsIdle() ? node.Engine.IngestedBytes : 0,
+            WantedBytes = () => allClients.IsIdle() ? node.Engine.IngestedBytes : 0,
         };
         messenger.Register(repairs, Verb.TreeRepair, Verb.RestoreRows);
         messenger.Register(new TableMarksHandler(node.Leaves), Verb.TreeMarks);

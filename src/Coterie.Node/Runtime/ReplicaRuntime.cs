@@ -66,7 +66,7 @@ internal sealed class ReplicaRuntime : IAsyncDisposable
         cluster.Messenger.Register(_snapshots, Verb.ReadRelease);
         node.Writer.Followers = [writes, RegisterPaxos(reads, out _recall)];
         Feeds = new FeedOutboxes(cluster.Context, node.Engine, node.Start, node.Options.FeedOutboxBytes);
-        node.Writer.Listeners = [node.Rows, node.Notes, reads.Writes, Feeds];
+        node.Writer.Listeners = [node.Rows, node.Notes, reads.Writes, Feeds, new ConsensusWrites(node.Counters.Replica)];
         cluster.Messenger.Register(FeedOffers, Verb.FeedOffer);
         Groups = RegisterGroups(groupTables, closed, out _raftMembership);
         _ranges = new RangeCleaner(cluster.Metadata, deletes, node.Engine, node.Writer, node.Time, node.CreateLogger<RangeCleaner>());
@@ -178,6 +178,7 @@ internal sealed class ReplicaRuntime : IAsyncDisposable
         var mutations = new MutationHandler(replica, _node.Writer, _node.Stamps, _node.CreateLogger<MutationHandler>());
         _cluster.Messenger.Register(mutations, Verb.Mutate, Verb.MutateStamped, Verb.Replay, Verb.ReadRepair);
         _cluster.Messenger.Register(new HorizonHandler(Deletes.Exchanges), Verb.HorizonLearn);
+        _cluster.Messenger.Register(new LastLossHandler(Deletes), Verb.LastLoss);
     }
 
     private IBatchFollower RegisterPaxos(ReadHandler reads, out PaxosRecovery recall)

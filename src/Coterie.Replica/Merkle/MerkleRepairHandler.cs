@@ -112,6 +112,9 @@ public sealed class MerkleRepairHandler(
             && EntryList.TryRead(ref reader, out var key, out _) && !_leases.TryTake(table, DataKey.TokenOf(key), replica.Sender);
     }
 
+    /// <summary>An indexed table gets small pages, because its index entries can be many times as large as their rows.</summary>
+    private RowsStored AnswerFor(StorageId table) => new(tables.IndexesOf(table) is null ? WantedBytes() : 0);
+
     private abstract record RowSource(Epoch Epoch);
 
     /// <param name="Horizon">The horizon under which the rows were read.</param>
@@ -171,7 +174,7 @@ public sealed class MerkleRepairHandler(
             }
 
             var isStored = result == WriteResult.Durable && !_isRefused;
-            reply.Send(isStored ? ReplyStatus.Ok : ReplyStatus.Failed, isStored ? new RowsStored(owner.WantedBytes()).ToBytes() : []);
+            reply.Send(isStored ? ReplyStatus.Ok : ReplyStatus.Failed, isStored ? owner.AnswerFor(table).ToBytes() : []);
         }
     }
 }

@@ -143,13 +143,7 @@ internal static unsafe partial class RocksNativeOptions
     internal static partial void rocksdb_block_based_options_set_partition_filters(nint options, byte value);
 
     [LibraryImport(Library)]
-    internal static partial void rocksdb_block_based_options_set_cache_index_and_filter_blocks(nint options, byte value);
-
-    [LibraryImport(Library)]
     internal static partial void rocksdb_block_based_options_set_pin_l0_filter_and_index_blocks_in_cache(nint options, byte value);
-
-    [LibraryImport(Library)]
-    internal static partial void rocksdb_block_based_options_set_unpartitioned_pinning_tier(nint options, int tier);
 
     [LibraryImport(Library)]
     internal static partial nint rocksdb_filterpolicy_create_bloom_full(double bitsPerKey);

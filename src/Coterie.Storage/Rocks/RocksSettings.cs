@@ -19,9 +19,8 @@ internal sealed class RocksSettings : IDisposable
     private const int NothingWritten = 0;
     private const int FlushesAndCompactions = 2;
 
-    // rocksdb/table.h: IndexType, PinningTier.
+    // rocksdb/table.h: IndexType.
     private const int TwoLevelIndex = 2;
-    private const int AllFiles = 3;
 
     public const int Level0FilesMax = 36;
     private const double BloomBitsPerKey = 10;
@@ -149,14 +148,11 @@ internal sealed class RocksSettings : IDisposable
         rocksdb_block_based_options_set_filter_policy(table, rocksdb_filterpolicy_create_bloom_full(BloomBitsPerKey));
 
         // By default, each open file's whole index and filter stay in memory, outside the cache. In blocks of 4 KiB they are cached like
-        // rows. Only their top levels are pinned there, and those of the few level-0 files, which every read consults.
+        // rows. Those of the few level-0 files, which every read consults, are pinned there. The top levels stay outside: charging them
+        // to the cache would also charge the whole indexes and filters of files from before 0.11.0, and leave no room for rows.
         rocksdb_block_based_options_set_index_type(table, TwoLevelIndex);
         rocksdb_block_based_options_set_partition_filters(table, 1);
-        rocksdb_block_based_options_set_cache_index_and_filter_blocks(table, 1);
         rocksdb_block_based_options_set_pin_l0_filter_and_index_blocks_in_cache(table, 1);
-
-        // A file from before 0.11.0 has its index and filter in one piece each, which is too large to read again for a key.
-        rocksdb_block_based_options_set_unpartitioned_pinning_tier(table, AllFiles);
 
         // Caches the blocks of new files; otherwise most rows would be read from disk again after each flush or compaction. Blocks that are never read are
         // evicted first; half of the cache is reserved for blocks that were read twice.

@@ -191,12 +191,12 @@ public sealed class RestoreStepsTests
         var cluster = new MadeUpCluster(Empty with { FormatLevel = new(level) });
         var step = RestoreSteps.Of(All with { Replace = true }, cluster.Metadata, _ => [Part("one", Shop)]).Left[0];
         var schema = new RestoredSchema(cluster, () => cluster.Metadata, Shop, TimeProvider.System, static _ => { });
-        var created = await schema.CreateAsync(step, CancellationToken.None);
+        await schema.CreateAsync(step, CancellationToken.None);
 
-        await schema.MarkAsync(step, created.StorageId, new(-5), CancellationToken.None);
+        await schema.MarkAsync(step, "basis", new(-5), CancellationToken.None);
 
         var marked = cluster.Metadata.Table("shop", step.Target)!;
-        Assert.Equal((step.Mark, expected), (RestoreMark.Of(marked), RestoreMark.DoneOf(marked).Value));
+        Assert.Equal((step.Mark, expected), (RestoreMark.Of(marked), RestoreMark.DoneOf(marked, "basis").Value));
     }
 
     [Fact]

@@ -119,16 +119,24 @@ public sealed class RestoreTests : IAsyncLifetime
     }
 
     [Theory]
-    [InlineData(false, 1)]
-    [InlineData(true, 2)]
-    public async Task A_rerun_continues_after_the_recorded_token_unless_the_table_was_truncated(bool truncates, int written)
+    [InlineData("nothing", 1)]
+    [InlineData("storage", 2)]
+    [InlineData("parts", 2)]
+    [InlineData("members", 2)]
+    [InlineData("loss", 2)]
+    public async Task A_rerun_continues_after_the_recorded_token_unless_its_basis_changed(string change, int written)
     {
         var request = await BreakOffAsync("s.b");
         await BackUpAsync("two");
-        var storage = BackupDirectory.Read(Backups, "two")[0].Metadata.Table("s", "b")!.StorageId;
-        var comment = new RestoreMark("one", null).CommentAt(storage, Partitioner.TokenOf([0, 0, 0, 1]));
+        var part = BackupDirectory.Read(Backups, "two")[0];
+        var basis = RestoreBasis.Of(
+            part.Metadata.Table("s", "b")!.StorageId,
+            change == "parts" ? [] : [part.Node],
+            change == "members" ? part.Metadata with { Nodes = part.Metadata.Nodes.Clear() } : part.Metadata,
+            BitConverter.GetBytes(change == "loss" ? 1L : 0L));
+        var comment = new RestoreMark("one", null).CommentAt(basis, Partitioner.TokenOf([0, 0, 0, 1]));
         await RunAsync($"ALTER TABLE s.b WITH comment = '{comment}'");
-        await RunAsync(truncates ? ["TRUNCATE s.b"] : []);
+        await RunAsync(change == "storage" ? ["TRUNCATE s.b"] : []);
 
         var restored = await RestoreAsync(request);
 

@@ -6,7 +6,9 @@ using Coterie.Model.Keys;
 using Coterie.Model.Messages;
 using Coterie.Model.Time;
 using Coterie.Model.Wire;
+using Coterie.Replica.Deletes;
 using Coterie.Replica.Merkle;
+using Coterie.Replica.Tests.Indexes;
 using Microsoft.Extensions.Logging.Abstractions;
 using static Coterie.Replica.Tests.ReplicaFixture;
 using static Coterie.Replica.Tests.TestData;
@@ -158,6 +160,34 @@ public sealed class QueuedWritesTests
             handler.Handle(new Request(sender, Verb.TreeRepair, page, long.MaxValue, new ReplyTo(_replica, ++requests)));
             return _replica.LastReply == ReplyStatus.Ok;
         }
+    }
+
+    [Theory]
+    [InlineData(false, RowsStored.WantedBytesMax)]
+    [InlineData(true, 0)]
+    public void Only_a_table_without_indexes_gets_large_pages(bool hasIndexes, int expected)
+    {
+        var tables = new IndexFixture(hasIndexes: hasIndexes).Tables;
+        var handler = new MerkleRepairHandler(
+            _replica, tables, _replica.Horizons.Index, _counters, NullLogger<MerkleRepairHandler>.Instance)
+        {
+            WantedBytes = static () => RowsStored.WantedBytesMax,
+        };
+
+        handler.Handle(new Request(Second, Verb.TreeRepair, Repair(Before), long.MaxValue, new ReplyTo(_replica, 99)));
+
+        Assert.Equal(ReplyStatus.Ok, _replica.LastReply);
+        Assert.Equal(expected, RowsStored.Read(_replica.LastBody).WantedBytes);
+    }
+
+    [Fact]
+    public async Task A_loss_of_writes_is_reported_to_a_restore()
+    {
+        await _replica.Horizons.RecordDataLossAsync(1_000);
+
+        new LastLossHandler(_replica.Horizons).Handle(new Request(Second, Verb.LastLoss, [], long.MaxValue, new ReplyTo(_replica, 99)));
+
+        Assert.Equal(1_000, new ByteReader(_replica.LastBody).ReadInt64());
     }
 
     private async Task RaiseHorizonAsync() =>

@@ -1,10 +1,26 @@
 using Coterie.Replica.Merkle;
+using Coterie.Storage;
 using Microsoft.Extensions.Time.Testing;
 
 namespace Coterie.Replica.Tests.Merkle;
 
 public sealed class IdleReplicaTests
 {
+    [Theory]
+    [InlineData(StorageArea.Raft, 1)]
+    [InlineData(StorageArea.Agreements, 1)]
+    [InlineData(StorageArea.Trees, 0)]
+    public void Raft_and_Paxos_writes_are_counted_and_copied_rows_are_not(StorageArea area, int expected)
+    {
+        var (counters, batch) = (new ReplicaCounters(), new StorageBatch());
+        batch.MergeSettled(StorageArea.Data, [1], [1]);
+        batch.Put(area, [1], [1]);
+
+        new ConsensusWrites(counters).BeginWrite(batch);
+
+        Assert.Equal(expected, counters.ConsensusBatches.Value);
+    }
+
     [Fact]
     public void A_replica_is_idle_from_a_second_after_its_last_request_until_the_next()
     {
