@@ -31,7 +31,7 @@ internal sealed class CleanLeaves(LeafSurvey survey, TreeOptions options, TimePr
             return [];
         }
 
-        var views = survey.CleanFrom(from, _credit);
+        var views = survey.HashedFrom(from, _credit);
         _credit -= views.Sum(static view => view.Count);
         _next = views.Count > 0 ? views[^1].End : MerkleLeaves.EndOfTable(MerkleLeaves.TableOf(from));
         if (!survey.Tables().Any(table => table >= MerkleLeaves.TableOf(_next)))

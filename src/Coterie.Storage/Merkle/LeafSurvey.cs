@@ -145,9 +145,9 @@ public sealed class LeafSurvey
         [.. Walk(_indexOf, lower, upper).Where(view => view.OldestPurgeable < horizon).Take(max)];
 
     /// <summary>The table's clean and tracked leaves from this key on, in order, until their entries reach the limit.</summary>
-    public List<LeafView> CleanFrom(byte[] from, long entriesMax) => From(from, entriesMax, static view => view.HasHash);
+    public List<LeafView> HashedFrom(byte[] from, long entriesMax) => From(from, entriesMax, static view => view.HasHash);
 
-    /// <summary>Like CleanFrom, but only the leaves with a valid hash of another form.</summary>
+    /// <summary>Like HashedFrom, but only the leaves with a valid hash of another form.</summary>
     public List<LeafView> OfOtherForm(DigestForm form, byte[] from, long entriesMax) =>
         From(from, entriesMax, view => view.HasHash && view.Form != form);
 

@@ -384,7 +384,7 @@ public sealed class SweeperTests : IAsyncLifetime, IStorageWriter
         LeafView view = default;
         foreach (var leaves in new[] { _leaves, loaded })
         {
-            view = leaves.Survey.CleanFrom(KeyRange.Of(Table).Lower, 1).SingleOrDefault();
+            view = leaves.Survey.HashedFrom(KeyRange.Of(Table).Lower, 1).SingleOrDefault(static one => one.IsClean);
             Assert.Equal((1, isClean), (leaves.Survey.Describe(Table.Value).Leaves, view.IsClean));
             if (isClean)
             {

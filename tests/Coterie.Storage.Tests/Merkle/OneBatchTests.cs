@@ -180,7 +180,7 @@ public sealed class OneBatchTests
     }
 
     /// <summary>The first leaf, which is clean.</summary>
-    private static LeafView First(TreeStore store) => store.Leaves.Survey.CleanFrom(MerkleLeaves.EndOfTable(TreeStore.Table - 1), 1)[0];
+    private static LeafView First(TreeStore store) => store.Leaves.Survey.HashedFrom(MerkleLeaves.EndOfTable(TreeStore.Table - 1), 1)[0];
 
     private async Task<TreeStore> CleanAsync()
     {
