@@ -12,7 +12,7 @@ namespace Coterie.Repair.Exchanges;
 internal readonly record struct BusyRange(long Count, int Rechecks, TimeSpan At)
 {
     /// <summary>About this many ranges are hashed in one step.</summary>
-    public const int PartsPerStep = 256;
+    public const int PartsPerStep = Limits.TreeRangesMax * 3 / 4;
 
     private const int RechecksMax = 3;
     private const int LeafEntries = 256;
@@ -21,7 +21,7 @@ internal readonly record struct BusyRange(long Count, int Rechecks, TimeSpan At)
     private const int EntriesMin = 64;
 
     /// <summary>Longer bounds would make a step take too much memory.</summary>
-    private const int BoundBytesMax = 4 * 1024;
+    private const int BoundBytesMax = 2 * 1024;
 
     /// <summary>Writes in flight explain a difference of up to this share of the entries.</summary>
     private const int Share = 8;

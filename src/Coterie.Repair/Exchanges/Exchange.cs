@@ -132,7 +132,7 @@ internal sealed class Exchange
         return ranges;
     }
 
-    /// <summary>Hashes the parts of the next busy ranges. Those without parts are hashed again, after one pause for all.</summary>
+    /// <summary>Hashes the parts of the next busy ranges, or the ranges again. It pauses only when nothing is left to split.</summary>
     private async Task NarrowBusyAsync()
     {
         var taken = new List<Item>();
@@ -145,6 +145,7 @@ internal sealed class Exchange
         var splits = await Task.WhenAll(
             taken.Select(async item => item.Busy?.Parts > 1 ? await SplitAsync(_topic.Driver, item.Range) : []));
         var due = _clock.Now();
+        var mayPause = splits.All(static bounds => bounds.Count == 0);
         var items = new List<Item>();
         foreach (var (item, bounds) in taken.Zip(splits))
         {
@@ -152,7 +153,7 @@ internal sealed class Exchange
             {
                 items.AddRange(item.Range.CutAt(bounds).Select(static part => new Item(part)));
             }
-            else if (item.Busy is { } busy)
+            else if (item.Busy is { } busy && (mayPause || busy.RecheckAt <= due))
             {
                 due = busy.RecheckAt > due ? busy.RecheckAt : due;
                 items.Add(new Item(item.Range) { Rechecks = busy.Rechecks + 1 });
