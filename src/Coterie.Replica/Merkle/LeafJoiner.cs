@@ -18,7 +18,7 @@ internal sealed class LeafJoiner(IStorageEngine engine, IStorageWriter writer, M
     /// <summary>A table may have this many more leaves than expected, beside a quarter more.</summary>
     private const int SpareLeaves = 32;
 
-    /// <summary>Each table's surplus after its last pass. It is not zero where entries are not counted, as in leader-based tables.</summary>
+    /// <summary>Each table's surplus after its last pass. It remains in leader-based tables, whose entries are not counted.</summary>
     private readonly Dictionary<uint, long> _surplusLeft = [];
     private byte[]? _next;
 

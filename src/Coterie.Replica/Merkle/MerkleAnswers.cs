@@ -49,8 +49,8 @@ internal sealed class MerkleAnswers(IStorageEngine engine, MerkleLeaves leaves)
         for (var i = 0; i < hashes.Length; i++)
         {
             unread.Clear();
-            if (rowsRead >= HashedEntriesMax
-                || !leaves.Survey.TrySummarize(head.Form, ranges[i].Lower, ranges[i].Upper, HashedEntriesMax - rowsRead, out var sum, unread))
+            var left = HashedEntriesMax - rowsRead;
+            if (left <= 0 || !leaves.Survey.TrySummarize(head.Form, ranges[i].Lower, ranges[i].Upper, left, out var sum, unread))
             {
                 continue;
             }

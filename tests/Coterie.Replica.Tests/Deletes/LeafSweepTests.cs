@@ -152,7 +152,7 @@ public sealed class LeafSweepTests : IAsyncLifetime, IStorageWriter
 
     private async Task AssertHashesAreTrueAsync()
     {
-        foreach (var view in _replica.Leaves.Survey.HashedFrom(TreeFixture.Whole.Lower, long.MaxValue).Where(static view => view.IsClean))
+        foreach (var view in _replica.Leaves.Survey.HashedFrom(TreeFixture.Whole.Lower, long.MaxValue).Where(view => view.IsClean))
         {
             var content = Assert.Single(LeafReading.Of(view.Form, _replica.Engine, view.Start, view.End, Horizon, long.MaxValue).Contents).Sum;
             Assert.Equal((content.Hash, content.Count), (view.Hash, view.Count));

@@ -215,7 +215,8 @@ internal sealed class TreeFixture : IMetadataView, IAsyncDisposable
     /// <summary>Runs the tree builder on fake time until the condition holds.</summary>
     public async Task KeepUntilAsync(Func<bool> isSo)
     {
-        await using var keeper = new MerkleTreeBuilder(Engine, _writer, Leaves, Hasher, _tables, _horizons, Time, new TreeOptions(), Counters, NullLogger<MerkleTreeBuilder>.Instance);
+        await using var keeper = new MerkleTreeBuilder(
+            Engine, _writer, Leaves, Hasher, _tables, _horizons, Time, new TreeOptions(), Counters, NullLogger<MerkleTreeBuilder>.Instance);
         keeper.Start(Time, static error => Assert.Fail(error.ToString()));
         for (var turn = 0; !isSo(); turn++)
         {
