@@ -55,6 +55,7 @@ public sealed class BusyExchangeTests : IAsyncDisposable
             await replica.WriteAsync(Enumerable.Range(0, 20_000).Select(static id => (Key(id), Value(1, "old"))));
         }
 
+        _pair.Settle();
         await _pair.CompareAsync();
     }
 }

@@ -15,7 +15,13 @@ internal readonly record struct LeafHeat(float Level, int Period)
     /// <summary>Smaller leaves count as this large, so that a few writes never make a leaf hot.</summary>
     private const int EntriesMin = 256;
 
+    /// <summary>Fewer writes to a table in one period are never a burst.</summary>
+    private const int BurstMin = 4_096;
+
     public bool IsHot => Level >= 1;
+
+    /// <summary>Whether a table's writes in one period would make its average leaf hot. This shows much sooner than in any leaf.</summary>
+    public static bool IsBurst(long writes, long entries) => writes > BurstMin && writes * EntriesPerWrite > entries * LeakPerPeriod;
 
     public bool IsCoolIn(int period) => LevelIn(period) < CoolLevel;
 

@@ -54,6 +54,9 @@ internal sealed class LeafIndex
     /// <summary>The number of the last batch that changed the table or its leaves; 0 if none has since the node started.</summary>
     public long LastBatch { get; set; }
 
+    /// <summary>The number of writes in the current period of <see cref="LeafHeat"/>.</summary>
+    public long WritesInPeriod { get; set; }
+
     public Leaf First => _chunks[0][0];
 
     /// <summary>The leaf that the key belongs to.</summary>

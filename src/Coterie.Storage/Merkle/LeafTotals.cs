@@ -7,16 +7,17 @@ internal sealed class LeafTotals
 {
     private int _cleanByEncoding;
     private int _cleanByMeaning;
-    private long _entries;
     private long _tombstones;
 
     public int Leaves { get; private set; }
+
+    public long Entries { get; private set; }
 
     /// <param name="form">If not null, clean leaves with a hash of another form are counted too.</param>
     public TableLeaves Describe(DigestForm? form) => new(
         Leaves,
         Dirty: Leaves - _cleanByEncoding - _cleanByMeaning,
-        _entries,
+        Entries,
         _tombstones,
         OtherForm: form is null ? 0 : form == DigestForm.Meaning ? _cleanByEncoding : _cleanByMeaning);
 
@@ -27,7 +28,7 @@ internal sealed class LeafTotals
     private void Count(Leaf leaf, int sign)
     {
         Leaves += sign;
-        _entries += sign * leaf.Count;
+        Entries += sign * leaf.Count;
         _tombstones += sign * leaf.Tombstones;
         _cleanByEncoding += leaf is { IsClean: true, Form: DigestForm.Encoding } ? sign : 0;
         _cleanByMeaning += leaf is { IsClean: true, Form: DigestForm.Meaning } ? sign : 0;

@@ -106,6 +106,10 @@ public sealed class MerkleLeaves
                 Volatile.Write(ref _settled, _filledBefore);
                 _filledBefore = _filled;
                 _unknown.Period++;
+                foreach (var index in _tables.Values)
+                {
+                    index.WritesInPeriod = 0;
+                }
             }
         }
     }
@@ -353,6 +357,11 @@ public sealed class MerkleLeaves
             var index = IndexOf(TableOf(item.Key));
             index.LastBatch = _filled;
             var leaf = index.Find(item.Key);
+            if (LeafHeat.IsBurst(++index.WritesInPeriod, index.Totals.Entries))
+            {
+                leaf.Heat = new LeafHeat(Level: 1, _unknown.Period);
+            }
+
             var isMerge = item.Operation is BatchOperation.Merge or BatchOperation.MergeSettled;
             Mark(leaf, DataKey.RowOf(item.Key), isMerge ? batch.OldestCreated : long.MaxValue);
             if (item.Operation == BatchOperation.MergeSettled)

@@ -59,6 +59,19 @@ public sealed class LeafTrackingTests
     }
 
     [Fact]
+    public async Task A_burst_over_a_whole_table_is_not_read_row_by_row()
+    {
+        await using var replica = await HashedAsync(rows: 30_000);
+        var before = replica.Counters.RowsRead.Value;
+        await OverwriteAsync(replica, Enumerable.Range(0, 5_000), timestamp: 2);
+
+        Assert.NotNull(await replica.Hasher.TryUpdateAsync(static () => [], budget: 0));
+
+        Assert.InRange(replica.Counters.RowsRead.Value - before, 0, 1_000);
+        AssertHashIsTrue(replica);
+    }
+
+    [Fact]
     public async Task A_full_log_makes_further_leaves_be_read_whole()
     {
         await using var replica = await HashedAsync(new MerkleLeavesOptions { LoggedBytesMax = 200 });
