@@ -50,15 +50,30 @@ internal static class Expectations
     public static void MustBeFound(this ClusterRun mistaken, ClusterRun asItShouldBe, int seedsMax, params string[] because)
     {
         string? wrong = null;
-        var seed = KnownSeeds.Find(seedsMax, seed => (wrong = mistaken.Run(seed).Wrong) is not null);
-        Assert.True(seed is not null, $"not found in {seedsMax} seeds");
-        Assert.True(because.Any(reason => wrong!.Contains(reason, StringComparison.Ordinal)), wrong);
-        TestContext.Current.TestOutputHelper?.WriteLine($"found by seed {seed}: {wrong!.Split('\n')[0]}");
-        for (var same = Tier.IsLong ? 1 : seed.Value; same <= seed; same++)
+        var seed = KnownSeeds.Find(seedsMax, seed =>
         {
-            var clean = Passed.GetValueOrDefault((asItShouldBe, same)) ? null : asItShouldBe.Run(same).Wrong;
-            Assert.True(clean is null, $"seed {same} without the mistake: {clean}");
-            Passed[(asItShouldBe, same)] = true;
+            if (mistaken.Run(seed).Wrong is not { } violation)
+            {
+                return false;
+            }
+
+            // A mistake can also break other checks. Such a seed does not count, but it too must pass without the mistake.
+            MustPass(asItShouldBe, seed);
+            wrong = violation;
+            return because.Any(reason => violation.Contains(reason, StringComparison.Ordinal));
+        });
+        Assert.True(seed is not null, $"not found in {seedsMax} seeds. {wrong}");
+        TestContext.Current.TestOutputHelper?.WriteLine($"found by seed {seed}: {wrong!.Split('\n')[0]}");
+        for (var earlier = 1UL; Tier.IsLong && earlier < seed; earlier++)
+        {
+            MustPass(asItShouldBe, earlier);
         }
+    }
+
+    private static void MustPass(ClusterRun run, ulong seed)
+    {
+        var wrong = Passed.GetValueOrDefault((run, seed)) ? null : run.Run(seed).Wrong;
+        Assert.True(wrong is null, $"seed {seed} without the mistake: {wrong}");
+        Passed[(run, seed)] = true;
     }
 }
