@@ -77,6 +77,8 @@ public sealed class IngestionTests : IAsyncDisposable
     {
         for (byte page = 1; page <= 10; page++)
         {
+            // The last commit may have resumed this test on the commit thread, which must be free for the next one.
+            await Task.Yield();
             var commit = _engine.CommitAsync(Page(page));
             while (!commit.IsCompleted && Read(_engine, [page, 0]).Length == 0)
             {
