@@ -92,12 +92,13 @@ public sealed class EarlySweepTests(ITestOutputHelper output)
             script.Wait(5);
 
             const string Insert = "INSERT INTO s.t (k, v) VALUES";
-            script.AskOnce($"BEGIN BATCH {Insert} (1, 1) USING TTL 0; {Insert} (2, 1) USING TTL 0; APPLY BATCH", node: 0);
+            script.AskOnce(
+                $"BEGIN BATCH USING TIMESTAMP 1 {Insert} (1, 1) USING TTL 0; {Insert} (2, 1) USING TTL 0; APPLY BATCH", node: 0);
             var holders = script.Cluster.Nodes.Where(static node => node.Node!.BatchesHeld > 0).ToList();
             Assert.Equal(["dc1", "dc1"], holders.Select(static node => node.Datacenter));
             holders.ForEach(static node => node.Crash(silent: false));
             blocked.RemoveAll(static verb => verb != Verb.Replay);
-            script.Must(new CqlRequest($"{Insert} (2, 2)", All), node: 1);
+            script.Must(new CqlRequest($"{Insert} (2, 2) USING TIMESTAMP 2", All), node: 1);
             Pass(script, TimeSpan.FromDays(9));
             holders.ForEach(static node => node.Start());
             Work(script, areHoldersDown ? 0 : 90);
