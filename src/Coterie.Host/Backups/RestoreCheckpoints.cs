@@ -6,7 +6,7 @@ namespace Coterie.Host.Backups;
 /// </remarks>
 internal sealed class RestoreCheckpoints(TimeProvider time)
 {
-    /// <summary>Each record is a schema change, which every node and driver hears of.</summary>
+    /// <summary>Each record is a schema change, which is sent to every node and driver.</summary>
     public static readonly TimeSpan Interval = TimeSpan.FromSeconds(30);
 
     private long _passedAt = time.GetTimestamp();

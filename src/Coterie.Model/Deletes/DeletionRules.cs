@@ -108,7 +108,7 @@ public readonly record struct DeletionRules
     public bool IsBehindHorizon(CreationTime created, GroupDeletes group) =>
         HasEarlyCuts && group.Horizon != default && MayBeSwept(created, group.Horizon);
 
-    /// <summary>Whether a mutation may be behind an early horizon that this replica has lost, or has not heard of yet.</summary>
+    /// <summary>Whether a mutation may be behind an early horizon that this replica has lost, or has not received yet.</summary>
     public bool MustWait(CreationTime created, GroupDeletes group, long nowMilliseconds) =>
         HasEarlyCuts && group.IsIncomplete && Early.IsTooOld(created, nowMilliseconds);
 
