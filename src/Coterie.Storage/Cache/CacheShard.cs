@@ -7,22 +7,15 @@ namespace Coterie.Storage.Cache;
 /// <summary>Lets a reader cache the value that it reads after a miss, unless a key in the same hash stripe was written in between.</summary>
 public readonly record struct CachePermit(bool IsGiven, uint Closings, uint Version);
 
-/// <summary>
-/// One shard of the row cache: a hash table whose entries live in native-memory segments. When all segments are full, the oldest is evicted
-/// and reused.
-/// </summary>
+/// <summary>One shard of the row cache. It keeps the entries of its table consistent with the engine, under one lock.</summary>
 /// <remarks>
 /// Invariant: an entry equals the engine's value, unless a write in flight hides it. Every key, cached or not, maps to a stripe, which counts the writes to
 /// its keys and tracks whether one is in flight.
 /// </remarks>
-internal sealed class CacheShard
+internal sealed class CacheShard(long bytesMax)
 {
     private const int StripeCount = 1024;
     private const int EntriesOfSegmentMin = 4;
-
-    /// <summary>The largest segment size: enough for a row of the maximum size.</summary>
-    public const int SegmentBytesMax = Limits.RowBytesMax + (1024 * 1024);
-    public const int SegmentsMin = 8;
 
     /// <summary>The largest row that is cached for whole-row reads, which must copy it. A row that is read in part may be as large as a segment.</summary>
     private const int WholeBytesMax = 1024 * 1024;
@@ -36,21 +29,11 @@ internal sealed class CacheShard
     private readonly PooledBuffer _edited = new();
     private readonly TrackedLock _lock = new();
     private readonly (uint Version, int Writes)[] _stripes = new (uint, int)[StripeCount];
-    private readonly CacheSegment?[] _segments;
-    private readonly int _segmentBytes;
-    private int[] _heads = NewHeads(64);
-    private int _count;
-    private int _filling;
+    private readonly CacheTable _table = new(bytesMax);
     private int _closed;
     private uint _closings;
     private long _hits;
     private long _misses;
-
-    public CacheShard(long bytes)
-    {
-        _segmentBytes = (int)Math.Min(bytes / SegmentsMin, SegmentBytesMax) & ~7;
-        _segments = new CacheSegment?[_segmentBytes == 0 ? 0 : (int)Math.Min(bytes / _segmentBytes, int.MaxValue / _segmentBytes)];
-    }
 
     public long Hits => Volatile.Read(ref _hits);
 
@@ -62,7 +45,7 @@ internal sealed class CacheShard
         {
             using (_lock.Enter())
             {
-                return _segments.Count(static segment => segment is not null) * (long)_segmentBytes + _heads.Length * sizeof(int);
+                return _table.Bytes;
             }
         }
     }
@@ -75,14 +58,14 @@ internal sealed class CacheShard
     {
         using (_lock.Enter())
         {
-            var position = Find(hash, key);
-            if (position >= 0 && cachedOnly && EntryAt(position) is var one && (one.IsTooLong || one.Value.Length > NonBlockingBytesMax))
+            var position = _table.Find(hash, key);
+            if (position >= 0 && cachedOnly && _table[position] is var one && (one.IsTooLong || one.Value.Length > NonBlockingBytesMax))
             {
                 (found, permit) = (GetResult.NotCached, default);
                 return true;
             }
 
-            if (position >= 0 && EntryAt(position) is { Writes: 0 } entry && TryTake(entry, selector, destination))
+            if (position >= 0 && _table[position] is { Writes: 0 } entry && TryTake(entry, selector, destination))
             {
                 _hits++;
                 permit = default;
@@ -101,8 +84,8 @@ internal sealed class CacheShard
     {
         using (_lock.Enter())
         {
-            var position = Find(hash, key);
-            return position >= 0 && EntryAt(position).IsTooLong;
+            var position = _table.Find(hash, key);
+            return position >= 0 && _table[position].IsTooLong;
         }
     }
 
@@ -116,12 +99,12 @@ internal sealed class CacheShard
                 return;
             }
 
-            var position = Find(hash, key);
+            var position = _table.Find(hash, key);
             if (position < 0)
             {
                 Append(hash, key, exists, value, writes: 0, isSelected);
             }
-            else if (!EntryAt(position).LaterWrites.IsEmpty || EntryAt(position).IsTooLong)
+            else if (!_table[position].LaterWrites.IsEmpty || _table[position].IsTooLong)
             {
                 Replace(position, hash, key, exists, value, isSelected);
             }
@@ -134,8 +117,8 @@ internal sealed class CacheShard
     {
         using (_lock.Enter())
         {
-            var position = Find(hash, FirstRows.KeyOf(partition));
-            if (position >= 0 && EntryAt(position) is { Writes: 0 } entry && new FirstRows(entry.Value).Covers(partition, isReversed, rows))
+            var position = _table.Find(hash, FirstRows.KeyOf(partition));
+            if (position >= 0 && _table[position] is { Writes: 0 } entry && new FirstRows(entry.Value).Covers(partition, isReversed, rows))
             {
                 _hits++;
                 entry.UnreadWrites = 0;
@@ -156,22 +139,22 @@ internal sealed class CacheShard
         var bytes = CacheEntry.BytesFor(key.Length, rows.Length, spareBytes: rows.Length / 4);
         using (_lock.Enter())
         {
-            if (!IsValid(permit, hash) || bytes > _segmentBytes / EntriesOfSegmentMin)
+            if (!IsValid(permit, hash) || bytes > _table.SegmentBytes / EntriesOfSegmentMin)
             {
                 return;
             }
 
-            if (Find(hash, key) is >= 0 and var position)
+            if (_table.Find(hash, key) is >= 0 and var position)
             {
-                if (EntryAt(position).TrySet(exists: true, rows))
+                if (_table[position].TrySet(exists: true, rows))
                 {
                     return;
                 }
 
-                Unlink(position);
+                _table.Unlink(position);
             }
 
-            Allocate(hash, key, bytes).TrySet(exists: true, rows);
+            _table.Allocate(hash, key, bytes).TrySet(exists: true, rows);
         }
     }
 
@@ -179,9 +162,9 @@ internal sealed class CacheShard
     {
         using (_lock.Enter())
         {
-            if (Find(hash, key) is >= 0 and var position)
+            if (_table.Find(hash, key) is >= 0 and var position)
             {
-                Unlink(position);
+                _table.Unlink(position);
             }
         }
     }
@@ -194,10 +177,10 @@ internal sealed class CacheShard
             ref var stripe = ref StripeOf(hash);
             stripe.Version++;
             stripe.Writes++;
-            var position = Find(hash, key);
+            var position = _table.Find(hash, key);
             if (position >= 0)
             {
-                EntryAt(position).Writes++;
+                _table[position].Writes++;
             }
         }
     }
@@ -234,9 +217,9 @@ internal sealed class CacheShard
         using (_lock.Enter())
         {
             var position = Unhide(hash, FirstRows.KeyOf(item.Key));
-            if (position >= 0 && isApplied && !TryEditFirstRows(EntryAt(position), item, merge, merged))
+            if (position >= 0 && isApplied && !TryEditFirstRows(_table[position], item, merge, merged))
             {
-                Unlink(position);
+                _table.Unlink(position);
             }
         }
     }
@@ -248,13 +231,7 @@ internal sealed class CacheShard
         {
             _closed++;
             _closings++;
-            Array.Fill(_heads, -1);
-            _count = 0;
-            _filling = 0;
-            foreach (var segment in _segments)
-            {
-                segment?.Clear();
-            }
+            _table.Clear();
         }
     }
 
@@ -287,18 +264,7 @@ internal sealed class CacheShard
         return true;
     }
 
-    private static int[] NewHeads(int length)
-    {
-        var heads = new int[length];
-        Array.Fill(heads, -1);
-        return heads;
-    }
-
     private ref (uint Version, int Writes) StripeOf(ulong hash) => ref _stripes[(hash >> 32) % StripeCount];
-
-    private ref int HeadOf(uint hash) => ref _heads[hash & (uint)(_heads.Length - 1)];
-
-    private CacheEntry EntryAt(int position) => _segments[position / _segmentBytes]!.At(position % _segmentBytes);
 
     private CachePermit Miss(ulong hash)
     {
@@ -314,10 +280,10 @@ internal sealed class CacheShard
     private int Unhide(ulong hash, ReadOnlySpan<byte> key)
     {
         StripeOf(hash).Writes--;
-        var position = Find(hash, key);
+        var position = _table.Find(hash, key);
         if (position >= 0)
         {
-            EntryAt(position).Writes--;
+            _table[position].Writes--;
         }
 
         return position;
@@ -347,26 +313,9 @@ internal sealed class CacheShard
         }
     }
 
-    private int Find(ulong hash, ReadOnlySpan<byte> key)
-    {
-        var position = HeadOf((uint)hash);
-        while (position >= 0)
-        {
-            var entry = EntryAt(position);
-            if (entry.Hash == (uint)hash && entry.Key.SequenceEqual(key))
-            {
-                break;
-            }
-
-            position = entry.Next;
-        }
-
-        return position;
-    }
-
     private void Merge(int position, ulong hash, in StorageBatch.Item item, RowMergeFunction merge, PooledBuffer merged)
     {
-        var entry = EntryAt(position);
+        var entry = _table[position];
         if (entry.IsTooLong)
         {
             return;
@@ -399,23 +348,23 @@ internal sealed class CacheShard
 
             if (!entry.TrySetLaterWrites(merged.Span))
             {
-                Unlink(position);
+                _table.Unlink(position);
             }
         }
         catch (MalformedDataException)
         {
             // Drops the entry, so that readers go to the engine, which counts and reports the malformed row.
-            Unlink(position);
+            _table.Unlink(position);
         }
     }
 
     private void Replace(int position, ulong hash, ReadOnlySpan<byte> key, bool exists, ReadOnlySpan<byte> value, bool isSelected = false)
     {
-        var entry = EntryAt(position);
+        var entry = _table[position];
         if (!entry.TrySet(exists, value))
         {
             var writes = entry.Writes;
-            Unlink(position);
+            _table.Unlink(position);
             Append(hash, key, exists, value, writes, isSelected);
         }
     }
@@ -423,100 +372,20 @@ internal sealed class CacheShard
     private void Append(ulong hash, ReadOnlySpan<byte> key, bool exists, ReadOnlySpan<byte> value, int writes, bool isSelected)
     {
         var bytes = CacheEntry.BytesFor(key.Length, value.Length);
-        var isTooLong = bytes > (isSelected ? _segmentBytes : Math.Min(_segmentBytes / EntriesOfSegmentMin, WholeBytesMax));
+        var isTooLong = bytes > (isSelected ? _table.SegmentBytes : Math.Min(_table.SegmentBytes / EntriesOfSegmentMin, WholeBytesMax));
         if (isTooLong)
         {
             value = [];
             bytes = CacheEntry.BytesFor(key.Length, 0);
-            if (bytes > _segmentBytes / EntriesOfSegmentMin)
+            if (bytes > _table.SegmentBytes / EntriesOfSegmentMin)
             {
                 return;
             }
         }
 
-        var entry = Allocate(hash, key, bytes);
+        var entry = _table.Allocate(hash, key, bytes);
         entry.TrySet(exists, value);
         entry.IsTooLong = isTooLong;
         entry.Writes = writes;
-    }
-
-    private CacheEntry Allocate(ulong hash, ReadOnlySpan<byte> key, int bytes)
-    {
-        var segment = _segments[_filling] ??= new CacheSegment(_segmentBytes);
-        if (!segment.HasRoom(bytes))
-        {
-            _filling = (_filling + 1) % _segments.Length;
-            segment = _segments[_filling] ??= new CacheSegment(_segmentBytes);
-            Empty(segment);
-        }
-
-        if (_count == _heads.Length)
-        {
-            Grow();
-        }
-
-        var offset = segment.Append(bytes);
-        var entry = segment.At(offset);
-        entry.Begin((uint)hash, key, bytes);
-        Link(_filling * _segmentBytes + offset, entry);
-        _count++;
-        return entry;
-    }
-
-    private void Link(int position, CacheEntry entry)
-    {
-        ref var head = ref HeadOf(entry.Hash);
-        entry.Next = head;
-        entry.IsLinked = true;
-        head = position;
-    }
-
-    /// <summary>Removes an entry from the hash table. Its bytes are reclaimed when its segment is evicted.</summary>
-    private void Unlink(int position)
-    {
-        var entry = EntryAt(position);
-        ref var link = ref HeadOf(entry.Hash);
-        while (link != position)
-        {
-            link = ref EntryAt(link).Next;
-        }
-
-        link = entry.Next;
-        entry.IsLinked = false;
-        _count--;
-    }
-
-    private void Empty(CacheSegment segment)
-    {
-        var start = _filling * _segmentBytes;
-        for (var offset = 0; offset < segment.Filled; offset += segment.At(offset).Bytes)
-        {
-            if (segment.At(offset).IsLinked)
-            {
-                Unlink(start + offset);
-            }
-        }
-
-        segment.Clear();
-    }
-
-    private void Grow()
-    {
-        _heads = NewHeads(_heads.Length * 2);
-        for (var i = 0; i < _segments.Length; i++)
-        {
-            if (_segments[i] is not { } segment)
-            {
-                continue;
-            }
-
-            for (var offset = 0; offset < segment.Filled; offset += segment.At(offset).Bytes)
-            {
-                if (segment.At(offset).IsLinked)
-                {
-                    Link(i * _segmentBytes + offset, segment.At(offset));
-                }
-            }
-        }
     }
 }

@@ -17,7 +17,7 @@ public sealed class RowCache : IWriteListener
     private const int ShardsMax = 16;
 
     /// <summary>The minimum shard size. Sharding reduces lock contention, but a smaller shard could not hold a large row.</summary>
-    private const long ShardBytesMin = CacheShard.SegmentsMin * (long)CacheShard.SegmentBytesMax;
+    private const long ShardBytesMin = CacheTable.SegmentsMin * (long)CacheTable.SegmentBytesMax;
 
     private readonly IStorageEngine _engine;
     private readonly RowMergeFunction _merge;
