@@ -3,10 +3,12 @@ using Coterie.Campaigns;
 using Coterie.Campaigns.CrashImages;
 
 // Started by the crash campaign, which kills it: see CrashWriter.
-if (args is [CrashWriter.Argument, var directory, var seed, var count])
+if (args is [CrashWriter.Argument, var directory, var seed, var count, var pageBefore])
 {
-    await CrashWriter.RunAsync(directory, int.Parse(seed, CultureInfo.InvariantCulture), int.Parse(count, CultureInfo.InvariantCulture), Console.Out);
+    await CrashWriter.RunAsync(directory, Number(seed), Number(count), Number(pageBefore), Console.Out);
     return 0;
+
+    static int Number(string text) => int.Parse(text, CultureInfo.InvariantCulture);
 }
 
 var options = CampaignOptions.Parse(args, out var problem);

@@ -107,11 +107,12 @@ internal sealed partial class CrashImage(KilledStore original, string directory,
         var name = Path.GetFileName(newest);
 
         // Pick a random batch in this log as the last one acknowledged before the power loss. If the log has no such batch, all of it may be lost.
-        var inLog = original.Acknowledged.Where(one => one.Log == name).ToList();
+        // An ingested file is newer than a sync of the log, so the log is never cut before it.
+        var inLog = original.Acknowledged.Where(one => one.Log == name && one.Number >= original.PageBefore).ToList();
         var last = inLog.Count == 0 ? null : inLog[random.Next(inLog.Count)];
         var acknowledged = last?.Number ?? original.Acknowledged[^1].Number;
         using var log = File.Open(newest, FileMode.Open);
-        var synced = Math.Min(last?.LogBytes ?? 0, log.Length);
+        var synced = original.PageBefore > acknowledged ? log.Length : Math.Min(last?.LogBytes ?? 0, log.Length);
         var (end, lost) = (random.NextInt64(synced, log.Length + 1), log.Length);
         log.SetLength(end);
         if (tear)

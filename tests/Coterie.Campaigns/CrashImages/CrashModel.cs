@@ -11,7 +11,8 @@ namespace Coterie.Campaigns.CrashImages;
 /// Generates numbered batches that use every operation of the storage contract, and checks a store against them. The store must hold
 /// exactly the batches from 0 up to some number, each one complete.
 /// </summary>
-internal sealed class CrashModel(int seed)
+/// <param name="pageBefore">The batch before which the <see cref="CopiedPage"/> is written.</param>
+internal sealed class CrashModel(int seed, int pageBefore = int.MaxValue)
 {
     private const int RowsMax = 4;
     private const int ValueBytesMax = 1_200;
@@ -74,6 +75,7 @@ internal sealed class CrashModel(int seed)
             .ToDictionary(static number => Convert.ToHexString(Key(number)), number => Value(number, RowsMax));
         var dropped = last / LeavesDroppedEvery * LeavesDroppedEvery > LeavesKept ? (last / LeavesDroppedEvery * LeavesDroppedEvery) - LeavesKept : 0;
         var leaves = Enumerable.Range(dropped, last + 1 - dropped).ToDictionary(static number => Convert.ToHexString(Key(number)), static _ => Array.Empty<byte>());
+        CopiedPage.Expect(store, isAcknowledged: last >= pageBefore, data, leaves);
         var wrong = Compare(store, StorageArea.Data, data) ?? Compare(store, StorageArea.Hints, hints) ?? Compare(store, StorageArea.Trees, leaves);
         return wrong is null ? null : $"of the batches up to {last} (acknowledged: {acknowledged}), {wrong}";
     }

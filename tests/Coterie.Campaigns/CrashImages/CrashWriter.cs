@@ -31,15 +31,26 @@ internal static class CrashWriter
     /// <param name="directory">The directory in which to create the store.</param>
     /// <param name="seed">The seed from which the batches are generated.</param>
     /// <param name="count">The number of batches to write before waiting to be killed.</param>
+    /// <param name="pageBefore">The batch before which the <see cref="CopiedPage"/> is ingested.</param>
     /// <param name="output">Receives one line per acknowledged batch.</param>
-    public static async Task RunAsync(string directory, int seed, int count, TextWriter output)
+    public static async Task RunAsync(string directory, int seed, int count, int pageBefore, TextWriter output)
     {
         var options = Options(directory);
         await using var engine = RocksEngine.Open(options, RowMerge.Merge, NullLogger<RocksEngine>.Instance);
         var model = new CrashModel(seed);
         var batch = new StorageBatch();
+        var page = CopiedPage.ToBatch();
         for (var number = 0; number < count; number++)
         {
+            if (number == pageBefore)
+            {
+                await engine.CommitAsync(page);
+                if (engine.Ingestion.Files != 1)
+                {
+                    throw new InvalidOperationException("The copied page was not ingested.");
+                }
+            }
+
             batch.Clear();
             model.Fill(batch, number);
             await engine.CommitAsync(batch);

@@ -4,10 +4,11 @@ using System.Globalization;
 namespace Coterie.Campaigns.CrashImages;
 
 /// <summary>The files and printed acknowledgements of a killed writer. Many crash images are made from each.</summary>
-internal sealed class KilledStore(string directory, int seed, IReadOnlyList<Acknowledgement> acknowledged, bool isSealed)
+internal sealed class KilledStore(string directory, int seed, int pageBefore, IReadOnlyList<Acknowledgement> acknowledged, bool isSealed)
 {
     private const int BatchesMin = 20;
     private const int BatchesMax = 600;
+    private const int IngestionMillisecondsMax = 10;
 
     private static readonly TimeSpan WriterLimit = TimeSpan.FromMinutes(2);
 
@@ -15,7 +16,10 @@ internal sealed class KilledStore(string directory, int seed, IReadOnlyList<Ackn
 
     public string Store { get; } = CrashWriter.Options(directory).Path;
 
-    public CrashModel Model { get; } = new(seed);
+    public CrashModel Model { get; } = new(seed, pageBefore);
+
+    /// <summary>The batch before which the <see cref="CopiedPage"/> was ingested.</summary>
+    public int PageBefore { get; } = pageBefore;
 
     /// <summary>The acknowledged batches, in order. Never empty.</summary>
     public IReadOnlyList<Acknowledgement> Acknowledged { get; } = acknowledged;
@@ -29,11 +33,13 @@ internal sealed class KilledStore(string directory, int seed, IReadOnlyList<Ackn
     {
         System.IO.Directory.CreateDirectory(directory);
         var batches = random.Next(BatchesMin, BatchesMax);
+        var isKilledInPage = !isSealed && seed % 4 == 3;
+        var pageBefore = isKilledInPage ? batches : random.Next(batches);
         var start = new ProcessStartInfo("dotnet") { RedirectStandardOutput = true, RedirectStandardError = true };
         string[] arguments =
         [
             "exec", typeof(KilledStore).Assembly.Location, CrashWriter.Argument, directory, seed.ToString(CultureInfo.InvariantCulture),
-            (isSealed ? batches : batches + 1).ToString(CultureInfo.InvariantCulture),
+            (isSealed ? batches : batches + 1).ToString(CultureInfo.InvariantCulture), pageBefore.ToString(CultureInfo.InvariantCulture),
         ];
         Array.ForEach(arguments, start.ArgumentList.Add);
         using var process = Process.Start(start) ?? throw new InvalidOperationException("the writer did not start");
@@ -44,6 +50,12 @@ internal sealed class KilledStore(string directory, int seed, IReadOnlyList<Ackn
             while (acknowledged.Count < batches && await process.StandardOutput.ReadLineAsync(limit.Token) is { } line)
             {
                 acknowledged.Add(Acknowledgement.Parse(line));
+            }
+
+            if (isKilledInPage)
+            {
+                // This only varies the moment of the kill. Every moment must pass.
+                await Task.Delay(random.Next(IngestionMillisecondsMax), limit.Token);
             }
 
             if (isSealed && await process.StandardOutput.ReadLineAsync(limit.Token) != CrashWriter.Sealed)
@@ -58,7 +70,7 @@ internal sealed class KilledStore(string directory, int seed, IReadOnlyList<Ackn
 
         await process.WaitForExitAsync(limit.Token);
         return acknowledged.Count == batches
-            ? new KilledStore(directory, seed, acknowledged, isSealed)
+            ? new KilledStore(directory, seed, pageBefore, acknowledged, isSealed)
             : throw new InvalidOperationException($"the writer ended by itself: {await process.StandardError.ReadToEndAsync(limit.Token)}");
     }
 }
