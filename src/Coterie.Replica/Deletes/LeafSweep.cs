@@ -1,6 +1,7 @@
 using Coterie.Cluster.Ring;
 using Coterie.Model.Deletes;
 using Coterie.Model.Keys;
+using Coterie.Model.Time;
 using Coterie.Replica.Merkle;
 using Coterie.Storage.Merkle;
 using Coterie.Storage.Writer;
@@ -16,6 +17,13 @@ public sealed class LeafSweep(Sweeper sweeper, MerkleLeaves leaves, MerkleCounte
     private const int LeavesPerPass = 64;
 
     internal SweepRule RuleOf(StorageId table, ReplicaGroup group) => sweeper.RuleOf(table, group);
+
+    /// <summary>The key at which one pass over the range ends; null if that pass reads all that is old enough.</summary>
+    internal byte[]? EndOfFirstPass(KeyRange range, CreationTime horizon)
+    {
+        var views = leaves.Survey.Unswept(range.Lower, range.Upper, horizon.Milliseconds, LeavesPerPass + 1);
+        return views.Count > LeavesPerPass ? views[^2].End : null;
+    }
 
     /// <summary>Sweeps the range as far as the rule allows. Returns false if work remains and must be retried later.</summary>
     public async Task<bool> SweepAsync(SweepRule rule, KeyRange range, CancellationToken cancellationToken)

@@ -11,34 +11,52 @@ using Microsoft.Extensions.Logging;
 
 namespace Coterie.Replica.RaftGroups;
 
-/// <summary>Periodically sweeps the tombstones of this node's Raft groups, one group and table at a time.</summary>
+/// <summary>Periodically sweeps the tombstones of this node's Raft groups. Tables take turns, so a large one delays no others.</summary>
 public sealed class GroupSweeps(GroupMembers members, LeafSweep sweep, GroupSweepsParts parts, ILogger<GroupSweeps> logger) : BackgroundLoop
 {
+    private readonly Queue<TableSweep> _waiting = [];
+
     protected override async Task RunAsync()
     {
         while (true)
         {
-            await Task.Delay(parts.Interval, parts.Time, Stopping);
-            await SweepAllAsync(parts.Metadata.Current);
-        }
-    }
-
-    private async Task SweepAllAsync(ClusterMetadata metadata)
-    {
-        foreach (var keyspace in metadata.Stored.Values.Where(static keyspace => keyspace.IsLeaderBased))
-        {
-            foreach (var group in parts.Maps.For(keyspace.Name)?.Groups ?? [])
+            if (_waiting.Count == 0)
             {
-                foreach (var table in keyspace.Tables.Values)
+                await Task.Delay(parts.Interval, parts.Time, Stopping);
+            }
+
+            var begun = parts.Time.GetTimestamp();
+            BeginRound(parts.Metadata.Current);
+            while (parts.Time.GetElapsedTime(begun) < parts.Interval && _waiting.TryDequeue(out var next))
+            {
+                if (await TakeTurnAsync(next))
                 {
-                    if (members.Find(group.Id)?.State.SweepPermits is { } ground && ground.TryGetPermit() is { } permit)
-                    {
-                        await TrySweepAsync(table, group, new AppliedRule(ground, permit, HorizonOf(table)));
-                    }
+                    _waiting.Enqueue(next);
                 }
             }
         }
     }
+
+    /// <summary>Queues a sweep of each table in each group, unless that of an earlier round is unfinished.</summary>
+    private void BeginRound(ClusterMetadata metadata)
+    {
+        var unfinished = _waiting.Select(static waiting => (waiting.Table.StorageId, waiting.Group.Id)).ToHashSet();
+        foreach (var keyspace in metadata.Stored.Values.Where(static keyspace => keyspace.IsLeaderBased))
+        {
+            foreach (var group in parts.Maps.For(keyspace.Name)?.Groups.Where(group => members.Find(group.Id) is not null) ?? [])
+            {
+                foreach (var table in keyspace.Tables.Values.Where(table => !unfinished.Contains((table.StorageId, group.Id))))
+                {
+                    _waiting.Enqueue(new TableSweep(table, group));
+                }
+            }
+        }
+    }
+
+    private AppliedRule? RuleOf(TableSweep turn) =>
+        members.Find(turn.Group.Id)?.State.SweepPermits is { } permits && permits.TryGetPermit() is { } permit
+            ? new AppliedRule(permits, permit, HorizonOf(turn.Table))
+            : null;
 
     /// <summary>The table's horizon by the confirmed time. Cells that expired before it are removed; tombstones also need the sweep permit.</summary>
     private CreationTime HorizonOf(TableSchema table)
@@ -48,20 +66,46 @@ public sealed class GroupSweeps(GroupMembers members, LeafSweep sweep, GroupSwee
         return table.SweepsEarly ? rules.Early.CutOf(now) : rules.FloorOf(now);
     }
 
-    private async Task TrySweepAsync(TableSchema table, ReplicaGroup group, AppliedRule rule)
+    /// <summary>Sweeps ranges until one needs a second pass. Returns whether the sweep needs another turn.</summary>
+    private async Task<bool> TakeTurnAsync(TableSweep turn)
     {
+        if ((turn.Rule ??= RuleOf(turn)) is not { Limit.Horizon: var horizon } rule)
+        {
+            return false;
+        }
+
         try
         {
-            foreach (var span in group.Ranges)
+            while (turn.Left.TryPop(out var range))
             {
-                await sweep.SweepAsync(rule, KeyRange.OfTokens(table.StorageId, span.Start, span.End), Stopping);
+                var end = sweep.EndOfFirstPass(range, horizon);
+                await sweep.SweepAsync(rule, range with { Upper = end ?? range.Upper }, Stopping);
+                if (end is not null)
+                {
+                    // A rule stores its applied index when it begins. That must precede the next table's turn, or the index could fall.
+                    await rule.BeginAsync();
+                    turn.Left.Push(range with { Lower = end });
+                    return true;
+                }
             }
         }
         catch (Exception exception) when (exception is not OperationCanceledException)
         {
             // Whatever the disk error, only this sweep fails. The next one is still tried.
-            ReplicaLog.SweepFailed(logger, table.StorageId, exception);
+            ReplicaLog.SweepFailed(logger, turn.Table.StorageId, exception);
         }
+
+        return false;
+    }
+
+    private sealed record TableSweep(TableSchema Table, ReplicaGroup Group)
+    {
+        /// <summary>Null before the first turn.</summary>
+        public AppliedRule? Rule { get; set; }
+
+        /// <summary>The ranges that are still to be swept, with the next one on top.</summary>
+        public Stack<KeyRange> Left { get; } =
+            new(Group.Ranges.Select(span => KeyRange.OfTokens(Table.StorageId, span.Start, span.End)).Reverse());
     }
 }
 

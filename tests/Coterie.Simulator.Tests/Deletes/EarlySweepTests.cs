@@ -75,6 +75,57 @@ public sealed class EarlySweepTests(ITestOutputHelper output)
         Assert.Equal(0, Stored(script, "s.t"));
     });
 
+    /// <summary>The stale replica is one of the new node's sources, and the move begins before that replica is repaired.</summary>
+    [Fact]
+    public void Overwritten_values_do_not_return_when_ranges_move_and_sweeps_go_on_afterwards() => Script.Run(Options, script =>
+    {
+        const int Rows = 30;
+        Create(script);
+        Insert(0, Rows, "USING TTL 0");
+        var stale = script.Cluster.Nodes[2];
+        stale.Crash(silent: false);
+        Insert(1, Rows, "");
+        Pass(script, TimeSpan.FromHours(28));
+
+        stale.Start();
+        script.Cluster.Join().Machine.Clock.Offset += TimeSpan.FromHours(28);
+        script.Cluster.AwaitServing(TimeSpan.FromMinutes(10));
+        Assert.Equal([0L], script.Longs("SELECT k FROM s.t", All));
+
+        Insert(Rows, 2 * Rows, "");
+        Assert.True(script.Cluster.Leave(script.Cluster.Nodes[0]));
+        Pass(script, TimeSpan.FromHours(28));
+        script.Cluster.AwaitServing(TimeSpan.FromMinutes(10));
+        Pass(script, TimeSpan.FromHours(4));
+        Assert.Equal([0L], script.Longs("SELECT k FROM s.t", All));
+        Assert.Equal(1, Stored(script, "s.t"));
+
+        void Insert(int from, int to, string clause) =>
+            script.Must([.. Enumerable.Range(from, to - from).Select(k => $"INSERT INTO s.t (k, v) VALUES ({k}, 1) {clause}")]);
+    });
+
+    /// <summary>One small table comes before the large one, and one after it, both by name and by age.</summary>
+    [Fact]
+    public void A_large_table_does_not_delay_the_sweeps_of_others_in_its_Raft_group() => Script.Run(Options with { Nodes = 1 }, script =>
+    {
+        const int PerBatch = 200;
+        script.Must("CREATE KEYSPACE g WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 1} AND consistency = 'global'");
+        foreach (var (table, rows) in new[] { ("g.a", 1), ("g.large", 40_000), ("g.z", 1) })
+        {
+            script.Must($"CREATE TABLE {table} (k int, c int, PRIMARY KEY (k, c)) WITH default_time_to_live = 86400");
+            var inserts = Enumerable.Range(0, rows).Select(c => $"INSERT INTO {table} (k, c) VALUES (0, {c});");
+            script.Must([.. inserts.Chunk(PerBatch).Select(static some => $"BEGIN UNLOGGED BATCH {string.Concat(some)} APPLY BATCH")]);
+        }
+
+        script.Wait(120);
+        script.Cluster.Nodes[0].Machine.Clock.Offset += TimeSpan.FromHours(28);
+        Assert.True(script.Cluster.Simulation.RunUntil(() => Stored(script, "g.a") + Stored(script, "g.z") == 0, TimeSpan.FromHours(1)));
+        Assert.NotEqual(0, Stored(script, "g.large"));
+
+        script.Wait(10);
+        Assert.Equal(0, Stored(script, "g.large"));
+    });
+
     /// <summary>The holders of the batch are no replicas of its rows, so exchanges go on while the batch cannot be replayed.</summary>
     [Theory]
     [InlineData(true, false)]
