@@ -20,7 +20,7 @@ namespace Coterie.Repair.Tests;
 internal sealed class TestReplica : IAsyncDisposable
 {
     private readonly MerkleHandler _trees;
-    private readonly MerkleRepairHandler _repairs;
+    private readonly CopiedRowsHandler _repairs;
     private readonly StorageWriter _writer;
     private readonly FakeTimeProvider _time;
     private readonly LiveTables _tables;
@@ -41,7 +41,7 @@ internal sealed class TestReplica : IAsyncDisposable
             Engine, Leaves, Hasher, _tables, time, new ClientsFirst(time, static () => 0), Counters, NullLogger<MerkleHandler>.Instance);
         _horizons = new Horizons(
             default, Engine, _writer, metadata, new ReplicaMaps(metadata, "dc1"), time, new HorizonsOptions { WritesWaitedFor = TimeSpan.FromSeconds(5) });
-        _repairs = new MerkleRepairHandler(_writer, _tables, _horizons.Index, Counters, NullLogger<MerkleRepairHandler>.Instance);
+        _repairs = new CopiedRowsHandler(_writer, _tables, _horizons.Index, Counters, NullLogger<CopiedRowsHandler>.Instance);
     }
 
     public MemoryEngine Engine { get; }

@@ -38,7 +38,7 @@ internal sealed class AntiEntropy : IAsyncDisposable
         var exchanges = new ExchangeHandler(horizons, Sweeps, tables, counters, node.CreateLogger<ExchangeHandler>());
         messenger.Register(exchanges, Verb.TreeBegin, Verb.TreeBarrier, Verb.TreeEnd);
         var allClients = new ClientsFirst(node.Time, () => node.Counters.Replica.Served + node.Counters.Replica.ConsensusBatches.Value);
-        var repairs = new MerkleRepairHandler(node.Writer, tables, horizons.Index, counters, node.CreateLogger<MerkleRepairHandler>())
+        var repairs = new CopiedRowsHandler(node.Writer, tables, horizons.Index, counters, node.CreateLogger<CopiedRowsHandler>())
         {
             WantedBytes = () => allClients.IsIdle() ? node.Engine.IngestedBytes : 0,
         };

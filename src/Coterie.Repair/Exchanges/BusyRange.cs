@@ -1,5 +1,6 @@
 using Coterie.Model.Keys;
 using Coterie.Model.Messages;
+using Coterie.Model.Rows;
 
 namespace Coterie.Repair.Exchanges;
 
@@ -15,7 +16,7 @@ internal readonly record struct BusyRange(long Count, int Rechecks, TimeSpan At)
     public const int PartsPerStep = Limits.TreeRangesMax * 3 / 4;
 
     private const int RechecksMax = 3;
-    private const int LeafEntries = 256;
+    private const int LeafEntries = 1 << EntryHash.LeafBitsMin;
 
     /// <summary>Fewer rows are cheaper to read than to wait for.</summary>
     private const int EntriesMin = 64;

@@ -1,3 +1,5 @@
+using Coterie.Model.Rows;
+
 namespace Coterie.Storage.Merkle;
 
 /// <summary>
@@ -13,7 +15,7 @@ internal readonly record struct LeafHeat(float Level, int Period)
     private const int EntriesPerWrite = 4;
 
     /// <summary>Smaller leaves count as this large, so that a few writes never make a leaf hot.</summary>
-    private const int EntriesMin = 256;
+    private const int EntriesMin = 1 << EntryHash.LeafBitsMin;
 
     /// <summary>Fewer writes to a table in one period are never a burst.</summary>
     private const int BurstMin = 4_096;

@@ -77,7 +77,7 @@ public sealed class QueuedWritesTests
     public async Task Rows_of_an_exchange_are_refused_by_a_sweep_that_began_meanwhile(bool sweeps, ReplyStatus expected, int rows)
     {
         await RaiseHorizonAsync();
-        var handler = new MerkleRepairHandler(_replica, new LiveTables(_replica), _replica.Horizons.Index, _counters, NullLogger<MerkleRepairHandler>.Instance);
+        var handler = new CopiedRowsHandler(_replica, new LiveTables(_replica), _replica.Horizons.Index, _counters, NullLogger<CopiedRowsHandler>.Instance);
         _replica.Hold = true;
         handler.Handle(new Request(Second, Verb.TreeRepair, Repair(Before), long.MaxValue, new ReplyTo(_replica, 99)));
         _replica.Hold = false;
@@ -96,8 +96,8 @@ public sealed class QueuedWritesTests
     [Fact]
     public void Rows_of_an_exchange_are_refused_by_a_reset_of_floors_meanwhile()
     {
-        var handler = new MerkleRepairHandler(
-            _replica, new LiveTables(_replica), _replica.Horizons.Index, _counters, NullLogger<MerkleRepairHandler>.Instance);
+        var handler = new CopiedRowsHandler(
+            _replica, new LiveTables(_replica), _replica.Horizons.Index, _counters, NullLogger<CopiedRowsHandler>.Instance);
         _replica.Hold = true;
         handler.Handle(new Request(Second, Verb.TreeRepair, Repair(Before), long.MaxValue, new ReplyTo(_replica, 99)));
         _replica.ResetFloors(Now);
@@ -115,8 +115,8 @@ public sealed class QueuedWritesTests
     [InlineData("drop")]
     public async Task Restored_rows_are_refused_like_a_mutation_by_a_change_meanwhile(string change)
     {
-        var handler = new MerkleRepairHandler(
-            _replica, new LiveTables(_replica), _replica.Horizons.Index, _counters, NullLogger<MerkleRepairHandler>.Instance);
+        var handler = new CopiedRowsHandler(
+            _replica, new LiveTables(_replica), _replica.Horizons.Index, _counters, NullLogger<CopiedRowsHandler>.Instance);
         var repair = Repair(Rules.FloorOf(Now));
         byte[] withoutIncarnation = [.. repair[..8], .. repair[16..]];
         _replica.Hold = true;
@@ -143,8 +143,8 @@ public sealed class QueuedWritesTests
     [Fact]
     public async Task An_incomplete_replica_takes_a_copy_from_one_peer_at_a_time()
     {
-        var handler = new MerkleRepairHandler(
-            _replica, new LiveTables(_replica), _replica.Horizons.Index, _counters, NullLogger<MerkleRepairHandler>.Instance);
+        var handler = new CopiedRowsHandler(
+            _replica, new LiveTables(_replica), _replica.Horizons.Index, _counters, NullLogger<CopiedRowsHandler>.Instance);
         var requests = 0UL;
         Assert.Equal((true, true), (Takes(Second), Takes(Third)));
 
@@ -168,8 +168,8 @@ public sealed class QueuedWritesTests
     public void Only_a_table_without_indexes_gets_large_pages(bool hasIndexes, int expected)
     {
         var tables = new IndexFixture(hasIndexes: hasIndexes).Tables;
-        var handler = new MerkleRepairHandler(
-            _replica, tables, _replica.Horizons.Index, _counters, NullLogger<MerkleRepairHandler>.Instance)
+        var handler = new CopiedRowsHandler(
+            _replica, tables, _replica.Horizons.Index, _counters, NullLogger<CopiedRowsHandler>.Instance)
         {
             WantedBytes = static () => RowsStored.WantedBytesMax,
         };

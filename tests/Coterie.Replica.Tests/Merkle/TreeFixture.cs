@@ -34,7 +34,7 @@ internal sealed class TreeFixture : IMetadataView, IAsyncDisposable
     private readonly MerkleLeavesOptions _options;
     private readonly Horizons _horizons;
     private readonly MerkleHandler _trees;
-    private readonly MerkleRepairHandler _repairs;
+    private readonly CopiedRowsHandler _repairs;
 
     public TreeFixture(MemoryDisk? disk = null, MerkleLeavesOptions? options = null, long rehashedMax = 100_000)
     {
@@ -54,7 +54,7 @@ internal sealed class TreeFixture : IMetadataView, IAsyncDisposable
             RehashedMax = rehashedMax,
         };
         _horizons = new Horizons(default, Engine, _writer, this, new ReplicaMaps(this, "dc1"), Time, new HorizonsOptions());
-        _repairs = new MerkleRepairHandler(_writer, _tables, _horizons.Index, Counters, NullLogger<MerkleRepairHandler>.Instance);
+        _repairs = new CopiedRowsHandler(_writer, _tables, _horizons.Index, Counters, NullLogger<CopiedRowsHandler>.Instance);
     }
 
     public event Action<ClusterMetadata, ClusterMetadata>? Changed

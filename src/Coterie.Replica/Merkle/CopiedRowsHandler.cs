@@ -17,8 +17,8 @@ namespace Coterie.Replica.Merkle;
 /// Stores rows that this replica is missing, from another replica or from a backup. A request is fully validated, stored as one write,
 /// and answered when it is durable.
 /// </summary>
-public sealed class MerkleRepairHandler(
-    IStorageWriter writer, LiveTables tables, HorizonIndex horizons, MerkleCounters counters, ILogger<MerkleRepairHandler> logger) : IRequestHandler
+public sealed class CopiedRowsHandler(
+    IStorageWriter writer, LiveTables tables, HorizonIndex horizons, MerkleCounters counters, ILogger<CopiedRowsHandler> logger) : IRequestHandler
 {
     private readonly MerkleCounters _counters = counters;
     private readonly CopyLeases _leases = new(horizons);
@@ -28,7 +28,7 @@ public sealed class MerkleRepairHandler(
 
     public void Handle(in Request request)
     {
-        TreeRepairWrite write;
+        CopiedRowsWrite write;
         try
         {
             var reader = new ByteReader(request.Body);
@@ -59,7 +59,7 @@ public sealed class MerkleRepairHandler(
     }
 
     /// <exception cref="MalformedDataException">An entry is invalid.</exception>
-    private TreeRepairWrite Validated(in Request request, StorageId table, RowSource source, ref ByteReader reader)
+    private CopiedRowsWrite Validated(in Request request, StorageId table, RowSource source, ref ByteReader reader)
     {
         var partitionKey = new PooledBuffer();
         var entries = reader.Position;
@@ -83,7 +83,7 @@ public sealed class MerkleRepairHandler(
         partitionKey.Release();
         var body = new PooledBuffer();
         body.Write(request.Body[entries..]);
-        return new TreeRepairWrite(this, table, source, body, count, oldest, request.Reply);
+        return new CopiedRowsWrite(this, table, source, body, count, oldest, request.Reply);
     }
 
     /// <summary>Whether the source is out of date for any entry. A backup's rows are refused whenever a mutation would be.</summary>
@@ -124,8 +124,8 @@ public sealed class MerkleRepairHandler(
     /// <param name="Created">When the request was made.</param>
     private sealed record FromBackup(CreationTime Created, Epoch Epoch) : RowSource(Epoch);
 
-    private sealed class TreeRepairWrite(
-        MerkleRepairHandler owner, StorageId table, RowSource source, PooledBuffer entries, int count, long oldest, ReplyTo reply)
+    private sealed class CopiedRowsWrite(
+        CopiedRowsHandler owner, StorageId table, RowSource source, PooledBuffer entries, int count, long oldest, ReplyTo reply)
         : IPendingWrite
     {
         private bool _isRefused;
