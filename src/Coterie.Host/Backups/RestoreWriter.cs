@@ -75,7 +75,7 @@ internal sealed class RestoreWriter(CoterieNode node, KeyspaceSchema keyspace, T
             var epoch = node.Metadata.Epoch;
             var map = Map;
             var page = new RestorePage(map.LookupForWrite(rows.Token), epoch, _wantedBytes);
-            for (; rows is not null && !page.IsFull && map.LookupForWrite(rows.Token) == page.Replicas; rows = next())
+            for (; rows is not null && !page.IsFull && map.LookupForWrite(rows.Token).HasSameQuorums(page.Replicas); rows = next())
             {
                 page.Add(rows);
             }
