@@ -18,12 +18,9 @@ public sealed class LeafSweep(Sweeper sweeper, MerkleLeaves leaves, MerkleCounte
 
     internal SweepRule RuleOf(StorageId table, ReplicaGroup group) => sweeper.RuleOf(table, group);
 
-    /// <summary>The key at which one pass over the range ends; null if that pass reads all that is old enough.</summary>
-    internal byte[]? EndOfFirstPass(KeyRange range, CreationTime horizon)
-    {
-        var views = leaves.Survey.Unswept(range.Lower, range.Upper, horizon.Milliseconds, LeavesPerPass + 1);
-        return views.Count > LeavesPerPass ? views[^2].End : null;
-    }
+    /// <summary>The first leaves of the range that may hold something older than the horizon.</summary>
+    internal List<LeafView> Unswept(KeyRange range, CreationTime horizon, int max) =>
+        leaves.Survey.Unswept(range.Lower, range.Upper, horizon.Milliseconds, max);
 
     /// <summary>Sweeps the range as far as the rule allows. Returns false if work remains and must be retried later.</summary>
     public async Task<bool> SweepAsync(SweepRule rule, KeyRange range, CancellationToken cancellationToken)
@@ -36,7 +33,7 @@ public sealed class LeafSweep(Sweeper sweeper, MerkleLeaves leaves, MerkleCounte
             while (next is not null && rule.Limit is { } known)
             {
                 cancellationToken.ThrowIfCancellationRequested();
-                var views = leaves.Survey.Unswept(next, range.Upper, known.Horizon.Milliseconds, LeavesPerPass);
+                var views = Unswept(range with { Lower = next }, known.Horizon, LeavesPerPass);
                 if (views.Count == 0)
                 {
                     break;

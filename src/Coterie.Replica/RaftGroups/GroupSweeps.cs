@@ -11,9 +11,12 @@ using Microsoft.Extensions.Logging;
 
 namespace Coterie.Replica.RaftGroups;
 
-/// <summary>Periodically sweeps the tombstones of this node's Raft groups. Tables take turns, so a large one delays no others.</summary>
+/// <summary>Periodically sweeps the tombstones of this node's Raft groups. Tables take turns of a few leaves each.</summary>
+/// <remarks>A partition that has a partition or range deletion is swept within one turn, whatever its size.</remarks>
 public sealed class GroupSweeps(GroupMembers members, LeafSweep sweep, GroupSweepsParts parts, ILogger<GroupSweeps> logger) : BackgroundLoop
 {
+    private const int LeavesPerTurn = 64;
+
     private readonly Queue<TableSweep> _waiting = [];
 
     protected override async Task RunAsync()
@@ -47,7 +50,7 @@ public sealed class GroupSweeps(GroupMembers members, LeafSweep sweep, GroupSwee
             {
                 foreach (var table in keyspace.Tables.Values.Where(table => !unfinished.Contains((table.StorageId, group.Id))))
                 {
-                    _waiting.Enqueue(new TableSweep(table, group));
+                    _waiting.Enqueue(new TableSweep(table, group, metadata));
                 }
             }
         }
@@ -55,7 +58,7 @@ public sealed class GroupSweeps(GroupMembers members, LeafSweep sweep, GroupSwee
 
     private AppliedRule? RuleOf(TableSweep turn) =>
         members.Find(turn.Group.Id)?.State.SweepPermits is { } permits && permits.TryGetPermit() is { } permit
-            ? new AppliedRule(permits, permit, HorizonOf(turn.Table))
+            ? new AppliedRule(permits, permit, HorizonOf(turn.Table), () => ReferenceEquals(parts.Metadata.Current.Ring, turn.Basis.Ring))
             : null;
 
     /// <summary>The table's horizon by the confirmed time. Cells that expired before it are removed; tombstones also need the sweep permit.</summary>
@@ -66,7 +69,7 @@ public sealed class GroupSweeps(GroupMembers members, LeafSweep sweep, GroupSwee
         return table.SweepsEarly ? rules.Early.CutOf(now) : rules.FloorOf(now);
     }
 
-    /// <summary>Sweeps ranges until one needs a second pass. Returns whether the sweep needs another turn.</summary>
+    /// <summary>Sweeps the next leaves. Returns whether the sweep needs another turn.</summary>
     private async Task<bool> TakeTurnAsync(TableSweep turn)
     {
         if ((turn.Rule ??= RuleOf(turn)) is not { Limit.Horizon: var horizon } rule)
@@ -76,15 +79,22 @@ public sealed class GroupSweeps(GroupMembers members, LeafSweep sweep, GroupSwee
 
         try
         {
+            var leavesLeft = LeavesPerTurn;
             while (turn.Left.TryPop(out var range))
             {
-                var end = sweep.EndOfFirstPass(range, horizon);
+                var leaves = sweep.Unswept(range, horizon, leavesLeft + 1);
+                var end = leaves.Count > leavesLeft ? leaves[^2].End : null;
+                leavesLeft -= leaves.Count;
                 await sweep.SweepAsync(rule, range with { Upper = end ?? range.Upper }, Stopping);
                 if (end is not null)
                 {
+                    turn.Left.Push(range with { Lower = end });
+                }
+
+                if (leavesLeft <= 0)
+                {
                     // A rule stores its applied index when it begins. That must precede the next table's turn, or the index could fall.
                     await rule.BeginAsync();
-                    turn.Left.Push(range with { Lower = end });
                     return true;
                 }
             }
@@ -98,7 +108,8 @@ public sealed class GroupSweeps(GroupMembers members, LeafSweep sweep, GroupSwee
         return false;
     }
 
-    private sealed record TableSweep(TableSchema Table, ReplicaGroup Group)
+    /// <param name="Basis">The metadata from which the table and the group's ranges were taken.</param>
+    private sealed record TableSweep(TableSchema Table, ReplicaGroup Group, ClusterMetadata Basis)
     {
         /// <summary>Null before the first turn.</summary>
         public AppliedRule? Rule { get; set; }

@@ -102,6 +102,22 @@ public sealed class SweepPermitTests
         Assert.Null(Alone.Member.State.SweepPermits.TryGetPermit());
     }
 
+    [Fact]
+    public void A_change_of_the_ring_ends_a_sweep_although_its_permit_holds()
+    {
+        _group.Elect();
+        Alone.Write(First);
+        _group.Settle();
+        var (permits, isRingUnchanged) = (Alone.Member.State.SweepPermits, true);
+        var rule = new AppliedRule(permits, permits.TryGetPermit()!.Value, new(1), () => isRingUnchanged);
+        Assert.NotNull(rule.Limit);
+
+        isRingUnchanged = false;
+        Assert.False(rule.Holds);
+        Assert.Null(rule.Limit);
+        Assert.True(rule.BeginAsync().IsCompletedSuccessfully, "The rule waits to store an index of a group that it may have left.");
+    }
+
     /// <summary>Applying the entry failed on a full disk while the member's rows were being removed for a snapshot. The fetched rows already include the entry,
     /// so applying it again could undo a later deletion whose tombstone the source has swept.</summary>
     [Fact]

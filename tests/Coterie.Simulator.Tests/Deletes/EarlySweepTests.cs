@@ -113,7 +113,7 @@ public sealed class EarlySweepTests(ITestOutputHelper output)
         foreach (var (table, rows) in new[] { ("g.a", 1), ("g.large", 40_000), ("g.z", 1) })
         {
             script.Must($"CREATE TABLE {table} (k int, c int, PRIMARY KEY (k, c)) WITH default_time_to_live = 86400");
-            var inserts = Enumerable.Range(0, rows).Select(c => $"INSERT INTO {table} (k, c) VALUES (0, {c});");
+            var inserts = Enumerable.Range(0, rows).Select(c => $"INSERT INTO {table} (k, c) VALUES ({c / PerBatch}, {c});");
             script.Must([.. inserts.Chunk(PerBatch).Select(static some => $"BEGIN UNLOGGED BATCH {string.Concat(some)} APPLY BATCH")]);
         }
 
