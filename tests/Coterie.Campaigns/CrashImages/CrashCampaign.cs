@@ -46,7 +46,7 @@ internal sealed class CrashCampaign(CampaignOptions options, TextWriter output, 
             async (number, _) => await OneAsync(root, number, Math.Min(ImagesPerStore, options.CrashImages - (number * ImagesPerStore))));
         var summary = new CrashSummary(
             _results.Count,
-            originals,
+            2 * originals,
             _acknowledged,
             Math.Round(Stopwatch.GetElapsedTime(_begun).TotalSeconds, 1),
             [.. _results.GroupBy(static result => result.Kind).OrderBy(static kind => kind.Key).Select(static kind =>
@@ -80,7 +80,8 @@ internal sealed class CrashCampaign(CampaignOptions options, TextWriter output, 
         var seed = unchecked((int)options.FirstSeed) + number;
         var random = new Random(seed);
         var directory = Path.Combine(root, string.Create(CultureInfo.InvariantCulture, $"original-{number}"));
-        var original = await KilledStore.MakeAsync(directory, seed, isSealed: seed % 2 == 0, random);
+        var original = await KilledStore.MakeAsync(directory, seed, seed % 2 == 0 ? KillMoment.AfterSeal : KillMoment.InBatch, random);
+        var ingesting = await KilledStore.MakeAsync(Path.Combine(directory, "ingesting"), seed, KillMoment.InIngestion, random);
         lock (_gate)
         {
             _acknowledged += original.Acknowledged.Count;
@@ -93,14 +94,15 @@ internal sealed class CrashCampaign(CampaignOptions options, TextWriter output, 
 
             // Each image has its own generator, because how many numbers it draws depends on the files.
             var own = new Random(random.Next());
-            var result = await new CrashImage(original, where, scrub ?? Scrub).CheckAsync(KindOf(original, image, own), own);
+            var source = image == 1 ? ingesting : original;
+            var result = await new CrashImage(source, where, scrub ?? Scrub).CheckAsync(KindOf(original, image, own), own);
             lock (_gate)
             {
                 _results.Add(result);
                 if (result.Wrong is { } wrong)
                 {
                     _failures.Add(
-                        $"seed {seed}, image {image}, {result.Kind}, {result.Change}: {wrong} (kept in {where}, made from {directory})");
+                        $"seed {seed}, image {image}, {result.Kind}, {result.Change}: {wrong} (kept in {where}, made from {source.Directory})");
                 }
             }
 
@@ -121,7 +123,7 @@ internal sealed class CrashCampaign(CampaignOptions options, TextWriter output, 
 
     private static void Scrub(RocksEngine engine) => engine.Scrub(ScrubBytesPerSecond, CancellationToken.None);
 
-    private static ImageKind KindOf(KilledStore original, int image, Random random) => image == 0 ? ImageKind.Killed
+    private static ImageKind KindOf(KilledStore original, int image, Random random) => image <= 1 ? ImageKind.Killed
         : original.IsSealed ? ImageKind.Flipped
         : random.Next(3) == 0 ? ImageKind.Torn
         : ImageKind.CutOff;

@@ -112,7 +112,7 @@ internal sealed partial class CrashImage(KilledStore original, string directory,
         var last = inLog.Count == 0 ? null : inLog[random.Next(inLog.Count)];
         var acknowledged = last?.Number ?? original.Acknowledged[^1].Number;
         using var log = File.Open(newest, FileMode.Open);
-        var synced = original.PageBefore > acknowledged ? log.Length : Math.Min(last?.LogBytes ?? 0, log.Length);
+        var synced = Math.Min(last?.LogBytes ?? 0, log.Length);
         var (end, lost) = (random.NextInt64(synced, log.Length + 1), log.Length);
         log.SetLength(end);
         if (tear)

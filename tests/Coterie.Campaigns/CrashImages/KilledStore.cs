@@ -3,6 +3,14 @@ using System.Globalization;
 
 namespace Coterie.Campaigns.CrashImages;
 
+/// <summary>When a writer is killed, after its last acknowledged batch.</summary>
+internal enum KillMoment : byte
+{
+    InBatch,
+    InIngestion,
+    AfterSeal,
+}
+
 /// <summary>The files and printed acknowledgements of a killed writer. Many crash images are made from each.</summary>
 internal sealed class KilledStore(string directory, int seed, int pageBefore, IReadOnlyList<Acknowledgement> acknowledged, bool isSealed)
 {
@@ -27,13 +35,13 @@ internal sealed class KilledStore(string directory, int seed, int pageBefore, IR
     /// <summary>True if the writer had finished and sealed its last batch; false if it was killed while writing.</summary>
     public bool IsSealed { get; } = isSealed;
 
-    /// <summary>Starts a writer, and kills it (SIGKILL) after a seeded number of batches: during one more, or after the seal.</summary>
+    /// <summary>Starts a writer, and kills it (SIGKILL) after a seeded number of batches.</summary>
     /// <exception cref="InvalidOperationException">The writer exited by itself or did not report the seal.</exception>
-    public static async Task<KilledStore> MakeAsync(string directory, int seed, bool isSealed, Random random)
+    public static async Task<KilledStore> MakeAsync(string directory, int seed, KillMoment moment, Random random)
     {
         System.IO.Directory.CreateDirectory(directory);
-        var batches = random.Next(BatchesMin, BatchesMax);
-        var isKilledInPage = !isSealed && seed % 4 == 3;
+        var (isSealed, isKilledInPage) = (moment == KillMoment.AfterSeal, moment == KillMoment.InIngestion);
+        var batches = isKilledInPage ? BatchesMin : random.Next(BatchesMin, BatchesMax);
         var pageBefore = isKilledInPage ? batches : random.Next(batches);
         var start = new ProcessStartInfo("dotnet") { RedirectStandardOutput = true, RedirectStandardError = true };
         string[] arguments =
