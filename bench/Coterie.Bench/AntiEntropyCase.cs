@@ -17,6 +17,9 @@ internal static class AntiEntropyCase
     private const int RowsPerWriteAim = 4;
     private const int BytesSentAim = 8_000;
 
+    /// <summary>One leaf for each write of three seconds. Writes hit large leaves more often, so such a leaf has 512 rows.</summary>
+    private const int RowsAfterCrashAim = 3 * Rate * 512;
+
     private static readonly TimeSpan ComparisonAim = TimeSpan.FromMinutes(2);
 
     /// <summary>A little more than the interval of background comparisons.</summary>
@@ -39,7 +42,7 @@ internal static class AntiEntropyCase
         {
             isMet &= await WithheldAsync(cluster, rows);
             isMet &= await JustLoadedAsync(cluster);
-            await CrashAsync(cluster, rows);
+            isMet &= await CrashAsync(cluster, rows);
         }
 
         return isMet ? 0 : 1;
@@ -97,14 +100,16 @@ internal static class AntiEntropyCase
         return bytes < BytesSentAim;
     }
 
-    private static async Task CrashAsync(BenchCluster cluster, int rows)
+    private static async Task<bool> CrashAsync(BenchCluster cluster, int rows)
     {
         await cluster.SettleAsync();
         await WriteAsync(await cluster.LoadOfAsync(LargeTable.Name, rows) with { Rate = Rate });
         await cluster.KillAsync(2);
         await cluster.StartNodeAsync(2, OnRequestOnly);
         await cluster.SettleAsync();
-        Say($"after kill -9 under {Rate} writes a second: {await cluster.MetricAsync(RowsRead, node: 2)} rows read");
+        var read = await cluster.MetricAsync(RowsRead, node: 2);
+        Say($"after kill -9 under {Rate} writes a second: {read} rows read (aim: {RowsAfterCrashAim})");
+        return read <= RowsAfterCrashAim;
     }
 
     /// <returns>The number of writes.</returns>
