@@ -126,10 +126,16 @@ public sealed class MemoryDisk
 
     internal long Bytes => _state.Areas.Sum(MemoryMap.Bytes);
 
-    internal long Append(StorageBatch batch, RowMergeFunction merge)
+    /// <returns>The batch's id; null if a crash on another thread has ended the engine's generation.</returns>
+    internal long? Append(StorageBatch batch, RowMergeFunction merge, int generation)
     {
         using (_lock.Enter())
         {
+            if (generation != Generation)
+            {
+                return null;
+            }
+
             var id = _nextBatch++;
             _unsynced.Add(new UnsyncedBatch(id, batch.Copy(), merge));
             return id;

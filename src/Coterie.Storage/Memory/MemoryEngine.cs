@@ -52,15 +52,21 @@ public sealed class MemoryEngine : IStorageEngine
             throw new StorageFullException("No space left on the simulated disk.");
         }
 
-        var id = _disk.Append(batch, _merge);
-        if (!batch.IsSynced)
+        if (_disk.Append(batch, _merge, _generation) is { } id)
         {
-            _disk.ShowThrough(id);
-            return;
+            if (batch.IsSynced)
+            {
+                await SyncAsync();
+                _disk.SyncThrough(id);
+            }
+            else
+            {
+                _disk.ShowThrough(id);
+            }
         }
 
-        await SyncAsync();
-        _disk.SyncThrough(id);
+        // A crash on another thread may have lost the batch.
+        await ContinueUnlessCutOffAsync();
     }
 
     public async ValueTask RaiseFormatAsync(FormatLevel level)
