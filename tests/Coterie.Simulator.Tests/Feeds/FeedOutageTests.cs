@@ -86,6 +86,7 @@ public sealed class FeedOutageTests
     });
 
     /// <summary>A replica that was away for the first records gets the later ones first, since there are no hints.</summary>
+    /// <remarks>It misses several rows of the log, because a read of the newest one may repair that.</remarks>
     [Fact]
     public void A_stale_replica_shows_no_record_behind_a_gap() =>
         Script.Run(new() { Configure = static options => options with { Hints = options.Hints with { Window = TimeSpan.Zero } } }, static script =>
@@ -94,15 +95,19 @@ public sealed class FeedOutageTests
             script.Must(Keyspace, $"{Table} {Feed}");
             script.CutOff(stale);
             script.Wait(10);
-            script.Must(Insert(1, Quorum));
-            script.Wait(1);
+            for (var key = 1; key <= 5; key++)
+            {
+                script.Must(Insert(key, Quorum));
+                script.Wait(0.2);
+            }
+
             script.Cluster.Simulation.Network.HealAll();
-            script.Must(Insert(2, All));
+            script.Must(Insert(6, All));
             script.Wait(0.5);
             script.CutOff(stale);
             script.Wait(10);
 
-            Assert.Single(script.Must(new CqlRequest($"{Keys} WHERE feed_shard = 0 AND feed_seq > 1", One), node: 2).Rows);
+            Assert.Single(script.Must(new CqlRequest($"{Keys} WHERE feed_shard = 0 AND feed_seq > 5", One), node: 2).Rows);
             Assert.Empty(script.Must(new CqlRequest($"{Keys} WHERE feed_shard = 0 AND feed_seq > 0", One), node: 2).Rows);
         });
 
