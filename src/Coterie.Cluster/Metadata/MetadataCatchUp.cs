@@ -9,6 +9,10 @@ namespace Coterie.Cluster.Metadata;
 internal sealed class MetadataCatchUp(
     MetadataLog log, IMessenger messenger, MetadataIdentity self, TimeProvider time, ILogger logger, CancellationToken stopping)
 {
+    /// <summary>An answer may be a whole snapshot.</summary>
+    private const int PullsAtOnceMax = 4;
+
+    private static readonly TimeSpan HedgeDelay = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan TotalTimeout = TimeSpan.FromSeconds(5);
     private readonly TakeOverCheck _takeOverCheck = new(self, new VoterSurvey(messenger, logger));
@@ -73,29 +77,59 @@ internal sealed class MetadataCatchUp(
         }
     }
 
+    /// <summary>
+    /// Asks one node after another. While a first answer is overdue, it keeps asking the others: they may learn the epoch meanwhile, and
+    /// their requests then wait for this pull.
+    /// </summary>
     private async Task PullFromAnyAsync(NodeId from, Epoch target)
     {
         using var timeout = new CancellationTokenSource(TotalTimeout, time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, stopping);
+        var sources = SourcesOf(from, either.Token);
+        var (first, latest) = (new List<Task>(), new Task[sources.Count]);
+        Array.Fill(latest, Task.CompletedTask);
+        for (var at = 0; log.Current.Epoch < target && !either.IsCancellationRequested; at = (at + 1) % sources.Count)
+        {
+            if (first.Count == sources.Count && first.TrueForAll(static pull => pull.IsCompleted))
+            {
+                break;
+            }
+
+            latest[at] = latest[at].IsCompleted ? sources[at]() : latest[at];
+            if (first.Count == at)
+            {
+                first.Add(latest[at]);
+            }
+
+            var running = Array.FindAll(latest, static pull => !pull.IsCompleted);
+            await EndOfAsync(running.Length < PullsAtOnceMax ? latest[at].WaitAsync(HedgeDelay, time) : Task.WhenAny(running));
+        }
+
+        either.Cancel();
+        await EndOfAsync(Task.WhenAll(latest));
+    }
+
+    /// <summary>Returns a function for each node that pulls from it, beginning with the given node.</summary>
+    private List<Func<Task>> SourcesOf(NodeId from, CancellationToken stop)
+    {
+        var metadata = log.Current;
+        var others = metadata.IsBootstrapped
+            ? metadata.Nodes.Values.Where(node => node.Id != from).Select(static node => node.PeerAddress)
+            : metadata.Voters;
+        return
+        [
+            () => PullAsync((body, token) => messenger.AskAsync(from, Verb.MetadataPull, body, AnswerTimeout, token), Epoch.Zero, stop),
+            .. others.Where(peer => !peer.Equals(self.NameIn(metadata))).Select(Func<Task> (peer) => () => FromAsync(peer, stop)),
+        ];
+    }
+
+    private static async Task EndOfAsync(Task pull)
+    {
         try
         {
-            await PullAsync(
-                (body, token) => messenger.AskAsync(from, Verb.MetadataPull, body, AnswerTimeout, token), Epoch.Zero, either.Token);
-            var metadata = log.Current;
-            foreach (var peer in metadata.IsBootstrapped ? metadata.Nodes.Values.Select(node => node.PeerAddress) : metadata.Voters)
-            {
-                if (log.Current.Epoch >= target)
-                {
-                    return;
-                }
-
-                if (!peer.Equals(self.NameIn(metadata)))
-                {
-                    await FromAsync(peer, either.Token);
-                }
-            }
+            await pull;
         }
-        catch (OperationCanceledException)
+        catch (Exception e) when (e is OperationCanceledException or TimeoutException)
         {
             // The caller detects the failure by checking the epoch.
         }
