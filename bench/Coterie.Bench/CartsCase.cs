@@ -22,8 +22,8 @@ internal static class CartsCase
         await using var db = new CoterieClient($"Contact Points={cluster.Servers[0]};Default Keyspace=k");
         var (ordinary, addWins) = (new CqlName("ordinary"), new CqlName("cart"));
         const string Columns = "(customer text, sku text, line uuid, quantity int, PRIMARY KEY (customer, sku, line))";
-        await db.ExecuteAsync(CqlStatement.FromText($"CREATE TABLE {ordinary} {Columns}"));
-        await db.ExecuteAsync(CqlStatement.FromText($"CREATE TABLE {addWins} {Columns} WITH conflicts = 'add_wins'"));
+        await db.ExecuteAsync($"CREATE TABLE {ordinary} {CqlStatement.FromText(Columns)}");
+        await db.ExecuteAsync($"CREATE TABLE {addWins} {CqlStatement.FromText(Columns)} WITH conflicts = 'add_wins'");
         await RepeatAsync(GoneLines, async i =>
         {
             var line = Guid.NewGuid();

@@ -53,7 +53,8 @@ internal static class EventsCase
         public static async Task<Log> CreateAsync(string name, string address, int copies, int process, string directory, string options)
         {
             var db = new CoterieClient($"Contact Points={address};Default Keyspace=logs;Timeout=120;Connection Timeout=60;Max Attempts=20");
-            await db.ExecuteAsync(CqlStatement.FromText($"CREATE KEYSPACE logs WITH replication = {{'class': 'SimpleStrategy', 'replication_factor': {copies}}}"));
+            var keyspace = $"CREATE KEYSPACE logs WITH replication = {{'class': 'SimpleStrategy', 'replication_factor': {copies}}}";
+            await db.ExecuteAsync(CqlStatement.FromText(keyspace));
             await db.ExecuteAsync($"CREATE TABLE devices (device bigint PRIMARY KEY, v blob)");
             await db.ExecuteAsync(CqlStatement.FromText(
                 "CREATE TABLE events (device bigint, at timeuuid, v blob, PRIMARY KEY (device, at)) "

@@ -13,6 +13,10 @@ public sealed class CqlName(string name)
 {
     private readonly string _quoted = CqlText.QuotedName(name);
 
+    /// <summary>Names a table or a type together with its keyspace. Both are without quotes.</summary>
+    public CqlName(string keyspace, string name)
+        : this(name) => _quoted = $"{CqlText.QuotedName(keyspace)}.{_quoted}";
+
     /// <summary>Returns the name in double quotes.</summary>
     public override string ToString() => _quoted;
 }
@@ -20,15 +24,16 @@ public sealed class CqlName(string name)
 /// <summary>
 /// A statement with its values, or a batch of them. Write it as an interpolated string: <c>$"SELECT * FROM cart WHERE id = {id}"</c>. Each
 /// value becomes a bind marker, and is never pasted into the text. A plain string does not convert to this type, for that reason.
+/// A statement inside another one is inserted with its values still bound, so statements can be built from parts.
 /// </summary>
 [InterpolatedStringHandler]
 public sealed class CqlStatement
 {
     /// <summary>Pieces of text at the even indexes, and values at the odd ones. A piece is null if it is empty.</summary>
-    private readonly object?[] _parts;
+    private object?[] _parts;
 
-    /// <summary>Whether the first piece is the whole text, with bind markers of its own.</summary>
-    private bool _hasMarkers;
+    /// <summary>The number of leading values whose bind markers are in the first piece.</summary>
+    private int _marked;
 
     /// <summary>Called by the compiler for an interpolated string.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
@@ -36,6 +41,9 @@ public sealed class CqlStatement
 
     /// <summary>A value that leaves its column unchanged, whereas null deletes it.</summary>
     public static object Unset { get; } = new();
+
+    /// <summary>A part of a statement that has no text.</summary>
+    public static CqlStatement Empty => new(0, 0);
 
     internal int ValueCount { get; private set; }
 
@@ -50,14 +58,35 @@ public sealed class CqlStatement
     public static CqlStatement FromText(string text, params ReadOnlySpan<object?> values)
     {
         ArgumentNullException.ThrowIfNull(text);
-        var statement = new CqlStatement(0, values.Length) { _hasMarkers = true };
+        var statement = new CqlStatement(0, values.Length) { _marked = values.Length };
         statement.AppendLiteral(text);
         foreach (var value in values)
         {
-            statement.AppendFormatted(value);
+            statement.Add(value);
         }
 
         return statement;
+    }
+
+    /// <summary>Makes a statement from an interpolated string whose values are pasted into the text, where they can inject CQL.</summary>
+    [Obsolete(
+        "FromText pastes interpolated values into the statement, where they can inject CQL. Pass the interpolated string without FromText, "
+        + "which binds them. Use CqlName for a name, and CqlStatement.If for an optional part.",
+        DiagnosticId = "COTERIE001")]
+    public static CqlStatement FromText(PastedText text, params ReadOnlySpan<object?> values) => FromText(text.ToString(), values);
+
+    /// <summary>Returns a part of a statement if the condition holds, and otherwise <see cref="Empty"/>.</summary>
+    public static CqlStatement If(bool condition, CqlStatement part) => condition ? part : Empty;
+
+    /// <summary>Joins parts of a statement, and leaves out the empty ones: <c>CqlStatement.Join($" AND ", filters)</c>.</summary>
+    public static CqlStatement Join(CqlStatement separator, params CqlStatement[] parts) => Join(separator, parts.AsEnumerable());
+
+    /// <inheritdoc cref="Join(CqlStatement, CqlStatement[])"/>
+    public static CqlStatement Join(CqlStatement separator, IEnumerable<CqlStatement> parts)
+    {
+        var pieces = parts.Where(static part => part.AsPart().TextLength() > 0).SelectMany(part => new[] { separator.AsPart(), part });
+        var all = pieces.Skip(1).ToList();
+        return FromText(string.Concat(all), [.. all.SelectMany(static part => part.Values())]);
     }
 
     /// <summary>Makes a logged batch: if any of its writes is applied, all eventually are. Increments make a counter batch, which is not logged.</summary>
@@ -78,13 +107,17 @@ public sealed class CqlStatement
     [EditorBrowsable(EditorBrowsableState.Never)]
     public void AppendFormatted<[DynamicallyAccessedMembers(TypeShape.Members)] T>(T value)
     {
-        if (value is CqlName name && !_hasMarkers)
+        if (value is CqlName name)
         {
             AppendLiteral(name.ToString());
         }
+        else if (value is CqlStatement part)
+        {
+            Insert(part.AsPart());
+        }
         else
         {
-            _parts[(2 * ValueCount++) + 1] = value;
+            Add(value);
         }
     }
 
@@ -105,7 +138,7 @@ public sealed class CqlStatement
 
     internal int TextLength()
     {
-        var length = _hasMarkers ? 0 : ValueCount;
+        var length = ValueCount - _marked;
         for (var i = 0; i <= ValueCount; i++)
         {
             length += ((string?)_parts[2 * i])?.Length ?? 0;
@@ -121,12 +154,28 @@ public sealed class CqlStatement
             var piece = ((string?)_parts[2 * i]).AsSpan();
             piece.CopyTo(text);
             text = text[piece.Length..];
-            if (i < ValueCount && !_hasMarkers)
+            if (i < ValueCount && i >= _marked)
             {
                 text[0] = '?';
                 text = text[1..];
             }
         }
+    }
+
+    private IEnumerable<object?> Values() => Enumerable.Range(0, ValueCount).Select(Value);
+
+    private CqlStatement AsPart() => Statements is null ? this : throw new ArgumentException("A batch cannot be part of a statement");
+
+    private void Add(object? value) => _parts[(2 * ValueCount++) + 1] = value;
+
+    /// <summary>Moves all text into the first piece, because the part may have bind markers of its own.</summary>
+    private void Insert(CqlStatement part)
+    {
+        var text = ToString() + part.ToString();
+        object?[] values = [.. Values(), .. part.Values()];
+        (_parts, _marked, ValueCount) = (new object?[_parts.Length + (2 * part.ValueCount)], values.Length, 0);
+        AppendLiteral(text);
+        Array.ForEach(values, Add);
     }
 
     private static CqlStatement BatchOf(CqlStatement[] statements, byte kind)

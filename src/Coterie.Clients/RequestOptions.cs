@@ -5,6 +5,8 @@ public sealed class RequestOptions
 {
     internal static RequestOptions Default { get; } = new();
 
+    internal static RequestOptions LocalOne { get; } = new() { Consistency = Clients.Consistency.LocalOne };
+
     /// <summary>The consistency level.</summary>
     public Consistency? Consistency { get; init; }
 

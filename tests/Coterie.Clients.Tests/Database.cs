@@ -27,7 +27,7 @@ public sealed class Database : IAsyncLifetime
     public async Task<CqlName> TableAsync(string definition)
     {
         var name = new CqlName($"t{Interlocked.Increment(ref _tables)}");
-        await Client.ExecuteAsync(CqlStatement.FromText($"CREATE TABLE {name} {definition}"), Cancel);
+        await Client.ExecuteAsync($"CREATE TABLE {name} {CqlStatement.FromText(definition)}", Cancel);
         return name;
     }
 

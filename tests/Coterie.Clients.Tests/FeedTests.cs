@@ -87,7 +87,7 @@ public sealed class FeedTests(Database database) : IAsyncLifetime
         await using var records = feed.FollowAsync(0, 0, _limit.Token).GetAsyncEnumerator();
         await records.MoveNextAsync();
         await Db.ExecuteAsync($"DROP TABLE {table}", Cancel);
-        await Db.ExecuteAsync(CqlStatement.FromText($"CREATE TABLE {table} {Columns} WITH feed = {{'shards': 1}}"), Cancel);
+        await Db.ExecuteAsync($"CREATE TABLE {table} {CqlStatement.FromText(Columns)} WITH feed = {{'shards': 1}}", Cancel);
         await InsertAsync(Db, table, 100, 9);
         await feed.FollowAsync(0, 0, _limit.Token).Take(9).CountAsync();
 
@@ -137,7 +137,7 @@ public sealed class FeedTests(Database database) : IAsyncLifetime
         await using var cluster = await PatientCluster.StartAsync(new CoterieClusterOptions { Nodes = 1, InMemory = true });
         await cluster.ExecuteAsync("CREATE KEYSPACE k WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 1}", Cancel);
         await using var db = new CoterieClient(Patient($"{cluster.ConnectionString};Default Keyspace=k"));
-        await db.ExecuteAsync(CqlStatement.FromText($"CREATE TABLE t {Columns} WITH feed = {{'shards': 1, 'keep_seconds': 3600}}"), Cancel);
+        await db.ExecuteAsync($"CREATE TABLE t {CqlStatement.FromText(Columns)} WITH feed = {{'shards': 1, 'keep_seconds': 3600}}", Cancel);
         var feed = new FeedReader<Row>(db, "t");
         await InsertAsync(db, new CqlName("t"), 0, 1);
         await feed.FollowAsync(0, 0, _limit.Token).FirstAsync();

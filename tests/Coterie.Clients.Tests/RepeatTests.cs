@@ -26,6 +26,9 @@ public sealed class RepeatTests(Database database)
     [InlineData("DELETE FROM {0} WHERE id = ? IF v = 'a'", false, false)]
     [InlineData("TRUNCATE {0}", false, false)]
     [InlineData("ALTER TABLE {0} ADD w int", false, false)]
+    [InlineData("ALTER TABLE {0} ADD IF NOT EXISTS w int", true, true)]
+    [InlineData("CREATE TABLE if not exists {0} (id int PRIMARY KEY)", true, true)]
+    [InlineData("ALTER TABLE {0} DROP IF EXISTS v", false, false)]
     public async Task The_statement_decides(string text, bool onCoterie, bool onCassandra)
     {
         var table = await database.TableAsync(Columns);

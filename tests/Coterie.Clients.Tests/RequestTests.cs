@@ -116,7 +116,7 @@ public sealed class RequestTests(Database database)
         var used = cache.Of($"SELECT {1}");
         for (var i = 0; i < 3 * StatementCache.StatementsMax; i++)
         {
-            cache.Of(CqlStatement.FromText($"SELECT {i}"));
+            cache.Of(CqlStatement.FromText("SELECT " + i));
             Assert.Same(used, cache.Of($"SELECT {i}"));
             Assert.InRange(cache.Count, 2, StatementCache.StatementsMax);
         }
@@ -149,7 +149,9 @@ public sealed class RequestTests(Database database)
         using var tracing = new ActivityListener
         {
             ShouldListenTo = static source => source.Name == CoterieClient.TelemetryName,
-            Sample = static (ref _) => ActivitySamplingResult.AllDataAndRecorded,
+            Sample = (ref start) => start.Tags!.Contains(new("db.collection.name", name))
+                ? ActivitySamplingResult.AllDataAndRecorded
+                : ActivitySamplingResult.None,
             ActivityStopped = spans.Enqueue,
         };
         using var metrics = new MeterListener { InstrumentPublished = static (one, listener) => listener.EnableMeasurementEvents(one) };

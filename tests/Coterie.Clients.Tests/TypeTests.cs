@@ -144,7 +144,7 @@ public sealed class TypeTests(Database database)
     private async Task BothWaysAsync<T>(string type, string literal, T value)
     {
         var table = await database.TableAsync($"(id int PRIMARY KEY, v {type})");
-        await _db.ExecuteAsync(CqlStatement.FromText($"INSERT INTO {table} (id, v) VALUES (1, {literal})"), Cancel);
+        await _db.ExecuteAsync($"INSERT INTO {table} (id, v) VALUES (1, {CqlStatement.FromText(literal)})", Cancel);
         await _db.ExecuteAsync($"INSERT INTO {table} (id, v) VALUES (2, {value})", Cancel);
 
         var read = await _db.QueryFirstOrDefaultAsync<Row<T>>($"SELECT v FROM {table} WHERE id = 1", Cancel);
@@ -156,7 +156,7 @@ public sealed class TypeTests(Database database)
     private async Task UnreadableAsync<T>(string type, string literal)
     {
         var table = await database.TableAsync($"(id int PRIMARY KEY, v {type})");
-        await _db.ExecuteAsync(CqlStatement.FromText($"INSERT INTO {table} (id, v) VALUES (1, {literal})"), Cancel);
+        await _db.ExecuteAsync($"INSERT INTO {table} (id, v) VALUES (1, {CqlStatement.FromText(literal)})", Cancel);
         Assert.Equal("v", (await Assert.ThrowsAsync<ConversionException>(() => _db.QueryFirstOrDefaultAsync<Row<T>>($"SELECT * FROM {table}", Cancel))).Column);
     }
 

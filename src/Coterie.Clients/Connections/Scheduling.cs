@@ -2,7 +2,7 @@ using System.Runtime.CompilerServices;
 
 namespace Coterie.Clients.Connections;
 
-/// <summary>Marks a synchronization context that the client must never leave: the simulator's.</summary>
+/// <summary>Marks a synchronization context that the client must never leave: the simulator's, or a blocking client's.</summary>
 internal interface IExclusiveContext;
 
 /// <summary>
@@ -11,7 +11,7 @@ internal interface IExclusiveContext;
 /// </summary>
 internal static class Scheduling
 {
-    /// <summary>Whether a plain await continues on the thread pool or in the simulator.</summary>
+    /// <summary>Whether a plain await continues on the thread pool or in an exclusive context.</summary>
     public static bool IsOwn => SynchronizationContext.Current is { } context ? context is IExclusiveContext : TaskScheduler.Current == TaskScheduler.Default;
 
     /// <summary>Continues on the thread pool if the caller has a context or scheduler of its own. Otherwise it continues at once.</summary>

@@ -12,11 +12,20 @@ internal sealed class FieldsReader
 {
     private const int TupleItemsMax = 7;
 
+    private static readonly Type[] ValueTypes =
+    [
+        typeof(Guid), typeof(DateTimeOffset), typeof(DateOnly), typeof(TimeOnly), typeof(TimeSpan), typeof(System.Net.IPAddress),
+        typeof(System.Numerics.BigInteger), typeof(ReadOnlyMemory<byte>), typeof(ReadOnlyMemory<float>),
+    ];
+
     private readonly IReadOnlyList<(string Name, WireType Type)> _fields;
     private readonly bool _isRow;
 
     /// <summary>For each field, its reader and its place among the values that make the object. Null if the object has no use for it.</summary>
     private readonly (ValueReader Reader, int Place)?[] _uses;
+
+    /// <summary>The names of the members that fields are read into, for error messages.</summary>
+    private readonly Dictionary<int, string> _members = [];
     private Creator _create = static values => values[0];
     private object?[] _defaults = [];
 
@@ -25,17 +34,23 @@ internal sealed class FieldsReader
 
     private delegate object? Creator(Span<object?> values);
 
-    /// <param name="isPartial">Whether constructor parameters may lack a column, and the first column is <c>[applied]</c>.</param>
+    /// <param name="isPartial">Whether any member may lack a column. A first column <c>[applied]</c> is then ignored.</param>
     /// <exception cref="ConversionException">The columns do not match the type.</exception>
     public static FieldsReader OfRow(IReadOnlyList<CqlColumn> columns, Type target, bool isPartial)
     {
         var reader = new FieldsReader([.. columns.Select(static column => (column.Name, column.Type))], isRow: true);
-        var (first, exact) = (isPartial ? 1 : 0, Nullable.GetUnderlyingType(target) ?? target);
+        var first = isPartial && columns is [{ Name: "[applied]" }, ..] ? 1 : 0;
+        var exact = Nullable.GetUnderlyingType(target) ?? target;
         try
         {
             if (columns.Count == first + 1 && IsValue(columns[first], exact))
             {
                 reader.UseInOrder(first, [target], static values => values[0]);
+            }
+            else if (IsBuiltInValue(exact))
+            {
+                throw new InvalidCastException(
+                    $"{columns.Count - first} columns cannot be read as one {TypeNames.Of(exact)}; use a record or a tuple");
             }
             else
             {
@@ -50,10 +65,10 @@ internal sealed class FieldsReader
         }
     }
 
-    /// <returns>Null if the fields have no names, and the target is not positional.</returns>
+    /// <returns>Null if the target has no fields, or needs names that these fields lack.</returns>
     public static BytesReader? OfValue(IReadOnlyList<(string Name, WireType Type)> fields, Type target, bool byPosition)
     {
-        if (byPosition && !IsTuple(target) && target != typeof(object[]))
+        if (IsBuiltInValue(target) || (byPosition && !IsTuple(target) && target != typeof(object[])))
         {
             return null;
         }
@@ -99,11 +114,21 @@ internal sealed class FieldsReader
     private static bool IsTuple(Type type) => type.IsAssignableTo(typeof(ITuple));
 
     /// <summary>Whether the target stands for the value of the only column, and not for a row that has this column.</summary>
-    private static bool IsValue(CqlColumn column, Type target) => target != typeof(Dictionary<string, object?>) && target != typeof(object[]) && (
-        IsTuple(target) ? column.Type.Id == WireTypeId.Tuple
-        : column.Type.Id == WireTypeId.UserDefined ? TypeShape.Of(target).Find(column.Name) is null
-        : target == typeof(object) || target.IsPrimitive || target.IsAssignableTo(typeof(IEnumerable)) || target == typeof(ReadOnlyMemory<float>)
-            || Scalars.ReaderOf(column.Type.Id, target) is not null);
+    private static bool IsValue(CqlColumn column, Type target) => target switch
+    {
+        _ when IsUntypedRow(target) => false,
+        _ when IsBuiltInValue(target) || Converter.ReaderOf(column.Type, target) is not null => true,
+        _ when IsTuple(target) => column.Type.Id == WireTypeId.Tuple,
+        _ when column.Type.Id == WireTypeId.UserDefined => TypeShape.Of(target).Find(column.Name) is null,
+        _ => target == typeof(object) || target.IsAssignableTo(typeof(IEnumerable)) || Scalars.ReaderOf(column.Type.Id, target) is not null,
+    };
+
+    private static bool IsUntypedRow(Type type) => type == typeof(Dictionary<string, object?>) || type == typeof(object[]);
+
+    /// <summary>Whether the type always stands for one value, so that its members are not columns.</summary>
+    private static bool IsBuiltInValue(Type type) =>
+        Type.GetTypeCode(type) != TypeCode.Object || ValueTypes.Contains(type) || (type.IsArray && !IsUntypedRow(type))
+        || (type.Namespace == typeof(List<>).Namespace && type.IsAssignableTo(typeof(IEnumerable)) && !IsUntypedRow(type));
 
     /// <summary>The element types of a tuple. .NET nests those after the seventh in another tuple.</summary>
     private static Type[] ItemsOf(Type tuple) => tuple.GenericTypeArguments is { Length: > TupleItemsMax } all
@@ -112,14 +137,18 @@ internal sealed class FieldsReader
 
     private static Creator TupleCreator(Type tuple)
     {
-        var constructor = ConstructorInvoker.Create(TypeShape.Of(tuple).Constructor ?? throw Scalars.NoMembers(tuple));
+        var constructor = ConstructorInvoker.Create(TypeShape.Of(tuple).Constructor ?? throw TypeShape.NoMatch(tuple, [], isKept: false));
         var rest = tuple.GenericTypeArguments is { Length: > TupleItemsMax } all ? TupleCreator(all[TupleItemsMax]) : null;
         return rest is null ? constructor.Invoke : values => constructor.Invoke((object?[])[.. values[..TupleItemsMax], rest(values[TupleItemsMax..])]);
     }
 
-    private Exception Misfit(int field, Exception e) => _isRow
-        ? new ConversionException(_fields[field].Name, e.Message, e)
-        : new InvalidCastException(_fields[field].Name == "" ? e.Message : $"Field {_fields[field].Name}: {e.Message}", e);
+    private Exception Misfit(int field, Exception e)
+    {
+        var (name, message) = (_fields[field].Name, _members.TryGetValue(field, out var member) ? $"{e.Message} ({member})" : e.Message);
+        return _isRow
+            ? new ConversionException(name, message, e)
+            : new InvalidCastException(name == "" ? message : $"Field {name}: {message}", e);
+    }
 
     private void Use(int first, Type target, bool isPartial)
     {
@@ -171,18 +200,25 @@ internal sealed class FieldsReader
                 && (member.Name == _fields[i].Name || _fields.All(field => field.Name != member.Name)) && found.Add(member))
             {
                 used.AddRange(member.Parameter is null ? [member] : []);
+                _members[i] = $"{TypeNames.Of(target)}.{member.Name}";
                 UseField(i, member.Type, used.IndexOf(member));
             }
         }
 
         if (target.IsAbstract || (shape.Constructor is null && !target.IsValueType) || found.Count == 0)
         {
-            throw Scalars.NoMembers(target);
+            throw TypeShape.NoMatch(target, _fields.Skip(first), isKept: _isRow);
         }
 
         if (!isPartial && used.Find(member => member.Parameter is { HasDefaultValue: false } && !found.Contains(member)) is { } missing)
         {
-            throw new InvalidCastException($"There is no value for the parameter {missing.Name} of {target.Name}");
+            throw new InvalidCastException($"There is no value for the parameter {missing.Name} of {TypeNames.Of(target)}");
+        }
+
+        var setsRequired = shape.Constructor?.IsDefined(typeof(SetsRequiredMembersAttribute)) == true;
+        if (!isPartial && !setsRequired && shape.All.Find(member => member.IsRequired && !found.Contains(member)) is { } required)
+        {
+            throw new InvalidCastException($"There is no value for the required member {required.Name} of {TypeNames.Of(target)}");
         }
 
         _defaults = [.. used.Select(static member => member.Parameter is { HasDefaultValue: true } parameter ? parameter.DefaultValue : null)];

@@ -12,7 +12,8 @@ internal delegate T ResponseParser<T>(Response response, ResultLayouts layouts);
 /// Remembers how a statement's last result was mapped. The client always asks for a result's column metadata, because protocol v4 does not
 /// say when it has changed (CASSANDRA-10786). If those bytes are the same as last time, they are not parsed again.
 /// </summary>
-internal sealed class ResultLayouts
+/// <param name="isPartial">Whether any member may lack a column.</param>
+internal sealed class ResultLayouts(bool isPartial = false)
 {
     private Layout? _last;
 
@@ -26,7 +27,7 @@ internal sealed class ResultLayouts
         }
 
         var before = reader.Rest;
-        var rows = FieldsReader.OfRow(head.ReadColumns(ref reader), target, isPartial: false);
+        var rows = FieldsReader.OfRow(head.ReadColumns(ref reader), target, isPartial);
         _last = new Layout(target, head with { PagingState = null }, before[..^reader.Remaining].ToArray(), rows);
         return rows;
     }

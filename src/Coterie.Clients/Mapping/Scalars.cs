@@ -30,11 +30,6 @@ internal static class Scalars
 
     public static OverflowException OutOfRange(object type) => new($"The value is out of the range of {type}");
 
-    public static InvalidCastException NoMembers(Type type) => new(
-        $"{type.Name} has no constructor and public member that match. In a trimmed program, call {nameof(CoterieClient.KeepType)}<{type.Name}>()");
-
-    public static string NameOf(WireType type) => type.Dimensions > 0 ? "vector" : type.Custom ?? type.Id.ToString().ToLowerInvariant();
-
     /// <summary>The size in bytes of a type that is stored as one integer, or 0.</summary>
     public static int IntegerSize(WireTypeId id) => id switch
     {

@@ -3,6 +3,7 @@ using System.ComponentModel.DataAnnotations.Schema;
 using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
 using System.Runtime.CompilerServices;
+using Coterie.Protocol;
 
 namespace Coterie.Clients.Mapping;
 
@@ -14,6 +15,8 @@ internal sealed record Member(string Name, Type Type, ParameterInfo? Parameter, 
     /// <summary>False for a computed property.</summary>
     public bool IsStored => Parameter is not null || Info is FieldInfo or PropertyInfo { SetMethod: not null }
         || (Info as PropertyInfo)?.GetMethod?.IsDefined(typeof(CompilerGeneratedAttribute)) == true;
+
+    public bool IsRequired => Info?.IsDefined(typeof(RequiredMemberAttribute)) == true;
 
     public object? ValueIn(object owner) => Info is FieldInfo own ? own.GetValue(owner) : ((PropertyInfo?)Info)?.GetValue(owner);
 
@@ -78,6 +81,21 @@ internal sealed class TypeShape
     [DynamicDependency(Members, typeof(ValueTuple<,,,,,,,>))]
     [UnconditionalSuppressMessage("Trimming", "IL2067", Justification = "The API keeps row types, and KeepType nested ones. A trimmed type gets a ConversionException.")]
     public static TypeShape Of(Type type) => Known.TryGetValue(type, out var known) ? known : Known[type] = new TypeShape(type);
+
+    /// <summary>The error for a type that cannot be created, or that has no member for any of these columns or fields.</summary>
+    /// <param name="isKept">Whether the trimmer is known to have kept the type's members, as it does for rows.</param>
+    public static InvalidCastException NoMatch(Type type, IEnumerable<(string Name, WireType Type)> fields, bool isKept)
+    {
+        var (shape, name) = (Of(type), TypeNames.Of(type));
+        var wanted = string.Join(", ", fields.Select(static field => $"{field.Name} ({TypeNames.Of(field.Type)})"));
+        var members = string.Join(", ", shape.All.Where(static member => member.IsStored).Select(static member => member.Name));
+        var lacksConstructor = type.IsAbstract || (shape.Constructor is null && !type.IsValueType);
+        var mayBeTrimmed = !isKept && !type.IsAbstract && (lacksConstructor || members == "" || !RuntimeFeature.IsDynamicCodeSupported);
+        return new InvalidCastException(
+            $"{name} has no {(lacksConstructor ? "public constructor" : "member")} for {wanted}"
+            + (members == "" ? "" : $"; its members are {members}")
+            + (mayBeTrimmed ? $". In a trimmed program, call {nameof(CoterieClient.KeepType)}<{name}>()" : ""));
+    }
 
     /// <summary>Returns the member with exactly this name, or else the one that differs only in case and underscores.</summary>
     public Member? Find(string column) =>

@@ -21,14 +21,19 @@ internal sealed class ValueReader
     {
         (_type, _target) = (type, target);
         var exact = target == typeof(object) ? Scalars.NaturalTypeOf(type) : Nullable.GetUnderlyingType(target) ?? target;
-        _read = type switch
-        {
-            { Fields: { } fields } => FieldsReader.OfValue(fields, exact, byPosition: type.Id == WireTypeId.Tuple),
-            { Id: WireTypeId.Map } => MapReader(exact),
-            { First: not null } => SequenceReader(exact),
-            _ => Scalars.ReaderOf(type.Id, exact),
-        } ?? throw new InvalidCastException($"A value of type {Scalars.NameOf(type)} cannot be read as {exact.Name}");
+        _read = (target == typeof(object) ? null : Converter.ReaderOf(type, exact)) ?? BuiltIn(type, exact)
+            ?? throw new InvalidCastException($"A value of type {TypeNames.Of(type)} cannot be read as {TypeNames.Of(exact)}");
     }
+
+    /// <summary>The reader that needs no converter for the target itself; null if there is none.</summary>
+    /// <exception cref="InvalidCastException">The elements or fields do not match.</exception>
+    public static BytesReader? BuiltIn(WireType type, Type target) => type switch
+    {
+        { Fields: { } fields } => FieldsReader.OfValue(fields, target, byPosition: type.Id == WireTypeId.Tuple),
+        { Id: WireTypeId.Map } => MapReader(type, target),
+        { First: not null } => SequenceReader(type, target),
+        _ => Scalars.ReaderOf(type.Id, target),
+    };
 
     /// <summary>Reads the [bytes] at the start of the span, and moves past it. At the end of the span, the value is null.</summary>
     public object? Take(ref ReadOnlySpan<byte> rest)
@@ -43,7 +48,7 @@ internal sealed class ValueReader
 
         return _type.Id is WireTypeId.List or WireTypeId.Set or WireTypeId.Map ? _read([0, 0, 0, 0])
             : !_target.IsValueType || Nullable.GetUnderlyingType(_target) is not null ? null
-            : throw new InvalidCastException($"The value is null; read it as {_target.Name}?");
+            : throw new InvalidCastException($"The value is null; read it as {TypeNames.Of(_target)}?");
     }
 
     /// <summary>Splits the first [bytes] off the span. Returns false if it is null, or if the span is empty.</summary>
@@ -76,7 +81,7 @@ internal sealed class ValueReader
         }
         catch (Exception e) when (e is NotSupportedException or MissingMemberException)
         {
-            throw new InvalidCastException($"In a native AOT program, use an array, List, HashSet or Dictionary in place of {target.Name}", e);
+            throw new InvalidCastException($"In a native AOT program, use an array, List, HashSet or Dictionary in place of {TypeNames.Of(target)}", e);
         }
     }
 
@@ -90,7 +95,7 @@ internal sealed class ValueReader
 
     private static bool Is(Type? type, params ReadOnlySpan<Type> definitions) => type is { IsGenericType: true } && definitions.Contains(type.GetGenericTypeDefinition());
 
-    private BytesReader? MapReader(Type target)
+    private static BytesReader? MapReader(WireType type, Type target)
     {
         if (target.GenericTypeArguments is not [var keyType, var valueType] || ClassOf(target, typeof(Dictionary<,>)) is not { } made
             || !Is(made, typeof(Dictionary<,>), typeof(SortedDictionary<,>)))
@@ -98,7 +103,7 @@ internal sealed class ValueReader
             return null;
         }
 
-        var (keys, values) = (new ValueReader(_type.First!, keyType), new ValueReader(_type.Second!, valueType));
+        var (keys, values) = (new ValueReader(type.First!, keyType), new ValueReader(type.Second!, valueType));
         return value =>
         {
             var map = (IDictionary)Create(made);
@@ -114,11 +119,11 @@ internal sealed class ValueReader
     [DynamicDependency("Add", typeof(HashSet<>))]
     [DynamicDependency("Add", typeof(SortedSet<>))]
     [UnconditionalSuppressMessage("Trimming", "IL2075", Justification = "The methods are kept by the attributes above.")]
-    private BytesReader? SequenceReader(Type target)
+    private static BytesReader? SequenceReader(WireType type, Type target)
     {
         if (target == typeof(ReadOnlyMemory<float>))
         {
-            var floats = SequenceReader(typeof(float[]))!;
+            var floats = SequenceReader(type, typeof(float[]))!;
             return value => new ReadOnlyMemory<float>((float[])floats(value)!);
         }
 
@@ -127,12 +132,12 @@ internal sealed class ValueReader
             return null;
         }
 
-        var element = new ValueReader(_type.First!, elementType);
+        var element = new ValueReader(type.First!, elementType);
         var made = ClassOf(target, Is(target, typeof(ISet<>), typeof(IReadOnlySet<>)) ? typeof(HashSet<>) : typeof(List<>));
-        var addToSet = _type.Id == WireTypeId.Set && Is(made, typeof(HashSet<>), typeof(SortedSet<>)) ? MethodInvoker.Create(made!.GetMethod("Add")!) : null;
+        var addToSet = type.Id == WireTypeId.Set && Is(made, typeof(HashSet<>), typeof(SortedSet<>)) ? MethodInvoker.Create(made!.GetMethod("Add")!) : null;
         return !target.IsSZArray && !Is(made, typeof(List<>)) && addToSet is null ? null : value =>
         {
-            var items = Elements(element, value);
+            var items = Elements(type, element, value);
             var result = target.IsSZArray ? Array.CreateInstanceFromArrayType(target, items.Count) : Create(made!);
             for (var i = 0; i < items.Count; i++)
             {
@@ -154,12 +159,12 @@ internal sealed class ValueReader
         };
     }
 
-    private List<object?> Elements(ValueReader element, ReadOnlySpan<byte> value)
+    private static List<object?> Elements(WireType type, ValueReader element, ReadOnlySpan<byte> value)
     {
         var items = new List<object?>();
-        if (_type.Dimensions > 0)
+        if (type.Dimensions > 0)
         {
-            for (var vector = new VectorReader(value, _type.First!.LengthInVector, _type.Dimensions); vector.MoveNext();)
+            for (var vector = new VectorReader(value, type.First!.LengthInVector, type.Dimensions); vector.MoveNext();)
             {
                 items.Add(element._read(vector.Current));
             }

@@ -47,6 +47,7 @@ internal static class ValueWriter
 
     private static void WriteBody(FrameWriter frame, WireType type, object value)
     {
+        value = Converter.ToStored(type, value);
         switch (type.Id, value)
         {
             case (WireTypeId.Varchar or WireTypeId.Ascii, string or Enum):
@@ -137,7 +138,7 @@ internal static class ValueWriter
             (_, long own) when size > 0 => own,
             _ when size > 0 && Big(value) is { } big && big.GetBitLength() < 64 => (long)big,
             _ when size > 0 && Big(value) is not null => throw Scalars.OutOfRange(type.Id),
-            _ => throw new InvalidCastException($"A {value.GetType().Name} cannot be written as {Scalars.NameOf(type)}"),
+            _ => throw new InvalidCastException($"A value of type {TypeNames.Of(value.GetType())} cannot be written as {TypeNames.Of(type)}"),
         };
         if (number >> ((8 * size) - 1) is not (0 or -1))
         {
@@ -193,7 +194,7 @@ internal static class ValueWriter
         var members = names.ConvertAll(shape.Find);
         return shape.All.Find(member => member.IsStored && !members.Contains(member)) is { } lost ? throw NoField(lost.Name)
             : members.Find(static member => member is { Info: null }) is { } hidden ? throw new InvalidCastException($"{hidden.Name} has no public property")
-            : members.TrueForAll(static member => member is null) ? throw Scalars.NoMembers(value.GetType())
+            : members.TrueForAll(static member => member is null) ? throw TypeShape.NoMatch(value.GetType(), type.Fields!, isKept: false)
             : [.. members.Select(member => member?.ValueIn(value))];
 
         InvalidCastException NoField(object name) => new($"The type {type.Custom} has no field {name}");

@@ -15,7 +15,10 @@ internal sealed record NodeRow(
 
 /// <summary>A row of system_schema.keyspaces.</summary>
 /// <param name="Consistency"><c>global</c> for a leader-based keyspace. Null on Cassandra, which has no such column.</param>
-internal sealed record KeyspaceRow(string KeyspaceName, Dictionary<string, string> Replication, string? Consistency = null);
+internal sealed record KeyspaceRow(string KeyspaceName, Dictionary<string, string> Replication, string? Consistency = null)
+{
+    public bool IsLeaderBased => Consistency == "global";
+}
 
 /// <summary>Reads a node's system tables.</summary>
 internal static class SystemTables
@@ -26,6 +29,17 @@ internal static class SystemTables
         using var response = await connection.SendAsync(
             frame => new RequestParameters(ConsistencyLevel.One).WriteQuery(frame, query), Connection.NoDeadline, cancellationToken);
         return ResultReader<T>.Rows(response, new ResultLayouts()).Rows;
+    }
+
+    /// <exception cref="NotAppliedException">The keyspace is dropped, or the node does not have its schema yet.</exception>
+    public static async Task<bool> IsLeaderBasedAsync(this CoterieClient db, string keyspace, CancellationToken cancellationToken)
+    {
+        CqlStatement select = $"SELECT * FROM system_schema.keyspaces WHERE keyspace_name = {keyspace}";
+        var row = await db.QueryFirstOrDefaultAsync<KeyspaceRow>(select, RequestOptions.LocalOne, cancellationToken);
+
+        // A node that is cut off may not know the keyspace. At SERIAL it refuses, and another node answers.
+        row ??= await db.QueryFirstOrDefaultAsync<KeyspaceRow>(select, new() { Consistency = Consistency.Serial }, cancellationToken);
+        return row?.IsLeaderBased ?? throw new NotAppliedException($"The node does not know the keyspace {keyspace}");
     }
 
     /// <summary>Returns all nodes of the cluster, beginning with the connected one.</summary>

@@ -26,6 +26,13 @@ internal sealed class TokenMap
         static long Parse(string token) => long.TryParse(token, CultureInfo.InvariantCulture, out var value) ? value : 0;
     }
 
+    public IEnumerable<string> Keyspaces => _keyspaces.Keys;
+
+    /// <summary>Returns a token for each different set of replicas; with several data centres, for each range.</summary>
+    public long[] SampleTokens(string keyspace) => Array.TrueForAll(_owners, static owner => owner.Node is not null)
+        ? [.. _tokens.DistinctBy(token => ReplicasOf(keyspace, token).ToHashSet(), HashSet<ClusterNode>.CreateSetComparer())]
+        : [.. _tokens];
+
     public ClusterNode[] ReplicasOf(string keyspace, long token)
     {
         if (_tokens.Length == 0 || !_keyspaces.TryGetValue(keyspace, out var row))

@@ -55,6 +55,9 @@ internal sealed class Topology : IDisposable
     /// <summary>Whether the client has read the cluster's description at least once.</summary>
     public bool IsKnown => _tokens is not null;
 
+    /// <summary>Null until the cluster is known.</summary>
+    public TokenMap? Tokens => _tokens;
+
     /// <summary>The default keyspace. As in CQL, its name is case-sensitive only in quotes.</summary>
     public string? Keyspace { get; }
 
@@ -212,7 +215,7 @@ internal sealed class Topology : IDisposable
             try
             {
                 using var timeout = new CancellationTokenSource(Options.ConnectionTimeout, Environment.Time);
-                var (addresses, host) = await ClientEnvironment.ResolveAsync(contactPoint, Options.Port, timeout.Token);
+                var (addresses, host) = await Environment.ResolveAsync(contactPoint, Options.Port, timeout.Token);
                 contacts.AddRange(addresses.Select(address => NodeAt(address, host, contacts)).ToList());
             }
             catch (IOException e)

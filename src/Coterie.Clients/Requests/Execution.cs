@@ -4,6 +4,7 @@ using Coterie.Clients.Cql;
 using Coterie.Clients.Nodes;
 using Coterie.Model;
 using Coterie.Model.Consistency;
+using Coterie.Model.Time;
 using Coterie.Protocol;
 
 namespace Coterie.Clients.Requests;
@@ -46,7 +47,7 @@ internal sealed class Execution
         var timeout = options.Timeout ?? Topology.Options.Timeout;
         Began = Time.GetTimestamp();
         _deadline = Began + (long)((timeout == Timeout.InfiniteTimeSpan || timeout > TimeoutMax ? TimeoutMax : timeout).TotalSeconds * Time.TimestampFrequency);
-        _timestamp = request.IsRead ? 0 : options.Timestamp ?? runner.NextTimestamp();
+        _timestamp = request.IsRead ? 0 : options.Timestamp ?? Topology.Environment.Timestamps.Next(Time.Microseconds());
     }
 
     private enum Step : byte
@@ -186,6 +187,11 @@ internal sealed class Execution
 
         if (++Past.Attempts >= Topology.Options.MaxAttempts || !await PauseAsync(code, cancellationToken) || (MayBeApplied && !await IsSafeAsync(cancellationToken)))
         {
+            if (code == ErrorCode.WriteFailure && Level == Topology.Options.Consistency && _options.Replicas is null)
+            {
+                _runner.LastFailedWrite = new(Time.GetTimestamp(), error.Message);
+            }
+
             var what = $"{error.Message} ({(Node is null ? "" : $"{Node.Address}, ")}attempt {Past.Attempts})";
             throw MayBeApplied ? new UnknownOutcomeException($"The outcome is unknown: {what}", error) : new NotAppliedException($"Nothing was applied: {what}", error);
         }

@@ -16,7 +16,8 @@ internal sealed record TableFacts(bool IsCounter, bool UsesClientTimestamps, str
 internal static class RepeatRules
 {
     /// <summary>Whether the text alone allows a repeat. <see cref="Allows(StatementShape, TableFacts, bool, bool)"/> must then hold for each table.</summary>
-    public static bool Allows(StatementShape shape) => shape is { IsWrite: true, IsConditional: false, CallsFunction: false, Tables.Count: > 0 };
+    public static bool Allows(StatementShape shape) =>
+        shape is { OnlyAdds: true } or { IsWrite: true, IsConditional: false, CallsFunction: false, Tables.Count: > 0 };
 
     /// <param name="hasId">Whether every attempt has carried the same <c>coterie.id</c>.</param>
     public static bool Allows(StatementShape shape, TableFacts table, bool isCoterie, bool hasId) => table.IsCounter
@@ -38,7 +39,7 @@ internal static class RepeatRules
         return keyspaces is [var found] && extensions is [var options] && columns.Length > 0
             ? new TableFacts(
                 columns.Any(static column => column.Type == "counter"),
-                found.Consistency != "global" && !options.ContainsKey("timestamps"),
+                !found.IsLeaderBased && !options.ContainsKey("timestamps"),
                 [.. columns.Where(static column => column.Type.StartsWith("list<", StringComparison.Ordinal)).Select(static column => column.ColumnName)])
             : null;
     }

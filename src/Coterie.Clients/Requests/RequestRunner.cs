@@ -4,7 +4,6 @@ using Coterie.Clients.Cql;
 using Coterie.Clients.Mapping;
 using Coterie.Clients.Nodes;
 using Coterie.Model;
-using Coterie.Model.Time;
 
 namespace Coterie.Clients.Requests;
 
@@ -12,7 +11,6 @@ namespace Coterie.Clients.Requests;
 internal sealed class RequestRunner : IDisposable
 {
     private readonly SemaphoreSlim _permits;
-    private long _lastTimestamp;
 
     public RequestRunner(CoterieClientOptions options, ClientEnvironment environment)
     {
@@ -25,6 +23,9 @@ internal sealed class RequestRunner : IDisposable
     public StatementCache Statements { get; } = new();
 
     public HotRows HotRows { get; }
+
+    /// <summary>The last write at the client's level that the replicas could not store, as when their disks are full.</summary>
+    public FailedWrite? LastFailedWrite { get; set; }
 
     /// <summary>Sends a query. A write is refused, because an error in mapping its rows would hide that it was applied.</summary>
     public ValueTask<T> QueryAsync<T>(CqlStatement statement, RequestOptions options, byte[]? pagingState, ResponseParser<T> parse, CancellationToken cancellationToken) =>
@@ -106,20 +107,9 @@ internal sealed class RequestRunner : IDisposable
         }
     }
 
-    /// <summary>Returns a timestamp above all earlier ones, so that a late attempt loses against this client's later writes.</summary>
-    public long NextTimestamp()
-    {
-        while (true)
-        {
-            var last = Volatile.Read(ref _lastTimestamp);
-            var next = Math.Max(last + 1, Topology.Environment.Time.Microseconds());
-            if (Interlocked.CompareExchange(ref _lastTimestamp, next, last) == last)
-            {
-                return next;
-            }
-        }
-    }
-
     /// <remarks>The semaphore is not disposed, because requests that end later still release it. It holds no handle.</remarks>
     public void Dispose() => Topology.Dispose();
+
+    /// <param name="At">The timestamp on the client's monotonic clock.</param>
+    internal sealed record FailedWrite(long At, string Message);
 }

@@ -12,6 +12,8 @@ internal sealed partial class StatementShape
         IsRead = Operation is "SELECT" or "DESCRIBE" or "DESC" or "LIST";
         IsWrite = Operation is "INSERT" or "UPDATE" or "DELETE" or "BATCH";
         Sanitized = Tokens().Replace(text, static match => match.Groups["literal"].Success ? "?" : match.Groups["comment"].Success ? " " : match.Value);
+        OnlyAdds = Operation is "CREATE" or "ALTER" && Word(1) is not ("ROLE" or "USER")
+            && Enumerable.Range(0, tokens.Count).Any(at => Word(at) == "IF" && Word(at + 1) == "NOT" && Word(at + 2) == "EXISTS");
         for (var i = 0; i < tokens.Count && (IsWrite || Operation == "SELECT"); i++)
         {
             var word = Word(i);
@@ -49,6 +51,9 @@ internal sealed partial class StatementShape
 
     /// <summary>Whether it writes rows. Schema changes, TRUNCATE and role changes are neither reads nor writes.</summary>
     public bool IsWrite { get; }
+
+    /// <summary>Whether it adds something to the schema IF NOT EXISTS. A late attempt can then destroy nothing.</summary>
+    public bool OnlyAdds { get; }
 
     /// <summary>The text without literals and comments, for traces.</summary>
     public string Sanitized { get; }

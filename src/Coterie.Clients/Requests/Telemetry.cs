@@ -11,8 +11,10 @@ namespace Coterie.Clients.Requests;
 /// <summary>The client's traces, metrics and log messages. Names follow OpenTelemetry's semantic conventions for database clients.</summary>
 internal static partial class Telemetry
 {
+    public static readonly Meter Meter = new(CoterieClient.TelemetryName);
+
     private static readonly ActivitySource Source = new(CoterieClient.TelemetryName);
-    private static readonly Meter Meter = new(CoterieClient.TelemetryName);
+    private static readonly string[] LevelNames = [.. Enum.GetNames<Consistency>().Select(JsonNamingPolicy.SnakeCaseLower.ConvertName)];
 
     private static readonly Histogram<double> Duration = Meter.CreateHistogram(
         "db.client.operation.duration", "s", "The duration of requests, with all their attempts", tags: null,
@@ -30,15 +32,25 @@ internal static partial class Telemetry
         }
 
         var (operation, keyspace, table) = Subject(run);
-        var activity = Source.StartActivity(table is null ? operation : $"{operation} {keyspace}.{table}", ActivityKind.Client);
-        if (activity is { IsAllDataRequested: true })
-        {
-            activity.SetTag("db.query.text", string.Join("; ", run.Request.Parts.Select(static part => part.Shape.Sanitized).Distinct()));
-            activity.SetTag("db.operation.batch.size", run.Request.Parts.Length > 1 ? run.Request.Parts.Length : null);
-            activity.SetTag("cassandra.consistency.level", JsonNamingPolicy.SnakeCaseLower.ConvertName(run.Level.ToString()));
-        }
+        var parts = run.Request.Parts;
+        var text = parts is [var only]
+            ? only.Shape.Sanitized
+            : string.Join("; ", parts.Select(static part => part.Shape.Sanitized).Distinct());
 
-        return activity;
+        // Samplers see only the attributes that a span starts with.
+        List<KeyValuePair<string, object?>> tags =
+        [
+            new("db.system.name", SystemOf(run)),
+            new("db.operation.name", operation),
+            new("db.namespace", keyspace),
+            new("db.collection.name", table),
+            new("db.query.text", text),
+            new("db.operation.batch.size", parts.Length > 1 ? parts.Length : null),
+            new("cassandra.consistency.level", LevelNames.ElementAtOrDefault((int)run.Level)),
+        ];
+        tags.RemoveAll(static tag => tag.Value is null);
+        var name = table is null ? operation : $"{operation} {keyspace}.{table}";
+        return Source.StartActivity(name, ActivityKind.Client, default(ActivityContext), tags);
     }
 
     public static void End(Activity? activity, Execution run, Exception? error)
@@ -50,7 +62,7 @@ internal static partial class Telemetry
 
         var (operation, keyspace, table) = Subject(run);
         var tags = new TagList();
-        Add("db.system.name", run.Topology.IsKnown && !run.Topology.IsCoterie ? "cassandra" : "coterie");
+        Add("db.system.name", SystemOf(run));
         Add("db.operation.name", operation);
         Add("db.namespace", keyspace);
         Add("db.collection.name", table);
@@ -104,12 +116,28 @@ internal static partial class Telemetry
     [LoggerMessage(7, LogLevel.Warning, "Cannot release the leases of a feed, so they will expire: {Reason}")]
     public static partial void LeasesNotReleased(this ILogger log, string reason);
 
+    [LoggerMessage(8, LogLevel.Warning, "The handler of {Processor} failed at record {Shard}:{Number}")]
+    public static partial void HandlerFailed(this ILogger log, Exception error, string processor, int shard, long number);
+
+    [LoggerMessage(9, LogLevel.Error, "The processor {Processor} has stored record {Shard}:{Number} as a dead letter")]
+    public static partial void SetAside(this ILogger log, string processor, int shard, long number);
+
+    [LoggerMessage(10, LogLevel.Warning, "A feed cannot be followed, so its table will be read again: {Reason}")]
+    public static partial void Rebuilding(this ILogger log, string reason);
+
+    [LoggerMessage(11, LogLevel.Warning, "The rebuild of {Processor} failed, and will be repeated")]
+    public static partial void RebuildFailed(this ILogger log, Exception error, string processor);
+
     [LoggerMessage(5, LogLevel.Warning, "The server warns: {Warning}")]
     private static partial void ServerWarned(this ILogger log, string warning);
 
+    private static string SystemOf(Execution run) => run.Topology.IsKnown && !run.Topology.IsCoterie ? "cassandra" : "coterie";
+
     private static (string Operation, string? Keyspace, string? Table) Subject(Execution run)
     {
-        var tables = run.Request.Parts.SelectMany(static part => part.Shape.Tables).Distinct().Take(2).ToList();
+        var tables = run.Request.Parts is [{ Shape.Tables: { Count: <= 1 } few }]
+            ? few
+            : run.Request.Parts.SelectMany(static part => part.Shape.Tables).Distinct().Take(2).ToList();
         var (keyspace, table) = tables is [var only] ? only : default;
         return (run.Request.IsBatch ? "BATCH" : run.Request.Shape.Operation, keyspace ?? run.Topology.Keyspace, table);
     }

@@ -1,5 +1,4 @@
 using System.Text;
-using Coterie.Cql.Plans;
 using Coterie.Cql.Plans.Functions;
 using Coterie.Model.Types;
 

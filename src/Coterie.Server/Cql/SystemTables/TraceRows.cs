@@ -1,6 +1,6 @@
-using Coterie.Cql.Plans;
 using Coterie.Model.Metadata;
 using Coterie.Model.Schema;
+using Coterie.Model.Types;
 using Coterie.Server.Cql.Tracing;
 
 namespace Coterie.Server.Cql.SystemTables;

@@ -1,7 +1,7 @@
 using System.Buffers.Binary;
 using System.Diagnostics;
-using Coterie.Cql.Plans;
 using Coterie.Model.Threading;
+using Coterie.Model.Types;
 using Coterie.Server.Cql.Connections;
 
 namespace Coterie.Server.Cql.Tracing;

@@ -1,7 +1,6 @@
 using System.Buffers.Binary;
-using Coterie.Model.Types;
 
-namespace Coterie.Cql.Plans;
+namespace Coterie.Model.Types;
 
 /// <summary>Converts between Unix milliseconds and CQL time types. A timeuuid counts 100 ns since 1582-10-15 (RFC 9562 §5.1).</summary>
 public static class TimeUuids
@@ -65,9 +64,11 @@ public static class TimeUuids
             return BinaryPrimitives.ReadInt64BigEndian(value);
         }
 
-        var time = ((ulong)(BinaryPrimitives.ReadUInt16BigEndian(value[6..]) & 0x0FFF) << 48)
-            | ((ulong)BinaryPrimitives.ReadUInt16BigEndian(value[4..]) << 32)
-            | BinaryPrimitives.ReadUInt32BigEndian(value);
-        return ((long)time - EpochIn100Nanoseconds) / 10_000;
+        return (ReadTime(value) - EpochIn100Nanoseconds) / 10_000;
     }
+
+    /// <summary>Reads the number of 100 ns since 1582-10-15.</summary>
+    public static long ReadTime(ReadOnlySpan<byte> uuid) => ((long)(BinaryPrimitives.ReadUInt16BigEndian(uuid[6..]) & 0x0FFF) << 48)
+        | ((long)BinaryPrimitives.ReadUInt16BigEndian(uuid[4..]) << 32)
+        | BinaryPrimitives.ReadUInt32BigEndian(uuid);
 }

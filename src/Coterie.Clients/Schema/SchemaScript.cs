@@ -1,0 +1,38 @@
+using System.Text;
+using System.Text.RegularExpressions;
+
+namespace Coterie.Clients.Schema;
+
+/// <summary>One step in the history of a schema.</summary>
+/// <param name="Name">Identifies the script. It must not change once the script has been applied.</param>
+/// <param name="Text">CQL statements, separated by semicolons.</param>
+public sealed partial record SchemaScript(string Name, string Text)
+{
+    /// <summary>Reads a directory's <c>.cql</c> files in the order of their names, in which 2 comes before 10.</summary>
+    /// <exception cref="IOException">The directory has no such file, or one is not Unicode text.</exception>
+    public static IReadOnlyList<SchemaScript> FromDirectory(string path)
+    {
+        var files = Directory.GetFiles(path, "*.cql", new EnumerationOptions { MatchCasing = MatchCasing.CaseInsensitive });
+        return files.Length == 0
+            ? throw new FileNotFoundException($"The directory {path} has no .cql files")
+            : [.. files.Order(StringComparer.Ordinal).OrderBy(WithPaddedNumbers, StringComparer.Ordinal).Select(Read)];
+
+        static string WithPaddedNumbers(string file) => Number().Replace(file, static number => number.Value.PadLeft(32, '0'));
+    }
+
+    private static SchemaScript Read(string file)
+    {
+        try
+        {
+            var strict = new UTF8Encoding(encoderShouldEmitUTF8Identifier: true, throwOnInvalidBytes: true);
+            return new SchemaScript(Path.GetFileName(file), File.ReadAllText(file, strict));
+        }
+        catch (DecoderFallbackException e)
+        {
+            throw new IOException($"{file} is not valid UTF-8", e);
+        }
+    }
+
+    [GeneratedRegex("[0-9]+")]
+    private static partial Regex Number();
+}

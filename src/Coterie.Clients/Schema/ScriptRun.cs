@@ -1,0 +1,154 @@
+using System.Security.Cryptography;
+using System.Text;
+using Coterie.Clients.Requests;
+using Coterie.Protocol;
+
+namespace Coterie.Clients.Schema;
+
+/// <summary>Applies one script, or waits for the instance that does. That is the one that inserts the row for its position.</summary>
+/// <remarks>A row never passes to another instance, which could not know whether the last statement took effect, or still will.</remarks>
+internal sealed class ScriptRun(CoterieClient db, CqlName table, int position, SchemaScript script, TimeSpan stallTimeout)
+{
+    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
+    private static readonly RequestOptions Serial = new() { Consistency = Consistency.Serial };
+    private static readonly RequestOptions Quorum = new() { Consistency = Consistency.Quorum };
+
+    private readonly TimeProvider _time = db.Runner.Topology.Environment.Time;
+    private readonly Guid _owner = Guid.NewGuid();
+    private readonly List<ScriptStatement> _statements = StatementSplitter.Split(script.Text.TrimStart('\uFEFF'));
+
+    /// <summary>It ignores comments between statements, and the kind of line ends, which version control may change.</summary>
+    private string Checksum => field ??= Convert.ToHexStringLower(SHA256.HashData(
+        Encoding.UTF8.GetBytes(string.Join(';', _statements.Select(static statement => statement.Text)).ReplaceLineEndings("\n"))));
+
+    /// <returns>Whether this call has applied the script.</returns>
+    public async Task<bool> EnsureAsync(CancellationToken cancellationToken)
+    {
+        var (last, since) = (default(Entry), 0L);
+        while (true)
+        {
+            var entry = await ReadAsync(cancellationToken) ?? await ClaimAsync();
+            if (entry?.Owner == _owner)
+            {
+                await ApplyAsync();
+                return true;
+            }
+
+            (last, since) = entry == last ? (last, since) : (entry, _time.GetTimestamp());
+            if (entry is not null && IsFinished(entry, hasStalled: _time.GetElapsedTime(since) > stallTimeout))
+            {
+                return false;
+            }
+
+            await Task.Delay(Pause, _time, cancellationToken);
+        }
+    }
+
+    /// <summary>Judges another instance's row. Returns false while that instance is working.</summary>
+    private bool IsFinished(Entry entry, bool hasStalled) => entry switch
+    {
+        _ when entry.Name != script.Name =>
+            throw Problem($"is number {position}, but {entry.Name} was applied there. Keep the names, and add scripts only at the end"),
+        { Finished: true } when entry.Checksum != Checksum =>
+            throw Problem("has changed since it was applied. Restore its text, and put the change into a new script"),
+        { Finished: true } => true,
+        { Error: { } error } => throw HalfApplied(entry.Done, error),
+        _ when hasStalled => throw HalfApplied(entry.Done, "its instance stopped making progress, and the next one may have been applied"),
+        _ => false,
+    };
+
+    private async Task ApplyAsync()
+    {
+        foreach (var (done, statement) in _statements.Index())
+        {
+            await UpdateAsync($"done = {done}");
+            try
+            {
+                await RetryAsync(() => db.ExecuteAsync(CqlStatement.FromText(statement.Text)), new StatementShape(statement.Text).OnlyAdds);
+            }
+            catch (CoterieException e) when (done == 0 && e is not UnknownOutcomeException)
+            {
+                await WriteAsync($"DELETE FROM {table} WHERE position = {position} IF owner = {_owner}");
+                throw Problem($"was not applied, because line {statement.Line} failed: {e.Message}", e);
+            }
+            catch (CoterieException e)
+            {
+                var error = $"line {statement.Line} failed: {e.Message}";
+                await UpdateAsync($"error = {error}");
+                throw HalfApplied(done, error, e);
+            }
+        }
+
+        await UpdateAsync($"finished = true, done = {_statements.Count}");
+    }
+
+    private async Task<Entry?> ReadAsync(CancellationToken cancellationToken)
+    {
+        CqlStatement select = $"SELECT * FROM {table} WHERE position = {position}";
+        try
+        {
+            // A finished row does not change, so an application whose schema is current needs no majority to start.
+            return await RetryAsync(() => db.QueryFirstOrDefaultAsync<Entry>(select, cancellationToken), isSafe: true);
+        }
+        catch (InvalidRequestException e) when (e.IsMissingTable())
+        {
+            await WriteAsync($"""
+                CREATE TABLE IF NOT EXISTS {table} (
+                    position int PRIMARY KEY, name text, checksum text, owner uuid, done int, finished boolean, error text)
+                """);
+            return null;
+        }
+    }
+
+    /// <summary>Inserts the row if there is none, and returns the row that is stored.</summary>
+    private async Task<Entry?> ClaimAsync()
+    {
+        await WriteAsync($"""
+            INSERT INTO {table} (position, name, checksum, owner, done, finished)
+            VALUES ({position}, {script.Name}, {Checksum}, {_owner}, 0, false) IF NOT EXISTS
+            """);
+        return await RetryAsync(() => db.QueryFirstOrDefaultAsync<Entry>($"SELECT * FROM {table} WHERE position = {position}", Serial), true);
+    }
+
+    private async Task UpdateAsync(CqlStatement assignments)
+    {
+        if (!(await WriteAsync($"UPDATE {table} SET {assignments} WHERE position = {position} IF owner = {_owner}")).Applied)
+        {
+            throw Problem($"was stopped, because its row in {table} was changed while it ran");
+        }
+    }
+
+    private Task<ExecuteResult> WriteAsync(CqlStatement write) => RetryAsync(() => db.ExecuteAsync(write, Quorum), isSafe: true);
+
+    /// <param name="isSafe">Whether the request may also be repeated after an unknown outcome.</param>
+    private async Task<T> RetryAsync<T>(Func<Task<T>> request, bool isSafe)
+    {
+        var began = _time.GetTimestamp();
+        while (true)
+        {
+            try
+            {
+                return await request();
+            }
+            catch (Exception e) when ((isSafe ? e.IsOutage() : e is NotAppliedException) && _time.GetElapsedTime(began) < stallTimeout / 2)
+            {
+                await Task.Delay(Pause, _time);
+            }
+        }
+    }
+
+    private SchemaScriptException HalfApplied(int done, string reason, Exception? inner = null) => Problem(
+        $"""
+        is half applied: after {done} of its statements, {reason}
+        Either apply the rest by hand, and then run
+          UPDATE {table} SET finished = true, owner = null, checksum = '{Checksum}' WHERE position = {position} IF EXISTS
+        or let the whole script run again, after undoing what cannot be repeated:
+          DELETE FROM {table} WHERE position = {position} IF EXISTS
+        """,
+        inner);
+
+    private SchemaScriptException Problem(string message, Exception? inner = null) => new(script.Name, message, inner);
+
+    /// <param name="Done">The number of statements that are known to be applied.</param>
+    private sealed record Entry(string Name, string Checksum, Guid? Owner, int Done, bool Finished, string? Error);
+}

@@ -1,0 +1,101 @@
+using System.Text;
+using Coterie.Clients.Schema;
+
+namespace Coterie.Clients.Tests;
+
+public sealed class SchemaMigratorTests(Database database)
+{
+    private readonly string _table = $"m{Guid.NewGuid():N}";
+
+    private CoterieClient Db => database.Client;
+
+    private SchemaScript Create => new("create", $"CREATE TABLE {_table} (\n  id int PRIMARY KEY, n counter);\n");
+
+    private SchemaScript Count => new("count", $"UPDATE {_table} SET n = n + 1 WHERE id = 1; ALTER TABLE {_table} ADD m counter");
+
+    [Fact]
+    public async Task Ten_instances_apply_each_script_once_and_return_only_when_all_are_applied()
+    {
+        var applied = await Task.WhenAll(Enumerable.Range(0, 10).Select(async _ =>
+        {
+            await using var db = new CoterieClient(database.Options());
+            var own = await new SchemaMigrator(db, $"{_table}_log").ApplyAsync([Create, Count]);
+            Assert.Equal((1, null), await db.QueryFirstOrDefaultAsync<(long, long?)>($"SELECT n, m FROM {new CqlName(_table)}"));
+            return own;
+        }));
+
+        Assert.Equal(["count", "create"], applied.SelectMany(static names => names).Order());
+        Assert.Empty(await ApplyAsync(Create));
+    }
+
+    [Fact]
+    public async Task A_changed_or_inserted_script_is_an_error_but_other_line_ends_are_not()
+    {
+        await ApplyAsync(Create);
+
+        Assert.Empty(await ApplyAsync(Create with { Text = $"\uFEFF-- The table\n{Create.Text}".ReplaceLineEndings("\r\n") }));
+        Assert.Contains("create has changed", await ErrorAsync(Create with { Text = Create.Text + Count.Text }, Count));
+        Assert.Contains("count is number 1, but create", await ErrorAsync(Count, Create));
+        await Assert.ThrowsAsync<ArgumentException>(() => ApplyAsync(Create, Create));
+    }
+
+    [Fact]
+    public async Task A_script_that_had_no_effect_can_be_corrected()
+    {
+        Assert.Contains("was not applied, because line 1", await ErrorAsync(Create with { Text = "CREATE TABEL" }));
+        Assert.Equal(["create"], await ApplyAsync(Create));
+    }
+
+    [Fact]
+    public async Task A_half_applied_script_stops_every_start_until_the_statement_in_the_error_is_run()
+    {
+        Assert.Contains("after 1 of its statements, line 3 failed", await ErrorAsync(Create with { Text = Create.Text + "ALTER TABEL" }));
+        var error = await ErrorAsync(Create, Count);
+
+        await Db.ExecuteAsync(CqlStatement.FromText(error.Split('\n')[^3]));
+
+        Assert.Equal(["count"], await ApplyAsync(Create, Count));
+    }
+
+    [Fact]
+    public async Task The_script_of_an_instance_that_died_is_reported_and_not_run_again_unasked()
+    {
+        await ApplyAsync(Create);
+        await Db.ExecuteAsync($"""
+            INSERT INTO {new CqlName($"{_table}_log")} (position, name, owner, done, finished)
+            VALUES (2, 'count', uuid(), 0, false) IF NOT EXISTS
+            """);
+        var hurried = new SchemaMigrator(Db, $"{_table}_log") { StallTimeout = TimeSpan.FromMilliseconds(1) };
+
+        var error = await Assert.ThrowsAsync<SchemaScriptException>(() => hurried.ApplyAsync([Create, Count]));
+
+        Assert.Contains("count is half applied", error.Message);
+        await Db.ExecuteAsync(CqlStatement.FromText(error.Message.Split('\n')[^1]));
+        Assert.Equal(["count"], await ApplyAsync(Create, Count));
+    }
+
+    [Fact]
+    public void Files_are_read_in_numeric_order_and_never_in_a_guessed_encoding()
+    {
+        var folder = Directory.CreateTempSubdirectory().FullName;
+        try
+        {
+            Assert.Throws<FileNotFoundException>(() => SchemaScript.FromDirectory(folder));
+            File.WriteAllText(Path.Combine(folder, "10.cql"), "é", Encoding.Unicode);
+            File.WriteAllText(Path.Combine(folder, "2.CQL"), "ü", Encoding.UTF8);
+            Assert.Equal([new("2.CQL", "ü"), new("10.cql", "é")], SchemaScript.FromDirectory(folder));
+            File.WriteAllText(Path.Combine(folder, "3.cql"), "é;", Encoding.Latin1);
+            Assert.Contains("3.cql", Assert.Throws<IOException>(() => SchemaScript.FromDirectory(folder)).Message);
+        }
+        finally
+        {
+            Directory.Delete(folder, recursive: true);
+        }
+    }
+
+    private Task<IReadOnlyList<string>> ApplyAsync(params SchemaScript[] scripts) =>
+        new SchemaMigrator(Db, $"{_table}_log").ApplyAsync(scripts);
+
+    private async Task<string> ErrorAsync(params SchemaScript[] scripts) =>
+        (await Assert.ThrowsAsync<SchemaScriptException>(() => ApplyAsync(scripts))).Message;
+}

@@ -1,0 +1,60 @@
+using System.Reflection;
+
+namespace Coterie.Clients.Tests;
+
+public sealed class StatementTests(Database database)
+{
+    private readonly CoterieClient _db = database.Client;
+
+    [Fact]
+    public async Task Parts_keep_their_values_bound_and_in_order()
+    {
+        const string Hostile = "a', 'b";
+        var table = await database.TableAsync("(p int, c text, v int, PRIMARY KEY (p, c))");
+        await _db.ExecuteAsync($"INSERT INTO {table} (p, c, v) VALUES ({1}, {CqlStatement.FromText("?", Hostile)}, {2})");
+        var filters = CqlStatement.Join($" AND ", $"p = {1}", CqlStatement.If(false, $"v = {9}"), CqlStatement.If(true, $"c = {Hostile}"));
+        var qualified = new CqlName(database.Options().Keyspace!, $"{table}".Trim('"'));
+
+        CqlStatement select = $"SELECT v FROM {qualified} WHERE {filters}{CqlStatement.Empty} LIMIT {5}";
+
+        Assert.EndsWith("WHERE p = ? AND c = ? LIMIT ?", select.ToString(), StringComparison.Ordinal);
+        Assert.Equal([2], await _db.QueryAsync<int>(select).ToListAsync());
+        Assert.Throws<ArgumentException>(() => (CqlStatement)$"{CqlStatement.Batch(select)}");
+    }
+
+    [Fact]
+    public async Task FromText_still_pastes_an_interpolated_string_but_is_obsolete_for_it()
+    {
+#pragma warning disable COTERIE001 // This is the call that the compiler warns of.
+        var pasted = CqlStatement.FromText($"{await Task.FromResult(1),2} {255:x} {"a".AsSpan()}{null} {new CqlName("t")} ?", 7);
+#pragma warning restore COTERIE001
+
+        Assert.Equal((" 1 ff a \"t\" ?", 7), (pasted.ToString(), pasted.Value(0)));
+        var overload = typeof(CqlStatement).GetMethod("FromText", [typeof(PastedText), typeof(ReadOnlySpan<object>)])!;
+        Assert.False(overload.GetCustomAttribute<ObsoleteAttribute>()!.IsError);
+    }
+
+    [Fact]
+    public async Task Time_ids_sort_in_the_order_of_their_creation_and_have_the_bounds_that_the_server_computes()
+    {
+        var table = await database.TableAsync("(p int, at timeuuid, PRIMARY KEY (p, at))");
+        var time = new DateTimeOffset(2020, 2, 3, 4, 5, 6, TimeSpan.FromHours(2)).AddTicks(1_234_567);
+        List<Guid> ids = [TimeUuid.New(time), .. Enumerable.Range(0, 200).Select(static _ => TimeUuid.New())];
+        await Task.WhenAll(ids.Select(id => _db.ExecuteAsync($"INSERT INTO {table} (p, at) VALUES (1, {id})")));
+        var (min, max) = (TimeUuid.Min(time), TimeUuid.Max(time));
+
+        var found = _db.QueryAsync<(Guid, Guid, Guid)>($"""
+            SELECT at, minTimeuuid(toTimestamp(at)), maxTimeuuid(toTimestamp(at)) FROM {table} WHERE p = 1 AND at >= {min} AND at <= {max}
+            """);
+
+        Assert.Equal([(ids[0], min, max)], await found.ToListAsync());
+        Assert.Equal(ids, await _db.QueryAsync<Guid>($"SELECT at FROM {table}").ToListAsync());
+        Assert.Equal(time, TimeUuid.TimeOf(ids[0]));
+        Assert.Equal(201, await _db.QueryFirstOrDefaultAsync<int>($"""
+            SELECT count(*) FROM {table}
+            WHERE p = 1 AND at >= {TimeUuid.Min(DateTimeOffset.MinValue)} AND at <= {TimeUuid.Max(DateTimeOffset.MaxValue)}
+            """));
+        Assert.Throws<ArgumentOutOfRangeException>(() => TimeUuid.New(DateTimeOffset.MinValue));
+        Assert.Throws<ArgumentException>(() => TimeUuid.TimeOf(Guid.NewGuid()));
+    }
+}
