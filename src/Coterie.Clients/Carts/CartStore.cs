@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
 using Coterie.Clients.Connections;
 
@@ -20,20 +21,32 @@ public sealed class CartStore(CoterieClient db, string table = "carts", RequestO
     /// <summary>The most units that one addition may have.</summary>
     public const int QuantityMax = 1_000;
 
+    /// <summary>The most lines that <see cref="PlaceOrderAsync"/> takes. Each unit is a line.</summary>
+    public const int OrderLinesMax = 4_000;
+
     private readonly CqlName _table = new(table);
     private readonly RequestOptions _options = options ?? RequestOptions.Default;
 
-    /// <summary>Creates the table if it does not exist.</summary>
-    /// <exception cref="InvalidOperationException">An ordinary table has this name.</exception>
+    /// <summary>The table for orders, which <see cref="PlaceOrderAsync"/> needs. All stores of the same carts must name it.</summary>
+    public string? OrdersTable { get; init; }
+
+    private OrderTable Orders => field ??= OrdersTable is null
+        ? throw new InvalidOperationException($"Orders need a table: set {nameof(OrdersTable)}")
+        : new OrderTable(db, new CqlName(OrdersTable), _options);
+
+    /// <summary>Creates the table, and the <see cref="OrdersTable"/> if that is set, unless they exist.</summary>
+    /// <exception cref="InvalidOperationException">Another kind of table has one of the names.</exception>
     public async Task CreateTableAsync(CancellationToken cancellationToken = default)
     {
+        await Scheduling.LeaveContext();
         await db.ExecuteAsync(
             $"CREATE TABLE IF NOT EXISTS {_table} (customer text, sku text, line uuid, PRIMARY KEY (customer, sku, line)) WITH conflicts = 'add_wins'",
-            cancellationToken).ConfigureAwait(Scheduling.IsOwn);
-        var found = await db.QueryFirstOrDefaultAsync<Description>($"DESCRIBE TABLE {_table}", cancellationToken).ConfigureAwait(Scheduling.IsOwn);
-        if (found?.CreateStatement.Contains("conflicts = 'add_wins'", StringComparison.Ordinal) != true)
+            cancellationToken);
+        await RequireAsync(_table, ["conflicts = 'add_wins'"], cancellationToken);
+        if (OrdersTable is not null)
         {
-            throw new InvalidOperationException($"The table {_table} exists without conflicts = 'add_wins', so it could lose items. Use another name");
+            await db.ExecuteAsync(Orders.Definition, cancellationToken);
+            await RequireAsync(Orders.Name, ["PRIMARY KEY (customer, kind, id, sku)", "default_time_to_live = 0"], cancellationToken);
         }
     }
 
@@ -57,11 +70,12 @@ public sealed class CartStore(CoterieClient db, string table = "carts", RequestO
         return db.ExecuteAsync(CqlStatement.UnloggedBatch(inserts), _options, cancellationToken);
     }
 
-    /// <summary>Reads a cart. It is empty if the customer has none.</summary>
+    /// <summary>Reads a cart, without the lines that are in an order. It is empty if the customer has none.</summary>
     public async Task<Cart> ReadAsync(string customer, CancellationToken cancellationToken = default)
     {
-        var lines = db.QueryAsync<CartLine>($"SELECT sku, line FROM {_table} WHERE customer = {customer}", _options, cancellationToken);
-        return new Cart(customer, await lines.ToListAsync(cancellationToken).ConfigureAwait(Scheduling.IsOwn));
+        await Scheduling.LeaveContext();
+        var cart = new Cart(customer, await LinesAsync(customer, _options, cancellationToken));
+        return OrdersTable is null ? cart : await Orders.UnclaimedAsync(cart, _options, cancellationToken);
     }
 
     /// <summary>
@@ -82,14 +96,86 @@ public sealed class CartStore(CoterieClient db, string table = "carts", RequestO
     public Task RemoveAsync(Cart seen, string sku, CancellationToken cancellationToken = default) =>
         LowerAsync(seen, sku, quantity: 0, cancellationToken);
 
-    /// <summary>Removes all lines that were read, and writes the order, in one logged batch. Later additions stay in the cart.</summary>
+    /// <summary>
+    /// Orders those lines of a cart that are still in it. No line is lost or ordered twice, whatever other devices do and wherever the call
+    /// fails. It needs a majority of the replicas, and an <see cref="OrdersTable"/>.
+    /// </summary>
+    /// <param name="seen">The cart as the customer saw it. Later additions stay in the cart.</param>
+    /// <param name="id">Identifies this checkout among the customer's. Every call with the same id has the same result.</param>
+    /// <param name="details">Gives the text to store with an order of these lines. It is called again if some of them are taken.</param>
+    /// <param name="cancellationToken">Cancels the wait. The order may still be stored.</param>
+    /// <returns>The stored order, which is what to charge for; null if none of the lines was left.</returns>
+    /// <exception cref="UnknownOutcomeException">The order may be stored. Call again with the same id.</exception>
+    /// <exception cref="ArgumentException">The order would have more than <see cref="OrderLinesMax"/> lines.</exception>
+    public async Task<CartOrder?> PlaceOrderAsync(
+        Cart seen, Guid id, Func<Cart, string?>? details = null, CancellationToken cancellationToken = default)
+    {
+        ArgumentOutOfRangeException.ThrowIfEqual(id, Guid.Empty);
+        await Scheduling.LeaveContext();
+        if (await Orders.ReadAsync(seen.Customer, id, cancellationToken) is not { } order)
+        {
+            var quorum = new RequestOptions { Consistency = Consistency.Quorum, Timeout = _options.Timeout };
+            var wanted = new Cart(seen.Customer, [.. (await LinesAsync(seen.Customer, quorum, cancellationToken)).Intersect(seen.Lines)]);
+            order = wanted.Lines.Count <= OrderLinesMax
+                ? await Orders.PlaceAsync(wanted, id, details, cancellationToken)
+                : throw new ArgumentException($"The order has {wanted.Lines.Count} lines; the limit is {OrderLinesMax}", nameof(seen));
+        }
+
+        if (order.Cart.Lines.Count == 0)
+        {
+            return null;
+        }
+
+        try
+        {
+            await db.ExecuteAsync(CqlStatement.UnloggedBatch([.. DeleteAll(order.Cart)]), _options, cancellationToken);
+        }
+        catch (CoterieException)
+        {
+            // The order is stored, and its claims hide the lines. An error would say that it is not.
+        }
+
+        return order;
+    }
+
+    /// <summary>Reads one order; null if there is none yet. It needs a majority of the replicas.</summary>
+    public async Task<CartOrder?> ReadOrderAsync(string customer, Guid id, CancellationToken cancellationToken = default)
+    {
+        await Scheduling.LeaveContext();
+        return await Orders.ReadAsync(customer, id, cancellationToken) is { Cart.Lines.Count: > 0 } order ? order : null;
+    }
+
+    /// <summary>Reads a customer's orders by descending id, so the newest comes first if the ids are of version 7.</summary>
+    public async IAsyncEnumerable<CartOrder> ReadOrdersAsync(
+        string customer, [EnumeratorCancellation] CancellationToken cancellationToken = default)
+    {
+        await foreach (var row in Orders.ReadAllAsync(customer, cancellationToken).ConfigureAwait(Scheduling.IsOwn))
+        {
+            if (row.Lines.Count > 0)
+            {
+                yield return row.ToOrder();
+            }
+        }
+    }
+
+    /// <summary>
+    /// Removes all lines that were read, and writes the order, in one logged batch. It needs no majority, so two devices can order the same
+    /// lines; <see cref="PlaceOrderAsync"/> prevents that.
+    /// </summary>
     /// <param name="seen">The cart as it was read. If it is empty, nothing is written.</param>
     /// <param name="order">Writes to leaderless tables, without conditions.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <exception cref="InvalidOperationException">The store has an <see cref="OrdersTable"/>, whose claims this would bypass.</exception>
     public Task CheckOutAsync(Cart seen, IEnumerable<CqlStatement> order, CancellationToken cancellationToken = default)
     {
-        var deletes = seen.Lines.GroupBy(static line => line.Sku, static line => line.Line, (sku, lines) => Delete(seen, sku, [.. lines]));
-        return seen.Lines.Count == 0 ? Task.CompletedTask : db.ExecuteAsync(CqlStatement.Batch([.. order, .. deletes]), _options, cancellationToken);
+        if (OrdersTable is not null)
+        {
+            throw new InvalidOperationException($"A store with an {nameof(OrdersTable)} checks out with {nameof(PlaceOrderAsync)}");
+        }
+
+        return seen.Lines.Count == 0
+            ? Task.CompletedTask
+            : db.ExecuteAsync(CqlStatement.Batch([.. order, .. DeleteAll(seen)]), _options, cancellationToken);
     }
 
     /// <summary>Derives a unit's id. It keeps the first half of the addition's id, so that lines sort by time if those ids do.</summary>
@@ -101,6 +187,22 @@ public sealed class CartStore(CoterieClient db, string table = "carts", RequestO
         SHA256.HashData(bytes).AsSpan(0, 7).CopyTo(bytes[9..]);
         return new Guid(bytes[..16], bigEndian: true);
     }
+
+    private async Task RequireAsync(CqlName name, string[] clauses, CancellationToken cancellationToken)
+    {
+        var found = await db.QueryFirstOrDefaultAsync<Description>($"DESCRIBE TABLE {name}", cancellationToken);
+        if (Array.Find(clauses, clause => found?.CreateStatement.Contains(clause, StringComparison.Ordinal) != true) is { } missing)
+        {
+            throw new InvalidOperationException($"The table {name} exists without {missing}, so it could lose items. Use another name");
+        }
+    }
+
+    private ValueTask<List<CartLine>> LinesAsync(string customer, RequestOptions level, CancellationToken cancellationToken) => db
+        .QueryAsync<CartLine>($"SELECT sku, line FROM {_table} WHERE customer = {customer}", level, cancellationToken)
+        .ToListAsync(cancellationToken);
+
+    private IEnumerable<CqlStatement> DeleteAll(Cart cart) =>
+        cart.Lines.GroupBy(static line => line.Sku, static line => line.Line, (sku, lines) => Delete(cart, sku, [.. lines]));
 
     private CqlStatement Delete(Cart seen, string sku, Guid[] lines) =>
         $"DELETE FROM {_table} WHERE customer = {seen.Customer} AND sku = {sku} AND line IN {lines}";

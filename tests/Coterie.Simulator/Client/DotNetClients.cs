@@ -22,7 +22,7 @@ public enum ClientKind
 }
 
 /// <summary>Runs the workloads' statements through one <see cref="CoterieClient"/> for each client process, so that their checkers judge its retries.</summary>
-public sealed partial class DotNetClients(SimulatedCluster cluster, ClientKind kind)
+public sealed partial class DotNetClients(SimulatedCluster cluster, ClientKind kind, string? keyspace = null)
 {
     private readonly Dictionary<SimulatedProcess, CoterieClient> _clients = [];
 
@@ -60,7 +60,7 @@ public sealed partial class DotNetClients(SimulatedCluster cluster, ClientKind k
         if (!_clients.TryGetValue(process, out var client))
         {
             var options = CoterieClientOptions.Parse($"Contact Points={string.Join(',', cluster.CqlAddresses.Take(3))};Connection Timeout=1");
-            options.Logging = new Situations(cluster.Probes);
+            (options.Logging, options.Keyspace) = (new Situations(cluster.Probes), keyspace);
             _clients[process] = client = new CoterieClient(options, new ClientEnvironment(
                 process.Time,
                 cluster.Simulation.RandomStream($"client {process.Name}"),

@@ -102,6 +102,8 @@ public static class MemberRuns
         Span = DeleteRuns.SweptRows.Span,
     };
 
+    public static CheckoutRun Checkouts { get; } = Of(new CheckoutRun());
+
     /// <summary>Carts whose ranges move while their tombstones are swept.</summary>
     public static CartRun Carts { get; } = Of(CartRun.Swept) with
     {
