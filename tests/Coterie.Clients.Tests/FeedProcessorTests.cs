@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using Coterie.Clients.Feeds;
 using Coterie.Testing;
 using static Coterie.Clients.Tests.Database;
@@ -6,26 +5,8 @@ using static Coterie.Clients.Tests.Database;
 namespace Coterie.Clients.Tests;
 
 /// <summary>Leases last a day unless a test is about their expiry, so a shard moves only if it is released.</summary>
-public sealed class FeedProcessorTests(Database database) : IAsyncLifetime
+public sealed class FeedProcessorTests(Database database) : ProcessorFixture(database)
 {
-    private static readonly TimeSpan Often = TimeSpan.FromMilliseconds(25);
-    private static readonly TimeSpan Day = TimeSpan.FromDays(1);
-
-    private readonly CqlName _keyspace = new($"processor_{Guid.NewGuid():N}");
-    private readonly List<Instance> _instances = [];
-
-    private CoterieClient Db => database.Client;
-
-    private FeedReader<Row> Feed => new(Db, "t", $"{_keyspace}".Trim('"'));
-
-    public ValueTask InitializeAsync()
-    {
-        Assert.SkipUnless(database.IsCoterie, "Only Coterie has feeds");
-        return ValueTask.CompletedTask;
-    }
-
-    public async ValueTask DisposeAsync() => await Task.WhenAny(Task.WhenAll(_instances.Select(static instance => instance.StopAsync())));
-
     [Theory]
     [InlineData("")]
     [InlineData("AND consistency = 'global'")]
@@ -149,8 +130,8 @@ public sealed class FeedProcessorTests(Database database) : IAsyncLifetime
         await CreateAsync(shards: 1, "AND consistency = 'global'");
         var instance = Start();
         await UntilAsync(async () => await LeasesAsync() is [(not null, _)]);
-        var tableId = await Db.QueryFirstOrDefaultAsync<Guid>($"SELECT table_id FROM {_keyspace}.feed_leases", Cancel);
-        await Db.ExecuteAsync($"DELETE FROM {_keyspace}.feed_leases WHERE processor = 'p' AND table_id = {tableId}", Cancel);
+        var tableId = await Db.QueryFirstOrDefaultAsync<Guid>($"SELECT table_id FROM {Keyspace}.feed_leases", Cancel);
+        await Db.ExecuteAsync($"DELETE FROM {Keyspace}.feed_leases WHERE processor = 'p' AND table_id = {tableId}", Cancel);
 
         await UntilAsync(() => instance.Run.IsCompleted, mayEnd: true);
         Assert.Contains("checkpoints were deleted", (await Assert.ThrowsAsync<FeedCursorException>(() => instance.Run)).Message, StringComparison.Ordinal);
@@ -168,7 +149,7 @@ public sealed class FeedProcessorTests(Database database) : IAsyncLifetime
             new(new FeedReader<Row>(Db, "t", Feed.Keyspace, new RequestOptions { PageSize = 1 }), "p") { Interval = Often, LeaseDuration = Day },
             (record, stop) => record.Number < 3 ? Task.CompletedTask : replaced.Task.WaitAsync(stop));
         await UntilAsync(async () => await LeasesAsync() is [(_, 2)]);
-        await Db.ExecuteAsync($"DROP TABLE {_keyspace}.t", Cancel);
+        await Db.ExecuteAsync($"DROP TABLE {Keyspace}.t", Cancel);
         await CreateAsync(shards: 1);
         await InsertAsync(10, 6);
         await Feed.FollowAsync(0, 0, Cancel).Take(6).CountAsync();
@@ -177,7 +158,7 @@ public sealed class FeedProcessorTests(Database database) : IAsyncLifetime
         await UntilAsync(() => old.Run.IsCompleted, mayEnd: true);
         await Assert.ThrowsAnyAsync<CoterieException>(() => old.Run);
         Assert.All(old.Handled, static id => Assert.InRange(id, 0, 4));
-        _instances.Remove(old);
+        Instances.Remove(old);
         var report = await FailureAsync(Start());
         await Db.ExecuteAsync(CqlStatement.FromText(report[report.IndexOf("DELETE", StringComparison.Ordinal)..]), Cancel);
         var fresh = Start();
@@ -189,11 +170,11 @@ public sealed class FeedProcessorTests(Database database) : IAsyncLifetime
     {
         await CreateAsync(shards: 1);
         await InsertAsync(0, 1);
-        await Db.ExecuteAsync($$"""CREATE TABLE {{_keyspace}}.u (id int PRIMARY KEY) WITH feed = {'shards': 1}""", Cancel);
+        await Db.ExecuteAsync($$"""CREATE TABLE {{Keyspace}}.u (id int PRIMARY KEY) WITH feed = {'shards': 1}""", Cancel);
         var other = Start(new(new(Db, "u", Feed.Keyspace), "p"));
         await UntilAsync(async () => await LeasesAsync() is [(not null, _)]);
         await other.StopAsync();
-        await Db.ExecuteAsync($"DROP TABLE {_keyspace}.u", Cancel);
+        await Db.ExecuteAsync($"DROP TABLE {Keyspace}.u", Cancel);
 
         var instance = Start();
         await UntilAsync(() => instance.Handled.Count == 1);
@@ -209,59 +190,7 @@ public sealed class FeedProcessorTests(Database database) : IAsyncLifetime
     private async Task<string> FailureAsync(Instance instance)
     {
         await UntilAsync(() => instance.Run.IsCompleted, mayEnd: true);
-        _instances.Remove(instance);
+        Instances.Remove(instance);
         return (await Assert.ThrowsAsync<FeedCursorException>(() => instance.Run)).Message;
-    }
-
-    private Task UntilAsync(Func<bool> condition, bool mayEnd = false) => UntilAsync(() => Task.FromResult(condition()), mayEnd);
-
-    /// <param name="mayEnd">Whether an instance may fail meanwhile.</param>
-    private async Task UntilAsync(Func<Task<bool>> condition, bool mayEnd = false)
-    {
-        using var limit = new CancellationTokenSource(TimeSpan.FromMinutes(3));
-        while (!await condition())
-        {
-            await Task.WhenAll(_instances.Select(static instance => instance.Run).Where(run => run.IsFaulted && !mayEnd));
-            await Task.Delay(Often, limit.Token);
-        }
-    }
-
-    private async Task CreateAsync(int shards, string kind = "")
-    {
-        await Db.ExecuteAsync(
-            CqlStatement.FromText($"CREATE KEYSPACE IF NOT EXISTS {_keyspace} WITH replication = {{'class': 'SimpleStrategy', 'replication_factor': 1}} {kind}"), Cancel);
-        await Db.ExecuteAsync(CqlStatement.FromText($"CREATE TABLE {_keyspace}.t (id int PRIMARY KEY) WITH feed = {{'shards': {shards}}}"), Cancel);
-        await new FeedProcessor<Row>(Feed, "p").CreateTableAsync(Cancel);
-    }
-
-    private Task InsertAsync(int first, int count) =>
-        Task.WhenAll(Enumerable.Range(first, count).Select(id => Db.ExecuteAsync($"INSERT INTO {_keyspace}.t (id) VALUES ({id})", Cancel)));
-
-    private ValueTask<List<(Guid? Owner, long Checkpoint)>> LeasesAsync() =>
-        Db.QueryAsync<(Guid?, long)>($"SELECT owner, checkpoint FROM {_keyspace}.feed_leases", Cancel).ToListAsync(Cancel);
-
-    private Instance Start(FeedProcessor<Row>? processor = null, Func<FeedRecord<Row>, CancellationToken, Task>? handle = null)
-    {
-        var (handled, stop) = (new ConcurrentQueue<int>(), new CancellationTokenSource());
-        var run = (processor ?? new(Feed, "p") { Interval = Often, LeaseDuration = Day }).RunAsync(
-            async (record, cancellation) =>
-            {
-                await (handle?.Invoke(record, cancellation) ?? Task.CompletedTask);
-                handled.Enqueue(record.Row.Id);
-            },
-            stop.Token);
-        _instances.Add(new Instance(handled, run, stop));
-        return _instances[^1];
-    }
-
-    private sealed record Row(int Id);
-
-    private sealed record Instance(ConcurrentQueue<int> Handled, Task Run, CancellationTokenSource Stop)
-    {
-        public async Task StopAsync()
-        {
-            await Stop.CancelAsync();
-            await Run;
-        }
     }
 }

@@ -1,6 +1,9 @@
 using System.Diagnostics.CodeAnalysis;
+using System.Runtime.CompilerServices;
 using Coterie.Clients.Connections;
 using Coterie.Clients.Mapping;
+using Coterie.Clients.Nodes;
+using Coterie.Clients.Requests;
 using Coterie.Model.Schema;
 
 namespace Coterie.Clients.Feeds;
@@ -30,72 +33,158 @@ public sealed class FeedProcessor<[DynamicallyAccessedMembers(TypeShape.Members)
     /// </summary>
     public TimeSpan LeaseDuration { get; init; } = TimeSpan.FromSeconds(20);
 
-    private string Leases => CqlText.Name(_keyspace, table);
+    /// <summary>What happens when the handler throws. The default is to stop, and in a hosted service to retry.</summary>
+    public FeedFailurePolicy? OnFailure { get; init; }
 
-    /// <summary>Creates the table for leases and checkpoints if it does not exist.</summary>
-    public Task CreateTableAsync(CancellationToken cancellationToken = default) => feed.Db.ExecuteAsync(LeaseTable.Definition(Leases), cancellationToken);
+    /// <summary>The pause before a record is repeated. It doubles with each failure, up to 30 seconds. The default is 200 ms.</summary>
+    public TimeSpan RetryDelay { get; init; } = TimeSpan.FromMilliseconds(200);
+
+    /// <summary>How often a record is tried before it becomes a dead letter. The default is 5.</summary>
+    public int MaxAttempts { get; init; } = 5;
+
+    /// <summary>The name of the table for dead letters, which is beside the leases. Processors can share it.</summary>
+    public string DeadLetterTable { get; init; } = "feed_dead_letters";
+
+    /// <summary>The most records for one call of a batch handler. The default is 100. The processor never waits to fill a batch.</summary>
+    public int BatchSize { get; init; } = 100;
+
+    /// <summary>
+    /// Replaces everything that the processor derives, by using these rows of the table. It is called at the first start, in place of
+    /// <see cref="Start"/>, and whenever the feed cannot be followed. It runs on one instance, while no records are handled.
+    /// </summary>
+    public Func<IAsyncEnumerable<T>, CancellationToken, Task>? Rebuild { get; init; }
+
+    internal string Name => name;
+
+    internal FeedReader<T> Feed => feed;
+
+    internal DeadLetterTable DeadLetters => new(feed.Db, new CqlName(_keyspace, DeadLetterTable), name, Followed);
+
+    private CqlName Leases => new(_keyspace, table);
+
+    private string Followed => CqlText.Name(feed.Keyspace, feed.Table);
+
+    /// <summary>Creates the table for leases and checkpoints, and that for dead letters if the policy needs it, unless they exist.</summary>
+    public async Task CreateTableAsync(CancellationToken cancellationToken = default)
+    {
+        await Scheduling.LeaveContext();
+        await feed.Db.ExecuteAsync(LeaseTable.Definition(Leases), cancellationToken);
+        if (OnFailure == FeedFailurePolicy.DeadLetter)
+        {
+            await feed.Db.ExecuteAsync(DeadLetters.Definition, cancellationToken);
+        }
+    }
+
+    /// <summary>Lists the records that processors with this name have set aside, by shard and number.</summary>
+    public async IAsyncEnumerable<DeadLetter<T>> DeadLettersAsync([EnumeratorCancellation] CancellationToken cancellationToken = default)
+    {
+        var letters = DeadLetters;
+        await foreach (var row in letters.ReadAsync(cancellationToken).ConfigureAwait(Scheduling.IsOwn))
+        {
+            yield return new DeadLetter<T>(letters, row);
+        }
+    }
 
     /// <summary>Runs one instance until it is cancelled or fails. In both cases, it then stores its checkpoints and releases its shards.</summary>
     /// <param name="handle">
     /// Called for one record of a shard at a time, and for several shards at once. Its token is cancelled when the instance gives up the shard.
-    /// After a <see cref="NotAppliedException"/> or an <see cref="UnknownOutcomeException"/>, the record comes again. Any other exception ends the run.
+    /// After a <see cref="NotAppliedException"/> or an <see cref="UnknownOutcomeException"/>, the record comes again.
+    /// Any other exception ends the run, unless <see cref="OnFailure"/> says otherwise.
     /// </param>
     /// <param name="cancellationToken">Stops the instance. The task then completes without an error.</param>
     /// <exception cref="FeedCursorException">
     /// A start is not valid; or the checkpoints were deleted, have expired, are at a break, or belong to an earlier table with this name.
     /// </exception>
-    public async Task RunAsync(Func<FeedRecord<T>, CancellationToken, Task> handle, CancellationToken cancellationToken)
+    public Task RunAsync(Func<FeedRecord<T>, CancellationToken, Task> handle, CancellationToken cancellationToken) =>
+        RunWithAsync(new((records, stop) => handle(records[0], stop), 1, Rebuild, OnFailure ?? FeedFailurePolicy.Stop), cancellationToken);
+
+    /// <summary>Like <see cref="RunAsync"/>, with up to <see cref="BatchSize"/> consecutive records of a shard in each call.</summary>
+    /// <param name="handle">If it throws and the policy is not to stop, it gets smaller batches until the failing record is alone.</param>
+    /// <param name="cancellationToken">Stops the instance. The task then completes without an error.</param>
+    public Task RunBatchesAsync(Func<IReadOnlyList<FeedRecord<T>>, CancellationToken, Task> handle, CancellationToken cancellationToken) =>
+        RunWithAsync(new(handle, BatchSize, Rebuild, OnFailure ?? FeedFailurePolicy.Stop), cancellationToken);
+
+    internal async Task RunWithAsync(FeedHandling<T> handling, CancellationToken cancellationToken)
+    {
+        Validate();
+        await Scheduling.LeaveContext();
+        var topology = feed.Db.Runner.Topology;
+        while (!cancellationToken.IsCancellationRequested)
+        {
+            try
+            {
+                await RunInstanceAsync(topology, handling, cancellationToken);
+            }
+            catch (FeedCursorException e) when (handling.Rebuild is not null)
+            {
+                // The leases are gone, or belong to an earlier table.
+                topology.Log.Rebuilding(e.Message);
+            }
+            catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
+            {
+                // This is the orderly stop.
+            }
+        }
+    }
+
+    private void Validate()
     {
         ArgumentException.ThrowIfNullOrEmpty(name);
         ArgumentOutOfRangeException.ThrowIfLessThan(Interval, TimeSpan.FromMilliseconds(1));
         ArgumentOutOfRangeException.ThrowIfGreaterThan(LeaseDuration, TimeSpan.FromDays(1));
         ArgumentOutOfRangeException.ThrowIfLessThan(LeaseDuration, 2 * Interval);
-        await Scheduling.LeaveContext();
+        ArgumentOutOfRangeException.ThrowIfLessThan(RetryDelay, TimeSpan.FromMilliseconds(1));
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(RetryDelay, TimeSpan.FromDays(1));
+        ArgumentOutOfRangeException.ThrowIfNegativeOrZero(MaxAttempts);
+        ArgumentOutOfRangeException.ThrowIfNegativeOrZero(BatchSize);
+    }
+
+    private async Task RunInstanceAsync(Topology topology, FeedHandling<T> handling, CancellationToken cancellationToken)
+    {
+        var rebuilds = handling.Rebuild is not null;
+        var leases = await feed.Db.RetryAsync(() => OpenAsync(rebuilds, cancellationToken), cancellationToken);
+        var metrics = new ProcessorMetrics(name, feed.Keyspace, feed.Table, topology.Environment.Time);
+        var delivery = new RecordDelivery<T>(this, handling, leases.TableId, metrics);
+        using var ended = new CancellationTokenSource();
+        var watching = metrics.WatchAsync(feed.ShardsAsync, Interval, ended.Token);
         try
         {
-            var leases = await feed.Db.RetryAsync(() => OpenAsync(cancellationToken), cancellationToken);
-            await new ProcessorInstance(feed.Db.Runner.Topology, leases, LeaseDuration, WorkAsync).RunAsync(Interval, cancellationToken);
-
-            async Task WorkAsync(ShardWorker worker, CancellationToken stop)
-            {
-                await foreach (var record in feed.MergeAsync([(worker.Shard, worker.Handled)], leases.TableId, stop))
-                {
-                    await handle(record, stop);
-                    worker.Handled = record.Number;
-                }
-            }
+            await new ProcessorInstance(topology, leases, LeaseDuration, delivery.FollowAsync, rebuilds ? delivery.RebuildAsync : null)
+                .RunAsync(Interval, cancellationToken);
         }
-        catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
+        finally
         {
-            // This is the orderly stop.
+            ended.Cancel();
+            await Scheduling.IgnoreErrors(watching);
         }
     }
 
     /// <summary>Gives each shard a checkpoint, unless it has one. None is stored unless all are valid, since a stored one overrides the start.</summary>
-    private async Task<LeaseTable> OpenAsync(CancellationToken cancellationToken)
+    private async Task<LeaseTable> OpenAsync(bool rebuilds, CancellationToken cancellationToken)
     {
         var shards = await feed.ShardsAsync(cancellationToken);
         var id = new byte[16];
         feed.Db.Runner.Topology.Environment.Random.NextBytes(id);
-        var leases = new LeaseTable(feed.Db, Leases, name, await TableIdAsync(cancellationToken), new Guid(id));
+        var leases = new LeaseTable(feed.Db, Leases, name, await feed.KnownTableIdAsync(cancellationToken), new Guid(id));
         var stored = await leases.ReadAsync(cancellationToken);
-        var (followed, hasNames) = (CqlText.Name(feed.Keyspace, feed.Table), await HasNamesAsync(cancellationToken));
-        if (stored.Count == 0 && await leases.FindEarlierAsync(followed, hasNames, cancellationToken) is { } earlier)
+        var hasNames = await HasNamesAsync(cancellationToken);
+        if (stored.Count == 0 && !rebuilds && await leases.FindEarlierAsync(Followed, hasNames, cancellationToken) is { } earlier)
         {
             throw new FeedCursorException(
-                $"The processor {name} has checkpoints for an earlier table, so {followed} was restored or created again. "
+                $"The processor {name} has checkpoints for an earlier table, so {Followed} was restored or created again. "
                 + "Rebuild what it derives. Then give it another name, or remove them: "
-                + $"DELETE FROM {Leases} WHERE processor = {CqlText.Text(name)} AND table_id = {earlier}");
+                + $"DELETE FROM {CqlText.Name(_keyspace, table)} WHERE processor = {CqlText.Text(name)} AND table_id = {earlier}");
         }
 
-        foreach (var (shard, start) in shards.ExceptBy(stored.Select(static lease => lease.Shard), static shard => shard.Shard).Select(StartOf).ToList())
+        var missing = shards.ExceptBy(stored.Select(static lease => lease.Shard), static shard => shard.Shard);
+        foreach (var (shard, start) in missing.Select(shard => rebuilds ? (shard.Shard, Lease.NeedsRebuild) : StartOf(shard)).ToList())
         {
             await leases.AddAsync(shard, start);
         }
 
         if (hasNames)
         {
-            await leases.NameAsync(followed);
+            await leases.NameAsync(Followed);
         }
 
         return leases;
@@ -113,8 +202,4 @@ public sealed class FeedProcessor<[DynamicallyAccessedMembers(TypeShape.Members)
         ? (shard.Shard, start)
         : throw new FeedCursorException(
             $"The processor {name} cannot start at {start} in shard {shard.Shard} of {feed.Keyspace}.{feed.Table}: {nameof(Start)} must return {shard.Oldest - 1} to {shard.Newest}");
-
-    /// <exception cref="NotAppliedException">The table is dropped, or the node does not have its schema yet.</exception>
-    private async Task<Guid> TableIdAsync(CancellationToken cancellationToken) => await feed.TableIdAsync(cancellationToken)
-        ?? throw new NotAppliedException($"The node does not know the table {feed.Keyspace}.{feed.Table}");
 }

@@ -3,6 +3,8 @@ using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
 using Coterie.Clients.Connections;
 using Coterie.Clients.Mapping;
+using Coterie.Clients.Nodes;
+using Coterie.Clients.Requests;
 using Coterie.Model.Feeds;
 
 namespace Coterie.Clients.Feeds;
@@ -25,6 +27,12 @@ public sealed class FeedReader<[DynamicallyAccessedMembers(TypeShape.Members)] T
 {
     private readonly RequestOptions _options = options ?? RequestOptions.Default;
     private readonly ResultLayouts _heads = new();
+
+    /// <summary>
+    /// The level at which the table is read before its feed is followed. The default is <see cref="Consistency.All"/> in a leaderless
+    /// keyspace, where a write can have its record while only one replica has its row. A lower level can miss such a write.
+    /// </summary>
+    public Consistency? TableConsistency { get; init; }
 
     internal CoterieClient Db => db;
 
@@ -70,8 +78,61 @@ public sealed class FeedReader<[DynamicallyAccessedMembers(TypeShape.Members)] T
         }
     }
 
+    /// <summary>Reads the table, and then returns the records of all later changes. After a break, it reads the table again.</summary>
+    /// <param name="load">
+    /// Replaces everything that was derived from the table, by using these rows. They may include some of the changes that follow.
+    /// </param>
+    /// <param name="cancellationToken">Ends the enumeration.</param>
+    public async IAsyncEnumerable<FeedRecord<T>> ReadThenFollowAsync(
+        Func<IAsyncEnumerable<T>, CancellationToken, Task> load, [EnumeratorCancellation] CancellationToken cancellationToken = default)
+    {
+        while (true)
+        {
+            await Scheduling.LeaveContext();
+            var tableId = await db.RetryAsync(() => KnownTableIdAsync(cancellationToken), cancellationToken);
+            var shards = await db.RetryAsync(() => LoadAsync(load, cancellationToken), cancellationToken);
+            var later = MergeAsync([.. shards.Select(static shard => (shard.Shard, (long?)shard.Newest))], tableId, cancellationToken);
+            var records = later.GetAsyncEnumerator(cancellationToken);
+            try
+            {
+                while (await ContinuesAsync(records).ConfigureAwait(Scheduling.IsOwn))
+                {
+                    yield return records.Current;
+                }
+            }
+            finally
+            {
+                await records.DisposeAsync().ConfigureAwait(Scheduling.IsOwn);
+            }
+        }
+    }
+
+    internal FeedReader<RawRow> Unmapped() => new(db, table, Keyspace, _options) { RowsParser = RawRow.Split };
+
+    /// <summary>Hands the table's rows to the application. Returns the shards as they were before, so that no change is missed.</summary>
+    internal async Task<IReadOnlyList<FeedShard>> LoadAsync(Func<IAsyncEnumerable<T>, CancellationToken, Task> load, CancellationToken stop)
+    {
+        var shards = await ShardsAsync(stop);
+        var level = TableConsistency ?? (await db.IsLeaderBasedAsync(Keyspace, stop) ? Consistency.Quorum : Consistency.All);
+        await load(ScanAsync(new() { Consistency = level, PageSize = _options.PageSize, Timeout = _options.Timeout }, stop), stop);
+        return shards;
+    }
+
+    /// <exception cref="InvalidRequestException">The table does not exist.</exception>
+    /// <exception cref="NotAppliedException">The node does not have the table's schema yet.</exception>
+    internal async Task<Guid> KnownTableIdAsync(CancellationToken cancellationToken)
+    {
+        if (await TableIdAsync(cancellationToken) is { } id)
+        {
+            return id;
+        }
+
+        await ShardsAsync(cancellationToken);
+        throw new NotAppliedException($"The node does not know the table {Keyspace}.{table}");
+    }
+
     /// <summary>Returns null if the table is dropped, or the node does not have its schema yet.</summary>
-    internal async Task<Guid?> TableIdAsync(CancellationToken cancellationToken) => await db.QueryFirstOrDefaultAsync<Guid?>(
+    private async Task<Guid?> TableIdAsync(CancellationToken cancellationToken) => await db.QueryFirstOrDefaultAsync<Guid?>(
         $"SELECT id FROM system_schema.tables WHERE keyspace_name = {Keyspace} AND table_name = {table}", cancellationToken);
 
     /// <summary>Reads one page of the records after a cursor.</summary>
@@ -80,7 +141,7 @@ public sealed class FeedReader<[DynamicallyAccessedMembers(TypeShape.Members)] T
         var select = $"SELECT * FROM {new CqlName(Keyspace)}.{new CqlName(table + FeedNames.RecordsSuffix)} WHERE feed_shard = ?";
         try
         {
-            var statement = after is null ? CqlStatement.FromText(select, shard) : CqlStatement.FromText($"{select} AND feed_seq > ?", shard, after);
+            var statement = after is null ? CqlStatement.FromText(select, shard) : CqlStatement.FromText(select + " AND feed_seq > ?", shard, after);
             return await db.Runner.PollAsync(statement, _options, Parse, cancellationToken);
         }
         catch (InvalidRequestException e) when (e.Message.StartsWith("Feed cursor", StringComparison.Ordinal))
@@ -90,7 +151,7 @@ public sealed class FeedReader<[DynamicallyAccessedMembers(TypeShape.Members)] T
     }
 
     /// <param name="tableId">The table that the cursors belong to; null for the one that has the name now.</param>
-    internal async IAsyncEnumerable<FeedRecord<T>> MergeAsync(
+    internal async IAsyncEnumerable<FeedRecord<T>[]> PagesAsync(
         (int Shard, long? After)[] cursors, Guid? tableId, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         tableId ??= await db.RetryAsync(() => TableIdAsync(cancellationToken), cancellationToken).ConfigureAwait(Scheduling.IsOwn);
@@ -107,11 +168,7 @@ public sealed class FeedReader<[DynamicallyAccessedMembers(TypeShape.Members)] T
                 // The shard goes to the end of the list, so that its backlog does not hold up the others.
                 pages.Remove(first);
                 pages.Add(pollers[records[0].Shard].NextAsync(stop.Token));
-                foreach (var record in records)
-                {
-                    cancellationToken.ThrowIfCancellationRequested();
-                    yield return record;
-                }
+                yield return records;
             }
         }
         finally
@@ -119,6 +176,53 @@ public sealed class FeedReader<[DynamicallyAccessedMembers(TypeShape.Members)] T
             stop.Cancel();
             await Scheduling.IgnoreErrors(Task.WhenAll(pages));
         }
+    }
+
+    private async IAsyncEnumerable<FeedRecord<T>> MergeAsync(
+        (int Shard, long? After)[] cursors, Guid? tableId, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        await foreach (var page in PagesAsync(cursors, tableId, cancellationToken).ConfigureAwait(Scheduling.IsOwn))
+        {
+            foreach (var record in page)
+            {
+                cancellationToken.ThrowIfCancellationRequested();
+                yield return record;
+            }
+        }
+    }
+
+    /// <summary>Moves to the next record. Returns false if the feed cannot be followed any further.</summary>
+    private async ValueTask<bool> ContinuesAsync(IAsyncEnumerator<FeedRecord<T>> records)
+    {
+        try
+        {
+            return await records.MoveNextAsync().ConfigureAwait(Scheduling.IsOwn);
+        }
+        catch (FeedCursorException e)
+        {
+            db.Runner.Topology.Log.Rebuilding(e.Message);
+            return false;
+        }
+    }
+
+    /// <summary>Reads the table, and resumes after outages. Members for <c>feed_</c> columns keep their defaults.</summary>
+    private async IAsyncEnumerable<T> ScanAsync(RequestOptions level, [EnumeratorCancellation] CancellationToken stop)
+    {
+        CqlStatement select = $"SELECT * FROM {new CqlName(Keyspace, table)}";
+        var (layouts, state) = (new ResultLayouts(isPartial: true), default(byte[]));
+        do
+        {
+            (var rows, state) = await db.RetryAsync(ReadPageAsync, stop).ConfigureAwait(Scheduling.IsOwn);
+            foreach (var row in rows)
+            {
+                stop.ThrowIfCancellationRequested();
+                yield return row;
+            }
+        }
+        while (state is not null);
+
+        Task<(T[], byte[]?)> ReadPageAsync() =>
+            db.Runner.QueryAsync(select, level, state, (response, _) => ResultReader<T>.Rows(response, layouts), stop).AsTask();
     }
 
     private Page Parse(Response response, ResultLayouts layouts)

@@ -6,8 +6,6 @@ namespace Coterie.Clients.Feeds;
 /// <summary>Repeats a feed's requests for as long as the cluster is unavailable, overloaded or too slow.</summary>
 internal static class Outages
 {
-    public static bool IsOutage(this Exception error) => error is NotAppliedException or UnknownOutcomeException;
-
     public static async Task<T> RetryAsync<T>(this CoterieClient db, Func<Task<T>> request, CancellationToken cancellationToken)
     {
         await Scheduling.LeaveContext();

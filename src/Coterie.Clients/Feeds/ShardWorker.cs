@@ -1,6 +1,6 @@
 namespace Coterie.Clients.Feeds;
 
-/// <summary>The task that handles one shard's records while the lease lasts, and how far it has come.</summary>
+/// <summary>The task that handles one shard's records, or rebuilds, while the lease lasts; and how far it has come.</summary>
 internal sealed class ShardWorker : IDisposable
 {
     public ShardWorker(Lease lease, TimeSpan timeLeft, TimeProvider time, Func<ShardWorker, CancellationToken, Task> work)
@@ -25,6 +25,8 @@ internal sealed class ShardWorker : IDisposable
     {
         try
         {
+            // The application's code must not run inside the round that renews the leases.
+            await System.Threading.Tasks.Task.Yield();
             await work(this, Stop.Token);
             return null;
         }

@@ -1,0 +1,120 @@
+using System.Collections.Concurrent;
+using System.Diagnostics.Metrics;
+using Coterie.Clients.Requests;
+using Coterie.Model.Time;
+
+namespace Coterie.Clients.Feeds;
+
+/// <summary>The failures of one instance of a processor, and the lag of the shards that it handles.</summary>
+internal sealed class ProcessorMetrics(string processor, string keyspace, string table, TimeProvider time)
+{
+    private static readonly ConcurrentDictionary<ShardLag, ProcessorMetrics> Tracked = [];
+
+    private static readonly Counter<long> Failures =
+        Telemetry.Meter.CreateCounter<long>("coterie.client.feed.failures", "{call}", "Calls of a handler that failed");
+
+    private static readonly Counter<long> DeadLetters =
+        Telemetry.Meter.CreateCounter<long>("coterie.client.feed.dead_letters", "{record}", "Records that were set aside");
+
+    private static readonly ObservableGauge<long> LagRecords = Telemetry.Meter.CreateObservableGauge(
+        "coterie.client.feed.lag.records", static () => Observe(static lag => lag.Records()), "{record}", "Records that are not handled");
+
+    private static readonly ObservableGauge<double> LagSeconds = Telemetry.Meter.CreateObservableGauge(
+        "coterie.client.feed.lag.seconds", static () => Observe(static lag => lag.Seconds()), "s", "The age of the first such record");
+
+    private readonly KeyValuePair<string, object?>[] _tags =
+        [new("coterie.feed.processor", processor), new("db.namespace", keyspace), new("db.collection.name", table)];
+
+    public void CountFailure() => Failures.Add(1, _tags);
+
+    public void CountDeadLetter() => DeadLetters.Add(1, _tags);
+
+    /// <summary>Reports a shard's lag until the result is disposed.</summary>
+    public ShardLag Track(ShardWorker worker)
+    {
+        var lag = new ShardLag(worker, time);
+        Tracked[lag] = this;
+        return lag;
+    }
+
+    /// <summary>Reads the newest numbers while the lag has a listener. A worker that is stuck or behind does not see them.</summary>
+    public async Task WatchAsync(Func<CancellationToken, Task<IReadOnlyList<FeedShard>>> read, TimeSpan interval, CancellationToken stop)
+    {
+        while (true)
+        {
+            await Task.Delay(interval, time, stop);
+            try
+            {
+                var shards = LagRecords.Enabled || LagSeconds.Enabled ? await read(stop) : [];
+                foreach (var (lag, _) in Tracked.Where(one => one.Value == this && one.Key.Shard < shards.Count))
+                {
+                    lag.NoteNewest(shards[lag.Shard].Newest);
+                }
+            }
+            catch (CoterieException)
+            {
+                // The workers meet the same error, and report it.
+            }
+        }
+    }
+
+    private static IEnumerable<Measurement<T>> Observe<T>(Func<ShardLag, T> measure)
+        where T : struct =>
+        Tracked.Select(one => new Measurement<T>(measure(one.Key), [.. one.Value._tags, new("coterie.feed.shard", one.Key.Shard)]));
+
+    internal sealed class ShardLag(ShardWorker worker, TimeProvider time) : IDisposable
+    {
+        private const int SamplesMax = 10_000;
+
+        /// <summary>An older timestamp is not a time of writing: that of an add-wins table, or an application's version number.</summary>
+        private static readonly TimeSpan AgeMax = TimeSpan.FromDays(365);
+
+        private readonly Lock _lock = new();
+
+        /// <summary>When each new value of the newest number was first seen.</summary>
+        private readonly Queue<(long Newest, long Seen)> _samples = [];
+        private long _newest;
+
+        public int Shard => worker.Shard;
+
+        /// <summary>The write timestamp of the record that is being handled, or 0.</summary>
+        public long Timestamp { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+
+        public void NoteNewest(long newest)
+        {
+            lock (_lock)
+            {
+                ForgetHandled();
+                if (newest > _newest && _samples.Count < SamplesMax)
+                {
+                    _samples.Enqueue((newest, time.GetTimestamp()));
+                }
+
+                _newest = Math.Max(_newest, newest);
+            }
+        }
+
+        public long Records() => Math.Max(0, Volatile.Read(ref _newest) - worker.Handled);
+
+        public double Seconds()
+        {
+            lock (_lock)
+            {
+                ForgetHandled();
+                var sinceSeen = _samples.TryPeek(out var oldest) ? time.GetElapsedTime(oldest.Seen).TotalSeconds : 0;
+                var sinceWritten = ((double)time.Microseconds() - Timestamp) / TimeSpan.MicrosecondsPerSecond;
+                return sinceWritten < AgeMax.TotalSeconds ? Math.Max(sinceSeen, sinceWritten) : sinceSeen;
+            }
+        }
+
+        public void Dispose() => Tracked.TryRemove(this, out _);
+
+        private void ForgetHandled()
+        {
+            while (_samples.TryPeek(out var oldest) && oldest.Newest <= worker.Handled)
+            {
+                _samples.Dequeue();
+            }
+        }
+    }
+}

@@ -1,0 +1,126 @@
+using System.Diagnostics.CodeAnalysis;
+using Coterie.Clients.Mapping;
+using Coterie.Clients.Nodes;
+using Coterie.Clients.Requests;
+
+namespace Coterie.Clients.Feeds;
+
+/// <summary>Calls the application's code for a processor, and applies the failure policy.</summary>
+/// <remarks>Rows are mapped here and not when they are read, so that a row that does not fit its type fails only its own record.</remarks>
+internal sealed class RecordDelivery<[DynamicallyAccessedMembers(TypeShape.Members)] T>(
+    FeedProcessor<T> processor, FeedHandling<T> handling, Guid tableId, ProcessorMetrics metrics)
+{
+    private static readonly TimeSpan DelayMax = TimeSpan.FromSeconds(30);
+
+    private readonly ResultLayouts _layouts = new();
+    private readonly FeedReader<RawRow> _feed = processor.Feed.Unmapped();
+    private readonly Topology _topology = processor.Feed.Db.Runner.Topology;
+
+    /// <summary>Handles a shard's records until it is stopped. The worker advances past those that are handled or set aside.</summary>
+    public async Task FollowAsync(ShardWorker worker, CancellationToken stop)
+    {
+        using var lag = metrics.Track(worker);
+        await foreach (var page in _feed.PagesAsync([(worker.Shard, worker.Handled)], tableId, stop))
+        {
+            lag.NoteNewest(page[^1].Number);
+            for (var at = 0; at < page.Length;)
+            {
+                var batch = new ArraySegment<FeedRecord<RawRow>>(page, at, Math.Min(handling.BatchSize, page.Length - at));
+                lag.Timestamp = batch[0].Timestamp;
+                await DeliverAsync(batch, worker, stop);
+                at += batch.Count;
+            }
+
+            lag.Timestamp = 0;
+        }
+    }
+
+    /// <summary>Hands the table's rows to the application, and returns the numbers from which to follow the feed.</summary>
+    /// <exception cref="FeedCursorException">Another table has the name now.</exception>
+    public async Task<IReadOnlyList<FeedShard>> RebuildAsync(CancellationToken stop)
+    {
+        if (await _feed.Db.RetryAsync(() => _feed.KnownTableIdAsync(stop), stop) != tableId)
+        {
+            throw new FeedCursorException($"The table {_feed.Keyspace}.{_feed.Table} was restored or created again");
+        }
+
+        for (var failures = 0; ; failures++)
+        {
+            try
+            {
+                return await processor.Feed.LoadAsync(handling.Rebuild!, stop);
+            }
+            catch (Exception e) when (IsTolerated(e))
+            {
+                stop.ThrowIfCancellationRequested();
+                metrics.CountFailure();
+                _topology.Log.RebuildFailed(e, processor.Name);
+                await BackOffAsync(failures, stop);
+            }
+        }
+    }
+
+    private async Task DeliverAsync(ArraySegment<FeedRecord<RawRow>> batch, ShardWorker worker, CancellationToken stop)
+    {
+        for (var (failures, attempts) = (0, 0); await TryHandleAsync(batch, stop) is { } error; failures++)
+        {
+            if (!error.IsOutage() && batch.Count > 1)
+            {
+                // Halving finds the record that fails, and lets those before it pass.
+                await DeliverAsync(batch[..(batch.Count / 2)], worker, stop);
+                await DeliverAsync(batch[(batch.Count / 2)..], worker, stop);
+                return;
+            }
+
+            if (!error.IsOutage() && handling.OnFailure == FeedFailurePolicy.DeadLetter && ++attempts >= processor.MaxAttempts)
+            {
+                await SetAsideAsync(batch[0], error, stop);
+                break;
+            }
+
+            await BackOffAsync(failures, stop);
+        }
+
+        worker.Handled = batch[^1].Number;
+    }
+
+    /// <returns>The error, if the policy tolerates it; null after a success.</returns>
+    private async Task<Exception?> TryHandleAsync(ArraySegment<FeedRecord<RawRow>> batch, CancellationToken stop)
+    {
+        stop.ThrowIfCancellationRequested();
+        try
+        {
+            var records = new FeedRecord<T>[batch.Count];
+            for (var i = 0; i < records.Length; i++)
+            {
+                var raw = batch[i];
+                records[i] = new FeedRecord<T>(raw.Shard, raw.Number, raw.Id, raw.Operation, raw.Timestamp, raw.Row.As<T>(_layouts));
+            }
+
+            await handling.Handle(records, stop);
+            return null;
+        }
+        catch (Exception e) when (IsTolerated(e))
+        {
+            stop.ThrowIfCancellationRequested();
+            metrics.CountFailure();
+            _topology.Log.HandlerFailed(e, processor.Name, batch[0].Shard, batch[0].Number);
+            return e;
+        }
+    }
+
+    private async Task SetAsideAsync(FeedRecord<RawRow> record, Exception error, CancellationToken stop)
+    {
+        await _feed.Db.RetryAsync(() => processor.DeadLetters.AddAsync(record, error, stop), stop);
+        metrics.CountDeadLetter();
+        _topology.Log.SetAside(processor.Name, record.Shard, record.Number);
+    }
+
+    private bool IsTolerated(Exception error) => handling.OnFailure != FeedFailurePolicy.Stop || error.IsOutage();
+
+    private Task BackOffAsync(int failures, CancellationToken stop)
+    {
+        var (first, doubled) = (processor.RetryDelay, processor.RetryDelay * (1 << Math.Min(failures, 16)));
+        return Task.Delay(TimeSpan.FromTicks(Math.Max(first.Ticks, Math.Min(doubled.Ticks, DelayMax.Ticks))), _topology.Environment.Time, stop);
+    }
+}

@@ -1,0 +1,119 @@
+using System.Collections.Concurrent;
+using Coterie.Clients.Feeds;
+
+namespace Coterie.Clients.Tests;
+
+/// <summary>The projection is the set of the table's ids.</summary>
+public sealed class FeedRebuildTests(Database database) : ProcessorFixture(database)
+{
+    private readonly ConcurrentDictionary<int, bool> _ids = [];
+    private int _rebuilds;
+    private int _rebuilding;
+
+    [Theory]
+    [InlineData("", 0)]
+    [InlineData("", 3)]
+    [InlineData("AND consistency = 'global'", 2)]
+    public async Task A_projection_equals_its_table_at_first_after_a_break_and_after_the_table_was_replaced(string kind, int processors)
+    {
+        await CreateAsync(shards: 4, kind);
+        await InsertInBreakAsync(0, 5);
+        var instances = processors == 0 ? [Run(ReadAsync)] : Enumerable.Range(0, processors).Select(_ => Process(RebuildAsync)).ToList();
+        await ProjectsAsync(0, 5);
+        await InsertAsync(5, 10);
+        await ProjectsAsync(0, 15);
+        Assert.Equal(1, _rebuilds);
+
+        await InsertInBreakAsync(20, 5);
+        await InsertAsync(25, 5);
+        await ProjectsAsync(20, 10);
+
+        await Task.WhenAll(instances.Select(static instance => instance.StopAsync()));
+        await Db.ExecuteAsync($"DROP TABLE {Keyspace}.t");
+        await CreateAsync(shards: 2, kind);
+        await InsertAsync(40, 5);
+        Process(RebuildAsync);
+        await ProjectsAsync(40, 5);
+    }
+
+    [Fact]
+    public async Task An_interrupted_rebuild_starts_again_elsewhere_and_misses_no_write_that_the_scan_has_passed()
+    {
+        await CreateAsync(shards: 2);
+        await InsertInBreakAsync(0, 5);
+        var first = Process((_, stop) =>
+        {
+            _ids[-1] = true;
+            return Task.Delay(Timeout.Infinite, stop);
+        });
+        await ProjectsAsync(-1, 1);
+        Process(async (rows, stop) =>
+        {
+            await RebuildAsync(rows, stop);
+            var before = await Feed.ShardsAsync(stop);
+            await InsertAsync(5, 1);
+            await Feed.FollowAsync(shard => before[shard.Shard].Newest, stop).FirstAsync(stop);
+        });
+
+        await first.StopAsync();
+
+        await ProjectsAsync(0, 6);
+    }
+
+    private Task ProjectsAsync(int first, int count) => UntilAsync(() => _ids.Keys.Order().SequenceEqual(Enumerable.Range(first, count)));
+
+    private async Task InsertInBreakAsync(int first, int count)
+    {
+        await Db.ExecuteAsync($$"""ALTER TABLE {{Keyspace}}.t WITH feed = {}""");
+        await Db.ExecuteAsync($"TRUNCATE {Keyspace}.t");
+        await InsertAsync(first, count);
+        await Db.ExecuteAsync($$"""ALTER TABLE {{Keyspace}}.t WITH feed = {'keep_seconds': 3600}""");
+    }
+
+    private FeedReader<Change> Changes() => new(Db, "t", Feed.Keyspace, new() { PageSize = 2 });
+
+    private Instance Process(Func<IAsyncEnumerable<Change>, CancellationToken, Task> rebuild) => Run(stop =>
+        new FeedProcessor<Change>(Changes(), "p") { Interval = Often, LeaseDuration = Day, Rebuild = rebuild }.RunAsync(ApplyAsync, stop));
+
+    private async Task ReadAsync(CancellationToken stop)
+    {
+        try
+        {
+            await foreach (var record in Changes().ReadThenFollowAsync(RebuildAsync, stop))
+            {
+                await ApplyAsync(record, stop);
+            }
+        }
+        catch (OperationCanceledException) when (stop.IsCancellationRequested)
+        {
+            // The enumeration has no other end.
+        }
+    }
+
+    private Task ApplyAsync(FeedRecord<Change> record, CancellationToken stop)
+    {
+        Assert.Equal(0, _rebuilding);
+        return Task.FromResult(_ids[record.Row.Id] = true);
+    }
+
+    private async Task RebuildAsync(IAsyncEnumerable<Change> rows, CancellationToken stop)
+    {
+        Assert.Equal(1, Interlocked.Increment(ref _rebuilding));
+        try
+        {
+            _rebuilds++;
+            _ids.Clear();
+            await foreach (var row in rows.WithCancellation(stop))
+            {
+                _ids[row.Id] = true;
+            }
+        }
+        finally
+        {
+            Interlocked.Decrement(ref _rebuilding);
+        }
+    }
+
+    /// <param name="FeedSeq">The table has no such column.</param>
+    private sealed record Change(int Id, long FeedSeq);
+}
