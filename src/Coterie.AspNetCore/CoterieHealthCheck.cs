@@ -1,11 +1,12 @@
 using Coterie.Clients;
+using Coterie.Clients.Cql;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 
 namespace Coterie.AspNetCore;
 
 /// <summary>
-/// Fails if no node answers. Degraded if quorums are probably lost: the client is connected to at most half of the local nodes, or those
-/// cannot reach a majority.
+/// Fails if no node answers. Degraded if requests at the client's level cannot succeed, or if a majority is lost: the client is connected
+/// to at most half of the local nodes, or those cannot reach a majority.
 /// </summary>
 /// <remarks>One node that is down leaves it healthy: the application works, and must not be restarted or taken out of service.</remarks>
 internal sealed class CoterieHealthCheck(CoterieClient client) : IHealthCheck
@@ -30,12 +31,16 @@ internal sealed class CoterieHealthCheck(CoterieClient client) : IHealthCheck
                 {
                     var text = $"{connected} of {nodes.Count} nodes are connected";
                     return 2 * connected > nodes.Count
-                        ? await CheckMajorityAsync(text, cancellationToken)
+                        ? await CheckRequestsAsync(text, cancellationToken)
                         : HealthCheckResult.Degraded(text);
                 }
 
                 await Task.Delay(TimeSpan.FromMilliseconds(100), cancellationToken);
             }
+        }
+        catch (NotAppliedException e) when (e.GetBaseException() is CqlErrorException)
+        {
+            return HealthCheckResult.Degraded($"The nodes answer, but do not serve requests. {e.Message}", e);
         }
         catch (CoterieException e)
         {
@@ -43,11 +48,11 @@ internal sealed class CoterieHealthCheck(CoterieClient client) : IHealthCheck
         }
     }
 
-    /// <summary>A node serves a system table at SERIAL only if it reaches a majority. The client tries one node after another.</summary>
-    private async Task<HealthCheckResult> CheckMajorityAsync(string connections, CancellationToken cancellationToken)
+    private async Task<HealthCheckResult> CheckRequestsAsync(string connections, CancellationToken cancellationToken)
     {
         try
         {
+            // A node serves a system table at SERIAL only if it reaches a majority. The client tries one node after another.
             await client.ExecuteAsync($"SELECT consistency FROM system_schema.keyspaces LIMIT 1", Confirmed, cancellationToken);
         }
         catch (NotAppliedException e)
@@ -59,6 +64,15 @@ internal sealed class CoterieHealthCheck(CoterieClient client) : IHealthCheck
             // Cassandra has no such column, and no such check.
         }
 
-        return HealthCheckResult.Healthy(connections);
+        try
+        {
+            var timeout = new[] { Options.Timeout!.Value, client.Runner.Topology.Options.Timeout }.Min();
+            await new LevelProbe(client, timeout).CheckAsync(cancellationToken);
+            return HealthCheckResult.Healthy(connections);
+        }
+        catch (NotAppliedException e)
+        {
+            return HealthCheckResult.Degraded($"{connections}, but {e.Message}", e);
+        }
     }
 }

@@ -1,9 +1,13 @@
+using System.Diagnostics.CodeAnalysis;
 using Coterie.AspNetCore;
 using Coterie.Clients;
+using Coterie.Clients.Feeds;
+using Coterie.Clients.Mapping;
 using Microsoft.Extensions.Caching.Distributed;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
+using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using OpenTelemetry.Metrics;
 using OpenTelemetry.Trace;
@@ -51,13 +55,39 @@ public static class CoterieServiceCollectionExtensions
     /// </summary>
     /// <param name="services">The services.</param>
     /// <param name="table">The table's name.</param>
-    /// <param name="keyspace">An existing leaderless keyspace, or null for the client's default keyspace.</param>
+    /// <param name="keyspace">An existing keyspace, or null for the client's default keyspace.</param>
     public static IServiceCollection AddCoterieCache(this IServiceCollection services, string table = "cache", string? keyspace = null)
     {
-        var name = keyspace is null ? $"{new CqlName(table)}" : $"{new CqlName(keyspace)}.{new CqlName(table)}";
         return services
-            .AddSingleton(provider => new CoterieCache(provider.GetRequiredService<CoterieClient>(), name, provider.GetService<TimeProvider>() ?? TimeProvider.System))
+            .AddSingleton(provider => Create(provider.GetRequiredService<CoterieClient>(), provider.GetService<TimeProvider>()))
             .AddSingleton<IDistributedCache>(static provider => provider.GetRequiredService<CoterieCache>())
             .AddSingleton<IBufferDistributedCache>(static provider => provider.GetRequiredService<CoterieCache>());
+
+        CoterieCache Create(CoterieClient shared, TimeProvider? time) =>
+            new(shared, client => new CacheTable(client, keyspace, table, time ?? TimeProvider.System));
+    }
+
+    /// <summary>
+    /// Runs a feed processor as a hosted service, and creates its tables. Unless the processor has a policy, a record that fails is retried.
+    /// </summary>
+    /// <typeparam name="T">The type of the rows.</typeparam>
+    /// <typeparam name="THandler">
+    /// An <see cref="IFeedHandler{T}"/> or <see cref="IFeedBatchHandler{T}"/>, which may also be an <see cref="IFeedProjection{T}"/>. It is
+    /// added as a scoped service.
+    /// </typeparam>
+    /// <param name="services">The services.</param>
+    /// <param name="create">Makes the processor.</param>
+    /// <param name="client">The name of the client to use; null for the first that was added.</param>
+    public static IServiceCollection AddCoterieFeed<
+        [DynamicallyAccessedMembers(TypeShape.Members)] T,
+        [DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicConstructors)] THandler>(
+        this IServiceCollection services, Func<CoterieClient, FeedProcessor<T>> create, string? client = null)
+        where THandler : class, IFeedBatchHandler<T>
+    {
+        services.TryAddScoped<THandler>();
+
+        // AddHostedService would ignore a second processor with the same types.
+        return services.AddSingleton<IHostedService>(
+            provider => new FeedService<T, THandler>(create(provider.GetRequiredKeyedService<CoterieClient>(client)), provider));
     }
 }

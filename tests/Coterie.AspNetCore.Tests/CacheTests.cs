@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Diagnostics;
 using Coterie.Clients;
 using Coterie.Testing;
 using Microsoft.Extensions.Caching.Distributed;
@@ -70,8 +71,39 @@ public sealed class CacheTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_sliding_entry_lives_while_it_is_read_and_then_leaves_no_row()
+    public async Task Simultaneous_requests_create_the_table_once_at_first_and_once_after_it_was_dropped()
     {
+        using var test = new Activity("test").Start();
+        var creates = 0;
+        using var listener = new ActivityListener
+        {
+            ShouldListenTo = static source => source.Name == CoterieClient.TelemetryName,
+            Sample = static (ref _) => ActivitySamplingResult.AllData,
+            ActivityStarted = span => Interlocked.Add(ref creates, span.DisplayName == "CREATE" && span.Parent == test ? 1 : 0),
+        };
+        ActivitySource.AddActivityListener(listener);
+
+        for (var round = 1; round <= 2; round++)
+        {
+            await Task.WhenAll(Enumerable.Range(0, 100).Select(key => Cache.GetAsync($"{key}", Cancel)));
+            Assert.Equal(round, creates);
+            await _cluster.ExecuteAsync("DROP TABLE app.cache", Cancel);
+        }
+    }
+
+    [Fact]
+    public async Task A_table_that_ignores_the_timestamps_of_refreshes_is_refused()
+    {
+        await _cluster.ExecuteAsync("CREATE TABLE app.cache (id text PRIMARY KEY) WITH timestamps = 'server'", Cancel);
+        await Assert.ThrowsAsync<InvalidOperationException>(() => Cache.SetAsync("k", [1], Sliding, Cancel));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_sliding_entry_lives_while_it_is_read_and_then_leaves_no_row(bool isLeaderBased)
+    {
+        await (isLeaderBased ? MakeLeaderBasedAsync() : Task.CompletedTask);
         await Cache.SetAsync("k", [1], Sliding, Cancel);
         foreach (var minutes in new[] { 1, 15, 15, 15, 3, 15, 15, 15 })
         {
@@ -100,10 +132,13 @@ public sealed class CacheTests : IAsyncLifetime
 
     /// <summary>The cache reads its clock between a Get's read and its refresh, so the clock is where the other write cuts in.</summary>
     [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public async Task A_refresh_does_not_undo_a_concurrent_remove_or_set(bool removes)
+    [InlineData(true, false)]
+    [InlineData(false, false)]
+    [InlineData(true, true)]
+    [InlineData(false, true)]
+    public async Task A_refresh_does_not_undo_a_concurrent_remove_or_set(bool removes, bool isLeaderBased)
     {
+        await (isLeaderBased ? MakeLeaderBasedAsync() : Task.CompletedTask);
         await Cache.SetAsync("k", [1], Sliding, Cancel);
         Assert.Equal(One, await GetAfterAsync(15));
         _cluster.Clock.Advance(TimeSpan.FromMinutes(15));
@@ -121,6 +156,11 @@ public sealed class CacheTests : IAsyncLifetime
         await using var other = Services();
         Assert.Equal("tea", await other.GetRequiredService<HybridCache>().GetOrCreateAsync("k", _ => ValueTask.FromResult("coffee"), cancellationToken: Cancel));
     }
+
+    private Task MakeLeaderBasedAsync() => _cluster.ExecuteScriptAsync("""
+        DROP KEYSPACE app;
+        CREATE KEYSPACE app WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 1} AND consistency = 'global'
+        """);
 
     private Task<byte[]?> GetAfterAsync(int minutes)
     {

@@ -27,15 +27,30 @@ public sealed record CqlServer(IPEndPoint Address)
     public override string ToString() => Address.ToString();
 
     /// <exception cref="IOException">The server is unreachable, or its certificate is not trusted.</exception>
-    public async Task<Stream> OpenAsync(CancellationToken cancellationToken)
+    public Task<Stream> OpenAsync(CancellationToken cancellationToken) => OpenAsync(blocks: false, cancellationToken);
+
+    /// <summary>Connects with blocking calls only, which do not need the thread pool.</summary>
+    /// <exception cref="IOException">The server is unreachable, or its certificate is not trusted.</exception>
+    public Stream Open(CancellationToken cancellationToken) => OpenAsync(blocks: true, cancellationToken).GetAwaiter().GetResult();
+
+    private async Task<Stream> OpenAsync(bool blocks, CancellationToken cancellationToken)
     {
         var socket = new Socket(Address.AddressFamily, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
         Stream? stream = null;
         try
         {
-            await socket.ConnectAsync(Address, cancellationToken);
+            using var abort = blocks ? cancellationToken.Register(socket.Dispose) : default;
+            if (blocks)
+            {
+                socket.Connect(Address);
+            }
+            else
+            {
+                await socket.ConnectAsync(Address, cancellationToken);
+            }
+
             stream = new NetworkStream(socket, ownsSocket: true);
-            return Trust is null && ConfigureTls is null ? stream : stream = await SecureAsync(stream, cancellationToken);
+            return Trust is null && ConfigureTls is null ? stream : stream = await SecureAsync(stream, blocks, cancellationToken);
         }
         catch (Exception e)
         {
@@ -47,6 +62,7 @@ public sealed record CqlServer(IPEndPoint Address)
 
             throw e switch
             {
+                _ when blocks && cancellationToken.IsCancellationRequested => new OperationCanceledException(cancellationToken),
                 SocketException => new IOException($"Cannot connect to {Address}: {e.Message}", e),
                 AuthenticationException => new IOException($"{Address} is not trusted: {e.Message}", e),
                 _ => e,
@@ -54,7 +70,7 @@ public sealed record CqlServer(IPEndPoint Address)
         }
     }
 
-    private async Task<SslStream> SecureAsync(Stream stream, CancellationToken cancellationToken)
+    private async Task<SslStream> SecureAsync(Stream stream, bool blocks, CancellationToken cancellationToken)
     {
         string? problem = null;
         var secured = new SslStream(stream);
@@ -69,7 +85,15 @@ public sealed record CqlServer(IPEndPoint Address)
             }
 
             ConfigureTls?.Invoke(options);
-            await secured.AuthenticateAsClientAsync(options, cancellationToken);
+            if (blocks)
+            {
+                secured.AuthenticateAsClient(options);
+            }
+            else
+            {
+                await secured.AuthenticateAsClientAsync(options, cancellationToken);
+            }
+
             return secured;
         }
         catch (AuthenticationException e)

@@ -1,0 +1,82 @@
+using Coterie.Clients;
+using Coterie.Clients.Mapping;
+
+namespace Coterie.AspNetCore;
+
+/// <summary>Finds out whether requests at the client's level can succeed, by reading one token from each set of replicas.</summary>
+/// <remarks>Counting nodes cannot tell that: two dead nodes of ten leave a majority, but some rows without a quorum.</remarks>
+internal sealed class LevelProbe(CoterieClient client, TimeSpan timeout)
+{
+    private const int ReadsMax = 256;
+    private const int ReadsAtOnce = 16;
+
+    /// <summary>Reads do not show full disks, so a write that has failed at its replicas counts for this long.</summary>
+    private static readonly TimeSpan FailureMemory = TimeSpan.FromSeconds(30);
+
+    private readonly Consistency _level = client.Runner.Topology.Options.Consistency;
+
+    /// <exception cref="NotAppliedException">Such requests cannot succeed. The message says where, and why.</exception>
+    public async Task CheckAsync(CancellationToken cancellationToken)
+    {
+        var topology = client.Runner.Topology;
+        if (client.Runner.LastFailedWrite is { } write && topology.Environment.Time.GetElapsedTime(write.At) < FailureMemory)
+        {
+            throw new NotAppliedException($"a write at {_level} has just failed: {write.Message}");
+        }
+
+        // A client that has not named a keyspace yet may use any.
+        var known = topology.Tokens!.Keyspaces.Where(IsOfUser).ToList();
+        var used = client.Runner.Statements.NamedKeyspaces().Append(topology.Keyspace).OfType<string>().Where(IsOfUser).Distinct().ToList();
+        foreach (var keyspace in used.Count > 0 ? used : known)
+        {
+            try
+            {
+                await CheckAsync(keyspace, cancellationToken);
+            }
+            catch (NotAppliedException e)
+            {
+                throw new NotAppliedException($"requests at {_level} to {keyspace} fail: {(e.InnerException ?? e).Message}", e);
+            }
+        }
+
+        static bool IsOfUser(string keyspace) => keyspace != "system" && !keyspace.StartsWith("system_", StringComparison.Ordinal);
+    }
+
+    /// <summary>Uses the first table that the client's role may read.</summary>
+    private async Task CheckAsync(string keyspace, CancellationToken cancellationToken)
+    {
+        var columns = client.QueryAsync<Column>(
+            $"SELECT table_name, column_name, kind, position FROM system_schema.columns WHERE keyspace_name = {keyspace}",
+            new RequestOptions { Consistency = Consistency.LocalOne, Timeout = timeout },
+            cancellationToken);
+        await foreach (var key in columns.Where(static column => column.Kind == "partition_key").GroupBy(static column => column.TableName))
+        {
+            var names = key.OrderBy(static column => column.Position).Select(static column => new CqlName(column.ColumnName));
+            try
+            {
+                await ReadAsync(keyspace, key.Key, CqlStatement.FromText(string.Join(", ", names)), cancellationToken);
+                return;
+            }
+            catch (InvalidRequestException)
+            {
+                // The table is not permitted, or has just been dropped.
+            }
+        }
+    }
+
+    private Task ReadAsync(string keyspace, string table, CqlStatement key, CancellationToken cancellationToken)
+    {
+        // In a large cluster, the sets with the most missing nodes come first, and chance chooses among the rest.
+        var ring = client.Runner.Topology.Tokens!;
+        var tokens = ring.SampleTokens(keyspace).Shuffle()
+            .OrderByDescending(token => ring.ReplicasOf(keyspace, token).Count(static node => node.Connection is null || node.IsSuspect));
+        var options = new RequestOptions { Consistency = _level == Consistency.Any ? Consistency.One : _level, Timeout = timeout };
+        return Parallel.ForEachAsync(
+            tokens.Take(ReadsMax),
+            new ParallelOptions { MaxDegreeOfParallelism = ReadsAtOnce, CancellationToken = cancellationToken },
+            async (token, stop) => await client.Runner.PollAsync(
+                $"SELECT {key} FROM {new CqlName(keyspace, table)} WHERE token({key}) = {token} LIMIT 1", options, ResultReader.Executed, stop));
+    }
+
+    private sealed record Column(string TableName, string ColumnName, string Kind, int Position);
+}
