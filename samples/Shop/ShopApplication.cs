@@ -1,6 +1,12 @@
 using System.Globalization;
+using System.Security.Cryptography;
+using System.Text;
+using System.Text.Json;
 using Coterie.Clients;
 using Coterie.Clients.Carts;
+using Coterie.Clients.Feeds;
+using Microsoft.AspNetCore.DataProtection;
+using Microsoft.AspNetCore.Http.Features;
 
 namespace Shop;
 
@@ -9,16 +15,24 @@ public static class ShopApplication
 {
     public static async Task<WebApplication> BuildAsync(WebApplicationBuilder builder)
     {
+        CqlConverters.AddJson<Order>(JsonSerializerOptions.Default);
         builder.Services.AddCoterie("shop", options => options.Keyspace ??= "shop");
         builder.Services.AddCoterieCache("sessions").AddSession().AddSingleton<Store>();
-        builder.Services.AddSingleton<Sales>().AddHostedService(services => services.GetRequiredService<Sales>());
+        builder.Services.AddCoterieFeed<Checkout, Sales>(db => new(new FeedReader<Checkout>(db, "checkouts"), "sales"));
+        builder.Services.AddDataProtection().SetApplicationName("shop");
+        builder.Services.Configure<FormOptions>(form => form.ValueCountLimit = CartStore.OrderLinesMax);
 
         var app = builder.Build();
         await app.Services.GetRequiredService<Store>().CreateSchemaAsync();
-        await app.Services.GetRequiredService<Sales>().CreateSchemaAsync();
         app.UseExceptionHandler(new ExceptionHandlerOptions
         {
-            StatusCodeSelector = error => error switch { NotAppliedException => 503, UnknownOutcomeException => 504, InvalidRequestException => 400, _ => 500 },
+            StatusCodeSelector = error => error switch
+            {
+                NotAppliedException => 503,
+                UnknownOutcomeException => 504,
+                InvalidRequestException or InvalidDataException or ArgumentException => 400,
+                _ => 500,
+            },
             ExceptionHandler = _ => Task.CompletedTask,
         });
         app.UseSession();
@@ -26,19 +40,19 @@ public static class ShopApplication
         app.MapGet("/", PageAsync);
         app.MapGet("/cart", async (HttpContext http, Store store) => (await store.Carts.ReadAsync(await CustomerAsync(http), http.RequestAborted)).Lines);
         app.MapGet("/orders", async (HttpContext http, Store store, string? page) =>
-        {
-            var orders = await store.OrdersAsync(await CustomerAsync(http), page, http.RequestAborted);
-            return new { Orders = orders.Rows, Next = orders.NextToken };
-        });
+            await store.OrdersAsync(await CustomerAsync(http), page, http.RequestAborted));
         app.MapGet("/sales", (Sales sales, CancellationToken cancellation) => sales.ReadAsync(cancellation));
-        app.MapPost("/cart/{product}", async (HttpContext http, Store store, string product) =>
+        app.MapPost("/cart/{product}", async (HttpContext http, Store store, string product, Guid? id) =>
         {
             if (!Store.Prices.ContainsKey(product))
             {
                 return Results.NotFound();
             }
 
-            await store.Carts.AddAsync(await CustomerAsync(http), product, cancellationToken: http.RequestAborted);
+            // The caller's id makes a retry count once. Hashing keeps it from giving the lines of two carts or products one id.
+            var customer = await CustomerAsync(http);
+            var hash = SHA256.HashData(Encoding.UTF8.GetBytes($"{customer} {product} {id ?? Guid.NewGuid()}"));
+            await store.Carts.AddAsync(customer, product, quantity: 1, new Guid(hash[..16]), http.RequestAborted);
             return Results.Redirect("/");
         });
         app.MapPost("/cart/{product}/less", async (HttpContext http, Store store, string product) =>
@@ -47,9 +61,9 @@ public static class ShopApplication
             await store.Carts.LowerAsync(seen, product, Math.Max(0, seen.Quantities.GetValueOrDefault(product) - 1), http.RequestAborted);
             return Results.Redirect("/");
         });
-        app.MapPost("/checkout", async (HttpContext http, Store store) =>
+        app.MapPost("/checkout", async (HttpContext http, Store store, Guid? id) =>
         {
-            await store.CheckOutAsync(await SeenAsync(http, store), http.RequestAborted);
+            await store.CheckOutAsync(await SeenAsync(http, store), id ?? Guid.CreateVersion7(), http.RequestAborted);
             return Results.Redirect("/");
         });
         return app;
@@ -69,6 +83,7 @@ public static class ShopApplication
         if (http.Session.Get("customer") is not { } id)
         {
             http.Session.Set("customer", id = Guid.NewGuid().ToByteArray());
+            await http.Session.CommitAsync(http.RequestAborted);
         }
 
         return new Guid(id).ToString();
@@ -87,8 +102,8 @@ public static class ShopApplication
             <form method="post">{string.Concat(Store.Prices.Select(price => $"<button formaction='/cart/{price.Key}'>{price.Key}, {Money(price.Value)}</button> "))}
             <h2>Cart</h2>{string.Concat(cart.Lines.Select(line => $"<input type='hidden' name='line' value='{line.Line}'>"))}
             {string.Concat(cart.Quantities.Select(one => $"<p>{one.Value} × {one.Key} <button formaction='/cart/{one.Key}/less'>One less</button>").DefaultIfEmpty("<p>Empty"))}</p>
-            <button formaction="/checkout">Check out</button></form>
-            <h2>Latest orders</h2><ul>{string.Concat(orders.Rows.Select(order => $"<li>{string.Join(", ", order.Lines.Values.Select(item => item.Product))}: {Money(order.Total)}"))}</ul>
+            <button formaction="/checkout?id={Guid.CreateVersion7()}"{(cart.Lines.Count == 0 ? " disabled" : "")}>Check out</button></form>
+            <h2>Latest orders</h2><ul>{string.Concat(orders.Orders.Select(order => $"<li>{string.Join(", ", order.Lines.Values.Select(item => item.Product))}: {Money(order.Total)}"))}</ul>
             """,
             "text/html; charset=utf-8");
 

@@ -1,10 +1,13 @@
+using System.Text.Json;
 using Coterie.Clients;
 using Coterie.Clients.Carts;
+using Coterie.Clients.Schema;
 
 namespace Shop;
 
 public sealed record Item(string Product, decimal Price);
 
+/// <summary>An order with the prices of its day. It is stored as JSON.</summary>
 public sealed record Order(Guid Id, Dictionary<Guid, Item> Lines)
 {
     public decimal Total => Lines.Values.Sum(item => item.Price);
@@ -13,33 +16,47 @@ public sealed record Order(Guid Id, Dictionary<Guid, Item> Lines)
 /// <summary>The shop's data. Every write here is safe to repeat, so the client hides a node's death from all of them.</summary>
 public sealed class Store(CoterieClient db)
 {
+    /// <summary><see cref="CartStore"/> would create the first table too, but without a feed.</summary>
+    private static readonly SchemaScript[] Scripts =
+    [
+        new("checkouts", """
+            CREATE TABLE IF NOT EXISTS checkouts (customer text, kind text, id uuid, sku text,
+                lines frozen<map<text, frozen<set<uuid>>>>, details text, PRIMARY KEY (customer, kind, id, sku))
+            WITH feed = {'shards': 4}
+            """),
+        new("sales", "CREATE TABLE IF NOT EXISTS sold_lines (product text, line uuid, price decimal, PRIMARY KEY (product, line))"),
+    ];
+
     public static IReadOnlyDictionary<string, decimal> Prices { get; } = new Dictionary<string, decimal> { ["tea"] = 3.50m, ["coffee"] = 4.20m, ["cocoa"] = 2.90m };
 
-    public CartStore Carts { get; } = new(db);
+    public CartStore Carts { get; } = new(db) { OrdersTable = "checkouts" };
 
     public async Task CreateSchemaAsync()
     {
         await db.ExecuteAsync($$"""CREATE KEYSPACE IF NOT EXISTS shop WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 3}""");
+        await new SchemaMigrator(db).ApplyAsync(Scripts);
         await Carts.CreateTableAsync();
-        await db.ExecuteAsync($"CREATE TYPE IF NOT EXISTS item (product text, price decimal)");
-        await db.ExecuteAsync($$"""
-            CREATE TABLE IF NOT EXISTS orders (customer text, id uuid, lines map<uuid, frozen<item>>, PRIMARY KEY (customer, id))
-            WITH feed = {'shards': 4, 'keep_seconds': 7776000}
-            """);
     }
 
-    public Task<Page<Order>> OrdersAsync(string customer, string? page, CancellationToken cancellation) =>
-        db.QueryPageAsync<Order>($"SELECT * FROM orders WHERE customer = {customer} ORDER BY id DESC", page, new RequestOptions { PageSize = 10 }, cancellation);
-
-    /// <summary>Turns the lines that the customer has seen into an order. One that another device has added since stays in the cart.</summary>
-    /// <remarks>
-    /// The order takes the id of its oldest line, and its lines merge, so a double click places one order. No line is ever lost. Two devices that
-    /// check out different views of a cart may put a line in two orders; preventing that takes a conditional write.
-    /// </remarks>
-    public Task CheckOutAsync(Cart seen, CancellationToken cancellation)
+    public async Task<OrderPage> OrdersAsync(string customer, string? token, CancellationToken cancellation)
     {
-        var lines = seen.Lines.ToDictionary(line => line.Line, line => new Item(line.Sku, Prices[line.Sku]));
-        return Carts.CheckOutAsync(
-            seen, [$"UPDATE orders SET lines = lines + {lines} WHERE customer = {seen.Customer} AND id = {lines.Keys.DefaultIfEmpty().Min()}"], cancellation);
+        var page = await db.QueryPageAsync<Order?>(
+            $"SELECT details FROM checkouts WHERE customer = {customer} AND kind = 'order' ORDER BY kind DESC, id DESC",
+            token,
+            new RequestOptions { PageSize = 10 },
+            cancellation);
+
+        // A checkout that got no lines has no details.
+        return new OrderPage([.. page.Rows.OfType<Order>()], page.NextToken);
     }
+
+    /// <summary>Orders the lines that the customer has seen. One that another device has added since stays in the cart.</summary>
+    /// <param name="id">It comes with the customer's page, so a double click or a retry places one order.</param>
+    public Task<CartOrder?> CheckOutAsync(Cart seen, Guid id, CancellationToken cancellation) =>
+        Carts.PlaceOrderAsync(seen, id, ordered => JsonSerializer.Serialize(new Order(id, ItemsOf(ordered))), cancellation);
+
+    private static Dictionary<Guid, Item> ItemsOf(Cart cart) =>
+        cart.Lines.ToDictionary(line => line.Line, line => new Item(line.Sku, Prices[line.Sku]));
 }
+
+public sealed record OrderPage(Order[] Orders, string? Next);

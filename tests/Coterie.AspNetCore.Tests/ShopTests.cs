@@ -45,7 +45,7 @@ public sealed class ShopTests
             {
                 ShouldListenTo = static source => source.Name == CoterieClient.TelemetryName,
                 Sample = static (ref _) => ActivitySamplingResult.AllData,
-                ActivityStarted = span => _ = span.DisplayName == "BATCH" ? killed ??= victim.KillAsync() : null,
+                ActivityStarted = span => _ = span.DisplayName == "BATCH shop.checkouts" ? killed ??= victim.KillAsync() : null,
             };
             ActivitySource.AddActivityListener(listener);
 
@@ -62,17 +62,17 @@ public sealed class ShopTests
         Assert.Equal([7.70m, 7.70m, 7.70m], orders!.Orders.Select(static order => order.Total));
         Assert.Equal(HttpStatusCode.BadRequest, (await browser.GetAsync("/orders?page=AAAA", Cancel)).StatusCode);
 
-        // Writing the same lines again gives new records, as a repeat does. The last of them has another price, and an old timestamp.
-        // All orders are of one customer, so only one shard has records.
+        // Writing an order again gives a new record, as a repeat does. All orders are of one customer, so only one shard has records.
         var db = app.Services.GetRequiredService<CoterieClient>();
-        var (customer, id, lines) = await db.QueryFirstOrDefaultAsync<(string, Guid, Dictionary<Guid, Item>)>($"SELECT customer, id, lines FROM orders", Cancel);
-        await db.ExecuteAsync($"UPDATE orders SET lines = lines + {lines} WHERE customer = {customer} AND id = {id}", Cancel);
-        var late = lines.ToDictionary(static line => line.Key, static line => line.Value with { Price = 0 });
-        await db.ExecuteAsync($"UPDATE orders USING TIMESTAMP 1 SET lines = lines + {late} WHERE customer = {customer} AND id = {id}", Cancel);
+        var (customer, order) = (await db.QueryFirstOrDefaultAsync<string>($"SELECT customer FROM checkouts", Cancel), orders.Orders[0]);
+        await db.ExecuteAsync($"""
+            INSERT INTO checkouts (customer, kind, id, sku, details) VALUES ({customer}, 'order', {order.Id}, '', {order}) USING TIMESTAMP 1
+            """);
         using var limit = new CancellationTokenSource(TimeSpan.FromMinutes(3));
-        var last = await new FeedReader<Order>(db, "orders").FollowAsync(static _ => 0, limit.Token).FirstAsync(static record => record.Timestamp == 1);
+        var records = new FeedReader<Checkout>(db, "checkouts").FollowAsync(static _ => 0, limit.Token);
+        var last = await records.FirstAsync(static record => record.Timestamp == 1);
         while (await db.QueryFirstOrDefaultAsync<long>($"SELECT sum(checkpoint) FROM feed_leases", Cancel) < last.Number
-            || await db.QueryFirstOrDefaultAsync<long>($"SELECT count(*) FROM sales", Cancel) < 6)
+            || await db.QueryFirstOrDefaultAsync<long>($"SELECT count(*) FROM sold_lines", Cancel) < 6)
         {
             await Task.Delay(50, limit.Token);
         }
@@ -89,6 +89,4 @@ public sealed class ShopTests
             (await browser.PostAsync(path, form, Cancel)).EnsureSuccessStatusCode();
         }
     }
-
-    private sealed record OrderPage(Order[] Orders);
 }
