@@ -34,25 +34,28 @@ prints() {
 
 guide="$root/docs/guide/dotnet.md"
 tool/coterie cql --contact 127.0.91.1 -e "CREATE KEYSPACE shop WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 3}; CREATE TABLE shop.cart (id int PRIMARY KEY, v text)"
-examples="$(for block in 1 2 3; do code "$guide" csharp "$block"; done)"
+examples="$(for block in 1 2 3 4 5 6; do code "$guide" csharp "$block"; done)"
 readme="$(code "$root/README.md" csharp 1)"
 
 # The README's program comes first, in a scope of its own. Types must follow all statements.
+usings='^using [A-Z]' types='^(readonly )?record '
 {
-    echo 'using Coterie.Clients; {'
-    grep -vE '^(using [A-Z]|record )' <<<"$readme"
-    echo '} {'
-    grep -vE '^(using [A-Z]|record )' <<<"$examples"
-    echo '}'
-    grep -h '^record ' <<<"$readme"$'\n'"$examples"
+    grep -E "$usings" <<<"$readme"$'\n'"$examples" | sort -u
+    for program in "$readme" "$examples"; do
+        echo '{'
+        grep -vE "$usings|$types" <<<"$program"
+        echo '}'
+    done
+    grep -E "$types" <<<"$readme"$'\n'"$examples"
 } | project guide Microsoft.NET.Sdk Coterie.Clients
 expected=$'Item { Id = 3, V = cocoa }\n2 tea for 7.00 to High Street\nexists, with a total of 7.00\n3 replicas answered; next page: none'
+expected+=$'\nOrderId { Value = \nopened at '
 prints "$expected" dotnet run --project guide
 
 echo "the client brings neither the server nor native code:"
 test -z "$(find guide/bin -name '*.so' -o -name 'Coterie.*.dll' ! -name 'Coterie.Clients.dll' ! -name 'Coterie.Protocol.dll' ! -name 'Coterie.Model.dll')"
 
-code "$guide" csharp 4 | project web Microsoft.NET.Sdk.Web Coterie.AspNetCore
+code "$guide" csharp 7 | project web Microsoft.NET.Sdk.Web Coterie.AspNetCore
 dotnet build web --verbosity quiet
 web/bin/Debug/net10.0/web --urls http://127.0.91.1:5080 --ConnectionStrings:shop='Contact Points=127.0.91.1;Default Keyspace=guide' >web.log &
 trap 'kill $!' EXIT
