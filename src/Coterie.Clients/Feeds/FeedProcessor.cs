@@ -96,13 +96,13 @@ public sealed class FeedProcessor<[DynamicallyAccessedMembers(TypeShape.Members)
     /// A start is not valid; or the checkpoints were deleted, have expired, are at a break, or belong to an earlier table with this name.
     /// </exception>
     public Task RunAsync(Func<FeedRecord<T>, CancellationToken, Task> handle, CancellationToken cancellationToken) =>
-        RunWithAsync(new((records, stop) => handle(records[0], stop), 1, Rebuild, OnFailure ?? FeedFailurePolicy.Stop), cancellationToken);
+        RunWithAsync(Handling((records, stop) => handle(records[0], stop), batchSize: 1), cancellationToken);
 
     /// <summary>Like <see cref="RunAsync"/>, with up to <see cref="BatchSize"/> consecutive records of a shard in each call.</summary>
     /// <param name="handle">If it throws and the policy is not to stop, it gets smaller batches until the failing record is alone.</param>
     /// <param name="cancellationToken">Stops the instance. The task then completes without an error.</param>
     public Task RunBatchesAsync(Func<IReadOnlyList<FeedRecord<T>>, CancellationToken, Task> handle, CancellationToken cancellationToken) =>
-        RunWithAsync(new(handle, BatchSize, Rebuild, OnFailure ?? FeedFailurePolicy.Stop), cancellationToken);
+        RunWithAsync(Handling((records, stop) => handle(records, stop), BatchSize), cancellationToken);
 
     internal async Task RunWithAsync(FeedHandling<T> handling, CancellationToken cancellationToken)
     {
@@ -126,6 +126,9 @@ public sealed class FeedProcessor<[DynamicallyAccessedMembers(TypeShape.Members)
             }
         }
     }
+
+    private FeedHandling<T> Handling(BatchHandler<T> handle, int batchSize) =>
+        new(handle, batchSize, Rebuild, OnFailure ?? FeedFailurePolicy.Stop);
 
     private void Validate()
     {

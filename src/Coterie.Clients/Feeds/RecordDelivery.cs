@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using System.Runtime.CompilerServices;
 using Coterie.Clients.Mapping;
 using Coterie.Clients.Nodes;
 using Coterie.Clients.Requests;
@@ -6,34 +7,23 @@ using Coterie.Clients.Requests;
 namespace Coterie.Clients.Feeds;
 
 /// <summary>Calls the application's code for a processor, and applies the failure policy.</summary>
-/// <remarks>Rows are mapped here and not when they are read, so that a row that does not fit its type fails only its own record.</remarks>
 internal sealed class RecordDelivery<[DynamicallyAccessedMembers(TypeShape.Members)] T>(
     FeedProcessor<T> processor, FeedHandling<T> handling, Guid tableId, ProcessorMetrics metrics)
 {
     private static readonly TimeSpan DelayMax = TimeSpan.FromSeconds(30);
 
     private readonly ResultLayouts _layouts = new();
-    private readonly FeedReader<RawRow> _feed = processor.Feed.Unmapped();
+    private readonly FeedReader<T> _feed = processor.Feed;
     private readonly Topology _topology = processor.Feed.Db.Runner.Topology;
 
     /// <summary>Handles a shard's records until it is stopped. The worker advances past those that are handled or set aside.</summary>
-    public async Task FollowAsync(ShardWorker worker, CancellationToken stop)
-    {
-        using var lag = metrics.Track(worker);
-        await foreach (var page in _feed.PagesAsync([(worker.Shard, worker.Handled)], tableId, stop))
-        {
-            lag.NoteNewest(page[^1].Number);
-            for (var at = 0; at < page.Length;)
-            {
-                var batch = new ArraySegment<FeedRecord<RawRow>>(page, at, Math.Min(handling.BatchSize, page.Length - at));
-                lag.Timestamp = batch[0].Timestamp;
-                await DeliverAsync(batch, worker, stop);
-                at += batch.Count;
-            }
-
-            lag.Timestamp = 0;
-        }
-    }
+    /// <remarks>
+    /// A policy that continues after failures keeps each row's bytes, and maps them at delivery. A row that does not fit its type then fails
+    /// only its own record, and can be set aside.
+    /// </remarks>
+    public Task FollowAsync(ShardWorker worker, CancellationToken stop) => handling.OnFailure == FeedFailurePolicy.Stop
+        ? FollowAsync(_feed, handling.Handle, worker, stop)
+        : FollowAsync(_feed.Unmapped(), MapAndHandleAsync, worker, stop);
 
     /// <summary>Hands the table's rows to the application, and returns the numbers from which to follow the feed.</summary>
     /// <exception cref="FeedCursorException">Another table has the name now.</exception>
@@ -48,7 +38,7 @@ internal sealed class RecordDelivery<[DynamicallyAccessedMembers(TypeShape.Membe
         {
             try
             {
-                return await processor.Feed.LoadAsync(handling.Rebuild!, stop);
+                return await _feed.LoadAsync(handling.Rebuild!, stop);
             }
             catch (Exception e) when (IsTolerated(e))
             {
@@ -60,21 +50,42 @@ internal sealed class RecordDelivery<[DynamicallyAccessedMembers(TypeShape.Membe
         }
     }
 
-    private async Task DeliverAsync(ArraySegment<FeedRecord<RawRow>> batch, ShardWorker worker, CancellationToken stop)
+    private async Task FollowAsync<[DynamicallyAccessedMembers(TypeShape.Members)] TRow>(
+        FeedReader<TRow> feed, BatchHandler<TRow> handle, ShardWorker worker, CancellationToken stop)
     {
-        for (var (failures, attempts) = (0, 0); await TryHandleAsync(batch, stop) is { } error; failures++)
+        using var lag = metrics.Track(worker);
+        await foreach (var page in feed.PagesAsync([(worker.Shard, worker.Handled)], tableId, stop))
+        {
+            lag.NoteNewest(page[^1].Number);
+            for (var at = 0; at < page.Length;)
+            {
+                var batch = new ArraySegment<FeedRecord<TRow>>(page, at, Math.Min(handling.BatchSize, page.Length - at));
+                lag.Timestamp = batch[0].Timestamp;
+                await DeliverAsync(batch, handle, worker, stop);
+                at += batch.Count;
+            }
+
+            lag.Timestamp = 0;
+        }
+    }
+
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder))]
+    private async ValueTask DeliverAsync<TRow>(
+        ArraySegment<FeedRecord<TRow>> batch, BatchHandler<TRow> handle, ShardWorker worker, CancellationToken stop)
+    {
+        for (var (failures, attempts) = (0, 0); await TryHandleAsync(batch, handle, stop) is { } error; failures++)
         {
             if (!error.IsOutage() && batch.Count > 1)
             {
                 // Halving finds the record that fails, and lets those before it pass.
-                await DeliverAsync(batch[..(batch.Count / 2)], worker, stop);
-                await DeliverAsync(batch[(batch.Count / 2)..], worker, stop);
+                await DeliverAsync(batch[..(batch.Count / 2)], handle, worker, stop);
+                await DeliverAsync(batch[(batch.Count / 2)..], handle, worker, stop);
                 return;
             }
 
             if (!error.IsOutage() && handling.OnFailure == FeedFailurePolicy.DeadLetter && ++attempts >= processor.MaxAttempts)
             {
-                await SetAsideAsync(batch[0], error, stop);
+                await SetAsideAsync((FeedRecord<RawRow>)(object)batch[0], error, stop);
                 break;
             }
 
@@ -85,19 +96,14 @@ internal sealed class RecordDelivery<[DynamicallyAccessedMembers(TypeShape.Membe
     }
 
     /// <returns>The error, if the policy tolerates it; null after a success.</returns>
-    private async Task<Exception?> TryHandleAsync(ArraySegment<FeedRecord<RawRow>> batch, CancellationToken stop)
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
+    private async ValueTask<Exception?> TryHandleAsync<TRow>(
+        ArraySegment<FeedRecord<TRow>> batch, BatchHandler<TRow> handle, CancellationToken stop)
     {
         stop.ThrowIfCancellationRequested();
         try
         {
-            var records = new FeedRecord<T>[batch.Count];
-            for (var i = 0; i < records.Length; i++)
-            {
-                var raw = batch[i];
-                records[i] = new FeedRecord<T>(raw.Shard, raw.Number, raw.Id, raw.Operation, raw.Timestamp, raw.Row.As<T>(_layouts));
-            }
-
-            await handling.Handle(records, stop);
+            await handle(batch, stop);
             return null;
         }
         catch (Exception e) when (IsTolerated(e))
@@ -107,6 +113,18 @@ internal sealed class RecordDelivery<[DynamicallyAccessedMembers(TypeShape.Membe
             _topology.Log.HandlerFailed(e, processor.Name, batch[0].Shard, batch[0].Number);
             return e;
         }
+    }
+
+    private Task MapAndHandleAsync(ArraySegment<FeedRecord<RawRow>> batch, CancellationToken stop)
+    {
+        var records = new FeedRecord<T>[batch.Count];
+        for (var i = 0; i < records.Length; i++)
+        {
+            var raw = batch[i];
+            records[i] = new FeedRecord<T>(raw.Shard, raw.Number, raw.Id, raw.Operation, raw.Timestamp, raw.Row.As<T>(_layouts));
+        }
+
+        return handling.Handle(records, stop);
     }
 
     private async Task SetAsideAsync(FeedRecord<RawRow> record, Exception error, CancellationToken stop)
