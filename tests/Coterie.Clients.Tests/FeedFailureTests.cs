@@ -1,5 +1,3 @@
-using System.Collections.Concurrent;
-using System.Diagnostics.Metrics;
 using Coterie.Clients.Feeds;
 
 namespace Coterie.Clients.Tests;
@@ -9,11 +7,7 @@ public sealed class FeedFailureTests(Database database) : ProcessorFixture(datab
     [Fact]
     public async Task A_retried_record_holds_up_only_its_shard_and_shows_as_lag()
     {
-        var lag = new ConcurrentDictionary<(string Unit, object? Shard), double>();
-        using var metrics = new MeterListener { InstrumentPublished = static (one, listener) => listener.EnableMeasurementEvents(one) };
-        metrics.SetMeasurementEventCallback<long>((gauge, value, tags, _) => Note(gauge, value, new(tags.ToArray())));
-        metrics.SetMeasurementEventCallback<double>((gauge, value, tags, _) => Note(gauge, value, new(tags.ToArray())));
-        metrics.Start();
+        using var gauges = new LagGauges(Feed.Keyspace);
         await CreateAsync(shards: 2);
         var isBroken = true;
         var instance = Start(
@@ -22,25 +16,29 @@ public sealed class FeedFailureTests(Database database) : ProcessorFixture(datab
         await InsertAsync(0, 20);
         var held = await Feed.FollowAsync(static _ => 0).Take(20).CountAsync(static record => record.Shard == 0);
 
-        await UntilAsync(() => instance.Handled.Count == 20 - held && LagOf(0) is (var records, > 0) && records == held);
-        await UntilAsync(() => LagOf(1) == (0, 0));
+        await UntilAsync(() => instance.Handled.Count == 20 - held && gauges.Of(0) is (var records, > 0) && records == held);
+        await UntilAsync(() => gauges.Of(1) == (0, 0));
         isBroken = false;
 
-        await UntilAsync(() => instance.Handled.Count == 20 && LagOf(0) == (0, 0));
+        await UntilAsync(() => instance.Handled.Count == 20 && gauges.Of(0) == (0, 0));
+    }
 
-        (double Records, double Seconds) LagOf(int shard)
+    [Fact]
+    public async Task A_rebuild_that_keeps_failing_shows_as_lag_until_it_succeeds()
+    {
+        using var gauges = new LagGauges(Feed.Keyspace);
+        await CreateAsync(shards: 1);
+        var (failures, isBroken) = (0, true);
+        Start(new(Feed, "p")
         {
-            metrics.RecordObservableInstruments();
-            return (lag.GetValueOrDefault(("{record}", shard), -1), lag.GetValueOrDefault(("s", shard), -1));
-        }
+            Interval = Often, LeaseDuration = Day, RetryDelay = Often, OnFailure = FeedFailurePolicy.Retry,
+            Rebuild = (_, _) => isBroken ? throw new FormatException($"{++failures}") : Task.CompletedTask,
+        });
 
-        void Note(Instrument gauge, double value, Dictionary<string, object?> tags)
-        {
-            if (gauge.IsObservable && Feed.Keyspace.Equals(tags.GetValueOrDefault("db.namespace")))
-            {
-                lag[(gauge.Unit!, tags["coterie.feed.shard"])] = value;
-            }
-        }
+        await UntilAsync(() => failures > 1 && gauges.Of(shard: null).Seconds > 0);
+        isBroken = false;
+
+        await UntilAsync(() => gauges.Of(shard: null) == (-1, -1) && gauges.Of(0) == (0, 0));
     }
 
     [Theory]

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Diagnostics;
 using Coterie.Clients.Feeds;
 
 namespace Coterie.Clients.Tests;
@@ -6,6 +7,9 @@ namespace Coterie.Clients.Tests;
 /// <summary>The projection is the set of the table's ids.</summary>
 public sealed class FeedRebuildTests(Database database) : ProcessorFixture(database)
 {
+    /// <summary>A lease for tests that wait until one has expired.</summary>
+    private static readonly TimeSpan Short = TimeSpan.FromSeconds(2);
+
     private readonly ConcurrentDictionary<int, bool> _ids = [];
     private int _rebuilds;
     private int _rebuilding;
@@ -32,8 +36,63 @@ public sealed class FeedRebuildTests(Database database) : ProcessorFixture(datab
         await Db.ExecuteAsync($"DROP TABLE {Keyspace}.t");
         await CreateAsync(shards: 2, kind);
         await InsertAsync(40, 5);
-        Process(RebuildAsync);
+        Process(RebuildAsync, Short);
         await ProjectsAsync(40, 5);
+    }
+
+    /// <summary>As after two restores: neither feed has a record, and the cursor 0 is valid in both.</summary>
+    [Fact]
+    public async Task A_reader_notices_that_its_table_was_replaced_although_no_record_comes()
+    {
+        await CreateAsync(shards: 1);
+        var followed = await Feed.KnownTableIdAsync(Database.Cancel);
+        await Db.ExecuteAsync($"DROP TABLE {Keyspace}.t");
+        await CreateAsync(shards: 1);
+
+        var reading = new ShardPoller<Row>(Feed, shard: 0, after: 0, followed).NextAsync(Database.Cancel);
+
+        await Assert.ThrowsAsync<FeedCursorException>(() => reading.WaitAsync(TimeSpan.FromMinutes(3)));
+    }
+
+    [Fact]
+    public async Task A_running_processor_waits_for_a_dropped_table_and_rebuilds_from_the_new_one()
+    {
+        await CreateAsync(shards: 1);
+        await InsertAsync(0, 5);
+        Process(RebuildAsync, Short);
+        await ProjectsAsync(0, 5);
+
+        await Db.ExecuteAsync($"DROP TABLE {Keyspace}.t");
+        await UntilAsync(async () => await LeasesAsync() is [(null, _)]);
+        await CreateAsync(shards: 1);
+
+        await ProjectsAsync(0, 0);
+    }
+
+    /// <summary>Another instance could handle records for that long. A busy machine only makes the wait longer.</summary>
+    [Fact]
+    public async Task After_the_checkpoints_were_deleted_the_rebuild_waits_until_all_former_leases_have_expired()
+    {
+        await CreateAsync(shards: 1);
+        var (id, rebuilt) = (await Feed.KnownTableIdAsync(Database.Cancel), 0L);
+        Process((_, _) => Task.FromResult(rebuilt = Stopwatch.GetTimestamp()), Short);
+        await UntilAsync(async () => await LeasesAsync() is [(_, 0)]);
+
+        var deleted = Stopwatch.GetTimestamp();
+        await Db.ExecuteAsync($"DELETE FROM {Keyspace}.feed_leases WHERE processor = 'p' AND table_id = {id} AND shard = 0 IF EXISTS");
+
+        await UntilAsync(() => rebuilt > deleted);
+        Assert.InRange(Stopwatch.GetElapsedTime(deleted, rebuilt), Short, TimeSpan.MaxValue);
+    }
+
+    [Fact]
+    public async Task A_member_without_a_column_fails_the_load_unless_it_is_named_like_a_column_of_the_feed()
+    {
+        await CreateAsync(shards: 1);
+        var records = new FeedReader<Misspelt>(Db, "t", Feed.Keyspace)
+            .ReadThenFollowAsync(static async (rows, stop) => await rows.CountAsync(stop));
+
+        Assert.Contains("Feedback", (await Assert.ThrowsAsync<ConversionException>(async () => await records.FirstAsync())).Message);
     }
 
     [Fact]
@@ -72,8 +131,9 @@ public sealed class FeedRebuildTests(Database database) : ProcessorFixture(datab
 
     private FeedReader<Change> Changes() => new(Db, "t", Feed.Keyspace, new() { PageSize = 2 });
 
-    private Instance Process(Func<IAsyncEnumerable<Change>, CancellationToken, Task> rebuild) => Run(stop =>
-        new FeedProcessor<Change>(Changes(), "p") { Interval = Often, LeaseDuration = Day, Rebuild = rebuild }.RunAsync(ApplyAsync, stop));
+    private Instance Process(Func<IAsyncEnumerable<Change>, CancellationToken, Task> rebuild, TimeSpan? lease = null) => Run(stop =>
+        new FeedProcessor<Change>(Changes(), "p") { Interval = Often, LeaseDuration = lease ?? Day, Rebuild = rebuild }
+            .RunAsync(ApplyAsync, stop));
 
     private async Task ReadAsync(CancellationToken stop)
     {
@@ -116,4 +176,6 @@ public sealed class FeedRebuildTests(Database database) : ProcessorFixture(datab
 
     /// <param name="FeedSeq">The table has no such column.</param>
     private sealed record Change(int Id, long FeedSeq);
+
+    private sealed record Misspelt(int Id, long FeedSeq, int Feedback);
 }

@@ -1,4 +1,6 @@
 using System.Text.Json;
+using Coterie.Clients.Mapping;
+using Coterie.Protocol;
 
 namespace Coterie.Clients.Tests;
 
@@ -31,6 +33,16 @@ public sealed class MappingTests(Database database)
         Assert.Equal(address, await _db.QueryFirstOrDefaultAsync<Address>($"SELECT doc FROM {table}"));
         Assert.Equal("""{"Street":"High Street"}""", await _db.QueryFirstOrDefaultAsync<string>($"SELECT doc FROM {table}"));
         Assert.Throws<ArgumentException>(static () => CqlConverters.Add<string, string>(static text => text, static text => text));
+    }
+
+    /// <summary>Converters hold for the whole process, so this one is not added.</summary>
+    [Fact]
+    public void A_converter_for_a_built_in_type_leaves_its_own_columns_alone()
+    {
+        var seconds = new Converter(typeof(DateTimeOffset), typeof(long), static _ => 1L, static _ => DateTimeOffset.UnixEpoch);
+
+        Assert.Equal(1L, seconds.Write(new WireType(WireTypeId.Bigint, null, null, null), DateTimeOffset.MaxValue));
+        Assert.Equal(DateTimeOffset.MaxValue, seconds.Write(new WireType(WireTypeId.Timestamp, null, null, null), DateTimeOffset.MaxValue));
     }
 
     [Fact]

@@ -60,6 +60,8 @@ public sealed class FeedProcessor<[DynamicallyAccessedMembers(TypeShape.Members)
 
     internal DeadLetterTable DeadLetters => new(feed.Db, new CqlName(_keyspace, DeadLetterTable), name, Followed);
 
+    private Topology Topology => feed.Db.Runner.Topology;
+
     private CqlName Leases => new(_keyspace, table);
 
     private string Followed => CqlText.Name(feed.Keyspace, feed.Table);
@@ -108,22 +110,21 @@ public sealed class FeedProcessor<[DynamicallyAccessedMembers(TypeShape.Members)
     {
         Validate();
         await Scheduling.LeaveContext();
-        var topology = feed.Db.Runner.Topology;
-        while (!cancellationToken.IsCancellationRequested)
+        using var metrics = new ProcessorMetrics(name, feed.Keyspace, feed.Table, Topology.Environment.Time);
+        using var ended = new CancellationTokenSource();
+        var watching = metrics.WatchAsync(feed.ShardsAsync, Interval, ended.Token);
+        try
         {
-            try
-            {
-                await RunInstanceAsync(topology, handling, cancellationToken);
-            }
-            catch (FeedCursorException e) when (handling.Rebuild is not null)
-            {
-                // The leases are gone, or belong to an earlier table.
-                topology.Log.Rebuilding(e.Message);
-            }
-            catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
-            {
-                // This is the orderly stop.
-            }
+            await RunInstancesAsync(handling, metrics, cancellationToken);
+        }
+        catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
+        {
+            // This is the orderly stop.
+        }
+        finally
+        {
+            ended.Cancel();
+            await Scheduling.IgnoreErrors(watching);
         }
     }
 
@@ -142,36 +143,49 @@ public sealed class FeedProcessor<[DynamicallyAccessedMembers(TypeShape.Members)
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(BatchSize);
     }
 
-    private async Task RunInstanceAsync(Topology topology, FeedHandling<T> handling, CancellationToken cancellationToken)
+    /// <summary>A processor that can rebuild starts again as a new instance if its checkpoints or its table are gone.</summary>
+    private async Task RunInstancesAsync(FeedHandling<T> handling, ProcessorMetrics metrics, CancellationToken stop)
     {
-        var rebuilds = handling.Rebuild is not null;
-        var leases = await feed.Db.RetryAsync(() => OpenAsync(rebuilds, cancellationToken), cancellationToken);
-        var metrics = new ProcessorMetrics(name, feed.Keyspace, feed.Table, topology.Environment.Time);
-        var delivery = new RecordDelivery<T>(this, handling, leases.TableId, metrics);
-        using var ended = new CancellationTokenSource();
-        var watching = metrics.WatchAsync(feed.ShardsAsync, Interval, ended.Token);
-        try
+        var (rebuilds, followed) = (handling.Rebuild is not null, default(Guid?));
+        while (true)
         {
-            await new ProcessorInstance(topology, leases, LeaseDuration, delivery.FollowAsync, rebuilds ? delivery.RebuildAsync : null)
-                .RunAsync(Interval, cancellationToken);
-        }
-        finally
-        {
-            ended.Cancel();
-            await Scheduling.IgnoreErrors(watching);
+            metrics.NoteStalled(true);
+            try
+            {
+                var leases = await feed.Db.RetryAsync(() => OpenAsync(rebuilds, hasRun: followed is not null, stop), stop);
+                followed = leases.TableId;
+                var delivery = new RecordDelivery<T>(this, handling, leases.TableId, metrics);
+                await new ProcessorInstance<T>(Topology, leases, LeaseDuration, delivery, metrics).RunAsync(Interval, stop);
+            }
+            catch (CoterieException e) when (rebuilds && followed is not null && e is FeedCursorException or InvalidRequestException)
+            {
+                if (e is not FeedCursorException && await feed.Db.RetryAsync(() => feed.TableIdAsync(stop), stop) == followed)
+                {
+                    throw;
+                }
+
+                Topology.Log.Rebuilding(e.Message);
+                await Task.Delay(Interval, Topology.Environment.Time, stop);
+            }
         }
     }
 
     /// <summary>Gives each shard a checkpoint, unless it has one. None is stored unless all are valid, since a stored one overrides the start.</summary>
-    private async Task<LeaseTable> OpenAsync(bool rebuilds, CancellationToken cancellationToken)
+    private async Task<LeaseTable> OpenAsync(bool rebuilds, bool hasRun, CancellationToken cancellationToken)
     {
         var shards = await feed.ShardsAsync(cancellationToken);
         var id = new byte[16];
-        feed.Db.Runner.Topology.Environment.Random.NextBytes(id);
+        Topology.Environment.Random.NextBytes(id);
         var leases = new LeaseTable(feed.Db, Leases, name, await feed.KnownTableIdAsync(cancellationToken), new Guid(id));
         var stored = await leases.ReadAsync(cancellationToken);
         var hasNames = await HasNamesAsync(cancellationToken);
-        if (stored.Count == 0 && !rebuilds && await leases.FindEarlierAsync(Followed, hasNames, cancellationToken) is { } earlier)
+        var earlier = stored.Count == 0 ? await leases.FindEarlierAsync(Followed, hasNames, cancellationToken) : null;
+        if (rebuilds && stored.Count == 0 && (hasRun || earlier is not null))
+        {
+            // Other instances may still handle records under the former leases, which the new ones do not exclude.
+            await Task.Delay(LeaseDuration, Topology.Environment.Time, cancellationToken);
+        }
+        else if (earlier is not null)
         {
             throw new FeedCursorException(
                 $"The processor {name} has checkpoints for an earlier table, so {Followed} was restored or created again. "

@@ -131,9 +131,28 @@ public sealed class FeedReader<[DynamicallyAccessedMembers(TypeShape.Members)] T
         throw new NotAppliedException($"The node does not know the table {Keyspace}.{table}");
     }
 
+    /// <summary>Checks that no other table has taken the name. Without records, reading the feed would not show that.</summary>
+    /// <exception cref="FeedCursorException">The table was replaced.</exception>
+    internal async Task CheckTableAsync(Guid followed, CancellationToken cancellationToken)
+    {
+        // A node that is cut off may still have an earlier table. At SERIAL it refuses, and another node answers.
+        if ((await TableIdAsync(cancellationToken) ?? followed) != followed
+            && (await TableIdAsync(cancellationToken, Consistency.Serial) ?? followed) != followed)
+        {
+            throw Replaced();
+        }
+    }
+
+    internal FeedCursorException Replaced() =>
+        new($"The table {Keyspace}.{table} was dropped and created again, or restored, so its cursors are not valid");
+
     /// <summary>Returns null if the table is dropped, or the node does not have its schema yet.</summary>
-    private async Task<Guid?> TableIdAsync(CancellationToken cancellationToken) => await db.QueryFirstOrDefaultAsync<Guid?>(
-        $"SELECT id FROM system_schema.tables WHERE keyspace_name = {Keyspace} AND table_name = {table}", cancellationToken);
+    internal async Task<Guid?> TableIdAsync(CancellationToken cancellationToken, Consistency level = Consistency.LocalOne)
+    {
+        CqlStatement select = $"SELECT id FROM system_schema.tables WHERE keyspace_name = {Keyspace} AND table_name = {table}";
+        var (ids, _) = await db.Runner.PollAsync(select, new() { Consistency = level }, ResultReader<Guid>.Rows, cancellationToken);
+        return ids is [var id] ? id : null;
+    }
 
     /// <summary>Reads one page of the records after a cursor.</summary>
     internal async Task<Page> ReadAsync(int shard, long? after, CancellationToken cancellationToken)
@@ -209,7 +228,7 @@ public sealed class FeedReader<[DynamicallyAccessedMembers(TypeShape.Members)] T
     private async IAsyncEnumerable<T> ScanAsync(RequestOptions level, [EnumeratorCancellation] CancellationToken stop)
     {
         CqlStatement select = $"SELECT * FROM {new CqlName(Keyspace, table)}";
-        var (layouts, state) = (new ResultLayouts(isPartial: true), default(byte[]));
+        var (layouts, state) = (new ResultLayouts(MayBeOfFeed), default(byte[]));
         do
         {
             (var rows, state) = await db.RetryAsync(ReadPageAsync, stop).ConfigureAwait(Scheduling.IsOwn);
@@ -224,6 +243,10 @@ public sealed class FeedReader<[DynamicallyAccessedMembers(TypeShape.Members)] T
         Task<(T[], byte[]?)> ReadPageAsync() =>
             db.Runner.QueryAsync(select, level, state, (response, _) => ResultReader<T>.Rows(response, layouts), stop).AsTask();
     }
+
+    /// <summary>Whether a member's name is like <c>feed_seq</c> or <c>FeedSeq</c>, and not like <c>Feedback</c>.</summary>
+    private static bool MayBeOfFeed(Member member) =>
+        member.Name is ['F' or 'f', 'e', 'e', 'd', var next, ..] && (next == '_' || char.IsUpper(next));
 
     private Page Parse(Response response, ResultLayouts layouts)
     {

@@ -1,4 +1,6 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Runtime.ExceptionServices;
+using Coterie.Clients.Mapping;
 using Coterie.Clients.Nodes;
 using Coterie.Clients.Requests;
 
@@ -10,13 +12,8 @@ namespace Coterie.Clients.Feeds;
 /// elapsed times are compared. The shards are dealt to the remaining instances in the order of their ids. While any shard needs a
 /// rebuild, they all go to one instance instead, and no records are handled.
 /// </remarks>
-/// <param name="rebuild">Returns the new checkpoints. If it is null, an invalid checkpoint ends the run.</param>
-internal sealed class ProcessorInstance(
-    Topology topology,
-    LeaseTable leases,
-    TimeSpan duration,
-    Func<ShardWorker, CancellationToken, Task> follow,
-    Func<CancellationToken, Task<IReadOnlyList<FeedShard>>>? rebuild)
+internal sealed class ProcessorInstance<[DynamicallyAccessedMembers(TypeShape.Members)] T>(
+    Topology topology, LeaseTable leases, TimeSpan duration, RecordDelivery<T> delivery, ProcessorMetrics metrics)
 {
     private readonly TimeProvider _time = topology.Environment.Time;
     private readonly Dictionary<int, ShardWorker> _workers = [];
@@ -47,6 +44,7 @@ internal sealed class ProcessorInstance(
                 catch (Exception e) when (e.IsOutage())
                 {
                     topology.Log.FeedDelayed(e.Message);
+                    metrics.NoteStalled(true);
                 }
 
                 await Task.Delay(interval, _time, cancellationToken);
@@ -60,6 +58,8 @@ internal sealed class ProcessorInstance(
 
     private async Task RoundAsync(CancellationToken cancellationToken)
     {
+        // An instance that follows a replaced table must not keep its leases.
+        await delivery.CheckTableAsync(cancellationToken);
         _renewed = _time.GetTimestamp();
         await leases.RenewAsync();
         AllWorkers.ForEach(worker => worker.Stop.CancelAfter(TimeLeft));
@@ -71,10 +71,12 @@ internal sealed class ProcessorInstance(
         var all = await leases.ReadAsync(cancellationToken);
         var live = await LiveAsync(all is [var first, ..] ? first.Beats : throw new FeedCursorException("The processor's checkpoints were deleted"));
         var needsRebuild = all.Exists(static lease => lease.Checkpoint == Lease.NeedsRebuild);
-        if (needsRebuild && rebuild is null)
+        if (needsRebuild && !delivery.CanRebuild)
         {
             throw new FeedCursorException("Another instance has begun to rebuild from the table, but this one has no Rebuild");
         }
+
+        metrics.NoteStalled(needsRebuild);
 
         // An instance that joins does not interrupt a rebuild.
         var sharers = !needsRebuild ? live : all[0].Owner is { } owner && live.Contains(owner) ? [owner] : [.. live.Take(1)];
@@ -91,7 +93,7 @@ internal sealed class ProcessorInstance(
                 idle++;
                 if (!needsRebuild)
                 {
-                    _workers[lease.Shard] = new ShardWorker(lease, TimeLeft, _time, follow);
+                    _workers[lease.Shard] = new ShardWorker(lease, TimeLeft, _time, delivery.FollowAsync);
                 }
             }
         }
@@ -110,7 +112,7 @@ internal sealed class ProcessorInstance(
     private async Task RemoveAsync(ShardWorker worker)
     {
         var error = await worker.Task;
-        if (error is FeedCursorException && rebuild is not null && worker != _rebuilder)
+        if (error is FeedCursorException && delivery.CanRebuild && worker != _rebuilder)
         {
             topology.Log.Rebuilding(error.Message);
             await leases.InvalidateAsync(worker.Shard);
@@ -161,7 +163,7 @@ internal sealed class ProcessorInstance(
 
     private async Task RebuildAsync(CancellationToken stop)
     {
-        var shards = await rebuild!(stop);
+        var shards = await delivery.RebuildAsync(stop);
         stop.ThrowIfCancellationRequested();
         await leases.RestartAsync(shards, stop);
     }

@@ -6,9 +6,12 @@ using Coterie.Model.Time;
 namespace Coterie.Clients.Feeds;
 
 /// <summary>The failures of one instance of a processor, and the lag of the shards that it handles.</summary>
-internal sealed class ProcessorMetrics(string processor, string keyspace, string table, TimeProvider time)
+internal sealed class ProcessorMetrics(string processor, string keyspace, string table, TimeProvider time) : IDisposable
 {
     private static readonly ConcurrentDictionary<ShardLag, ProcessorMetrics> Tracked = [];
+
+    /// <summary>The instances that cannot follow any shard, and since when.</summary>
+    private static readonly ConcurrentDictionary<ProcessorMetrics, long> Stalled = [];
 
     private static readonly Counter<long> Failures =
         Telemetry.Meter.CreateCounter<long>("coterie.client.feed.failures", "{call}", "Calls of a handler that failed");
@@ -20,7 +23,10 @@ internal sealed class ProcessorMetrics(string processor, string keyspace, string
         "coterie.client.feed.lag.records", static () => Observe(static lag => lag.Records()), "{record}", "Records that are not handled");
 
     private static readonly ObservableGauge<double> LagSeconds = Telemetry.Meter.CreateObservableGauge(
-        "coterie.client.feed.lag.seconds", static () => Observe(static lag => lag.Seconds()), "s", "The age of the first such record");
+        "coterie.client.feed.lag.seconds",
+        static () => Observe(static lag => lag.Seconds()).Concat(Stalled.Select(static one => one.Key.SecondsSince(one.Value))),
+        "s",
+        "The age of the first such record; without a shard, how long the instance has been stalled");
 
     private readonly KeyValuePair<string, object?>[] _tags =
         [new("coterie.feed.processor", processor), new("db.namespace", keyspace), new("db.collection.name", table)];
@@ -28,6 +34,11 @@ internal sealed class ProcessorMetrics(string processor, string keyspace, string
     public void CountFailure() => Failures.Add(1, _tags);
 
     public void CountDeadLetter() => DeadLetters.Add(1, _tags);
+
+    /// <summary>An instance that starts, rebuilds or cannot renew its leases has no shards whose lag would show that.</summary>
+    public void NoteStalled(bool isStalled) => _ = isStalled ? Stalled.TryAdd(this, time.GetTimestamp()) : Stalled.TryRemove(this, out _);
+
+    public void Dispose() => NoteStalled(false);
 
     /// <summary>Reports a shard's lag until the result is disposed.</summary>
     public ShardLag Track(ShardWorker worker)
@@ -61,6 +72,8 @@ internal sealed class ProcessorMetrics(string processor, string keyspace, string
     private static IEnumerable<Measurement<T>> Observe<T>(Func<ShardLag, T> measure)
         where T : struct =>
         Tracked.Select(one => new Measurement<T>(measure(one.Key), [.. one.Value._tags, new("coterie.feed.shard", one.Key.Shard)]));
+
+    private Measurement<double> SecondsSince(long timestamp) => new(time.GetElapsedTime(timestamp).TotalSeconds, _tags);
 
     internal sealed class ShardLag(ShardWorker worker, TimeProvider time) : IDisposable
     {

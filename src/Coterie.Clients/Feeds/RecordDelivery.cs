@@ -16,6 +16,8 @@ internal sealed class RecordDelivery<[DynamicallyAccessedMembers(TypeShape.Membe
     private readonly FeedReader<T> _feed = processor.Feed;
     private readonly Topology _topology = processor.Feed.Db.Runner.Topology;
 
+    public bool CanRebuild => handling.Rebuild is not null;
+
     /// <summary>Handles a shard's records until it is stopped. The worker advances past those that are handled or set aside.</summary>
     /// <remarks>
     /// A policy that continues after failures keeps each row's bytes, and maps them at delivery. A row that does not fit its type then fails
@@ -25,15 +27,12 @@ internal sealed class RecordDelivery<[DynamicallyAccessedMembers(TypeShape.Membe
         ? FollowAsync(_feed, handling.Handle, worker, stop)
         : FollowAsync(_feed.Unmapped(), MapAndHandleAsync, worker, stop);
 
+    /// <inheritdoc cref="FeedReader{T}.CheckTableAsync"/>
+    public Task CheckTableAsync(CancellationToken stop) => _feed.CheckTableAsync(tableId, stop);
+
     /// <summary>Hands the table's rows to the application, and returns the numbers from which to follow the feed.</summary>
-    /// <exception cref="FeedCursorException">Another table has the name now.</exception>
     public async Task<IReadOnlyList<FeedShard>> RebuildAsync(CancellationToken stop)
     {
-        if (await _feed.Db.RetryAsync(() => _feed.KnownTableIdAsync(stop), stop) != tableId)
-        {
-            throw new FeedCursorException($"The table {_feed.Keyspace}.{_feed.Table} was restored or created again");
-        }
-
         for (var failures = 0; ; failures++)
         {
             try

@@ -9,8 +9,10 @@ internal sealed class ShardPoller<[DynamicallyAccessedMembers(TypeShape.Members)
 {
     private const double PauseMillisecondsMin = 10;
     private const double PauseMillisecondsMax = 200;
+    private const int PollsOfTableCheck = 20;
 
     private bool _readsAtOnce = true;
+    private int _emptyPolls;
 
     /// <summary>Waits for the next records, and returns at least one.</summary>
     public async Task<FeedRecord<T>[]> NextAsync(CancellationToken cancellationToken)
@@ -31,10 +33,7 @@ internal sealed class ShardPoller<[DynamicallyAccessedMembers(TypeShape.Members)
             if (records is [.., var last])
             {
                 after = last.Number;
-                return (tableId ??= readFrom) == readFrom
-                    ? records
-                    : throw new FeedCursorException(
-                        $"The table {feed.Keyspace}.{feed.Table} was dropped and created again, or restored, so its cursors are not valid");
+                return (tableId ??= readFrom) == readFrom ? records : throw feed.Replaced();
             }
         }
     }
@@ -47,6 +46,14 @@ internal sealed class ShardPoller<[DynamicallyAccessedMembers(TypeShape.Members)
             after = kept.Newest;
         }
 
-        return await feed.ReadAsync(shard, after, cancellationToken);
+        var page = await feed.ReadAsync(shard, after, cancellationToken);
+        _emptyPolls = page.Records is [] ? _emptyPolls + 1 : 0;
+        if (tableId is { } followed && _emptyPolls >= PollsOfTableCheck)
+        {
+            await feed.CheckTableAsync(followed, cancellationToken);
+            _emptyPolls = 0;
+        }
+
+        return page;
     }
 }

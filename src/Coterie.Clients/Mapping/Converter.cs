@@ -30,6 +30,10 @@ internal sealed class Converter(Type own, Type stored, Func<object, object?> wri
     public static object ToStored(WireType type, object value) =>
         _byValueType?.GetOrAdd(value.GetType(), Nearest) is { } converter ? converter.Write(type, value) : value;
 
+    public object Write(WireType type, object value) => StoredReader(type) is null
+        ? value
+        : Call(write, value) ?? throw new InvalidCastException($"The converter for {TypeNames.Of(own)} returned null");
+
     /// <summary>The converter of the type itself, or else that of its nearest base class, or else that of an interface.</summary>
     private static Converter? Nearest(Type type)
     {
@@ -44,19 +48,17 @@ internal sealed class Converter(Type own, Type stored, Func<object, object?> wri
         return Added.Values.FirstOrDefault(converter => converter.Own.IsAssignableFrom(type));
     }
 
-    private object Write(WireType type, object value) => StoredReader(type) is null
-        ? value
-        : Call(write, value) ?? throw new InvalidCastException($"The converter for {TypeNames.Of(own)} returned null");
-
     private BytesReader? OwnReader(WireType type) => StoredReader(type) is { } reader ? value => Call(read, reader(value)!) : null;
 
-    private BytesReader? StoredReader(WireType type) => _readers.GetOrAdd(type, TryReaderOf, stored);
+    private BytesReader? StoredReader(WireType type) => _readers.GetOrAdd(type, static (type, self) => self.FindStoredReader(type), this);
 
-    private static BytesReader? TryReaderOf(WireType type, Type target)
+    private BytesReader? FindStoredReader(WireType type)
     {
         try
         {
-            return ValueReader.BuiltIn(type, target);
+            // A converter from DateTimeOffset to long is meant for bigint columns, although a timestamp can be read as a long too.
+            var isNative = !own.IsEnum && Scalars.ReaderOf(type.Id, own) is not null && Scalars.NaturalTypeOf(type) != stored;
+            return isNative ? null : ValueReader.BuiltIn(type, stored);
         }
         catch (Exception e) when (Scalars.IsMisfit(e))
         {

@@ -34,12 +34,12 @@ internal sealed class FieldsReader
 
     private delegate object? Creator(Span<object?> values);
 
-    /// <param name="isPartial">Whether any member may lack a column. A first column <c>[applied]</c> is then ignored.</param>
+    /// <param name="mayLack">Names the members that need no column. If it is given, a first column <c>[applied]</c> is ignored.</param>
     /// <exception cref="ConversionException">The columns do not match the type.</exception>
-    public static FieldsReader OfRow(IReadOnlyList<CqlColumn> columns, Type target, bool isPartial)
+    public static FieldsReader OfRow(IReadOnlyList<CqlColumn> columns, Type target, Predicate<Member>? mayLack)
     {
         var reader = new FieldsReader([.. columns.Select(static column => (column.Name, column.Type))], isRow: true);
-        var first = isPartial && columns is [{ Name: "[applied]" }, ..] ? 1 : 0;
+        var first = mayLack is not null && columns is [{ Name: "[applied]" }, ..] ? 1 : 0;
         var exact = Nullable.GetUnderlyingType(target) ?? target;
         try
         {
@@ -54,7 +54,7 @@ internal sealed class FieldsReader
             }
             else
             {
-                reader.Use(first, exact == typeof(object) ? typeof(Dictionary<string, object?>) : exact, isPartial);
+                reader.Use(first, exact == typeof(object) ? typeof(Dictionary<string, object?>) : exact, mayLack);
             }
 
             return reader;
@@ -74,7 +74,7 @@ internal sealed class FieldsReader
         }
 
         var reader = new FieldsReader(fields, isRow: false);
-        reader.Use(0, target, isPartial: false);
+        reader.Use(0, target, mayLack: null);
         return value => reader.Take(ref value);
     }
 
@@ -150,7 +150,7 @@ internal sealed class FieldsReader
             : new InvalidCastException(name == "" ? message : $"Field {name}: {message}", e);
     }
 
-    private void Use(int first, Type target, bool isPartial)
+    private void Use(int first, Type target, Predicate<Member>? mayLack)
     {
         var objects = Enumerable.Repeat(typeof(object), _fields.Count - first).ToArray();
         if (target == typeof(object[]))
@@ -168,7 +168,7 @@ internal sealed class FieldsReader
         }
         else
         {
-            UseByName(first, target, isPartial);
+            UseByName(first, target, mayLack);
         }
     }
 
@@ -187,7 +187,7 @@ internal sealed class FieldsReader
     }
 
     [UnconditionalSuppressMessage("Trimming", "IL2067", Justification = "Only a struct is created without its constructor.")]
-    private void UseByName(int first, Type target, bool isPartial)
+    private void UseByName(int first, Type target, Predicate<Member>? mayLack)
     {
         var shape = TypeShape.Of(target);
         var used = shape.All.FindAll(static member => member.Parameter is not null);
@@ -210,13 +210,14 @@ internal sealed class FieldsReader
             throw TypeShape.NoMatch(target, _fields.Skip(first), isKept: _isRow);
         }
 
-        if (!isPartial && used.Find(member => member.Parameter is { HasDefaultValue: false } && !found.Contains(member)) is { } missing)
+        var lacking = shape.All.FindAll(member => !found.Contains(member) && mayLack?.Invoke(member) != true);
+        if (lacking.Find(static member => member.Parameter is { HasDefaultValue: false }) is { } missing)
         {
             throw new InvalidCastException($"There is no value for the parameter {missing.Name} of {TypeNames.Of(target)}");
         }
 
         var setsRequired = shape.Constructor?.IsDefined(typeof(SetsRequiredMembersAttribute)) == true;
-        if (!isPartial && !setsRequired && shape.All.Find(member => member.IsRequired && !found.Contains(member)) is { } required)
+        if (!setsRequired && lacking.Find(static member => member.IsRequired) is { } required)
         {
             throw new InvalidCastException($"There is no value for the required member {required.Name} of {TypeNames.Of(target)}");
         }

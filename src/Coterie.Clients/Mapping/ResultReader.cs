@@ -12,8 +12,8 @@ internal delegate T ResponseParser<T>(Response response, ResultLayouts layouts);
 /// Remembers how a statement's last result was mapped. The client always asks for a result's column metadata, because protocol v4 does not
 /// say when it has changed (CASSANDRA-10786). If those bytes are the same as last time, they are not parsed again.
 /// </summary>
-/// <param name="isPartial">Whether any member may lack a column.</param>
-internal sealed class ResultLayouts(bool isPartial = false)
+/// <param name="mayLack">Names the members that need no column.</param>
+internal sealed class ResultLayouts(Predicate<Member>? mayLack = null)
 {
     private Layout? _last;
 
@@ -27,7 +27,7 @@ internal sealed class ResultLayouts(bool isPartial = false)
         }
 
         var before = reader.Rest;
-        var rows = FieldsReader.OfRow(head.ReadColumns(ref reader), target, isPartial);
+        var rows = FieldsReader.OfRow(head.ReadColumns(ref reader), target, mayLack);
         _last = new Layout(target, head with { PagingState = null }, before[..^reader.Remaining].ToArray(), rows);
         return rows;
     }
@@ -104,7 +104,7 @@ internal static class ResultReader<[DynamicallyAccessedMembers(TypeShape.Members
         T? ReadCurrent()
         {
             ReadOnlySpan<byte> rest = row;
-            return applied || columns.Count == 1 ? default : (T?)FieldsReader.OfRow(columns, typeof(T), isPartial: true).Take(ref rest);
+            return applied || columns.Count == 1 ? default : (T?)FieldsReader.OfRow(columns, typeof(T), mayLack: static _ => true).Take(ref rest);
         }
     }
 
