@@ -39,6 +39,11 @@ public sealed class CqlStatement
     [EditorBrowsable(EditorBrowsableState.Never)]
     public CqlStatement(int literalLength, int formattedCount) => _parts = new object?[(2 * formattedCount) + 1];
 
+    /// <summary>Called by the compiler for the part of <see cref="If"/>, whose values it evaluates only if the condition holds.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public CqlStatement(int literalLength, int formattedCount, bool condition, out bool isWanted)
+        : this(literalLength, formattedCount) => isWanted = condition;
+
     /// <summary>A value that leaves its column unchanged, whereas null deletes it.</summary>
     public static object Unset { get; } = new();
 
@@ -76,7 +81,9 @@ public sealed class CqlStatement
     public static CqlStatement FromText(PastedText text, params ReadOnlySpan<object?> values) => FromText(text.ToString(), values);
 
     /// <summary>Returns a part of a statement if the condition holds, and otherwise <see cref="Empty"/>.</summary>
-    public static CqlStatement If(bool condition, CqlStatement part) => condition ? part : Empty;
+    /// <remarks>The values of an interpolated part are evaluated only if the condition holds.</remarks>
+    public static CqlStatement If(bool condition, [InterpolatedStringHandlerArgument(nameof(condition))] CqlStatement part) =>
+        condition ? part : Empty;
 
     /// <summary>Joins parts of a statement, and leaves out the empty ones: <c>CqlStatement.Join($" AND ", filters)</c>.</summary>
     public static CqlStatement Join(CqlStatement separator, params CqlStatement[] parts) => Join(separator, parts.AsEnumerable());

@@ -29,21 +29,29 @@ public sealed class SchemaMigratorTests(Database database)
     }
 
     [Fact]
-    public async Task A_changed_or_inserted_script_is_an_error_but_other_line_ends_are_not()
+    public async Task A_changed_or_inserted_script_is_an_error_but_other_spaces_and_comments_are_not()
     {
         await ApplyAsync(Create);
 
         Assert.Empty(await ApplyAsync(Create with { Text = $"\uFEFF-- The table\n{Create.Text}".ReplaceLineEndings("\r\n") }));
+        Assert.Empty(await ApplyAsync(Create with { Text = Create.Text.Replace("\n", " /* a */ \n").Replace(";", " -- b") }));
         Assert.Contains("create has changed", await ErrorAsync(Create with { Text = Create.Text + Count.Text }, Count));
         Assert.Contains("count is number 1, but create", await ErrorAsync(Count, Create));
         await Assert.ThrowsAsync<ArgumentException>(() => ApplyAsync(Create, Create));
     }
 
-    [Fact]
-    public async Task A_script_that_had_no_effect_can_be_corrected()
+    [Theory]
+    [InlineData("CREATE TABEL", "line 1 failed")]
+    [InlineData("{0}USE other", "line 3 is not a CQL statement")]
+    [InlineData("{0}CONSISTENCY ALL;", "line 3 is not a CQL statement")]
+    [InlineData("{0}INSERT INTO t (a) VALUES ('a);", "a string, comment or batch from line 3 on is not closed")]
+    [InlineData("{0}/* DROP TABLE t;", "a string, comment or batch from line 3 on is not closed")]
+    public async Task A_script_that_had_no_effect_can_be_corrected(string wrong, string reason)
     {
-        Assert.Contains("was not applied, because line 1", await ErrorAsync(Create with { Text = "CREATE TABEL" }));
-        Assert.Equal(["create"], await ApplyAsync(Create));
+        var error = await ErrorAsync(Create with { Text = wrong.Replace("{0}", Create.Text) });
+
+        Assert.Contains($"was not applied, because {reason}", error);
+        Assert.Equal(["create"], await ApplyAsync(Create with { Text = $"use {database.Options().Keyspace}; {Create.Text}" }));
     }
 
     [Fact]
@@ -83,7 +91,8 @@ public sealed class SchemaMigratorTests(Database database)
             Assert.Throws<FileNotFoundException>(() => SchemaScript.FromDirectory(folder));
             File.WriteAllText(Path.Combine(folder, "10.cql"), "é", Encoding.Unicode);
             File.WriteAllText(Path.Combine(folder, "2.CQL"), "ü", Encoding.UTF8);
-            Assert.Equal([new("2.CQL", "ü"), new("10.cql", "é")], SchemaScript.FromDirectory(folder));
+            File.WriteAllText(Path.Combine(folder, "2.1__more.cql"), "");
+            Assert.Equal([new("2.CQL", "ü"), new("2.1__more.cql", ""), new("10.cql", "é")], SchemaScript.FromDirectory(folder));
             File.WriteAllText(Path.Combine(folder, "3.cql"), "é;", Encoding.Latin1);
             Assert.Contains("3.cql", Assert.Throws<IOException>(() => SchemaScript.FromDirectory(folder)).Message);
         }

@@ -23,6 +23,21 @@ public sealed class StatementTests(Database database)
     }
 
     [Fact]
+    public void A_part_is_not_evaluated_unless_its_condition_holds()
+    {
+        int? least = null;
+        Assert.Equal("", CqlStatement.If(least.HasValue, $"AND v >= {least!.Value}").ToString());
+    }
+
+    [Fact]
+    public async Task A_name_that_is_passed_as_a_value_gets_advice()
+    {
+        Assert.SkipUnless(database.IsCoterie, "Cassandra words the error differently");
+        var error = await Assert.ThrowsAsync<InvalidRequestException>(() => _db.ExecuteAsync($"SELECT * FROM {"orders"}"));
+        Assert.Contains("Use CqlName for a name", error.Message);
+    }
+
+    [Fact]
     public async Task FromText_still_pastes_an_interpolated_string_but_is_obsolete_for_it()
     {
 #pragma warning disable COTERIE001 // This is the call that the compiler warns of.

@@ -52,6 +52,9 @@ expected=$'Item { Id = 3, V = cocoa }\n2 tea for 7.00 to High Street\nexists, wi
 expected+=$'\nOrderId { Value = \nopened at '
 prints "$expected" dotnet run --project guide
 
+echo "the program also runs on the data of its first run:"
+prints "$expected" dotnet run --project guide --no-build
+
 echo "the client brings neither the server nor native code:"
 test -z "$(find guide/bin -name '*.so' -o -name 'Coterie.*.dll' ! -name 'Coterie.Clients.dll' ! -name 'Coterie.Protocol.dll' ! -name 'Coterie.Model.dll')"
 

@@ -7,7 +7,7 @@ internal sealed partial class StatementShape
 {
     public StatementShape(string text)
     {
-        var tokens = Tokens().Matches(text).Where(static match => !match.Groups["comment"].Success).ToList();
+        var tokens = TokensOf(text);
         Operation = Word(0) == "BEGIN" ? "BATCH" : Word(0);
         IsRead = Operation is "SELECT" or "DESCRIBE" or "DESC" or "LIST";
         IsWrite = Operation is "INSERT" or "UPDATE" or "DELETE" or "BATCH";
@@ -77,6 +77,9 @@ internal sealed partial class StatementShape
 
     /// <summary>The columns that a write indexes or subtracts from. For a list, the effect depends on what the list holds at the time.</summary>
     public HashSet<string> Edited { get; } = [];
+
+    /// <summary>Returns a statement's words, literals and signs, without comments and spaces.</summary>
+    public static List<Match> TokensOf(string text) => [.. Tokens().Matches(text).Where(static match => !match.Groups["comment"].Success)];
 
     [GeneratedRegex("""
         (?<comment> (--|//)[^\r\n]* | /\*.*?(\*/|\z) )

@@ -8,16 +8,18 @@ namespace Coterie.Clients.Schema;
 /// <param name="Text">CQL statements, separated by semicolons.</param>
 public sealed partial record SchemaScript(string Name, string Text)
 {
-    /// <summary>Reads a directory's <c>.cql</c> files in the order of their names, in which 2 comes before 10.</summary>
+    /// <summary>Reads a directory's <c>.cql</c> files in the order of their names, in which 1 comes before 1.1, and 2 before 10.</summary>
     /// <exception cref="IOException">The directory has no such file, or one is not Unicode text.</exception>
     public static IReadOnlyList<SchemaScript> FromDirectory(string path)
     {
         var files = Directory.GetFiles(path, "*.cql", new EnumerationOptions { MatchCasing = MatchCasing.CaseInsensitive });
         return files.Length == 0
             ? throw new FileNotFoundException($"The directory {path} has no .cql files")
-            : [.. files.Order(StringComparer.Ordinal).OrderBy(WithPaddedNumbers, StringComparer.Ordinal).Select(Read)];
+            : [.. files.Order(StringComparer.Ordinal).OrderBy(SortKey, StringComparer.Ordinal).Select(Read)];
 
-        static string WithPaddedNumbers(string file) => Number().Replace(file, static number => number.Value.PadLeft(32, '0'));
+        // The tilde sorts after any other sign that may follow a number.
+        static string SortKey(string file) =>
+            Number().Replace(VersionSeparator().Replace(file, "~"), static number => number.Value.PadLeft(32, '0'));
     }
 
     private static SchemaScript Read(string file)
@@ -35,4 +37,7 @@ public sealed partial record SchemaScript(string Name, string Text)
 
     [GeneratedRegex("[0-9]+")]
     private static partial Regex Number();
+
+    [GeneratedRegex("(?<=[0-9])[._-](?=[0-9])")]
+    private static partial Regex VersionSeparator();
 }

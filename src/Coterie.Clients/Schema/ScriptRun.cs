@@ -1,7 +1,4 @@
-using System.Security.Cryptography;
-using System.Text;
 using Coterie.Clients.Requests;
-using Coterie.Protocol;
 
 namespace Coterie.Clients.Schema;
 
@@ -15,11 +12,9 @@ internal sealed class ScriptRun(CoterieClient db, CqlName table, int position, S
 
     private readonly TimeProvider _time = db.Runner.Topology.Environment.Time;
     private readonly Guid _owner = Guid.NewGuid();
-    private readonly List<ScriptStatement> _statements = StatementSplitter.Split(script.Text.TrimStart('\uFEFF'));
+    private readonly ParsedScript _parsed = new(script.Text, db.Runner.Topology.Keyspace!);
 
-    /// <summary>It ignores comments between statements, and the kind of line ends, which version control may change.</summary>
-    private string Checksum => field ??= Convert.ToHexStringLower(SHA256.HashData(
-        Encoding.UTF8.GetBytes(string.Join(';', _statements.Select(static statement => statement.Text)).ReplaceLineEndings("\n"))));
+    private string Checksum => _parsed.Checksum;
 
     /// <returns>Whether this call has applied the script.</returns>
     public async Task<bool> EnsureAsync(CancellationToken cancellationToken)
@@ -59,7 +54,7 @@ internal sealed class ScriptRun(CoterieClient db, CqlName table, int position, S
 
     private async Task ApplyAsync()
     {
-        foreach (var (done, statement) in _statements.Index())
+        foreach (var (done, statement) in _parsed.Statements.Index())
         {
             await UpdateAsync($"done = {done}");
             try
@@ -79,7 +74,7 @@ internal sealed class ScriptRun(CoterieClient db, CqlName table, int position, S
             }
         }
 
-        await UpdateAsync($"finished = true, done = {_statements.Count}");
+        await UpdateAsync($"finished = true, done = {_parsed.Statements.Count}");
     }
 
     private async Task<Entry?> ReadAsync(CancellationToken cancellationToken)
@@ -103,6 +98,11 @@ internal sealed class ScriptRun(CoterieClient db, CqlName table, int position, S
     /// <summary>Inserts the row if there is none, and returns the row that is stored.</summary>
     private async Task<Entry?> ClaimAsync()
     {
+        if (_parsed.FindProblem() is { } problem)
+        {
+            throw Problem($"was not applied, because {problem}");
+        }
+
         await WriteAsync($"""
             INSERT INTO {table} (position, name, checksum, owner, done, finished)
             VALUES ({position}, {script.Name}, {Checksum}, {_owner}, 0, false) IF NOT EXISTS

@@ -1,0 +1,41 @@
+using System.Security.Cryptography;
+using System.Text;
+using Coterie.Clients.Requests;
+using Coterie.Protocol;
+
+namespace Coterie.Clients.Schema;
+
+/// <summary>A script's statements, and what is known of them before any is sent.</summary>
+/// <param name="keyspace">The client's default keyspace. A USE of it is left out.</param>
+internal sealed class ParsedScript(string text, string keyspace)
+{
+    private static readonly string[] Operations =
+        ["CREATE", "ALTER", "DROP", "TRUNCATE", "GRANT", "REVOKE", "INSERT", "UPDATE", "DELETE", "BATCH", "SELECT"];
+
+    public List<ScriptStatement> Statements { get; } =
+        StatementSplitter.Split(text.TrimStart('\uFEFF')).FindAll(statement => !IsUseOf(keyspace, statement));
+
+    /// <summary>It ignores comments, spaces and the kind of line ends, which editors and version control may change.</summary>
+    public string Checksum => field ??= Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(string.Join(
+        ';', Statements.Select(static statement => string.Join(' ', StatementShape.TokensOf(statement.Text)).ReplaceLineEndings("\n"))))));
+
+    /// <summary>Finds a mistake that would certainly leave the script half applied; null if there is none.</summary>
+    public string? FindProblem()
+    {
+        var splitter = new StatementSplitter();
+        splitter.Add($"{text}\n;");
+        if (splitter.Finish() is { } unclosed)
+        {
+            return $"a string, comment or batch from line {unclosed.Line} on is not closed";
+        }
+
+        return Statements.Where(static statement => !Operations.Contains(new StatementShape(statement.Text).Operation))
+            .Select(statement => $"line {statement.Line} is not a CQL statement, or is a USE of another keyspace than {keyspace}")
+            .FirstOrDefault();
+    }
+
+    private static bool IsUseOf(string keyspace, ScriptStatement statement) =>
+        StatementShape.TokensOf(statement.Text) is [var first, { Value: var name }]
+        && first.Value.Equals("USE", StringComparison.OrdinalIgnoreCase)
+        && (name is ['"', .. var quoted, '"'] ? quoted : name.ToLowerInvariant()) == keyspace;
+}
