@@ -55,10 +55,10 @@ public static class ShopApplication
             await store.Carts.AddAsync(customer, product, quantity: 1, new Guid(hash[..16]), http.RequestAborted);
             return Results.Redirect("/");
         });
-        app.MapPost("/cart/{product}/less", async (HttpContext http, Store store, string product) =>
+        app.MapPost("/cart/{product}/less", async (HttpContext http, Store store, string product, Guid line) =>
         {
-            var seen = await SeenAsync(http, store);
-            await store.Carts.LowerAsync(seen, product, Math.Max(0, seen.Quantities.GetValueOrDefault(product) - 1), http.RequestAborted);
+            // The button names one unit, so a double click or a retry removes only that.
+            await store.Carts.RemoveAsync(new Cart(await CustomerAsync(http), [new(product, line)]), product, http.RequestAborted);
             return Results.Redirect("/");
         });
         app.MapPost("/checkout", async (HttpContext http, Store store, Guid? id) =>
@@ -101,11 +101,14 @@ public static class ShopApplication
             <body style="font: 1.1rem system-ui; max-width: 30rem; margin: 2rem auto; padding: 0 1rem"><h1>Shop</h1>
             <form method="post">{string.Concat(Store.Prices.Select(price => $"<button formaction='/cart/{price.Key}'>{price.Key}, {Money(price.Value)}</button> "))}
             <h2>Cart</h2>{string.Concat(cart.Lines.Select(line => $"<input type='hidden' name='line' value='{line.Line}'>"))}
-            {string.Concat(cart.Quantities.Select(one => $"<p>{one.Value} × {one.Key} <button formaction='/cart/{one.Key}/less'>One less</button>").DefaultIfEmpty("<p>Empty"))}</p>
+            {string.Concat(cart.Lines.GroupBy(line => line.Sku).Select(Product).DefaultIfEmpty("<p>Empty"))}</p>
             <button formaction="/checkout?id={Guid.CreateVersion7()}"{(cart.Lines.Count == 0 ? " disabled" : "")}>Check out</button></form>
             <h2>Latest orders</h2><ul>{string.Concat(orders.Orders.Select(order => $"<li>{string.Join(", ", order.Lines.Values.Select(item => item.Product))}: {Money(order.Total)}"))}</ul>
             """,
             "text/html; charset=utf-8");
+
+        static string Product(IGrouping<string, CartLine> units) =>
+            $"<p>{units.Count()} × {units.Key} <button formaction='/cart/{units.Key}/less?line={units.Last().Line}'>One less</button>";
 
         static string Money(decimal amount) => amount.ToString("0.00", CultureInfo.InvariantCulture);
     }

@@ -37,7 +37,9 @@ public sealed class ShopTests
             await PostAsync("/cart/tea");
             await PostAsync("/cart/tea");
             await PostAsync("/cart/coffee");
-            await PostAsync("/cart/tea/less", await CartAsync());
+            var less = $"/cart/tea/less?line={(await CartAsync()).Last().Line}";
+            await PostAsync(less);
+            await PostAsync(less);
             var seen = await CartAsync();
             await PostAsync("/cart/cocoa");
             var killed = default(Task);
@@ -53,7 +55,7 @@ public sealed class ShopTests
 
             await (killed ?? throw new InvalidOperationException("The checkout sent no batch"));
             Assert.Equal("cocoa", Assert.Single(await CartAsync()).Sku);
-            await PostAsync("/cart/cocoa/less", await CartAsync());
+            await PostAsync($"/cart/cocoa/less?line={(await CartAsync()).Single().Line}");
             await victim.StartAsync(Cancel);
             await cluster.WaitUntilSettledAsync(Cancel);
         }

@@ -111,7 +111,7 @@ public sealed class TwoShopsTests : IDisposable
             await AddAsync();
             if (random.Next(3) == 0 && seen is [var line, ..])
             {
-                await PostAsync(customer, $"/cart/{line.Sku}/less", line);
+                await PostAsync(customer, $"/cart/{line.Sku}/less?line={line.Line}");
                 _removed.Add(line);
             }
 
