@@ -34,8 +34,12 @@ internal sealed class CacheTable(CoterieClient client, string? keyspace, string 
 
     private string Update => field ??= $"UPDATE {Table} USING TTL ? SET value = ?, deadline = ?, sliding_ms = ?, expires = ? WHERE id = ?";
 
+    /// <summary>Returns a value that it has read even if the refresh fails. The entry then keeps its expiry until the next read.</summary>
     public Task<byte[]?> GetAsync(string key, CancellationToken token) =>
-        WithTableAsync(isLeaderBased => ReadAsync(key, isLeaderBased, token), token);
+        WithTableAsync(isLeaderBased => ReadAsync(key, isLeaderBased, mustRefresh: false, token), token);
+
+    public Task<byte[]?> RefreshAsync(string key, CancellationToken token) =>
+        WithTableAsync(isLeaderBased => ReadAsync(key, isLeaderBased, mustRefresh: true, token), token);
 
     public Task<ExecuteResult> RemoveAsync(string key, CancellationToken token) =>
         WithTableAsync(_ => client.ExecuteAsync($"DELETE FROM {Table} WHERE id = {Checked(key)}", token), token);
@@ -69,7 +73,7 @@ internal sealed class CacheTable(CoterieClient client, string? keyspace, string 
     /// <summary>Returns a TTL in seconds of twice the given time, or 0 (no TTL) if that would exceed <see cref="TtlMax"/>.</summary>
     private static int TtlOf(TimeSpan half) => half > TtlMax / 2 ? 0 : (int)(2 * half.TotalSeconds) + 2;
 
-    private async Task<byte[]?> ReadAsync(string key, bool isLeaderBased, CancellationToken token)
+    private async Task<byte[]?> ReadAsync(string key, bool isLeaderBased, bool mustRefresh, CancellationToken token)
     {
         var entry = await client.QueryFirstOrDefaultAsync<Entry>(CqlStatement.FromText(Select, Checked(key)), token);
         var now = time.GetUtcNow();
@@ -94,7 +98,15 @@ internal sealed class CacheTable(CoterieClient client, string? keyspace, string 
             refresh = $"{refresh} IF expires < {later} AND value = {value} AND deadline = {entry.Deadline} AND sliding_ms = {entry.SlidingMs}";
         }
 
-        await client.ExecuteAsync(refresh, new RequestOptions { Timestamp = entry.Written, SafeToRepeat = true }, token);
+        try
+        {
+            await client.ExecuteAsync(refresh, new RequestOptions { Timestamp = entry.Written, SafeToRepeat = true }, token);
+        }
+        catch (CoterieException e) when (!mustRefresh && e.IsOutage())
+        {
+            client.Runner.Topology.Log.NotRefreshed(e.Message);
+        }
+
         return value;
     }
 

@@ -6,20 +6,22 @@ using Microsoft.Extensions.Caching.Distributed;
 namespace Coterie.AspNetCore;
 
 /// <summary>The distributed cache. Its blocking methods use a client of their own, because they may occupy all pool threads.</summary>
+/// <remarks>
+/// After the first blocking call, the asynchronous ones use that client too. ASP.NET Core stores a session asynchronously, and only logs it
+/// if that times out on a starved pool.
+/// </remarks>
 /// <param name="tableOf">Opens the cache's table through a client.</param>
 internal sealed class CoterieCache(CoterieClient client, Func<CoterieClient, CacheTable> tableOf) : IBufferDistributedCache, IDisposable
 {
     private readonly Lock _lock = new();
     private readonly CacheTable _table = tableOf(client);
 
-    // Both are created by the first blocking call.
-    private BlockingClient? _blocking;
-    private CacheTable? _blockingTable;
+    private volatile Blocking? _blocking;
     private bool _isDisposed;
 
     public byte[]? Get(string key) => Run(table => table.GetAsync(key, default));
 
-    public Task<byte[]?> GetAsync(string key, CancellationToken token = default) => _table.GetAsync(key, token);
+    public Task<byte[]?> GetAsync(string key, CancellationToken token = default) => RunAsync(table => table.GetAsync(key, token));
 
     public bool TryGet(string key, IBufferWriter<byte> destination) => TryCopy(Get(key), destination);
 
@@ -30,7 +32,7 @@ internal sealed class CoterieCache(CoterieClient client, Func<CoterieClient, Cac
         Run(table => table.SetAsync(key, value, options, default));
 
     public Task SetAsync(string key, byte[] value, DistributedCacheEntryOptions options, CancellationToken token = default) =>
-        _table.SetAsync(key, value, options, token);
+        RunAsync(table => table.SetAsync(key, value, options, token));
 
     public void Set(string key, ReadOnlySequence<byte> value, DistributedCacheEntryOptions options) => Set(key, value.ToArray(), options);
 
@@ -38,20 +40,20 @@ internal sealed class CoterieCache(CoterieClient client, Func<CoterieClient, Cac
         string key, ReadOnlySequence<byte> value, DistributedCacheEntryOptions options, CancellationToken token = default) =>
         new(SetAsync(key, value.ToArray(), options, token));
 
-    public void Refresh(string key) => Get(key);
+    public void Refresh(string key) => Run(table => table.RefreshAsync(key, default));
 
-    public Task RefreshAsync(string key, CancellationToken token = default) => GetAsync(key, token);
+    public Task RefreshAsync(string key, CancellationToken token = default) => RunAsync(table => table.RefreshAsync(key, token));
 
     public void Remove(string key) => Run(table => table.RemoveAsync(key, default));
 
-    public Task RemoveAsync(string key, CancellationToken token = default) => _table.RemoveAsync(key, token);
+    public Task RemoveAsync(string key, CancellationToken token = default) => RunAsync(table => table.RemoveAsync(key, token));
 
     public void Dispose()
     {
         lock (_lock)
         {
             _isDisposed = true;
-            _blocking?.Dispose();
+            _blocking?.Client.Dispose();
         }
     }
 
@@ -66,10 +68,19 @@ internal sealed class CoterieCache(CoterieClient client, Func<CoterieClient, Cac
         lock (_lock)
         {
             ObjectDisposedException.ThrowIf(_isDisposed, this);
-            _blocking ??= new BlockingClient(client);
-            _blockingTable ??= tableOf(_blocking.Client);
+            _blocking ??= new Blocking(new BlockingClient(client), tableOf);
         }
 
-        return _blocking.Run(() => request(_blockingTable));
+        return RunAsync(request).GetAwaiter().GetResult();
+    }
+
+    private Task<T> RunAsync<T>(Func<CacheTable, Task<T>> request) =>
+        _blocking is { } blocking ? blocking.Client.RunAsync(() => request(blocking.Table)) : request(_table);
+
+    private sealed class Blocking(BlockingClient client, Func<CoterieClient, CacheTable> tableOf)
+    {
+        public BlockingClient Client => client;
+
+        public CacheTable Table { get; } = tableOf(client.Client);
     }
 }

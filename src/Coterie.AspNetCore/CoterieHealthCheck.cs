@@ -16,6 +16,8 @@ internal sealed class CoterieHealthCheck(CoterieClient client) : IHealthCheck
     private static readonly RequestOptions Options = new() { Consistency = Consistency.LocalOne, Timeout = TimeSpan.FromSeconds(10) };
     private static readonly RequestOptions Confirmed = new() { Consistency = Consistency.Serial, Timeout = Options.Timeout };
 
+    private bool IsAnyAnswering => client.Runner.Topology.Nodes.Any(static node => node.IsAnswering);
+
     public async Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken = default)
     {
         try
@@ -38,9 +40,9 @@ internal sealed class CoterieHealthCheck(CoterieClient client) : IHealthCheck
                 await Task.Delay(TimeSpan.FromMilliseconds(100), cancellationToken);
             }
         }
-        catch (NotAppliedException e) when (e.GetBaseException() is CqlErrorException)
+        catch (NotAppliedException e) when (e.GetBaseException() is CqlErrorException || IsAnyAnswering)
         {
-            return HealthCheckResult.Degraded($"The nodes answer, but do not serve requests. {e.Message}", e);
+            return HealthCheckResult.Degraded($"The nodes answer, but requests fail. {e.Message}", e);
         }
         catch (CoterieException e)
         {

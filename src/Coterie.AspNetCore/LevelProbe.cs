@@ -1,5 +1,6 @@
 using Coterie.Clients;
 using Coterie.Clients.Mapping;
+using Coterie.Clients.Nodes;
 
 namespace Coterie.AspNetCore;
 
@@ -15,18 +16,20 @@ internal sealed class LevelProbe(CoterieClient client, TimeSpan timeout)
 
     private readonly Consistency _level = client.Runner.Topology.Options.Consistency;
 
+    private TokenMap Ring => client.Runner.Topology.Tokens!;
+
     /// <exception cref="NotAppliedException">Such requests cannot succeed. The message says where, and why.</exception>
     public async Task CheckAsync(CancellationToken cancellationToken)
     {
         var topology = client.Runner.Topology;
-        if (client.Runner.LastFailedWrite is { } write && topology.Environment.Time.GetElapsedTime(write.At) < FailureMemory)
+        if (topology.Environment.Usage.LastFailedWrite is { } write && topology.Environment.Time.GetElapsedTime(write.At) < FailureMemory)
         {
             throw new NotAppliedException($"a write at {_level} has just failed: {write.Message}");
         }
 
         // A client that has not named a keyspace yet may use any.
-        var known = topology.Tokens!.Keyspaces.Where(IsOfUser).ToList();
-        var used = client.Runner.Statements.NamedKeyspaces().Append(topology.Keyspace).OfType<string>().Where(IsOfUser).Distinct().ToList();
+        var known = Ring.Keyspaces.Where(IsOfUser).ToList();
+        var used = topology.Environment.Usage.Keyspaces().Append(topology.Keyspace).OfType<string>().Where(IsOfUser).Distinct().ToList();
         foreach (var keyspace in used.Count > 0 ? used : known)
         {
             try
@@ -42,13 +45,14 @@ internal sealed class LevelProbe(CoterieClient client, TimeSpan timeout)
         static bool IsOfUser(string keyspace) => keyspace != "system" && !keyspace.StartsWith("system_", StringComparison.Ordinal);
     }
 
-    /// <summary>Uses the first table that the client's role may read.</summary>
+    /// <summary>Reads the first table that the client's role may read. If it may read none, the connected replicas are counted.</summary>
     private async Task CheckAsync(string keyspace, CancellationToken cancellationToken)
     {
         var columns = client.QueryAsync<Column>(
             $"SELECT table_name, column_name, kind, position FROM system_schema.columns WHERE keyspace_name = {keyspace}",
             new RequestOptions { Consistency = Consistency.LocalOne, Timeout = timeout },
             cancellationToken);
+        var isRefused = false;
         await foreach (var key in columns.Where(static column => column.Kind == "partition_key").GroupBy(static column => column.TableName))
         {
             var names = key.OrderBy(static column => column.Position).Select(static column => new CqlName(column.ColumnName));
@@ -60,17 +64,38 @@ internal sealed class LevelProbe(CoterieClient client, TimeSpan timeout)
             catch (InvalidRequestException)
             {
                 // The table is not permitted, or has just been dropped.
+                isRefused = true;
             }
         }
+
+        if (isRefused && Ring.SampleTokens(keyspace).Any(token => !HasEnough(Ring.ReplicasOf(keyspace, token), LevelOf(keyspace))))
+        {
+            throw new NotAppliedException("too few replicas of some rows are connected");
+        }
     }
+
+    /// <summary>It sees only the local data centre.</summary>
+    private static bool HasEnough(ClusterNode[] replicas, Consistency level) =>
+        replicas is [] || replicas.Count(static node => node.IsAnswering) >= level switch
+        {
+            Consistency.One or Consistency.LocalOne => 1,
+            Consistency.Two => 2,
+            Consistency.Three => 3,
+            Consistency.All => replicas.Length,
+            _ => (replicas.Length / 2) + 1,
+        };
+
+    /// <summary>A leader-based write needs a majority at any level, and nothing can be read at ANY.</summary>
+    private Consistency LevelOf(string keyspace) => _level != Consistency.All && Ring.IsLeaderBased(keyspace) ? Consistency.Quorum
+        : _level == Consistency.Any ? Consistency.One
+        : _level;
 
     private Task ReadAsync(string keyspace, string table, CqlStatement key, CancellationToken cancellationToken)
     {
         // In a large cluster, the sets with the most missing nodes come first, and chance chooses among the rest.
-        var ring = client.Runner.Topology.Tokens!;
-        var tokens = ring.SampleTokens(keyspace).Shuffle()
-            .OrderByDescending(token => ring.ReplicasOf(keyspace, token).Count(static node => node.Connection is null || node.IsSuspect));
-        var options = new RequestOptions { Consistency = _level == Consistency.Any ? Consistency.One : _level, Timeout = timeout };
+        var tokens = Ring.SampleTokens(keyspace).Shuffle()
+            .OrderByDescending(token => Ring.ReplicasOf(keyspace, token).Count(static node => node.Connection is null || node.IsSuspect));
+        var options = new RequestOptions { Consistency = LevelOf(keyspace), Timeout = timeout };
         return Parallel.ForEachAsync(
             tokens.Take(ReadsMax),
             new ParallelOptions { MaxDegreeOfParallelism = ReadsAtOnce, CancellationToken = cancellationToken },

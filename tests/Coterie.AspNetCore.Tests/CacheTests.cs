@@ -150,6 +150,16 @@ public sealed class CacheTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_value_that_was_read_is_returned_although_its_refresh_fails()
+    {
+        await Cache.SetAsync("k", [1], Sliding, Cancel);
+        _cluster.Clock.Advance(TimeSpan.FromMinutes(15));
+        await using var failing = Services(new Interrupting(_cluster.Clock, () => _cluster.Nodes[0].KillAsync().Wait()));
+
+        Assert.Equal(One, await failing.GetRequiredService<IDistributedCache>().GetAsync("k", Cancel));
+    }
+
+    [Fact]
     public async Task HybridCache_shares_values_between_two_applications()
     {
         await _services.GetRequiredService<HybridCache>().SetAsync("k", "tea", cancellationToken: Cancel);

@@ -1,5 +1,6 @@
 using Coterie.Clients;
 using Coterie.Testing;
+using Microsoft.Extensions.Caching.Distributed;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
@@ -8,48 +9,116 @@ namespace Coterie.AspNetCore.Tests;
 
 public sealed class HealthTests
 {
+    private const string TwoCopies = "replication = {'class': 'SimpleStrategy', 'replication_factor': 2}";
+
     /// <summary>The client reaches all three nodes throughout, and two of them keep their majority.</summary>
     [Fact]
     public async Task The_check_follows_the_clients_level_and_the_copies_of_its_keyspaces()
     {
         await using var cluster = await PatientCluster.StartAsync(new CoterieClusterOptions { InMemory = true });
-        await cluster.ExecuteScriptAsync("""
+        await cluster.ExecuteScriptAsync($$"""
             CREATE KEYSPACE three WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 3};
-            CREATE KEYSPACE two WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 2};
-            CREATE KEYSPACE led WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 2} AND consistency = 'global';
+            CREATE KEYSPACE two WITH {{TwoCopies}};
+            CREATE KEYSPACE led WITH {{TwoCopies}} AND consistency = 'global';
             CREATE TABLE three.t ("B" int, a text, PRIMARY KEY ((a, "B")));
             CREATE TABLE two.t (id int PRIMARY KEY);
             CREATE TABLE led.t (id int PRIMARY KEY);
             """);
-        await UntilAsync("Consistency=All", HealthStatus.Healthy, "3 of 3");
+        await using var withCache = Services($"{cluster.ConnectionString};Keyspace=three;Timeout=90;Connection Timeout=60");
+        await Task.Run(() => withCache.GetRequiredService<IDistributedCache>().Get("k"));
+        await ExpectAsync("Consistency=All", HealthStatus.Healthy, "3 of 3");
 
         await cluster.Nodes[2].CutOffAsync();
         await cluster.WaitUntilSettledAsync();
 
         await Task.WhenAll(
-            UntilAsync("Keyspace=three", HealthStatus.Healthy, "3 of 3"),
-            UntilAsync("Keyspace=three;Consistency=All", HealthStatus.Degraded, "requests at All to three fail"),
-            UntilAsync("Keyspace=two;Consistency=One", HealthStatus.Healthy, "3 of 3"),
-            UntilAsync("Keyspace=led", HealthStatus.Degraded, "to led fail"),
-            UntilAsync("Keyspace=three", HealthStatus.Degraded, "to two fail", uses: $"SELECT * FROM two.t"));
+            ExpectAsync("Keyspace=three", HealthStatus.Healthy, "3 of 3"),
+            ExpectAsync("Keyspace=three;Consistency=All", HealthStatus.Degraded, "requests at All to three fail"),
+            ExpectAsync("Keyspace=two;Consistency=One", HealthStatus.Healthy, "3 of 3"),
+            ExpectAsync("Keyspace=led", HealthStatus.Degraded, "to led fail"),
+            ExpectAsync("Keyspace=led;Consistency=One", HealthStatus.Degraded, "to led fail"),
+            ExpectAsync("Keyspace=three", HealthStatus.Degraded, "to two fail", uses: $"SELECT * FROM two.t"),
+            UntilAsync(withCache, HealthStatus.Degraded, "to two fail"));
 
-        async Task UntilAsync(string settings, HealthStatus status, string text, CqlStatement? uses = null)
+        async Task ExpectAsync(string settings, HealthStatus status, string text, CqlStatement? uses = null)
         {
-            var configuration = new ConfigurationManager { ["ConnectionStrings:db"] = $"{cluster.ConnectionString};{settings}" };
-            await using var services = new ServiceCollection().AddLogging().AddSingleton<IConfiguration>(configuration)
-                .AddCoterie("db").BuildServiceProvider();
+            await using var services = Services($"{cluster.ConnectionString};{settings}");
             if (uses is not null)
             {
                 await Assert.ThrowsAsync<NotAppliedException>(() => services.GetRequiredService<CoterieClient>().ExecuteAsync(uses));
             }
 
-            using var limit = new CancellationTokenSource(TimeSpan.FromMinutes(2));
-            var entry = default(HealthReportEntry);
-            while (entry.Status != status || !entry.Description!.Contains(text, StringComparison.Ordinal))
-            {
-                Assert.False(limit.IsCancellationRequested, $"{settings}: {entry.Description}");
-                entry = (await services.GetRequiredService<HealthCheckService>().CheckHealthAsync()).Entries["coterie:db"];
-            }
+            await UntilAsync(services, status, text);
         }
+    }
+
+    [Fact]
+    [Integration]
+    public async Task A_role_that_may_only_write_learns_that_replicas_are_missing()
+    {
+        var file = Path.GetTempFileName();
+        await File.WriteAllTextAsync(file, "admin\npassword-of-admin\n");
+        await using var cluster = await PatientCluster.StartAsync(new CoterieClusterOptions
+        {
+            InMemory = true,
+            Settings = new Dictionary<string, string>
+            {
+                ["Authentication:Enabled"] = "true", ["Authentication:FirstRoleFile"] = file,
+            },
+        });
+        File.Delete(file);
+        var connection = $"{cluster.ConnectionString};Timeout=90;Connection Timeout=60;Max Attempts=100";
+        await using var admin = new CoterieClient($"{connection};Username=admin;Password=password-of-admin");
+        await admin.ExecuteAsync($"CREATE KEYSPACE two WITH {CqlStatement.FromText(TwoCopies)}");
+        await admin.ExecuteAsync($"CREATE TABLE two.t (id int PRIMARY KEY)");
+        await admin.ExecuteAsync($"CREATE ROLE writer WITH LOGIN = true AND PASSWORD = 'password-of-writer'");
+        await admin.ExecuteAsync($"GRANT MODIFY ON KEYSPACE two TO writer");
+        await using var services = Services($"{connection};Username=writer;Password=password-of-writer;Keyspace=two");
+        await UntilAsync(services, HealthStatus.Healthy, "3 of 3");
+
+        await cluster.Nodes[2].KillAsync();
+
+        await UntilAsync(services, HealthStatus.Degraded, "to two fail: too few replicas");
+    }
+
+    [Fact]
+    [Integration]
+    public async Task A_client_whose_requests_wait_for_its_own_limit_is_degraded_and_not_unhealthy()
+    {
+        await using var cluster = await PatientCluster.StartAsync(new CoterieClusterOptions { Nodes = 1, InMemory = true });
+        await using var services = Services($"{cluster.ConnectionString};Timeout=90;Connection Timeout=60;Max Requests=1");
+        var held = Task.Run(() => services.GetRequiredService<CoterieClient>().QueryFirstOrDefaultAsync<Held>($"SELECT key FROM system.local"));
+        try
+        {
+            await UntilAsync(services, HealthStatus.Degraded, "The nodes answer, but requests fail. Nothing was applied: 1 other requests");
+        }
+        finally
+        {
+            Held.Release.SetResult();
+            await held;
+        }
+    }
+
+    private static ServiceProvider Services(string connection) => new ServiceCollection().AddLogging()
+        .AddSingleton<IConfiguration>(new ConfigurationManager { ["ConnectionStrings:db"] = connection })
+        .AddCoterie("db").AddCoterieCache(keyspace: "two").BuildServiceProvider();
+
+    private static async Task UntilAsync(ServiceProvider services, HealthStatus status, string text)
+    {
+        using var limit = new CancellationTokenSource(TimeSpan.FromMinutes(2));
+        var entry = default(HealthReportEntry);
+        while (entry.Status != status || !entry.Description!.Contains(text, StringComparison.Ordinal))
+        {
+            Assert.False(limit.IsCancellationRequested, $"{entry.Status}: {entry.Description}, instead of {text}");
+            entry = (await services.GetRequiredService<HealthCheckService>().CheckHealthAsync()).Entries["coterie:db"];
+        }
+    }
+
+    /// <summary>A row whose request does not end until it is released.</summary>
+    private sealed class Held
+    {
+        public Held(string key) => Release.Task.Wait();
+
+        public static TaskCompletionSource Release { get; } = new();
     }
 }

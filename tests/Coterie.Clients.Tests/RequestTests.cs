@@ -112,7 +112,7 @@ public sealed class RequestTests(Database database)
     [Fact]
     public void The_statement_cache_is_bounded_and_keeps_what_is_in_use()
     {
-        var cache = new StatementCache();
+        var cache = new StatementCache(new());
         var used = cache.Of($"SELECT {1}");
         for (var i = 0; i < 3 * StatementCache.StatementsMax; i++)
         {

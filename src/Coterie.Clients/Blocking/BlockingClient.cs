@@ -1,4 +1,5 @@
 using System.Net;
+using Coterie.Clients.Connections;
 using Coterie.Clients.Nodes;
 
 namespace Coterie.Clients.Blocking;
@@ -10,52 +11,102 @@ internal sealed class BlockingClient : IDisposable
     private readonly EventLoop _loop = new();
     private readonly CoterieClientOptions _options;
 
-    /// <summary>Callers wait here, because a wait for the client's own permits would end on the pool.</summary>
-    private readonly SemaphoreSlim _permits;
+    /// <summary>Calls wait here, because a wait for the client's own permits would end on the pool. Only the loop uses both fields.</summary>
+    private readonly Queue<(TaskCompletionSource<bool> Turn, long Began)> _waiting = [];
+    private int _running;
 
-    /// <param name="origin">The client whose options and timestamps this one shares.</param>
+    /// <param name="origin">The client whose options, timestamps and usage this one shares.</param>
     public BlockingClient(CoterieClient origin)
     {
         _options = origin.Runner.Topology.Options;
-        _permits = new SemaphoreSlim(_options.MaxRequests);
         Client = new CoterieClient(_options, ClientEnvironment.Real(_options, BlockingStream.OpenAsync) with
         {
             Time = _loop.Time,
             Timestamps = origin.Runner.Topology.Environment.Timestamps,
+            Usage = origin.Runner.Topology.Environment.Usage,
             LookUpAsync = static (host, stop) =>
                 new WorkerThread("Coterie DNS").CallAsync(() => Dns.GetHostAddresses(host)).WaitAsync(stop),
         });
     }
 
-    /// <summary>Use it only inside <see cref="Run"/>.</summary>
+    /// <summary>Use it only inside <see cref="RunAsync"/>.</summary>
     public CoterieClient Client { get; }
 
+    /// <summary>Runs the work on this client's thread. Waiting for the result needs no pool, but awaiting it continues there.</summary>
     /// <param name="work">It sends one request at a time, and does not use <c>ConfigureAwait(false)</c>.</param>
-    public T Run<T>(Func<Task<T>> work)
+    public Task<T> RunAsync<T>(Func<Task<T>> work)
     {
-        if (!_permits.Wait(TimeSpan.FromMilliseconds(Math.Min(_options.Timeout.TotalMilliseconds, int.MaxValue))))
-        {
-            throw new NotAppliedException($"Nothing was applied: {_options.MaxRequests} other requests were in flight until the timeout");
-        }
-
+        var result = new TaskCompletionSource<T>(TaskCreationOptions.RunContinuationsAsynchronously);
         var callers = SynchronizationContext.Current;
         try
         {
             SynchronizationContext.SetSynchronizationContext(_loop);
-            return OnLoopAsync(work).GetAwaiter().GetResult();
+            _ = CompleteAsync();
+            return result.Task;
         }
         finally
         {
             SynchronizationContext.SetSynchronizationContext(callers);
-            _permits.Release();
+        }
+
+        async Task CompleteAsync()
+        {
+            await Task.Yield();
+            var run = InTurnAsync(work);
+            await Scheduling.IgnoreErrors(run);
+            result.SetFromTask(run);
         }
     }
 
     public void Dispose() => Client.Dispose();
 
-    private static async Task<T> OnLoopAsync<T>(Func<Task<T>> work)
+    private async Task<T> InTurnAsync<T>(Func<Task<T>> work)
     {
+        if (_running < _options.MaxRequests)
+        {
+            _running++;
+        }
+        else
+        {
+            await WaitForTurnAsync();
+        }
+
+        try
+        {
+            return await work();
+        }
+        finally
+        {
+            PassTurn();
+        }
+    }
+
+    private async Task WaitForTurnAsync()
+    {
+        var (turn, began) = (new TaskCompletionSource<bool>(), _loop.Time.GetTimestamp());
+        _waiting.Enqueue((turn, began));
+        if (!await turn.Task)
+        {
+            throw new NotAppliedException($"Nothing was applied: {_options.MaxRequests} other requests were in flight until the timeout");
+        }
+
+        // Otherwise work that fails at once would run the next turn on the same stack.
         await Task.Yield();
-        return await work();
+    }
+
+    /// <summary>Fails the calls that have waited too long, and starts the next.</summary>
+    private void PassTurn()
+    {
+        while (_waiting.TryDequeue(out var next))
+        {
+            var isInTime = _options.Timeout == Timeout.InfiniteTimeSpan || _loop.Time.GetElapsedTime(next.Began) < _options.Timeout;
+            next.Turn.SetResult(isInTime);
+            if (isInTime)
+            {
+                return;
+            }
+        }
+
+        _running--;
     }
 }

@@ -16,6 +16,8 @@ internal sealed record ClientEnvironment(TimeProvider Time, Random Random, Func<
     /// <summary>Gives write timestamps above all earlier ones, so that a late attempt loses against this client's later writes.</summary>
     public RisingNumber Timestamps { get; init; } = new();
 
+    public ClientUsage Usage { get; init; } = new();
+
     public static ClientEnvironment Real(CoterieClientOptions options) => Real(options, static (server, stop) => server.OpenAsync(stop));
 
     public static ClientEnvironment Real(CoterieClientOptions options, Func<CqlServer, CancellationToken, Task<Stream>> open)

@@ -40,6 +40,9 @@ internal sealed class ClusterNode(IPEndPoint address, string? host, Topology top
     /// <summary>Whether a heartbeat is overdue, or the node has just refused a request. New requests then prefer other nodes.</summary>
     public bool IsSuspect => _silentTicks >= SuspectAfterTicks || _ticksToAvoid > 0;
 
+    /// <summary>Whether the node is connected, and no heartbeat is overdue.</summary>
+    public bool IsAnswering => Connection is not null && _silentTicks < SuspectAfterTicks;
+
     /// <summary>Why the last attempt to connect failed.</summary>
     public Exception? Problem { get; private set; }
 
@@ -59,7 +62,8 @@ internal sealed class ClusterNode(IPEndPoint address, string? host, Topology top
     public void Avoid() => _ticksToAvoid = AvoidedTicks;
 
     /// <summary>Called every <see cref="Topology.Tick"/>, by one thread at a time.</summary>
-    public void OnTick(long now)
+    /// <param name="countsSilence">False while responses may be waiting in the thread pool's queue.</param>
+    public void OnTick(long now, bool countsSilence)
     {
         if (_ticksToAvoid > 0)
         {
@@ -77,6 +81,11 @@ internal sealed class ClusterNode(IPEndPoint address, string? host, Topology top
         }
 
         connection.Streams.Expire(now);
+        if (!countsSilence)
+        {
+            return;
+        }
+
         (_silentTicks, _idleTicks) = connection.TakeProgress() ? (0, 0) : connection.InFlight > 0 ? (_silentTicks + 1, 0) : (0, _idleTicks + 1);
         if ((_silentTicks - HeartbeatAfterTicks) * Topology.Tick > topology.Options.ConnectionTimeout || connection.Streams.Abandoned > Streams.InFlightMax / 2)
         {

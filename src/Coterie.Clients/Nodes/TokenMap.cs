@@ -28,6 +28,8 @@ internal sealed class TokenMap
 
     public IEnumerable<string> Keyspaces => _keyspaces.Keys;
 
+    public bool IsLeaderBased(string keyspace) => _keyspaces.GetValueOrDefault(keyspace)?.IsLeaderBased == true;
+
     /// <summary>Returns a token for each different set of replicas; with several data centres, for each range.</summary>
     public long[] SampleTokens(string keyspace) => Array.TrueForAll(_owners, static owner => owner.Node is not null)
         ? [.. _tokens.DistinctBy(token => ReplicasOf(keyspace, token).ToHashSet(), HashSet<ClusterNode>.CreateSetComparer())]

@@ -31,6 +31,7 @@ internal sealed class Topology : IDisposable
     private volatile bool _isStale;
     private volatile bool _isDisposed;
     private string? _clusterName;
+    private Task _poolMarker = Task.CompletedTask;
     private int _ticksSinceRefresh;
     private uint _turn;
 
@@ -160,18 +161,31 @@ internal sealed class Topology : IDisposable
                 _retired.Remove(node);
             }
 
-            _retired.ForEach(node => node.OnTick(now));
+            var countsSilence = HasPoolCaughtUp();
+            _retired.ForEach(node => node.OnTick(now, countsSilence));
             if (_isDisposed)
             {
                 return;
             }
 
-            Array.ForEach(_nodes, node => node.OnTick(now));
+            Array.ForEach(_nodes, node => node.OnTick(now, countsSilence));
             if (++_ticksSinceRefresh >= (_isStale ? RefreshTicksMin : RefreshTicksMax) && Choose(null, null, null) is not null)
             {
                 _ = DiscoverAsync();
             }
         }
+    }
+
+    /// <summary>Whether the pool has run the work that was queued at an earlier tick. The system's timers overtake that queue.</summary>
+    private bool HasPoolCaughtUp()
+    {
+        var hasCaughtUp = _poolMarker.IsCompleted;
+        if (hasCaughtUp && Environment.Time == TimeProvider.System)
+        {
+            _poolMarker = Task.Factory.StartNew(static () => { }, default, TaskCreationOptions.PreferFairness, TaskScheduler.Default);
+        }
+
+        return hasCaughtUp;
     }
 
     private async Task<Exception?> TryDiscoverAsync()

@@ -166,7 +166,10 @@ internal sealed class Execution
         if (code is ErrorCode.Protocol or ErrorCode.BadCredentials or ErrorCode.FunctionFailure or (>= ErrorCode.Syntax and <= ErrorCode.AlreadyExists))
         {
             var isUnqualified = Request.Shape.Tables.Exists(static table => table.Keyspace is null);
-            throw new InvalidRequestException(isUnqualified && Past.KeyspaceProblem is { } cause ? cause : error.Message, error);
+            var advice = code == ErrorCode.Syntax && error.Message.Contains("unexpected '?'", StringComparison.Ordinal)
+                ? $". Each interpolated value becomes a '?'. Use {nameof(CqlName)} for a name, and {nameof(CqlStatement)} for a part"
+                : "";
+            throw new InvalidRequestException(isUnqualified && Past.KeyspaceProblem is { } cause ? cause : error.Message + advice, error);
         }
 
         if (error is MalformedDataException)
@@ -189,7 +192,7 @@ internal sealed class Execution
         {
             if (code == ErrorCode.WriteFailure && Level == Topology.Options.Consistency && _options.Replicas is null)
             {
-                _runner.LastFailedWrite = new(Time.GetTimestamp(), error.Message);
+                Topology.Environment.Usage.LastFailedWrite = new(Time.GetTimestamp(), error.Message);
             }
 
             var what = $"{error.Message} ({(Node is null ? "" : $"{Node.Address}, ")}attempt {Past.Attempts})";

@@ -14,18 +14,16 @@ internal sealed class RequestRunner : IDisposable
 
     public RequestRunner(CoterieClientOptions options, ClientEnvironment environment)
     {
+        Statements = new StatementCache(environment.Usage);
         (_permits, HotRows) = (new SemaphoreSlim(options.MaxRequests), new HotRows(environment.Time));
         Topology = new Topology(options, environment, Statements.Clear);
     }
 
     public Topology Topology { get; }
 
-    public StatementCache Statements { get; } = new();
+    public StatementCache Statements { get; }
 
     public HotRows HotRows { get; }
-
-    /// <summary>The last write at the client's level that the replicas could not store, as when their disks are full.</summary>
-    public FailedWrite? LastFailedWrite { get; set; }
 
     /// <summary>Sends a query. A write is refused, because an error in mapping its rows would hide that it was applied.</summary>
     public ValueTask<T> QueryAsync<T>(CqlStatement statement, RequestOptions options, byte[]? pagingState, ResponseParser<T> parse, CancellationToken cancellationToken) =>
@@ -109,7 +107,4 @@ internal sealed class RequestRunner : IDisposable
 
     /// <remarks>The semaphore is not disposed, because requests that end later still release it. It holds no handle.</remarks>
     public void Dispose() => Topology.Dispose();
-
-    /// <param name="At">The timestamp on the client's monotonic clock.</param>
-    internal sealed record FailedWrite(long At, string Message);
 }

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Collections.Concurrent;
 using Coterie.Clients.Mapping;
+using Coterie.Clients.Nodes;
 using Coterie.Model;
 using Coterie.Protocol;
 
@@ -27,7 +28,7 @@ internal sealed class CachedStatement
 }
 
 /// <summary>The statements in use, by text. When it is full, it drops those that were not used again since it was last full.</summary>
-internal sealed class StatementCache
+internal sealed class StatementCache(ClientUsage usage)
 {
     public const int StatementsMax = 2_000;
     public const int CharsMax = 4 * 1024 * 1024;
@@ -36,20 +37,10 @@ internal sealed class StatementCache
 
     private readonly ConcurrentDictionary<string, CachedStatement> _statements = new(StringComparer.Ordinal);
     private readonly Lock _lock = new();
-    private readonly HashSet<string> _keyspaces = [];
     private int _count;
     private int _chars;
 
     public int Count => _count;
-
-    /// <summary>Returns the keyspaces that statements have named since the client was created.</summary>
-    public string[] NamedKeyspaces()
-    {
-        lock (_lock)
-        {
-            return [.. _keyspaces];
-        }
-    }
 
     /// <summary>Finds or adds a statement. It allocates nothing if the statement is known.</summary>
     public CachedStatement Of(CqlStatement statement)
@@ -92,11 +83,9 @@ internal sealed class StatementCache
 
     private CachedStatement Add(CachedStatement statement)
     {
+        usage.AddKeyspaces(statement.Shape.Tables.Select(static table => table.Keyspace).OfType<string>());
         lock (_lock)
         {
-            var named = statement.Shape.Tables.Select(static table => table.Keyspace).OfType<string>();
-            _keyspaces.UnionWith(named.Where(name => name.Length <= Limits.SchemaNameLengthMax && _keyspaces.Count < Limits.KeyspacesMax));
-
             // Sweep until a quarter is free, so that sweeps stay rare. The second one removes everything that is not in use right now.
             for (var sweeps = IsFullerThan(1) ? 2 : 0; sweeps > 0 && IsFullerThan(0.75); sweeps--)
             {

@@ -128,6 +128,9 @@ internal static partial class Telemetry
     [LoggerMessage(11, LogLevel.Warning, "The rebuild of {Processor} failed, and will be repeated")]
     public static partial void RebuildFailed(this ILogger log, Exception error, string processor);
 
+    [LoggerMessage(12, LogLevel.Warning, "A cache entry was read, but its expiry was not extended: {Reason}")]
+    public static partial void NotRefreshed(this ILogger log, string reason);
+
     [LoggerMessage(5, LogLevel.Warning, "The server warns: {Warning}")]
     private static partial void ServerWarned(this ILogger log, string warning);
 

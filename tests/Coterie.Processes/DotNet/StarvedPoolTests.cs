@@ -47,6 +47,10 @@ public sealed class StarvedPoolTests
             Assert.Equal(user, cache.GetString(user));
             cache.Remove(user);
             Assert.Null(cache.Get(user));
+
+            // ASP.NET Core stores a session asynchronously, however it was read.
+            cache.SetAsync(user, [1], Sliding).Wait();
+            Assert.Equal([1], cache.Get(user)!);
         });
     }
 
