@@ -41,7 +41,7 @@ internal sealed class CellCodec(ValueFormat format, string nullText, EmptyCell e
         _value.ResetWrittenCount();
         if (LiteralReader.IsFor(type))
         {
-            LiteralReader.Encode(type, text, _value, _null);
+            LiteralReader.Encode(type, text, _value, _null, format);
         }
         else
         {

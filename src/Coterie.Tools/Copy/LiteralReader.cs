@@ -17,10 +17,14 @@ namespace Coterie.Tools.Copy;
 /// inside double quotes.
 /// </summary>
 /// <param name="nullText">The NULL option, which cqlsh also writes for a null field.</param>
-internal ref struct LiteralReader(ReadOnlySpan<byte> text, ReadOnlySpan<byte> nullText)
+/// <param name="file">The format of the file's other cells. Its date pattern applies here too.</param>
+internal ref struct LiteralReader(ReadOnlySpan<byte> text, ReadOnlySpan<byte> nullText, ValueFormat file)
 {
     private static readonly ValueFormat Plain = new();
+    private static readonly SearchValues<byte> NumberEnds = SearchValues.Create(" \t\r\n:]})"u8);
 
+    private readonly ValueFormat _file = file;
+    private readonly ValueFormat _scalars = file.DateTime is null ? Plain : new() { DateTime = file.DateTime };
     private readonly ReadOnlySpan<byte> _text = text;
     private readonly ReadOnlySpan<byte> _null = nullText;
     private int _at;
@@ -29,14 +33,14 @@ internal ref struct LiteralReader(ReadOnlySpan<byte> text, ReadOnlySpan<byte> nu
 
     /// <exception cref="FormatException">The text is not a valid value of the type.</exception>
     public static void Encode(
-        WireType type, ReadOnlySpan<byte> text, IBufferWriter<byte> destination, ReadOnlySpan<byte> nullText = default)
+        WireType type, ReadOnlySpan<byte> text, IBufferWriter<byte> destination, ReadOnlySpan<byte> nullText = default, ValueFormat? file = null)
     {
         if (!Utf8.IsValid(text))
         {
             throw new FormatException("it is not UTF-8: set ENCODING");
         }
 
-        var reader = new LiteralReader(text, nullText);
+        var reader = new LiteralReader(text, nullText, file ?? Plain);
         reader.ReadValue(type, destination, isKey: false);
         reader.SkipSpace();
         if (reader._at < text.Length)
@@ -51,7 +55,7 @@ internal ref struct LiteralReader(ReadOnlySpan<byte> text, ReadOnlySpan<byte> nu
         if (isKey && IsFor(type) && _text[_at..] is [(byte)'"', ..])
         {
             // JSON's keys are strings, whatever they hold.
-            Encode(type, ReadDoubleQuoted(), destination);
+            Encode(type, ReadDoubleQuoted(), destination, file: _file);
             return;
         }
 
@@ -84,10 +88,31 @@ internal ref struct LiteralReader(ReadOnlySpan<byte> text, ReadOnlySpan<byte> nu
                 else
                 {
                     var hasColons = type.Id is WireTypeId.Time or WireTypeId.Timestamp or WireTypeId.Inet;
-                    ScalarText.Encode(type, ReadScalar(isKey, hasColons), Plain, destination);
+                    RefuseAmbiguousNumber(type);
+                    ScalarText.Encode(type, ReadScalar(isKey, hasColons), _scalars, destination);
                 }
 
                 break;
+        }
+    }
+
+    /// <summary>With the file's separators, <c>[1,5]</c> could be one number, and <c>[1.000]</c> a thousand.</summary>
+    private readonly void RefuseAmbiguousNumber(WireType type)
+    {
+        var isFraction = type.Id is WireTypeId.Float or WireTypeId.Double or WireTypeId.Decimal;
+        var isInteger = type.Id is WireTypeId.Tinyint or WireTypeId.Smallint or WireTypeId.Int or WireTypeId.Bigint or WireTypeId.Varint;
+        var hasOwnSeparators = _file.ThousandsSeparator is not null || (isFraction && _file.DecimalSeparator != '.');
+        if (!(isFraction || isInteger) || !hasOwnSeparators || _text[.._at] is [.., (byte)','])
+        {
+            return;
+        }
+
+        var length = _text[_at..].IndexOfAny(NumberEnds);
+        var number = Encoding.UTF8.GetString((length < 0 ? _text[_at..] : _text.Slice(_at, length)).TrimEnd((byte)','));
+        if (NumberText.DependsOnFormat(number, _file))
+        {
+            throw new FormatException(
+                $"{Quoted.Of(number)} in it is ambiguous: write numbers with a decimal point and no groups, and a space after each comma");
         }
     }
 

@@ -40,6 +40,20 @@ internal static partial class NumberText
             : number.Replace(format.DecimalSeparator, '.');
     }
 
+    /// <summary>Whether the text is a number only with this format's separators, or a different one.</summary>
+    public static bool DependsOnFormat(string text, ValueFormat format)
+    {
+        try
+        {
+            var number = Normalize(text, format);
+            return number != text && double.TryParse(number, NumberStyles.Float, CultureInfo.InvariantCulture, out _);
+        }
+        catch (FormatException)
+        {
+            return false;
+        }
+    }
+
     /// <summary>Parses an integer. Also accepts a zero fraction such as 3.0, which programs write for integers stored as floats.</summary>
     /// <exception cref="FormatException">The text is not an integer.</exception>
     public static BigInteger Whole(string text, ValueFormat format)

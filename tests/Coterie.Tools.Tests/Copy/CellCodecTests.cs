@@ -136,6 +136,37 @@ public sealed class CellCodecTests
         }
     }
 
+    [Theory]
+    [InlineData("%Y%m%d%H%M%S", "['20260304000000']")]
+    [InlineData("%s", "[1772582400]")]
+    [InlineData("%d/%m/%Y", "['04/03/2026']")]
+    [InlineData("%d/%m/%Y", "['2026-03-04 00:00:00.000+0000']")]
+    public void The_date_pattern_applies_inside_collections(string pattern, string text) => Assert.Equal(
+        Encode(new ValueFormat(), "list<timestamp>", "['2026-03-04']"),
+        Encode(new ValueFormat { DateTime = new DateTimePattern(pattern) }, "list<timestamp>", text));
+
+    [Theory]
+    [InlineData("list<double>", ',', '.', "[1.000, 25.000]", false)]
+    [InlineData("list<int>", '.', ',', "[1,000, 25,000]", false)]
+    [InlineData("list<double>", ',', null, "[1,5, 2,25]", false)]
+    [InlineData("list<double>", ',', null, "[1.125, 2.0]", true)]
+    [InlineData("list<double>", ',', null, "[1,2,3]", true)]
+    [InlineData("list<int>", ',', null, "[1,2]", true)]
+    [InlineData("list<int>", '.', ',', "[1, 100]", true)]
+    public void A_number_in_a_collection_is_refused_if_the_separators_of_the_file_give_it_another_value(
+        string type, char point, char? thousands, string text, bool isRead)
+    {
+        var format = new ValueFormat { DecimalSeparator = point, ThousandsSeparator = thousands };
+        if (isRead)
+        {
+            Assert.Equal(Encode(new ValueFormat(), type, text), Encode(format, type, text));
+        }
+        else
+        {
+            Assert.Contains("ambiguous", Assert.Throws<FormatException>(() => Encode(format, type, text)).Message, StringComparison.Ordinal);
+        }
+    }
+
     [Fact]
     public void An_ambiguous_point_is_refused() => Assert.Throws<FormatException>(() => Encode(new ValueFormat { IsPointAmbiguous = true }, "int", "25.000"));
 
