@@ -30,6 +30,7 @@ public sealed class CqlName(string name)
 public sealed class CqlStatement
 {
     /// <summary>Pieces of text at the even indexes, and values at the odd ones. A piece is null if it is empty.</summary>
+    /// <remarks>A batch has its statements here, which saves every statement a field.</remarks>
     private object?[] _parts;
 
     /// <summary>The number of leading values whose bind markers are in the first piece.</summary>
@@ -53,7 +54,7 @@ public sealed class CqlStatement
     internal int ValueCount { get; private set; }
 
     /// <summary>The statements of a batch; null if this is a single statement.</summary>
-    internal CqlStatement[]? Statements { get; private init; }
+    internal CqlStatement[]? Statements => _parts as CqlStatement[];
 
     internal byte BatchKind { get; private init; }
 
@@ -190,6 +191,6 @@ public sealed class CqlStatement
         CqlStatement[] all = [.. statements];
         return all.Length is 0 or > ushort.MaxValue || all.Any(static statement => statement.Statements is not null)
             ? throw new ArgumentException($"A batch has from 1 to {ushort.MaxValue} statements, and none of them is a batch", nameof(statements))
-            : new CqlStatement(0, 0) { Statements = all, BatchKind = kind };
+            : new CqlStatement(0, 0) { _parts = all, BatchKind = kind };
     }
 }
