@@ -8,8 +8,8 @@ namespace Coterie.AspNetCore;
 
 /// <summary>One row for each cache entry. The column <c>expires</c> decides when an entry is gone; TTLs only free the space.</summary>
 /// <remarks>
-/// A sliding entry is refreshed with the write timestamp that it already has. Among equal timestamps the later expiry wins, whereas any later Set
-/// or Remove beats the refresh. So a refresh cannot bring back a removed entry or an old value, and needs no conditional write.
+/// A sliding entry is refreshed with the write timestamp that it already has. Among equal timestamps the later expiry wins, whereas any
+/// later Set or Remove beats the refresh. So a refresh cannot bring back a removed entry or an old value, and needs no conditional write.
 /// The value's TTL is twice the sliding time, so that most refreshes need not write the value again.
 /// A leader assigns its own timestamps, so in a leader-based keyspace the refresh is conditional instead.
 /// </remarks>
@@ -55,8 +55,8 @@ internal sealed class CacheTable(CoterieClient client, string? keyspace, string 
         }
 
         var sliding = options.SlidingExpiration;
-        var set = CqlStatement.FromText(
-            Update, TtlOf(sliding ?? ((deadline - now) / 2)), value, deadline, sliding?.Ticks / TimeSpan.TicksPerMillisecond, ExpiryOf(now, sliding, deadline), Checked(key));
+        var (ttl, slidingMs) = (TtlOf(sliding ?? ((deadline - now) / 2)), sliding?.Ticks / TimeSpan.TicksPerMillisecond);
+        var set = CqlStatement.FromText(Update, ttl, value, deadline, slidingMs, ExpiryOf(now, sliding, deadline), Checked(key));
         return WithTableAsync(_ => client.ExecuteAsync(set, token), token);
     }
 
@@ -95,7 +95,8 @@ internal sealed class CacheTable(CoterieClient client, string? keyspace, string 
         var refresh = CqlStatement.FromText(Update, [TtlOf(sliding), .. cells, later, key]);
         if (isLeaderBased)
         {
-            refresh = $"{refresh} IF expires < {later} AND value = {value} AND deadline = {entry.Deadline} AND sliding_ms = {entry.SlidingMs}";
+            CqlStatement isSame = $"value = {value} AND deadline = {entry.Deadline} AND sliding_ms = {entry.SlidingMs}";
+            refresh = $"{refresh} IF expires < {later} AND {isSame}";
         }
 
         try
@@ -140,7 +141,8 @@ internal sealed class CacheTable(CoterieClient client, string? keyspace, string 
         if (await ExtensionsAsync() is not { } extensions)
         {
             await client.ExecuteAsync($"""
-                CREATE TABLE IF NOT EXISTS {Table} (id text PRIMARY KEY, value blob, expires timestamp, deadline timestamp, sliding_ms bigint)
+                CREATE TABLE IF NOT EXISTS {Table} (
+                    id text PRIMARY KEY, value blob, expires timestamp, deadline timestamp, sliding_ms bigint)
                 """);
             extensions = [];
         }
@@ -154,5 +156,6 @@ internal sealed class CacheTable(CoterieClient client, string? keyspace, string 
     private Task<Dictionary<string, byte[]>?> ExtensionsAsync() => client.QueryFirstOrDefaultAsync<Dictionary<string, byte[]>>(
         $"SELECT extensions FROM system_schema.tables WHERE keyspace_name = {Keyspace} AND table_name = {name}", RequestOptions.LocalOne);
 
-    private sealed record Entry(byte[]? Value, DateTimeOffset? Expires, DateTimeOffset? Deadline, long? SlidingMs, long? Written, int? SecondsLeft);
+    private sealed record Entry(
+        byte[]? Value, DateTimeOffset? Expires, DateTimeOffset? Deadline, long? SlidingMs, long? Written, int? SecondsLeft);
 }

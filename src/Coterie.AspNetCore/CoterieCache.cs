@@ -21,7 +21,8 @@ internal sealed class CoterieCache(CoterieClient client, Func<CoterieClient, Cac
 
     public byte[]? Get(string key) => Run(table => table.GetAsync(key, default));
 
-    public Task<byte[]?> GetAsync(string key, CancellationToken token = default) => RunAsync(table => table.GetAsync(key, token));
+    public Task<byte[]?> GetAsync(string key, CancellationToken token = default) =>
+        RunAsync(table => table.GetAsync(key, token), token);
 
     public bool TryGet(string key, IBufferWriter<byte> destination) => TryCopy(Get(key), destination);
 
@@ -32,7 +33,7 @@ internal sealed class CoterieCache(CoterieClient client, Func<CoterieClient, Cac
         Run(table => table.SetAsync(key, value, options, default));
 
     public Task SetAsync(string key, byte[] value, DistributedCacheEntryOptions options, CancellationToken token = default) =>
-        RunAsync(table => table.SetAsync(key, value, options, token));
+        RunAsync(table => table.SetAsync(key, value, options, token), token);
 
     public void Set(string key, ReadOnlySequence<byte> value, DistributedCacheEntryOptions options) => Set(key, value.ToArray(), options);
 
@@ -42,11 +43,13 @@ internal sealed class CoterieCache(CoterieClient client, Func<CoterieClient, Cac
 
     public void Refresh(string key) => Run(table => table.RefreshAsync(key, default));
 
-    public Task RefreshAsync(string key, CancellationToken token = default) => RunAsync(table => table.RefreshAsync(key, token));
+    public Task RefreshAsync(string key, CancellationToken token = default) =>
+        RunAsync(table => table.RefreshAsync(key, token), token);
 
     public void Remove(string key) => Run(table => table.RemoveAsync(key, default));
 
-    public Task RemoveAsync(string key, CancellationToken token = default) => RunAsync(table => table.RemoveAsync(key, token));
+    public Task RemoveAsync(string key, CancellationToken token = default) =>
+        RunAsync(table => table.RemoveAsync(key, token), token);
 
     public void Dispose()
     {
@@ -71,11 +74,11 @@ internal sealed class CoterieCache(CoterieClient client, Func<CoterieClient, Cac
             _blocking ??= new Blocking(new BlockingClient(client), tableOf);
         }
 
-        return RunAsync(request).GetAwaiter().GetResult();
+        return RunAsync(request, default).GetAwaiter().GetResult();
     }
 
-    private Task<T> RunAsync<T>(Func<CacheTable, Task<T>> request) =>
-        _blocking is { } blocking ? blocking.Client.RunAsync(() => request(blocking.Table)) : request(_table);
+    private Task<T> RunAsync<T>(Func<CacheTable, Task<T>> request, CancellationToken token) =>
+        _blocking is { } blocking ? blocking.Client.RunAsync(() => request(blocking.Table), token) : request(_table);
 
     private sealed class Blocking(BlockingClient client, Func<CoterieClient, CacheTable> tableOf)
     {

@@ -68,7 +68,7 @@ public static class CoterieServiceCollectionExtensions
     }
 
     /// <summary>
-    /// Runs a feed processor as a hosted service, and creates its tables. Unless the processor has a policy, a record that fails is retried.
+    /// Runs a feed processor as a hosted service, and creates its tables. Unless it has a policy, a record that fails is retried.
     /// </summary>
     /// <typeparam name="T">The type of the rows.</typeparam>
     /// <typeparam name="THandler">

@@ -100,7 +100,10 @@ internal sealed class LevelProbe(CoterieClient client, TimeSpan timeout)
             tokens.Take(ReadsMax),
             new ParallelOptions { MaxDegreeOfParallelism = ReadsAtOnce, CancellationToken = cancellationToken },
             async (token, stop) => await client.Runner.PollAsync(
-                $"SELECT {key} FROM {new CqlName(keyspace, table)} WHERE token({key}) = {token} LIMIT 1", options, ResultReader.Executed, stop));
+                $"SELECT {key} FROM {new CqlName(keyspace, table)} WHERE token({key}) = {token} LIMIT 1",
+                options,
+                ResultReader.Executed,
+                stop));
     }
 
     private sealed record Column(string TableName, string ColumnName, string Kind, int Position);

@@ -7,9 +7,9 @@ namespace Coterie.Clients;
 
 /// <summary>Maps the application's own types to columns, for all clients of the process. Add converters before the first request.</summary>
 /// <remarks>
-/// A converter applies wherever the CQL type fits its stored type, also inside collections and user-defined types. A built-in type keeps
-/// its own columns: a converter from DateTimeOffset to long does not apply to timestamps. A converter never gets null. A later one for the
-/// same type replaces the earlier one.
+/// A converter applies wherever the CQL type fits its stored type, also inside collections and user-defined types. Dates and times keep
+/// their own columns: a converter from DateTimeOffset to long does not apply to timestamps. A converter never gets null. A later one for
+/// the same type replaces the earlier one.
 /// </remarks>
 public static class CqlConverters
 {

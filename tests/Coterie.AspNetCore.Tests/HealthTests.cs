@@ -66,9 +66,17 @@ public sealed class HealthTests
                 ["Authentication:Enabled"] = "true", ["Authentication:FirstRoleFile"] = file,
             },
         });
-        File.Delete(file);
         var connection = $"{cluster.ConnectionString};Timeout=90;Connection Timeout=60;Max Attempts=100";
         await using var admin = new CoterieClient($"{connection};Username=admin;Password=password-of-admin");
+
+        // The first role is created after the nodes have started.
+        using var limit = new CancellationTokenSource(TimeSpan.FromMinutes(2));
+        while (await Record.ExceptionAsync(() => admin.ExecuteAsync($"SELECT key FROM system.local")) is not null)
+        {
+            await Task.Delay(100, limit.Token);
+        }
+
+        File.Delete(file);
         await admin.ExecuteAsync($"CREATE KEYSPACE two WITH {CqlStatement.FromText(TwoCopies)}");
         await admin.ExecuteAsync($"CREATE TABLE two.t (id int PRIMARY KEY)");
         await admin.ExecuteAsync($"CREATE ROLE writer WITH LOGIN = true AND PASSWORD = 'password-of-writer'");
@@ -87,7 +95,8 @@ public sealed class HealthTests
     {
         await using var cluster = await PatientCluster.StartAsync(new CoterieClusterOptions { Nodes = 1, InMemory = true });
         await using var services = Services($"{cluster.ConnectionString};Timeout=90;Connection Timeout=60;Max Requests=1");
-        var held = Task.Run(() => services.GetRequiredService<CoterieClient>().QueryFirstOrDefaultAsync<Held>($"SELECT key FROM system.local"));
+        var db = services.GetRequiredService<CoterieClient>();
+        var held = Task.Run(() => db.QueryFirstOrDefaultAsync<Held>($"SELECT key FROM system.local"));
         try
         {
             await UntilAsync(services, HealthStatus.Degraded, "The nodes answer, but requests fail. Nothing was applied: 1 other requests");

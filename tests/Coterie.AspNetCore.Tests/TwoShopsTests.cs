@@ -63,7 +63,8 @@ public sealed class TwoShopsTests : IDisposable
             for (var page = new OrderPage([], ""); page.Next is not null;)
             {
                 page = await GetAsync<OrderPage>(customer, $"/orders?page={page.Next}");
-                ordered.AddRange(page.Orders.SelectMany(static order => order.Lines, static (_, one) => new CartLine(one.Value.Product, one.Key)));
+                ordered.AddRange(page.Orders.SelectMany(
+                    static order => order.Lines, static (_, one) => new CartLine(one.Value.Product, one.Key)));
             }
         }
 

@@ -63,7 +63,7 @@ public sealed class FeedRebuildTests(Database database) : ProcessorFixture(datab
         await ProjectsAsync(0, 5);
 
         await Db.ExecuteAsync($"DROP TABLE {Keyspace}.t");
-        await UntilAsync(async () => await LeasesAsync() is [(null, _)]);
+        await UntilAsync(async () => await Db.QueryFirstOrDefaultAsync<long>($"SELECT count(beats) FROM {Keyspace}.feed_leases") == 0);
         await CreateAsync(shards: 1);
 
         await ProjectsAsync(0, 0);

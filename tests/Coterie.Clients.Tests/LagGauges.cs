@@ -5,13 +5,20 @@ namespace Coterie.Clients.Tests;
 /// <summary>Reads the lag of the processors in one keyspace.</summary>
 internal sealed class LagGauges : IDisposable
 {
-    private readonly MeterListener _listener = new() { InstrumentPublished = static (one, listener) => listener.EnableMeasurementEvents(one) };
+    private readonly MeterListener _listener = new();
     private readonly Dictionary<(string Unit, object? Shard), double> _values = [];
 
     public LagGauges(string keyspace)
     {
         _listener.SetMeasurementEventCallback<long>((gauge, value, tags, _) => Note(gauge, value, new(tags.ToArray())));
         _listener.SetMeasurementEventCallback<double>((gauge, value, tags, _) => Note(gauge, value, new(tags.ToArray())));
+        _listener.InstrumentPublished = static (one, listener) =>
+        {
+            if (one.Meter.Name == CoterieClient.TelemetryName)
+            {
+                listener.EnableMeasurementEvents(one);
+            }
+        };
         _listener.Start();
 
         void Note(Instrument gauge, double value, Dictionary<string, object?> tags)

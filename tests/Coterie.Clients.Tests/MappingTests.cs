@@ -35,12 +35,14 @@ public sealed class MappingTests(Database database)
         Assert.Throws<ArgumentException>(static () => CqlConverters.Add<string, string>(static text => text, static text => text));
     }
 
-    /// <summary>Converters hold for the whole process, so this one is not added.</summary>
+    /// <summary>Converters hold for the whole process, so these are not added.</summary>
     [Fact]
-    public void A_converter_for_a_built_in_type_leaves_its_own_columns_alone()
+    public void A_converter_to_long_applies_to_all_integer_columns_but_not_to_timestamps()
     {
         var seconds = new Converter(typeof(DateTimeOffset), typeof(long), static _ => 1L, static _ => DateTimeOffset.UnixEpoch);
+        var cents = new Converter(typeof(decimal), typeof(long), static _ => 1999L, static _ => 19.99m);
 
+        Assert.Equal(1999L, cents.Write(new WireType(WireTypeId.Int, null, null, null), 19.99m));
         Assert.Equal(1L, seconds.Write(new WireType(WireTypeId.Bigint, null, null, null), DateTimeOffset.MaxValue));
         Assert.Equal(DateTimeOffset.MaxValue, seconds.Write(new WireType(WireTypeId.Timestamp, null, null, null), DateTimeOffset.MaxValue));
     }
@@ -59,8 +61,8 @@ public sealed class MappingTests(Database database)
         Assert.Contains("list<text> cannot be read as HashSet<string>", await ErrorAsync<HashSet<string>>($"tags"));
         Assert.Contains("2 columns cannot be read as one int", await ErrorAsync<int>($"id, total"));
 
-        async Task<string> ErrorAsync<T>(CqlStatement columns) =>
-            (await Assert.ThrowsAsync<ConversionException>(() => _db.QueryFirstOrDefaultAsync<T>($"SELECT {columns} FROM {table}"))).Message;
+        async Task<string> ErrorAsync<T>(CqlStatement columns) => (await Assert.ThrowsAsync<ConversionException>(
+            () => _db.QueryFirstOrDefaultAsync<T>($"SELECT {columns} FROM {table}"))).Message;
     }
 
     private readonly record struct Id(int Value);

@@ -45,7 +45,8 @@ public abstract class ProcessorFixture(Database database) : IAsyncLifetime
 
     protected async Task CreateAsync(int shards, string kind = "")
     {
-        var keyspace = $"CREATE KEYSPACE IF NOT EXISTS {Keyspace} WITH replication = {{'class': 'SimpleStrategy', 'replication_factor': 1}}";
+        var keyspace =
+            $"CREATE KEYSPACE IF NOT EXISTS {Keyspace} WITH replication = {{'class': 'SimpleStrategy', 'replication_factor': 1}}";
         var table = $"CREATE TABLE {Keyspace}.t (id int PRIMARY KEY) WITH feed = {{'shards': {shards}}}";
         await Db.ExecuteAsync(CqlStatement.FromText(keyspace + kind), Cancel);
         await Db.ExecuteAsync(CqlStatement.FromText(table), Cancel);

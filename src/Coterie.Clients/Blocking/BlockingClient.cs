@@ -11,7 +11,7 @@ internal sealed class BlockingClient : IDisposable
     private readonly EventLoop _loop = new();
     private readonly CoterieClientOptions _options;
 
-    /// <summary>Calls wait here, because a wait for the client's own permits would end on the pool. Only the loop uses both fields.</summary>
+    /// <summary>Calls wait here, because a wait for the client's own permits would end on the pool. Only the loop uses this.</summary>
     private readonly Queue<(TaskCompletionSource<bool> Turn, long Began)> _waiting = [];
     private int _running;
 
@@ -34,7 +34,8 @@ internal sealed class BlockingClient : IDisposable
 
     /// <summary>Runs the work on this client's thread. Waiting for the result needs no pool, but awaiting it continues there.</summary>
     /// <param name="work">It sends one request at a time, and does not use <c>ConfigureAwait(false)</c>.</param>
-    public Task<T> RunAsync<T>(Func<Task<T>> work)
+    /// <param name="cancellationToken">Ends the wait. The work must observe it too.</param>
+    public Task<T> RunAsync<T>(Func<Task<T>> work, CancellationToken cancellationToken)
     {
         var result = new TaskCompletionSource<T>(TaskCreationOptions.RunContinuationsAsynchronously);
         var callers = SynchronizationContext.Current;
@@ -51,10 +52,11 @@ internal sealed class BlockingClient : IDisposable
 
         async Task CompleteAsync()
         {
+            using var cancellation = cancellationToken.Register(() => result.TrySetCanceled(cancellationToken));
             await Task.Yield();
             var run = InTurnAsync(work);
             await Scheduling.IgnoreErrors(run);
-            result.SetFromTask(run);
+            result.TrySetFromTask(run);
         }
     }
 

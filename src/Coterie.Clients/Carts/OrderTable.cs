@@ -62,7 +62,8 @@ internal sealed class OrderTable(CoterieClient db, CqlName table, RequestOptions
         var claimed = new HashSet<CartLine>();
         foreach (var ids in cart.Lines.Select(static line => line.Line).Chunk(KeysOfRead))
         {
-            CqlStatement claims = $"SELECT sku, id AS line FROM {table} WHERE customer = {cart.Customer} AND kind = 'claim' AND id IN {ids}";
+            CqlStatement claims =
+                $"SELECT sku, id AS line FROM {table} WHERE customer = {cart.Customer} AND kind = 'claim' AND id IN {ids}";
             await foreach (var line in db.QueryAsync<CartLine>(claims, level, cancellationToken))
             {
                 claimed.Add(line);
@@ -92,7 +93,7 @@ internal sealed class OrderTable(CoterieClient db, CqlName table, RequestOptions
 
     internal sealed record Row(string Customer, Guid Id, Dictionary<string, Guid[]> Lines, string? Details)
     {
-        public CartOrder ToOrder() =>
-            new(Id, new Cart(Customer, [.. Lines.SelectMany(static sku => sku.Value.Select(line => new CartLine(sku.Key, line)))]), Details);
+        public CartOrder ToOrder() => new(
+            Id, new Cart(Customer, [.. Lines.SelectMany(static sku => sku.Value.Select(line => new CartLine(sku.Key, line)))]), Details);
     }
 }

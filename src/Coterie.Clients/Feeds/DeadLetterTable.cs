@@ -34,7 +34,9 @@ internal sealed class DeadLetterTable(CoterieClient db, CqlName table, string pr
         db.QueryAsync<Row>($"SELECT * FROM {Partition}", Quorum, cancellationToken);
 
     public Task RemoveAsync(Row row, CancellationToken cancellationToken) => db.ExecuteAsync(
-        $"DELETE FROM {Partition} AND shard = {row.Shard} AND number = {row.Number} AND id = {row.Id} IF EXISTS", Quorum, cancellationToken);
+        $"DELETE FROM {Partition} AND shard = {row.Shard} AND number = {row.Number} AND id = {row.Id} IF EXISTS",
+        Quorum,
+        cancellationToken);
 
     internal sealed record Row(
         int Shard, long Number, Guid Id, FeedOperation Operation, long WrittenAt, byte[] Metadata, byte[] Data,

@@ -20,8 +20,8 @@ internal sealed class RecordDelivery<[DynamicallyAccessedMembers(TypeShape.Membe
 
     /// <summary>Handles a shard's records until it is stopped. The worker advances past those that are handled or set aside.</summary>
     /// <remarks>
-    /// A policy that continues after failures keeps each row's bytes, and maps them at delivery. A row that does not fit its type then fails
-    /// only its own record, and can be set aside.
+    /// A policy that continues after failures keeps each row's bytes, and maps them at delivery. A row that does not fit its type then
+    /// fails only its own record, and can be set aside.
     /// </remarks>
     public Task FollowAsync(ShardWorker worker, CancellationToken stop) => handling.OnFailure == FeedFailurePolicy.Stop
         ? FollowAsync(_feed, handling.Handle, worker, stop)
@@ -138,6 +138,7 @@ internal sealed class RecordDelivery<[DynamicallyAccessedMembers(TypeShape.Membe
     private Task BackOffAsync(int failures, CancellationToken stop)
     {
         var (first, doubled) = (processor.RetryDelay, processor.RetryDelay * (1 << Math.Min(failures, 16)));
-        return Task.Delay(TimeSpan.FromTicks(Math.Max(first.Ticks, Math.Min(doubled.Ticks, DelayMax.Ticks))), _topology.Environment.Time, stop);
+        var delay = TimeSpan.FromTicks(Math.Max(first.Ticks, Math.Min(doubled.Ticks, DelayMax.Ticks)));
+        return Task.Delay(delay, _topology.Environment.Time, stop);
     }
 }

@@ -57,7 +57,8 @@ internal sealed class Converter(Type own, Type stored, Func<object, object?> wri
         try
         {
             // A converter from DateTimeOffset to long is meant for bigint columns, although a timestamp can be read as a long too.
-            var isNative = !own.IsEnum && Scalars.ReaderOf(type.Id, own) is not null && Scalars.NaturalTypeOf(type) != stored;
+            var isNative = type.Id is WireTypeId.Timestamp or WireTypeId.Date or WireTypeId.Time
+                && stored.IsPrimitive && Scalars.ReaderOf(type.Id, own) is not null;
             return isNative ? null : ValueReader.BuiltIn(type, stored);
         }
         catch (Exception e) when (Scalars.IsMisfit(e))

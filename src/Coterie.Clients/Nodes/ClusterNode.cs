@@ -21,6 +21,9 @@ internal sealed class ClusterNode(IPEndPoint address, string? host, Topology top
     private const int BackOffTicksMax = 50;
     private const int AvoidedTicks = 10;
 
+    /// <summary>A heartbeat and its answer each wait in the thread pool's queue, which takes seconds if the pool is starved.</summary>
+    private const int HeartbeatPasses = 5;
+
     private readonly Lock _lock = new();
     private Task _connecting = Task.CompletedTask;
     private volatile Connection? _connection;
@@ -30,6 +33,7 @@ internal sealed class ClusterNode(IPEndPoint address, string? host, Topology top
     private volatile int _ticksToAvoid;
     private int _failures;
     private int _silentTicks;
+    private int _silentPasses;
     private int _idleTicks;
 
     public IPEndPoint Address => address;
@@ -41,7 +45,7 @@ internal sealed class ClusterNode(IPEndPoint address, string? host, Topology top
     public bool IsSuspect => _silentTicks >= SuspectAfterTicks || _ticksToAvoid > 0;
 
     /// <summary>Whether the node is connected, and no heartbeat is overdue.</summary>
-    public bool IsAnswering => Connection is not null && _silentTicks < SuspectAfterTicks;
+    public bool IsAnswering => Connection is not null && _silentPasses < HeartbeatPasses;
 
     /// <summary>Why the last attempt to connect failed.</summary>
     public Exception? Problem { get; private set; }
@@ -62,8 +66,8 @@ internal sealed class ClusterNode(IPEndPoint address, string? host, Topology top
     public void Avoid() => _ticksToAvoid = AvoidedTicks;
 
     /// <summary>Called every <see cref="Topology.Tick"/>, by one thread at a time.</summary>
-    /// <param name="countsSilence">False while responses may be waiting in the thread pool's queue.</param>
-    public void OnTick(long now, bool countsSilence)
+    /// <param name="endsPass">Whether the thread pool has passed through its queue once more.</param>
+    public void OnTick(long now, bool endsPass)
     {
         if (_ticksToAvoid > 0)
         {
@@ -81,13 +85,10 @@ internal sealed class ClusterNode(IPEndPoint address, string? host, Topology top
         }
 
         connection.Streams.Expire(now);
-        if (!countsSilence)
-        {
-            return;
-        }
-
         (_silentTicks, _idleTicks) = connection.TakeProgress() ? (0, 0) : connection.InFlight > 0 ? (_silentTicks + 1, 0) : (0, _idleTicks + 1);
-        if ((_silentTicks - HeartbeatAfterTicks) * Topology.Tick > topology.Options.ConnectionTimeout || connection.Streams.Abandoned > Streams.InFlightMax / 2)
+        _silentPasses = _silentTicks > HeartbeatAfterTicks ? _silentPasses + (endsPass ? 1 : 0) : 0;
+        var isLate = (_silentTicks - HeartbeatAfterTicks) * Topology.Tick > topology.Options.ConnectionTimeout;
+        if ((isLate && !IsAnswering) || connection.Streams.Abandoned > Streams.InFlightMax / 2)
         {
             connection.Break(new IOException($"{address} has stopped answering"));
         }

@@ -161,14 +161,14 @@ internal sealed class Topology : IDisposable
                 _retired.Remove(node);
             }
 
-            var countsSilence = HasPoolCaughtUp();
-            _retired.ForEach(node => node.OnTick(now, countsSilence));
+            var endsPass = HasPoolCaughtUp();
+            _retired.ForEach(node => node.OnTick(now, endsPass));
             if (_isDisposed)
             {
                 return;
             }
 
-            Array.ForEach(_nodes, node => node.OnTick(now, countsSilence));
+            Array.ForEach(_nodes, node => node.OnTick(now, endsPass));
             if (++_ticksSinceRefresh >= (_isStale ? RefreshTicksMin : RefreshTicksMax) && Choose(null, null, null) is not null)
             {
                 _ = DiscoverAsync();

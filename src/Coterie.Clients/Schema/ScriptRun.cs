@@ -14,6 +14,8 @@ internal sealed class ScriptRun(CoterieClient db, CqlName table, int position, S
     private readonly Guid _owner = Guid.NewGuid();
     private readonly ParsedScript _parsed = new(script.Text, db.Runner.Topology.Keyspace!);
 
+    private CqlStatement Select => $"SELECT * FROM {table} WHERE position = {position}";
+
     private string Checksum => _parsed.Checksum;
 
     /// <returns>Whether this call has applied the script.</returns>
@@ -79,11 +81,10 @@ internal sealed class ScriptRun(CoterieClient db, CqlName table, int position, S
 
     private async Task<Entry?> ReadAsync(CancellationToken cancellationToken)
     {
-        CqlStatement select = $"SELECT * FROM {table} WHERE position = {position}";
         try
         {
             // A finished row does not change, so an application whose schema is current needs no majority to start.
-            return await RetryAsync(() => db.QueryFirstOrDefaultAsync<Entry>(select, cancellationToken), isSafe: true);
+            return await RetryAsync(() => db.QueryFirstOrDefaultAsync<Entry>(Select, cancellationToken), isSafe: true);
         }
         catch (InvalidRequestException e) when (e.IsMissingTable())
         {
@@ -107,7 +108,7 @@ internal sealed class ScriptRun(CoterieClient db, CqlName table, int position, S
             INSERT INTO {table} (position, name, checksum, owner, done, finished)
             VALUES ({position}, {script.Name}, {Checksum}, {_owner}, 0, false) IF NOT EXISTS
             """);
-        return await RetryAsync(() => db.QueryFirstOrDefaultAsync<Entry>($"SELECT * FROM {table} WHERE position = {position}", Serial), true);
+        return await RetryAsync(() => db.QueryFirstOrDefaultAsync<Entry>(Select, Serial), isSafe: true);
     }
 
     private async Task UpdateAsync(CqlStatement assignments)

@@ -33,7 +33,8 @@ internal ref struct LiteralReader(ReadOnlySpan<byte> text, ReadOnlySpan<byte> nu
 
     /// <exception cref="FormatException">The text is not a valid value of the type.</exception>
     public static void Encode(
-        WireType type, ReadOnlySpan<byte> text, IBufferWriter<byte> destination, ReadOnlySpan<byte> nullText = default, ValueFormat? file = null)
+        WireType type, ReadOnlySpan<byte> text, IBufferWriter<byte> destination, ReadOnlySpan<byte> nullText = default,
+        ValueFormat? file = null)
     {
         if (!Utf8.IsValid(text))
         {

@@ -67,7 +67,8 @@ public sealed class StarvedPoolTests
     }
 
     private static ServiceProvider Services(string settings) => new ServiceCollection()
-        .AddSingleton<IConfiguration>(new ConfigurationManager { ["ConnectionStrings:db"] = $"Keyspace=k;Connection Timeout=60;{settings}" })
+        .AddSingleton<IConfiguration>(
+            new ConfigurationManager { ["ConnectionStrings:db"] = $"Keyspace=k;Connection Timeout=60;{settings}" })
         .AddCoterie("db").AddCoterieCache().BuildServiceProvider();
 
     private static void WhileStarved(int users, Action<string> visit)

@@ -163,7 +163,7 @@ public sealed class CellCodecTests
         }
         else
         {
-            Assert.Contains("ambiguous", Assert.Throws<FormatException>(() => Encode(format, type, text)).Message, StringComparison.Ordinal);
+            Assert.Contains("ambiguous", Assert.Throws<FormatException>(() => Encode(format, type, text)).Message);
         }
     }
 
