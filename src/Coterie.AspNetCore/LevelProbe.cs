@@ -68,22 +68,11 @@ internal sealed class LevelProbe(CoterieClient client, TimeSpan timeout)
             }
         }
 
-        if (isRefused && Ring.SampleTokens(keyspace).Any(token => !HasEnough(Ring.ReplicasOf(keyspace, token), LevelOf(keyspace))))
+        if (isRefused && Ring.SampleTokens(keyspace).Any(token => Ring.LacksReplicas(keyspace, token, LevelOf(keyspace))))
         {
             throw new NotAppliedException("too few replicas of some rows are connected");
         }
     }
-
-    /// <summary>It sees only the local data centre.</summary>
-    private static bool HasEnough(ClusterNode[] replicas, Consistency level) =>
-        replicas is [] || replicas.Count(static node => node.IsAnswering) >= level switch
-        {
-            Consistency.One or Consistency.LocalOne => 1,
-            Consistency.Two => 2,
-            Consistency.Three => 3,
-            Consistency.All => replicas.Length,
-            _ => (replicas.Length / 2) + 1,
-        };
 
     /// <summary>A leader-based write needs a majority at any level, and nothing can be read at ANY.</summary>
     private Consistency LevelOf(string keyspace) => _level != Consistency.All && Ring.IsLeaderBased(keyspace) ? Consistency.Quorum

@@ -1,6 +1,7 @@
 using System.Net;
 using Coterie.Clients.Connections;
 using Coterie.Clients.Nodes;
+using Coterie.Clients.Requests;
 
 namespace Coterie.Clients.Blocking;
 
@@ -89,7 +90,7 @@ internal sealed class BlockingClient : IDisposable
         _waiting.Enqueue((turn, began));
         if (!await turn.Task)
         {
-            throw new NotAppliedException($"Nothing was applied: {_options.MaxRequests} other requests were in flight until the timeout");
+            throw Errors.NoPermit(_options);
         }
 
         // Otherwise work that fails at once would run the next turn on the same stack.

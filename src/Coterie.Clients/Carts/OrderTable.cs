@@ -3,7 +3,7 @@ namespace Coterie.Clients.Carts;
 /// <summary>Orders, and the claims that give each line to at most one of them. See docs/decisions/0040-shop.md.</summary>
 /// <remarks>
 /// Invariant: a line has a claim exactly if a stored order has that line. Both are written by one conditional batch, and never change. An
-/// id that got no lines is stored as an empty order, so that a delayed attempt cannot succeed after the caller was told otherwise.
+/// id that got no lines is stored as an empty order, so that a delayed attempt cannot succeed after a call has returned null.
 /// </remarks>
 internal sealed class OrderTable(CoterieClient db, CqlName table, RequestOptions options)
 {

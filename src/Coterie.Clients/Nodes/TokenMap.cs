@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Globalization;
+using Coterie.Model.Consistency;
 
 namespace Coterie.Clients.Nodes;
 
@@ -34,6 +35,15 @@ internal sealed class TokenMap
     public long[] SampleTokens(string keyspace) => Array.TrueForAll(_owners, static owner => owner.Node is not null)
         ? [.. _tokens.DistinctBy(token => ReplicasOf(keyspace, token).ToHashSet(), HashSet<ClusterNode>.CreateSetComparer())]
         : [.. _tokens];
+
+    /// <summary>Whether too few of a token's replicas answer the client for this level. It sees only the local data centre.</summary>
+    public bool LacksReplicas(string keyspace, long token, Consistency level)
+    {
+        var replicas = ReplicasOf(keyspace, token);
+        var counted = level is Consistency.Serial or Consistency.LocalSerial ? ConsistencyLevel.Quorum : (ConsistencyLevel)level;
+        var required = ReplicaCounts.For(counted, new Dictionary<string, int> { [_datacenter] = replicas.Length }, _datacenter);
+        return replicas.Length > 0 && replicas.Count(static node => node.IsAnswering) < required.Count;
+    }
 
     public ClusterNode[] ReplicasOf(string keyspace, long token)
     {

@@ -1,10 +1,14 @@
 namespace Coterie.Clients.Requests;
 
-/// <summary>Classifies the final errors of requests, for the parts that are built on the client.</summary>
+/// <summary>Makes and classifies the final errors of requests.</summary>
 internal static class Errors
 {
     /// <summary>Whether the cluster was unavailable, overloaded or too slow.</summary>
     public static bool IsOutage(this Exception error) => error is NotAppliedException or UnknownOutcomeException;
+
+    /// <summary>The error of a request that never got one of the client's permits.</summary>
+    public static NotAppliedException NoPermit(CoterieClientOptions options) =>
+        new($"Nothing was applied: {options.MaxRequests} other requests were in flight until the timeout");
 
     /// <summary>The protocol has no code for this.</summary>
     public static bool IsMissingTable(this InvalidRequestException error) =>

@@ -53,7 +53,7 @@ internal sealed class RequestRunner : IDisposable
         {
             if (!(hasPermit = _permits.Wait(0, cancellationToken) || await _permits.WaitAsync(run.TimeLeft, cancellationToken)))
             {
-                throw new NotAppliedException($"Nothing was applied: {Topology.Options.MaxRequests} other requests were in flight until the timeout");
+                throw Errors.NoPermit(Topology.Options);
             }
 
             while (true)
