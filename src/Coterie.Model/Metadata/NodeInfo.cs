@@ -11,4 +11,17 @@ public sealed record NodeInfo(
     IPEndPoint AdminAddress,
     string Datacenter,
     string Rack,
-    ImmutableArray<Token> Tokens);
+    ImmutableArray<Token> Tokens)
+{
+    /// <summary>Null if the member is configured with an IP address, and below format level 10.</summary>
+    public MemberName? Name { get; init; }
+
+    /// <summary>
+    /// False from when another member takes this member's address until this one records a new address. Meanwhile its peer and CQL
+    /// addresses are a placeholder: 0.0.0.0, with a port that no other member has.
+    /// </summary>
+    public bool HasAddress => !PeerAddress.Address.Equals(IPAddress.Any);
+
+    /// <summary>How messages refer to the member: by its name, or else by its CQL address.</summary>
+    public string Label => Name?.ToString() ?? CqlAddress.ToString();
+}
