@@ -283,7 +283,7 @@ public sealed class CoterieNode : IAsyncDisposable
     {
         if (_failed.TrySetResult(error))
         {
-            if (error is LeftClusterException or SecondClusterException)
+            if (error is LeftClusterException or SecondClusterException or ReplacedStoreException)
             {
                 _context.Log.Left(error.Message);
             }

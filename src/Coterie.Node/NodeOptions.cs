@@ -10,6 +10,7 @@ using Coterie.Coordinator;
 using Coterie.Coordinator.Hints;
 using Coterie.Coordinator.RaftGroups;
 using Coterie.Dynamo.Tables;
+using Coterie.Model.Metadata;
 using Coterie.Repair;
 using Coterie.Replica.Indexes;
 using Coterie.Replica.Outliers;
@@ -27,6 +28,9 @@ public sealed record NodeOptions
 {
     public required string ClusterName { get; init; }
 
+    /// <summary>The name that resolves to <see cref="PeerAddress"/>; null if the node is known only by that address.</summary>
+    public MemberName? Name { get; init; }
+
     /// <summary>The address on which the node listens for its peers, and by which they know it.</summary>
     public required IPEndPoint PeerAddress { get; init; }
 
@@ -35,8 +39,11 @@ public sealed record NodeOptions
 
     public required IPEndPoint AdminAddress { get; init; }
 
-    /// <summary>The initial members' peer addresses, in the same order on every node. The first five are metadata voters.</summary>
-    public required ImmutableArray<IPEndPoint> InitialNodes { get; init; }
+    /// <summary>The initial members' names or peer addresses, in the same order on every node. The first five are voters.</summary>
+    public required ImmutableArray<EndPoint> InitialNodes { get; init; }
+
+    /// <inheritdoc cref="BootstrapSettings.FurtherNodes"/>
+    public ImmutableArray<EndPoint> FurtherNodes { get; init; } = [];
 
     /// <summary>Whether the node joins the existing cluster of <see cref="InitialNodes"/> instead of being one of them.</summary>
     public bool Joins { get; init; }

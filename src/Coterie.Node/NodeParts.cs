@@ -23,6 +23,8 @@ public sealed record NodeParts
     /// <summary>The network for client connections and for reaching other nodes' client ports. Null to use <see cref="Network"/>.</summary>
     public INetwork? ClientNetwork { get; init; }
 
+    public NameLookup LookUp { get; init; } = static _ => Task.FromResult<IPEndPoint?>(null);
+
     public required IStorageEngine Engine { get; init; }
 
     public required IdSource Ids { get; init; }
@@ -38,8 +40,8 @@ public sealed record NodeParts
     /// <summary>Called once per start, as soon as the node is a cluster member. It returns before clients are served.</summary>
     public Action<ClusterId>? Joined { get; init; }
 
-    /// <summary>Called with the other members' peer addresses, at startup and whenever they may have changed. Must not throw.</summary>
-    public Action<IReadOnlyList<IPEndPoint>>? PeersChanged { get; init; }
+    /// <summary>Called with the other members' names or addresses, at startup and whenever they may have changed. Must not throw.</summary>
+    public Action<IReadOnlyList<EndPoint>>? PeersChanged { get; init; }
 
     /// <summary>
     /// Raises the format level of a member's store after backing it up; for the second argument, see

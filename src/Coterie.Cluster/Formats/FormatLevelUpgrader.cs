@@ -120,7 +120,7 @@ public sealed partial class FormatLevelUpgrader(
             : new MemberFormat(node, peers[node].FirstOrDefault()?.Reads, peers[node].Any(static peer => peer.HoldsFormatLevel))));
     }
 
-    private string NameOf(NodeId node) => metadata.Current.Nodes.GetValueOrDefault(node)?.PeerAddress.ToString() ?? node.ToString();
+    private string NameOf(NodeId node) => metadata.Current.Nodes.GetValueOrDefault(node)?.PeerEndPoint.ToString() ?? node.ToString();
 
     private async Task TryRaiseAsync(FormatLevel level, CancellationToken cancellationToken)
     {

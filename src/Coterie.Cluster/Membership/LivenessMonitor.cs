@@ -189,7 +189,7 @@ public sealed class LivenessMonitor : ILiveness, IRequestHandler, IAsyncDisposab
     /// <summary>Logs a change in what a peer reports about itself. In a large cluster, makes the other members probe a sick peer too.</summary>
     internal void OnSicknessReported(Peer peer, Sickness sickness)
     {
-        var address = _parts.Metadata.Current.Nodes.GetValueOrDefault(peer.Id)?.CqlAddress;
+        var address = _parts.Metadata.Current.Nodes.GetValueOrDefault(peer.Id)?.Label;
         if (sickness == Sickness.None)
         {
             LivenessLog.Healthy(_parts.Logger, peer.Id, address);
@@ -209,7 +209,8 @@ public sealed class LivenessMonitor : ILiveness, IRequestHandler, IAsyncDisposab
     {
         if (revived)
         {
-            LivenessLog.Alive(_parts.Logger, peer.Id);
+            var node = Describe(peer);
+            LivenessLog.Alive(_parts.Logger, node);
             _events.Raise(peer.Id, true);
             if (!_watchesAll)
             {
@@ -219,7 +220,7 @@ public sealed class LivenessMonitor : ILiveness, IRequestHandler, IAsyncDisposab
         }
         else if (convicted)
         {
-            LivenessLog.Dead(_parts.Logger, peer.Id, "it cannot be reached");
+            LivenessLog.Dead(_parts.Logger, Describe(peer), "it cannot be reached");
             Convicted(peer);
 
             // The peer's process is gone. An idle connection would not notice, and its pending requests would wait for nothing.
@@ -310,7 +311,7 @@ public sealed class LivenessMonitor : ILiveness, IRequestHandler, IAsyncDisposab
             DiscountLarge(peer, now);
             if (peer.Check(now, out var abort))
             {
-                LivenessLog.Dead(_parts.Logger, peer.Id, "it does not answer");
+                LivenessLog.Dead(_parts.Logger, Describe(peer), "it does not answer");
                 Convicted(peer);
             }
 
@@ -446,6 +447,9 @@ public sealed class LivenessMonitor : ILiveness, IRequestHandler, IAsyncDisposab
                 break;
         }
     }
+
+    private string Describe(Peer peer) =>
+        _parts.Metadata.Current.Nodes.GetValueOrDefault(peer.Id)?.Name is { } name ? $"{name} ({peer.Id})" : peer.Id.ToString();
 
     private void Convicted(Peer peer)
     {

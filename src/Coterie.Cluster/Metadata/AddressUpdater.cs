@@ -1,4 +1,5 @@
 using System.Net;
+using Coterie.Cluster.Transport;
 using Coterie.Model.Metadata;
 using Coterie.Model.Threading;
 using Microsoft.Extensions.Logging;
@@ -6,7 +7,7 @@ using Microsoft.Extensions.Logging;
 namespace Coterie.Cluster.Metadata;
 
 /// <summary>
-/// Updates this node's addresses in the metadata. A member is identified by its id and may restart at new addresses. Before serving
+/// Updates this node's addresses and name in the metadata. A member keeps its id when it restarts at new addresses. Before serving
 /// clients, it checks that no other node replies under that id, and commits the change. See <c>docs/decisions/0015-addresses.md</c>.
 /// </summary>
 /// <param name="catchUp">Fetches newer metadata that a peer is known to have.</param>
@@ -15,6 +16,7 @@ public sealed class AddressUpdater(
     BootstrapSettings settings,
     MetadataService metadata,
     MemberSearch search,
+    NameResolver names,
     Func<ValueTask> catchUp,
     TimeProvider time,
     Action<Exception> fail,
@@ -33,48 +35,30 @@ public sealed class AddressUpdater(
     /// <summary>Whether the metadata has this node's current addresses, or does not list the node at all.</summary>
     public bool IsUpToDate => Known is not { } known || Self(known).Equals(known);
 
+    /// <summary>Why the addresses are not recorded yet; null if they are.</summary>
+    public string? Obstacle { get; private set; }
+
+    /// <summary>The configured name, if the cluster's format has names and no other member has this one.</summary>
+    private MemberName? UsableName => _metadata.Current.FormatLevel >= MemberName.Since && !IsNameTaken ? settings.Self.Name : null;
+
+    private bool IsNameTaken => _metadata.Current.MemberWith(settings.Self.Name) is { } namesake && namesake != settings.Self.Id;
+
+    private bool HasAddressesAndName => IsUpToDate && (Known is not { } known || Equals(known.Name, UsableName));
+
     private NodeInfo? Known => _metadata.Current.Nodes.GetValueOrDefault(settings.Self.Id);
 
     /// <summary>Completes when the metadata has this node's addresses. Waits indefinitely for a majority of the voters.</summary>
     /// <exception cref="BootstrapException">Another node replies under this member's id, or the cluster refuses the addresses.</exception>
-    public async Task UpdateAsync(CancellationToken cancellationToken)
-    {
-        long? refusedSince = null;
-        var logged = "";
-        while (!IsUpToDate)
-        {
-            var reached = await CheckAloneAsync(cancellationToken);
-            await catchUp();
-            if (IsUpToDate)
-            {
-                return;
-            }
+    public Task UpdateAsync(CancellationToken cancellationToken) => UpdateUntilAsync(() => IsUpToDate, cancellationToken);
 
-            var (problem, isRefusal) = await TryChangeAsync(reached, cancellationToken);
-            if (problem is null)
-            {
-                continue;
-            }
-
-            if (problem != logged)
-            {
-                logger.AddressesWait(problem);
-                logged = problem;
-            }
-
-            refusedSince = isRefusal ? refusedSince ?? time.GetTimestamp() : null;
-            if (refusedSince is { } since && time.GetElapsedTime(since) > RefusedMax)
-            {
-                throw new BootstrapException(problem);
-            }
-
-            await Task.Delay(Pause, time, cancellationToken);
-        }
-    }
-
-    /// <summary>Starts restoring this node's addresses whenever a metadata change, such as one proposed before a restart, overwrites them.</summary>
+    /// <summary>Starts recording this node's name, and its addresses if a change such as one from before a restart overwrites them.</summary>
     public void Start()
     {
+        if (IsNameTaken)
+        {
+            logger.NameTaken(settings.Self.Name!);
+        }
+
         _metadata.Changed += OnChanged;
         Follow();
     }
@@ -93,9 +77,45 @@ public sealed class AddressUpdater(
         _stopping.Dispose();
     }
 
+    private async Task UpdateUntilAsync(Func<bool> isDone, CancellationToken cancellationToken)
+    {
+        long? refusedSince = null;
+        while (!isDone())
+        {
+            var hasAskedOthers = IsUpToDate || await CheckAloneAsync(cancellationToken) > 0;
+            await catchUp();
+            if (isDone())
+            {
+                break;
+            }
+
+            var (problem, isRefusal) = await TryChangeAsync(hasAskedOthers, cancellationToken);
+            if (problem is null)
+            {
+                continue;
+            }
+
+            if (problem != Obstacle && !IsUpToDate)
+            {
+                logger.AddressesWait(problem);
+                Obstacle = problem;
+            }
+
+            refusedSince = isRefusal ? refusedSince ?? time.GetTimestamp() : null;
+            if (refusedSince is { } since && time.GetElapsedTime(since) > RefusedMax)
+            {
+                throw new BootstrapException(problem);
+            }
+
+            await Task.Delay(Pause, time, cancellationToken);
+        }
+
+        Obstacle = null;
+    }
+
     private void OnChanged(ClusterMetadata before, ClusterMetadata after)
     {
-        if (!ReferenceEquals(before.Nodes, after.Nodes))
+        if (!ReferenceEquals(before.Nodes, after.Nodes) || before.FormatLevel != after.FormatLevel)
         {
             Follow();
         }
@@ -105,7 +125,7 @@ public sealed class AddressUpdater(
     {
         using (_gate.Enter())
         {
-            if (!IsUpToDate && _following.IsCompleted && !_stopping.IsCancellationRequested)
+            if (!HasAddressesAndName && _following.IsCompleted && !_stopping.IsCancellationRequested)
             {
                 _following = FollowAsync();
             }
@@ -118,7 +138,7 @@ public sealed class AddressUpdater(
         await Task.Yield();
         try
         {
-            await UpdateAsync(_stopping.Token);
+            await UpdateUntilAsync(() => HasAddressesAndName, _stopping.Token);
         }
         catch (BootstrapException problem)
         {
@@ -134,17 +154,20 @@ public sealed class AddressUpdater(
     private async Task<int> CheckAloneAsync(CancellationToken cancellationToken)
     {
         var self = settings.Self;
-        var others = _metadata.Current.Nodes.Values.Where(node => node.Id != self.Id).Select(static node => node.PeerAddress);
-        var (there, reached) = await search.FindElsewhereAsync(self.Id, settings.InitialNodes.Concat(others), cancellationToken);
+        var others = _metadata.Current.Nodes.Values.Where(node => node.Id != self.Id).ToList();
+        var places = settings.Resolved(names).AllNodes
+            .Concat(others.Select(static node => node.PeerAddress))
+            .Concat(others.Select(node => node.Name is { } name ? names.Resolve(name) : null));
+        var (there, reached) = await search.FindElsewhereAsync(self.Id, places.OfType<IPEndPoint>(), cancellationToken);
         return there is null ? reached : throw new BootstrapException(DuplicateMemberMessage(self.Id, there, self.PeerAddress));
     }
 
     /// <returns>Why the update failed (null on success), and whether that was a refusal and not a lack of replies.</returns>
-    private async Task<(string? Problem, bool IsRefusal)> TryChangeAsync(int reached, CancellationToken cancellationToken)
+    private async Task<(string? Problem, bool IsRefusal)> TryChangeAsync(bool hasAskedOthers, CancellationToken cancellationToken)
     {
         var metadata = _metadata.Current;
         var self = settings.Self;
-        if (reached == 0 && metadata.Nodes.Count > 1)
+        if (!hasAskedOthers && metadata.Nodes.Count > 1)
         {
             return ("This node's addresses have changed, and it will serve clients once the cluster has agreed on them: no other member has been reached.", false);
         }
@@ -157,9 +180,26 @@ public sealed class AddressUpdater(
                 true);
         }
 
+        if (_metadata.IsReplaced)
+        {
+            return (new ReplacedStoreException().Message, true);
+        }
+
+        if (Known?.Name is not null && !_metadata.HasRecoveredVotes)
+        {
+            // The entry that records the loss also fences off the process at the old address, so it must come first.
+            return ("This node has lost its store, and will serve clients once the other voters have recorded that.", false);
+        }
+
+        if (UsableName is not null && metadata.MemberAt(self.PeerAddress) is { } holder && holder != self.Id
+            && await search.ClaimsThisAddressAsync(holder, cancellationToken))
+        {
+            return ($"{self.Name} resolved to {self.PeerAddress}, but {metadata.Nodes[holder].Label} is running there.", true);
+        }
+
         try
         {
-            var change = new ChangeAddresses(self.Id, self.PeerAddress, self.CqlAddress, self.AdminAddress);
+            var change = new ChangeAddresses(self.Id, self.PeerAddress, self.CqlAddress, self.AdminAddress) { Name = UsableName };
             var result = await _metadata.ChangeAsync(change, cancellationToken);
             if (result.Outcome.Refusal != ChangeRefusal.None)
             {

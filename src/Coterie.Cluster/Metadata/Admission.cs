@@ -22,6 +22,7 @@ public sealed class Admission(MetadataService metadata, MemberSearch search, ILo
             var reader = new ByteReader(request.Body);
             var node = MetadataCodec.ReadNode(ref reader);
             var replaced = reader.ReadString(ProblemBytesMax, "the node that is replaced");
+            node = node with { Name = reader.ReadTrailingName() };
             reader.ExpectEnd("the request to join");
 
             // The task always finishes in bounded time and sends a reply.
@@ -40,6 +41,7 @@ public sealed class Admission(MetadataService metadata, MemberSearch search, ILo
         var body = new System.Buffers.ArrayBufferWriter<byte>();
         MetadataCodec.WriteNode(body, node);
         body.WriteString(replaced);
+        body.WriteTrailingName(node.Name);
         return body.WrittenSpan.ToArray();
     }
 
@@ -62,6 +64,7 @@ public sealed class Admission(MetadataService metadata, MemberSearch search, ILo
 
     private async Task AnswerAsync(NodeInfo node, string replaced, ReplyTo reply)
     {
+        node = metadata.Current.FormatLevel < MemberName.Since ? node with { Name = null } : node;
         string? problem;
         var isFinal = false;
         try
@@ -117,9 +120,9 @@ public sealed class Admission(MetadataService metadata, MemberSearch search, ILo
             : current.MemberNamed(named) is not { } gone
                 ? (null,
                     $"the cluster has no node {named} that could be replaced; its nodes are "
-                    + $"{string.Join(", ", current.Nodes.Values.Select(static member => $"{member.CqlAddress} ({member.Id})"))}",
+                    + $"{string.Join(", ", current.Nodes.Values.Select(static member => $"{member.Label} ({member.Id})"))}",
                     true)
-            : await search.AnswersAnyoneAsync(gone.Id, CancellationToken.None) ? (null, $"{gone.CqlAddress} is alive and cannot be replaced: let this node join, then have that one leave", false)
+            : await search.AnswersAnyoneAsync(gone.Id, CancellationToken.None) ? (null, $"{gone.Label} is alive and cannot be replaced: let this node join, then have that one leave", false)
             : (gone.Id, null, false);
     }
 }

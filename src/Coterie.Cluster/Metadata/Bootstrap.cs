@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Net;
 using Coterie.Cluster.Formats;
 using Coterie.Cluster.Membership;
@@ -5,22 +6,19 @@ using Coterie.Cluster.Ring;
 using Coterie.Cluster.Transport;
 using Coterie.Model.Metadata;
 using Coterie.Model.Time;
-using Coterie.Model.Wire;
 using Microsoft.Extensions.Logging;
 
 namespace Coterie.Cluster.Metadata;
 
 /// <summary>
-/// Bootstraps a cluster from nodes that share an initial list. Sends hellos until all have replied, then commits one entry with the nodes,
-/// their tokens and a random cluster id. Any node may propose it; Paxos decides only one. A node that already has the entry, from its store
-/// or a peer, does nothing. No cluster is created if any node has been a member of one before.
+/// Makes a node without metadata a member: it resumes a lost identity, joins a cluster, or bootstraps one. That last needs every configured
+/// peer to answer that it has never been a member. One entry then commits the initial nodes, their tokens and a random cluster id. Any of
+/// them may propose it; Paxos decides only one.
 /// </summary>
 public sealed class Bootstrap(
-    BootstrapSettings settings, MetadataService metadata, MemberSearch search, FormatLevelUpgrader formats, MetadataIo io, ILogger<Bootstrap> logger)
-    : IRequestHandler
+    BootstrapSettings settings, MetadataService metadata, HelloExchange hellos, MemberSearch search, FormatLevelUpgrader formats,
+    MetadataIo io, ILogger<Bootstrap> logger)
 {
-    private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(1);
-
     /// <summary>The timeout of a join request. It is long enough for the metadata change that admits the node.</summary>
     private static readonly TimeSpan JoinTimeout = TimeSpan.FromSeconds(15);
 
@@ -28,7 +26,7 @@ public sealed class Bootstrap(
     private static readonly TimeSpan RoundPause = TimeSpan.FromMilliseconds(100);
 
     /// <summary>How often a node logs that it is waiting for an operator.</summary>
-    private static readonly TimeSpan FormerReportPause = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan WarningPause = TimeSpan.FromSeconds(30);
 
     /// <summary>
     /// The first listed node proposes at once; the others wait this long per list position. This only reduces contention and is not needed
@@ -37,27 +35,13 @@ public sealed class Bootstrap(
     private static readonly TimeSpan ProposalStagger = TimeSpan.FromMilliseconds(300);
 
     private readonly MetadataService _metadata = metadata;
-    private readonly OncePerPeriod<bool> _formerReports = new(FormerReportPause, kindsMax: 1, io.Time);
+    private readonly OncePerPeriod<string> _warnings = new(WarningPause, kindsMax: 16, io.Time);
+    private IPEndPoint? _foreignCaller;
     private string _lastMissing = "";
     private int _round;
 
     /// <summary>The latest reason why this node has not joined yet; null if there is none so far.</summary>
     public string? Obstacle { get; private set; }
-
-    /// <summary>Answers <see cref="Verb.Hello"/>.</summary>
-    public void Handle(in Request request)
-    {
-        try
-        {
-            var hello = HelloMessage.Read(request.Body);
-            request.Reply.Send(ReplyStatus.Ok, OwnHello(hello.Node).ToBytes());
-        }
-        catch (MalformedDataException problem)
-        {
-            logger.RequestRefused(request.From.ToString(), problem.Message);
-            request.Reply.Send(ReplyStatus.Failed, default);
-        }
-    }
 
     /// <summary>Completes when the cluster is formed and this node is a member of it.</summary>
     /// <exception cref="BootstrapException">The node can never join with its current configuration.</exception>
@@ -92,53 +76,103 @@ public sealed class Bootstrap(
 
     private async Task OneRoundAsync(Task formed, CancellationToken cancellationToken)
     {
-        var answers = await GreetAllAsync(cancellationToken);
+        var resolved = hellos.CurrentSettings();
+        var targets = resolved.HelloTargets(++_round);
+        var answers = await hellos.AskAsync(resolved, targets, cancellationToken);
+        if (!answers.Exists(IsMember) && UnlistedCaller(resolved) is { } caller && await MayListThisNodeAsync(caller))
+        {
+            targets = targets.Add(caller);
+        }
+
         if (_metadata.Current.IsBootstrapped)
         {
             return;
         }
 
-        ThrowIfAny(BootstrapChecks.Problems(settings, answers));
-        if (BootstrapChecks.LostIdentity(answers) is { } lost)
+        if (settings.AllNodes.Any(static node => node is MemberName))
         {
-            var (there, _) = await search.FindElsewhereAsync(lost, settings.InitialNodes, cancellationToken);
-            throw there is null ? new LostIdentityException(lost) : new BootstrapException(AddressUpdater.DuplicateMemberMessage(lost, there, settings.Self.PeerAddress));
+            // Old DNS records lead to the wrong nodes and make equal lists differ, so waiting can resolve these problems.
+            answers.RemoveAll(answer => Warn(BootstrapChecks.Problems(resolved, [answer])));
         }
 
-        var member = answers.FirstOrDefault(answer => answer.Hello.ClusterId != ClusterId.None);
-        if (member.Hello is not null)
+        ThrowIfAny(BootstrapChecks.Problems(resolved, answers));
+        if (BootstrapChecks.LostIdentity(answers) is { } lost)
+        {
+            await ResumeIdentityAsync(lost, [.. resolved.AllNodes.Union(targets).OfType<IPEndPoint>()], cancellationToken);
+        }
+        else if (answers.Find(IsMember).Address is { } member)
         {
             // The cluster exists. Catch up if it was bootstrapped while this node was away; if it was bootstrapped without this node, join
             // it.
-            if (settings.Joins || !await _metadata.CatchUpFromAsync(member.Address, cancellationToken))
+            if (settings.Joins || !await _metadata.CatchUpFromAsync(member, cancellationToken))
             {
-                await TryJoinAsync(member.Address, cancellationToken);
+                await TryJoinAsync(member, cancellationToken);
             }
         }
-        else if (settings.Joins)
+        else if (!settings.Joins && !ReportFormer(resolved, answers) && answers.Count == Math.Max(targets.Length, resolved.AllNodes.Length - 1))
         {
-            ReportMissing(answers);
-        }
-        else if (BootstrapChecks.FormerMembers(settings, answers) is { Count: > 0 } former)
-        {
-            ReportFormer(former);
-            ReportMissing(answers);
-        }
-        else if (answers.Count == settings.InitialNodes.Length - 1)
-        {
-            await ProposeAsync(answers, formed, cancellationToken);
+            await ProposeAsync(resolved, answers, formed, cancellationToken);
         }
         else
         {
-            ReportMissing(answers);
+            ReportMissing(resolved, targets, answers);
         }
+
+        // A member of another cluster may be calling an address that this node has inherited. Until that is known, it must answer too.
+        async Task<bool> MayListThisNodeAsync(IPEndPoint address)
+        {
+            var answer = await hellos.AskAsync(resolved, [address], cancellationToken);
+            if (answer is [{ Hello: var hello }] && (hello.MemberThere is null || hello.ClusterName != settings.ClusterName))
+            {
+                _foreignCaller = address;
+                return false;
+            }
+
+            answers.AddRange(answer);
+            return true;
+        }
+    }
+
+    private static bool IsMember((IPEndPoint Address, HelloMessage Hello) answer) => answer.Hello.ClusterId != ClusterId.None;
+
+    /// <summary>Members keep connecting to a peer that has lost its store, and so reveal a cluster that no configured node knows.</summary>
+    private IPEndPoint? UnlistedCaller(BootstrapSettings resolved) =>
+        !settings.FormsNewCluster && hellos.CallingMember is { } caller && !resolved.AllNodes.Contains(caller) && !caller.Equals(_foreignCaller)
+            ? caller
+            : null;
+
+    /// <summary>Returns only if a named node must wait, as a new pod does while the old one still runs.</summary>
+    /// <exception cref="LostIdentityException">The member does not run elsewhere, so this node may take its identity.</exception>
+    private async Task ResumeIdentityAsync(NodeId member, List<IPEndPoint> peers, CancellationToken cancellationToken)
+    {
+        // A node at the member's own address already has some evidence that the member is gone. A name gives none.
+        var isNamed = settings.Self.Name is not null;
+        for (var round = 0; round < (isNamed ? MemberSearch.RoundsOfSilence : 1); round++)
+        {
+            var (there, reached) = await search.FindElsewhereAsync(member, peers, cancellationToken);
+            if (there is not null)
+            {
+                var problem = AddressUpdater.DuplicateMemberMessage(member, there, settings.Self.PeerAddress);
+                Obstacle = isNamed ? $"a member with its name still runs at {there}" : throw new BootstrapException(problem);
+                Warn([problem]);
+                return;
+            }
+
+            if (isNamed && reached == 0)
+            {
+                return;
+            }
+        }
+
+        throw new LostIdentityException(member);
     }
 
     /// <summary>Asks a member to admit this node.</summary>
     /// <exception cref="BootstrapException">The node can never join with its current configuration.</exception>
     private async Task TryJoinAsync(IPEndPoint member, CancellationToken cancellationToken)
     {
-        var reply = await io.Messenger.AskAsync(member, Verb.Join, Admission.Encode(settings.Self with { Tokens = [] }, settings.Replaces), JoinTimeout, cancellationToken);
+        var reply = await io.Messenger.IntroduceAsync(
+            settings.Self, member, Verb.Join, node => Admission.Encode(node, settings.Replaces), JoinTimeout, cancellationToken);
         if (reply.Status != ReplyStatus.Ok)
         {
             return;
@@ -168,40 +202,10 @@ public sealed class Bootstrap(
         }
     }
 
-    private async Task<List<(IPEndPoint Address, HelloMessage Hello)>> GreetAllAsync(CancellationToken cancellationToken)
+    private async Task ProposeAsync(
+        BootstrapSettings resolved, List<(IPEndPoint Address, HelloMessage Hello)> answers, Task formed, CancellationToken cancellationToken)
     {
-        var body = OwnHello(null).ToBytes();
-        var peers = settings.HelloTargets(++_round);
-        var replies = await Task.WhenAll(
-            peers.Select(peer => io.Messenger.AskAsync(peer, Verb.Hello, body, AnswerTimeout, cancellationToken)));
-        var answers = new List<(IPEndPoint, HelloMessage)>();
-        for (var i = 0; i < replies.Length; i++)
-        {
-            if (replies[i].Status == ReplyStatus.Ok && TryDecode(replies[i].Body) is { } hello)
-            {
-                answers.Add((peers[i], hello));
-            }
-        }
-
-        return answers;
-    }
-
-    private HelloMessage? TryDecode(byte[] body)
-    {
-        try
-        {
-            return HelloMessage.Read(body);
-        }
-        catch (MalformedDataException problem)
-        {
-            logger.RequestRefused("a peer's hello", problem.Message);
-            return null;
-        }
-    }
-
-    private async Task ProposeAsync(List<(IPEndPoint Address, HelloMessage Hello)> answers, Task formed, CancellationToken cancellationToken)
-    {
-        var place = settings.InitialNodes.IndexOf(settings.Self.PeerAddress);
+        var place = resolved.InitialNodes.IndexOf(settings.Self.PeerAddress);
         if (place > 0)
         {
             await PauseAsync((ProposalStagger * place) + (ProposalStagger * io.Random.NextDouble()), formed, cancellationToken);
@@ -214,10 +218,14 @@ public sealed class Bootstrap(
 
         var known = answers.ToDictionary(answer => answer.Address, answer => answer.Hello.Node);
         known[settings.Self.PeerAddress] = settings.Self;
-        var nodes = TokenAllocation.Even([.. settings.InitialNodes.Select(address => known[address])]);
+        var founders = resolved.InitialNodes.Select(address => known[(IPEndPoint)address]).ToList();
+        var level = formats.LevelOfNew(founders.Select(static node => node.Id));
+        var byName = founders.ToLookup(static node => node.Name);
+        var nodes = TokenAllocation.Even(
+            [.. founders.Select(node => level >= MemberName.Since && byName[node.Name].Count() == 1 ? node : node with { Name = null })]);
         try
         {
-            var form = new FormCluster(new ClusterId(io.Ids.NextGuid()), settings.ClusterName, nodes) { FormatLevel = formats.LevelOfNew(nodes.Select(static node => node.Id)) };
+            var form = new FormCluster(new ClusterId(io.Ids.NextGuid()), settings.ClusterName, nodes) { FormatLevel = level };
             await _metadata.ChangeAsync(form, cancellationToken);
         }
         catch (MetadataUnavailableException problem)
@@ -226,27 +234,42 @@ public sealed class Bootstrap(
         }
     }
 
-    private HelloMessage OwnHello(NodeInfo? receiver)
+    /// <returns>Whether there is any problem.</returns>
+    private bool Warn(List<string> problems)
     {
-        var metadata = _metadata.Current;
-        var knows = receiver is not null && metadata.Nodes.ContainsKey(receiver.Id);
-        var there = receiver is null ? null : metadata.Nodes.Values.FirstOrDefault(node => node.PeerAddress.Equals(receiver.PeerAddress));
-        var hasBeenMember = settings.HasBeenMember && !metadata.IsBootstrapped;
-        return new HelloMessage(
-            settings.Self with { Tokens = [] }, metadata.ClusterId, settings.ClusterName, settings.ListHash, knows, there?.Id, hasBeenMember);
+        foreach (var problem in problems.Where(_warnings.IsFirst))
+        {
+            logger.FormationWaits(problem);
+        }
+
+        return problems.Count > 0;
     }
 
-    private void ReportFormer(List<IPEndPoint> former)
+    /// <returns>Whether any node is a former member.</returns>
+    private bool ReportFormer(BootstrapSettings resolved, List<(IPEndPoint Address, HelloMessage Hello)> answers)
     {
-        if (_formerReports.IsFirst(true))
+        var former = BootstrapChecks.FormerMembers(resolved, answers);
+        if (former.Count > 0 && _warnings.IsFirst(nameof(former)))
         {
             logger.FormsNoCluster(string.Join(", ", former));
         }
+
+        return former.Count > 0;
     }
 
-    private void ReportMissing(List<(IPEndPoint Address, HelloMessage Hello)> answers)
+    private void ReportMissing(
+        BootstrapSettings resolved, ImmutableArray<EndPoint> targets, List<(IPEndPoint Address, HelloMessage Hello)> answers)
     {
-        var missing = string.Join(", ", settings.HelloTargets(_round).Except(answers.Select(answer => answer.Address)));
+        var configured = resolved.AllNodes.Zip(settings.AllNodes).ToLookup(static pair => pair.First, static pair => pair.Second);
+
+        // If several names lead to one address, all but one of them are missing.
+        var answered = answers.Select(static answer => answer.Address).Where(address => configured[address].Count() < 2);
+        var missing = string.Join(", ", targets.Except(answered).SelectMany(target => configured[target].DefaultIfEmpty(target)));
+        if (missing.Length == 0 && settings.Joins)
+        {
+            missing = "a member of the cluster: all nodes in Join are empty, and only InitialNodes can form a new one";
+        }
+
         if (missing.Length > 0 && missing != _lastMissing)
         {
             _lastMissing = missing;

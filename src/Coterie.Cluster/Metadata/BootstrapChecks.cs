@@ -13,7 +13,9 @@ internal static class BootstrapChecks
         var problems = new List<string>();
         foreach (var (address, hello) in answers)
         {
-            if (!settings.Joins && hello.ClusterId != Model.Ids.ClusterId.None && !hello.KnowsReceiver && hello.MemberThere is null)
+            // Without names in the cluster, this node could be a member that lost both its store and its address.
+            var mayJoin = settings.Joins || !settings.FurtherNodes.IsEmpty || (settings.Self.Name, hello.Node.Name) is (not null, not null);
+            if (!mayJoin && hello.ClusterId != Model.Ids.ClusterId.None && !hello.KnowsReceiver && hello.MemberThere is null)
             {
                 problems.Add(
                     $"{address} belongs to the cluster '{hello.ClusterName}' ({hello.ClusterId}), which was formed without this node "
@@ -27,7 +29,8 @@ internal static class BootstrapChecks
             }
 
             // The initial list matters only for bootstrap: members of an existing cluster may have changed their addresses.
-            if (!settings.Joins && hello.ClusterId == Model.Ids.ClusterId.None && hello.InitialList != settings.ListHash)
+            var areFounders = !settings.Joins && !settings.FurtherNodes.Contains(address);
+            if (areFounders && hello.ClusterId == Model.Ids.ClusterId.None && hello.InitialList != settings.ListHash)
             {
                 problems.Add($"{address} was started with a different initial list from this node: all nodes need the same list, in the same order.");
             }
@@ -47,8 +50,12 @@ internal static class BootstrapChecks
         return problems;
     }
 
+    /// <summary>The member that an empty node would be. A named node never becomes a member with another name.</summary>
+    public static NodeId? IdentityOf(NodeInfo empty, ClusterMetadata metadata) => metadata.MemberWith(empty.Name)
+        ?? (metadata.MemberAt(empty.PeerAddress) is { } there && (empty.Name is null || metadata.Nodes[there].Name is null) ? there : null);
+
     /// <summary>
-    /// Returns this node's id from before it lost its store, if a cluster lists a member at its peer address; otherwise null. The caller
+    /// Returns this node's id from before it lost its store, if a cluster lists its name or peer address; otherwise null. The caller
     /// must still check whether that member is running at a new address that the cluster does not know yet.
     /// </summary>
     public static NodeId? LostIdentity(IReadOnlyList<(IPEndPoint Address, HelloMessage Hello)> answers)
@@ -78,14 +85,11 @@ internal static class BootstrapChecks
     /// Checks that this node's configuration matches its metadata record. Only the addresses (updated by <see cref="AddressUpdater"/>) and
     /// the rack (for which <see cref="Ring.RangeMover"/> moves the data) may differ.
     /// </summary>
+    /// <exception cref="LeftClusterException">The metadata no longer lists this node.</exception>
     public static List<string> MembershipProblems(BootstrapSettings settings, ClusterMetadata metadata)
     {
         var self = settings.Self;
-        if (!metadata.Nodes.TryGetValue(self.Id, out var known))
-        {
-            return [$"This node ({self.Id}) is not a member of the cluster '{metadata.ClusterName}' ({metadata.ClusterId}) that its data belongs to. {new LeftClusterException().Message}"];
-        }
-
+        var known = metadata.Nodes.GetValueOrDefault(self.Id) ?? throw new LeftClusterException();
         var problems = new List<string>();
         Compare("data centre", known.Datacenter, self.Datacenter, "Have it leave, then join the other data centre with an empty data directory");
         Compare("cluster name", metadata.ClusterName, settings.ClusterName, "It cannot be changed");

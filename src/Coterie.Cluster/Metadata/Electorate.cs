@@ -15,7 +15,8 @@ internal readonly record struct Electorate(Epoch Epoch, ImmutableArray<IPEndPoin
     {
         if (change is not TakeOver taking)
         {
-            return new Electorate(last.Epoch.Next, last.Voters, ReplicaCounts.Majority(last.Voters.Length));
+            var voters = change is FormCluster form && !last.IsBootstrapped ? form.Voters : last.Voters;
+            return new Electorate(last.Epoch.Next, voters, ReplicaCounts.Majority(voters.Length));
         }
 
         var remaining = taking.Remaining(last);

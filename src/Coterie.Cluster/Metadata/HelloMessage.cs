@@ -9,7 +9,7 @@ namespace Coterie.Cluster.Metadata;
 /// <param name="ClusterId">None if the sender's cluster is not bootstrapped yet.</param>
 /// <param name="InitialList">An order-sensitive hash of the initial list.</param>
 /// <param name="KnowsReceiver">In a reply: whether the receiver is a member of the sender's cluster.</param>
-/// <param name="MemberThere">In a reply: the member that the sender knows at the receiver's peer address; null if there is none.</param>
+/// <param name="MemberThere">In a reply: the member with the receiver's name or peer address; null if there is none.</param>
 /// <param name="HasBeenMember">Whether the sender was a cluster member and has lost its store.</param>
 internal sealed record HelloMessage(
     NodeInfo Node, ClusterId ClusterId, string ClusterName, Guid InitialList, bool KnowsReceiver, NodeId? MemberThere = null, bool HasBeenMember = false) : IWritable
@@ -27,6 +27,7 @@ internal sealed record HelloMessage(
         destination.WriteBoolean(KnowsReceiver);
         destination.WriteGuid(MemberThere?.Value ?? Guid.Empty);
         destination.WriteBoolean(HasBeenMember);
+        destination.WriteTrailingName(Node.Name);
     }
 
     /// <exception cref="MalformedDataException">The bytes were not produced by <see cref="Write"/>.</exception>
@@ -46,6 +47,7 @@ internal sealed record HelloMessage(
         var knowsReceiver = reader.ReadBoolean("knows receiver");
         var member = reader.ReadGuid();
         var hasBeenMember = reader.ReadBoolean("has been a member");
+        node = node with { Name = reader.ReadTrailingName() };
         reader.ExpectEnd("hello");
         return new HelloMessage(
             node, clusterId, clusterName, initialList, knowsReceiver, member == Guid.Empty ? null : new NodeId(member), hasBeenMember);

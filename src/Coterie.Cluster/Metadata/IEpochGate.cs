@@ -12,6 +12,9 @@ public interface IEpochGate
     /// <summary>Replica requests from before this epoch are refused (<see cref="Model.Metadata.Ring.RingState.LeastPlaced"/>).</summary>
     Epoch LeastPlaced => Epoch.Zero;
 
+    /// <summary>Whether a request's sender or this node has been replaced (<see cref="Model.Metadata.NodeInfo.ReplacedAt"/>).</summary>
+    bool IsFenced(NodeId sender, Epoch sent) => false;
+
     /// <summary>
     /// Pulls missing entries from <paramref name="from"/>, or from any peer if it does not reply. Completes when <see cref="Current"/> ≥
     /// <paramref name="target"/> or on timeout, so the caller must check <see cref="Current"/> again. Never throws for network failures.

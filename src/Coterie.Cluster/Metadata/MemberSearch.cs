@@ -19,7 +19,7 @@ public sealed class MemberSearch(
     private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(2);
 
     /// <summary>How many rounds a member must miss to count as not running. A busy member may miss a single round.</summary>
-    private const int RoundsOfSilence = 3;
+    internal const int RoundsOfSilence = 3;
 
     /// <summary>Whether the member replies to any node. A member that this node cannot reach may still be alive and hold unique data.</summary>
     public async Task<bool> AnswersAnyoneAsync(NodeId member, CancellationToken cancellationToken)
@@ -44,6 +44,14 @@ public sealed class MemberSearch(
         var replies = await Task.WhenAll(asked.Select(node => messenger.AskAsync(node, Verb.FindMember, body, AnswerTimeout, cancellationToken)));
         var there = replies.Where(static reply => reply.Status == ReplyStatus.Ok).Select(reply => TryReadAnswer(reply.Body)).FirstOrDefault(static there => there is not null);
         return (there, replies.Count(static reply => reply.Status is ReplyStatus.Ok or ReplyStatus.Failed));
+    }
+
+    /// <summary>Whether another member answers, and gives this node's address as its own.</summary>
+    public async Task<bool> ClaimsThisAddressAsync(NodeId member, CancellationToken cancellationToken)
+    {
+        var body = new FindMemberMessage(member, self.PeerAddress, AsksOthers: false).ToBytes();
+        var reply = await messenger.AskAsync(member, Verb.FindMember, body, AnswerTimeout, cancellationToken);
+        return reply.Status == ReplyStatus.Ok && self.PeerAddress.Equals(TryReadAnswer(reply.Body));
     }
 
     public void Handle(in Request request)

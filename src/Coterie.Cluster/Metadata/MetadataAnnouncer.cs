@@ -35,7 +35,7 @@ internal sealed class MetadataAnnouncer(IMessenger messenger, ILiveness liveness
             : absent.Length > 0 ? $"The change is made, but these nodes do not answer, and have not heard of it: {absent}. A node that is only cut off keeps using the old metadata until it is back."
             : null;
 
-        string Named(Answer answer) => string.Join(", ", nodes.Where((_, i) => answers[i] == answer).Select(static node => node.PeerAddress));
+        string Named(Answer answer) => string.Join(", ", nodes.Where((_, i) => answers[i] == answer).Select(static node => node.PeerEndPoint));
     }
 
     private async Task<Answer> NotifyAsync(NodeInfo node, Epoch epoch, byte[] body, CancellationToken cancellationToken)

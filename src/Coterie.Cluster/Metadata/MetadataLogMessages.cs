@@ -29,6 +29,12 @@ internal static partial class MetadataLogMessages
     [LoggerMessage(5, LogLevel.Information, "Formation: waiting for {Missing}")]
     public static partial void WaitingFor(this ILogger logger, string missing);
 
+    [LoggerMessage(21, LogLevel.Warning, "Formation: waiting. {Problem}")]
+    public static partial void FormationWaits(this ILogger logger, string problem);
+
+    [LoggerMessage(22, LogLevel.Warning, "The name {Name} belongs to another member, so this node is known only by its address")]
+    public static partial void NameTaken(this ILogger logger, EndPoint name);
+
     [LoggerMessage(20, LogLevel.Warning, "{Member} cannot take this node in yet, trying again: {Problem}")]
     public static partial void CannotJoin(this ILogger logger, string member, string problem);
 

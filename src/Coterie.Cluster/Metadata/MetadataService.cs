@@ -39,7 +39,7 @@ public sealed class MetadataService : IMetadataView, IMetadataChanger, IEpochGat
     private int _waiting;
 
     /// <summary>Replays the log from the store.</summary>
-    /// <param name="initialVoters">The voters of the first entry, from the initial list. Ignored once it exists.</param>
+    /// <param name="initialVoters">The first entry's voters, as far as their addresses are configured. Ignored once it exists.</param>
     /// <exception cref="MalformedDataException">The log in the store is damaged; the message names the entry.</exception>
     public MetadataService(
         MetadataIdentity self,
@@ -50,7 +50,7 @@ public sealed class MetadataService : IMetadataView, IMetadataChanger, IEpochGat
         ILogger<MetadataService> logger,
         MetadataLogOptions? options = null)
     {
-        Check.That(initialVoters.Length is > 0 and <= Limits.VotersMax);
+        Check.That(initialVoters.Length <= Limits.VotersMax);
         _self = self;
         _voters = new VoterSurvey(io.Messenger, logger);
         _time = io.Time;
@@ -67,6 +67,7 @@ public sealed class MetadataService : IMetadataView, IMetadataChanger, IEpochGat
         _announcer = new MetadataAnnouncer(io.Messenger, liveness, io.Time);
         _recovery = new VoterRecovery(store);
         _voter = new MetadataVoter(self, _log, _catchUp, new DurableAcceptor(store), _recovery, liveness, logger);
+        _log.Changed += (_, _) => StopIfReplaced();
     }
 
     public ClusterMetadata Current => _log.Current;
@@ -75,13 +76,20 @@ public sealed class MetadataService : IMetadataView, IMetadataChanger, IEpochGat
 
     Epoch IEpochGate.LeastPlaced => _log.Current.Ring.LeastPlaced;
 
+    /// <summary>Whether an empty node has taken this member's identity since this store last had it.</summary>
+    public bool IsReplaced => _recovery.IsReplaced(_self.Id, _log.Current);
+
+    // A replacement sends no data requests before it has applied the entry, and the node that it replaced stops when it applies it.
+    bool IEpochGate.IsFenced(NodeId sender, Epoch sent) =>
+        IsReplaced || (sent < Current.Epoch && sent < Current.Nodes.GetValueOrDefault(sender)?.ReplacedAt);
+
     public event Action<ClusterMetadata, ClusterMetadata>? Changed
     {
         add => _log.Changed += value;
         remove => _log.Changed -= value;
     }
 
-    /// <summary>Raised when the node must be stopped: consensus is violated, or the cluster's format is unreadable.</summary>
+    /// <summary>Raised when the node must be stopped: consensus is violated, the format is unreadable, or it was replaced.</summary>
     public event Action<Exception>? Broken;
 
     public ValueTask CatchUpAsync(NodeId from, Epoch target) =>
@@ -219,6 +227,14 @@ public sealed class MetadataService : IMetadataView, IMetadataChanger, IEpochGat
         return isSame ? outcome with { Metadata = metadata } : null;
     }
 
+    private void StopIfReplaced()
+    {
+        if (IsReplaced)
+        {
+            Broken?.Invoke(new ReplacedStoreException());
+        }
+    }
+
     private async Task RecoverVotesAsync()
     {
         var applied = new Dictionary<IPEndPoint, Epoch>();
@@ -231,6 +247,7 @@ public sealed class MetadataService : IMetadataView, IMetadataChanger, IEpochGat
                 {
                     await _recovery.ResolveAsync(until);
                     _logger.Recalled(until);
+                    StopIfReplaced();
                 }
                 else
                 {
@@ -260,7 +277,8 @@ public sealed class MetadataService : IMetadataView, IMetadataChanger, IEpochGat
             return VoterRecovery.Until(_log.Current, _self.NameIn(_log.Current), applied);
         }
 
-        if (await DecidedAtAsync(new LoseVotes(_self.Id)) is { } lost)
+        var isNamed = _log.Current.Nodes.GetValueOrDefault(_self.Id)?.Name is not null;
+        if (await DecidedAtAsync(new LoseVotes(_self.Id, isNamed ? _self.PeerAddress : null)) is { } lost)
         {
             return lost;
         }

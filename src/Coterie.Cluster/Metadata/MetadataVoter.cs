@@ -164,12 +164,17 @@ internal sealed class MetadataVoter(
             await catchUp.ToAsync(from, last ?? new Epoch(epoch.Value - 1));
         }
 
-        if (last is not null)
+        var metadata = log.Current;
+        if (recovery.IsReplaced(self.Id, metadata))
         {
-            return log.Current.Epoch == last;
+            return false;
         }
 
-        var metadata = log.Current;
+        if (last is not null)
+        {
+            return metadata.Epoch == last;
+        }
+
         return epoch.Value > 0
             && (epoch <= metadata.Epoch || (epoch == metadata.Epoch.Next && self.IsVoter(metadata) && !recovery.AbstainsFrom(epoch, metadata)));
     }

@@ -44,7 +44,8 @@ public sealed class SecondClusterWatch(
         messenger.StartWithoutListening();
         var self = settings.Self;
         var hello = new HelloMessage(self, ClusterId.None, settings.ClusterName, settings.ListHash, KnowsReceiver: false);
-        var reply = await messenger.AskAsync(caller, Verb.Hello, hello.ToBytes(), AnswerTimeout, Stopping);
+        var reply = await messenger.IntroduceAsync(
+            self, caller, Verb.Hello, node => (hello with { Node = node }).ToBytes(), AnswerTimeout, Stopping);
         if (reply.Status != ReplyStatus.Ok || HelloMessage.Read(reply.Body) is not { KnowsReceiver: false, MemberThere: { } member } answer || answer.ClusterName != settings.ClusterName)
         {
             return false;

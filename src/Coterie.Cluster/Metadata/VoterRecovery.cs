@@ -40,6 +40,10 @@ internal sealed class VoterRecovery
     /// <summary>Whether the epoch up to which this voter must abstain is still unknown.</summary>
     public bool IsUnresolved => Volatile.Read(ref _until) == Unknown;
 
+    /// <summary>Whether the member was replaced later than this store recovered from any loss of its own.</summary>
+    public bool IsReplaced(NodeId self, ClusterMetadata metadata) =>
+        Volatile.Read(ref _until) is var until and not Unknown && metadata.Nodes.GetValueOrDefault(self)?.ReplacedAt.Value > until;
+
     /// <summary>Records that the node lost its store. Must be durable before the node resumes its id and can vote.</summary>
     public static Task BeginAsync(IMetadataStore store) => store.PutAsync(Key, Encode(Unknown));
 

@@ -1,6 +1,7 @@
 using System.Net;
 using Coterie.Cluster.Metadata;
 using Coterie.Model.Formats;
+using Coterie.Model.Metadata;
 
 namespace Coterie.Cluster.Transport;
 
@@ -15,14 +16,23 @@ public interface IAddressBook
 
     /// <summary>The node's peer address; null if it is not a member.</summary>
     IPEndPoint? Find(NodeId node);
+
+    MemberName? NameOf(NodeId node) => null;
+
+    /// <inheritdoc cref="NameResolver.Resolve"/>
+    IPEndPoint? Resolve(MemberName name) => null;
 }
 
 /// <summary>The address book that follows the cluster metadata.</summary>
-public sealed class MetadataAddressBook(IMetadataView metadata) : IAddressBook
+public sealed class MetadataAddressBook(IMetadataView metadata, NameResolver names) : IAddressBook
 {
     public ClusterId ClusterId => metadata.Current.ClusterId;
 
     public FormatLevel FormatLevel => metadata.Current.FormatLevel;
 
     public IPEndPoint? Find(NodeId node) => metadata.Current.Nodes.GetValueOrDefault(node)?.PeerAddress;
+
+    public MemberName? NameOf(NodeId node) => metadata.Current.Nodes.GetValueOrDefault(node)?.Name;
+
+    public IPEndPoint? Resolve(MemberName name) => names.Resolve(name);
 }

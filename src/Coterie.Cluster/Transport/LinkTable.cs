@@ -43,7 +43,7 @@ internal sealed class LinkTable(TransportContext context, HeldRequests held, Act
         PeerLink? found = null;
         foreach (var link in All)
         {
-            if (link.Class == connection && link.Remote.Equals(address) && (found is null || link.Expected is not null))
+            if (link.Class == connection && Reaches(link, address) && (found is null || link.Expected is not null))
             {
                 found = link;
             }
@@ -67,6 +67,10 @@ internal sealed class LinkTable(TransportContext context, HeldRequests held, Act
         }
     }
 
+    /// <summary>A named member's link counts only while it is connected, because its address may have passed to another node.</summary>
+    private static bool Reaches(PeerLink link, IPEndPoint address) =>
+        link.Remote.Equals(address) && (link.Name is null || link.Session is { IsEstablished: true });
+
     private PeerLink? Add(NodeId? node, IPEndPoint address, ConnectionClass connection)
     {
         using (_lock.Enter())
@@ -77,6 +81,12 @@ internal sealed class LinkTable(TransportContext context, HeldRequests held, Act
                 {
                     return link;
                 }
+            }
+
+            if (_all.Length >= LinksMax)
+            {
+                // Each restart of a peer at a new address leaves a link behind.
+                _all = Array.FindAll(_all, static link => link.Expected is not null || !link.StopIfIdle());
             }
 
             if (_stopped || _all.Length >= LinksMax)

@@ -157,6 +157,18 @@ public sealed class Messenger : IMessenger, IPeerLinks, IAsyncDisposable
         }
     }
 
+    /// <summary>Directs the links to a peer to its new address, without waiting for attempts at the old one to time out.</summary>
+    public void Redirect(NodeId peer, IPEndPoint address)
+    {
+        foreach (var link in _links.All)
+        {
+            if (link.Expected == peer)
+            {
+                link.MoveTo(address);
+            }
+        }
+    }
+
     public long LargeBytesTo(NodeId peer)
     {
         var bytes = 0L;

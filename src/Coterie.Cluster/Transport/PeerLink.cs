@@ -1,4 +1,5 @@
 using System.Net;
+using Coterie.Model.Metadata;
 using Coterie.Model.Threading;
 
 namespace Coterie.Cluster.Transport;
@@ -11,6 +12,7 @@ internal sealed class PeerLink(TransportContext context, ConnectionClass connect
 {
     private readonly TrackedLock _lock = new();
     private PeerSession? _session;
+    private PeerSession? _outdated;
     private Task _running = Task.CompletedTask;
     private IPEndPoint _remote = remote;
     private int _failures;
@@ -22,6 +24,9 @@ internal sealed class PeerLink(TransportContext context, ConnectionClass connect
 
     /// <summary>The id that the peer must have; null to accept any node at the address.</summary>
     public NodeId? Expected => expected;
+
+    /// <summary>The expected peer's name, if it has one.</summary>
+    public MemberName? Name => expected is { } node ? context.Addresses.NameOf(node) : null;
 
     public PeerSession? Session => Volatile.Read(ref _session);
 
@@ -52,9 +57,15 @@ internal sealed class PeerLink(TransportContext context, ConnectionClass connect
             return;
         }
 
-        Volatile.Write(ref _remote, address);
+        PeerSession? outdated;
+        using (_lock.Enter())
+        {
+            Volatile.Write(ref _remote, address);
+            outdated = _outdated = _session;
+        }
+
         ResetBackoff();
-        Session?.Abort();
+        outdated?.Abort();
     }
 
     /// <summary>Lets the next request skip the reconnect backoff, because the peer seems to be back.</summary>
@@ -64,6 +75,15 @@ internal sealed class PeerLink(TransportContext context, ConnectionClass connect
         {
             _notBefore = long.MinValue;
             _failures = 0;
+        }
+    }
+
+    /// <summary>Stops the link if it has no session, and returns whether it did.</summary>
+    public bool StopIfIdle()
+    {
+        using (_lock.Enter())
+        {
+            return _stopped |= _session is null;
         }
     }
 
@@ -87,10 +107,12 @@ internal sealed class PeerLink(TransportContext context, ConnectionClass connect
             _failures = 0;
             _notBefore = long.MinValue;
             _lastRefusal = HandshakeRefusal.None;
+            _outdated = null;
             Volatile.Write(ref _remote, session.Remote);
         }
 
-        TransportLog.Connected(context.Logger, session.Peer, session.Remote, connectionClass, session.Skew);
+        var place = Describe(session.Remote);
+        TransportLog.Connected(context.Logger, session.Peer, place, connectionClass, session.Skew);
     }
 
     /// <summary>Counts a refused handshake, and logs it only if the reason differs from the last one.</summary>
@@ -117,24 +139,27 @@ internal sealed class PeerLink(TransportContext context, ConnectionClass connect
         {
             _session = null;
             first = _failures == 0;
-            if (!session.IsEstablished)
+
+            // An attempt that a move aborted is no failure of the new address.
+            if (!session.IsEstablished && session != _outdated)
             {
                 _failures++;
                 _notBefore = context.Clock.After(context.Clock.Now, context.ReconnectPause(_failures));
             }
         }
 
+        var place = Describe(session.Remote);
         if (session.IsEstablished)
         {
             context.Counters.ConnectionsLost.Increment();
-            TransportLog.ConnectionEnded(context.Logger, connectionClass, session.Remote, reason);
+            TransportLog.ConnectionEnded(context.Logger, connectionClass, place, reason);
         }
         else if (refusal is HandshakeRefusal.None or HandshakeRefusal.Malformed)
         {
             context.Counters.ConnectFailures.Increment();
             if (first)
             {
-                TransportLog.ConnectFailed(context.Logger, connectionClass, session.Remote, reason);
+                TransportLog.ConnectFailed(context.Logger, connectionClass, place, reason);
             }
         }
     }
@@ -168,6 +193,21 @@ internal sealed class PeerLink(TransportContext context, ConnectionClass connect
         return session;
     }
 
-    /// <summary>The address to connect to. After failures, it alternates between the metadata's and the peer's announced one. Hold the lock.</summary>
-    private IPEndPoint NextAddress() => _failures % 2 == 1 && expected is { } node && context.Announced.Of(node) is { } announced ? announced : _remote;
+    /// <summary>
+    /// The address to connect to. After failures, it rotates among the metadata's, the one that the peer's name resolves to, and the one
+    /// that the peer announced. Hold the lock.
+    /// </summary>
+    private IPEndPoint NextAddress()
+    {
+        if (expected is not { } node)
+        {
+            return _remote;
+        }
+
+        IPEndPoint?[] known = [_remote, Name is { } name ? context.Addresses.Resolve(name) : null, context.Announced.Of(node)];
+        var candidates = known.OfType<IPEndPoint>().Distinct().ToList();
+        return candidates[_failures % candidates.Count];
+    }
+
+    private string Describe(IPEndPoint address) => Name is { } name ? $"{name} ({address})" : address.ToString();
 }

@@ -170,6 +170,11 @@ internal sealed class PeerSession(TransportContext context, PeerLink link, IPEnd
 
     private async Task<HandshakeRefusal> ConnectAsync()
     {
+        if (remote.Address.Equals(IPAddress.Any))
+        {
+            throw new IOException("another member has its address now");
+        }
+
         using var deadline = new CancellationTokenSource(context.Options.ConnectTimeout, context.Time);
         var cancellation = deadline.Token;
         Volatile.Write(ref _connecting, deadline);

@@ -7,13 +7,13 @@ namespace Coterie.Cluster.Transport;
 internal static partial class TransportLog
 {
     [LoggerMessage(LogLevel.Information, "Connected to {Node} at {Address} for {Class}; its clock is {Skew} ahead.")]
-    public static partial void Connected(ILogger logger, NodeId node, IPEndPoint address, ConnectionClass @class, TimeSpan skew);
+    public static partial void Connected(ILogger logger, NodeId node, string address, ConnectionClass @class, TimeSpan skew);
 
     [LoggerMessage(LogLevel.Information, "Connection for {Class} to {Address} ended: {Reason}")]
-    public static partial void ConnectionEnded(ILogger logger, ConnectionClass @class, IPEndPoint address, string reason);
+    public static partial void ConnectionEnded(ILogger logger, ConnectionClass @class, string address, string reason);
 
     [LoggerMessage(LogLevel.Information, "Cannot connect for {Class} to {Address}, still trying: {Reason}")]
-    public static partial void ConnectFailed(ILogger logger, ConnectionClass @class, IPEndPoint address, string reason);
+    public static partial void ConnectFailed(ILogger logger, ConnectionClass @class, string address, string reason);
 
     [LoggerMessage(LogLevel.Warning, "Not talking to {Address}: {Refusal}, according to {Side}. The peer has: node {Node}, cluster {Cluster}, clock {Skew} ahead, format levels up to {Level}.")]
     private static partial void Refused(

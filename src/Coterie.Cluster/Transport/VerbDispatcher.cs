@@ -25,7 +25,8 @@ internal sealed class VerbDispatcher(TransportContext context)
             return;
         }
 
-        if (_handlers[(int)request.Verb] is not { } handler)
+        var isFenced = !VerbTable.PassesEpochGate(request.Verb) && context.Gate.IsFenced(request.From, request.Epoch);
+        if (isFenced || _handlers[(int)request.Verb] is not { } handler)
         {
             Fail(request);
             return;

@@ -1,13 +1,11 @@
 using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
+using Coterie.Model.Metadata;
 
 namespace Coterie.Host.Configuration;
 
-/// <summary>
-/// An address as written in a setting: an IP address or host name, with a port. Names are resolved only when the node starts; nodes
-/// exchange only IP addresses.
-/// </summary>
+/// <summary>An address as written in a setting: an IP address or host name, with a port.</summary>
 public readonly record struct AddressName(string Host, int Port)
 {
     private const int NameLengthMax = 253;
@@ -53,6 +51,17 @@ public readonly record struct AddressName(string Host, int Port)
     }
 
     public override string ToString() => string.Create(CultureInfo.InvariantCulture, $"{Host}:{Port}");
+
+    internal AddressName Normalized() => this with { Host = Host.ToLowerInvariant() };
+
+    internal EndPoint ToEndPoint() => IPAddress.TryParse(Host, out var address) ? new IPEndPoint(address, Port) : new MemberName(Host, Port);
+
+    /// <summary>Resolves on a thread of its own, because the system resolver blocks for as long as a name server is silent.</summary>
+    internal Task<IPEndPoint?> ResolveAsync(Func<string, IEnumerable<IPAddress>> lookUp)
+    {
+        var name = this;
+        return Task.Factory.StartNew(() => name.Resolve(lookUp), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+    }
 
     /// <summary>Whether the text is a valid host name. An all-numeric last label is rejected as a mistyped IP address.</summary>
     private static bool IsName(string host)

@@ -7,6 +7,7 @@ using Coterie.Host.Access;
 using Coterie.Host.Dynamo;
 using Coterie.Host.Network.Tls;
 using Coterie.Host.Telemetry;
+using Coterie.Model.Metadata;
 using Coterie.Repair;
 using Coterie.Replica.Outliers;
 using Coterie.Replica.Trees;
@@ -54,6 +55,15 @@ public sealed record HostOptions
     /// <summary>The initial nodes as configured, including unresolved names that <see cref="InitialNodes"/> omits.</summary>
     public ImmutableArray<AddressName> InitialNames { get; init; } = [];
 
+    /// <summary>For one of the initial nodes, the peers that only <c>Join</c> lists.</summary>
+    internal ImmutableArray<AddressName> FurtherNames { get; init; } = [];
+
+    /// <summary>The member's name; null if it is configured with an IP address.</summary>
+    internal MemberName? Name { get; init; }
+
+    /// <summary>A node that has left its cluster joins again if this text has changed since it last served. Empty for never.</summary>
+    internal string RejoinToken { get; init; } = "";
+
     /// <summary>Resolves a host name to its addresses.</summary>
     public Func<string, IEnumerable<IPAddress>> LookUp { get; init; } = AddressName.LookUp;
 
@@ -64,7 +74,7 @@ public sealed record HostOptions
     public string Replaces { get; init; } = "";
 
     /// <summary>True if the cluster has other nodes, which may hold replicas of this node's data.</summary>
-    public bool HasOthers => Joins || InitialNodes.Length > 1;
+    public bool HasOthers => Math.Max(InitialNodes.Length, InitialNames.Length) + FurtherNames.Length > (Joins ? 0 : 1);
 
     /// <summary>Allows bootstrapping a new cluster although this node was a member of another cluster. The old cluster's data is given up.</summary>
     public bool FormNewCluster { get; init; }

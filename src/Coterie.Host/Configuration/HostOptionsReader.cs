@@ -1,5 +1,4 @@
 using System.Collections;
-using System.Collections.Immutable;
 using System.Net;
 using Coterie.Cluster.Drops;
 using Coterie.Cluster.Formats;
@@ -24,7 +23,6 @@ namespace Coterie.Host.Configuration;
 public static class HostOptionsReader
 {
     private const string InsecureKey = "InsecureNoAuthNoTls";
-    private const string InitialKey = "InitialNodes";
     private const int RowsPerSecondMin = 100;
     private const int RowsPerSecondMax = 100_000_000;
     private const int NodesOnMachineMax = 1_000;
@@ -78,12 +76,10 @@ public static class HostOptionsReader
         var peer = settings.RequiredAddress("Peer:Address");
         var admin = settings.RequiredAddress("Admin:Address");
         var console = settings.Address("Console:Address");
-        var members = settings.Addresses(JoinKey, isRequired: false);
-        var joins = !members.IsEmpty;
+        var lists = PeerLists.Read(settings, peer, lookUp);
+        var (joins, names) = (lists.Joins, lists.Initial);
         var replaces = settings.Text(ReplaceKey, "");
-        var first = settings.Addresses(InitialKey, isRequired: !joins);
-        var names = joins ? members : first;
-        ImmutableArray<IPEndPoint> initial = [.. names.Select(name => name.Resolve(lookUp)).OfType<IPEndPoint>()];
+        var rejoinToken = settings.Text("RejoinToken", "");
         var formNewCluster = settings.Boolean("FormNewCluster", false);
         var servesAlone = settings.Boolean("ServeAlone", false);
         var needsLogin = settings.Boolean("Authentication:Enabled", false);
@@ -92,7 +88,7 @@ public static class HostOptionsReader
         var metrics = settings.Address("Metrics:Address");
         var metricsToken = settings.Text("Metrics:TokenFile", "");
         var telemetry = TelemetrySettings.Read(settings, sources.TelemetryHeaders);
-        var tls = TlsSettings.Read(settings, cql, peer, isAlone: !joins && names.Length < 2);
+        var tls = TlsSettings.Read(settings, cql, peer, lists);
         var insecure = settings.Boolean(InsecureKey, false);
         var dynamo = Dynamo(settings, insecure, needsLogin, tls);
         var keyFile = ReadKeyFile(settings, isNeeded: dynamo is not null && needsLogin);
@@ -132,8 +128,7 @@ public static class HostOptionsReader
         var logsJson = settings.Boolean("Logging:Json", false);
         settings.ReportUnknown();
         CheckAddresses(settings, cql, peer, admin, insecure, needsLogin, tls);
-        CheckOthers(settings, peer, initial, joins, formsToo: joins && !first.IsEmpty);
-        if (replaces.Length > 0 && !joins)
+        if (replaces.Length > 0 && !joins && lists.Further.IsEmpty)
         {
             settings.Report(ReplaceKey, "needs Join: a node replaces another by joining its cluster");
         }
@@ -177,7 +172,10 @@ public static class HostOptionsReader
             Dynamo = dynamo,
             KeyFile = keyFile,
             InitialNames = names,
-            InitialNodes = initial,
+            InitialNodes = [.. names.Select(name => name.Resolve(lookUp)).OfType<IPEndPoint>()],
+            FurtherNames = lists.Further,
+            Name = lists.Name,
+            RejoinToken = rejoinToken,
             LookUp = lookUp,
             Joins = joins,
             Replaces = replaces,
@@ -326,28 +324,6 @@ public static class HostOptionsReader
         if (peer is not null && peer.Equals(admin))
         {
             settings.Report("Peer:Address", "is also the admin address");
-        }
-    }
-
-    /// <summary>Validates the initial node list: the nodes that bootstrap the cluster, or members of the cluster to join.</summary>
-    private static void CheckOthers(SettingReader settings, IPEndPoint? peer, ImmutableArray<IPEndPoint> others, bool joins, bool formsToo)
-    {
-        var key = joins ? JoinKey : InitialKey;
-        if (formsToo)
-        {
-            settings.Report(JoinKey, "cannot be used with InitialNodes: a node either forms a new cluster or joins an existing one");
-        }
-
-        if (others.Distinct().Count() != others.Length)
-        {
-            settings.Report(key, "names a node twice");
-        }
-
-        if (peer is not null && !others.IsEmpty && others.Contains(peer) == joins)
-        {
-            settings.Report(key, joins
-                ? $"names this node ({peer}): it must name members of the cluster to join"
-                : $"does not name this node ({peer}); to join an existing cluster, give --join with the address of a member instead");
         }
     }
 

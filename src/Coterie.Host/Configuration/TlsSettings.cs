@@ -12,8 +12,7 @@ internal static class TlsSettings
 {
     private const string AnyUsage = "2.5.29.37.0";
 
-    /// <param name="isAlone">True if there are no other nodes that need to trust this node.</param>
-    public static TlsOptions Read(SettingReader settings, IPEndPoint? cql, IPEndPoint? peer, bool isAlone)
+    public static TlsOptions Read(SettingReader settings, IPEndPoint? cql, IPEndPoint? peer, PeerLists lists)
     {
         var clients = settings.Choice("Cql:Tls", ClientTls.Off);
         var needsCertificate = settings.Boolean("Cql:ClientCertificates", false);
@@ -48,7 +47,7 @@ internal static class TlsSettings
             CanBeRead("Tls:Certificate", () =>
             {
                 var loaded = NodeCertificates.Load(files);
-                Check(settings, options, loaded, cql, peer, isAlone);
+                Check(settings, options, loaded, cql, peer, lists);
                 return loaded;
             });
         }
@@ -73,14 +72,14 @@ internal static class TlsSettings
     /// <summary>Checks whether peers and clients will trust this node's certificate. It is an error only if no peer could ever accept the certificate. Other
     /// problems are warnings, because they may be harmless: clocks may be wrong during boot, new files load without a restart, clients may skip name checks,
     /// peers may trust other authorities, and peers can connect without TLS unless it is required.</summary>
-    private static void Check(SettingReader settings, TlsOptions options, NodeCertificates.Loaded loaded, IPEndPoint? cql, IPEndPoint? peer, bool isAlone)
+    private static void Check(SettingReader settings, TlsOptions options, NodeCertificates.Loaded loaded, IPEndPoint? cql, IPEndPoint? peer, PeerLists lists)
     {
         const string Key = "Tls:Certificate";
         var own = loaded.Own.TargetCertificate;
         string[] usages = options.Peers == PeerTls.Off ? [CertificateTrust.ServerAuthOid] : [CertificateTrust.ServerAuthOid, CertificateTrust.ClientAuthOid];
         if (!Array.TrueForAll(usages, usage => IsFor(own, usage)))
         {
-            var isUseless = options.Peers == PeerTls.Required && !isAlone;
+            var isUseless = options.Peers == PeerTls.Required && lists.HasOthers;
             Action<string, string> tell = isUseless ? settings.Report : settings.Doubt;
             tell(Key, $"is not a node certificate: it is for {(IsFor(own, CertificateTrust.ServerAuthOid) ? "servers only" : "a user")}, "
                 + "and is refused where a node certificate is needed ('coterie cert node' creates one)");
@@ -104,8 +103,8 @@ internal static class TlsSettings
             strange.Add($"{cql.Address} (Cql:Address)");
         }
 
-        // Nodes connect to each other by IP address, even if they were configured with host names.
-        if (peer is not null && options.Peers != PeerTls.Off && !own.MatchesHostname(peer.Address.ToString()))
+        if (peer is not null && options.Peers != PeerTls.Off && !own.MatchesHostname(peer.Address.ToString())
+            && !own.MatchesHostname(lists.Name?.Host ?? ""))
         {
             strange.Add($"{peer.Address} (Peer:Address)");
         }

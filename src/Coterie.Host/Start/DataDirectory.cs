@@ -21,9 +21,11 @@ internal sealed class DataDirectory : IDisposable
     private const string SyncMarkName = "coterie.unsynced";
     private const string MemberName = "coterie.member";
     private const string LeftName = "coterie.left";
+    private const string TokenName = "coterie.token";
     private const string ScrubName = "coterie.scrubbed";
     private const string AsideInfix = ".corrupt-";
     private const string SecondClusterInfix = ".second-cluster-";
+    private const string LeftInfix = ".left-";
     private const string AsideTime = "yyyyMMdd'T'HHmmss'Z'";
 
     /// <summary>The minimum time between two replacements of a damaged store by an empty one. Damage that recurs sooner indicates a failing disk.</summary>
@@ -88,7 +90,7 @@ internal sealed class DataDirectory : IDisposable
         {
             Make(path);
             held = Lock(path);
-            if (OwnerProblem(path, options.ClusterName) is not { } problem)
+            if ((OwnerProblem(path, options.ClusterName) ?? DepartureProblem(path, options.RejoinToken)) is not { } problem)
             {
                 var owner = new Owner(options.ClusterName, options.PeerAddress.ToString());
                 WriteIfChanged(Path.Combine(path, OwnerName), JsonSerializer.SerializeToUtf8Bytes(owner, DataDirectoryJson.Default.Owner));
@@ -123,6 +125,39 @@ internal sealed class DataDirectory : IDisposable
 
     /// <summary>Records that this node left its cluster, so that it never serves again, even if no member is reachable.</summary>
     public void NoteLeft() => File.WriteAllBytes(Path.Combine(_path, LeftName), []);
+
+    /// <summary>Records the <c>RejoinToken</c> with which this node serves. A full disk must not keep it from starting.</summary>
+    public void NoteToken(string token)
+    {
+        try
+        {
+            if (token.Length > 0)
+            {
+                WriteIfChanged(Path.Combine(_path, TokenName), System.Text.Encoding.UTF8.GetBytes(token));
+            }
+        }
+        catch (IOException e) when (IsOutOfSpace(e))
+        {
+            // The token is recorded again when the node leaves.
+        }
+    }
+
+    /// <summary>Whether the cluster has confirmed that this node left, and the token has changed since the node last served.</summary>
+    public bool MayRejoin(string token) => HasLeft(_path) && IsNewToken(_path, token);
+
+    /// <summary>Moves aside the store of a node that has left, so that it can join as a new member. Returns the new path.</summary>
+    /// <exception cref="IOException">The store cannot be moved.</exception>
+    public string SetLeftStoreAside(DateTimeOffset now)
+    {
+        // A crash may have interrupted an earlier attempt.
+        Directory.CreateDirectory(StorePath);
+        var aside = SetStoreAside(LeftInfix, now);
+        File.Delete(Path.Combine(_path, LeftName));
+
+        // If the record came back after a power cut, the new member's store would be set aside too.
+        DurableFile.Sync(_path);
+        return aside;
+    }
 
     /// <summary>Writes a file only if its content differs, so that a node can restart on a full disk.</summary>
     private static void WriteIfChanged(string path, byte[] content)
@@ -229,9 +264,19 @@ internal sealed class DataDirectory : IDisposable
             null => $"{ownerPath}: is damaged",
             _ when clusterName is not null && found.ClusterName != clusterName =>
                 $"{path}: holds data of the cluster '{found.ClusterName}'; this configuration is for '{clusterName}'",
-            _ when File.Exists(Path.Combine(path, LeftName)) => $"{path}: {new LeftClusterException().Message}",
             _ => null,
         };
+    }
+
+    private static string? DepartureProblem(string path, string token) =>
+        HasLeft(path) && !IsNewToken(path, token) ? $"{path}: {new LeftClusterException().Message}" : null;
+
+    private static bool HasLeft(string path) => File.Exists(Path.Combine(path, LeftName));
+
+    private static bool IsNewToken(string path, string token)
+    {
+        var file = Path.Combine(path, TokenName);
+        return token.Length > 0 && (!File.Exists(file) || File.ReadAllText(file) != token);
     }
 
     private static Owner? ReadOwner(string path)

@@ -7,7 +7,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Coterie.Host.Start;
 
-/// <summary>Saves the other members' addresses in a file next to the store, for a node whose <c>InitialNodes</c> lists only itself. If that node loses its
+/// <summary>Saves the other members' names or addresses next to the store, for a node whose <c>InitialNodes</c> lists only itself. If that node loses its
 /// store, it rejoins those members instead of bootstrapping a new cluster.</summary>
 internal sealed partial class KnownPeers(string path, HostOptions options, ILogger log)
 {
@@ -18,27 +18,29 @@ internal sealed partial class KnownPeers(string path, HostOptions options, ILogg
     private bool _hasWarned;
 
     /// <summary>Returns the options to start with, as if <c>Join</c> listed the known peers, if there are any.</summary>
-    public HostOptions Options() => !options.HasOthers && !options.FormNewCluster && Read() is [_, ..] peers ? options with { Joins = true, InitialNodes = [.. peers] } : options;
+    public HostOptions Options() => !options.HasOthers && !options.FormNewCluster && Read() is [_, ..] peers ? options with { Joins = true, InitialNames = [.. peers], InitialNodes = [] } : options;
 
     /// <summary>Saves the peers' addresses if they changed. A failure is logged, and retried at the next call.</summary>
-    public void Update(IReadOnlyList<IPEndPoint> peers)
+    public void Update(IReadOnlyList<EndPoint> peers)
     {
-        if (options.HasOthers)
-        {
-            return;
-        }
-
         using (_lock.Enter())
         {
-            if (peers.Count > 0 && !_hasWarned)
+            var listed = options.InitialNames.Length + options.FurtherNames.Length;
+            if (!options.Joins && peers.Count >= listed && !_hasWarned)
             {
                 _hasWarned = true;
-                LogAlone(log);
+                Action<ILogger> warn = options.HasOthers ? LogOutgrown : LogAlone;
+                warn(log);
+            }
+
+            if (options.HasOthers)
+            {
+                return;
             }
 
             try
             {
-                if (!Read().SequenceEqual(peers.Take(PeersMax)))
+                if (!Read().Select(static peer => peer.ToEndPoint()).SequenceEqual(peers.Take(PeersMax)))
                 {
                     Write(peers);
                 }
@@ -51,10 +53,11 @@ internal sealed partial class KnownPeers(string path, HostOptions options, ILogg
     }
 
     /// <exception cref="IOException">The file could not be written durably.</exception>
-    public void Write(IEnumerable<IPEndPoint> peers) => DurableFile.Write(path, Encoding.UTF8.GetBytes(string.Concat(peers.Take(PeersMax).Select(static peer => $"{peer}\n"))));
+    public void Write(IEnumerable<EndPoint> peers) => DurableFile.Write(path, Encoding.UTF8.GetBytes(string.Concat(peers.Take(PeersMax).Select(static peer => $"{peer}\n"))));
 
-    private List<IPEndPoint> Read() => File.Exists(path)
-        ? [.. File.ReadLines(path).Take(PeersMax).Select(static line => IPEndPoint.TryParse(line, out var peer) ? peer : null).OfType<IPEndPoint>().Where(peer => !peer.Equals(options.PeerAddress))]
+    private List<AddressName> Read() => File.Exists(path)
+        ? [.. File.ReadLines(path).Take(PeersMax).Select(AddressName.Parse).OfType<AddressName>()
+            .Where(peer => !peer.ToEndPoint().Equals(options.PeerAddress))]
         : [];
 
     [LoggerMessage(
@@ -62,6 +65,12 @@ internal sealed partial class KnownPeers(string path, HostOptions options, ILogg
         Message = "The cluster has several nodes, but InitialNodes names only this one. After losing its disk, it would serve a new, "
             + "empty cluster until another member reached it. Replace InitialNodes with Join, and name other members")]
     private static partial void LogAlone(ILogger log);
+
+    [LoggerMessage(
+        Level = LogLevel.Warning,
+        Message = "The cluster has more nodes than InitialNodes and Join name. If all that are named lost their disks while the others "
+            + "were unreachable, they would form a new, empty cluster. Rename InitialNodes to Join, or add the other members to Join")]
+    private static partial void LogOutgrown(ILogger log);
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "The other members' addresses could not be saved: {Reason}")]
     private static partial void LogNotSaved(ILogger log, string reason);

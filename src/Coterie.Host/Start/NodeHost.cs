@@ -110,16 +110,6 @@ public static partial class NodeHost
         HostOptions options, DataDirectory directory, ILoggerFactory logging, ConsoleBeside console, CancellationToken stop)
     {
         var log = logging.CreateLogger("Coterie.Host");
-        try
-        {
-            options = await InitialNames.ResolvedAsync(options, directory.HasBeenMember && !options.FormNewCluster, TimeProvider.System, log, stop);
-        }
-        catch (OperationCanceledException)
-        {
-            LogStopped(log);
-            return (ExitCodes.Success, []);
-        }
-
         while (true)
         {
             var (failure, isReplaceable) = await RunOnceAsync(options, directory, logging, log, console, stop);
@@ -127,6 +117,12 @@ public static partial class NodeHost
             {
                 LogStopped(log);
                 return (ExitCodes.Success, []);
+            }
+
+            // The node has just found that it was removed while it was down.
+            if (directory.MayRejoin(options.RejoinToken) && failure is BootstrapException)
+            {
+                continue;
             }
 
             if (failure is not SecondClusterException && (!isReplaceable || DamageIn(failure) is not { } damage || !TrySetAside(directory, damage, log)))
@@ -155,6 +151,7 @@ public static partial class NodeHost
             await node.DrainAsync();
             if (failure is LeftClusterException)
             {
+                directory.NoteToken(options.RejoinToken);
                 directory.NoteLeft();
             }
 
@@ -171,7 +168,8 @@ public static partial class NodeHost
             return (new BootstrapException([left.Message]), false);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or StorageFailedException or StorageCorruptException or StorageFullException
-            or StorageTooNewException or UnreadableFormatException or BootstrapException or SecondClusterException or MalformedDataException or BrokenInvariantException)
+            or StorageTooNewException or UnreadableFormatException or BootstrapException or SecondClusterException or ReplacedStoreException
+            or MalformedDataException or BrokenInvariantException)
         {
             // The node did not start, so replacing its store interrupts nothing. The store is unavailable, so ask KnownPeers if other nodes exist.
             return (e, new KnownPeers(directory.PeersPath, options, log).Options().HasOthers);
@@ -223,7 +221,7 @@ public static partial class NodeHost
         {
             LeftClusterException => (ExitCodes.Success, [text]),
             BootstrapException => (ExitCodes.Configuration, error.Message.Split(Environment.NewLine)),
-            StorageTooNewException or UnreadableFormatException => (ExitCodes.Configuration, [text]),
+            StorageTooNewException or UnreadableFormatException or ReplacedStoreException => (ExitCodes.Configuration, [text]),
             StorageCorruptException => (ExitCodes.Storage, [$"stored data is damaged, and will not be served: {text}"]),
             MalformedDataException => (ExitCodes.Storage, [$"stored data cannot be read: {text}"]),
             StorageFailedException => (ExitCodes.Storage, [$"the store has failed: {text}"]),

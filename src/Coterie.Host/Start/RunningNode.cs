@@ -15,6 +15,7 @@ using Coterie.Host.Dynamo;
 using Coterie.Host.Network;
 using Coterie.Host.Network.Tls;
 using Coterie.Host.Telemetry;
+using Coterie.Model.Metadata;
 using Coterie.Model.Rows;
 using Coterie.Node;
 using Coterie.Node.Runtime;
@@ -68,7 +69,13 @@ internal sealed partial class RunningNode : IAsyncDisposable
         var time = _time;
         _log = logging.CreateLogger<RunningNode>();
         _directory = directory;
+        if (directory.MayRejoin(options.RejoinToken))
+        {
+            LogRejoins(directory.SetLeftStoreAside(time.GetUtcNow()));
+        }
+
         _peers = new KnownPeers(directory.PeersPath, options, _log);
+        var nodeOptions = Translate(_peers.Options(), descriptors);
         _mark = new SyncMarkFile(directory.SyncMarkPath, options.BootIdFile);
         var mayHaveLostWrites = _mark.Begin(options.Sync);
         var files = rig?.Disk is not null ? null : RocksEngine.Open(
@@ -88,7 +95,10 @@ internal sealed partial class RunningNode : IAsyncDisposable
         _audit = options.AuditFile is { } auditFile ? new AuditFile(auditFile, time, logging.CreateLogger<AuditFile>()) : null;
         var audit = _audit as IAuditLog ?? NoAudit.Instance;
         var certificates = options.Tls.Files is { } pem ? new NodeCertificates(pem, time, logging.CreateLogger<NodeCertificates>()) : null;
-        INetwork Secured(TlsOptions tls) => certificates is null ? _network : new TlsNetwork(_network, tls, certificates, options.PeerAddress, time, logging.CreateLogger<TlsNetwork>());
+        INetwork Secured(TlsOptions tls) => certificates is null ? _network : new TlsNetwork(_network, tls, certificates, options.PeerAddress, time, logging.CreateLogger<TlsNetwork>())
+        {
+            PeerNames = () => PeerNames(nodeOptions),
+        };
         var (peerNetwork, clientNetwork) = (Secured(options.Tls), Secured(options.Tls with { Peers = PeerTls.Off }));
         _peerFaults = options.IsLab || rig is not null ? new PeerCable(peerNetwork, options.PeerAddress) : null;
         _clientFaults = rig is null ? null : new Cable(clientNetwork, options.CqlAddress);
@@ -100,6 +110,7 @@ internal sealed partial class RunningNode : IAsyncDisposable
             ExpiryTime = rig?.Expiry,
             Network = _peerFaults ?? peerNetwork,
             ClientNetwork = _clientFaults ?? clientNetwork,
+            LookUp = name => new AddressName(name.Host, name.Port).ResolveAsync(options.LookUp),
             Engine = machine.Engine,
             Ids = new SystemIdSource(),
             Random = new Random(),
@@ -112,7 +123,7 @@ internal sealed partial class RunningNode : IAsyncDisposable
             Traces = traces,
             Joined = cluster => directory.NoteMember(cluster.ToString()),
             PeersChanged = _peers.Update,
-            Options = Translate(_peers.Options(), descriptors) with { HasBeenMember = directory.HasBeenMember && !options.FormNewCluster },
+            Options = nodeOptions with { HasBeenMember = directory.HasBeenMember && !options.FormNewCluster },
         });
 
         // Backups, restores, signatures and reports go by the node's time, like the node itself.
@@ -200,6 +211,7 @@ internal sealed partial class RunningNode : IAsyncDisposable
             answers?.Invoke();
             await running._node.StartAsync(stop);
             running._mark.Started(options.Sync);
+            directory.NoteToken(options.RejoinToken);
             running._signatures?.CheckKeyFile();
             if (running._scrubber is { } scrubber)
             {
@@ -214,7 +226,7 @@ internal sealed partial class RunningNode : IAsyncDisposable
         catch (Exception)
         {
             await running.DisposeAsync();
-            if (running._node.Failed is { IsCompletedSuccessfully: true, Result: UnreadableFormatException or LeftClusterException or SecondClusterException })
+            if (running._node.Failed is { IsCompletedSuccessfully: true, Result: UnreadableFormatException or LeftClusterException or SecondClusterException or ReplacedStoreException })
             {
                 // The node stopped itself during startup. Throw that cause instead of the cancellation or timeout that followed.
                 throw await running._node.Failed;
@@ -308,6 +320,9 @@ internal sealed partial class RunningNode : IAsyncDisposable
         }
     }
 
+    private IEnumerable<string> PeerNames(NodeOptions options) => _node.Metadata.Nodes.Values.Select(static node => node.PeerEndPoint)
+        .Concat(options.InitialNodes).Concat(options.FurtherNodes).OfType<MemberName>().Select(static name => name.Host);
+
     // Records how the node stopped, and only logs a failure to do so. An unrecorded clean stop just costs a repair exchange after the next boot. After an
     // unrecorded store failure the store may be trusted for too long, but its disk is already rejecting writes.
     private void NoteStop()
@@ -360,6 +375,11 @@ internal sealed partial class RunningNode : IAsyncDisposable
             + "but neither has any effect. Use this only for development")]
     private partial void LogAcceptsUnsupported();
 
+    [LoggerMessage(
+        Level = LogLevel.Warning,
+        Message = "This node had left its cluster, and joins it again as a new member. Its old store is now {Aside}, and can be deleted")]
+    private partial void LogRejoins(string aside);
+
     [LoggerMessage(Level = LogLevel.Error, Message = "Could not record the state the store was left in: {Reason}")]
     private partial void LogStopNotNoted(string reason);
 
@@ -369,7 +389,9 @@ internal sealed partial class RunningNode : IAsyncDisposable
         PeerAddress = options.PeerAddress,
         CqlAddress = options.CqlAddress,
         AdminAddress = options.AdminAddress,
-        InitialNodes = options.InitialNodes,
+        Name = options.Name,
+        InitialNodes = [.. options.InitialNames.Select(static name => name.ToEndPoint())],
+        FurtherNodes = [.. options.FurtherNames.Select(static name => name.ToEndPoint())],
         Joins = options.Joins,
         Replaces = options.Replaces,
         FormsNewCluster = options.FormNewCluster,

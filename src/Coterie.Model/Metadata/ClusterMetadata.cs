@@ -116,6 +116,9 @@ public sealed record ClusterMetadata
         return null;
     }
 
+    /// <summary>The member with exactly this name; null if there is none.</summary>
+    public NodeId? MemberWith(MemberName? name) => name is null ? null : Nodes.Values.FirstOrDefault(node => name.Equals(node.Name))?.Id;
+
     public TableSchema? Table(string keyspace, string table) =>
         Keyspaces.TryGetValue(keyspace, out var found) ? found.Tables.GetValueOrDefault(table) : null;
 

@@ -27,6 +27,9 @@ public sealed record FormCluster(ClusterId ClusterId, string ClusterName, Immuta
 {
     /// <summary>The highest format level that all of the nodes can read.</summary>
     public FormatLevel FormatLevel { get; init; }
+
+    /// <summary>The voters of this entry and of the next one.</summary>
+    public ImmutableArray<IPEndPoint> Voters => [.. Nodes.Take(Limits.VotersMax).Select(static node => node.PeerAddress)];
 }
 
 /// <summary>Raises the cluster's format level. It is proposed once every member can read that level, and cannot be undone.</summary>
@@ -38,7 +41,10 @@ public sealed record ChangeAddresses(NodeId Node, IPEndPoint PeerAddress, IPEndP
     /// <summary>The format level that introduced this change. Older nodes cannot read it.</summary>
     public static FormatLevel Since { get; } = new(2);
 
-    public override FormatLevel LeastLevel => Since;
+    /// <summary>The member's name from now on; null for none.</summary>
+    public MemberName? Name { get; init; }
+
+    public override FormatLevel LeastLevel => Name is null ? Since : MemberName.Since;
 }
 
 /// <summary>Lowers all later floors to the given time (<see cref="Deletes.FloorReset"/>).</summary>

@@ -34,7 +34,7 @@ public static class MetadataCodec
     /// <summary>The encoding version from format level 7: adds the ring state and dropped keyspaces after the roles.</summary>
     private const byte VersionWithRing = 5;
 
-    /// <summary>The encoding version from format level 10: adds the retired table ids and the last reset of floors at the end.</summary>
+    /// <summary>The encoding version from format level 10: adds the retired table ids, the last reset of floors and the names.</summary>
     private const byte VersionWithReset = 6;
     private const int NameBytesMax = 65_536;
     private const int LeastNodeBytes = 45;
@@ -110,6 +110,7 @@ public static class MetadataCodec
                 writer.WriteEndPoint(moved.PeerAddress);
                 writer.WriteEndPoint(moved.CqlAddress);
                 writer.WriteEndPoint(moved.AdminAddress);
+                writer.WriteTrailingName(moved.Name);
                 break;
             case CreateKeyspace create:
                 writer.WriteByte((byte)ChangeKind.CreateKeyspace);
@@ -221,7 +222,10 @@ public static class MetadataCodec
         ChangeKind.RaiseFormatLevel => new RaiseFormatLevel(ReadLevel(ref reader)),
         ChangeKind.ResetFloors => new ResetFloors(ReadFloor(ref reader)),
         ChangeKind.ChangeAddresses => new ChangeAddresses(
-            new NodeId(reader.ReadGuid()), reader.ReadEndPoint("peer address"), reader.ReadEndPoint("CQL address"), reader.ReadEndPoint("admin address")),
+            new NodeId(reader.ReadGuid()), reader.ReadEndPoint("peer address"), reader.ReadEndPoint("CQL address"), reader.ReadEndPoint("admin address"))
+        {
+            Name = reader.ReadTrailingName(),
+        },
         ChangeKind.CreateKeyspace => ReadCreateKeyspace(ref reader),
         ChangeKind.AlterKeyspace => SchemaCodec.ReadAlteration(ref reader),
         ChangeKind.CreateTable => ReadCreateTable(ref reader),
@@ -302,6 +306,7 @@ public static class MetadataCodec
             DropCodec.WriteRetiredIds(writer, metadata.RetiredTableIds);
             writer.WriteInt64(metadata.FloorReset.Epoch.Value);
             writer.WriteInt64(metadata.FloorReset.Floor.Milliseconds);
+            MemberNameCodec.WriteAll(writer, [.. metadata.Nodes.Values]);
         }
 
         return writer.WrittenSpan.ToArray();
@@ -336,6 +341,7 @@ public static class MetadataCodec
         {
             metadata = metadata with { RetiredTableIds = DropCodec.ReadRetiredIds(ref reader) };
             metadata = metadata with { FloorReset = new FloorReset(new Epoch(reader.ReadInt64()), ReadFloor(ref reader)) };
+            metadata = metadata with { Nodes = NodesById(MemberNameCodec.ReadAll(ref reader, [.. metadata.Nodes.Values])) };
         }
 
         reader.ExpectEnd("cluster metadata");
@@ -410,12 +416,14 @@ public static class MetadataCodec
         writer.WriteGuid(form.ClusterId.Value);
         writer.WriteString(form.ClusterName);
         WriteNodes(writer, form.Nodes);
+        MemberNameCodec.WriteAll(writer, form.Nodes);
     }
 
     private static FormCluster ReadFormClusterAtLevel(ref ByteReader reader)
     {
         var level = ReadLevel(ref reader);
-        return ReadFormCluster(ref reader) with { FormatLevel = level };
+        var form = ReadFormCluster(ref reader) with { FormatLevel = level };
+        return level < MemberName.Since ? form : form with { Nodes = MemberNameCodec.ReadAll(ref reader, form.Nodes) };
     }
 
     private static FormatLevel ReadLevel(ref ByteReader reader)

@@ -74,7 +74,7 @@ public static class MetadataTransition
         FormCluster form => Form(next, form),
         RaiseFormatLevel raise => Raise(next, raise),
         ResetFloors reset => Reset(next, reset),
-        ChangeAddresses moved => Change(next, moved),
+        ChangeAddresses moved => AddressTransition.Apply(next, moved),
         CreateKeyspace create => Create(next, create),
         AlterKeyspace alter => Alter(next, alter),
         DropKeyspace drop => Drop(next, drop),
@@ -121,34 +121,12 @@ public static class MetadataTransition
             ClusterName = form.ClusterName,
             FormatLevel = form.FormatLevel,
             Nodes = form.Nodes.ToImmutableSortedDictionary(node => node.Id, node => node),
-            Voters = [.. form.Nodes.Take(Limits.VotersMax).Select(node => node.PeerAddress)],
+            Voters = form.Voters,
         });
     }
 
     private static ChangeOutcome Raise(ClusterMetadata metadata, RaiseFormatLevel raise) =>
         raise.Level > metadata.FormatLevel ? Done(metadata with { FormatLevel = raise.Level }) : NothingToDo(metadata);
-
-    private static ChangeOutcome Change(ClusterMetadata metadata, ChangeAddresses change)
-    {
-        if (!metadata.Nodes.TryGetValue(change.Node, out var before))
-        {
-            return Refused(metadata, ChangeRefusal.Invalid, $"{change.Node} is not a member of the cluster");
-        }
-
-        if (metadata.MemberAt(change.PeerAddress) is { } there && there != change.Node)
-        {
-            return Refused(metadata, ChangeRefusal.Invalid, $"The peer address {change.PeerAddress} belongs to another member, {there}");
-        }
-
-        var after = before with { PeerAddress = change.PeerAddress, CqlAddress = change.CqlAddress, AdminAddress = change.AdminAddress };
-        return after == before
-            ? NothingToDo(metadata)
-            : Done(metadata with
-            {
-                Nodes = metadata.Nodes.SetItem(after.Id, after),
-                Voters = [.. metadata.Voters.Select(voter => voter.Equals(before.PeerAddress) ? after.PeerAddress : voter)],
-            });
-    }
 
     private static ChangeOutcome Create(ClusterMetadata metadata, CreateKeyspace create)
     {

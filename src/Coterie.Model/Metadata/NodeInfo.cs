@@ -17,10 +17,19 @@ public sealed record NodeInfo(
     public MemberName? Name { get; init; }
 
     /// <summary>
+    /// The epoch at which an empty node last took this member's identity at another address, or zero. The earlier process and store
+    /// may still exist, and are fenced off from this epoch on.
+    /// </summary>
+    public Epoch ReplacedAt { get; init; }
+
+    /// <summary>
     /// False from when another member takes this member's address until this one records a new address. Meanwhile its peer and CQL
     /// addresses are a placeholder: 0.0.0.0, with a port that no other member has.
     /// </summary>
     public bool HasAddress => !PeerAddress.Address.Equals(IPAddress.Any);
+
+    /// <summary>How a list of peers refers to the member: by its name, or else by its peer address.</summary>
+    public EndPoint PeerEndPoint => Name as EndPoint ?? PeerAddress;
 
     /// <summary>How messages refer to the member: by its name, or else by its CQL address.</summary>
     public string Label => Name?.ToString() ?? CqlAddress.ToString();

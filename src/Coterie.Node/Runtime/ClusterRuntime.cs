@@ -25,6 +25,7 @@ internal sealed class ClusterRuntime : IAsyncDisposable
 
     private readonly NodeContext _node;
     private readonly HybridClock _clock;
+    private readonly NameResolver _names;
     private readonly Bootstrap _bootstrap;
     private readonly AddressUpdater _addresses;
     private readonly SecondClusterWatch _secondCluster;
@@ -40,14 +41,17 @@ internal sealed class ClusterRuntime : IAsyncDisposable
         _clock = clock;
         _stop = new Lazy<Task>(StopAsync);
         Self = self;
+        _names = new NameResolver(node.Parts.LookUp, node.Time);
         Messenger = CreateMessenger();
         var lateLiveness = new LateLiveness();
         Metadata = CreateMetadata(lateLiveness);
         Maps = new ReplicaMaps(Metadata, node.Options.Datacenter);
         Formats = new FormatLevelUpgrader(self, Metadata, Metadata, Messenger, node.Options.Formats, node.Time, node.CreateLogger<FormatLevelUpgrader>());
         Search = new MemberSearch(Identity(), Metadata, Messenger, Messenger.AnnouncedAddressOf, node.CreateLogger<MemberSearch>());
-        _addresses = new AddressUpdater(Settings(), Metadata, Search, CatchUpAsync, node.Time, node.Fail, node.CreateLogger<AddressUpdater>());
-        _bootstrap = new Bootstrap(Settings(), Metadata, Search, Formats, NewMetadataIo(), node.CreateLogger<Bootstrap>());
+        _addresses = new AddressUpdater(
+            Settings(), Metadata, Search, _names, CatchUpAsync, node.Time, node.Fail, node.CreateLogger<AddressUpdater>());
+        var hellos = new HelloExchange(Settings(), Metadata, Messenger, _names, node.CreateLogger<Bootstrap>());
+        _bootstrap = new Bootstrap(Settings(), Metadata, hellos, Search, Formats, NewMetadataIo(), node.CreateLogger<Bootstrap>());
         _secondCluster = new SecondClusterWatch(Settings(), Metadata, CreateMessenger, node.Fail, node.CreateLogger<MemberSearch>());
         Liveness = CreateLiveness();
         lateLiveness.Set(Liveness);
@@ -67,7 +71,7 @@ internal sealed class ClusterRuntime : IAsyncDisposable
         Drops = new DroppedDataReaper(Context, Metadata, () => node.Engine.IsRunningFull, node.Options.Drops, node.CreateLogger<DroppedDataReaper>());
         Messenger.Register(Liveness, Verb.Heartbeat);
         Messenger.Register(Liveness.Hearsay, Verb.Hearsay);
-        Messenger.Register(_bootstrap, Verb.Hello);
+        Messenger.Register(hellos, Verb.Hello);
         Messenger.Register(Search, Verb.FindMember);
         Messenger.Register(new Admission(Metadata, Search, node.CreateLogger<Admission>()), Verb.Join);
         Messenger.Register(Metadata, Verb.MetadataPrepare, Verb.MetadataAccept, Verb.MetadataCommit, Verb.MetadataPull);
@@ -105,22 +109,35 @@ internal sealed class ClusterRuntime : IAsyncDisposable
     public NodeInfo Own => Settings().Self;
 
     /// <summary>Why the node has not joined yet, or is waiting for other members. Null if there is no obstacle so far.</summary>
-    public string? JoinObstacle => Metadata.Current.IsBootstrapped ? _isolationReason : _bootstrap.Obstacle;
+    public string? JoinObstacle => Metadata.Current.IsBootstrapped ? _isolationReason ?? _addresses.Obstacle : _bootstrap.Obstacle;
 
     /// <summary>Completes when the node is a member. All message handlers must be registered first.</summary>
     /// <exception cref="LostIdentityException">The cluster knows the node at this address by another identity.</exception>
     /// <exception cref="BootstrapException">The node cannot become a member with this configuration.</exception>
     public async Task JoinAsync(CancellationToken cancellationToken)
     {
-        Messenger.AnswersMembers = _addresses.IsUpToDate;
-        await Messenger.StartAsync(Metadata, new MetadataAddressBook(Metadata), cancellationToken);
+        if (Metadata.IsReplaced)
+        {
+            throw new ReplacedStoreException();
+        }
+
+        // A node that has resumed an identity by name needs the metadata to tell whether it is at that member's address.
+        var mayHaveMoved = _node.Options.Name is not null && !Metadata.HasRecoveredVotes;
+        Messenger.AnswersMembers = _addresses.IsUpToDate && !mayHaveMoved;
+        await Messenger.StartAsync(Metadata, new MetadataAddressBook(Metadata, _names), cancellationToken);
         Liveness.Start();
-        var formsAlone = !Metadata.Current.IsBootstrapped && _node.Options is { Joins: false, InitialNodes.Length: 1, FormsNewCluster: false };
+        var formsAlone = !Metadata.Current.IsBootstrapped
+            && _node.Options is { Joins: false, InitialNodes.Length: 1, FurtherNodes: [], FormsNewCluster: false };
         await _bootstrap.RunAsync(cancellationToken);
         if (formsAlone)
         {
             Messenger.OtherClusterRefused += _secondCluster.OnCaller;
             _node.Start(_secondCluster);
+        }
+
+        if (mayHaveMoved)
+        {
+            await CatchUpAsync();
         }
 
         NotePeers(Metadata.Current);
@@ -245,11 +262,18 @@ internal sealed class ClusterRuntime : IAsyncDisposable
         else if (!ReferenceEquals(before.Nodes, after.Nodes))
         {
             NotePeers(after);
+            foreach (var node in after.Nodes.Values.Where(static node => node is { Name: not null, HasAddress: true }))
+            {
+                if (!node.PeerAddress.Equals(before.Nodes.GetValueOrDefault(node.Id)?.PeerAddress))
+                {
+                    Messenger.Redirect(node.Id, node.PeerAddress);
+                }
+            }
         }
     }
 
     private void NotePeers(ClusterMetadata metadata) =>
-        _node.Parts.PeersChanged?.Invoke([.. metadata.Nodes.Values.Where(node => node.Id != Self).Select(static node => node.PeerAddress)]);
+        _node.Parts.PeersChanged?.Invoke([.. metadata.Nodes.Values.Where(node => node.Id != Self).Select(static node => node.PeerEndPoint)]);
 
     private async Task LeaveAsync()
     {
@@ -301,8 +325,10 @@ internal sealed class ClusterRuntime : IAsyncDisposable
     {
         var options = _node.Options;
         var self = new NodeInfo(Self, options.PeerAddress, options.CqlAddress, options.AdminAddress, options.Datacenter, options.Rack, []);
-        return new BootstrapSettings(self, options.ClusterName, options.InitialNodes)
+        return new BootstrapSettings(self with { Name = options.Name }, options.ClusterName, options.InitialNodes)
         {
+            FurtherNodes = options.FurtherNodes,
+            FormsNewCluster = options.FormsNewCluster,
             HasBeenMember = options.HasBeenMember,
             Joins = options.Joins,
             Replaces = options.Replaces,

@@ -46,7 +46,7 @@ internal sealed class StoreLossRecovery(NodeContext node)
         }
 
         _mayHaveLostWrites = false;
-        if (node.Options.Joins || node.Options.InitialNodes.Length > 1)
+        if (node.Options.Joins || node.Options.InitialNodes.Length + node.Options.FurtherNodes.Length > 1)
         {
             node.Log.WritesLost();
         }

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Security;
 using System.Security.Authentication;
+using System.Security.Cryptography.X509Certificates;
 using Coterie.Clients.Cql;
 using Coterie.Cluster.Transport;
 using Coterie.Server.Cql.Connections;
@@ -28,6 +29,12 @@ internal sealed class TlsNetwork(INetwork network, TlsOptions options, NodeCerti
     private const string NotPlain = "This server requires TLS";
 
     private readonly RefusalLog _refusals = new(time, log);
+
+    /// <summary>
+    /// The host names of all members and configured peers. A peer's certificate must have its address or one of these. Any of them will do,
+    /// because addresses pass between members, and the handshake that follows tells which member has answered.
+    /// </summary>
+    public Func<IEnumerable<string>> PeerNames { get; init; } = static () => [];
 
     public async ValueTask<INetworkConnection> ConnectAsync(IPEndPoint local, IPEndPoint remote, CancellationToken cancellationToken)
     {
@@ -143,6 +150,12 @@ internal sealed class TlsNetwork(INetwork network, TlsOptions options, NodeCerti
         RemoteCertificateValidationCallback Trust(params string[] usages) => (_, certificate, chain, errors) =>
         {
             shown = [.. chain?.ChainElements.Select(static element => element.Certificate.RawData) ?? []];
+            if (errors.HasFlag(SslPolicyErrors.RemoteCertificateNameMismatch) && certificate is X509Certificate2 presented
+                && PeerNames().Any(name => presented.MatchesHostname(name)))
+            {
+                errors &= ~SslPolicyErrors.RemoteCertificateNameMismatch;
+            }
+
             return (problem = current.Trust.Problem(certificate, chain, errors, usages)) is null || tellsClient;
         };
     }

@@ -42,7 +42,7 @@ public static class LeavingRules
 
     /// <summary>Lists the leaving nodes for a message, so that the operator can choose to keep them.</summary>
     private static string LeavingIn(ClusterMetadata metadata, CopyPlace place) =>
-        metadata.Ring.Leaving.Select(id => metadata.Nodes[id]).Where(place.Has).Select(static node => $"{node.CqlAddress}").ToList() is { Count: > 0 } leaving
+        metadata.Ring.Leaving.Select(id => metadata.Nodes[id]).Where(place.Has).Select(static node => node.Label).ToList() is { Count: > 0 } leaving
             ? $"{string.Join(" and ", leaving)} {(leaving.Count == 1 ? "is" : "are")}"
             : "";
 }

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Net;
 using Coterie.Model.Formats;
 
 namespace Coterie.Model.Metadata.Ring;
@@ -14,7 +15,10 @@ public abstract record MembershipChange : MetadataChange
 
 /// <summary>Adds a member. It has no tokens, and so no data, until a <see cref="BeginRingChange"/> assigns some.</summary>
 /// <param name="Replaces">The permanently dead member that it replaces; null if it is an additional node.</param>
-public sealed record AddNode(NodeInfo Node, NodeId? Replaces = null) : MembershipChange;
+public sealed record AddNode(NodeInfo Node, NodeId? Replaces = null) : MembershipChange
+{
+    public override FormatLevel LeastLevel => Node.Name is null ? Since : MemberName.Since;
+}
 
 /// <summary>Removes a member once its data has moved to other nodes, or at once if it has none.</summary>
 /// <param name="IsGone">Whether the node is permanently dead, so that the cluster does not wait for data that only it may have.</param>
@@ -61,7 +65,11 @@ public sealed record ConfirmRaftMembers(ImmutableSortedDictionary<GroupId, ulong
 public sealed record DivideGroup(GroupId Group, ImmutableArray<Token> Ends, string? Keyspace = null) : MembershipChange;
 
 /// <summary>Records that a member lost its store, and so its Paxos state. The member may vote again on log entries after this one.</summary>
-public sealed record LoseVotes(NodeId Node) : MembershipChange;
+/// <param name="PeerAddress">Where a named member runs now. At a new address, the entry sets <see cref="NodeInfo.ReplacedAt"/>.</param>
+public sealed record LoseVotes(NodeId Node, IPEndPoint? PeerAddress = null) : MembershipChange
+{
+    public override FormatLevel LeastLevel => PeerAddress is null ? Since : MemberName.Since;
+}
 
 /// <summary>The transitions of a ring change.</summary>
 public enum RingMove : byte

@@ -38,6 +38,7 @@ internal static class MembershipCodec
                     writer.WriteNode(replaced);
                 }
 
+                writer.WriteTrailingName(add.Node.Name);
                 break;
             case RemoveNode remove:
                 writer.WriteByte((byte)Kind.RemoveNode);
@@ -66,6 +67,11 @@ internal static class MembershipCodec
             case LoseVotes loss:
                 writer.WriteByte((byte)Kind.LoseVotes);
                 writer.WriteNode(loss.Node);
+                if (loss.PeerAddress is { } address)
+                {
+                    writer.WriteEndPoint(address);
+                }
+
                 break;
             case TakeOver taking:
                 writer.WriteByte((byte)Kind.TakeOver);
@@ -128,7 +134,8 @@ internal static class MembershipCodec
         {
             case Kind.AddNode:
                 var added = MetadataCodec.ReadNode(ref reader);
-                return new AddNode(added, reader.ReadBoolean("whether it replaces another") ? reader.ReadNode() : null);
+                NodeId? replaced = reader.ReadBoolean("whether it replaces another") ? reader.ReadNode() : null;
+                return new AddNode(added with { Name = reader.ReadTrailingName() }, replaced);
             case Kind.RemoveNode:
                 var node = reader.ReadNode();
                 return new RemoveNode(node, reader.ReadBoolean("whether it is gone"));
@@ -144,7 +151,7 @@ internal static class MembershipCodec
                 ring = new Epoch(reader.ReadInt64());
                 return new StepRingChange(ring, Known((RingMove)reader.ReadByte()));
             case Kind.LoseVotes:
-                return new LoseVotes(reader.ReadNode());
+                return new LoseVotes(reader.ReadNode(), reader.Remaining == 0 ? null : reader.ReadEndPoint("peer address"));
             case Kind.TakeOver:
                 return new TakeOver(ReadNodes(ref reader), ReadNodes(ref reader)) { Tie = reader.ReadInt64() };
             case Kind.ChangeRack:

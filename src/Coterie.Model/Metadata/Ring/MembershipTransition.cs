@@ -21,9 +21,7 @@ internal static class MembershipTransition
         ConfirmRaftMembers take => Take(metadata, take),
         DivideGroup divide => Divide(metadata, divide),
         TakeOver taking => Remove(metadata, taking),
-
-        // This entry changes no state. Its epoch only marks the point after which the member may vote again.
-        LoseVotes => Done(metadata),
+        LoseVotes loss => Done(Fence(metadata, loss)),
         _ => Refused(metadata, $"Unknown change of membership {change.GetType().Name}"),
     };
 
@@ -52,14 +50,21 @@ internal static class MembershipTransition
         var node = add.Node;
         if (metadata.Nodes.TryGetValue(node.Id, out var same))
         {
-            return same.PeerAddress.Equals(node.PeerAddress) ? new ChangeOutcome(metadata, false, ChangeRefusal.None, "") : Refused(metadata, $"{node.Id} is a member already, at {same.PeerAddress}");
+            var isRetry = same.PeerAddress.Equals(node.PeerAddress) || metadata.MemberWith(node.Name) == node.Id;
+            return isRetry ? NothingToDo(metadata) : Refused(metadata, $"{node.Id} is a member already, at {same.PeerAddress}");
         }
 
-        return metadata.MemberAt(node.PeerAddress) is { } there ? Refused(metadata, $"The peer address {node.PeerAddress} belongs to another member, {there}")
+        return AddressTransition.Conflict(metadata, node) is { } conflict ? Refused(metadata, conflict)
             : !node.Tokens.IsEmpty ? Refused(metadata, "A new member has no tokens yet")
             : metadata.Nodes.Count >= Limits.NodesMax ? new ChangeOutcome(metadata, false, ChangeRefusal.LimitReached, $"The cluster has {Limits.NodesMax} nodes already, the most allowed")
-            : Replace(metadata, metadata with { Nodes = metadata.Nodes.Add(node.Id, node) }, add.Replaces);
+            : Replace(metadata, AddressTransition.Record(metadata, node), add.Replaces);
     }
+
+    /// <summary>At the member's recorded address nothing changes: the entry's epoch only marks when the member may vote again.</summary>
+    private static ClusterMetadata Fence(ClusterMetadata metadata, LoseVotes loss) =>
+        loss.PeerAddress is { } address && metadata.Nodes.TryGetValue(loss.Node, out var node) && !node.PeerAddress.Equals(address)
+            ? metadata with { Nodes = metadata.Nodes.SetItem(node.Id, node with { ReplacedAt = metadata.Epoch }) }
+            : metadata;
 
     /// <summary>Adds the new node and removes the one that it replaces, atomically.</summary>
     private static ChangeOutcome Replace(ClusterMetadata metadata, ClusterMetadata added, NodeId? replaced)
@@ -109,7 +114,7 @@ internal static class MembershipTransition
         var ring = metadata.Ring;
         if (ring.Gone.Contains(node.Id))
         {
-            return Refused(metadata, $"{node.CqlAddress} was removed for good, and any data that only it held is given up: it can join again, with an empty data directory");
+            return Refused(metadata, $"{node.Label} was removed for good, and any data that only it held is given up: it can join again, with an empty data directory");
         }
 
         if (!ring.Leaving.Contains(node.Id))

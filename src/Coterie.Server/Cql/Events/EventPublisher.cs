@@ -67,20 +67,21 @@ internal sealed class EventPublisher(
 
         using (_gate.Enter())
         {
+            // A leaving node also notifies its own clients, so that they move to other nodes before it stops. Removals come first,
+            // because one entry can pass an address from one member to another.
+            foreach (var node in before.Nodes.Values.Where(node => IsListed(node) && Serving(after, node.Id) is null))
+            {
+                OnGone(node, after);
+            }
+
             foreach (var node in after.Nodes.Values)
             {
-                if (announced.Contains(node.Id) && !node.Tokens.IsEmpty && Serving(before, node.Id)?.CqlAddress is { } known && !node.CqlAddress.Equals(known))
+                if (announced.Contains(node.Id) && IsListed(node) && Serving(before, node.Id)?.CqlAddress is { } known && !node.CqlAddress.Equals(known))
                 {
                     // Drivers treat a node with a new address as a new node, so report the old address as down.
                     Publish(EventTypes.StatusChange, frame => NodeEventMessage.WriteStatus(frame, isUp: false, known));
                     Announce(node);
                 }
-            }
-
-            // A leaving node also notifies its own clients, so that they move to other nodes before it stops.
-            foreach (var node in before.Nodes.Values.Where(node => !node.Tokens.IsEmpty && Serving(after, node.Id) is null))
-            {
-                OnGone(node, after);
             }
 
             if (!_isAnnouncing && !_stopping.IsCancellationRequested && Unannounced().Count > 0)
@@ -91,16 +92,19 @@ internal sealed class EventPublisher(
         }
     }
 
-    /// <summary>Returns the node, or null if it is not a member or has no tokens yet.</summary>
-    private static NodeInfo? Serving(ClusterMetadata metadata, NodeId id) => metadata.Nodes.GetValueOrDefault(id) is { Tokens.IsEmpty: false } node ? node : null;
+    private static bool IsListed(NodeInfo node) => !node.Tokens.IsEmpty && node.HasAddress;
 
-    private List<NodeInfo> Unannounced() => [.. _metadata.Current.Nodes.Values.Where(node => node.Id != self.Id && !node.Tokens.IsEmpty && !announced.Contains(node.Id))];
+    /// <summary>Returns the node, or null if it is not a member, or has no tokens or no address.</summary>
+    private static NodeInfo? Serving(ClusterMetadata metadata, NodeId id) =>
+        metadata.Nodes.GetValueOrDefault(id) is { } node && IsListed(node) ? node : null;
+
+    private List<NodeInfo> Unannounced() => [.. _metadata.Current.Nodes.Values.Where(node => node.Id != self.Id && IsListed(node) && !announced.Contains(node.Id))];
 
     /// <summary>Announces a node's removal. If drivers would be left with no known node in that data centre, first announces the data centre's new nodes. The
     /// caller must hold the lock.</summary>
     private void OnGone(NodeInfo gone, ClusterMetadata after)
     {
-        var left = after.Nodes.Values.Where(node => !node.Tokens.IsEmpty && string.Equals(node.Datacenter, gone.Datacenter, StringComparison.Ordinal)).ToList();
+        var left = after.Nodes.Values.Where(node => IsListed(node) && string.Equals(node.Datacenter, gone.Datacenter, StringComparison.Ordinal)).ToList();
         if (!left.Exists(node => node.Id == self.Id || announced.Contains(node.Id)))
         {
             left.ForEach(Announce);

@@ -63,8 +63,9 @@ internal static class NodeRows
         }
     }
 
-    /// <summary>The peers to list. Excludes joining nodes, which have no tokens or have not been announced yet.</summary>
-    private static IEnumerable<NodeInfo> Others(SystemSource source) => source.Metadata.Nodes.Values.Where(node => node.Id != source.Self && !node.Tokens.IsEmpty && source.IsAnnounced(node.Id));
+    /// <summary>The peers to list. Excludes nodes without an address, and joining nodes that have no tokens or are unannounced.</summary>
+    private static IEnumerable<NodeInfo> Others(SystemSource source) => source.Metadata.Nodes.Values
+        .Where(node => node.Id != source.Self && node.HasAddress && !node.Tokens.IsEmpty && source.IsAnnounced(node.Id));
 
     private static SystemRow Described(SystemSource source, NodeInfo node) => new()
     {

@@ -1,0 +1,92 @@
+using System.Net;
+using Coterie.Cluster.Transport;
+using Coterie.Model.Metadata;
+using Coterie.Model.Wire;
+using Microsoft.Extensions.Logging;
+
+namespace Coterie.Cluster.Metadata;
+
+/// <summary>Sends and answers hellos, from which a node without metadata learns whether a cluster exists and lists it.</summary>
+/// <remarks>Register it for <see cref="Verb.Hello"/>.</remarks>
+public sealed class HelloExchange(
+    BootstrapSettings configured, MetadataService metadata, Messenger messenger, NameResolver names, ILogger<Bootstrap> logger)
+    : IRequestHandler
+{
+    private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(1);
+
+    /// <summary>The peer address of a node that has connected to this one and belongs to some cluster; null if there is none.</summary>
+    internal IPEndPoint? CallingMember => messenger.LatestEpoch is (var peer, { Value: > 0 }) ? messenger.AnnouncedAddressOf(peer) : null;
+
+    /// <summary>The settings with the names' current addresses. A node that has resumed a lost identity has been a member.</summary>
+    internal BootstrapSettings CurrentSettings() => configured.Resolved(names) with
+    {
+        HasBeenMember = configured.HasBeenMember || (!metadata.HasRecoveredVotes && !configured.FormsNewCluster),
+    };
+
+    public void Handle(in Request request)
+    {
+        if (TryDecode(request.Body, request.From.ToString()) is not { Node: var asker })
+        {
+            request.Reply.Send(ReplyStatus.Failed, default);
+            return;
+        }
+
+        var current = metadata.Current;
+        var settings = current.IsBootstrapped ? configured : CurrentSettings();
+        if (!current.IsBootstrapped && !settings.Joins && settings.InitialNodes.Any(static node => node is MemberName))
+        {
+            // The hash of a partly resolved list would look like a different list.
+            request.Reply.Send(ReplyStatus.Overloaded, default);
+            return;
+        }
+
+        // A node that sent no name may be unable to read one.
+        var hasName = asker.Name is not null && (!current.IsBootstrapped || current.FormatLevel >= MemberName.Since);
+        var answer = Hello(settings, current) with
+        {
+            Node = hasName ? settings.Self : settings.Self with { Name = null },
+            KnowsReceiver = current.Nodes.ContainsKey(asker.Id),
+            MemberThere = BootstrapChecks.IdentityOf(asker, current),
+        };
+        request.Reply.Send(ReplyStatus.Ok, answer.ToBytes());
+    }
+
+    /// <summary>Sends a hello to each peer that has an address, and returns the replies that arrive in time.</summary>
+    internal async Task<List<(IPEndPoint Address, HelloMessage Hello)>> AskAsync(
+        BootstrapSettings settings, IEnumerable<EndPoint> targets, CancellationToken cancellationToken)
+    {
+        var own = Hello(settings, metadata.Current);
+        var peers = targets.OfType<IPEndPoint>().Except([settings.Self.PeerAddress]).ToList();
+        var replies = await Task.WhenAll(peers.Select(peer => messenger.IntroduceAsync(
+            settings.Self, peer, Verb.Hello, node => (own with { Node = node }).ToBytes(), AnswerTimeout, cancellationToken)));
+        var answers = new List<(IPEndPoint, HelloMessage)>();
+        foreach (var (peer, reply) in peers.Zip(replies))
+        {
+            if (reply.Status == ReplyStatus.Ok && TryDecode(reply.Body, peer.ToString()) is { } hello)
+            {
+                answers.Add((peer, hello));
+            }
+        }
+
+        return answers;
+    }
+
+    private static HelloMessage Hello(BootstrapSettings settings, ClusterMetadata current) =>
+        new(settings.Self, current.ClusterId, settings.ClusterName, settings.ListHash, KnowsReceiver: false)
+        {
+            HasBeenMember = settings.HasBeenMember && !current.IsBootstrapped,
+        };
+
+    private HelloMessage? TryDecode(ReadOnlySpan<byte> body, string sender)
+    {
+        try
+        {
+            return HelloMessage.Read(body);
+        }
+        catch (MalformedDataException problem)
+        {
+            logger.RequestRefused(sender, problem.Message);
+            return null;
+        }
+    }
+}

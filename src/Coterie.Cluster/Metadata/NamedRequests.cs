@@ -1,0 +1,20 @@
+using System.Net;
+using Coterie.Cluster.Transport;
+using Coterie.Model.Metadata;
+
+namespace Coterie.Cluster.Metadata;
+
+/// <summary>Sends the requests in which a node describes itself before it knows the cluster's format level.</summary>
+internal static class NamedRequests
+{
+    /// <summary>Versions before 0.11.0 reject a request with a name as malformed, so it is then sent again without the name.</summary>
+    public static async Task<ReplyQueue.Reply> IntroduceAsync(
+        this IMessenger messenger, NodeInfo self, IPEndPoint peer, Verb verb, Func<NodeInfo, byte[]> encode, TimeSpan timeout,
+        CancellationToken cancellationToken)
+    {
+        var reply = await messenger.AskAsync(peer, verb, encode(self), timeout, cancellationToken);
+        return reply.Status == ReplyStatus.Failed && self.Name is not null
+            ? await messenger.AskAsync(peer, verb, encode(self with { Name = null }), timeout, cancellationToken)
+            : reply;
+    }
+}
