@@ -78,6 +78,26 @@ public sealed class DataDirectoryTests : IDisposable
     }
 
     [Fact]
+    public void A_store_is_set_aside_only_after_the_node_has_left_and_its_token_has_changed()
+    {
+        using (var first = Open(Options()))
+        {
+            File.WriteAllText(Path.Combine(Directory.CreateDirectory(first.StorePath).FullName, "rows"), "old");
+            first.NoteToken("one");
+            Assert.False(first.MayRejoin("two"));
+            first.NoteLeft();
+        }
+
+        Assert.Contains("not a member of the cluster any more", Refused(Options() with { RejoinToken = "one" }), StringComparison.Ordinal);
+
+        using var second = Open(Options() with { RejoinToken = "two" });
+        Assert.True(second.MayRejoin("two"));
+        Assert.Equal("old", File.ReadAllText(Path.Combine(second.SetLeftStoreAside(DateTimeOffset.UnixEpoch), "rows")));
+        Assert.Empty(Directory.EnumerateFileSystemEntries(second.StorePath));
+        Assert.False(second.MayRejoin("three"));
+    }
+
+    [Fact]
     public void A_node_may_restart_at_another_address_and_records_it()
     {
         Open(Options()).Dispose();

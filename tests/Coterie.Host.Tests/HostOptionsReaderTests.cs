@@ -154,9 +154,8 @@ public sealed class HostOptionsReaderTests : IDisposable
     [InlineData("--InsecureNoAuthNoTls=yes", "command line: InsecureNoAuthNoTls 'yes' is not true or false")]
     [InlineData(
         "--InitialNodes=127.0.0.2:7000",
-        "command line: InitialNodes '127.0.0.2:7000' does not name this node (127.0.0.1:7000); "
-        + "to join an existing cluster, give --join with the address of a member instead")]
-    [InlineData("--join=127.0.0.2:7000", "command line: Join '127.0.0.2:7000' cannot be used with InitialNodes: a node either forms a new cluster or joins an existing one")]
+        "command line: InitialNodes '127.0.0.2:7000' does not name this node (127.0.0.1:7000), and neither does Join; "
+        + "to join an existing cluster, add this node to Join on all nodes, or give only --join with the address of a member")]
     [InlineData("--InitialNodes=127.0.0.1:7000,127.0.0.1:7000", "command line: InitialNodes '127.0.0.1:7000,127.0.0.1:7000' names a node twice")]
     [InlineData(
         "--Cql:Address=10.0.0.1:9042",

@@ -82,7 +82,15 @@ public sealed class AddressUpdater(
         long? refusedSince = null;
         while (!isDone())
         {
-            var hasAskedOthers = IsUpToDate || await CheckAloneAsync(cancellationToken) > 0;
+            if (Known?.Name is not null && !_metadata.HasRecoveredVotes)
+            {
+                // The entry that records the loss also fences off any process at the old address, so it must come first.
+                Obstacle = IsUpToDate ? null : "it has lost its store, and a majority of the voters must record that without it";
+                await Task.Delay(Pause, time, cancellationToken);
+                continue;
+            }
+
+            var hasAskedOthers = IsUpToDate || _metadata.HasFencedPredecessor || await CheckAloneAsync(cancellationToken) > 0;
             await catchUp();
             if (isDone())
             {
@@ -183,12 +191,6 @@ public sealed class AddressUpdater(
         if (_metadata.IsReplaced)
         {
             return (new ReplacedStoreException().Message, true);
-        }
-
-        if (Known?.Name is not null && !_metadata.HasRecoveredVotes)
-        {
-            // The entry that records the loss also fences off the process at the old address, so it must come first.
-            return ("This node has lost its store, and will serve clients once the other voters have recorded that.", false);
         }
 
         if (UsableName is not null && metadata.MemberAt(self.PeerAddress) is { } holder && holder != self.Id

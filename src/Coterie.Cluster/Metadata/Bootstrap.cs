@@ -264,7 +264,10 @@ public sealed class Bootstrap(
 
         // If several names lead to one address, all but one of them are missing.
         var answered = answers.Select(static answer => answer.Address).Where(address => configured[address].Count() < 2);
-        var missing = string.Join(", ", targets.Except(answered).SelectMany(target => configured[target].DefaultIfEmpty(target)));
+
+        // Peers do not answer either while a name is unresolved, so such names alone are the cause.
+        var absent = targets.Any(static target => target is MemberName) && !settings.Joins ? targets.OfType<MemberName>() : targets.Except(answered);
+        var missing = string.Join(", ", absent.SelectMany(target => configured[target].DefaultIfEmpty(target)));
         if (missing.Length == 0 && settings.Joins)
         {
             missing = "a member of the cluster: all nodes in Join are empty, and only InitialNodes can form a new one";

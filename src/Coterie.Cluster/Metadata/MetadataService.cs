@@ -79,6 +79,9 @@ public sealed class MetadataService : IMetadataView, IMetadataChanger, IEpochGat
     /// <summary>Whether an empty node has taken this member's identity since this store last had it.</summary>
     public bool IsReplaced => _recovery.IsReplaced(_self.Id, _log.Current);
 
+    /// <summary>Whether this process has recorded that it replaces the member's earlier one, which can then do no more harm.</summary>
+    public bool HasFencedPredecessor { get; private set; }
+
     // A replacement sends no data requests before it has applied the entry, and the node that it replaced stops when it applies it.
     bool IEpochGate.IsFenced(NodeId sender, Epoch sent) =>
         IsReplaced || (sent < Current.Epoch && sent < Current.Nodes.GetValueOrDefault(sender)?.ReplacedAt);
@@ -245,6 +248,7 @@ public sealed class MetadataService : IMetadataView, IMetadataChanger, IEpochGat
             {
                 if (await LossAsync(applied, _time.GetElapsedTime(began) >= TakeOverDelay) is { } until)
                 {
+                    HasFencedPredecessor = until > 0 && Current.Nodes.GetValueOrDefault(_self.Id)?.ReplacedAt.Value == until;
                     await _recovery.ResolveAsync(until);
                     _logger.Recalled(until);
                     StopIfReplaced();

@@ -45,6 +45,18 @@ public sealed class TlsNetworkTests : IDisposable
         Assert.True(await IsServedAsync(Network(Node("b", authority, authority), PeerTls.Offered)));
     }
 
+    [Theory]
+    [InlineData("n2.db.test", true)]
+    [InlineData("*.db.test", true)]
+    [InlineData("mail.db.test", false)]
+    public async Task A_certificate_without_an_address_must_have_the_name_of_a_peer(string name, bool isTrusted)
+    {
+        using var authority = Authority("one");
+        using var named = new CertificateMaker(_time).MakeNode(authority, [name], Year);
+        await using var listener = await ListenAsync(Files("a", named, authority), PeerTls.Required);
+        Assert.Equal(isTrusted, await IsServedAsync(Network(Node("b", authority, authority), PeerTls.Offered)));
+    }
+
     [Fact]
     public async Task User_and_foreign_certificates_are_refused_as_peers()
     {
@@ -341,7 +353,10 @@ public sealed class TlsNetworkTests : IDisposable
     private string PathOf(string file) => Path.Combine(_directory.FullName, file);
 
     private TlsNetwork Network(CertificateFiles files, PeerTls peers, ILogger? log = null) => new(
-        _sockets, new TlsOptions(ClientTls.Off, false, peers, files), new NodeCertificates(files, _time, NullLogger<NodeCertificates>.Instance), _address, _time, log ?? NullLogger.Instance);
+        _sockets, new TlsOptions(ClientTls.Off, false, peers, files), new NodeCertificates(files, _time, NullLogger<NodeCertificates>.Instance), _address, _time, log ?? NullLogger.Instance)
+    {
+        PeerNames = static () => ["n1.db.test", "n2.db.test"],
+    };
 
     private ValueTask<IAsyncDisposable> ListenAsync(CertificateFiles files, PeerTls peers, ILogger? log = null) => Network(files, peers, log).ListenAsync(_address, EchoAsync, CancellationToken.None);
 

@@ -37,9 +37,12 @@ internal sealed class Script
     public CqlAnswer Ask(CqlRequest request, int node = 0) => Cluster.Simulation.Insist(_client, [Cluster.CqlAddresses[node]], request, Limit);
 
     /// <summary>Sends the statement once, whatever the answer.</summary>
-    public CqlAnswer AskOnce(string statement, int node, ushort level = RegisterWorkloadOptions.Quorum)
+    public CqlAnswer AskOnce(string statement, int node, ushort level = RegisterWorkloadOptions.Quorum) =>
+        AskOnce(statement, Cluster.CqlAddresses[node], level);
+
+    public CqlAnswer AskOnce(string statement, IPEndPoint node, ushort level = RegisterWorkloadOptions.Quorum)
     {
-        var connection = new CqlClient(_client, Cluster.CqlAddresses[node]);
+        var connection = new CqlClient(_client, node);
         var answer = Cluster.Simulation.Run(_client, () => connection.QueryAsync(new CqlRequest(statement, level), Limit), 2 * Limit);
         connection.Close();
         return answer;
@@ -60,6 +63,8 @@ internal sealed class Script
         [.. Must(new CqlRequest(select, level), node).Rows.Select(static row => BinaryPrimitives.ReadInt64BigEndian(row[0]))];
 
     public void Wait(double seconds) => Cluster.Simulation.RunFor(TimeSpan.FromSeconds(seconds));
+
+    public void Await(Func<bool> condition) => Assert.True(Cluster.Simulation.RunUntil(condition, Limit), Cluster.Log.Tail(60));
 
     public void CutOff(SimulatedNode node)
     {

@@ -16,8 +16,11 @@ internal sealed class TransportNode : IMetadataView, IEpochGate, IRequestHandler
 {
     public const int Nodes = 3;
 
+    private readonly NameResolver _names;
+
     public TransportNode(Simulator.Kernel.Simulation simulation, SimulatedProcess process, int number)
     {
+        _names = new NameResolver(static _ => Task.FromResult<IPEndPoint?>(null), process.Time);
         Id = IdOf(number);
         Current = Metadata();
         Messenger = new Messenger(new MessengerParts
@@ -66,7 +69,7 @@ internal sealed class TransportNode : IMetadataView, IEpochGate, IRequestHandler
 
     public async Task StartAsync()
     {
-        await Messenger.StartAsync(this, new MetadataAddressBook(this), CancellationToken.None);
+        await Messenger.StartAsync(this, new MetadataAddressBook(this, _names), CancellationToken.None);
         Liveness.Start();
     }
 

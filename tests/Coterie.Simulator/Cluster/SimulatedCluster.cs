@@ -95,6 +95,16 @@ public sealed class SimulatedCluster
         return node;
     }
 
+    /// <summary>Starts an empty node with the name of one that may still run, and puts it in that one's place in the list.</summary>
+    public SimulatedNode StartNamesake(SimulatedNode old)
+    {
+        var node = new SimulatedNode(Simulation, _options, Log, Probes, ++_last, left => _nodes.Remove(left)) { Name = old.Name };
+        _nodes[_nodes.IndexOf(old)] = node;
+        old.MayBeRefused = true;
+        node.Start();
+        return node;
+    }
+
     /// <summary>Asks a node to leave once it has handed over its data. Returns false if no running node can take the request.</summary>
     public bool Leave(SimulatedNode node)
     {

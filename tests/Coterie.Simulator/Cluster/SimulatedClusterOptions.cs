@@ -13,6 +13,9 @@ public sealed record SimulatedClusterOptions
 {
     public int Nodes { get; init; } = 3;
 
+    /// <summary>Whether nodes are configured with host names. Each start then publishes the node's address in the simulated DNS.</summary>
+    public bool HasNames { get; init; }
+
     /// <summary>The format level of the software version that the nodes start with.</summary>
     public FormatLevel Program { get; init; } = FormatLevel.Newest;
 

@@ -42,6 +42,7 @@ public sealed class SimulatedNode
         _log = log;
         _probes = probes;
         Number = number;
+        Name = options.HasNames ? NameOf(number) : null;
         Program = options.Program;
         Rack = options.RackOf(number);
         _random = simulation.RandomStream($"n{number}");
@@ -58,6 +59,9 @@ public sealed class SimulatedNode
     public string? Refused { get; private set; }
 
     public int Number { get; }
+
+    /// <summary>The name that the next process is configured with, if any.</summary>
+    public MemberName? Name { get; set; }
 
     public SimulatedMachine Machine { get; }
 
@@ -115,8 +119,15 @@ public sealed class SimulatedNode
 
     public static IPEndPoint PeerOf(int number) => new(AddressOf(number), PeerPort);
 
+    public static MemberName NameOf(int number) => new($"n{number}.test", PeerPort);
+
     public void Start()
     {
+        if (Name is not null)
+        {
+            _simulation.Network.Dns.Publish(Name, Machine.Address);
+        }
+
         (HasStopped, Refused) = (false, null);
         var process = Machine.Start();
         process.Post(() => _ = RunAsync(process));
@@ -210,7 +221,7 @@ public sealed class SimulatedNode
             {
                 Refused = failure.Message;
             }
-            else if (MayBeRefused && failure is BootstrapException)
+            else if (MayBeRefused && failure is BootstrapException or ReplacedStoreException)
             {
                 Refused = failure.Message;
             }
@@ -226,6 +237,10 @@ public sealed class SimulatedNode
         catch (Exception) when (Node is { Failed: { IsCompletedSuccessfully: true, Result: UnreadableFormatException unreadable } })
         {
             Refused = unreadable.Message;
+        }
+        catch (Exception) when (MayBeRefused && Node is { Failed: { IsCompletedSuccessfully: true, Result: ReplacedStoreException replaced } })
+        {
+            Refused = replaced.Message;
         }
         catch (Exception exception) when (exception is LeftClusterException || exception.Message.Contains(new LeftClusterException().Message, StringComparison.Ordinal)
             || Node is { Failed: { IsCompletedSuccessfully: true, Result: LeftClusterException } })
@@ -243,11 +258,11 @@ public sealed class SimulatedNode
             // The disk refused writes, or the node stopped itself during startup. It stays down until it is restarted.
             _log.Add($"{_simulation.Now} n{Number} did not start: {exception.Message}");
         }
-        catch (Exception exception) when ((_hasForeignDisk || MayBeRefused) && exception is BootstrapException)
+        catch (Exception exception) when ((_hasForeignDisk || MayBeRefused) && exception is BootstrapException or ReplacedStoreException)
         {
             Refused = exception.Message;
         }
-        catch (Exception exception) when (exception is BrokenInvariantException or MalformedDataException or BootstrapException or NullReferenceException)
+        catch (Exception exception) when (exception is BrokenInvariantException or MalformedDataException or BootstrapException or ReplacedStoreException or NullReferenceException)
         {
             _simulation.Fail($"n{Number} did not start: {exception}");
         }
@@ -269,6 +284,7 @@ public sealed class SimulatedNode
     {
         Time = process.Time,
         Network = process.Network,
+        LookUp = name => _simulation.Network.Dns.LookUpAsync(name, Number, process.Time),
         Engine = engine,
         Ids = _ids,
         Random = _random,
@@ -283,13 +299,16 @@ public sealed class SimulatedNode
     private NodeOptions Options() => new()
     {
         ClusterName = "simulated",
+        Name = Name,
         PeerAddress = Peer,
         CqlAddress = Cql,
         AdminAddress = new IPEndPoint(Machine.Address, AdminPort),
         Datacenter = Datacenter,
         Rack = Rack,
         NeedsLogin = _options.NeedsLogin,
-        InitialNodes = [.. _initialNodes ?? Enumerable.Range(1, _options.Nodes).Select(PeerOf)],
+        InitialNodes = Name is not null
+            ? [.. Enumerable.Range(1, _options.Nodes).Select(NameOf)]
+            : [.. _initialNodes ?? Enumerable.Range(1, _options.Nodes).Select(PeerOf)],
         Joins = Number > _options.Nodes,
         Replaces = Replaces?.ToString() ?? "",
     };

@@ -33,7 +33,10 @@ public sealed class SimulatedNetwork
     {
         _simulation = simulation;
         _random = simulation.RandomStream("network");
+        Dns = new SimulatedDns(simulation);
     }
+
+    public SimulatedDns Dns { get; }
 
     /// <summary>The minimum transit time of a chunk.</summary>
     public TimeSpan DelayMin { get; set; } = TimeSpan.FromMicroseconds(100);
