@@ -114,8 +114,17 @@ public sealed class SimulatedNode
     public bool IsServing => Node is { IsServing: true };
 
     /// <summary>True if the node is serving and has recovered all data that it lost.</summary>
-    public bool IsWhole =>
-        Node is { IsServing: true, HasRecoveredVotes: true, Deletes.Index.Incomplete: 0 } node && node.Groups.All(static member => member is { IsPassive: false, IsClosed: false });
+    public bool IsWhole
+    {
+        get
+        {
+            // Counting the incomplete replicas can start a write.
+            var isWhole = false;
+            Machine.Process?.Inspect(() => isWhole = Node is { IsServing: true, HasRecoveredVotes: true, Deletes.Index.Incomplete: 0 } node
+                && node.Groups.All(static member => member is { IsPassive: false, IsClosed: false }));
+            return isWhole;
+        }
+    }
 
     public static IPEndPoint PeerOf(int number) => new(AddressOf(number), PeerPort);
 
