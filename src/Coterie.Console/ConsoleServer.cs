@@ -84,7 +84,9 @@ public sealed class ConsoleServer : IAsyncDisposable
 
         var bound = server._application.Services.GetRequiredService<IServer>().Features.Get<IServerAddressesFeature>()!.Addresses.Single();
         server.Address = new IPEndPoint(address.Address, new Uri(bound).Port);
-        server._firstPage.Ask(server.Address, https is null ? null : cluster.Secured(new CqlServer(server.Address)).Trust);
+        var isWildcard = address.Address.Equals(IPAddress.Any) || address.Address.Equals(IPAddress.IPv6Any);
+        var local = isWildcard ? new IPEndPoint(IPAddress.Loopback, server.Address.Port) : server.Address;
+        server._firstPage.Ask(local, https is null ? null : cluster.Secured(new CqlServer(server.Address)).Trust);
         return server;
     }
 

@@ -161,7 +161,9 @@ public sealed class HostOptionsReaderTests : IDisposable
         "--Cql:Address=10.0.0.1:9042",
         "command line: Cql:Address '10.0.0.1:9042' is not a loopback address, so others can reach it: "
         + "this requires Authentication:Enabled=true and Cql:Tls=Required, or --insecure-no-auth-no-tls")]
-    [InlineData("--Cql:Address=0.0.0.0:9042", "command line: Cql:Address '0.0.0.0:9042' stands for every interface; name the address that others use to reach this node")]
+    [InlineData(
+        "--Cql:Advertise=0.0.0.0:9042",
+        "command line: Cql:Advertise '0.0.0.0:9042' stands for every interface; name the address that others use to reach this node")]
     [InlineData(
         "--Admin:Address=10.0.0.1:9180",
         "command line: Admin:Address '10.0.0.1:9180' is not a loopback address, so others can reach it: "

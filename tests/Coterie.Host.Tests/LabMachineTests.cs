@@ -39,6 +39,8 @@ public sealed class LabMachineTests : IAsyncDisposable
             Lab with { IsLab = false },
             Lab with { PeerAddress = remote },
             Lab with { CqlAddress = remote },
+            Lab with { CqlListening = remote },
+            Lab with { PeerListening = remote },
             Lab with { RemoteAdminAddress = remote },
             Lab with { ConsoleAddress = remote },
             Lab with { Dynamo = new DynamoOptions(remote, IsSecured: false, default) },

@@ -18,13 +18,18 @@ internal sealed class AdminServer : IAsyncDisposable
     private readonly Application _application;
 
     /// <param name="address">A loopback address.</param>
-    public AdminServer(IPEndPoint address, AdminRequests requests, int connectionsMax, ILoggerFactory loggers)
+    /// <param name="sharesPort">True if the remote admin address is a wildcard with the same port.</param>
+    public AdminServer(IPEndPoint address, AdminRequests requests, int connectionsMax, ILoggerFactory loggers, bool sharesPort = false)
     {
         var options = new KestrelServerOptions { AddServerHeader = false };
         options.Limits.MaxRequestBodySize = AdminBody.DroppedBytesMax;
         options.Limits.MaxConcurrentConnections = connectionsMax;
         options.Listen(address);
-        var transport = new SocketTransportOptions { IOQueueCount = 1, CreateBoundListenSocket = TcpKeepAlive.Bind };
+        var transport = new SocketTransportOptions
+        {
+            IOQueueCount = 1,
+            CreateBoundListenSocket = sharesPort ? Wildcard.BindSharingPort : TcpKeepAlive.Bind,
+        };
         var sockets = new SocketTransportFactory(Options.Create(transport), loggers);
         _server = new KestrelServer(Options.Create(options), sockets, loggers);
         _application = new Application(requests);

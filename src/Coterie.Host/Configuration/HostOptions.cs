@@ -27,9 +27,17 @@ public sealed record HostOptions
 
     public required string Rack { get; init; }
 
+    /// <summary>The address that is advertised to clients.</summary>
     public required IPEndPoint CqlAddress { get; init; }
 
+    /// <summary>The address that is advertised to other nodes.</summary>
     public required IPEndPoint PeerAddress { get; init; }
+
+    /// <summary>Where the node listens for clients, or null if that is <see cref="CqlAddress"/>.</summary>
+    internal IPEndPoint? CqlListening { get; init; }
+
+    /// <summary>Where the node listens for other nodes, or null if that is <see cref="PeerAddress"/>.</summary>
+    internal IPEndPoint? PeerListening { get; init; }
 
     /// <summary>The loopback admin address, for clients on this machine.</summary>
     public required IPEndPoint AdminAddress { get; init; }

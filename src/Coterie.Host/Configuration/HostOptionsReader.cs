@@ -72,10 +72,8 @@ public static class HostOptionsReader
         var dataDirectory = settings.RequiredText("DataDirectory");
         var datacenter = settings.Text("Datacenter", "dc1");
         var rack = settings.Text("Rack", "rack1");
-        var cql = settings.RequiredAddress("Cql:Address");
-        var peer = settings.RequiredAddress("Peer:Address");
-        var admin = settings.RequiredAddress("Admin:Address");
-        var console = settings.Address("Console:Address");
+        var addresses = new AddressSettings(settings);
+        var (cql, peer, localAdmin) = (addresses.AdvertisedCql, addresses.AdvertisedPeer, addresses.LocalAdmin);
         var lists = PeerLists.Read(settings, peer, lookUp);
         var (joins, names) = (lists.Joins, lists.Initial);
         var replaces = settings.Text(ReplaceKey, "");
@@ -85,12 +83,11 @@ public static class HostOptionsReader
         var needsLogin = settings.Boolean("Authentication:Enabled", false);
         var firstRole = settings.Text("Authentication:FirstRoleFile", "");
         var audit = settings.Text("Audit:File", "");
-        var metrics = settings.Address("Metrics:Address");
         var metricsToken = settings.Text("Metrics:TokenFile", "");
         var telemetry = TelemetrySettings.Read(settings, sources.TelemetryHeaders);
         var tls = TlsSettings.Read(settings, cql, peer, lists);
         var insecure = settings.Boolean(InsecureKey, false);
-        var dynamo = Dynamo(settings, insecure, needsLogin, tls);
+        var dynamo = Dynamo(settings, addresses.Dynamo, needsLogin, tls);
         var keyFile = ReadKeyFile(settings, isNeeded: dynamo is not null && needsLogin);
         var write = settings.Length("Timeouts:Write", TimeSpan.FromSeconds(2), TimeSpan.FromMilliseconds(10), TimeSpan.FromMinutes(10));
         var read = settings.Length("Timeouts:Read", TimeSpan.FromSeconds(5), TimeSpan.FromMilliseconds(10), TimeSpan.FromMinutes(10));
@@ -127,30 +124,20 @@ public static class HostOptionsReader
         var logLevel = settings.Choice("Logging:Level", LogLevel.Information);
         var logsJson = settings.Boolean("Logging:Json", false);
         settings.ReportUnknown();
-        CheckAddresses(settings, cql, peer, admin, insecure, needsLogin, tls);
+        addresses.CheckSecurity(insecure, needsLogin, hasMetricsToken: metricsToken.Length > 0, tls);
+        addresses.CheckApart();
         if (replaces.Length > 0 && !joins && lists.Further.IsEmpty)
         {
             settings.Report(ReplaceKey, "needs Join: a node replaces another by joining its cluster");
         }
 
-        string?[] ofMetrics = [metricsToken.Length > 0 ? null : "Metrics:TokenFile", tls.Files is null ? "Cql:Tls" : null];
-        string?[] ofOperators = [needsLogin ? null : "Authentication:Enabled=true", tls.Files is null ? "Cql:Tls" : null];
-        CheckReach(settings, "Metrics:Address", metrics, insecure ? null : string.Join(" and ", ofMetrics.OfType<string>()));
-        CheckReach(settings, "Admin:Address", admin, string.Join(" and ", ofOperators.OfType<string>()), mayBeOpen: false);
-        CheckReach(settings, "Console:Address", console, string.Join(" and ", ofOperators.OfType<string>()), mayBeOpen: false);
         CheckTokenFile(settings, metricsToken);
         CheckAuditFile(settings, audit);
-        var remoteAdmin = admin is null || IPAddress.IsLoopback(admin.Address) ? null : admin;
-        var localAdmin = remoteAdmin is null ? admin : new IPEndPoint(IPAddress.Loopback, remoteAdmin.Port);
-        IPEndPoint?[] ofNode = [cql, peer, admin, localAdmin];
-        CheckApart(settings, "Console:Address", console, ofNode);
-        CheckApart(settings, "Metrics:Address", metrics, [.. ofNode, console]);
-        CheckApart(settings, "DynamoDb:Address", dynamo?.Address, [.. ofNode, console, metrics]);
-        targets = new StartTargets(clusterName, dataDirectory, cql, peer, localAdmin, console)
+        targets = new StartTargets(clusterName, dataDirectory, addresses.Cql, addresses.Peer, localAdmin, addresses.Console)
         {
-            RemoteAdminAddress = remoteAdmin,
-            MetricsAddress = metrics,
-            DynamoAddress = dynamo?.Address,
+            RemoteAdminAddress = addresses.RemoteAdmin,
+            MetricsAddress = addresses.Metrics,
+            DynamoAddress = addresses.Dynamo,
             Doubts = settings.Doubts,
         };
         if (problems.Count > 0 || clusterName is null || dataDirectory is null || cql is null || peer is null || localAdmin is null)
@@ -166,9 +153,11 @@ public static class HostOptionsReader
             Rack = rack,
             CqlAddress = cql,
             PeerAddress = peer,
+            CqlListening = cql.Equals(addresses.Cql) ? null : addresses.Cql,
+            PeerListening = peer.Equals(addresses.Peer) ? null : addresses.Peer,
             AdminAddress = localAdmin,
-            RemoteAdminAddress = remoteAdmin,
-            ConsoleAddress = console,
+            RemoteAdminAddress = addresses.RemoteAdmin,
+            ConsoleAddress = addresses.Console,
             Dynamo = dynamo,
             KeyFile = keyFile,
             InitialNames = names,
@@ -182,7 +171,7 @@ public static class HostOptionsReader
             FormNewCluster = formNewCluster,
             ServesAlone = servesAlone,
             NeedsLogin = needsLogin,
-            MetricsAddress = metrics,
+            MetricsAddress = addresses.Metrics,
             MetricsTokenFile = metricsToken.Length > 0 ? metricsToken : null,
             Telemetry = telemetry,
             AuditFile = audit.Length > 0 ? Path.GetFullPath(audit) : null,
@@ -215,10 +204,9 @@ public static class HostOptionsReader
     }
 
     /// <summary>Reads the DynamoDB API settings. The API is secured like CQL: it uses HTTPS if CQL requires TLS.</summary>
-    private static DynamoOptions? Dynamo(SettingReader settings, bool insecure, bool needsLogin, TlsOptions tls)
+    private static DynamoOptions? Dynamo(SettingReader settings, IPEndPoint? address, bool needsLogin, TlsOptions tls)
     {
-        var (address, mode) = (settings.Address("DynamoDb:Address"), settings.Choice("DynamoDb:Consistency", TableMode.Global));
-        CheckReach(settings, "DynamoDb:Address", address, insecure ? null : MissingForClients(needsLogin, tls));
+        var mode = settings.Choice("DynamoDb:Consistency", TableMode.Global);
         var origins = Origins(settings, needsLogin);
         var (isEncrypted, acceptsAll) = (settings.Boolean("DynamoDb:EncryptedAtRest", false), settings.Boolean("DynamoDb:AcceptUnsupportedSettings", false));
         var accepted = acceptsAll ? AcceptedSettings.All : isEncrypted ? AcceptedSettings.Encryption : AcceptedSettings.None;
@@ -267,9 +255,6 @@ public static class HostOptionsReader
         return null;
     }
 
-    private static string MissingForClients(bool needsLogin, TlsOptions tls) =>
-        string.Join(" and ", new[] { needsLogin ? null : "Authentication:Enabled=true", tls.Clients == ClientTls.Required ? null : "Cql:Tls=Required" }.OfType<string>());
-
     private static (SyncMode Mode, TimeSpan Interval) Sync(SettingReader settings)
     {
         var mode = settings.Choice("Storage:Sync", SyncMode.Group);
@@ -309,30 +294,6 @@ public static class HostOptionsReader
             Interval = settings.Length("Repair:Interval", otherwise.Interval, TimeSpan.FromSeconds(1), TimeSpan.FromDays(1)),
             RowsPerSecond = settings.Number("Repair:RowsPerSecond", otherwise.RowsPerSecond, RowsPerSecondMin, RowsPerSecondMax),
         };
-    }
-
-    private static void CheckAddresses(
-        SettingReader settings, IPEndPoint? cql, IPEndPoint? peer, IPEndPoint? admin, bool insecure, bool needsLogin, TlsOptions tls)
-    {
-        CheckReach(settings, "Cql:Address", cql, insecure ? null : MissingForClients(needsLogin, tls));
-        CheckReach(settings, "Peer:Address", peer, insecure || tls.Peers == PeerTls.Required ? null : "Peer:Tls=Required");
-        if (cql is not null && (cql.Equals(peer) || cql.Equals(admin)))
-        {
-            settings.Report("Cql:Address", "is already used by another address setting");
-        }
-
-        if (peer is not null && peer.Equals(admin))
-        {
-            settings.Report("Peer:Address", "is also the admin address");
-        }
-    }
-
-    private static void CheckApart(SettingReader settings, string key, IPEndPoint? address, IEnumerable<IPEndPoint?> others)
-    {
-        if (address is not null && others.Contains(address))
-        {
-            settings.Report(key, "is already used by another address setting");
-        }
     }
 
     private static void CheckTokenFile(SettingReader settings, string file)
@@ -382,25 +343,6 @@ public static class HostOptionsReader
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
             settings.Report("Audit:File", $"cannot be written: {e.Message}");
-        }
-    }
-
-    /// <param name="missing">The security settings still needed for a non-loopback address. Null or empty if none are needed.</param>
-    /// <param name="mayBeOpen">Whether the insecure flag can waive the missing settings. False for operators' addresses, which always need a login.</param>
-    private static void CheckReach(SettingReader settings, string key, IPEndPoint? address, string? missing, bool mayBeOpen = true)
-    {
-        if (address is null)
-        {
-            return;
-        }
-
-        if (address.Address.Equals(IPAddress.Any) || address.Address.Equals(IPAddress.IPv6Any))
-        {
-            settings.Report(key, "stands for every interface; name the address that others use to reach this node");
-        }
-        else if (!IPAddress.IsLoopback(address.Address) && !string.IsNullOrEmpty(missing))
-        {
-            settings.Report(key, $"is not a loopback address, so others can reach it: this requires {missing}{(mayBeOpen ? $", or {InsecureFlag}" : "")}");
         }
     }
 }

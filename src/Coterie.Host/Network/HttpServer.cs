@@ -14,11 +14,15 @@ internal sealed class HttpServer : IAsyncDisposable
     private readonly WebApplication _server;
 
     /// <param name="secure">Enables TLS if the address needs it.</param>
-    public HttpServer(IPEndPoint address, RequestDelegate answer, Action<ListenOptions> secure, long bodyBytesMax, int connectionsMax, ILoggerFactory loggers)
+    /// <param name="sharesPort">True if the address is a wildcard, and a loopback server has the same port.</param>
+    public HttpServer(
+        IPEndPoint address, RequestDelegate answer, Action<ListenOptions> secure, long bodyBytesMax, int connectionsMax,
+        ILoggerFactory loggers, bool sharesPort = false)
     {
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions { ApplicationName = typeof(HttpServer).Assembly.GetName().Name });
         builder.Services.AddSingleton(loggers);
-        builder.WebHost.UseKestrelCore().UseSockets(static sockets => sockets.CreateBoundListenSocket = TcpKeepAlive.Bind);
+        builder.WebHost.UseKestrelCore()
+            .UseSockets(sockets => sockets.CreateBoundListenSocket = sharesPort ? Wildcard.BindSharingPort : TcpKeepAlive.Bind);
         builder.WebHost.ConfigureKestrel(kestrel =>
         {
             kestrel.AddServerHeader = false;
@@ -27,7 +31,11 @@ internal sealed class HttpServer : IAsyncDisposable
             kestrel.Listen(address, secure);
         });
         _server = builder.Build();
-        _server.Run(answer);
+        _server.Run(context =>
+        {
+            context.Connection.RemoteIpAddress = context.Connection.RemoteIpAddress?.Unmapped();
+            return answer(context);
+        });
     }
 
     /// <exception cref="IOException">The address cannot be bound.</exception>

@@ -69,7 +69,7 @@ public sealed class SocketNetwork : INetwork, IDisposable
     public ValueTask<IAsyncDisposable> ListenAsync(IPEndPoint local, Func<INetworkConnection, Task> handler, CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
-        var socket = new Socket(local.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
+        var socket = Wildcard.SocketFor(local);
         try
         {
             socket.Bind(local);
@@ -104,7 +104,8 @@ public sealed class SocketNetwork : INetwork, IDisposable
 
     private SocketNetworkConnection OpenAccepted(Socket socket)
     {
-        var remote = (IPEndPoint)socket.RemoteEndPoint!;
+        var reported = (IPEndPoint)socket.RemoteEndPoint!;
+        var remote = new IPEndPoint(reported.Address.Unmapped(), reported.Port);
         return Open(socket, NextPoller() is { } poller ? new PolledSocket(socket, poller) : new NetworkStream(socket, ownsSocket: true), remote);
     }
 

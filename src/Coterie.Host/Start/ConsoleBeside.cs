@@ -1,6 +1,7 @@
 using System.Net;
 using Coterie.Clients.Cql;
 using Coterie.Host.Configuration;
+using Coterie.Host.Network;
 using Coterie.Host.Network.Tls;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.Logging;
@@ -54,9 +55,22 @@ internal sealed partial class ConsoleBeside(StartConsole start, HostOptions opti
 
     public ValueTask DisposeAsync() => _console?.DisposeAsync() ?? ValueTask.CompletedTask;
 
+    /// <summary>Where this machine reaches the node. Prefers the advertised address, which the node's certificate may name.</summary>
+    internal static IPEndPoint LocalCql(HostOptions options)
+    {
+        var (advertised, listening) = (options.CqlAddress, options.CqlListening ?? options.CqlAddress);
+        if (!listening.IsWildcard())
+        {
+            return listening;
+        }
+
+        var isOnMachine = PortCheck.ProblemWith(new IPEndPoint(advertised.Address, 0)) is null;
+        return new IPEndPoint(isOnMachine ? advertised.Address : IPAddress.Loopback, listening.Port);
+    }
+
     private ConsolePlace PlaceOf(IPEndPoint address)
     {
-        var place = new ConsolePlace(address, options.CqlAddress, options.AdminAddress, options.DataDirectory, options.NeedsLogin);
+        var place = new ConsolePlace(address, LocalCql(options), options.AdminAddress, options.DataDirectory, options.NeedsLogin);
         if (options.Tls.Files is not { } files)
         {
             return place;

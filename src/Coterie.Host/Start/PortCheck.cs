@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using Coterie.Host.Network;
 
 namespace Coterie.Host.Start;
 
@@ -20,9 +21,9 @@ public static class PortCheck
     /// <summary>Returns why the address cannot be listened on, or null if it can.</summary>
     public static string? ProblemWith(IPEndPoint address)
     {
-        using var socket = new Socket(address.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
         try
         {
+            using var socket = Wildcard.SocketFor(address);
             socket.Bind(address);
             socket.Listen(1);
             return null;
@@ -37,6 +38,7 @@ public static class PortCheck
     {
         SocketError.AddressAlreadyInUse => "the port is taken by another process",
         SocketError.AddressNotAvailable => "this machine does not have that address",
+        SocketError.AddressFamilyNotSupported => "this machine has no IPv6",
         SocketError.AccessDenied => "not permitted to use that port",
         _ => error.Message,
     };

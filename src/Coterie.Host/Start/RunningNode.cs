@@ -95,11 +95,14 @@ internal sealed partial class RunningNode : IAsyncDisposable
         _audit = options.AuditFile is { } auditFile ? new AuditFile(auditFile, time, logging.CreateLogger<AuditFile>()) : null;
         var audit = _audit as IAuditLog ?? NoAudit.Instance;
         var certificates = options.Tls.Files is { } pem ? new NodeCertificates(pem, time, logging.CreateLogger<NodeCertificates>()) : null;
-        INetwork Secured(TlsOptions tls) => certificates is null ? _network : new TlsNetwork(_network, tls, certificates, options.PeerAddress, time, logging.CreateLogger<TlsNetwork>())
-        {
-            PeerNames = () => PeerNames(nodeOptions),
-        };
-        var (peerNetwork, clientNetwork) = (Secured(options.Tls), Secured(options.Tls with { Peers = PeerTls.Off }));
+        INetwork Bound(IPEndPoint? listening) => listening is null ? _network : new BoundNetwork(_network, listening);
+        INetwork Secured(INetwork plain, TlsOptions tls) => certificates is null ? plain
+            : new TlsNetwork(plain, tls, certificates, options.PeerAddress, time, logging.CreateLogger<TlsNetwork>())
+            {
+                PeerNames = () => PeerNames(nodeOptions),
+            };
+        var peerNetwork = Secured(Bound(options.PeerListening), options.Tls);
+        var clientNetwork = Secured(Bound(options.CqlListening), options.Tls with { Peers = PeerTls.Off });
         _peerFaults = options.IsLab || rig is not null ? new PeerCable(peerNetwork, options.PeerAddress) : null;
         _clientFaults = rig is null ? null : new Cable(clientNetwork, options.CqlAddress);
         var traces = options.Telemetry is { } traced ? new TraceQueue(traced.TracesPerSecond) : null;
@@ -158,12 +161,15 @@ internal sealed partial class RunningNode : IAsyncDisposable
             _remote.Add(Remote(watched, new AdminRequests(service.ForMonitoring(), peers: null, gate, allowsAnyHost: token is not null || !IPAddress.IsLoopback(watched.Address), audit: null)));
         }
 
+        // Local commands keep their own socket beside a wildcard, so other machines share neither its rights nor its connection limit.
+        var adminSharesPort = options.RemoteAdminAddress?.Covers(options.AdminAddress) ?? false;
         if (options.RemoteAdminAddress is { } remote)
         {
-            _remote.Add(Remote(remote, new AdminRequests(service, peers, Gate(isLocal: false), allowsAnyHost: true, audit)));
+            _remote.Add(Remote(remote, new AdminRequests(service, peers, Gate(isLocal: false), allowsAnyHost: true, audit), adminSharesPort));
         }
 
-        _admin = new AdminServer(options.AdminAddress, new AdminRequests(service, peers, Gate(isLocal: true), allowsAnyHost: false, audit), descriptors.AdminConnections, logging);
+        var local = new AdminRequests(service, peers, Gate(isLocal: true), allowsAnyHost: false, audit);
+        _admin = new AdminServer(options.AdminAddress, local, descriptors.AdminConnections, logging, adminSharesPort);
         _drainTimeout = options.DrainTimeout;
         if (options.Dynamo is { } dynamo)
         {
@@ -187,8 +193,9 @@ internal sealed partial class RunningNode : IAsyncDisposable
 
         _watchdog = new WatchdogThread(_node.Watchdog, Watchdog.Interval, giveUp, _log);
 
-        HttpServer Remote(IPEndPoint address, AdminRequests requests) =>
-            new(address, requests.AnswerAsync, listen => certificates?.Serve(listen, acceptsUserCertificates: true), AdminBody.DroppedBytesMax, descriptors.AdminConnections, logging);
+        HttpServer Remote(IPEndPoint address, AdminRequests requests, bool sharesPort = false) => new(
+            address, requests.AnswerAsync, listen => certificates?.Serve(listen, acceptsUserCertificates: true),
+            AdminBody.DroppedBytesMax, descriptors.AdminConnections, logging, sharesPort);
 
         AdminGate Gate(bool isLocal) => new(() => _node.Logins, () => _node.Metadata, options.NeedsLogin, isLocal, file, token);
     }

@@ -63,7 +63,7 @@ public sealed class DynamoSettingsTests : IDisposable
     [InlineData("is not * or a scheme and a host", Local, "--DynamoDb:AllowedOrigins=https://*.example")]
     [InlineData("DynamoDb:Consistency 'strong'", Local, "--DynamoDb:Consistency=strong")]
     [InlineData("is already used by another address setting", "--DynamoDb:Address=127.0.0.1:9042")]
-    [InlineData("stands for every interface", "--DynamoDb:Address=0.0.0.0:8000")]
+    [InlineData("this requires Authentication:Enabled=true and Cql:Tls=Required", "--DynamoDb:Address=0.0.0.0:8000")]
     [InlineData("this requires Authentication:Enabled=true and Cql:Tls=Required", Remote)]
     [InlineData("needs DynamoDb:KeyFile where Authentication:Enabled is true: make one with 'coterie access-key key-file FILE'", Local, Login)]
     [InlineData("DynamoDb:KeyFile '/nowhere/key' cannot be read", Local, Login, "--DynamoDb:KeyFile=/nowhere/key")]

@@ -75,7 +75,7 @@ public sealed class StartRefusalTests : IDisposable
     [Theory]
     [InlineData("Cql:Address", "192.0.2.1:9042", "is not a loopback address, so others can reach it: this requires Authentication:Enabled=true and Cql:Tls=Required, or --insecure-no-auth-no-tls")]
     [InlineData("Peer:Address", "192.0.2.1:7000", "is not a loopback address, so others can reach it: this requires Peer:Tls=Required, or --insecure-no-auth-no-tls")]
-    [InlineData("Cql:Address", "0.0.0.0:9042", "stands for every interface; name the address that others use to reach this node")]
+    [InlineData("Cql:Advertise", "0.0.0.0:9042", "stands for every interface; name the address that others use to reach this node")]
     [InlineData("Admin:Address", "192.0.2.1:9180", "is not a loopback address, so others can reach it: this requires Authentication:Enabled=true and Cql:Tls")]
     public async Task Non_loopback_addresses_are_refused(string key, string value, string why)
     {

@@ -3,6 +3,7 @@ using System.Security.Cryptography;
 using System.Text;
 using Coterie.Cluster.Metadata;
 using Coterie.Host.Access;
+using Coterie.Host.Network;
 using Coterie.Model.Metadata;
 using Coterie.Model.Metadata.Access;
 using Coterie.Protocol;
@@ -53,7 +54,7 @@ internal sealed class AdminGate(Func<Logins?> logins, Func<ClusterMetadata> meta
 
         try
         {
-            var askedFor = isLocal && file is not null ? AskedFor.Read(context.Request, file) : null;
+            var askedFor = isLocal && file is not null ? AskedFor.Read(context.Request, file)?.Unmapped() : null;
             var from = new IPEndPoint(askedFor ?? context.Connection.RemoteIpAddress ?? IPAddress.None, askedFor is null ? context.Connection.RemotePort : 0);
             var by = (await doors.LogInAsync(from, credentials.Token, withEachRequest: true)).AuthorityIn(metadata());
             return (by, Problem(by, need, context.Request.Query) is { } problem ? AdminAnswer.Text(StatusCodes.Status403Forbidden, problem) : null);

@@ -18,7 +18,10 @@ internal sealed class LabMachine
     {
         // A node that serves other machines is deployed, even if its configuration was copied from a development cluster.
         IPEndPoint?[] addresses =
-            [options.PeerAddress, options.CqlAddress, options.RemoteAdminAddress, options.ConsoleAddress, options.Dynamo?.Address];
+        [
+            options.PeerAddress, options.PeerListening, options.CqlAddress, options.CqlListening,
+            options.RemoteAdminAddress, options.ConsoleAddress, options.Dynamo?.Address,
+        ];
         var isLab = options.IsLab && addresses.All(static address => address is null || IPAddress.IsLoopback(address.Address));
         Engine = isLab ? new LabDisk(engine, time) : engine;
         Time = isLab ? new LabClock() : time;
