@@ -4,7 +4,7 @@
 set -uo pipefail
 root="$(cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/.." && pwd)"
 
-containers=(podman crun netavark iptables)
+containers=(podman crun netavark iptables aardvark-dns podman-compose)
 
 say() { printf '%s\n' "$*"; }
 has() { command -v "$@" >/dev/null; }
@@ -38,7 +38,7 @@ lacking() {
             lacking Stored
             has ip || say iproute2
             has systemd-analyze || say systemd
-            has podman && has crun && has iptables || printf '%s\n' "${containers[@]}"
+            has podman && has crun && has iptables && has podman-compose || printf '%s\n' "${containers[@]}"
             ;;
         Lint)
             has shellcheck || say shellcheck

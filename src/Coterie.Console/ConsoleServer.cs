@@ -84,8 +84,7 @@ public sealed class ConsoleServer : IAsyncDisposable
 
         var bound = server._application.Services.GetRequiredService<IServer>().Features.Get<IServerAddressesFeature>()!.Addresses.Single();
         server.Address = new IPEndPoint(address.Address, new Uri(bound).Port);
-        var isWildcard = address.Address.Equals(IPAddress.Any) || address.Address.Equals(IPAddress.IPv6Any);
-        var local = isWildcard ? new IPEndPoint(IPAddress.Loopback, server.Address.Port) : server.Address;
+        var local = IsWildcard(address) ? new IPEndPoint(IPAddress.Loopback, server.Address.Port) : server.Address;
         server._firstPage.Ask(local, https is null ? null : cluster.Secured(new CqlServer(server.Address)).Trust);
         return server;
     }
@@ -100,6 +99,9 @@ public sealed class ConsoleServer : IAsyncDisposable
         await _application.DisposeAsync();
         await EndLoopsAsync();
     }
+
+    private static bool IsWildcard(IPEndPoint address) =>
+        address.Address.Equals(IPAddress.Any) || address.Address.Equals(IPAddress.IPv6Any);
 
     private async Task EndLoopsAsync()
     {
@@ -170,7 +172,7 @@ public sealed class ConsoleServer : IAsyncDisposable
 
         var application = builder.Build();
         application.UseWhen(static context => HttpMethods.IsGet(context.Request.Method), static pages => pages.UseStatusCodePagesWithReExecute("/no-page/{0}"));
-        application.Use(next => new RequestGuard(next, takesNames: cluster.NeedsLogin).InvokeAsync);
+        application.Use(next => new RequestGuard(next, takesNames: cluster.NeedsLogin, takesAnyPort: IsWildcard(address)).InvokeAsync);
         if (cluster.NeedsLogin)
         {
             application.Use(next => new SessionGate(next, application.Services.GetRequiredService<Sessions>()).InvokeAsync);

@@ -40,6 +40,8 @@ public sealed class LabMachineTests : IAsyncDisposable
             Lab with { PeerAddress = remote },
             Lab with { CqlAddress = remote },
             Lab with { CqlListening = remote },
+            Lab with { CqlListening = new IPEndPoint(IPAddress.Any, 9042) },
+            Lab with { CqlListening = new IPEndPoint(IPAddress.Any, 9042), CqlAddress = remote, InsecureNoAuthNoTls = true },
             Lab with { PeerListening = remote },
             Lab with { RemoteAdminAddress = remote },
             Lab with { ConsoleAddress = remote },

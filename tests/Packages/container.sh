@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Follows the part of docs/guide/deploy.md about containers word for word, with podman; then the same data is served with TLS and passwords.
+# Follows docs/guide/containers.md word for word, with podman; then the same data is served with TLS and passwords.
 # Run by run.sh where nobody else sees it. $1: the repository; $2: an empty folder in memory.
 set -uo pipefail
 root="$1" work="$2"
@@ -12,7 +12,7 @@ printf '[storage]\ndriver = "overlay"\ngraphroot = "%s/images"\nrunroot = "%s/ru
 if mountpoint --quiet /sys/fs/cgroup/unified; then umount /sys/fs/cgroup/unified; fi
 ip address add 10.0.0.1/32 dev lo
 
-block() { code "$root/docs/guide/deploy.md" bash "$1"; }
+block() { code "$root/docs/guide/containers.md" bash "$1"; }
 cql() { podman exec "$1" coterie cql "${@:2}"; }
 stops() {
     podman stop "$1" && [[ "$(podman inspect --format '{{.State.ExitCode}}' "$1")" == 0 ]] && podman logs "$1" 2>&1 | tail -n 1 | grep ' Stopped$'
@@ -27,9 +27,10 @@ is_set_up() {
 {
   "ClusterName": "coterie",
   "DataDirectory": "/var/lib/coterie",
-  "Cql": { "Address": "10.0.0.1:9042", "Tls": "Required" },
-  "Peer": { "Address": "10.0.0.1:7000", "Tls": "Required" },
-  "Admin": { "Address": "10.0.0.1:9180" },
+  "Cql": { "Address": "[::]:9042", "Tls": "Required" },
+  "Peer": { "Address": "0.0.0.0:7000", "Advertise": "10.0.0.1:7000", "Tls": "Required" },
+  "Admin": { "Address": "0.0.0.0:9180" },
+  "Console": { "Address": "[::]:9080" },
   "Authentication": { "Enabled": true, "FirstRoleFile": "/etc/coterie/first-role" },
   "Tls": { "Certificate": "/etc/coterie/10.0.0.1.pem", "Key": "/etc/coterie/10.0.0.1.key", "Authorities": "/etc/coterie/authority.pem" },
   "InitialNodes": [ "10.0.0.1:7000" ]
@@ -40,17 +41,17 @@ END
 asks() { echo "$1" | coterie cql --contact 10.0.0.1 --authority authority.pem --user root -e "SELECT * FROM k.t"; }
 
 cd "$root/artifacts/packages" || exit 1
-check "the image is loaded, and a container starts" bash -e -c "$(block 6 | head -n 2)"
+check "the image is loaded, and a container starts" bash -e -c "$(block 1; block 5 | head -n 1)"
 check "it becomes healthy" within 60 podman healthcheck run coterie
 check "it is not root" runs_as coterie 10001
-check "it answers" bash -e -c "$(block 6 | tail -n 1)"
+check "it answers" bash -e -c "$(block 5 | tail -n 1)"
 check "it takes a write" cql coterie -e "CREATE KEYSPACE k WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 1}; CREATE TABLE k.t (id int PRIMARY KEY); INSERT INTO k.t (id) VALUES (42)"
 check "it stops in order" stops coterie
 check "it starts again" podman start coterie
 check "what was written to the container is there" within 60 prints 42 cql coterie -e "SELECT * FROM k.t"
 check "it stops in order again" stops coterie
 
-check "one for tests starts on a network of containers" bash -e -c "$(block 7)"
+check "one for tests starts on a network of containers" bash -e -c "$(block 6)"
 check "it is reached from outside" within 60 podman run --rm --network host localhost/coterie cql -e "SELECT cluster_name FROM system.local"
 check "and by other containers" podman run --rm localhost/coterie cql --contact "$(podman inspect --format '{{.NetworkSettings.IPAddress}}' db)" -e "SELECT cluster_name FROM system.local"
 check "it stops in order, too" stops db
@@ -60,6 +61,9 @@ check "it starts with the same data" podman run --detach --name server --network
 check "it becomes healthy, too" within 60 podman healthcheck run server
 check "it serves over TLS, and with a password" within 60 prints 42 asks "a secret"
 check "with a wrong one it does not" refuses 'password are incorrect' asks "a guess"
+check "its console logs in to the node" within 60 prints '"t"' curl --silent --fail --noproxy '*' \
+    --cacert "$work/server/authority.pem" --user 'root:a secret' https://10.0.0.1:9080/api/schema
 check "it stops in order, as all others" stops server
 
+"$root/tests/Packages/container-clusters.sh" "$root" || failed=1
 finish

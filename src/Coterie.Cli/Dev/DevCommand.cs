@@ -15,6 +15,9 @@ internal static class DevCommand
     private const int NodesPerDatacenter = 3;
     private const int NodesMax = 50;
 
+    /// <summary>A folder on the image's volume.</summary>
+    private const string ContainerData = "/var/lib/coterie/dev";
+
     public static Command Create()
     {
         var nodes = new Option<int>("--nodes") { Description = "How many nodes (default: 3 for each data centre)", HelpName = "N", CustomParser = WholeNumber };
@@ -36,26 +39,42 @@ internal static class DevCommand
         var restart = new Option<bool>("--restart") { Description = "Restart a node when it dies" };
         var noConsole = new Option<bool>("--no-console") { Description = $"Do not start the console, which runs at the first node's address, port {ConsoleServer.Port}" };
         var auth = new Option<bool>("--auth") { Description = "Require a login, in the console too; the password and an access key are printed at startup" };
+        var container = new Option<bool>("--container")
+        {
+            Description = "For a container's published ports: serve CQL, DynamoDB's API and the console on every interface, without TLS; "
+                + $"implies --one-address, and the default DIR is {ContainerData}",
+        };
+        var cqlPort = new Option<int>("--cql-port")
+        {
+            Description = "The first node's CQL port",
+            HelpName = "PORT",
+            DefaultValueFactory = _ => DevPlan.CqlPort,
+            CustomParser = WholeNumber,
+        };
         var withParent = new Option<bool>("--exit-with-parent") { Description = "Stop when standard input ends", Hidden = true };
         var command = new Command("dev", "Run a cluster of several processes on this machine")
         {
-            nodes, data, fresh, datacenters, datacenter, address, oneAddress, restart, noConsole, auth, withParent,
+            nodes, data, fresh, datacenters, datacenter, address, oneAddress, cqlPort, container, restart, noConsole, auth, withParent,
         };
         command.SetAction((result, cancellationToken) =>
         {
             var centres = result.GetValue(datacenters);
+            var inContainer = result.GetValue(container);
+            var directory = inContainer && result.GetResult(data) is null or { Implicit: true } ? ContainerData : result.GetValue(data)!;
             return RunAsync(new Settings(
                 result.GetResult(nodes) is null ? NodesPerDatacenter * centres : result.GetValue(nodes),
                 centres,
                 result.GetValue(datacenter),
-                Path.GetFullPath(result.GetValue(data)!),
+                Path.GetFullPath(directory),
                 result.GetValue(address)!,
                 result.GetValue(fresh),
-                result.GetValue(oneAddress),
+                result.GetValue(oneAddress) || inContainer,
                 result.GetValue(restart),
                 !result.GetValue(noConsole),
                 result.GetValue(auth),
-                result.GetValue(withParent)), cancellationToken);
+                result.GetValue(withParent),
+                result.GetValue(cqlPort),
+                inContainer), cancellationToken);
         });
         return command;
     }
@@ -75,8 +94,7 @@ internal static class DevCommand
     {
         if (Problem(settings) is { } problem)
         {
-            await Console.Error.WriteLineAsync($"coterie: {problem}");
-            return ExitCodes.Usage;
+            return await RefuseAsync(problem);
         }
 
         var oneAddress = settings.OneAddress;
@@ -89,7 +107,20 @@ internal static class DevCommand
 
         var name = settings.Datacenter ?? (settings.Fresh || settings.Datacenters > 1 ? null : DevDirectory.DatacenterOf(settings.Directory));
         var members = settings.Fresh ? [] : DevDirectory.Members(settings.Directory);
-        var plan = DevPlan.Create(Math.Max(settings.Nodes, members.LastOrDefault()), settings.Datacenters, name, first, oneAddress, settings.Directory);
+        var count = Math.Max(settings.Nodes, members.LastOrDefault());
+        var cqlPortMax = IPEndPoint.MaxPort - (oneAddress ? count - 1 : 0);
+        if (settings.CqlPort < 1 || settings.CqlPort > cqlPortMax)
+        {
+            return await RefuseAsync($"--cql-port must be from 1 to {cqlPortMax}");
+        }
+
+        var plan = DevPlan.Create(count, settings.Datacenters, name, first, oneAddress, settings.Directory, settings.CqlPort);
+        if (settings.CqlPort != DevPlan.CqlPort && DevPorts.Clash(plan) is { } clash)
+        {
+            return await RefuseAsync($"--cql-port {settings.CqlPort}: the cluster needs port {clash} for something else");
+        }
+
+        plan = [.. plan.Select(node => node with { IsPublished = settings.Container })];
         plan = members.IsEmpty ? plan : plan.RemoveAll(node => !members.Contains(node.Index));
         var taken = await DevPorts.ProblemsAsync(plan, cancellationToken);
         if (taken.Count > 0)
@@ -142,15 +173,27 @@ internal static class DevCommand
             Console.WriteLine($"clients log in as {credentials.User} with the password {credentials.Password}: coterie cql --user {credentials.User}");
         }
 
+        if (settings.Container)
+        {
+            var lacking = settings.Auth ? "TLS" : "passwords or TLS";
+            Console.WriteLine($"listening on every interface without {lacking} (--container): publish the ports on 127.0.0.1 only");
+        }
+
         using var signals = new StopSignals();
         if (settings.ExitWithParent)
         {
             signals.RequestWhenInputEnds();
         }
 
-        await using var console = new DevConsole(settings.Console ? new IPEndPoint(first, ConsoleServer.Port) : null);
+        await using var console = new DevConsole(settings.Console ? plan[0].Listening(new IPEndPoint(first, ConsoleServer.Port)) : null);
         await using var supervisor = new DevSupervisor(plan, settings.Restart, credentials, console, Console.Out);
         return await supervisor.RunAsync(signals.Token);
+    }
+
+    private static async Task<int> RefuseAsync(string problem)
+    {
+        await Console.Error.WriteLineAsync($"coterie: {problem}");
+        return ExitCodes.Usage;
     }
 
     private static string? Problem(Settings settings)
@@ -216,5 +259,5 @@ internal static class DevCommand
 
     private sealed record Settings(
         int Nodes, int Datacenters, string? Datacenter, string Directory, string Address,
-        bool Fresh, bool OneAddress, bool Restart, bool Console, bool Auth, bool ExitWithParent);
+        bool Fresh, bool OneAddress, bool Restart, bool Console, bool Auth, bool ExitWithParent, int CqlPort, bool Container);
 }

@@ -28,7 +28,7 @@ internal sealed class DevConsole(IPEndPoint? address) : IAsyncDisposable
             _server = await ConsoleServer.StartAsync(
                 address, new ConsoleCluster(nodes.Places) { NeedsLogin = nodes.Places[0].Cql.Credentials is not null },
                 TimeProvider.System, _logging, nodes, stop);
-            say($"console: http://{address}");
+            say($"console: http://{(address.Address.Equals(IPAddress.Any) ? IPAddress.Loopback : address.Address)}:{address.Port}");
         }
         catch (IOException e)
         {

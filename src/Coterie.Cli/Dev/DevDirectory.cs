@@ -108,15 +108,20 @@ internal static class DevDirectory
             ["DataDirectory"] = node.Directory,
             ["Datacenter"] = node.Datacenter,
             ["Rack"] = "rack1",
-            ["Cql"] = new JsonObject { ["Address"] = node.Cql.ToString() },
+            ["Cql"] = new JsonObject { ["Address"] = node.Listening(node.Cql).ToString() },
             ["Peer"] = new JsonObject { ["Address"] = node.Peer.ToString() },
             ["Admin"] = new JsonObject { ["Address"] = node.Admin.ToString() },
             ["Lab"] = new JsonObject { ["Enabled"] = true },
             ["InitialNodes"] = new JsonArray([.. all.Select(other => JsonValue.Create(other.Peer.ToString()))]),
         };
+        if (node.IsPublished)
+        {
+            configuration["InsecureNoAuthNoTls"] = true;
+        }
+
         if (node.Dynamo is not null)
         {
-            configuration["DynamoDb"] = new JsonObject { ["Address"] = node.Dynamo.ToString() };
+            configuration["DynamoDb"] = new JsonObject { ["Address"] = node.Listening(node.Dynamo).ToString() };
         }
 
         if (keyFile is not null)

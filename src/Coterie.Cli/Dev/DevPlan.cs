@@ -13,6 +13,9 @@ internal sealed record DevNode(int Index, string Datacenter, IPEndPoint Cql, IPE
     /// <summary>The address of the node's DynamoDB API, or null if it is off.</summary>
     public IPEndPoint? Dynamo { get; init; }
 
+    /// <summary>Whether clients are served on every interface, as a container's published ports require.</summary>
+    public bool IsPublished { get; init; }
+
     public string Name => $"node{Index}";
 
     public string ConfigPath => Path.Combine(Directory, "coterie.json");
@@ -21,6 +24,9 @@ internal sealed record DevNode(int Index, string Datacenter, IPEndPoint Cql, IPE
 
     /// <summary>The file in which the node writes its process id.</summary>
     public string PidPath => Path.Combine(Directory, "coterie.pid");
+
+    /// <summary>Returns where to listen for the clients of an address.</summary>
+    public IPEndPoint Listening(IPEndPoint address) => IsPublished ? new IPEndPoint(IPAddress.Any, address.Port) : address;
 }
 
 /// <summary>
@@ -38,7 +44,8 @@ internal static class DevPlan
 
     /// <param name="first">The first node's address. The other nodes get the following addresses.</param>
     /// <param name="name">The name of the only data centre, or null to use dc1, dc2 and so on.</param>
-    public static ImmutableArray<DevNode> Create(int nodes, int datacenters, string? name, IPAddress first, bool oneAddress, string directory)
+    public static ImmutableArray<DevNode> Create(
+        int nodes, int datacenters, string? name, IPAddress first, bool oneAddress, string directory, int cqlPort = CqlPort)
     {
         var plan = ImmutableArray.CreateBuilder<DevNode>(nodes);
         for (var i = 0; i < nodes; i++)
@@ -51,7 +58,7 @@ internal static class DevPlan
             plan.Add(new DevNode(
                 i + 1,
                 name ?? $"dc{datacenter + 1}",
-                new IPEndPoint(address, CqlPort + shift),
+                new IPEndPoint(address, cqlPort + shift),
                 new IPEndPoint(address, PeerPort + shift),
                 new IPEndPoint(address, AdminPort + shift),
                 Path.Combine(directory, $"node{i + 1}")) { NodesOnMachine = nodes });
@@ -62,7 +69,7 @@ internal static class DevPlan
 
     /// <summary>Returns the same plan with the DynamoDB API enabled on every node.</summary>
     public static ImmutableArray<DevNode> WithDynamo(ImmutableArray<DevNode> plan) =>
-        [.. plan.Select(static node => node with { Dynamo = new IPEndPoint(node.Cql.Address, DynamoPort + node.Cql.Port - CqlPort) })];
+        [.. plan.Select(static node => node with { Dynamo = new IPEndPoint(node.Cql.Address, DynamoPort + node.Peer.Port - PeerPort) })];
 
     /// <summary>Returns the IPv4 address that is <paramref name="count"/> addresses after <paramref name="first"/>.</summary>
     public static IPAddress Following(IPAddress first, int count)

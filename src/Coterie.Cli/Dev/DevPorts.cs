@@ -3,6 +3,7 @@ using System.Net;
 using Coterie.Cli.Status;
 using Coterie.Host.Admin;
 using Coterie.Host.Start;
+using Coterie.WebConsole;
 
 namespace Coterie.Cli.Dev;
 
@@ -18,7 +19,8 @@ internal static class DevPorts
         var problems = new List<string>();
         foreach (var node in plan)
         {
-            (IPEndPoint Address, string Use)[] wanted = [(node.Cql, "CQL"), (node.Peer, "node to node"), (node.Admin, "admin")];
+            (IPEndPoint Address, string Use)[] wanted =
+                [(node.Listening(node.Cql), "CQL"), (node.Peer, "node to node"), (node.Admin, "admin")];
             foreach (var same in wanted.Select(port => (Port: port, Problem: PortCheck.ProblemWith(port.Address))).Where(port => port.Problem is not null)
                 .GroupBy(port => port.Problem, port => $"{port.Port.Address} ({port.Port.Use})"))
             {
@@ -31,7 +33,16 @@ internal static class DevPorts
 
     /// <summary>Returns why a DynamoDB port is unavailable, or null if all are free. A port clash is common, so it only disables the DynamoDB API.</summary>
     public static string? DynamoProblem(ImmutableArray<DevNode> plan) =>
-        plan.Select(static node => node.Dynamo is { } address && PortCheck.ProblemWith(address) is { } problem ? $"{address}: {problem}" : null).FirstOrDefault(static problem => problem is not null);
+        plan.Where(static node => node.Dynamo is not null).Select(static node => node.Listening(node.Dynamo!))
+            .Select(static address => PortCheck.ProblemWith(address) is { } problem ? $"{address}: {problem}" : null)
+            .FirstOrDefault(static problem => problem is not null);
+
+    /// <summary>Returns a CQL port that the cluster needs for something else, or null if there is none.</summary>
+    public static int? Clash(ImmutableArray<DevNode> plan)
+    {
+        var others = DevPlan.WithDynamo(plan).SelectMany(static node => new[] { node.Peer.Port, node.Admin.Port, node.Dynamo!.Port });
+        return plan.Select(static node => node.Cql.Port).Intersect(others.Append(ConsoleServer.Port)).Cast<int?>().FirstOrDefault();
+    }
 
     /// <summary>Describes the Coterie node that already listens on the admin address. Returns null if there is none.</summary>
     private static async Task<string?> NeighbourAsync(DevNode node, CancellationToken cancellationToken)

@@ -9,7 +9,8 @@ namespace Coterie.WebConsole.Http;
 /// the API as its visitor.
 /// </summary>
 /// <param name="takesNames">Accepts any host name. This is safe when login is required, since a foreign page has no session.</param>
-internal sealed class RequestGuard(RequestDelegate next, bool takesNames)
+/// <param name="takesAnyPort">Accepts any port, because a container's port may be published as another. DNS rebinding needs a name.</param>
+internal sealed class RequestGuard(RequestDelegate next, bool takesNames, bool takesAnyPort)
 {
     /// <summary>Allows scripts, styles, fonts and connections only from this origin. Forbids inline code and framing.</summary>
     public const string ContentPolicy =
@@ -46,10 +47,10 @@ internal sealed class RequestGuard(RequestDelegate next, bool takesNames)
     }
 
     /// <summary>Whether <c>Host</c> is localhost, a loopback address or the address that the client connected to.</summary>
-    private static bool IsOwnHost(HttpContext context)
+    private bool IsOwnHost(HttpContext context)
     {
         var host = context.Request.Host;
-        if ((host.Port ?? 80) != context.Connection.LocalPort)
+        if (!takesAnyPort && (host.Port ?? 80) != context.Connection.LocalPort)
         {
             return false;
         }

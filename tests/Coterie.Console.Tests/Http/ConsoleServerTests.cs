@@ -121,6 +121,24 @@ public sealed class ConsoleServerTests : IAsyncLifetime
         Assert.Equal(HttpStatusCode.OK, status);
     }
 
+    [Theory]
+    [InlineData("localhost:19080", "localhost:19080", HttpStatusCode.OK)]
+    [InlineData("127.0.0.1", "127.0.0.1", HttpStatusCode.OK)]
+    [InlineData("example.com:19080", "example.com:19080", HttpStatusCode.Forbidden)]
+    [InlineData("0.0.0.0:19080", "0.0.0.0:19080", HttpStatusCode.Forbidden)]
+    [InlineData("localhost:19080", "localhost:3000", HttpStatusCode.Forbidden)]
+    public async Task A_wildcard_takes_any_published_port_but_no_other_name_or_origin(string host, string origin, HttpStatusCode status)
+    {
+        await using var server = await ConsoleServer.StartAsync(
+            new IPEndPoint(IPAddress.Any, 0), new ConsoleCluster([]), TimeProvider.System, NullLoggerFactory.Instance, null, Cancel);
+        _client.DefaultRequestHeaders.Host = host;
+        _client.DefaultRequestHeaders.Add("Origin", $"http://{origin}");
+
+        using var response = await _client.GetAsync($"http://127.0.0.1:{server.Address.Port}/api/quorum", Cancel);
+
+        Assert.Equal(status, response.StatusCode);
+    }
+
     [Fact]
     public async Task The_API_matches_its_OpenAPI_document()
     {

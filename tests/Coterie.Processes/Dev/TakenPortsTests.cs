@@ -81,6 +81,8 @@ public sealed class TakenPortsTests
     [InlineData("--nodes", "many", "'many' is not a whole number")]
     [InlineData("--dcs", "0", "--dcs must be at least 1")]
     [InlineData("--address", "10.0.0.1", "addresses in 127.0.0.0/8")]
+    [InlineData("--cql-port", "65536", "--cql-port must be from 1 to")]
+    [InlineData("--cql-port", "9080", "the cluster needs port 9080 for something else")]
     [InlineData("--nonsense", "1", "--nonsense")]
     public async Task Options_that_make_no_sense_are_refused(string option, string value, string why)
     {

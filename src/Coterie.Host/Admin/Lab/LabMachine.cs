@@ -1,6 +1,7 @@
 using System.Net;
 using System.Text.Json;
 using Coterie.Host.Configuration;
+using Coterie.Host.Network;
 using Coterie.Storage;
 
 namespace Coterie.Host.Admin;
@@ -17,10 +18,12 @@ internal sealed class LabMachine
     public LabMachine(HostOptions options, IStorageEngine engine, TimeProvider time)
     {
         // A node that serves other machines is deployed, even if its configuration was copied from a development cluster.
+        // The exception is "dev --container", which advertises loopback addresses but must accept clients on every interface.
+        IPEndPoint? UnlessPublished(IPEndPoint? address) => options.InsecureNoAuthNoTls && address?.IsWildcard() == true ? null : address;
         IPEndPoint?[] addresses =
         [
-            options.PeerAddress, options.PeerListening, options.CqlAddress, options.CqlListening,
-            options.RemoteAdminAddress, options.ConsoleAddress, options.Dynamo?.Address,
+            options.PeerAddress, options.PeerListening, options.CqlAddress, UnlessPublished(options.CqlListening),
+            options.RemoteAdminAddress, options.ConsoleAddress, UnlessPublished(options.Dynamo?.Address),
         ];
         var isLab = options.IsLab && addresses.All(static address => address is null || IPAddress.IsLoopback(address.Address));
         Engine = isLab ? new LabDisk(engine, time) : engine;
