@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using Coterie.Protocol;
 
 namespace Coterie.Cli.Cql;
 
@@ -32,9 +33,10 @@ internal static class Contact
         try
         {
             var found = await Dns.GetHostAddressesAsync(parts[0], cancellationToken);
-            return new IPEndPoint(found.OrderBy(one => one.AddressFamily != AddressFamily.InterNetwork).First(), port);
+            var first = found.OrderBy(one => one.AddressFamily != AddressFamily.InterNetwork).First();
+            return new NamedEndPoint(new IPEndPoint(first, port), [parts[0], first.ToString()]);
         }
-        catch (Exception e) when (e is SocketException or InvalidOperationException)
+        catch (Exception e) when (e is SocketException or ArgumentException or InvalidOperationException)
         {
             throw new FormatException($"{parts[0]}: {e.Message}", e);
         }

@@ -93,7 +93,11 @@ internal static class FeedCommand
             ConnectionTimeout = TimeSpan.FromSeconds(15),
             Logging = logging,
         },
-        new ClientEnvironment(TimeProvider.System, Random.Shared, (address, _, cancellationToken) => (server with { Address = address }).OpenAsync(cancellationToken)));
+        new ClientEnvironment(TimeProvider.System, Random.Shared, (address, _, cancellationToken) =>
+        {
+            var named = new NamedEndPoint(address, [.. NamedEndPoint.HostsOf(address), .. NamedEndPoint.HostsOf(server.Address)]);
+            return (server with { Address = named }).OpenAsync(cancellationToken);
+        }));
 
     private static CqlResult[] Split(CqlResult page) => [.. page.Rows.Select(row => page with { Rows = [row] })];
 }

@@ -5,6 +5,7 @@ using Coterie.Cli.Cql;
 using Coterie.Cli.Dev;
 using Coterie.Host.Admin;
 using Coterie.Host.Start;
+using Coterie.Protocol;
 
 namespace Coterie.Cli.Status;
 
@@ -46,8 +47,8 @@ internal sealed class AdminContact
         try
         {
             var (login, trust) = (_serverOptions.ReadLogin(result), _serverOptions.ReadAuthority(result));
-            using var client = new AdminClient(maxWait ?? MaxWait, login, trust);
             var admin = await Cql.Contact.ResolveAsync(result.GetValue(Contact)!, DevPlan.AdminPort, cancellationToken);
+            using var client = new AdminClient(maxWait ?? MaxWait, login, trust) { ContactHosts = NamedEndPoint.HostsOf(admin) };
             if (login is not null && trust is null)
             {
                 // Probe without credentials first. A node that requires TLS fails this request before the password is sent in clear text.

@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.Security;
 using Coterie.Clients.Cql;
 
 namespace Coterie.WebConsole.Http;
@@ -32,7 +33,10 @@ internal sealed class WarmUpRequest : IAsyncDisposable
         await Task.Yield();
         
         var handler = new SocketsHttpHandler { UseProxy = false };
-        handler.SslOptions.RemoteCertificateValidationCallback = (_, certificate, chain, errors) => trust?.Problem(certificate, chain, errors, CertificateTrust.ServerAuthOid) is null;
+
+        // The certificate need not name the listening address: this process is the server, and the request carries nothing.
+        handler.SslOptions.RemoteCertificateValidationCallback =
+            (_, certificate, chain, _) => trust?.Problem(certificate, chain, SslPolicyErrors.None, CertificateTrust.ServerAuthOid) is null;
         using var client = new HttpClient(handler) { Timeout = MaxWait };
         try
         {

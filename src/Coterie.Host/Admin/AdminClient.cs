@@ -1,20 +1,18 @@
 using System.Globalization;
 using System.Net;
 using System.Net.Http.Json;
+using System.Security.Authentication;
 using System.Text.Json.Serialization.Metadata;
 using Coterie.Clients.Cql;
 using Coterie.Host.Admin.Access;
 using Coterie.Host.Admin.Peers;
+using Coterie.Protocol;
 
 namespace Coterie.Host.Admin;
 
 /// <summary>The HTTP client for a node's admin address. That node, the contact node, forwards requests that are meant for other nodes. If an earlier version
 /// does not support forwarding, the target node is contacted at its own admin address.</summary>
-/// <param name="patience">The timeout for a response, including the time to connect.</param>
-/// <param name="credentials">A role's credentials for paths that need a login, or null to send none.</param>
-/// <param name="trust">Validates the node's TLS certificate. Null for unencrypted HTTP.</param>
-/// <param name="askedFor">The client on whose behalf requests are made, or null if there is none.</param>
-public sealed class AdminClient(TimeSpan patience, CqlCredentials? credentials = null, CertificateTrust? trust = null, AskedFor? askedFor = null) : IDisposable
+public sealed class AdminClient : IDisposable
 {
     /// <summary>The query parameter for the forwarding timeout in ms. It is below the client's own, so the contact node can name a silent peer.</summary>
     internal const string TimeoutName = "patience_ms";
@@ -25,12 +23,27 @@ public sealed class AdminClient(TimeSpan patience, CqlCredentials? credentials =
     private const int AnswerBytesMax = 64 << 20;
 
     private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(2);
-    private readonly HttpClient _client = CreateClient(patience, credentials, trust, askedFor);
+    private readonly TimeSpan _patience;
+    private readonly CertificateTrust? _trust;
+    private readonly HttpClient _client;
+
+    /// <param name="patience">The timeout for a response, including the time to connect.</param>
+    /// <param name="credentials">A role's credentials for paths that need a login, or null to send none.</param>
+    /// <param name="trust">Validates the node's TLS certificate. Null for unencrypted HTTP.</param>
+    /// <param name="askedFor">The client on whose behalf requests are made, or null if there is none.</param>
+    public AdminClient(TimeSpan patience, CqlCredentials? credentials = null, CertificateTrust? trust = null, AskedFor? askedFor = null)
+    {
+        (_patience, _trust) = (patience, trust);
+        _client = CreateClient(patience, credentials, askedFor);
+    }
 
     public AdminClient()
         : this(UsualPatience)
     {
     }
+
+    /// <summary>The host names that the contact node's certificate may have in place of its IP address.</summary>
+    public IReadOnlyList<string> ContactHosts { get; init; } = [];
 
     /// <exception cref="AdminRefusedException">The node rejected the request.</exception>
     /// <exception cref="IOException">The node does not answer.</exception>
@@ -54,11 +67,16 @@ public sealed class AdminClient(TimeSpan patience, CqlCredentials? credentials =
 
     public void Dispose() => _client.Dispose();
 
-    private static HttpClient CreateClient(TimeSpan maxWait, CqlCredentials? credentials, CertificateTrust? trust, AskedFor? askedFor)
+    private HttpClient CreateClient(TimeSpan maxWait, CqlCredentials? credentials, AskedFor? askedFor)
     {
         var handler = new SocketsHttpHandler { UseProxy = false, ConnectTimeout = maxWait < ConnectTimeout ? maxWait : ConnectTimeout };
         handler.SslOptions.CertificateChainPolicy = CertificateTrust.SystemPolicy;
-        handler.SslOptions.RemoteCertificateValidationCallback = (_, certificate, chain, errors) => trust?.Problem(certificate, chain, errors, CertificateTrust.ServerAuthOid) is null;
+        handler.SslOptions.RemoteCertificateValidationCallback = (_, certificate, chain, errors) =>
+        {
+            var remaining = NamedEndPoint.Match(ContactHosts, certificate, errors);
+            var problem = _trust?.Problem(certificate, chain, remaining, CertificateTrust.ServerAuthOid);
+            return problem is null ? true : throw new AuthenticationException($"it is not trusted: {problem}");
+        };
         var client = new HttpClient(handler) { Timeout = maxWait, MaxResponseContentBufferSize = AnswerBytesMax };
         client.DefaultRequestHeaders.Authorization = credentials is null ? null : BasicCredentials.Header(credentials);
         if (askedFor is not null)
@@ -69,7 +87,7 @@ public sealed class AdminClient(TimeSpan patience, CqlCredentials? credentials =
         return client;
     }
 
-    private string Address(IPEndPoint admin, string path) => $"{(trust is null ? Uri.UriSchemeHttp : Uri.UriSchemeHttps)}://{admin}{path}";
+    private string Address(IPEndPoint admin, string path) => $"{(_trust is null ? Uri.UriSchemeHttp : Uri.UriSchemeHttps)}://{admin}{path}";
 
     private Task<HttpResponseMessage> GetAsync(string address, CancellationToken cancellationToken) => _client.GetAsync(address, cancellationToken);
 
@@ -87,7 +105,7 @@ public sealed class AdminClient(TimeSpan patience, CqlCredentials? credentials =
 
         try
         {
-            var passed = string.Create(CultureInfo.InvariantCulture, $"{PeerAdminProxy.PathOf(peer.Id)}{path}?{TimeoutName}={patience.TotalMilliseconds * PeerPart:0}");
+            var passed = string.Create(CultureInfo.InvariantCulture, $"{PeerAdminProxy.PathOf(peer.Id)}{path}?{TimeoutName}={_patience.TotalMilliseconds * PeerPart:0}");
             return await AskAtAsync(target.Contact, passed, send, read, cancellationToken);
         }
         catch (AdminRefusedException refusal) when (refusal.IsForwardingUnsupported)
@@ -99,7 +117,7 @@ public sealed class AdminClient(TimeSpan patience, CqlCredentials? credentials =
         var there = await AskAtAsync(own, "/api/status", GetAsync, content => content.ReadFromJsonAsync(AdminJson.Default.StatusReport, cancellationToken), cancellationToken);
         return there.Node == peer.Id
             ? await AskAtAsync(own, path, send, read, cancellationToken)
-            : throw new IOException($"another node answers at {own}: {peer.CqlAddress} is on another machine and runs an earlier version, which can only be queried from that machine");
+            : throw new IOException($"another node answers at {own}: {peer.Label} is on another machine and runs an earlier version, which can only be queried from that machine");
     }
 
     private async Task<TAnswer> AskAtAsync<TAnswer>(
@@ -135,6 +153,7 @@ public sealed class AdminClient(TimeSpan patience, CqlCredentials? credentials =
             "this is not a node's admin port (9180 by default)",
         TaskCanceledException => "it did not answer in time",
         HttpRequestException { InnerException: System.Net.Sockets.SocketException socket } => socket.Message,
+        HttpRequestException { InnerException: AuthenticationException tls } => tls.Message,
         _ => error.Message,
     };
 }

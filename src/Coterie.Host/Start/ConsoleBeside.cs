@@ -1,8 +1,10 @@
 using System.Net;
+using System.Security.Cryptography.X509Certificates;
 using Coterie.Clients.Cql;
 using Coterie.Host.Configuration;
 using Coterie.Host.Network;
 using Coterie.Host.Network.Tls;
+using Coterie.Protocol;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -81,9 +83,20 @@ internal sealed partial class ConsoleBeside(StartConsole start, HostOptions opti
         return place with
         {
             Https = IPAddress.IsLoopback(address.Address) ? null : listen => certificates.Serve(listen),
-            Secured = options.Tls.Clients == ClientTls.Off ? place.Secured
-                : server => server with { Trust = certificates.Current.Trust, Certificate = certificates.Current.Own.TargetCertificate },
+            Secured = options.Tls.Clients == ClientTls.Off ? place.Secured : server => Secured(server, certificates.Current),
         };
+    }
+
+    /// <summary>Also accepts the host names of this node's own certificate, which need not name the node's IP address.</summary>
+    private static CqlServer Secured(CqlServer server, NodeCertificates.Loaded loaded)
+    {
+        var own = loaded.Own.TargetCertificate;
+
+        // A wildcard is not a host name, so any label stands in for it.
+        var names = own.Extensions.OfType<X509SubjectAlternativeNameExtension>().SelectMany(static all => all.EnumerateDnsNames())
+            .Select(static name => name.Replace('*', 'x'));
+        var address = new NamedEndPoint(server.Address, [.. NamedEndPoint.HostsOf(server.Address), .. names]);
+        return server with { Address = address, Trust = loaded.Trust, Certificate = own };
     }
 
     [LoggerMessage(Level = LogLevel.Information, Message = "The console is at {Scheme}://{Address}")]

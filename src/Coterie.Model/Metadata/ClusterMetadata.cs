@@ -98,9 +98,10 @@ public sealed record ClusterMetadata
 
     public bool IsBootstrapped => !Nodes.IsEmpty;
 
-    /// <summary>Finds a member by id or address (<see cref="NodeNames"/>); null if there is no unique match.</summary>
-    public NodeInfo? MemberNamed(string name) =>
-        NodeNames.Find(Nodes.Values, name, static node => node.Id.ToString(), static node => [node.CqlAddress, node.PeerAddress, node.AdminAddress]);
+    /// <summary>Finds a member by id, name or address (<see cref="NodeNames"/>); null if there is no unique match.</summary>
+    public NodeInfo? MemberNamed(string name) => NodeNames.Find(
+        Nodes.Values, name, static node => node.Id.ToString(), static node => node.Name?.ToString(),
+        static node => [node.CqlAddress, node.PeerAddress, node.AdminAddress]);
 
     /// <summary>The member with this peer address; null if there is none. <see cref="Voters"/> are listed by peer address.</summary>
     public NodeId? MemberAt(IPEndPoint peerAddress)

@@ -3,11 +3,13 @@ using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
+using Coterie.Protocol;
 
 // Released signatures of Coterie.Host name this namespace.
 namespace Coterie.Clients.Cql;
 
 /// <summary>The address of a CQL server, and the credentials and TLS settings for connecting to it.</summary>
+/// <param name="Address">A <see cref="NamedEndPoint"/> if the certificate may name something other than the IP address.</param>
 public sealed record CqlServer(IPEndPoint Address)
 {
     /// <summary>Only sent if the server asks for them.</summary>
@@ -76,7 +78,12 @@ public sealed record CqlServer(IPEndPoint Address)
         var secured = new SslStream(stream);
         try
         {
-            var options = new SslClientAuthenticationOptions { TargetHost = Address.Address.ToString(), ClientCertificates = Certificate is null ? null : [Certificate] };
+            var hosts = NamedEndPoint.HostsOf(Address);
+            var options = new SslClientAuthenticationOptions
+            {
+                TargetHost = hosts[0],
+                ClientCertificates = Certificate is null ? null : [Certificate],
+            };
             if (Trust is { } trust)
             {
                 options.CertificateChainPolicy = CertificateTrust.SystemPolicy;
@@ -85,6 +92,16 @@ public sealed record CqlServer(IPEndPoint Address)
             }
 
             ConfigureTls?.Invoke(options);
+
+            // A host that ConfigureTls has set replaces all others.
+            if (hosts.Count > 1 && ReferenceEquals(options.TargetHost, hosts[0]))
+            {
+                var validate = options.RemoteCertificateValidationCallback
+                    ?? ((_, _, _, errors) => (problem = errors == SslPolicyErrors.None ? null : errors.ToString()) is null);
+                options.RemoteCertificateValidationCallback = (sender, certificate, chain, errors) =>
+                    validate(sender, certificate, chain, NamedEndPoint.Match(hosts, certificate, errors));
+            }
+
             if (blocks)
             {
                 secured.AuthenticateAsClient(options);

@@ -31,6 +31,8 @@ internal static class ClusterReports
                 Membership = Membership.Of(node, metadata),
                 Removed = metadata.Ring.Gone.Contains(node.Id),
                 Sickness = liveness.SicknessOf(node.Id).Names(),
+                Name = node.Name?.ToString(),
+                ShortName = NodeNames.Shortest(node, metadata.Nodes.Values),
             })
             .ToList();
         return new StatusReport(
@@ -110,7 +112,12 @@ internal static class ClusterReports
                 node.CqlAddress.ToString(),
                 liveness.IsAlive(node.Id),
                 owned[node.Id],
-                [.. node.Tokens.Order().Select(token => token.ToString())]) { Membership = Membership.Of(node, metadata) })
+                [.. node.Tokens.Order().Select(token => token.ToString())])
+            {
+                Membership = Membership.Of(node, metadata),
+                Name = node.Name?.ToString(),
+                ShortName = NodeNames.Shortest(node, metadata.Nodes.Values),
+            })
             .ToList();
         return new RingReport(metadata.ClusterName, metadata.Epoch.Value, nodes);
     }

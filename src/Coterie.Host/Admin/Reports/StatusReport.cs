@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace Coterie.Host.Admin;
 
 /// <summary>The response of <c>/api/status</c>: one node's view of itself and its peers.</summary>
@@ -58,6 +60,20 @@ public sealed record PeerReport(string Id, string Datacenter, string Rack, strin
 
     /// <summary>The faults that the node's heartbeats report, as in <see cref="StatusReport.Sickness"/>.</summary>
     public IReadOnlyList<string>? Sickness { get; init; }
+
+    /// <summary>The member's host name and peer port. Null if it is configured with an IP address.</summary>
+    public string? Name { get; init; }
+
+    /// <summary>The shortest form of <see cref="Name"/> that is unique in the cluster. Commands accept it.</summary>
+    public string? ShortName { get; init; }
+
+    /// <summary>How text refers to the member: by its short name, or else by its CQL address.</summary>
+    [JsonIgnore]
+    public string Label => ShortName ?? CqlAddress;
+
+    /// <summary>False while another member has this member's address. Its peer and CQL addresses are then placeholders.</summary>
+    [JsonIgnore]
+    public bool HasAddress => !PeerAddress.StartsWith("0.0.0.0:", StringComparison.Ordinal);
 }
 
 /// <summary>The progress of range movement between nodes, as the reporting node sees it.</summary>
@@ -104,4 +120,14 @@ public sealed record RingNode(string Id, string Datacenter, string Rack, string 
 {
     /// <summary>The node's membership state: one of the constants of <see cref="Admin.Membership"/>.</summary>
     public string Membership { get; init; } = Admin.Membership.Member;
+
+    /// <inheritdoc cref="PeerReport.Name"/>
+    public string? Name { get; init; }
+
+    /// <inheritdoc cref="PeerReport.ShortName"/>
+    public string? ShortName { get; init; }
+
+    /// <inheritdoc cref="PeerReport.Label"/>
+    [JsonIgnore]
+    public string Label => ShortName ?? CqlAddress;
 }
