@@ -13,11 +13,12 @@ public sealed record ConsoleCluster(IReadOnlyList<ConsoleNode> Nodes)
     /// <summary>Adds the client TLS settings that the nodes require.</summary>
     public Func<CqlServer, CqlServer> Secured { get; init; } = static server => server;
 
-    /// <summary>The display name for a CQL address: the node's name in a development cluster, otherwise the address.</summary>
-    internal string NameOf(string address) => NameOf(Nodes, address);
+    /// <summary>The display name for a CQL address: the node's name in a development cluster or as a member, else the address.</summary>
+    internal string NameOf(string address, string? shortName = null) => NameOf(Nodes, address, shortName);
 
-    internal static string NameOf(IReadOnlyList<ConsoleNode> nodes, string address) =>
-        nodes.Count > 1 && IPEndPoint.TryParse(address, out var parsed) && nodes.FirstOrDefault(node => node.Cql.Address.Equals(parsed)) is { } known ? known.Name : address;
+    internal static string NameOf(IReadOnlyList<ConsoleNode> nodes, string address, string? shortName = null) =>
+        nodes.Count > 1 && IPEndPoint.TryParse(address, out var parsed)
+        && nodes.FirstOrDefault(node => node.Cql.Address.Equals(parsed)) is { } known ? known.Name : shortName ?? address;
 
     /// <summary>Returns the peers in the reports that are not local nodes of the console.</summary>
     /// <param name="reports">Status reports of the console's local nodes.</param>

@@ -40,6 +40,7 @@ internal static class BackupCommand
 
     private static async Task<int> RunAsync(AdminClient client, IPEndPoint contact, BackupRequest request, bool json, CancellationToken cancellationToken)
     {
+        var nodes = (await client.GetAsync(contact, "/api/status", AdminJson.Default.StatusReport, cancellationToken)).Nodes;
         var run = new RemoteOperation(client, contact);
         if (await run.BeginAsync("/backup", request, BackupJson.Default.BackupRequest, cancellationToken) is not { } id)
         {
@@ -47,6 +48,6 @@ internal static class BackupCommand
         }
 
         var ended = await run.FollowAsync($"/backup/{id}", BackupJson.Default.BackupProgress, static progress => progress.Done, static _ => { }, cancellationToken);
-        return BackupOutput.Show(ended, json);
+        return BackupOutput.Show(ended, json, address => NamedNode.LabelAt(nodes, address));
     }
 }

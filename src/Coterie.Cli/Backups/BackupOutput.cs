@@ -13,7 +13,7 @@ internal static class BackupOutput
     private static readonly (string Name, bool RightAligned)[] Columns = [("node", false), ("linked", true), ("copied", true)];
 
     /// <returns>The exit code: success only if the backup is certain to contain every earlier QUORUM write.</returns>
-    public static int Show(BackupProgress backup, bool json)
+    public static int Show(BackupProgress backup, bool json, Func<string, string> labelAt)
     {
         if (json)
         {
@@ -22,7 +22,7 @@ internal static class BackupOutput
         }
 
         string[][] rows = [.. backup.Nodes.Where(static node => node.BytesCopied > 0)
-            .Select(static node => new[] { node.Node, ByteSize.Describe(node.BytesLinked), ByteSize.Describe(node.BytesCopied) })];
+            .Select(node => new[] { labelAt(node.Node), ByteSize.Describe(node.BytesLinked), ByteSize.Describe(node.BytesCopied) })];
         if (rows.Length > 0)
         {
             ResultTable.Write(ResultTable.CreateConsole(!Console.IsOutputRedirected), Columns, rows);
@@ -30,7 +30,7 @@ internal static class BackupOutput
 
         foreach (var node in backup.Nodes.Where(static node => node.Problem is not null))
         {
-            Console.WriteLine($"{node.Node}: {node.Problem}");
+            Console.WriteLine($"{labelAt(node.Node)}: {node.Problem}");
         }
 
         foreach (var gap in backup.Gaps)
@@ -38,7 +38,7 @@ internal static class BackupOutput
             Console.WriteLine(string.Create(
                 CultureInfo.InvariantCulture,
                 $"incomplete: {gap.Keyspace}{(gap.Table is null ? "" : "." + gap.Table)}, "
-                    + $"tokens above {gap.After} up to {gap.End}: missing {string.Join(", ", gap.Missing)}"));
+                    + $"tokens above {gap.After} up to {gap.End}: missing {string.Join(", ", gap.Missing.Select(labelAt))}"));
         }
 
         Console.WriteLine(backup.Gaps.Count == 0 ? $"{backup.Name} is complete: it has every write that was acknowledged before it began" : $"{backup.Name} is incomplete");

@@ -43,13 +43,18 @@ internal static class FormatCommand
     private static async Task<int> ShowAsync(AdminClient client, IPEndPoint contact, CancellationToken cancellationToken)
     {
         var report = await client.GetAsync(contact, "/api/format", AdminJson.Default.FormatReport, cancellationToken);
+        var nodes = (await client.GetAsync(contact, "/api/status", AdminJson.Default.StatusReport, cancellationToken)).Nodes;
+        var first = nodes.Any(static node => node.Name is not null) ? "node" : "cql";
         Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"The cluster uses format level {report.Level}{Since(report.Version)}. {Outlook(report)}"));
         ResultTable.Write(
             ResultTable.CreateConsole(!Console.IsOutputRedirected),
-            [("cql", false), ("reads up to", false), ("holds back", false), ("id", false)],
-            [.. report.Members.Select(static member => new[]
+            [(first, false), ("reads up to", false), ("holds back", false), ("id", false)],
+            [.. report.Members.Select(member => new[]
             {
-                member.CqlAddress, member.Reads is { } level ? string.Create(CultureInfo.InvariantCulture, $"{level}{Since(member.Version)}") : "no answer", member.Holds ? "yes" : "", member.Id,
+                NamedNode.LabelAt(nodes, member.CqlAddress),
+                member.Reads is { } level ? string.Create(CultureInfo.InvariantCulture, $"{level}{Since(member.Version)}") : "no answer",
+                member.Holds ? "yes" : "",
+                member.Id,
             })]);
         if (report.LeavesLeft > 0)
         {

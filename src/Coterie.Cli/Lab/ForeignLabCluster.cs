@@ -33,7 +33,7 @@ internal sealed class ForeignLabCluster : ILabCluster
     {
         using var admin = new AdminClient();
         var report = await admin.GetAsync(contact, "/api/status", AdminJson.Default.StatusReport, cancellationToken);
-        return new ForeignLabCluster([.. report.Nodes.Select(static node =>
+        return new ForeignLabCluster([.. report.Nodes.Where(static node => node.HasAddress).Select(static node =>
             new ConsoleNode(node.CqlAddress, IPEndPoint.Parse(node.CqlAddress), IPEndPoint.Parse(node.AdminAddress)))], faults);
     }
 

@@ -15,8 +15,8 @@ internal static class RemovalLosses
             $"writes to {one.Table} that only {one.Gone} of {one.Copies} replicas have acknowledged: "
                 + "that many nodes are being removed before others have copies of their data"),
         .. answer.LostTables.Select(static table => $"rows of {table}: some have no copy on any other node"),
-        .. others.Where(static other => other.Report is null).Select(static other => $"rows whose only other copy is on {other.Node.CqlAddress}, if that node is lost too: it does not answer"),
+        .. others.Where(static other => other.Report is null).Select(static other => $"rows whose only other copy is on {other.Node.Label}, if that node is lost too: it does not answer"),
         .. others.Where(static other => other.Report is { Incomplete: > 0 }).Select(static other =>
-            $"rows whose only other copy should be on {other.Node.CqlAddress}: it has lost data and has not recovered all of it"),
+            $"rows whose only other copy should be on {other.Node.Label}: it has lost data and has not recovered all of it"),
     ];
 }

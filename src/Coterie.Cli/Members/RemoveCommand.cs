@@ -11,7 +11,7 @@ internal static class RemoveCommand
 {
     public static Command Create()
     {
-        var named = new Argument<string>("NODE") { Description = "The id of the node, or one of its addresses" };
+        var named = new Argument<string>("NODE") { Description = "The id or name of the node, or one of its addresses" };
         var yes = new Option<bool>("--yes") { Description = "Do not ask before giving up data that only this node may have" };
         var noWait = Departure.CreateNoWait();
         var contact = new AdminContact();

@@ -14,7 +14,7 @@ internal static class TakeOverCommand
 {
     public static Command Create()
     {
-        var named = new Argument<string[]>("NODE") { Description = "All nodes that will not come back, each by id or address", Arity = ArgumentArity.OneOrMore };
+        var named = new Argument<string[]>("NODE") { Description = "All nodes that will not come back, each by id, name or address", Arity = ArgumentArity.OneOrMore };
         var yes = new Option<bool>("--yes") { Description = "Do not ask before giving up data that only these nodes may have" };
         var contact = new AdminContact();
         var command = new Command("take-over", "Continue without nodes that are gone for good, when too many are gone to remove them one by one") { named, yes };

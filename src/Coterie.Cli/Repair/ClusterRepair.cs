@@ -6,7 +6,8 @@ namespace Coterie.Cli.Repair;
 
 /// <summary>Runs repair on every node. Each pair of replicas is compared by the node with the lower id. The nodes run one at a time: otherwise two nodes could
 /// find the same row missing on a third node, and both send that row.</summary>
-internal sealed class ClusterRepair(AdminClient client, IPEndPoint contact, IReadOnlyList<PeerReport> nodes, RepairRequest request)
+internal sealed class ClusterRepair(
+    AdminClient client, IPEndPoint contact, IReadOnlyList<PeerReport> nodes, RepairRequest request, Func<PeerReport, string> nameOf)
 {
     private readonly Dictionary<string, PeerReport> _byId = nodes.ToDictionary(static node => node.Id, StringComparer.Ordinal);
     private readonly List<PairResult> _peers = [];
@@ -46,7 +47,7 @@ internal sealed class ClusterRepair(AdminClient client, IPEndPoint contact, IRea
         }
         catch (IOException exception)
         {
-            _unreachable.Add(new UnreachableNode(node.CqlAddress, exception.Message));
+            _unreachable.Add(new UnreachableNode(nameOf(node), exception.Message));
             progress(node, null);
         }
 
@@ -56,15 +57,16 @@ internal sealed class ClusterRepair(AdminClient client, IPEndPoint contact, IRea
     private PairResult Result(PeerReport node, RepairPeer pair) => new(
         pair.Keyspace,
         pair.Table,
-        node.CqlAddress,
-        AddressOf(pair.Peer),
+        nameOf(node),
+        NameOf(pair.Peer),
         pair.RangesCompared,
         pair.RowsRead,
         pair.RowsDifferent,
         pair.RowsSent,
         pair.BytesSent,
         Math.Round(pair.Seconds, 3),
-        pair.Failure is null ? null : _byId.Values.Aggregate(pair.Failure, static (text, one) => text.Replace(one.Id, one.CqlAddress, StringComparison.Ordinal)));
+        pair.Failure is null ? null
+            : _byId.Values.Aggregate(pair.Failure, (text, one) => text.Replace(one.Id, nameOf(one), StringComparison.Ordinal)));
 
-    private string AddressOf(string id) => _byId.TryGetValue(id, out var node) ? node.CqlAddress : id;
+    private string NameOf(string id) => _byId.TryGetValue(id, out var node) ? nameOf(node) : id;
 }

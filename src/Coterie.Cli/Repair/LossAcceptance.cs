@@ -52,7 +52,7 @@ internal sealed class LossAcceptance(AdminClient client, IPEndPoint contact)
 
                 if (status.Nodes.Any(one => one.Id == gone.Id && one.Up))
                 {
-                    return $"{node.CqlAddress} sees it alive";
+                    return $"{node.Label} sees it alive";
                 }
             }
             catch (IOException)
@@ -76,14 +76,14 @@ internal sealed class LossAcceptance(AdminClient client, IPEndPoint contact)
                 RepairJson.Default.AcceptLossAnswer,
                 cancellationToken);
             var given = answer.Tables.Count == 0
-                ? $"was not waiting for {gone.CqlAddress}: it has nothing to give up"
-                : $"gives up what only {gone.CqlAddress} had: {string.Join(", ", answer.Tables.Select(Describe))}";
-            Console.WriteLine($"{node.CqlAddress} {given}");
+                ? $"was not waiting for {gone.Label}: it has nothing to give up"
+                : $"gives up what only {gone.Label} had: {string.Join(", ", answer.Tables.Select(Describe))}";
+            Console.WriteLine($"{node.Label} {given}");
             return true;
         }
         catch (IOException exception)
         {
-            Console.WriteLine($"{node.CqlAddress} could not be notified: {exception.Message}");
+            Console.WriteLine($"{node.Label} could not be notified: {exception.Message}");
             return false;
         }
     }

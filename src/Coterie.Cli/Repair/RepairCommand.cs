@@ -20,7 +20,7 @@ internal static class RepairCommand
         var json = new Option<bool>("--json") { Description = "Print JSON" };
         var gone = new Option<string?>("--accept-loss")
         {
-            Description = "Do not compare: declare this node (id or address) gone for good, and give up the data that only it had",
+            Description = "Do not compare: declare this node (id, name or address) gone for good, and give up the data that only it had",
             HelpName = "NODE",
         };
         var contact = new AdminContact();
@@ -69,7 +69,7 @@ internal static class RepairCommand
             return ExitCodes.Failure;
         }
 
-        var repair = new ClusterRepair(client, contact, status.Nodes, request);
+        var repair = new ClusterRepair(client, contact, status.Nodes, request, NamedNode.Naming(json));
         var output = new RepairOutput(json);
         using var signals = new StopSignals();
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, signals.Token);
@@ -97,9 +97,9 @@ internal static class RepairCommand
 
     private static string DescribeInterruption((PeerReport? Current, IReadOnlyList<PeerReport> Waiting) state)
     {
-        var current = state.Current is { } node ? $"the run on {node.CqlAddress} continues in the background" : "no run is under way";
+        var current = state.Current is { } node ? $"the run on {node.Label} continues in the background" : "no run is under way";
         return state.Waiting.Count == 0
             ? $"coterie: {current}"
-            : $"coterie: {current}; not asked: {string.Join(", ", state.Waiting.Select(static one => one.CqlAddress))}";
+            : $"coterie: {current}; not asked: {string.Join(", ", state.Waiting.Select(static one => one.Label))}";
     }
 }

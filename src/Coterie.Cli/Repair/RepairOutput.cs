@@ -34,7 +34,7 @@ internal sealed class RepairOutput(bool json)
             {
                 var bars = nodes.ToDictionary(
                     static node => node.Id,
-                    node => context.AddTask(Markup.Escape($"{node.CqlAddress} waits"), autoStart: false),
+                    node => context.AddTask(Markup.Escape($"{node.Label} waits"), autoStart: false),
                     StringComparer.Ordinal);
                 return run((node, progress) => Update(bars[node.Id], node, progress));
             });
@@ -81,7 +81,7 @@ internal sealed class RepairOutput(bool json)
         bar.StartTask();
         if (progress is null)
         {
-            bar.Description = Markup.Escape($"{node.CqlAddress} does not answer");
+            bar.Description = Markup.Escape($"{node.Label} does not answer");
             bar.StopTask();
             return;
         }
@@ -90,7 +90,7 @@ internal sealed class RepairOutput(bool json)
         bar.MaxValue = Math.Max(1, progress.Parts);
         bar.Value = progress.Done ? bar.MaxValue : progress.PartsDone;
         bar.Description = Markup.Escape(string.Create(
-            Culture, $"{node.CqlAddress} {progress.Peers.Sum(static peer => peer.RangesCompared):N0} ranges, {progress.Peers.Sum(static peer => peer.RowsSent):N0} rows sent"));
+            Culture, $"{node.Label} {progress.Peers.Sum(static peer => peer.RangesCompared):N0} ranges, {progress.Peers.Sum(static peer => peer.RowsSent):N0} rows sent"));
     }
 
     private static string[] Row(PairResult pair) =>

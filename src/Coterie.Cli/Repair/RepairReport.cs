@@ -31,8 +31,8 @@ internal sealed record RepairReport(
         unreachable);
 }
 
-/// <param name="Node">The CQL address of the node that ran the comparison.</param>
-/// <param name="Peer">The CQL address of the other replica.</param>
+/// <param name="Node">The node that ran the comparison.</param>
+/// <param name="Peer">The other replica.</param>
 /// <param name="Failure">Why the comparison is incomplete, or null if it completed.</param>
 internal sealed record PairResult(
     string Keyspace,

@@ -18,7 +18,7 @@ internal static class SnapshotCommand
         var name = new Option<string?>("--name") { Description = "The name of the snapshot (default: the current time)", HelpName = "NAME" };
         var list = new Option<bool>("--list") { Description = "List the snapshots instead of taking one" };
         var clear = new Option<string?>("--clear") { Description = "Remove this snapshot instead of taking one", HelpName = "NAME" };
-        var node = new Option<string?>("--node") { Description = "Only on this node (id or address)", HelpName = "NODE" };
+        var node = new Option<string?>("--node") { Description = "Only on this node (id, name or address)", HelpName = "NODE" };
         var json = new Option<bool>("--json") { Description = "Print JSON" };
         var contact = new AdminContact();
         var command = new Command("snapshot", "Take a snapshot on all nodes; it is kept next to their data, without copying it") { name, list, clear, node, json };
@@ -52,7 +52,7 @@ internal static class SnapshotCommand
         {
             if (NamedNode.Find(nodes, named) is not { } only)
             {
-                await Console.Error.WriteLineAsync($"coterie: the cluster has no node {named}; its nodes are {string.Join(", ", nodes.Select(static one => one.CqlAddress))}");
+                await Console.Error.WriteLineAsync($"coterie: the cluster has no node {named}; its nodes are {string.Join(", ", nodes.Select(static one => one.Label))}");
                 return ExitCodes.Failure;
             }
 
@@ -62,7 +62,7 @@ internal static class SnapshotCommand
         // Ask all nodes at once, so that as few writes as possible are in some replicas' snapshots but not in the others.
         var before = await EpochsAsync(client, contact, nodes, cancellationToken);
         var answers = await Task.WhenAll(nodes.Select(node => task.AskAsync(client, contact, node, cancellationToken)));
-        SnapshotOutput.Show(task, answers, json);
+        SnapshotOutput.Show(task, [.. answers.Zip(nodes, (answer, node) => answer with { Node = NamedNode.Naming(json)(node) })], json);
         if (answers.Any(static answer => answer.Problem is not null))
         {
             return ExitCodes.Failure;

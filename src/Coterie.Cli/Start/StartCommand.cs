@@ -13,7 +13,7 @@ internal static class StartCommand
     {
         var replaced = new Option<string?>("--replace")
         {
-            Description = "With --join: replace a dead node that will not come back, given by id or address", HelpName = "NODE",
+            Description = "With --join: replace a dead node that will not come back, given by id, name or address", HelpName = "NODE",
         };
         var command = Create("start", "Run one node in the foreground; any setting can be given as --Key=Value or COTERIE__Key", result => result.GetValue(replaced));
         command.Add(replaced);
@@ -23,7 +23,7 @@ internal static class StartCommand
     /// <summary><c>coterie replace NODE</c>: like <c>start</c>, for a new node that replaces a dead one.</summary>
     public static Command CreateReplace()
     {
-        var replaced = new Argument<string>("NODE") { Description = "The id of the dead node, or one of its addresses" };
+        var replaced = new Argument<string>("NODE") { Description = "The id or name of the dead node, or one of its addresses" };
         replaced.Validators.Add(static argument =>
         {
             if (argument.Tokens is [{ Value: ['-', ..] setting }])
@@ -56,7 +56,7 @@ internal static class StartCommand
         return command;
     }
 
-    /// <param name="replaced">Returns the id or address of the node to replace, or null if there is none.</param>
+    /// <param name="replaced">Returns the id, name or address of the node to replace, or null if there is none.</param>
     private static Command Create(string name, string description, Func<ParseResult, string?> replaced)
     {
         var config = new Option<string?>("--config") { Description = "A JSON file", HelpName = "FILE" };

@@ -15,6 +15,6 @@ internal static class FeedLines
         where feed.OldestSeconds > NormalSecondsMax
         select string.Create(
             CultureInfo.InvariantCulture,
-            $"{view.Node.CqlAddress} has {feed.Writes} {(feed.Writes == 1 ? "write" : "writes")} to {feed.Keyspace}.{feed.Table} "
+            $"{view.Node.Label} has {feed.Writes} {(feed.Writes == 1 ? "write" : "writes")} to {feed.Keyspace}.{feed.Table} "
                 + $"that the table's change feed does not show yet, the oldest {Duration.Describe(TimeSpan.FromSeconds(feed.OldestSeconds))} old");
 }

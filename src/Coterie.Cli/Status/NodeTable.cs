@@ -18,40 +18,44 @@ internal static class NodeTable
 
     public static void Write(IAnsiConsole console, IReadOnlyList<NodeView> views)
     {
-        List<string[]> rows = [.. views.Select(view => Row(view, views))];
+        // Where the first column has names, the addresses get a column of their own.
+        var hasNames = views.Any(static view => view.Node.Name is not null);
+        var columns = hasNames ? [.. Columns[..^1], ("cql", false), Columns[^1]] : Columns;
+        var ordered = views.OrderBy(static view => view.Node.ShortName, StringComparer.Ordinal);
+        List<string[]> rows = [.. ordered.Select(view => Row(view, views, hasNames))];
 
-        // A narrow window loses columns from the right. The ids go first: commands take a node's address too.
-        var count = Columns.Length;
-        while (count > ColumnsMin && !ResultTable.Fits(console, Columns[..count].Select(static column => column.Name), rows))
+        // A narrow window loses columns from the right. The ids go first: commands take a node's label too.
+        var count = columns.Length;
+        while (count > ColumnsMin && !ResultTable.Fits(console, columns[..count].Select(static column => column.Name), rows))
         {
             count--;
         }
 
-        ResultTable.Write(console, Columns[..count], [.. rows.Select(row => row[..count])]);
+        ResultTable.Write(console, columns[..count], [.. rows.Select(row => row[..count])]);
         var latest = views.Max(static view => view.Report?.Epoch);
         foreach (var (node, report) in views)
         {
             var (up, down) = Witnesses(node, views);
             if (down.Count > 0 && (up.Count > 0 || report is not null))
             {
-                ResultTable.PlainWriter(console).WriteLine($"{node.CqlAddress} is seen as down by {string.Join(", ", down)}");
+                ResultTable.PlainWriter(console).WriteLine($"{node.Label} is seen as down by {string.Join(", ", down)}");
             }
 
             if (report?.Epoch < latest)
             {
                 ResultTable.PlainWriter(console).WriteLine(
-                    $"{node.CqlAddress} lacks the latest changes to the schema or the members: it has applied {report.Epoch} of {latest}");
+                    $"{node.Label} lacks the latest changes to the schema or the members: it has applied {report.Epoch} of {latest}");
             }
         }
     }
 
-    private static string[] Row(NodeView view, IReadOnlyList<NodeView> views)
+    private static string[] Row(NodeView view, IReadOnlyList<NodeView> views, bool showsAddress)
     {
         var (node, report) = view;
         var (up, down) = Witnesses(node, views);
         return
         [
-            node.CqlAddress,
+            node.Label,
             node.Datacenter,
             node.Rack,
             node.Membership == Membership.Member ? State(report) : $"{State(report)}, {node.Membership}",
@@ -64,6 +68,7 @@ internal static class NodeTable
             },
             report is null ? "" : ByteSize.Describe(report.LoadBytes),
             report is null ? "" : Duration.Describe(TimeSpan.FromSeconds(report.UptimeSeconds)),
+            .. showsAddress ? [node.HasAddress ? node.CqlAddress : "none"] : Array.Empty<string>(),
             node.Id,
         ];
     }
@@ -78,11 +83,11 @@ internal static class NodeTable
         _ => "ready",
     };
 
-    /// <summary>Returns the addresses of the other nodes that see this one as up, and of those that see it as down.</summary>
+    /// <summary>Returns the labels of the other nodes that see this one as up, and of those that see it as down.</summary>
     private static (List<string> Up, List<string> Down) Witnesses(PeerReport node, IReadOnlyList<NodeView> views)
     {
         var opinions = views.Where(view => view.Node.Id != node.Id)
-            .ToLookup(view => view.Report?.Nodes.FirstOrDefault(peer => peer.Id == node.Id)?.Up, static view => view.Node.CqlAddress);
+            .ToLookup(view => view.Report?.Nodes.FirstOrDefault(peer => peer.Id == node.Id)?.Up, static view => view.Node.Label);
         return ([.. opinions[true]], [.. opinions[false]]);
     }
 }

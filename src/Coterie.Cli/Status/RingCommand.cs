@@ -32,10 +32,11 @@ internal static class RingCommand
         }
 
         var console = ResultTable.CreateConsole(!Console.IsOutputRedirected);
+        var first = ring.Nodes.Any(static node => node.Name is not null) ? "node" : "cql";
         Console.WriteLine($"Cluster {ring.Cluster}, metadata epoch {ring.Epoch}");
         ResultTable.Write(
             console,
-            [("cql", false), ("dc", false), ("rack", false), ("up", false), ("tokens", true), ("owns", true), ("is", false), ("id", false)],
+            [(first, false), ("dc", false), ("rack", false), ("up", false), ("tokens", true), ("owns", true), ("is", false), ("id", false)],
             [.. ring.Nodes.Select(Summary)]);
         var tokens = ring.Nodes.SelectMany(node => node.Tokens.Select(token => (Token: long.Parse(token, CultureInfo.InvariantCulture), Node: node)));
         ResultTable.Write(
@@ -47,7 +48,7 @@ internal static class RingCommand
 
     private static string[] Summary(RingNode node) =>
     [
-        node.CqlAddress,
+        node.Label,
         node.Datacenter,
         node.Rack,
         node.Up ? "yes" : "no",
@@ -57,5 +58,5 @@ internal static class RingCommand
         node.Id,
     ];
 
-    private static string[] TokenRow(long token, RingNode node) => [token.ToString(CultureInfo.InvariantCulture), node.CqlAddress, node.Datacenter];
+    private static string[] TokenRow(long token, RingNode node) => [token.ToString(CultureInfo.InvariantCulture), node.Label, node.Datacenter];
 }

@@ -12,7 +12,7 @@ internal static class SicknessLines
         // A node that is too sick to report its status may still answer heartbeats.
         if ((report?.Sickness ?? node.Sickness) is [_, ..] causes)
         {
-            yield return $"{node.CqlAddress} is sick: {string.Join(", ", causes)}";
+            yield return $"{node.Label} is sick: {string.Join(", ", causes)}";
         }
 
         if (report is { ClockIsOff: true, ClockOffsetSeconds: var offset })
@@ -20,12 +20,12 @@ internal static class SicknessLines
             var direction = offset > 0 ? "ahead of" : "behind";
             yield return string.Create(
                 CultureInfo.InvariantCulture,
-                $"{node.CqlAddress} has a clock that is {Math.Abs(offset):0.0} s {direction} the other nodes' clocks: correct it");
+                $"{node.Label} has a clock that is {Math.Abs(offset):0.0} s {direction} the other nodes' clocks: correct it");
         }
 
         if (report is { FloorsAhead: > 0 })
         {
-            yield return $"{node.CqlAddress} refuses writes to {report.FloorsAhead} tables because a wrong clock has moved their floors "
+            yield return $"{node.Label} refuses writes to {report.FloorsAhead} tables because a wrong clock has moved their floors "
                 + "into the future: correct all clocks, then run coterie reset-floors";
         }
     }

@@ -47,8 +47,8 @@ internal static class StatusCommand
     {
         var first = await client.GetAsync(contact, "/api/status", AdminJson.Default.StatusReport, cancellationToken);
         var views = await NodeView.AllAsync(client, contact, first, cancellationToken);
-        var tables = TableEquality.Of(views);
-        var groups = GroupView.Of(views);
+        var tables = TableEquality.Of(views, NamedNode.Naming(json));
+        var groups = GroupView.Of(views, NamedNode.Naming(json));
         if (json)
         {
             Console.WriteLine(JsonSerializer.Serialize(new ClusterStatus(first.Cluster, first.ClusterId, views, tables, groups), StatusJson.Default.ClusterStatus));
@@ -57,7 +57,7 @@ internal static class StatusCommand
         {
             Show(first, views);
             GroupTable.Show(groups);
-            EqualityTable.Show(tables, [.. views.Where(static view => view.Report is null).Select(static view => view.Node.CqlAddress)]);
+            EqualityTable.Show(tables, [.. views.Where(static view => view.Report is null).Select(static view => view.Node.Label)]);
         }
 
         return ExitCodes.Success;
@@ -74,6 +74,11 @@ internal static class StatusCommand
         var ready = views.Count(static view => view.Report is { Ready: true, Incomplete: 0, FloorsAhead: 0 });
         Console.WriteLine($"Cluster {first.Cluster} ({first.ClusterId}): {ready} of {views.Length} nodes ready");
         NodeTable.Write(ResultTable.CreateConsole(!Console.IsOutputRedirected), views);
+        foreach (var line in AbsenceLines.Of(views))
+        {
+            Console.WriteLine(line);
+        }
+
         if (first.JoinObstacle is { } lonely)
         {
             Console.WriteLine($"The contact node is not serving clients: {lonely}");
@@ -87,18 +92,18 @@ internal static class StatusCommand
         foreach (var (node, report) in views.Where(static view => view.Report?.Incomplete > 0))
         {
             Console.WriteLine(
-                $"{node.CqlAddress} has not recovered all the data it lost, and refuses reads of {report!.Incomplete} tables "
+                $"{node.Label} has not recovered all the data it lost, and refuses reads of {report!.Incomplete} tables "
                     + "and groups of replicas: do not remove any other node's data until it has");
         }
 
         foreach (var (node, report) in views.Where(static view => view.Report?.Disk is not null))
         {
-            Console.WriteLine($"{node.CqlAddress} has a disk that is {report!.Disk}: free space, clear snapshots, drop a table or add a node");
+            Console.WriteLine($"{node.Label} has a disk that is {report!.Disk}: free space, clear snapshots, drop a table or add a node");
         }
 
         foreach (var (node, _) in views.Where(static view => view.Report?.IsConfiguredAlone == true))
         {
-            Console.WriteLine($"{node.CqlAddress} names only itself in InitialNodes, and would start a second cluster if it lost its disk: replace that key with Join, and name other members");
+            Console.WriteLine($"{node.Label} names only itself in InitialNodes, and would start a second cluster if it lost its disk: replace that key with Join, and name other members");
         }
 
         foreach (var line in views.SelectMany(SicknessLines.Of))
@@ -110,7 +115,7 @@ internal static class StatusCommand
         {
             Console.WriteLine(string.Create(
                 CultureInfo.InvariantCulture,
-                $"{node.CqlAddress} has a certificate that expires on {report!.CertificateEnds:yyyy-MM-dd} "
+                $"{node.Label} has a certificate that expires on {report!.CertificateEnds:yyyy-MM-dd} "
                     + $"(its own or an issuer's): connections to it will fail after that"));
         }
 
@@ -125,7 +130,7 @@ internal static class StatusCommand
         where peer.Hints is { Count: > 0 }
         select string.Create(
             CultureInfo.InvariantCulture,
-            $"{node.CqlAddress} keeps {peer.Hints!.Count} {(peer.Hints.Count == 1 ? "write" : "writes")} that {peer.CqlAddress} missed: "
+            $"{node.Label} keeps {peer.Hints!.Count} {(peer.Hints.Count == 1 ? "write" : "writes")} that {peer.Label} missed: "
                 + $"{ByteSize.Describe(peer.Hints.Bytes)}, "
                 + $"the oldest {Duration.Describe(TimeSpan.FromSeconds(peer.Hints.OldestSeconds))} old");
 }

@@ -10,12 +10,12 @@ namespace Coterie.Cli.Status;
 internal sealed record TableEquality(
     string Keyspace, string Table, double? SecondsSinceEqual, int Pairs, int PairsNeverEqual, IReadOnlyList<PairFailure> Failures)
 {
-    public static IReadOnlyList<TableEquality> Of(IReadOnlyList<NodeView> views)
+    public static IReadOnlyList<TableEquality> Of(IReadOnlyList<NodeView> views, Func<PeerReport, string> nameOf)
     {
-        var addresses = views.ToDictionary(static view => view.Node.Id, static view => view.Node.CqlAddress, StringComparer.Ordinal);
+        var names = views.ToDictionary(static view => view.Node.Id, view => nameOf(view.Node), StringComparer.Ordinal);
         return
         [
-            .. from table in TablePairs.Of(views.Where(static view => view.Report is not null).Select(static view => (view.Node.CqlAddress, view.Report!)))
+            .. from table in TablePairs.Of(views.Where(static view => view.Report is not null).Select(view => (nameOf(view.Node), view.Report!)))
                orderby table.Keyspace, table.Table
                select new TableEquality(
                    table.Keyspace,
@@ -23,11 +23,11 @@ internal sealed record TableEquality(
                    table.SecondsSinceEqual,
                    table.Pairs.Count,
                    table.NeverEqual,
-                   [.. table.Failed.Select(one => new PairFailure(one.By, addresses.GetValueOrDefault(one.Pair.Peer, one.Pair.Peer), TablePairs.Named(one.Pair.Failure!, addresses)))]),
+                   [.. table.Failed.Select(one => new PairFailure(one.By, names.GetValueOrDefault(one.Pair.Peer, one.Pair.Peer), TablePairs.Named(one.Pair.Failure!, names)))]),
         ];
     }
 }
 
-/// <param name="Node">The CQL address of the node that runs the comparison.</param>
-/// <param name="Peer">The CQL address of the other replica.</param>
+/// <param name="Node">The node that runs the comparison.</param>
+/// <param name="Peer">The other replica.</param>
 internal sealed record PairFailure(string Node, string Peer, string Reason);

@@ -21,8 +21,13 @@ internal sealed class ClusterPoll(ConsoleCluster cluster, TimeProvider time) : I
     public async Task<ClusterSnapshot> AskAsync(CancellationToken cancellationToken)
     {
         var beside = await Task.WhenAll(cluster.Nodes.Select(node => AskAsync(node.Name, $"{node.Admin}", node.Admin, cancellationToken)));
+        if (beside is [{ Status: { } own } only] && own.Nodes.FirstOrDefault(node => node.Id == own.Node)?.ShortName is { } name)
+        {
+            beside = [only with { Name = name }];
+        }
+
         UpdatePeers(beside);
-        var others = await Task.WhenAll(_others.Select(other => AskAsync(other.Peer.CqlAddress, other.Peer.AdminAddress, other.Target, cancellationToken)));
+        var others = await Task.WhenAll(_others.Select(other => AskAsync(other.Peer.Label, other.Peer.AdminAddress, other.Target, cancellationToken)));
         NodeAnswer[] answers = [.. beside, .. others];
         var ring = await RingAsync(answers, cancellationToken);
         var before = _last.Answers.Where(static answer => answer.Status is not null)

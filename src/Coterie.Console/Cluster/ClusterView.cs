@@ -46,7 +46,7 @@ internal static class ClusterView
     /// <summary>Returns the nodes' display names by node id.</summary>
     private static Dictionary<string, string> Names(ClusterSnapshot moment, StatusReport? newest)
     {
-        var names = (newest?.Nodes ?? []).ToDictionary(static node => node.Id, static node => node.CqlAddress, StringComparer.Ordinal);
+        var names = (newest?.Nodes ?? []).ToDictionary(static node => node.Id, static node => node.Label, StringComparer.Ordinal);
         foreach (var answer in moment.Answers)
         {
             if (IdOf(answer, newest) is { } id)
@@ -77,7 +77,7 @@ internal static class ClusterView
                 number,
                 known?.Datacenter,
                 known?.Rack,
-                known?.CqlAddress,
+                known is { HasAddress: true } ? known.CqlAddress : null,
                 answer.Admin,
                 answer.Problem,
                 report?.Ready ?? false,

@@ -135,8 +135,8 @@ internal sealed class KeyLocator(ConsoleCluster cluster, ClusterSchema schema, C
         using var admin = new AdminClient(NodeTimeout, visitor.Credentials);
         var path = $"/api/replicas?keyspace={Uri.EscapeDataString(table.Keyspace)}&token={token}";
         var replicas = (await admin.GetAsync(node.Admin, path, AdminJson.Default.RingReport, cancellationToken)).Nodes
-            .Select(replica =>
-                new KeyReplica(replica.Id, cluster.NameOf(replica.CqlAddress), replica.Datacenter, replica.Rack, replica.Up));
+            .Select(replica => new KeyReplica(
+                replica.Id, cluster.NameOf(replica.CqlAddress, replica.ShortName), replica.Datacenter, replica.Rack, replica.Up));
         return new KeyPlace(table.ToString(), key, token, [.. replicas]);
     }
 }

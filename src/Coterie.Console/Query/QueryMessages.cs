@@ -35,7 +35,11 @@ public sealed record QueryVote(int Required, IReadOnlyList<ReplicaVote> Replicas
 /// <param name="Leads">Whether the replica is the Raft leader; only set for leader-based keyspaces.</param>
 /// <param name="Behind">The number of committed entries that the replica may be missing; only set for leader-based keyspaces.</param>
 public sealed record ReplicaVote(
-    string Node, string? Address, bool Asked, string Role, long? AnsweredAfterUs, long? Newest, bool Stale, bool Repaired, bool? Leads = null, long? Behind = null);
+    string Node, string? Address, bool Asked, string Role, long? AnsweredAfterUs, long? Newest, bool Stale, bool Repaired, bool? Leads = null, long? Behind = null)
+{
+    /// <summary>The short form of the member's name; null if it has none.</summary>
+    public string? Name { get; init; }
+}
 
 /// <summary>The reason why a query failed.</summary>
 /// <param name="Code">The protocol's error name, or Refused (not sent), NodeLost or Unreadable (undecodable reply).</param>

@@ -19,7 +19,8 @@ internal static class RepairOverviews
 
         // The node with the newest metadata determines the membership.
         var latest = statuses.MaxBy(static status => status.Epoch)!;
-        var names = latest.Nodes.ToDictionary(static node => node.Id, node => ConsoleCluster.NameOf(places, node.CqlAddress), StringComparer.Ordinal);
+        var names = latest.Nodes.ToDictionary(
+            static node => node.Id, node => ConsoleCluster.NameOf(places, node.CqlAddress, node.ShortName), StringComparer.Ordinal);
         var nodes = latest.Nodes.Select(node => new RepairNode(
             node.Id,
             names[node.Id],

@@ -39,7 +39,7 @@ internal sealed class ReplicaStatuses(ConsoleCluster cluster, TimeProvider time)
         }
 
         List<StatusReport> statuses = [.. beside.OfType<StatusReport>()];
-        List<(string Name, AdminTarget Target)> others = [.. cluster.Others(statuses).Select(peer => (peer.CqlAddress, nodes[contact].Target with { Peer = peer }))];
+        List<(string Name, AdminTarget Target)> others = [.. cluster.Others(statuses).Select(peer => (peer.Label, nodes[contact].Target with { Peer = peer }))];
         statuses.AddRange((await Task.WhenAll(others.Select(other => StatusAsync(other.Target)))).OfType<StatusReport>());
         return ([.. nodes, .. others], statuses);
     }

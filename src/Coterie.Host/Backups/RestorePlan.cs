@@ -58,7 +58,7 @@ internal sealed class RestorePlan(RestoreRequest request, IReadOnlyList<BackupPa
         }
 
         var backup = Path.GetDirectoryName(parts[0].Path);
-        var copy = string.Join("; ", absent.Select(member => $"copy {backup}/{member.Id} from the machine of {member.CqlAddress}, if it took part"));
+        var copy = string.Join("; ", absent.Select(member => $"copy {backup}/{member.Id} from the machine of {member.Label}, if it took part"));
         throw new BackupException(
             $"the backup is incomplete here: {(absent.Count > 0 ? copy : "it was taken by nodes that had lost data")}. "
             + (gaps.Count == 0 ? "What is here has everything written at QUORUM" : $"Without it there may be no copy of rows in {gaps.Count} token ranges")

@@ -11,6 +11,7 @@ internal static class LocalNodes
     public static IEnumerable<string> Among(IEnumerable<NodeInfo> members, ILiveness liveness, string datacenter, string? rack)
     {
         var local = members.Where(node => !node.Tokens.IsEmpty && node.Datacenter == datacenter && (rack ?? node.Rack) == node.Rack)
+            .Where(static node => node.HasAddress)
             .ToDictionary(static node => node.Id);
         return liveness.Preferred(local.Keys).Select(id => local[id].CqlAddress.Address.ToString()).Distinct();
     }

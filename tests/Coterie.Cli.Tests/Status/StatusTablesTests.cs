@@ -45,6 +45,35 @@ public sealed class StatusTablesTests
         Assert.Equal(["g", "b", "a (200 log entries behind)\nc (no answer)\nd", "2 of 4"], GroupTable.Row(group));
     }
 
+    [Fact]
+    public void Named_members_are_listed_by_their_short_names_with_their_addresses()
+    {
+        var lines = Lines(200, Displaced(Named(View("b", epoch: 1))), Named(View("a", epoch: 1)));
+        Assert.Matches(@"^\| db-a .*\| a:9042 +\| a ", lines[3]);
+        Assert.Matches(@"^\| db-b .*\| none +\| b ", lines[4]);
+    }
+
+    [Fact]
+    public void Members_that_are_down_are_named_with_what_to_do()
+    {
+        var (a, b) = (Named(View("a", epoch: 1, down: "c")), Named(View("b", epoch: 1, down: "c")));
+        var c = new NodeView(Peer("c", up: false), null);
+        Assert.Empty(AbsenceLines.Of([a, b, c]));
+        Assert.Empty(AbsenceLines.Of([a, View("b", epoch: 1), Named(c)]));
+        Assert.Empty(AbsenceLines.Of([a, b, Named(c with { Node = c.Node with { Removed = true } })]));
+        Assert.Matches(
+            "^db-c.db.shop:7000 is down.*member\nStart db-c again.*\n.*coterie remove db-c$",
+            string.Join('\n', AbsenceLines.Of([a, b, Named(c)])));
+        Assert.Matches(
+            "its last address\nWith 1 of 2 members down there is no majority.*\n.*\n.*coterie take-over db-c$",
+            string.Join('\n', AbsenceLines.Of([a, Displaced(Named(c))])));
+    }
+
+    private static NodeView Named(NodeView view) =>
+        view with { Node = view.Node with { Name = $"db-{view.Node.Id}.db.shop:7000", ShortName = $"db-{view.Node.Id}" } };
+
+    private static NodeView Displaced(NodeView view) => new(view.Node with { PeerAddress = "0.0.0.0:1", CqlAddress = "0.0.0.0:1" }, null);
+
     private static string[] Lines(int width, params NodeView[] views)
     {
         using var output = new StringWriter();

@@ -57,6 +57,20 @@ public sealed class ClusterWatchTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Members_go_by_their_short_names_and_a_placeholder_is_not_shown()
+    {
+        var own = _node.Status.Nodes[0] with { ShortName = "db-0" };
+        var displaced = own with { Id = "other", ShortName = "db-1", PeerAddress = "0.0.0.0:1", CqlAddress = "0.0.0.0:1" };
+        _node.Status = _node.Status with { Nodes = [own, displaced] };
+        _node.Peers[displaced.Id] = _node.Status with { Node = displaced.Id };
+        await using var watch = Watch();
+
+        var nodes = ClusterView.Of(await watch.NextAsync(0, Cancel)).Nodes;
+
+        Assert.Equal([("db-0", own.CqlAddress), ("db-1", null)], nodes.Select(static node => (node.Name, node.CqlAddress)));
+    }
+
+    [Fact]
     public async Task Remote_nodes_are_polled_through_the_consoles_local_node()
     {
         // Each node binds its admin address to loopback, so all report the same one.

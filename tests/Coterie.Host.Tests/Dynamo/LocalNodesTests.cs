@@ -13,6 +13,13 @@ public sealed class LocalNodesTests
         Assert.Equal(["10.0.0.1"], LocalNodes.Among([Node(1), Node(2) with { Tokens = [] }], new Liveness(), "dc1", rack: null));
 
     [Fact]
+    public void A_node_without_an_address_is_not_listed()
+    {
+        var displaced = Node(2) with { PeerAddress = new(IPAddress.Any, 1), CqlAddress = new(IPAddress.Any, 1) };
+        Assert.Equal(["10.0.0.1"], LocalNodes.Among([Node(1), displaced], new Liveness(), "dc1", rack: null));
+    }
+
+    [Fact]
     public void Only_the_data_centre_and_the_rack_that_were_asked_for_are_listed()
     {
         NodeInfo[] nodes = [Node(1), Node(2) with { Rack = "rack2" }, Node(3) with { Datacenter = "dc2" }];

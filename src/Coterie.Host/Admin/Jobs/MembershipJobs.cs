@@ -58,7 +58,7 @@ internal sealed class MembershipJobs(CoterieNode node)
     private static async Task<AdminAnswer?> ProblemAsync(NodeId gone, ClusterMetadata metadata, MemberSearch search) =>
         !metadata.Nodes.TryGetValue(gone, out var known) ? AdminAnswer.Text(404, $"the cluster has no node {gone}")
         : await search.AnswersAnyoneAsync(gone, CancellationToken.None)
-            ? AdminAnswer.Text(409, $"{known.CqlAddress} is alive" + (metadata.Ring.Leaving.Contains(gone)
+            ? AdminAnswer.Text(409, $"{known.Label} is alive" + (metadata.Ring.Leaving.Contains(gone)
                 ? ", and is leaving"
                 : $": make it leave instead, with: coterie leave --contact {known.AdminAddress}"))
         : MetadataTransition.Apply(metadata, new RemoveNode(gone, IsGone: true)) is { Refusal: not ChangeRefusal.None, Message: var refusal } ? AdminAnswer.Text(409, refusal)

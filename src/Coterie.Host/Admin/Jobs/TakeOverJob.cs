@@ -56,5 +56,5 @@ internal sealed class TakeOverJob(CoterieNode node)
             : null;
     }
 
-    private static string Named(IEnumerable<NodeInfo> nodes) => string.Join(", ", nodes.Select(static member => member.CqlAddress));
+    private static string Named(IEnumerable<NodeInfo> nodes) => string.Join(", ", nodes.Select(static member => member.Label));
 }

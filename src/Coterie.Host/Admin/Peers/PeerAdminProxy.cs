@@ -51,11 +51,13 @@ internal sealed class PeerAdminProxy(Func<ClusterMetadata> metadata, Func<IMesse
             ReplyStatus.Ok => Answer(peer, reply.Body),
             ReplyStatus.Failed => AdminAnswer.Text(
                 StatusCodes.Status501NotImplemented,
-                $"{known.CqlAddress} runs an earlier version, which other nodes cannot query: "
+                $"{known.Label} runs an earlier version, which other nodes cannot query: "
                 + $"it answers at its admin address {known.AdminAddress} only"),
-            ReplyStatus.Overloaded => AdminAnswer.Text(StatusCodes.Status504GatewayTimeout, $"{known.CqlAddress} is too busy to answer"),
-            ReplyStatus.Unreachable or ReplyStatus.Lost => AdminAnswer.Text(StatusCodes.Status504GatewayTimeout, $"{known.CqlAddress} cannot be reached at {known.PeerAddress}"),
-            _ => AdminAnswer.Text(StatusCodes.Status504GatewayTimeout, $"{known.CqlAddress} did not answer in time"),
+            ReplyStatus.Overloaded => AdminAnswer.Text(StatusCodes.Status504GatewayTimeout, $"{known.Label} is too busy to answer"),
+            _ when !known.HasAddress =>
+                AdminAnswer.Text(StatusCodes.Status504GatewayTimeout, $"{known.Label} is down, and another member has its last address"),
+            ReplyStatus.Unreachable or ReplyStatus.Lost => AdminAnswer.Text(StatusCodes.Status504GatewayTimeout, $"{known.Label} cannot be reached at {known.PeerAddress}"),
+            _ => AdminAnswer.Text(StatusCodes.Status504GatewayTimeout, $"{known.Label} did not answer in time"),
         };
     }
 

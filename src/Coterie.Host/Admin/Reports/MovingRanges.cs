@@ -29,10 +29,10 @@ public static class MovingRanges
     /// <summary>If exactly one node is not ready, names it, so that the operator can check its log.</summary>
     private static string Straggler(List<StatusReport> reports) =>
         reports.FindAll(static report => report.Moving?.Ready < report.Moving?.All) is [var last] && last.Nodes.FirstOrDefault(node => node.Id == last.Node) is { } own
-            ? $", the rest is up to {own.CqlAddress}"
+            ? $", the rest is up to {own.Label}"
             : "";
 
-    private static string Waiting(StatusReport report) => report.Nodes.Where(static node => !node.Up && !node.Removed).Select(static node => node.CqlAddress).ToList() is { Count: > 0 } down
+    private static string Waiting(StatusReport report) => report.Nodes.Where(static node => !node.Up && !node.Removed).Select(static node => node.Label).ToList() is { Count: > 0 } down
         ? $"work that needs {string.Join(" and ", down)} is waiting until it is back or removed"
         : "ranges will start moving in a moment";
 

@@ -36,6 +36,10 @@ internal static class ReplicaReportJson
         if (metadata is not null && metadata.Nodes.TryGetValue(replica.Node, out var node))
         {
             json.WriteString("address", node.CqlAddress.ToString());
+            if (NodeNames.Shortest(node, metadata.Nodes.Values) is { } name)
+            {
+                json.WriteString("name", name);
+            }
         }
 
         json.WriteBoolean("asked", replica.Asked);
