@@ -48,6 +48,12 @@ internal static class NodeRows
         }
     }
 
+    /// <summary>The rows of <c>system.member_names</c>, against which the .NET client checks certificates.</summary>
+    public static IEnumerable<SystemRow> Names(SystemSource source) =>
+        from node in source.Metadata.Nodes.Values
+        where node.Name is not null
+        select new SystemRow { ["host_id"] = SystemValue.Uuid(node.Id.Value), ["host"] = SystemValue.Text(node.Name!.Host) };
+
     public static IEnumerable<SystemRow> PeersV2(SystemSource source)
     {
         foreach (var peer in Others(source))
