@@ -18,6 +18,12 @@ internal sealed class CoterieHealthCheck(CoterieClient client) : IHealthCheck
 
     private bool IsAnyAnswering => client.Runner.Topology.Nodes.Any(static node => node.IsAnswering);
 
+    /// <summary>
+    /// Whether the missing nodes have all been tried and never reached, as behind a forwarded port. They may be up, so requests decide.
+    /// </summary>
+    private bool AreOthersHidden => client.Runner.Topology is { IsCoterie: true } topology
+        && topology.Nodes.All(static node => node is { Connection: not null } or { HostId: null, Problem: not null });
+
     public async Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken = default)
     {
         try
@@ -29,10 +35,11 @@ internal sealed class CoterieHealthCheck(CoterieClient client) : IHealthCheck
             {
                 var nodes = client.Nodes;
                 var connected = nodes.Count(static node => node.IsConnected);
-                if (2 * connected > nodes.Count || waits == WaitsMax)
+                var isEnough = 2 * connected > nodes.Count || AreOthersHidden;
+                if (isEnough || waits == WaitsMax)
                 {
                     var text = $"{connected} of {nodes.Count} nodes are connected";
-                    return 2 * connected > nodes.Count
+                    return isEnough
                         ? await CheckRequestsAsync(text, cancellationToken)
                         : HealthCheckResult.Degraded(text);
                 }

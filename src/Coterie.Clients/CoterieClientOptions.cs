@@ -1,6 +1,7 @@
 using System.Data.Common;
 using System.Globalization;
 using System.Net.Security;
+using Coterie.Clients.Nodes;
 using Microsoft.Extensions.Logging;
 
 namespace Coterie.Clients;
@@ -13,6 +14,12 @@ public sealed class CoterieClientOptions
 
     /// <summary>The port of contact points that name none.</summary>
     public int Port { get; set; } = 9042;
+
+    /// <summary>
+    /// Where to reach nodes whose advertised addresses are unreachable. A key is an advertised IP address with an optional port, a
+    /// member's host name, or <c>*</c> for all other nodes. A value is a host name or an address, by default with the advertised port.
+    /// </summary>
+    public IDictionary<string, string> AddressMap { get; private set; } = new Dictionary<string, string>();
 
     /// <summary>The keyspace of tables that a statement names without one. It need not exist yet.</summary>
     public string? Keyspace { get; set; }
@@ -32,8 +39,11 @@ public sealed class CoterieClientOptions
     /// <summary>Whether to use TLS. Setting a certificate or <see cref="ConfigureTls"/> also turns it on.</summary>
     public bool Tls { get; set; }
 
-    /// <summary>A PEM file with the authorities to trust, in place of the system's. A node's certificate must name its IP address or its contact point.</summary>
+    /// <summary>A PEM file with the authorities to trust, in place of the system's.</summary>
     public string? RootCertificate { get; set; }
+
+    /// <summary>A further host name that the nodes' certificates may have, as through a forwarded port. It turns TLS on.</summary>
+    public string? TlsHost { get; set; }
 
     /// <summary>A PEM file with the client's certificate.</summary>
     public string? ClientCertificate { get; set; }
@@ -68,6 +78,8 @@ public sealed class CoterieClientOptions
     /// <summary>Receives lost connections and the server's warnings, and retries at the Debug level.</summary>
     public ILoggerFactory? Logging { get; set; }
 
+    internal bool UsesTls => Tls || (RootCertificate ?? ClientCertificate ?? TlsHost) is not null || ConfigureTls is not null;
+
     /// <summary>Reads a connection string such as <c>Contact Points=db1,db2;Port=9042;Default Keyspace=shop</c>.</summary>
     /// <param name="connectionString">Its keys are the names of these properties, in any case and with any spaces. Times are in seconds.</param>
     /// <exception cref="ArgumentException">A key is unknown, or a value is invalid.</exception>
@@ -95,6 +107,12 @@ public sealed class CoterieClientOptions
     {
         var copy = (CoterieClientOptions)MemberwiseClone();
         copy.ContactPoints = [.. ContactPoints];
+        copy.AddressMap = AddressTranslation.Normalized(AddressMap);
+        if (TlsHost is not null && Uri.CheckHostName(TlsHost) == UriHostNameType.Unknown)
+        {
+            throw new ArgumentException($"{nameof(TlsHost)} must be a host name without a port, not '{TlsHost}'.");
+        }
+
         ArgumentOutOfRangeException.ThrowIfZero(ContactPoints.Count);
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(Port);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(Port, ushort.MaxValue);
@@ -116,12 +134,14 @@ public sealed class CoterieClientOptions
     {
         "CONTACTPOINTS" => (object)(ContactPoints = [.. value.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)]),
         "PORT" => Port = Number(value),
+        "ADDRESSMAP" => AddressMap = AddressTranslation.Parse(value),
         "KEYSPACE" or "DEFAULTKEYSPACE" => Keyspace = value,
         "LOCALDATACENTER" => LocalDatacenter = value,
         "CLUSTERNAME" => ClusterName = value,
         "USERNAME" => Username = value,
         "PASSWORD" => Password = value,
         "TLS" => Tls = bool.Parse(value),
+        "TLSHOST" => TlsHost = value,
         "ROOTCERTIFICATE" => RootCertificate = value,
         "CLIENTCERTIFICATE" => ClientCertificate = value,
         "CLIENTKEY" => ClientKey = value,

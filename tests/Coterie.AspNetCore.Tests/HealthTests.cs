@@ -1,3 +1,5 @@
+using System.Net;
+using System.Net.Sockets;
 using Coterie.Clients;
 using Coterie.Testing;
 using Microsoft.Extensions.Caching.Distributed;
@@ -11,7 +13,7 @@ public sealed class HealthTests
 {
     private const string TwoCopies = "replication = {'class': 'SimpleStrategy', 'replication_factor': 2}";
 
-    /// <summary>The client reaches all three nodes throughout, and two of them keep their majority.</summary>
+    /// <summary>Clients still reach the node that is cut off, and the other two keep their majority.</summary>
     [Fact]
     public async Task The_check_follows_the_clients_level_and_the_copies_of_its_keyspaces()
     {
@@ -27,6 +29,12 @@ public sealed class HealthTests
         await using var withCache = Services($"{cluster.ConnectionString};Keyspace=three;Timeout=90;Connection Timeout=60");
         await Task.Run(() => withCache.GetRequiredService<IDistributedCache>().Get("k"));
         await ExpectAsync("Consistency=All", HealthStatus.Healthy, "3 of 3");
+
+        // As through a forwarded port, only the contact point can be reached.
+        using var closed = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+        closed.Bind(new IPEndPoint(IPAddress.Loopback, 0));
+        var forwarded = $"Contact Points={cluster.ContactPoints[0]};Address Map=*={closed.LocalEndPoint}";
+        await ExpectAsync(forwarded, HealthStatus.Healthy, "1 of 2");
 
         await cluster.Nodes[2].CutOffAsync();
         await cluster.WaitUntilSettledAsync();

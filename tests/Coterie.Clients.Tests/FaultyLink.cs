@@ -17,7 +17,7 @@ internal sealed class FaultyLink
     public CoterieClient Connect(CoterieClientOptions options)
     {
         var real = ClientEnvironment.Real(options);
-        return new CoterieClient(options, real with { OpenAsync = async (address, host, cancel) => new Link(this, await real.OpenAsync(address, host, cancel)) });
+        return new CoterieClient(options, real with { OpenAsync = async (address, cancel) => new Link(this, await real.OpenAsync(address, cancel)) });
     }
 
     /// <param name="replace">Gets the response frame. Returns the bytes that the client gets instead, or null to break the connection.</param>

@@ -32,13 +32,17 @@ internal static class Contact
 
         try
         {
-            var found = await Dns.GetHostAddressesAsync(parts[0], cancellationToken);
-            var first = found.OrderBy(one => one.AddressFamily != AddressFamily.InterNetwork).First();
+            var first = await LookUpAsync(parts[0], cancellationToken);
             return new NamedEndPoint(new IPEndPoint(first, port), [parts[0], first.ToString()]);
         }
-        catch (Exception e) when (e is SocketException or ArgumentException or InvalidOperationException)
+        catch (Exception e) when (e is SocketException or ArgumentException)
         {
             throw new FormatException($"{parts[0]}: {e.Message}", e);
         }
     }
+
+    /// <summary>Returns one address of a host, preferably of IPv4.</summary>
+    public static async Task<IPAddress> LookUpAsync(string host, CancellationToken cancellationToken) =>
+        (await Dns.GetHostAddressesAsync(host, cancellationToken)).MinBy(static one => one.AddressFamily != AddressFamily.InterNetwork)
+        ?? throw new SocketException((int)SocketError.HostNotFound);
 }

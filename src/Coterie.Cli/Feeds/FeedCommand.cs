@@ -87,17 +87,22 @@ internal static class FeedCommand
     private static CoterieClient Connect(CqlServer server, ILoggerFactory logging) => new(
         new CoterieClientOptions
         {
-            ContactPoints = { server.Address.ToString() },
+            ContactPoints = { NamedEndPoint.HostsOf(server.Address)[0] },
+            Port = server.Address.Port,
+            Tls = server.Trust is not null,
             Username = server.Credentials?.User,
             Password = server.Credentials?.Password,
             ConnectionTimeout = TimeSpan.FromSeconds(15),
             Logging = logging,
         },
-        new ClientEnvironment(TimeProvider.System, Random.Shared, (address, _, cancellationToken) =>
+        new ClientEnvironment(TimeProvider.System, Random.Shared, (address, cancellationToken) =>
         {
-            var named = new NamedEndPoint(address, [.. NamedEndPoint.HostsOf(address), .. NamedEndPoint.HostsOf(server.Address)]);
+            var named = new NamedEndPoint(address, [.. NamedEndPoint.HostsOf(address), address.Address.ToString()]);
             return (server with { Address = named }).OpenAsync(cancellationToken);
-        }));
+        })
+        {
+            LookUpAsync = static async (host, cancellationToken) => [await Contact.LookUpAsync(host, cancellationToken)],
+        });
 
     private static CqlResult[] Split(CqlResult page) => [.. page.Rows.Select(row => page with { Rows = [row] })];
 }

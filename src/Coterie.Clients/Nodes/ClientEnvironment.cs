@@ -3,12 +3,13 @@ using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Coterie.Clients.Cql;
+using Coterie.Protocol;
 
 namespace Coterie.Clients.Nodes;
 
 /// <summary>The client's clock, randomness and network. The simulator and the blocking client supply their own.</summary>
-/// <param name="OpenAsync">Connects to an address. The host name, if there is one, is what the node's certificate must name.</param>
-internal sealed record ClientEnvironment(TimeProvider Time, Random Random, Func<IPEndPoint, string?, CancellationToken, Task<Stream>> OpenAsync)
+/// <param name="OpenAsync">Connects to an address. With TLS, that is a <see cref="NamedEndPoint"/>.</param>
+internal sealed record ClientEnvironment(TimeProvider Time, Random Random, Func<IPEndPoint, CancellationToken, Task<Stream>> OpenAsync)
 {
     /// <summary>Resolves a host name.</summary>
     public Func<string, CancellationToken, Task<IPAddress[]>> LookUpAsync { get; init; } = Dns.GetHostAddressesAsync;
@@ -24,34 +25,29 @@ internal sealed record ClientEnvironment(TimeProvider Time, Random Random, Func<
     {
         var trust = options.RootCertificate is { } root ? CertificateTrust.Load(root) : null;
         var certificate = options.ClientCertificate is { } own ? Load(own, options.ClientKey) : null;
-        var usesTls = options.Tls || trust is not null || certificate is not null || options.ConfigureTls is not null;
-        return new ClientEnvironment(TimeProvider.System, Random.Shared, (address, host, stop) => open(ServerAt(address, host), stop));
-
-        CqlServer ServerAt(IPEndPoint address, string? host) => new(address)
-        {
-            Trust = trust,
-            Certificate = certificate,
-            ConfigureTls = !usesTls ? null : tls =>
-            {
-                tls.TargetHost = host ?? tls.TargetHost;
-                options.ConfigureTls?.Invoke(tls);
-            },
-        };
+        var configureTls = options.UsesTls ? options.ConfigureTls ?? (static _ => { }) : null;
+        return new ClientEnvironment(TimeProvider.System, Random.Shared, (address, stop) =>
+            open(new CqlServer(address) { Trust = trust, Certificate = certificate, ConfigureTls = configureTls }, stop));
     }
 
-    /// <summary>Returns the addresses of a contact point, and its host name if it is not an address itself.</summary>
+    /// <summary>Splits a host name from its optional port.</summary>
+    public static (string Host, int Port) Split(string text, int defaultPort) =>
+        text.Split(':') is [var host, var digits] && ushort.TryParse(digits, out var port) ? (host, port) : (text, defaultPort);
+
+    /// <summary>Returns the addresses of a contact point. Those of a host name carry that name, for the check of certificates.</summary>
     /// <exception cref="IOException">The name does not resolve.</exception>
-    public async Task<(IPEndPoint[] Addresses, string? Host)> ResolveAsync(string contactPoint, int port, CancellationToken cancellationToken)
+    public async Task<IPEndPoint[]> ResolveAsync(string contactPoint, int port, CancellationToken cancellationToken)
     {
         if (IPEndPoint.TryParse(contactPoint, out var literal))
         {
-            return ([literal.Port == 0 ? new IPEndPoint(literal.Address, port) : literal], null);
+            return [literal.Port == 0 ? new IPEndPoint(literal.Address, port) : literal];
         }
 
-        var (host, hostPort) = contactPoint.Split(':') is [var name, var text] && ushort.TryParse(text, out var own) ? (name, own) : (contactPoint, port);
+        var (host, hostPort) = Split(contactPoint, port);
         try
         {
-            return ([.. (await LookUpAsync(host, cancellationToken)).Select(address => new IPEndPoint(address, hostPort))], host);
+            var addresses = await LookUpAsync(host, cancellationToken);
+            return [.. addresses.Select(address => new NamedEndPoint(new IPEndPoint(address, hostPort), [host]))];
         }
         catch (Exception e) when (e is SocketException or ArgumentException or OperationCanceledException)
         {

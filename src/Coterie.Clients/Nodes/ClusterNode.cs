@@ -13,7 +13,7 @@ namespace Coterie.Clients.Nodes;
 /// A request has no timer of its own. A slow request is left to run while its node answers heartbeats; a silent node loses its connection,
 /// which ends all its requests. Silence is counted in ticks, so a pause of the client's own process does not count against the node.
 /// </remarks>
-internal sealed class ClusterNode(IPEndPoint address, string? host, Topology topology)
+internal sealed class ClusterNode(IPEndPoint address, Topology topology)
 {
     private const int HeartbeatAfterTicks = 3;
     private const int SuspectAfterTicks = 6;
@@ -28,6 +28,7 @@ internal sealed class ClusterNode(IPEndPoint address, string? host, Topology top
     private Task _connecting = Task.CompletedTask;
     private volatile Connection? _connection;
     private volatile Connection? _withKeyspace;
+    private volatile IdentityRow? _identity;
     private volatile bool _isClosed;
     private volatile int _ticksToWait;
     private volatile int _ticksToAvoid;
@@ -37,6 +38,9 @@ internal sealed class ClusterNode(IPEndPoint address, string? host, Topology top
     private int _idleTicks;
 
     public IPEndPoint Address => address;
+
+    /// <summary>The member that answered on the latest connection. Null if there has been none.</summary>
+    public Guid? HostId => _identity?.HostId;
 
     /// <summary>Null while the node is not connected.</summary>
     public Connection? Connection => _connection is { Failure: null } open ? open : null;
@@ -145,11 +149,14 @@ internal sealed class ClusterNode(IPEndPoint address, string? host, Topology top
         try
         {
             using var timeout = new CancellationTokenSource(options.ConnectionTimeout, environment.Time);
-            connection = new Connection(await environment.OpenAsync(address, host, timeout.Token), address) { OnEvent = topology.OnEvent };
+            var stream = await environment.OpenAsync(topology.Identity.WithHosts(address), timeout.Token);
+            connection = new Connection(stream, address) { OnEvent = topology.OnEvent };
             var credentials = options.Username is { } user ? new CqlCredentials(user, options.Password ?? "") : null;
             await connection.StartAsync(credentials, options.Lz4, timeout.Token);
             Connection.OpcodeOf(await connection.SendAsync(RequestFrames.WriteRegister, Connection.NoDeadline, timeout.Token));
-            topology.CheckClusterName(address, (await connection.SelectAsync<string>("SELECT cluster_name FROM system.local", timeout.Token)).FirstOrDefault());
+            var local = await connection.SelectAsync<IdentityRow>("SELECT cluster_name, host_id FROM system.local", timeout.Token);
+            topology.Identity.Check(address, local.FirstOrDefault());
+            _identity = local.FirstOrDefault();
             topology.OnConnecting();
             (_silentTicks, _idleTicks, _failures, _ticksToWait, Problem, _connection) = (0, 0, 0, 0, null, connection);
             _ = WatchAsync(connection);

@@ -10,8 +10,14 @@ namespace Coterie.Clients.Nodes;
 
 /// <summary>A node as a row of system.local, system.peers or system.peers_v2 describes it.</summary>
 internal sealed record NodeRow(
-    string? DataCenter, string? Rack, string[] Tokens, Guid? SchemaVersion,
+    string? DataCenter, string? Rack, string[] Tokens, Guid? SchemaVersion, Guid? HostId = null,
     IPAddress? Peer = null, IPAddress? NativeAddress = null, IPAddress? RpcAddress = null, int? NativePort = null, string? Partitioner = null);
+
+/// <summary>Which node of which cluster answers on a connection, from system.local.</summary>
+internal sealed record IdentityRow(string? ClusterName, Guid? HostId);
+
+/// <summary>A row of system.member_names.</summary>
+internal sealed record NameRow(Guid HostId, string Host);
 
 /// <summary>A row of system_schema.keyspaces.</summary>
 /// <param name="Consistency"><c>global</c> for a leader-based keyspace. Null on Cassandra, which has no such column.</param>
@@ -40,6 +46,16 @@ internal static class SystemTables
         // A node that is cut off may not know the keyspace. At SERIAL it refuses, and another node answers.
         row ??= await db.QueryFirstOrDefaultAsync<KeyspaceRow>(select, new() { Consistency = Consistency.Serial }, cancellationToken);
         return row?.IsLeaderBased ?? throw new NotAppliedException($"The node does not know the keyspace {keyspace}");
+    }
+
+    /// <summary>Returns the members' host names. Cassandra has none, nor has Coterie before 0.11.0.</summary>
+    public static async Task<NameRow[]> ReadNamesAsync(this Connection connection, CancellationToken cancellationToken)
+    {
+        // Ask the schema first: a node may wait for its peers before it refuses an unknown table.
+        const string Exists = "SELECT table_name FROM system_schema.tables WHERE keyspace_name = 'system' AND table_name = 'member_names'";
+        return await connection.SelectAsync<string>(Exists, cancellationToken) is []
+            ? []
+            : await connection.SelectAsync<NameRow>("SELECT host_id, host FROM system.member_names", cancellationToken);
     }
 
     /// <summary>Returns all nodes of the cluster, beginning with the connected one.</summary>

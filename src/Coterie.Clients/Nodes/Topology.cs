@@ -1,6 +1,8 @@
 using System.Net;
+using System.Net.Sockets;
 using Coterie.Clients.Connections;
 using Coterie.Clients.Cql;
+using Coterie.Clients.Requests;
 using Coterie.Model.Keys;
 using Coterie.Protocol;
 using Microsoft.Extensions.Logging;
@@ -30,7 +32,6 @@ internal sealed class Topology : IDisposable
     private Task<Exception?> _discovery = Task.FromResult<Exception?>(null);
     private volatile bool _isStale;
     private volatile bool _isDisposed;
-    private string? _clusterName;
     private Task _poolMarker = Task.CompletedTask;
     private int _ticksSinceRefresh;
     private uint _turn;
@@ -39,7 +40,7 @@ internal sealed class Topology : IDisposable
     public Topology(CoterieClientOptions options, ClientEnvironment environment, Action forgetSchema)
     {
         (Options, Environment, _forgetSchema) = (options, environment, forgetSchema);
-        (_clusterName, Datacenter) = (options.ClusterName, options.LocalDatacenter);
+        (Identity, Datacenter) = (new ClusterIdentity(options), options.LocalDatacenter);
         Keyspace = options.Keyspace is ['"', .. var quoted, '"'] ? quoted : options.Keyspace?.ToLowerInvariant();
         Log = options.Logging?.CreateLogger<CoterieClient>() ?? NullLogger<CoterieClient>.Instance;
         _timer = environment.Time.CreateTimer(_ => OnTick(), null, Tick, Tick);
@@ -48,6 +49,8 @@ internal sealed class Topology : IDisposable
     public CoterieClientOptions Options { get; }
 
     public ClientEnvironment Environment { get; }
+
+    public ClusterIdentity Identity { get; }
 
     public ILogger Log { get; }
 
@@ -113,15 +116,6 @@ internal sealed class Topology : IDisposable
     {
         Invalidate();
         _forgetSchema();
-    }
-
-    /// <exception cref="IOException">The address belongs to another cluster, as happens when addresses are reused.</exception>
-    public void CheckClusterName(IPEndPoint address, string? name)
-    {
-        if ((Interlocked.CompareExchange(ref _clusterName, name, null) ?? name) != name)
-        {
-            throw new IOException($"{address} belongs to the cluster '{name}', not to '{_clusterName}'");
-        }
     }
 
     public void Dispose()
@@ -201,7 +195,11 @@ internal sealed class Topology : IDisposable
             using var timeout = new CancellationTokenSource(Options.ConnectionTimeout, Environment.Time);
             var connection = node.Connection ?? throw new IOException($"{node.Address} closed the connection");
             var rows = await connection.ReadNodesAsync(node.Address, timeout.Token);
-            Learn(rows, await connection.SelectAsync<KeyspaceRow>("SELECT * FROM system_schema.keyspaces", timeout.Token), contacts);
+            var keyspaces = await connection.SelectAsync<KeyspaceRow>("SELECT * FROM system_schema.keyspaces", timeout.Token);
+            var names = Options.UsesTls || Options.AddressMap.Count > 0 ? await connection.ReadNamesAsync(timeout.Token) : [];
+            var peers = await Task.WhenAll(rows.Skip(1).Select(peer => TranslateAsync(peer.Address, peer.Row, names, timeout.Token)));
+            Identity.Learn(rows, names);
+            Learn([rows[0], .. peers], keyspaces, contacts);
             if (Choose(null, null, null) is null)
             {
                 await FirstConnectedAsync(_nodes, []);
@@ -216,6 +214,7 @@ internal sealed class Topology : IDisposable
         }
         finally
         {
+            Identity.Contacts = [];
             contacts.Except(_nodes).ToList().ForEach(static contact => contact.Close());
         }
     }
@@ -229,8 +228,8 @@ internal sealed class Topology : IDisposable
             try
             {
                 using var timeout = new CancellationTokenSource(Options.ConnectionTimeout, Environment.Time);
-                var (addresses, host) = await Environment.ResolveAsync(contactPoint, Options.Port, timeout.Token);
-                contacts.AddRange(addresses.Select(address => NodeAt(address, host, contacts)).ToList());
+                var addresses = await Environment.ResolveAsync(contactPoint, Options.Port, timeout.Token);
+                contacts.AddRange(addresses.Select(address => NodeAt(address, contacts)).ToList());
             }
             catch (IOException e)
             {
@@ -238,10 +237,11 @@ internal sealed class Topology : IDisposable
             }
         }
 
+        Identity.Contacts = [.. contacts.Select(static contact => contact.Address)];
         return await FirstConnectedAsync([.. _nodes.Union(contacts)], problems);
     }
 
-    private static async Task<ClusterNode> FirstConnectedAsync(ClusterNode[] nodes, List<Exception> problems)
+    private async Task<ClusterNode> FirstConnectedAsync(ClusterNode[] nodes, List<Exception> problems)
     {
         var attempts = nodes.Select(static node => node.ConnectAsync()).ToList();
         while (attempts.Count > 0)
@@ -254,15 +254,48 @@ internal sealed class Topology : IDisposable
         }
 
         problems.AddRange(nodes.Select(static node => node.Problem).OfType<Exception>());
-        throw problems.Find(static problem => problem is CredentialsNeededException or CqlErrorException { Code: (int)ErrorCode.BadCredentials }) is { } login
+
+        // While the contact points are down, a refused login at an address that has never worked may come from another cluster.
+        var login = nodes.Where(node => node.HostId is not null || Identity.Contacts is [] || Identity.Contacts.Contains(node.Address))
+            .Select(static node => node.Problem)
+            .FirstOrDefault(static e => e is CredentialsNeededException or CqlErrorException { Code: (int)ErrorCode.BadCredentials });
+        throw login is not null
             ? new InvalidRequestException($"Cannot log in: {login.Message}", login)
             : new IOException($"No node can be reached: {string.Join("; ", problems.Take(3).Select(static problem => problem.Message))}", problems.FirstOrDefault());
     }
 
-    private ClusterNode NodeAt(IPEndPoint address, string? host, List<ClusterNode> contacts) =>
-        _nodes.Concat(contacts).FirstOrDefault(node => node.Address.Equals(address)) ?? new ClusterNode(address, host, this);
+    /// <summary>Applies the address map to a peer. Its address becomes null if it is mapped to a name that does not resolve.</summary>
+    private async Task<(IPEndPoint? Address, NodeRow Row)> TranslateAsync(
+        IPEndPoint advertised, NodeRow row, NameRow[] names, CancellationToken cancellationToken)
+    {
+        var host = Array.Find(names, name => name.HostId == row.HostId)?.Host;
+        if (AddressTranslation.Find(Options.AddressMap, advertised, host) is not { } target)
+        {
+            return (advertised, row);
+        }
 
-    private void Learn(List<(IPEndPoint Address, NodeRow Row)> rows, KeyspaceRow[] keyspaces, List<ClusterNode> contacts)
+        try
+        {
+            var addresses = await Environment.ResolveAsync(target, advertised.Port, cancellationToken);
+            return (addresses.MinBy(static address => address.AddressFamily != AddressFamily.InterNetwork), row);
+        }
+        catch (IOException e)
+        {
+            Log.CannotConnect(advertised, e.Message);
+            return (null, row);
+        }
+    }
+
+    /// <summary>Prefers a connection that already leads to the member: a forwarded port may be the only way to it.</summary>
+    private ClusterNode? NodeOf(Guid? hostId, IPEndPoint? address, List<ClusterNode> contacts) =>
+        _nodes.Concat(contacts).Where(node => node is { Connection: not null, HostId: not null } && node.HostId == hostId)
+            .MaxBy(node => node.Address.Equals(address))
+        ?? (address is null ? null : NodeAt(address, contacts));
+
+    private ClusterNode NodeAt(IPEndPoint address, List<ClusterNode> contacts) =>
+        _nodes.Concat(contacts).FirstOrDefault(node => node.Address.Equals(address)) ?? new ClusterNode(address, this);
+
+    private void Learn(List<(IPEndPoint? Address, NodeRow Row)> rows, KeyspaceRow[] keyspaces, List<ClusterNode> contacts)
     {
         var all = rows.Select(static row => row.Row.DataCenter!).Distinct().ToList();
         var contacted = rows.Where(row => contacts.Exists(contact => contact.Address.Equals(row.Address))).Select(static row => row.Row.DataCenter!).Distinct();
@@ -275,7 +308,20 @@ internal sealed class Topology : IDisposable
         lock (_lock)
         {
             ObjectDisposedException.ThrowIf(_isDisposed, typeof(CoterieClient));
-            var members = rows.ConvertAll(row => new TokenMap.Member(row.Row, row.Row.DataCenter == datacenter ? NodeAt(row.Address, null, contacts) : null));
+
+            // Members that are mapped to one address share its node.
+            var (members, known) = (new List<TokenMap.Member>(), contacts.ToList());
+            foreach (var (address, row) in rows)
+            {
+                var node = row.DataCenter == datacenter ? NodeOf(row.HostId, address, known) : null;
+                members.Add(new TokenMap.Member(row, node));
+                known.AddRange(node is null ? [] : [node]);
+                if (node?.Connection is { } connection && !Identity.IsMember(node.HostId))
+                {
+                    connection.Break(new IOException($"The node at {node.Address} is not a member of the cluster"));
+                }
+            }
+
             ClusterNode[] listed = [.. members.Select(static member => member.Node).OfType<ClusterNode>().Distinct()];
             _retired.AddRange(_nodes.Except(listed));
             (Datacenter, IsCoterie, _nodes) = (datacenter, keyspaces.Any(static keyspace => keyspace.Consistency is not null), listed);

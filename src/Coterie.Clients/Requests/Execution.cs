@@ -211,7 +211,7 @@ internal sealed class Execution
             using var timeout = new CancellationTokenSource(TimeLeft < SchemaWaitMax ? TimeLeft : SchemaWaitMax, Time);
             while (!Topology.IsCoterie && !cancellationToken.IsCancellationRequested
                 && (await Connection.ReadNodesAsync(Node!.Address, timeout.Token))
-                    .Where(row => Topology.Nodes.Any(node => node.Connection is not null && node.Address.Equals(row.Address)))
+                    .Where(row => Topology.Nodes.Any(node => node.Connection is not null && node.HostId == row.Row.HostId))
                     .DistinctBy(static row => row.Row.SchemaVersion).Count() > 1)
             {
                 await Task.Delay(FirstPause, Time, timeout.Token);

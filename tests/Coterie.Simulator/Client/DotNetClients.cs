@@ -64,7 +64,7 @@ public sealed partial class DotNetClients(SimulatedCluster cluster, ClientKind k
             _clients[process] = client = new CoterieClient(options, new ClientEnvironment(
                 process.Time,
                 cluster.Simulation.RandomStream($"client {process.Name}"),
-                async (address, _, cancel) => new ConnectionStream(await process.Network.ConnectAsync(new IPEndPoint(process.Address, 0), address, cancel))));
+                async (address, cancel) => new ConnectionStream(await process.Network.ConnectAsync(new IPEndPoint(process.Address, 0), address, cancel))));
         }
 
         return client;
