@@ -98,7 +98,7 @@ internal static class TlsSettings
 
         var strange = new List<string>();
         if (cql is not null && options.Clients != ClientTls.Off && !own.MatchesHostname(cql.Address.ToString())
-            && !own.MatchesHostname(AddressName.Parse(settings.Text("Cql:Address", ""))?.Host ?? ""))
+            && !own.MatchesHostname(CqlHost(settings, lists) ?? ""))
         {
             strange.Add($"{cql.Address} (Cql:Address)");
         }
@@ -113,6 +113,13 @@ internal static class TlsSettings
         {
             settings.Doubt(Key, $"is not valid for {string.Join(" and ", strange)}: clients that check host names will refuse it there");
         }
+    }
+
+    /// <summary>The host that is advertised to clients, as it was configured.</summary>
+    private static string? CqlHost(SettingReader settings, PeerLists lists)
+    {
+        var host = AddressName.Parse(settings.Text("Cql:Advertise", settings.Text("Cql:Address", "")))?.Host;
+        return host is "0.0.0.0" or "::" ? lists.Name?.Host : host;
     }
 
     /// <summary>Whether the certificate allows this usage. A certificate without the extended key usage extension allows every usage.</summary>

@@ -72,6 +72,15 @@ public sealed class TlsSettingsTests : IDisposable
         AssertRight(Read(own, [_authority], "Off", "--Cql:Address=localhost:9042"));
     }
 
+    [Theory]
+    [InlineData("--Cql:Advertise=localhost:9042")]
+    [InlineData("--Peer:Advertise=localhost:7000")]
+    public void A_certificate_for_the_advertised_name_gets_no_warning(string advertise)
+    {
+        using var own = _maker.MakeNode(_authority, ["localhost"], Year);
+        AssertRight(Read(own, [_authority], "Off", "--Cql:Address=0.0.0.0:9042", "--Authentication:Enabled=true", advertise));
+    }
+
     [Fact]
     public void A_malformed_revocation_list_is_refused()
     {
