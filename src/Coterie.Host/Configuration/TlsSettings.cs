@@ -98,13 +98,13 @@ internal static class TlsSettings
 
         var strange = new List<string>();
         if (cql is not null && options.Clients != ClientTls.Off && !own.MatchesHostname(cql.Address.ToString())
-            && !own.MatchesHostname(CqlHost(settings, lists) ?? ""))
+            && !own.MatchesHostname(CqlHost(settings, lists) ?? cql.Address.ToString()))
         {
             strange.Add($"{cql.Address} (Cql:Address)");
         }
 
         if (peer is not null && options.Peers != PeerTls.Off && !own.MatchesHostname(peer.Address.ToString())
-            && !own.MatchesHostname(lists.Name?.Host ?? ""))
+            && !own.MatchesHostname(lists.Name?.Host ?? peer.Address.ToString()))
         {
             strange.Add($"{peer.Address} (Peer:Address)");
         }
