@@ -69,7 +69,9 @@ public sealed class AdminClient : IDisposable
 
     private HttpClient CreateClient(TimeSpan maxWait, CqlCredentials? credentials, AskedFor? askedFor)
     {
-        var handler = new SocketsHttpHandler { UseProxy = false, ConnectTimeout = maxWait < ConnectTimeout ? maxWait : ConnectTimeout };
+        // The handler's limit includes the TLS handshake, which takes seconds in a new process that gets little CPU time.
+        var connectTimeout = _trust is not null || maxWait < ConnectTimeout ? maxWait : ConnectTimeout;
+        var handler = new SocketsHttpHandler { UseProxy = false, ConnectTimeout = connectTimeout };
         handler.SslOptions.CertificateChainPolicy = CertificateTrust.SystemPolicy;
         handler.SslOptions.RemoteCertificateValidationCallback = (_, certificate, chain, errors) =>
         {
