@@ -60,7 +60,8 @@ internal sealed class MembershipJobs(CoterieNode node)
         : await search.AnswersAnyoneAsync(gone, CancellationToken.None)
             ? AdminAnswer.Text(409, $"{known.Label} is alive" + (metadata.Ring.Leaving.Contains(gone)
                 ? ", and is leaving"
-                : $": make it leave instead, with: coterie leave --contact {known.AdminAddress}"))
+                : $": make it leave instead, {(known.Name is null ? "" : "on its own machine ")}with: "
+                    + $"coterie leave --contact {known.AdminAddress}"))
         : MetadataTransition.Apply(metadata, new RemoveNode(gone, IsGone: true)) is { Refusal: not ChangeRefusal.None, Message: var refusal } ? AdminAnswer.Text(409, refusal)
         : null;
 
