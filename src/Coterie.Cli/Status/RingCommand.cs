@@ -37,7 +37,7 @@ internal static class RingCommand
         ResultTable.Write(
             console,
             [(first, false), ("dc", false), ("rack", false), ("up", false), ("tokens", true), ("owns", true), ("is", false), ("id", false)],
-            [.. ring.Nodes.Select(Summary)]);
+            [.. ring.Nodes.OrderBy(static node => node.ShortName, StringComparer.Ordinal).Select(Summary)]);
         var tokens = ring.Nodes.SelectMany(node => node.Tokens.Select(token => (Token: long.Parse(token, CultureInfo.InvariantCulture), Node: node)));
         ResultTable.Write(
             console,

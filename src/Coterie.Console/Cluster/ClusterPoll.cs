@@ -57,7 +57,9 @@ internal sealed class ClusterPoll(ConsoleCluster cluster, TimeProvider time) : I
         }
 
         var peers = cluster.Others([.. beside.Select(static answer => answer.Status).OfType<StatusReport>()]);
-        _others = [.. peers.Take(Math.Max(0, NodesMax - cluster.Nodes.Count)).OrderBy(static peer => peer.Id, StringComparer.Ordinal).Select(peer => (peer, contact.Target with { Peer = peer }))];
+        _others = [.. peers.Take(Math.Max(0, NodesMax - cluster.Nodes.Count))
+            .OrderBy(static peer => peer.ShortName ?? peer.Id, StringComparer.Ordinal)
+            .Select(peer => (peer, contact.Target with { Peer = peer }))];
         _notAsked = peers.Count - _others.Count;
     }
 

@@ -47,8 +47,8 @@ public sealed class ContactNameTests : IDisposable
         Assert.Equal(isAccepted, await OpensAsync(await Contact.ResolveAsync(contact, Address.Port, Cancel), certified));
 
         var served = ServeAsync(certified);
-        var status = StatusCommand.Create().Parse(["--ready", "--contact", $"{contact}:{Address.Port}", "--authority", _file]);
-        Assert.Equal(isAccepted ? ExitCodes.Success : ExitCodes.Unavailable, await status.InvokeAsync(cancellationToken: Cancel));
+        var ring = RingCommand.Create().Parse(["--json", "--contact", $"{contact}:{Address.Port}", "--authority", _file]);
+        Assert.Equal(isAccepted ? ExitCodes.Success : ExitCodes.Unavailable, await ring.InvokeAsync(cancellationToken: Cancel));
         await served;
     }
 
@@ -91,7 +91,7 @@ public sealed class ContactNameTests : IDisposable
             await stream.AuthenticateAsServerAsync(certificate);
             if (await stream.ReadAsync(new byte[4096], Cancel) > 0)
             {
-                await stream.WriteAsync("HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n"u8.ToArray(), Cancel);
+                await stream.WriteAsync("HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\n{}"u8.ToArray(), Cancel);
             }
         }
         catch (Exception e) when (e is IOException or AuthenticationException)

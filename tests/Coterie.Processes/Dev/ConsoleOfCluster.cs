@@ -41,5 +41,5 @@ internal sealed partial class ConsoleOfCluster : IAsyncDisposable
     }
 
     [GeneratedRegex("name=\"coterie-token\" content=\"([^\"]+)\"")]
-    private static partial Regex TokenInPage();
+    public static partial Regex TokenInPage();
 }

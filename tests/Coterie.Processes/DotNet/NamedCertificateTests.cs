@@ -5,6 +5,7 @@ using System.Security.Cryptography.X509Certificates;
 using System.Text.Json.Nodes;
 using Coterie.Clients;
 using Coterie.Host.Certificates;
+using Coterie.Processes.Dev;
 using Coterie.Processes.Fixtures;
 
 namespace Coterie.Processes.DotNet;
@@ -38,6 +39,8 @@ public sealed class NamedCertificateTests : IDisposable
             Assert.Contains("belongs to someone else", refusal.Message, StringComparison.Ordinal);
 
             using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false });
+            var page = await http.GetStringAsync($"http://{nodes[0].Address}:9080/query", Cancel);
+            http.DefaultRequestHeaders.Add("X-Coterie-Token", ConsoleOfCluster.TokenInPage().Match(page).Groups[1].Value);
             var query = new JsonObject { ["statement"] = "SELECT host FROM system.member_names" };
             using var answer = await http.PostAsJsonAsync($"http://{nodes[0].Address}:9080/api/query", query, Cancel);
             Assert.Contains("localhost", await answer.Content.ReadAsStringAsync(Cancel), StringComparison.Ordinal);
