@@ -28,13 +28,17 @@ public sealed partial class AdminHttpTests(AdminHttpTests.SharedCluster shared) 
     }
 
     [Fact]
-    public async Task A_node_without_a_majority_is_healthy_and_not_ready()
+    public async Task A_node_without_a_majority_is_healthy_and_ready_only_if_none_is_required()
     {
         await using var cluster = await PatientCluster.StartAsync();
         await Task.WhenAll(cluster.Nodes[1].KillAsync(), cluster.Nodes[2].KillAsync());
         await Until.TrueAsync("node 1 is not ready", async () =>
             (await Http.GetAsync($"http://{cluster.Nodes[0].AdminAddress}/readyz", TestContext.Current.CancellationToken)).StatusCode == HttpStatusCode.ServiceUnavailable);
         Assert.Equal("ok\n", await Http.GetStringAsync($"http://{cluster.Nodes[0].AdminAddress}/healthz", TestContext.Current.CancellationToken));
+
+        var probe = $"http://{cluster.Nodes[0].AdminAddress}/readyz?majority=";
+        Assert.Equal("ready\n", await Http.GetStringAsync(probe + "false", TestContext.Current.CancellationToken));
+        Assert.Equal(HttpStatusCode.BadRequest, (await Http.GetAsync(probe + "no", TestContext.Current.CancellationToken)).StatusCode);
     }
 
     [Fact]

@@ -6,10 +6,10 @@ using Coterie.Host.Start;
 
 namespace Coterie.Cli.Members;
 
-/// <summary>Waits until a node that is leaving or being removed is no longer a member, and prints each change in progress.</summary>
+/// <summary>Waits until nodes that are leaving or being removed are no longer members, and prints each change in progress.</summary>
 /// <param name="contact">The node to poll.</param>
-/// <param name="node">The id of the departing node.</param>
-internal sealed class Departure(AdminClient client, IPEndPoint contact, string node)
+/// <param name="nodes">The ids of the departing nodes.</param>
+internal sealed class Departure(AdminClient client, IPEndPoint contact, params IReadOnlyList<string> nodes)
 {
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
 
@@ -29,11 +29,11 @@ internal sealed class Departure(AdminClient client, IPEndPoint contact, string n
         while (true)
         {
             var first = await client.GetAsync(contact, "/api/status", AdminJson.Default.StatusReport, cancellationToken);
-            var membership = first.Nodes.FirstOrDefault(one => one.Id == node)?.Membership;
-            if (membership != Membership.Leaving)
+            var members = first.Nodes.Where(one => nodes.Contains(one.Id)).ToList();
+            if (members is [] || members.Exists(static one => one.Membership != Membership.Leaving))
             {
-                Console.WriteLine(membership is null ? done : "The node is staying after all: someone cancelled its departure");
-                return membership is null ? ExitCodes.Success : ExitCodes.Failure;
+                Console.WriteLine(members is [] ? done : "The node is staying after all: someone cancelled its departure");
+                return members is [] ? ExitCodes.Success : ExitCodes.Failure;
             }
 
             var views = await NodeView.AllAsync(client, contact, first, cancellationToken);

@@ -8,7 +8,9 @@ namespace Coterie.Host.Access;
 /// Creates a cluster's first role, for unattended setups, from a file with the name and the password on one line each. The file is used
 /// only while no role exists, so it may be kept or removed afterwards.
 /// </summary>
-internal sealed partial class FirstRole(string? file, CoterieNode node, RoleSetting roles, TimeProvider time, ILogger log) : BackgroundLoop
+/// <param name="givenName">If not null, the role's name, and the file has only the password.</param>
+internal sealed partial class FirstRole(string? file, string? givenName, CoterieNode node, RoleSetting roles, TimeProvider time, ILogger log)
+    : BackgroundLoop
 {
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(10);
@@ -40,8 +42,10 @@ internal sealed partial class FirstRole(string? file, CoterieNode node, RoleSett
     {
         try
         {
-            return File.ReadLines(path).Take(2).ToArray() is [var name, var password]
+            var lines = givenName is null ? File.ReadLines(path) : File.ReadLines(path).Prepend(givenName);
+            return lines.Take(2).ToArray() is [var name, var password]
                 ? await roles.MakeFirstAsync(name.Trim(), password.TrimEnd('\r'))
+                : givenName is not null ? $"{path} must have a password on its first line"
                 : $"{path} must have a name on its first line and a password on its second";
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)

@@ -27,6 +27,8 @@ public sealed partial class AdminJson : JsonSerializerContext;
 [JsonSerializable(typeof(ResetFloorsBody))]
 [JsonSerializable(typeof(LeaveRequest))]
 [JsonSerializable(typeof(LeaveAnswer))]
+[JsonSerializable(typeof(ShrinkRequest))]
+[JsonSerializable(typeof(ShrinkAnswer))]
 [JsonSerializable(typeof(RemoveNodeRequest))]
 [JsonSerializable(typeof(RemoveNodeAnswer))]
 [JsonSerializable(typeof(TakeOverRequest))]

@@ -27,7 +27,7 @@ internal static class AdminRoutes
         var routes = new SortedDictionary<string, AdminRoute>(StringComparer.Ordinal)
         {
             ["/healthz"] = (_, _) => new(Healthy(node)),
-            ["/readyz"] = (_, _) => new(Ready(node)),
+            ["/readyz"] = (query, _) => new(Ready(node, query)),
             ["/metrics"] = (_, _) => new(meter.Export()),
             ["/api/status"] = async (_, gone) => Json(
                 JsonSerializer.Serialize(
@@ -59,6 +59,7 @@ internal static class AdminRoutes
             ["/accept-loss"] = new AdminJob { Begin = new LossAcceptance(node).AcceptAsync },
             ["/reset-floors"] = new AdminJob { Begin = new ResetFloorsJob(node).RunAsync },
             ["/leave"] = new AdminJob { Begin = members.LeaveAsync },
+            ["/shrink"] = new AdminJob { Begin = members.ShrinkAsync },
             ["/remove"] = new AdminJob { Begin = members.RemoveAsync },
             ["/take-over"] = new AdminJob { Begin = new TakeOverJob(node).RunAsync },
             ["/undrop"] = new AdminJob { Begin = new DropRoutes(node, engine, options.Drops.KeepFor).UndropAsync },
@@ -125,8 +126,14 @@ internal static class AdminRoutes
     private static AdminAnswer Healthy(CoterieNode node) =>
         node.Watchdog.Problem is { } problem ? AdminAnswer.Text(503, $"stuck: {problem}") : AdminAnswer.Text(200, "ok");
 
-    private static AdminAnswer Ready(CoterieNode node)
+    private static AdminAnswer Ready(CoterieNode node, IQueryCollection query)
     {
+        var needsMajority = true;
+        if (query.TryGetValue("majority", out var given) && !bool.TryParse(given, out needsMajority))
+        {
+            return AdminAnswer.Text(400, "majority must be true or false");
+        }
+
         if (node.Watchdog.Problem is not null)
         {
             return Healthy(node);
@@ -147,7 +154,7 @@ internal static class AdminRoutes
             return AdminAnswer.Text(503, $"not ready: this node has not recovered all the data it lost, and refuses reads of {incomplete} tables and groups of replicas");
         }
 
-        return ClusterReports.SeesMajority(node.Metadata, LivenessOf(node))
+        return !needsMajority || ClusterReports.SeesMajority(node.Metadata, LivenessOf(node))
             ? AdminAnswer.Text(200, "ready")
             : AdminAnswer.Text(503, "not ready: fewer than a majority of the nodes are seen alive");
     }

@@ -96,6 +96,9 @@ public sealed record HostOptions
     /// <summary>The file with the name and password of a cluster's first role. Null if that role is created manually.</summary>
     public string? FirstRoleFile { get; init; }
 
+    /// <summary>The first role's name, if <see cref="FirstRoleFile"/> has only its password.</summary>
+    public string? FirstRoleName { get; init; }
+
     /// <summary>The audit log file, which records logins, denied requests and changes. Null for no audit log.</summary>
     public string? AuditFile { get; init; }
 

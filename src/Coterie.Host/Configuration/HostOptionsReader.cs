@@ -71,7 +71,7 @@ public static class HostOptionsReader
         var clusterName = settings.RequiredText("ClusterName");
         var dataDirectory = settings.RequiredText("DataDirectory");
         var datacenter = settings.Text("Datacenter", "dc1");
-        var rack = settings.Text("Rack", "rack1");
+        var rack = Rack(settings);
         var addresses = new AddressSettings(settings);
         var (cql, peer, localAdmin) = (addresses.AdvertisedCql, addresses.AdvertisedPeer, addresses.LocalAdmin);
         var lists = PeerLists.Read(settings, peer, lookUp);
@@ -82,6 +82,7 @@ public static class HostOptionsReader
         var servesAlone = settings.Boolean("ServeAlone", false);
         var needsLogin = settings.Boolean("Authentication:Enabled", false);
         var firstRole = settings.Text("Authentication:FirstRoleFile", "");
+        var firstRoleName = FirstRoleName(settings, hasFile: firstRole.Length > 0);
         var audit = settings.Text("Audit:File", "");
         var metricsToken = settings.Text("Metrics:TokenFile", "");
         var telemetry = TelemetrySettings.Read(settings, sources.TelemetryHeaders);
@@ -178,6 +179,7 @@ public static class HostOptionsReader
             LogsJson = logsJson,
             Tls = tls,
             FirstRoleFile = firstRole.Length > 0 ? firstRole : null,
+            FirstRoleName = firstRoleName,
             InsecureNoAuthNoTls = insecure,
             WriteTimeout = write,
             ReadTimeout = read,
@@ -253,6 +255,41 @@ public static class HostOptionsReader
         }
 
         return null;
+    }
+
+    /// <summary>The first line of <c>RackFile</c>, or <c>Rack</c> if there is no such line.</summary>
+    private static string Rack(SettingReader settings)
+    {
+        const string Key = "RackFile";
+        const int LengthMax = 256;
+        var (rack, file) = (settings.Text("Rack", "rack1"), settings.Text(Key, ""));
+        try
+        {
+            var line = file.Length > 0 ? File.ReadLines(file).FirstOrDefault("").Trim() : "";
+            if (line.Length > LengthMax || line.Any(char.IsControl))
+            {
+                settings.Report(Key, $"must have at most {LengthMax} printable characters on its first line");
+            }
+
+            return line.Length > 0 ? line : rack;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            settings.Report(Key, $"cannot be read: {e.Message}");
+            return rack;
+        }
+    }
+
+    private static string? FirstRoleName(SettingReader settings, bool hasFile)
+    {
+        const string Key = "Authentication:FirstRoleName";
+        var name = settings.Text(Key, "");
+        if (name.Length > 0 && !hasFile)
+        {
+            settings.Report(Key, "needs Authentication:FirstRoleFile, with the role's password");
+        }
+
+        return name.Length > 0 ? name : null;
     }
 
     private static (SyncMode Mode, TimeSpan Interval) Sync(SettingReader settings)

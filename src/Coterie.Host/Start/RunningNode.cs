@@ -136,7 +136,7 @@ internal sealed partial class RunningNode : IAsyncDisposable
         var routes = AdminRoutes.Create(_node, options, _engine, _meter, certificates, time);
         var file = OperatorFile.Create(options.DataDirectory, options.AdminAddress);
         var roles = new RoleSetting(_node, file, _hasher, audit, time);
-        _firstRole = new FirstRole(options.FirstRoleFile, _node, roles, time, logging.CreateLogger<FirstRole>());
+        _firstRole = new FirstRole(options.FirstRoleFile, options.FirstRoleName, _node, roles, time, logging.CreateLogger<FirstRole>());
         var jobs = AdminRoutes.CreateJobs(_node, options, _engine, options.IsLab ? _peerFaults : null, roles, time);
         new AccessKeyRoutes(_node, file, options.KeyFile, audit, time).AddTo(jobs);
         machine.AddTo(jobs);

@@ -37,6 +37,7 @@ public sealed class AdminAccessTests(GuardedNode guarded) : IClassFixture<Guarde
         ("POST", "/accept-loss", AdminNeed.Operating, "root"),
         ("POST", "/format/raise", AdminNeed.Operating, "root"),
         ("POST", "/leave", AdminNeed.Operating, "root"),
+        ("POST", "/shrink", AdminNeed.Operating, "root"),
         ("POST", "/remove", AdminNeed.Operating, "root"),
         ("POST", "/reset-floors", AdminNeed.Operating, "root"),
         ("POST", "/take-over", AdminNeed.Operating, "root"),

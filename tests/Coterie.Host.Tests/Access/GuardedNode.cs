@@ -41,14 +41,14 @@ public sealed class GuardedNode : IAsyncLifetime
     public async ValueTask InitializeAsync()
     {
         var first = Path.Combine(_directory.FullName, "first");
-        await File.WriteAllTextAsync(first, $"root\n{Credentials("root").Password}\n");
+        await File.WriteAllTextAsync(first, Credentials("root").Password);
         _cluster = await PatientCluster.StartAsync(new CoterieClusterOptions
         {
             Nodes = 1,
             Settings = new Dictionary<string, string>
             {
                 ["Authentication:Enabled"] = "true", ["Authentication:FirstRoleFile"] = first, ["Lab:Enabled"] = "true",
-                ["Audit:File"] = AuditPath, ["DataDirectory"] = DataDirectory,
+                ["Audit:File"] = AuditPath, ["DataDirectory"] = DataDirectory, ["Authentication:FirstRoleName"] = "root",
             },
         });
         await using var root = await ConnectAsync(new CqlServer(Cql) { Credentials = Credentials("root") });

@@ -9,7 +9,7 @@ using Coterie.Node;
 
 namespace Coterie.Host.Admin;
 
-/// <summary>Handles requests to decommission this node, cancel a decommission, or remove a dead node. The response is sent once the metadata change is
+/// <summary>Handles requests to decommission nodes, cancel a decommission, or remove a dead node. The response is sent once the metadata change is
 /// committed. The decommission or removal itself finishes later, when other nodes have the data.</summary>
 internal sealed class MembershipJobs(CoterieNode node)
 {
@@ -24,6 +24,37 @@ internal sealed class MembershipJobs(CoterieNode node)
         var member = new NodeId(id);
         var (refusal, changed) = await ChangeAsync(request.Cancel ? new KeepNode(member) : new RemoveNode(member, IsGone: false));
         return refusal ?? new AdminAnswer(200, AdminAnswer.Json, JsonSerializer.Serialize(new LeaveAnswer(member.ToString(), changed), RepairJson.Default.LeaveAnswer));
+    }
+
+    public async ValueTask<AdminAnswer> ShrinkAsync(ReadOnlyMemory<byte> body)
+    {
+        if (AdminBody.Parse(body, RepairJson.Default.ShrinkRequest) is not { To: > 0 and var count })
+        {
+            return AdminAnswer.Text(400, "not a request to shrink the cluster: expected a JSON object with a positive number as to");
+        }
+
+        var metadata = node.Metadata;
+        if (!node.IsServing || node.Liveness is not { } liveness || !metadata.Nodes.TryGetValue(node.Id, out var own))
+        {
+            return AdminAnswer.NotReady;
+        }
+
+        var plan = ShrinkPlan.Of(metadata, own, count, liveness.IsAlive);
+        if (plan.Refusal is { } reason)
+        {
+            return AdminAnswer.Text(409, reason);
+        }
+
+        foreach (var change in plan.Changes)
+        {
+            if (await ChangeAsync(change) is { Refusal: { } refused })
+            {
+                return refused;
+            }
+        }
+
+        var answer = new ShrinkAnswer([.. plan.Changes.OfType<RemoveNode>().Select(static change => change.Node.ToString())]);
+        return new AdminAnswer(200, AdminAnswer.Json, JsonSerializer.Serialize(answer, RepairJson.Default.ShrinkAnswer));
     }
 
     public async ValueTask<AdminAnswer> RemoveAsync(ReadOnlyMemory<byte> body)

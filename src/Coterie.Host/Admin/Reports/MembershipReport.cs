@@ -9,6 +9,13 @@ public sealed record LeaveRequest(bool Cancel = false, string? Node = null);
 /// <param name="Changed">False if the node was already in the requested state.</param>
 public sealed record LeaveAnswer(string Node, bool Changed);
 
+/// <summary>The body of a POST to <c>/shrink</c>, which decommissions members whose names are numbered like the receiving node's.</summary>
+/// <param name="To">The lowest number that leaves.</param>
+public sealed record ShrinkRequest(int To = 0);
+
+/// <param name="Leaving">The ids of the nodes that are leaving.</param>
+public sealed record ShrinkAnswer(IReadOnlyList<string> Leaving);
+
 /// <summary>The body of a POST to <c>/remove</c>, which removes a permanently dead node.</summary>
 /// <param name="Node">The id of the dead node.</param>
 /// <param name="Confirmed">True to give up data that only this node may have. False only reports what would be lost.</param>

@@ -1,0 +1,79 @@
+using System.CommandLine;
+using System.Net;
+using Coterie.Cli.Status;
+using Coterie.Host.Admin;
+using Coterie.Host.Start;
+
+namespace Coterie.Cli.Members;
+
+/// <summary><c>coterie shrink</c>: of members with numbered names, all but the first ones leave. It can be repeated.</summary>
+internal static class ShrinkCommand
+{
+    private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
+
+    public static Command Create()
+    {
+        var contact = new AdminContact();
+        var to = new Option<int>("--to")
+        {
+            Description = "Members 0 to N-1 stay. Only members that are named like the contact node are affected",
+            HelpName = "N",
+            Required = true,
+        };
+        var command = new Command("shrink", "Of members with numbered names (db-0, db-1, ...), make all but the first N leave") { to };
+        contact.AddTo(command);
+        command.SetAction((result, cancellationToken) => contact.RunAsync(
+            result, (client, admin) => RunAsync(client, admin, result.GetValue(to), cancellationToken), cancellationToken));
+        return command;
+    }
+
+    private static async Task<int> RunAsync(AdminClient client, IPEndPoint contact, int count, CancellationToken cancellationToken)
+    {
+        if (count < 1)
+        {
+            throw new FormatException("--to must be at least 1");
+        }
+
+        await UntilRefilledAsync(client, contact, cancellationToken);
+        try
+        {
+            var json = RepairJson.Default;
+            var answer = await client.PostAsync(contact, "/shrink", new(count), json.ShrinkRequest, json.ShrinkAnswer, cancellationToken);
+            if (answer.Leaving.Count == 0)
+            {
+                Console.WriteLine("No node has to leave");
+                return ExitCodes.Success;
+            }
+
+            return await new Departure(client, contact, answer.Leaving).RunAsync(
+                waits: true, $"Each node from number {count} on is leaving", "They have left, and can be stopped", cancellationToken);
+        }
+        catch (AdminRefusedException refusal) when (refusal.Status == (int)HttpStatusCode.Conflict)
+        {
+            await Console.Error.WriteLineAsync($"coterie: cannot shrink to {count}: {refusal.Reason}");
+            return ExitCodes.Failure;
+        }
+    }
+
+    /// <summary>Waits while a node recovers lost data, because it needs all other replicas for that.</summary>
+    private static async Task UntilRefilledAsync(AdminClient client, IPEndPoint contact, CancellationToken cancellationToken)
+    {
+        var reported = new HashSet<string>();
+        while (true)
+        {
+            var first = await client.GetAsync(contact, "/api/status", AdminJson.Default.StatusReport, cancellationToken);
+            var views = await NodeView.AllAsync(client, contact, first, cancellationToken);
+            if (Array.Find(views, static view => view.Report?.Incomplete > 0) is not { Node: var node })
+            {
+                return;
+            }
+
+            if (reported.Add(node.Id))
+            {
+                Console.WriteLine($"Waiting until {NamedNode.Describe(node)} has recovered the data it lost");
+            }
+
+            await Task.Delay(Pause, cancellationToken);
+        }
+    }
+}
