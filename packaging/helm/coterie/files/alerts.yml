@@ -1,0 +1,1 @@
+../../../monitoring/coterie-alerts.yml

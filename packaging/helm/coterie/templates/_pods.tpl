@@ -1,0 +1,60 @@
+{{/* The settings of every pod. */}}
+{{- define "coterie.pod" -}}
+automountServiceAccountToken: false
+enableServiceLinks: false
+securityContext: {{- toYaml .Values.podSecurityContext | nindent 2 }}
+{{- with .Values.image.pullSecrets }}
+imagePullSecrets:
+  {{- range . }}
+  - name: {{ quote . }}
+  {{- end }}
+{{- end }}
+{{- with .Values.nodeSelector }}
+nodeSelector: {{- toYaml . | nindent 2 }}
+{{- end }}
+{{- with .Values.tolerations }}
+tolerations: {{- toYaml . | nindent 2 }}
+{{- end }}
+{{- end -}}
+
+{{/* The settings of every container. */}}
+{{- define "coterie.container" -}}
+image: "{{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}"
+imagePullPolicy: {{ .Values.image.pullPolicy }}
+terminationMessagePolicy: FallbackToLogsOnError
+securityContext:
+  readOnlyRootFilesystem: true
+  allowPrivilegeEscalation: false
+  capabilities: { drop: [ ALL ] }
+{{- end -}}
+
+{{/* A pod that runs one command against the cluster, as the first role. Takes a list: the root context, then the arguments. */}}
+{{- define "coterie.commandPod" -}}
+{{- $root := first . -}}
+{{ include "coterie.pod" $root }}
+restartPolicy: Never
+containers:
+  - name: coterie
+    {{- include "coterie.container" $root | nindent 4 }}
+    args:
+      {{- toYaml (rest .) | nindent 6 }}
+      - --contact={{ include "coterie.serviceHost" $root }}
+      - {{ printf "--user=%s" $root.Values.auth.username | quote }}
+      - --password-file=/secrets/password
+      - --authority=/secrets/ca.crt
+    resources:
+      requests: { cpu: 50m, memory: 128Mi }
+      limits: { memory: 256Mi }
+    volumeMounts:
+      - { name: secrets, mountPath: /secrets, readOnly: true }
+volumes:
+  - name: secrets
+    projected:
+      sources:
+        - secret:
+            name: {{ include "coterie.authSecret" $root }}
+            items: [ { key: password, path: password } ]
+        - secret:
+            name: {{ include "coterie.tlsSecret" $root }}
+            items: [ { key: ca.crt, path: ca.crt } ]
+{{- end -}}

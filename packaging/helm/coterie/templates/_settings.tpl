@@ -1,0 +1,33 @@
+{{/* The keys that the chart sets for all nodes. */}}
+{{- define "coterie.ownSettings" -}}
+ClusterName: {{ .Values.clusterName | default (printf "%s.%s" (include "coterie.name" .) .Release.Namespace) | quote }}
+Datacenter: {{ quote .Values.datacenter }}
+DataDirectory: /var/lib/coterie/data
+{{- if .Values.zones.asRacks }}
+RackFile: /zone/name
+{{- end }}
+Cql: { Address: "0.0.0.0:9042", Tls: Required }
+Peer: { Tls: Required }
+Tls: { Certificate: /secrets/tls.crt, Key: /secrets/tls.key, Authorities: /secrets/ca.crt }
+Authentication: { Enabled: true, FirstRoleName: {{ quote .Values.auth.username }}, FirstRoleFile: /secrets/password }
+{{- if .Values.dynamodb.enabled }}
+DynamoDb: { Address: "0.0.0.0:8000", KeyFile: /secrets/key-file }
+{{- end }}
+{{- if .Values.console.enabled }}
+Console: { Address: "0.0.0.0:9080" }
+{{- end }}
+{{- if .Values.prometheus.podMonitor }}
+Metrics: { TokenFile: /secrets/token }
+{{- end }}
+{{- end -}}
+
+{{/* All keys whose change restarts the pods, as JSON. The list of nodes is not among them, so scaling restarts none. */}}
+{{- define "coterie.settings" -}}
+{{- $instead := dict "initialnodes" "newCluster" "formnewcluster" "newCluster" "join" "replicas"
+  "clustername" "clusterName" "datacenter" "datacenter" -}}
+{{- if .Values.zones.asRacks }}{{ $_ := set $instead "rack" "zones.asRacks" }}{{ end -}}
+{{- range $key, $_ := .Values.config -}}
+  {{- with get $instead (lower $key) }}{{ fail (printf "config.%s cannot be set: the value %s decides it" $key .) }}{{ end -}}
+{{- end -}}
+{{- mergeOverwrite (include "coterie.ownSettings" . | fromYaml) .Values.config | toJson -}}
+{{- end -}}

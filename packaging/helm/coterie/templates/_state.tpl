@@ -1,0 +1,64 @@
+{{/* What Kubernetes holds already. Each condition gives "true" or nothing. See docs/decisions/0041-helm-chart.md. */}}
+
+{{/* False under `helm template`. The second lookup needs wider rights, and runs only if the namespace is yet to be created. */}}
+{{- define "coterie.canLookUp" -}}
+{{- if or (lookup "v1" "ServiceAccount" .Release.Namespace "default") (lookup "v1" "Namespace" "" "default") }}true{{ end -}}
+{{- end -}}
+
+{{- define "coterie.hasReadyPod" -}}
+{{- if lookup "apps/v1" "StatefulSet" .Release.Namespace (include "coterie.name" .) | dig "status" "readyReplicas" 0 }}true{{ end -}}
+{{- end -}}
+
+{{- define "coterie.hasClaims" -}}
+{{- $found := "" -}}
+{{- range (lookup "v1" "PersistentVolumeClaim" .Release.Namespace "").items -}}
+  {{- if regexMatch (printf "^data-%s-[0-9]+$" (include "coterie.name" $)) .metadata.name }}{{ $found = "true" }}{{ end -}}
+{{- end -}}
+{{- $found -}}
+{{- end -}}
+
+{{/* The configuration of the last install or upgrade, as JSON. It outlasts an uninstall. */}}
+{{- define "coterie.lastConfig" -}}
+{{- lookup "v1" "ConfigMap" .Release.Namespace (include "coterie.name" .) | dig "data" "coterie.json" "{}" -}}
+{{- end -}}
+
+{{/* The members' names in that configuration, as JSON. */}}
+{{- define "coterie.lastNodes" -}}
+{{- $last := include "coterie.lastConfig" . | fromJson -}}
+{{- $last.InitialNodes | default $last.Join | default list | toJson -}}
+{{- end -}}
+
+{{- define "coterie.mayFound" -}}
+{{- $name := include "coterie.name" . -}}
+{{- $last := include "coterie.lastConfig" . | fromJson -}}
+{{- if kindIs "bool" .Values.newCluster -}}
+  {{- if .Values.newCluster }}true{{ end -}}
+{{- else if .Release.IsUpgrade -}}
+  {{- /* An upgrade that repairs a failed first install keeps the permission, if it still lists every founder. */ -}}
+  {{- if and $last.InitialNodes (le (len $last.InitialNodes) (int .Values.replicas)) (not (include "coterie.hasReadyPod" .)) -}}
+    true
+  {{- end -}}
+{{- else if and (include "coterie.canLookUp" .) (not (include "coterie.hasClaims" .)) -}}
+  {{- if or $last (lookup "v1" "Secret" .Release.Namespace (printf "%s-authority" $name)) -}}
+    {{- fail (cat $name "was installed here before, but its volume claims are gone. Set newCluster=true to start without data,"
+      "or newCluster=false if the new claims will get the old volumes") -}}
+  {{- end -}}
+  true
+{{- end -}}
+{{- end -}}
+
+{{/* Refuses values that do not fit the data on the volumes. */}}
+{{- define "coterie.checkAgainstData" -}}
+{{- $last := include "coterie.lastConfig" . | fromJson -}}
+{{- if and $last (include "coterie.hasClaims" .) -}}
+  {{- $count := include "coterie.lastNodes" . | fromJsonArray | len -}}
+  {{- if and .Release.IsInstall (lt (int .Values.replicas) $count) -}}
+    {{- fail (printf "The retained volumes hold a cluster of %d nodes: install with replicas=%d, then scale down" $count $count) -}}
+  {{- end -}}
+  {{- range $key, $value := pick (include "coterie.settings" . | fromJson) "ClusterName" "Datacenter" -}}
+    {{- if ne $value (get $last $key) -}}
+      {{- fail (printf "%s cannot change: the volumes hold data of %s" (untitle $key) (get $last $key)) -}}
+    {{- end -}}
+  {{- end -}}
+{{- end -}}
+{{- end -}}

@@ -1,0 +1,35 @@
+{{- if not .Values.tls.existingSecret }}
+{{- $name := include "coterie.name" . }}
+{{- $namespace := .Release.Namespace }}
+
+{{- /* The authority has a secret of its own, which no pod mounts. */}}
+{{- $authorityName := printf "%s-authority" $name }}
+{{- $authority := (lookup "v1" "Secret" $namespace $authorityName).data }}
+{{- if not $authority }}
+  {{- if lookup "v1" "Secret" $namespace (include "coterie.tlsSecret" .) }}
+    {{- fail (printf "The secret %s is missing. Restore it, or set tls.existingSecret=%s-tls" $authorityName $name) }}
+  {{- end }}
+  {{- $made := genCA $authorityName 7300 }}
+  {{- $authority = dict "tls.crt" (b64enc $made.Cert) "tls.key" (b64enc $made.Key) }}
+{{- end }}
+{{- include "coterie.secret" (dict "root" . "name" $authorityName "data" $authority) }}
+
+{{- $hosts := list (printf "*.%s" (include "coterie.nodeDomain" .)) (include "coterie.serviceHost" .) }}
+{{- $hosts = concat $hosts (list (printf "%s.%s.svc" $name $namespace) (printf "%s.%s" $name $namespace) $name "localhost") }}
+{{- $hosts = concat $hosts .Values.tls.extraNames }}
+{{- $days := int .Values.tls.days }}
+{{- $request := list $hosts $days .Values.tls.generation (get $authority "tls.crt") | toJson | sha256sum }}
+
+{{- $old := lookup "v1" "Secret" $namespace (include "coterie.tlsSecret" .) }}
+{{- $data := $old.data }}
+{{- $renewAfter := dig "metadata" "annotations" "coterie/renew-after" "0" $old }}
+{{- $now := now | unixEpoch | int64 }}
+{{- if or (ne $request (dig "metadata" "annotations" "coterie/request" "" $old)) (gt $now (int64 $renewAfter)) }}
+  {{- $issuer := buildCustomCert (get $authority "tls.crt") (get $authority "tls.key") }}
+  {{- $made := genSignedCert $name (list "127.0.0.1") $hosts $days $issuer }}
+  {{- $data = dict "tls.crt" (b64enc $made.Cert) "tls.key" (b64enc $made.Key) "ca.crt" (get $authority "tls.crt") }}
+  {{- $renewAfter = add $now (div (mul $days 86400) 2) | toString }}
+{{- end }}
+{{- $annotations := dict "coterie/request" $request "coterie/renew-after" $renewAfter }}
+{{- include "coterie.secret" (dict "root" . "name" (include "coterie.tlsSecret" .) "data" $data "annotations" $annotations) }}
+{{- end }}

@@ -1,0 +1,35 @@
+# Gives each pod its host name. Nodes must find each other before they can be ready.
+apiVersion: v1
+kind: Service
+metadata:
+  name: {{ include "coterie.name" . }}-nodes
+  namespace: {{ quote .Release.Namespace }}
+  labels: {{- include "coterie.labels" . | nindent 4 }}
+spec:
+  clusterIP: None
+  publishNotReadyAddresses: true
+  selector: {{- include "coterie.selector" . | nindent 4 }}
+  ports:
+    - { name: peer, port: 7000 }
+---
+# For clients: only the pods that are ready.
+apiVersion: v1
+kind: Service
+metadata:
+  name: {{ include "coterie.name" . }}
+  namespace: {{ quote .Release.Namespace }}
+  labels: {{- include "coterie.labels" . | nindent 4 }}
+  {{- with .Values.service.annotations }}
+  annotations: {{- toYaml . | nindent 4 }}
+  {{- end }}
+spec:
+  {{- if .Values.service.headless }}
+  clusterIP: None
+  {{- end }}
+  selector: {{- include "coterie.selector" . | nindent 4 }}
+  ports:
+    - { name: cql, port: 9042 }
+    - { name: admin, port: 9180 }
+    {{- if .Values.dynamodb.enabled }}
+    - { name: dynamodb, port: 8000 }
+    {{- end }}

@@ -1,0 +1,163 @@
+apiVersion: apps/v1
+kind: StatefulSet
+metadata:
+  name: {{ include "coterie.name" . }}
+  namespace: {{ quote .Release.Namespace }}
+  labels: {{- include "coterie.labels" . | nindent 4 }}
+spec:
+  serviceName: {{ include "coterie.name" . }}-nodes
+  replicas: {{ .Values.replicas }}
+  # A node needs the others to become ready, so all must start together.
+  podManagementPolicy: Parallel
+  minReadySeconds: {{ .Values.minReadySeconds }}
+  persistentVolumeClaimRetentionPolicy: { whenDeleted: Retain, whenScaled: Retain }
+  selector:
+    matchLabels: {{- include "coterie.selector" . | nindent 6 }}
+  template:
+    metadata:
+      labels: {{- merge (include "coterie.selector" . | fromYaml) .Values.podLabels | toYaml | nindent 8 }}
+      annotations:
+        kubectl.kubernetes.io/default-container: coterie
+        coterie/settings: {{ include "coterie.settings" . | sha256sum | quote }}
+        {{- with .Values.podAnnotations }}{{ toYaml . | nindent 8 }}{{ end }}
+    spec:
+      {{- include "coterie.pod" . | nindent 6 }}
+      serviceAccountName: {{ include "coterie.name" . }}
+      terminationGracePeriodSeconds: {{ .Values.terminationGracePeriodSeconds }}
+      {{- with .Values.priorityClassName }}
+      priorityClassName: {{ quote . }}
+      {{- end }}
+      {{- with .Values.affinity }}
+      affinity: {{- toYaml . | nindent 8 }}
+      {{- else }}
+      # The scheduler ignores both preferences below on hosts without a zone. This one applies there too.
+      affinity:
+        podAntiAffinity:
+          preferredDuringSchedulingIgnoredDuringExecution:
+            - weight: 100
+              podAffinityTerm:
+                topologyKey: kubernetes.io/hostname
+                labelSelector:
+                  matchLabels: {{- include "coterie.selector" . | nindent 20 }}
+      {{- end }}
+      topologySpreadConstraints:
+        {{- range $key, $rule := dict "kubernetes.io/hostname" .Values.spread.hosts .Values.zones.label .Values.spread.zones }}
+        - topologyKey: {{ $key }}
+          maxSkew: 1
+          whenUnsatisfiable: {{ $rule }}
+          nodeTaintsPolicy: Honor
+          labelSelector:
+            matchLabels: {{- include "coterie.selector" $ | nindent 14 }}
+        {{- end }}
+      {{- if .Values.zones.asRacks }}
+      initContainers:
+        - name: zone
+          {{- include "coterie.container" . | nindent 10 }}
+          args:
+            - zone
+            - https://kubernetes.default.svc/api/v1/nodes/$(HOST)
+            - --label={{ .Values.zones.label }}
+            - --authority=/account/ca.crt
+            - --token-file=/account/token
+            - --output=/zone/name
+          env:
+            - { name: HOST, valueFrom: { fieldRef: { fieldPath: spec.nodeName } } }
+          resources: {{- toYaml .Values.resources | nindent 12 }}
+          volumeMounts:
+            - { name: account, mountPath: /account, readOnly: true }
+            - { name: zone, mountPath: /zone }
+      {{- end }}
+      containers:
+        - name: coterie
+          {{- include "coterie.container" . | nindent 10 }}
+          args: [ start, --config, /etc/coterie/coterie.json ]
+          env:
+            - { name: POD, valueFrom: { fieldRef: { fieldPath: metadata.name } } }
+            - { name: COTERIE__Peer__Address, value: "$(POD).{{ include "coterie.nodeDomain" . }}:7000" }
+            - { name: COTERIE__Admin__Address, value: "$(POD).{{ include "coterie.nodeDomain" . }}:9180" }
+            - { name: COTERIE__Cql__Advertise, value: "$(POD).{{ include "coterie.nodeDomain" . }}:9042" }
+            # A node that has left stays out when its container restarts, and joins again in a new pod.
+            - { name: COTERIE__RejoinToken, valueFrom: { fieldRef: { fieldPath: metadata.uid } } }
+            {{- with .Values.extraEnv }}{{ toYaml . | nindent 12 }}{{ end }}
+          ports:
+            - { name: cql, containerPort: 9042 }
+            - { name: peer, containerPort: 7000 }
+            - { name: admin, containerPort: 9180 }
+            {{- if .Values.dynamodb.enabled }}
+            - { name: dynamodb, containerPort: 8000 }
+            {{- end }}
+            {{- if .Values.console.enabled }}
+            - { name: console, containerPort: 9080 }
+            {{- end }}
+          # /healthz answers once the store is open, also while the node joins or refills.
+          startupProbe:
+            httpGet: { path: /healthz, port: admin, scheme: HTTPS }
+            periodSeconds: 2
+            timeoutSeconds: 5
+            failureThreshold: 1800
+          livenessProbe:
+            httpGet: { path: /healthz, port: admin, scheme: HTTPS }
+            periodSeconds: 20
+            timeoutSeconds: 10
+            failureThreshold: 9
+          readinessProbe:
+            httpGet: { path: "/readyz?majority=false", port: admin, scheme: HTTPS }
+            periodSeconds: 3
+            timeoutSeconds: 5
+          lifecycle:
+            # The service drops the pod before the node closes its ports.
+            preStop: { sleep: { seconds: 5 } }
+          resources: {{- toYaml .Values.resources | nindent 12 }}
+          volumeMounts:
+            - { name: data, mountPath: /var/lib/coterie }
+            - { name: config, mountPath: /etc/coterie, readOnly: true }
+            - { name: secrets, mountPath: /secrets, readOnly: true }
+            - { name: tmp, mountPath: /tmp }
+            {{- if .Values.zones.asRacks }}
+            - { name: zone, mountPath: /zone, readOnly: true }
+            {{- end }}
+            {{- with .Values.extraVolumeMounts }}{{ toYaml . | nindent 12 }}{{ end }}
+      volumes:
+        - { name: config, configMap: { name: {{ include "coterie.name" . }} } }
+        - { name: tmp, emptyDir: {} }
+        - name: secrets
+          projected:
+            defaultMode: 0440
+            sources:
+              - secret:
+                  name: {{ include "coterie.authSecret" . }}
+                  items: [ { key: password, path: password } ]
+              - secret:
+                  name: {{ include "coterie.tlsSecret" . }}
+                  items: [ { key: tls.crt, path: tls.crt }, { key: tls.key, path: tls.key }, { key: ca.crt, path: ca.crt } ]
+              {{- if .Values.dynamodb.enabled }}
+              - secret:
+                  name: {{ include "coterie.dynamodbSecret" . }}
+                  items: [ { key: key-file, path: key-file } ]
+              {{- end }}
+              {{- if .Values.prometheus.podMonitor }}
+              - secret:
+                  name: {{ include "coterie.metricsSecret" . }}
+                  items: [ { key: token, path: token } ]
+              {{- end }}
+        {{- if .Values.zones.asRacks }}
+        - { name: zone, emptyDir: {} }
+        - name: account
+          projected:
+            sources:
+              - serviceAccountToken: { path: token }
+              - configMap: { name: kube-root-ca.crt }
+        {{- end }}
+        {{- with .Values.extraVolumes }}{{ toYaml . | nindent 8 }}{{ end }}
+  volumeClaimTemplates:
+    - apiVersion: v1
+      kind: PersistentVolumeClaim
+      metadata:
+        name: data
+      spec:
+        accessModes: [ ReadWriteOnce ]
+        {{- with .Values.storage.className }}
+        storageClassName: {{ quote . }}
+        {{- end }}
+        resources:
+          requests: { storage: {{ .Values.storage.size }} }

@@ -1,0 +1,109 @@
+# The guide is docs/guide/kubernetes.md.
+
+# The number of nodes. Change it with `helm upgrade`, so that nodes hand over their data before their pods go.
+replicas: 3
+
+# Whether empty nodes may found a cluster: true, false, or auto, which allows it only at the first install.
+# `helm template` cannot see earlier installs, so there auto means false.
+newCluster: auto
+
+# These three cannot change after the first install. The cluster's name defaults to NAME.NAMESPACE.
+clusterName: ""
+datacenter: dc1
+clusterDomain: cluster.local
+
+image:
+  repository: localhost/coterie
+  # Defaults to the chart's appVersion.
+  tag: ""
+  pullPolicy: IfNotPresent
+  # Names of secrets.
+  pullSecrets: []
+
+# Further keys of docs/configuration.md, such as { Timeouts: { Write: 5s } }. A change restarts the pods one by one.
+config: {}
+
+auth:
+  # The first role, a superuser. The upgrade hook and `helm test` log in with it.
+  username: root
+  # A secret with the key `password`. Without one, a password is generated.
+  existingSecret: ""
+
+tls:
+  # A secret with the keys `tls.crt`, `tls.key` and `ca.crt`. Without one, an authority and a certificate are generated.
+  existingSecret: ""
+  # How long a generated certificate is valid. An upgrade in the second half of that time renews it.
+  days: 730
+  # Change this number to renew it now.
+  generation: 1
+  # Further host names for it.
+  extraNames: []
+
+dynamodb:
+  enabled: false
+  # A secret with the key `key-file`, from `coterie access-key key-file`. Without one, a key file is generated.
+  existingSecret: ""
+
+console:
+  enabled: false
+
+service:
+  # False gives the clients' service a virtual IP address, which balances the HTTP clients of DynamoDB's API.
+  headless: true
+  annotations: {}
+
+# Kubernetes does not let these change after the install.
+storage:
+  size: 10Gi
+  # Defaults to the cluster's default class.
+  className: ""
+
+# A node sizes its caches by the memory limit.
+resources:
+  requests:
+    cpu: 250m
+    memory: 2Gi
+  limits:
+    memory: 2Gi
+
+zones:
+  # Each node takes its host's zone as its rack. This needs a ClusterRole that reads Kubernetes' nodes.
+  asRacks: true
+  label: topology.kubernetes.io/zone
+
+# ScheduleAnyway prefers an even spread, and DoNotSchedule requires it.
+spread:
+  hosts: ScheduleAnyway
+  zones: ScheduleAnyway
+
+# How long a restarted pod must be ready before the next one stops. Drivers reconnect in this time.
+minReadySeconds: 15
+terminationGracePeriodSeconds: 60
+
+# Both need the Prometheus Operator's resource definitions.
+prometheus:
+  rules: false
+  podMonitor: false
+  # The labels by which Prometheus selects them.
+  labels: {}
+  # A secret with the key `token`, for reading metrics. Without one, a token is generated.
+  existingSecret: ""
+
+podSecurityContext:
+  runAsNonRoot: true
+  runAsUser: 10001
+  runAsGroup: 10001
+  fsGroup: 10001
+  fsGroupChangePolicy: OnRootMismatch
+  seccompProfile:
+    type: RuntimeDefault
+
+podAnnotations: {}
+podLabels: {}
+nodeSelector: {}
+tolerations: []
+affinity: {}
+priorityClassName: ""
+extraEnv: []
+extraVolumes: []
+extraVolumeMounts: []

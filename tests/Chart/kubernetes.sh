@@ -1,0 +1,185 @@
+# shellcheck shell=bash
+# The life of one release on a real cluster, beside a client that writes at QUORUM. Sourced by run.sh.
+source packaging/build.sh
+
+namespace="coterie-test-$RANDOM$RANDOM"
+image="${COTERIE_IMAGE:-localhost/coterie:${version:?}}"
+nodes=(--selector app.kubernetes.io/component=node)
+login=(--authority /secrets/ca.crt --user root --password-file /secrets/password)
+options=(--set "dynamodb.enabled=true,console.enabled=true,config.Timeouts.Write=20s,config.Timeouts.Read=20s")
+patience=300
+
+kube() { kubectl --namespace "$namespace" "$@"; }
+release() { helm --namespace "$namespace" "$1" coterie "${@:2}"; }
+install() { release install "${chart:?}" --set-string "image.repository=${image%:*},image.tag=${image##*:}" "$@"; }
+upgrade() { release upgrade "$chart" --reuse-values "$@"; }
+uninstall() { release uninstall && eventually omits '^pod/' kube get pods "${nodes[@]}" --output name; }
+field() { kube get "${@:2}" --output "jsonpath=$1"; }
+coterie() { kube exec "coterie-$1" -- coterie "${@:2}"; }
+config() { field '{.data}' configmap/coterie; }
+secrets() { field '{.items[*].data}' secret coterie-{auth,authority,dynamodb,tls} | cksum; }
+containers() { field '{.items[*].status.containerStatuses[*].containerID}' pod coterie-{0,1,2}; }
+
+eventually() {
+    local end=$((SECONDS + patience))
+    until "$@" >/dev/null 2>&1; do
+        ((SECONDS < end)) || { "$@"; return; }
+        sleep 2
+    done
+}
+
+# Waits until there are $1 pods and as many members, all ready, and no ranges move.
+settled() {
+    kube rollout status statefulset/coterie --timeout "$((2 * patience))s" >/dev/null &&
+        eventually prints "^$1 $1\$" field '{.status.replicas} {.status.availableReplicas}' statefulset/coterie &&
+        eventually prints "$1 of $1 nodes ready" coterie 0 status &&
+        eventually omits 'joining|leaving' coterie 0 status
+}
+
+rounds() { kube logs client | grep -c '^acknowledged'; }
+has_rounds() { (($(rounds) >= $1)); }
+failures() { kube logs client | grep -c '^request'; }
+
+# Runs a command. Then the client must find every write that was ever acknowledged.
+losing_nothing() {
+    "$@" && eventually has_rounds $(($(rounds) + 2)) && kube logs client | grep '^acknowledged' | tail -n 1 | grep 'missing 0$'
+}
+
+failing_nothing() {
+    local before
+    before="$(failures)"
+    losing_nothing "$@" && same "$before" "$(failures)"
+}
+
+restarting_nothing() {
+    local before
+    before="$(containers)" && failing_nothing "$@" && same "$before" "$(containers)"
+}
+
+# Each step builds on those before it, so the first failure ends the run.
+step() {
+    check_aloud "$@"
+    [[ ${failed:?} -ne 0 ]] || return 0
+    kube get pods --output wide
+    kube logs --selector app.kubernetes.io/name=coterie --all-containers --prefix --tail 60
+    kube logs client --timestamps | grep -v ' acknowledged ' | tail -n 20
+    finish
+}
+
+clean_up() {
+    release uninstall --ignore-not-found >/dev/null
+    kubectl delete namespace "$namespace"
+}
+
+first_install() {
+    kubectl label namespace "$namespace" pod-security.kubernetes.io/enforce=restricted &&
+        install && settled 3 && prints InitialNodes config && release test &&
+        refuses TLS coterie 0 cql -e 'SELECT key FROM system.local'
+}
+
+racks_are_zones() {
+    local pod zone
+    for pod in 0 1 2; do
+        zone="$(field '{.metadata.labels.topology\.kubernetes\.io/zone}' node "$(field '{.spec.nodeName}' "pod/coterie-$pod")")" &&
+            prints "${zone:-rack1}" coterie "$pod" cql "${login[@]}" -e 'SELECT rack FROM system.local' || return
+    done
+}
+
+start_client() {
+    (lock_build && build build tests/Chart/Client) &&
+        kube create configmap client --from-file artifacts/bin/Coterie.Chart.Client/release/coterie.dll &&
+        sed "s|@IMAGE@|$image|" tests/Chart/client.yaml | kube create --filename - &&
+        eventually has_rounds 1
+}
+
+scale() { upgrade --set "replicas=$1" "${@:2}" >/dev/null && settled "$1" && omits InitialNodes config; }
+roll_back() { release rollback 1 && settled 3; }
+restart() { kube rollout restart statefulset/coterie && settled 3; }
+
+reconfigure() {
+    upgrade "${options[@]}" >/dev/null && settled 3 &&
+        prints AWS_SECRET_ACCESS_KEY coterie 0 access-key create root --data /var/lib/coterie/data
+}
+
+renew() {
+    local pod
+    upgrade --set tls.generation=2 >/dev/null || return
+    for pod in 0 1 2; do eventually prints 'Now using new certificates' kube logs "coterie-$pod" || return; done
+    release test
+}
+
+scale_too_far() {
+    refuses "Keyspace 'shop' keeps 3 replicas" upgrade --set replicas=2 && omits leaving coterie 0 status && settled 5
+}
+
+scale_by_mistake() {
+    kube scale statefulset/coterie --replicas 2 &&
+        eventually prints 'fewer than a majority' refuses . coterie 0 status --ready &&
+        prints 'coterie-4.*no answer.*down' coterie 0 status &&
+        refuses 'Start or remove coterie-4' upgrade --set replicas=3 &&
+        refuses 'timed out' kube wait pod/coterie-0 --for condition=Ready=false --timeout 15s &&
+        prints '^true true$' field '{..conditions.ready}' endpointslices --selector kubernetes.io/service-name=coterie &&
+        kube scale statefulset/coterie --replicas 5 && settled 5
+}
+
+lose_volume() {
+    local before
+    before="$(field '{.metadata.uid}' "pvc/data-coterie-$1")" &&
+        kube delete "pvc/data-coterie-$1" --wait=false && kube delete "pod/coterie-$1" &&
+        eventually omits "$before" field '{.metadata.uid}' "pvc/data-coterie-$1"
+}
+
+# After all three, every row that the client finds has been refilled.
+lose_volumes() {
+    local pod
+    for pod in 0 1 2; do lose_volume "$pod" && settled 3 || return; done
+}
+
+# A node refills from all other replicas, so it cannot finish while one of them is down.
+refill_slowly() {
+    kube scale statefulset/coterie --replicas 4 && kube wait pod/coterie-4 --for delete --timeout "${patience}s" && lose_volume 0 &&
+        eventually prints 'coterie-0.*incomplete' coterie 1 status &&
+        refuses 'pre-upgrade hooks failed' upgrade --set podAnnotations.restart=now --timeout 20s &&
+        eventually prints 'Waiting until coterie-0' kube logs job/coterie-shrink &&
+        prints '^true false 0$' field '{range .status.containerStatuses[0]}{.started} {.ready} {.restartCount}{end}' pod/coterie-0 &&
+        kube scale statefulset/coterie --replicas 5 && settled 5
+}
+
+delete_pods() { kube delete pods "${nodes[@]}" && settled 5; }
+
+reinstall() {
+    local before
+    before="$(secrets)" && uninstall && refuses 'a cluster of 5 nodes' install &&
+        install "${options[@]}" --set replicas=5,tls.generation=2 && settled 5 &&
+        omits InitialNodes config && same "$before" "$(secrets)" && release test
+}
+
+repair_install() {
+    kube delete pod/client && uninstall && kube delete pvc --all && refuses 'its volume claims are gone' install &&
+        kube delete configmap/coterie secret/coterie-{auth,authority} &&
+        kube create secret generic own --from-literal 'password=my own' &&
+        install --set replicas=1,auth.existingSecret=own,tls.existingSecret=coterie-tls,config.Misspelt=1 &&
+        eventually prints Misspelt kube logs coterie-0 &&
+        upgrade --set config.Misspelt=null && kube delete pods "${nodes[@]}" && settled 1 && release test
+}
+
+kubectl create namespace "$namespace" || exit
+trap clean_up EXIT
+step "an install without values gives three nodes with TLS and a password" first_install
+step "each node's rack is its host's zone" racks_are_zones
+step "a client connects" start_client
+step "3 to 5 replicas: no request fails, and no pod restarts" restarting_nothing scale 5
+step "a rollback to the first install hands the data over" restarting_nothing roll_back
+step "a change of configuration: no request fails" failing_nothing reconfigure
+step "a renewed certificate: no request fails, and no pod restarts" restarting_nothing renew
+step "a rolling restart: no request fails" failing_nothing restart
+step "each pod in turn loses its volume, and refills" failing_nothing lose_volumes
+step "3 to 5 replicas, on old volumes" restarting_nothing scale 5
+step "5 to 3 replicas" restarting_nothing scale 3
+step "3 to 5 replicas again" restarting_nothing scale 5
+step "scaling below the replication factor is refused before any node leaves" restarting_nothing scale_too_far
+step "kubectl scale by mistake: the service keeps its pods, and nothing is lost" losing_nothing scale_by_mistake
+step "a refilling node is healthy and not ready, and holds up an upgrade" losing_nothing refill_slowly
+step "all pods are deleted: nothing is lost" losing_nothing delete_pods
+step "uninstall and install: the data and the secrets are the same" losing_nothing reinstall
+step "an upgrade repairs a failed first install, with existing secrets" repair_install
