@@ -12,7 +12,7 @@ patience=300
 kube() { kubectl --namespace "$namespace" "$@"; }
 release() { helm --namespace "$namespace" "$1" coterie "${@:2}"; }
 install() { release install "${chart:?}" --set-string "image.repository=${image%:*},image.tag=${image##*:}" "$@"; }
-upgrade() { release upgrade "$chart" --reuse-values "$@"; }
+upgrade() { release upgrade "$chart" --reset-then-reuse-values "$@"; }
 uninstall() { release uninstall && eventually omits '^pod/' kube get pods "${nodes[@]}" --output name; }
 field() { kube get "${@:2}" --output "jsonpath=$1"; }
 coterie() { kube exec "coterie-$1" -- coterie "${@:2}"; }
@@ -158,9 +158,9 @@ repair_install() {
     kube delete pod/client && uninstall && kube delete pvc --all && refuses 'its volume claims are gone' install &&
         kube delete configmap/coterie secret/coterie-{auth,authority} &&
         kube create secret generic own --from-literal 'password=my own' &&
-        install --set replicas=1,auth.existingSecret=own,tls.existingSecret=coterie-tls,config.Misspelt=1 &&
-        eventually prints Misspelt kube logs coterie-0 &&
-        upgrade --set config.Misspelt=null && kube delete pods "${nodes[@]}" && settled 1 && release test
+        install --set replicas=1,auth.existingSecret=own,tls.existingSecret=coterie-tls,config.Timeouts.Write=soon &&
+        eventually prints Timeouts:Write kube logs coterie-0 &&
+        upgrade --set config.Timeouts.Write=20s && kube delete pods "${nodes[@]}" && settled 1 && release test
 }
 
 kubectl create namespace "$namespace" || exit
