@@ -24,7 +24,7 @@ internal static class ZoneCommand
         var authority = FileOption("--authority", "The authority of the API's certificate");
         var token = FileOption("--token-file", "The token of an account that may read nodes");
         var output = FileOption("--output", "Where to write the zone. The file is empty if the host has none");
-        var command = new Command("zone", "Write a Kubernetes host's zone to a file, for RackFile") { url, label, authority, token, output };
+        var command = new Command("zone", "Write a Kubernetes host's zone to a RackFile") { url, label, authority, token, output };
         command.SetAction(async (result, cancellationToken) =>
         {
             if (!Uri.TryCreate(result.GetValue(url), UriKind.Absolute, out var address) || address.Scheme != Uri.UriSchemeHttps)

@@ -9,8 +9,8 @@ namespace Coterie.Host.Access;
 /// only while no role exists, so it may be kept or removed afterwards.
 /// </summary>
 /// <param name="givenName">If not null, the role's name, and the file has only the password.</param>
-internal sealed partial class FirstRole(string? file, string? givenName, CoterieNode node, RoleSetting roles, TimeProvider time, ILogger log)
-    : BackgroundLoop
+internal sealed partial class FirstRole(
+    string? file, string? givenName, CoterieNode node, RoleSetting roles, TimeProvider time, ILogger log) : BackgroundLoop
 {
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(10);

@@ -9,8 +9,8 @@ using Coterie.Node;
 
 namespace Coterie.Host.Admin;
 
-/// <summary>Handles requests to decommission nodes, cancel a decommission, or remove a dead node. The response is sent once the metadata change is
-/// committed. The decommission or removal itself finishes later, when other nodes have the data.</summary>
+/// <summary>Handles requests to decommission nodes, cancel a decommission, or remove a dead node. The response is sent once the
+/// metadata change is committed. The decommission or removal itself finishes later, when other nodes have the data.</summary>
 internal sealed class MembershipJobs(CoterieNode node)
 {
     public async ValueTask<AdminAnswer> LeaveAsync(ReadOnlyMemory<byte> body)
