@@ -31,7 +31,7 @@ internal sealed class BackupDirectory(string root, string node)
         {
             foreach (var hidden in (string[])[Path.Combine(backup, Hidden(Coming)), Path.Combine(backup, Hidden(Going))])
             {
-                Remove(hidden);
+                LinkedDirectory.Delete(hidden);
             }
         }
 
@@ -54,7 +54,7 @@ internal sealed class BackupDirectory(string root, string node)
     /// <summary>Deletes the files of this node's unfinished part of the backup.</summary>
     public void Abandon(string name)
     {
-        Remove(Path.Combine(root, name, Hidden(Coming)));
+        LinkedDirectory.Delete(Path.Combine(root, name, Hidden(Coming)));
         RemoveIfEmpty(Path.Combine(root, name));
     }
 
@@ -68,7 +68,7 @@ internal sealed class BackupDirectory(string root, string node)
             var going = Path.Combine(backup, Hidden(Going));
             Directory.Move(path, going);
             DurableFile.Sync(backup);
-            Remove(going);
+            LinkedDirectory.Delete(going);
             RemoveIfEmpty(backup);
         }
     }
@@ -128,14 +128,6 @@ internal sealed class BackupDirectory(string root, string node)
     private string PathOf(string name) => Path.Combine(root, name, node);
 
     private string Hidden(string suffix) => $".{node}{suffix}";
-
-    private static void Remove(string path)
-    {
-        if (Directory.Exists(path))
-        {
-            Directory.Delete(path, recursive: true);
-        }
-    }
 
     private static void RemoveIfEmpty(string backup)
     {

@@ -25,7 +25,9 @@ internal sealed unsafe class RocksIngestion(nint db, nint family, nint familyOpt
         try
         {
             File.Delete(_path);
-            return true;
+
+            // Wine keeps a deleted name while the store has the file open under another.
+            return !File.Exists(_path);
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {

@@ -1,3 +1,4 @@
+using Coterie.Storage.Files;
 using Microsoft.Extensions.Logging;
 using static Coterie.Storage.Rocks.RocksNative;
 
@@ -32,13 +33,8 @@ internal sealed unsafe class RocksScrub : IDisposable
     public static void Clear(string store)
     {
         // RocksDB builds a checkpoint under the ".tmp" name, and renames it when it is complete.
-        foreach (var directory in (string[])[DirectoryOf(store), DirectoryOf(store) + ".tmp"])
-        {
-            if (Directory.Exists(directory))
-            {
-                Directory.Delete(directory, recursive: true);
-            }
-        }
+        LinkedDirectory.Delete(DirectoryOf(store));
+        LinkedDirectory.Delete(DirectoryOf(store) + ".tmp");
     }
 
     /// <summary>Runs the scrub, and blocks until done. Returns the number of key and value bytes read.</summary>

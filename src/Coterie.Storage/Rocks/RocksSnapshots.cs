@@ -107,13 +107,8 @@ internal sealed class RocksSnapshots(nint db, string store, SpaceGuard space)
     /// <summary>Deletes a hidden directory left by an earlier attempt, and RocksDB's ".tmp" directory for it.</summary>
     private void DeleteLeftovers(string hidden)
     {
-        foreach (var path in (string[])[PathOf(hidden), PathOf(hidden) + ".tmp"])
-        {
-            if (Directory.Exists(path))
-            {
-                Directory.Delete(path, recursive: true);
-            }
-        }
+        LinkedDirectory.Delete(PathOf(hidden));
+        LinkedDirectory.Delete(PathOf(hidden) + ".tmp");
     }
 
     private void Link(string name)

@@ -1,3 +1,5 @@
+using Coterie.Storage.Files;
+
 namespace Coterie.Storage.Rocks;
 
 /// <summary>A temporary snapshot of the store, for copying. It is deleted on Dispose or, after a crash, at the next open.</summary>
@@ -10,7 +12,7 @@ public sealed class TemporarySnapshot(string path) : IDisposable
     {
         try
         {
-            Directory.Delete(path, recursive: true);
+            LinkedDirectory.Delete(path);
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
