@@ -8,6 +8,12 @@ public static partial class DurableFile
 {
     private const int ReadOnly = 0;
 
+    // F_FULLFSYNC on macOS, and its errors on a file system that lacks it: EINVAL, ENOTTY and ENOTSUP.
+    private const int FullSync = 51;
+    private const int InvalidArgument = 22;
+    private const int UnknownControl = 25;
+    private const int NotSupported = 45;
+
     /// <summary>Syncs a file's contents, or a directory's created, moved and deleted entries.</summary>
     /// <exception cref="IOException">The sync failed.</exception>
     public static void Sync(string path)
@@ -24,7 +30,7 @@ public static partial class DurableFile
             throw new IOException($"{path} cannot be opened: error {Marshal.GetLastPInvokeError()}");
         }
 
-        var result = FileSync(descriptor);
+        var result = OperatingSystem.IsMacOS() ? SyncOnMacOS(descriptor) : FileSync(descriptor);
         var error = Marshal.GetLastPInvokeError();
         _ = Close(descriptor);
         if (result != 0)
@@ -67,6 +73,14 @@ public static partial class DurableFile
         Sync(path);
     }
 
+    /// <summary>On macOS, fsync leaves data in the drive's cache. It is only the fallback, as for a backup to a network share.</summary>
+    private static int SyncOnMacOS(int descriptor)
+    {
+        var result = FileControl(descriptor, FullSync);
+        var isUnsupported = result != 0 && Marshal.GetLastPInvokeError() is InvalidArgument or UnknownControl or NotSupported;
+        return isUnsupported ? FileSync(descriptor) : result;
+    }
+
     /// <summary>Windows can sync only files. NTFS journals directory changes itself.</summary>
     private static void SyncOnWindows(string path)
     {
@@ -96,6 +110,11 @@ public static partial class DurableFile
     [LibraryImport("libc", EntryPoint = "fsync", SetLastError = true)]
     [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
     private static partial int FileSync(int descriptor);
+
+    // Only the fixed parameters: macOS on Arm passes variadic ones differently.
+    [LibraryImport("libc", EntryPoint = "fcntl", SetLastError = true)]
+    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
+    private static partial int FileControl(int descriptor, int command);
 
     [LibraryImport("libc", EntryPoint = "close")]
     [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]

@@ -25,6 +25,7 @@ public sealed class ClosedStore : IAsyncDisposable
     /// <exception cref="StorageFailedException">The store cannot be read.</exception>
     public static ClosedStore Open(string path, RowMergeFunction merge, ILogger logger)
     {
+        RocksLibrary.EnsureLoaded();
         if (FormatMark.Of(path) is [var mark, ..] && mark.Level > FormatLevel.Newest)
         {
             throw new StorageTooNewException($"The store in {path}", mark.Level, FormatLevel.Newest, mark.FirstVersion);

@@ -98,6 +98,7 @@ public sealed partial class RocksEngine : IStorageEngine
     /// <exception cref="StorageTooNewException">This program cannot read the store's format level. Nothing was changed.</exception>
     public static unsafe RocksEngine Open(RocksOptions options, RowMergeFunction merge, ILogger<RocksEngine> logger)
     {
+        RocksLibrary.EnsureLoaded();
         Directory.CreateDirectory(options.Path);
 
         // Checks the format level first: files that a newer program wrote must not be validated, truncated or deleted.

@@ -12,7 +12,8 @@ internal static class RocksErrors
     private const string SpaceLimit = "IO error: Space limit reached";
 
     private static readonly string[] FailedMerges = ["Merge operator failed", "Could not perform merge"];
-    private static readonly string[] Syncs = [": While fsync", ": While fdatasync", ": While sync_file_range"];
+    private static readonly string[] Syncs =
+        [": While fsync", ": While fdatasync", ": While sync_file_range", "fcntl(F_FULLFSYNC)", "FlushFileBuffers"];
 
     /// <summary>The exception for a failed commit. Any error that does not clearly mean "full" is fatal.</summary>
     /// <remarks>"No space" from a sync is fatal too: after a failed fsync, the disk's contents are unknown.</remarks>

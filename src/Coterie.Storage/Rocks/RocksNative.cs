@@ -15,7 +15,7 @@ internal static unsafe partial class RocksNative
     /// <summary>The read tier that uses only memtables and the block cache.</summary>
     internal const int BlockCacheTier = 1;
 
-    private const string Library = "rocksdb";
+    private const string Library = RocksLibrary.Name;
 
     [LibraryImport(Library)]
     internal static partial void rocksdb_free(void* pointer);

@@ -5,7 +5,7 @@ namespace Coterie.Storage.Rocks;
 /// <summary>The setters of RocksDB's C interface that <see cref="RocksSettings"/> uses.</summary>
 internal static unsafe partial class RocksNativeOptions
 {
-    private const string Library = "rocksdb";
+    private const string Library = RocksLibrary.Name;
 
     [LibraryImport(Library)]
     internal static partial nint rocksdb_options_create();
