@@ -5,6 +5,7 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Coterie.Cli.Roles;
 using Coterie.Clients.Cql;
+using Coterie.Protocol;
 
 namespace Coterie.Cli.Cql;
 
@@ -97,7 +98,7 @@ internal sealed class ServerOptions
     {
         try
         {
-            return X509Certificate2.CreateFromPemFile($"{file}.pem", $"{file}.key");
+            return PemCertificate.Load($"{file}.pem", $"{file}.key");
         }
         catch (CryptographicException e)
         {

@@ -59,7 +59,7 @@ internal sealed record ClientEnvironment(TimeProvider Time, Random Random, Func<
     {
         try
         {
-            return X509Certificate2.CreateFromPemFile(certificate, key);
+            return PemCertificate.Load(certificate, key);
         }
         catch (CryptographicException e)
         {

@@ -5,6 +5,7 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Coterie.Clients.Cql;
 using Coterie.Model.Threading;
+using Coterie.Protocol;
 using Microsoft.Extensions.Logging;
 
 namespace Coterie.Host.Network.Tls;
@@ -87,12 +88,10 @@ internal sealed partial class NodeCertificates
     {
         var chain = new X509Certificate2Collection();
         chain.ImportFromPemFile(certificate);
-        using var own = !File.ReadAllText(key).Contains("-----BEGIN ENCRYPTED PRIVATE KEY-----", StringComparison.Ordinal) ? X509Certificate2.CreateFromPemFile(certificate, key)
-            : password is null ? throw new IOException($"{key} is encrypted: Tls:PasswordFile must name the file with its password")
-            : X509Certificate2.CreateFromEncryptedPemFile(certificate, password, key);
-
-        // Round-trip through PKCS#12, because some systems can serve TLS only with a key loaded that way.
-        chain[0] = X509CertificateLoader.LoadPkcs12(own.Export(X509ContentType.Pkcs12), password: null);
+        var isEncrypted = File.ReadAllText(key).Contains("-----BEGIN ENCRYPTED PRIVATE KEY-----", StringComparison.Ordinal);
+        chain[0] = isEncrypted && password is null
+            ? throw new IOException($"{key} is encrypted: Tls:PasswordFile must name the file with its password")
+            : PemCertificate.Load(certificate, key, isEncrypted ? password : null);
         return chain;
     }
 
