@@ -62,8 +62,9 @@ internal sealed class NodeProcess : IAsyncDisposable
     public bool HasRefused => HasEnded && _process.ExitCode == ExitCodes.Configuration;
 
     /// <summary>Describes how the process ended: the signal or the exit code.</summary>
-    public string DescribeEnd() =>
-        _process.ExitCode > 128 ? $"was killed by {SignalName(_process.ExitCode - 128)}" : $"exited with code {_process.ExitCode}";
+    public string DescribeEnd() => _process.ExitCode > 128 && !OperatingSystem.IsWindows()
+        ? $"was killed by {SignalName(_process.ExitCode - 128)}"
+        : $"exited with code {_process.ExitCode}";
 
     public IReadOnlyList<string> LastLines()
     {
@@ -99,7 +100,7 @@ internal sealed class NodeProcess : IAsyncDisposable
         3 => "SIGQUIT (3)",
         4 => "SIGILL (4)",
         6 => "SIGABRT (6)",
-        7 => "SIGBUS (7)",
+        7 when OperatingSystem.IsLinux() => "SIGBUS (7)",
         9 => "SIGKILL (9)",
         11 => "SIGSEGV (11)",
         13 => "SIGPIPE (13)",

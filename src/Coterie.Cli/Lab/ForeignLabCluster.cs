@@ -114,6 +114,11 @@ internal sealed class ForeignLabCluster : ILabCluster
 
     private async Task<int> ProcessAsync(ConsoleNode node, CancellationToken cancellationToken)
     {
+        if (!OperatingSystem.IsLinux())
+        {
+            throw new IOException("killing or pausing the nodes of an existing cluster needs Linux: leave out --contact");
+        }
+
         var process = (await _admin.GetAsync(node.Admin, "/api/status", AdminJson.Default.StatusReport, cancellationToken)).ProcessId;
         return CommandLine(process).Any(static argument => argument.Contains("coterie", StringComparison.OrdinalIgnoreCase))
             ? process

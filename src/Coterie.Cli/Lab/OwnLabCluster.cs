@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Net;
 using Coterie.Cli.Dev;
+using Coterie.Host.Start;
 using Coterie.Tools.Lab;
 using Coterie.WebConsole;
 
@@ -14,6 +15,9 @@ internal sealed class OwnLabCluster : ILabCluster
 {
     private const int NodeCount = 3;
     private const int PlacesTried = 20;
+
+    /// <summary>Added to the default ports if there is only 127.0.0.1, as on macOS. The sums stay below the ephemeral ports.</summary>
+    private const int PortShift = 20_000;
 
     /// <summary>The first address to try. Its range does not overlap the addresses of development clusters.</summary>
     private static readonly IPAddress FirstAddress = IPAddress.Parse("127.0.40.1");
@@ -121,7 +125,7 @@ internal sealed class OwnLabCluster : ILabCluster
         var problems = new List<string>();
         for (var place = 0; place < PlacesTried; place++)
         {
-            var plan = DevPlan.Create(NodeCount, 1, name: null, DevPlan.Following(FirstAddress, place * 10), oneAddress: false, directory);
+            var plan = PlanAt(place * 10, directory);
             problems = await DevPorts.ProblemsAsync(plan, cancellationToken);
             if (problems.Count == 0)
             {
@@ -130,6 +134,20 @@ internal sealed class OwnLabCluster : ILabCluster
         }
 
         throw new IOException($"no loopback addresses are free for the lab's cluster; the last attempt: {problems[0]}");
+    }
+
+    /// <param name="offset">Added to the addresses or, if there is only one address, to the ports.</param>
+    private static ImmutableArray<DevNode> PlanAt(int offset, string directory)
+    {
+        if (PortCheck.ProblemWith(new IPEndPoint(FirstAddress, 0)) is null)
+        {
+            return DevPlan.Create(NodeCount, 1, name: null, DevPlan.Following(FirstAddress, offset), oneAddress: false, directory);
+        }
+
+        var plan = DevPlan.Create(NodeCount, 1, name: null, IPAddress.Loopback, oneAddress: true, directory);
+        return [.. plan.Select(node => node with { Cql = Shifted(node.Cql), Peer = Shifted(node.Peer), Admin = Shifted(node.Admin) })];
+
+        IPEndPoint Shifted(IPEndPoint address) => new(address.Address, address.Port + PortShift + offset);
     }
 
     private int? ProcessOf(DevNode node) => _processes[node.Index - 1] is { HasEnded: false } process ? process.Id : null;

@@ -33,7 +33,7 @@ internal static class PrivateNetwork
     {
         if (!OperatingSystem.IsLinux())
         {
-            return "a partition needs Linux: it uses a network namespace";
+            return "a partition needs Linux: it uses a network namespace. 'coterie lab all' cuts a node off on any system";
         }
 
         if (Tools.Where(static tool => Find(tool) is null).ToList() is { Count: > 0 } missing)
