@@ -18,10 +18,11 @@ internal static class InteractiveShell
         Console.CancelKeyPress += static (_, press) => press.Cancel = true;
 
         // Console.OpenStandardInput would return whole lines.
-        await using var input = new FileStream(new SafeFileHandle(0, ownsHandle: false), FileAccess.Read, bufferSize: 0);
-        var keyboard = shell.Keyboard = new Keyboard(input);
-        var screen = new EditorScreen(
-            TerminalOutput.RawOut, WindowSize, isDumb: Environment.GetEnvironmentVariable("TERM") is null or "" or "dumb");
+        await using var input = OperatingSystem.IsWindows()
+            ? null
+            : new FileStream(new SafeFileHandle(0, ownsHandle: false), FileAccess.Read, bufferSize: 0);
+        var keyboard = shell.Keyboard = input is null ? new Keyboard(new WindowsKeys().ReadAsync) : new Keyboard(input);
+        var screen = new EditorScreen(TerminalOutput.RawOut, WindowSize, IsDumb());
         var history = new History(History.DefaultPath(), static problem => Console.Error.WriteLine($"warning: {problem}"));
         history.Load();
         shell.History = history.Entries;
@@ -61,6 +62,12 @@ internal static class InteractiveShell
             }
         }
     }
+
+    private static bool IsDumb() => Environment.GetEnvironmentVariable("TERM") switch
+    {
+        "dumb" => true,
+        var name => OperatingSystem.IsWindows() ? !WindowsConsole.TryEnableEscapeSequences() : string.IsNullOrEmpty(name),
+    };
 
     private static (int Width, int Height) WindowSize() =>
         Console.WindowWidth > 0 && Console.WindowHeight > 0 ? (Console.WindowWidth, Console.WindowHeight) : (80, 24);

@@ -22,6 +22,11 @@ internal static class TerminalOutput
     /// <summary>Call once, before anything is written.</summary>
     public static void Install()
     {
+        if (OperatingSystem.IsWindows())
+        {
+            WindowsConsole.UseUnicode();
+        }
+
         if (!Console.IsOutputRedirected)
         {
             Console.SetOut(new EscapingWriter(RawOut = Console.Out));

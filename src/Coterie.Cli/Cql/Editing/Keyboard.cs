@@ -4,7 +4,8 @@ namespace Coterie.Cli.Cql.Editing;
 
 /// <summary>Decodes the UTF-8 and the escape sequences that a terminal sends, with the bindings of readline's Emacs mode.</summary>
 /// <remarks><see cref="Console.ReadKey()"/> does not report bracketed paste, and cannot be cancelled.</remarks>
-internal sealed class Keyboard(Stream input)
+/// <param name="read">Reads into the buffer, and returns the number of bytes.</param>
+internal sealed class Keyboard(Func<byte[], Task<int>> read)
 {
     private const int SequenceLengthMax = 16;
     private const char Escape = '\e';
@@ -16,6 +17,11 @@ internal sealed class Keyboard(Stream input)
     /// <summary>A read of a terminal cannot be cancelled, so the next caller takes it over.</summary>
     private Task<int>? _reading;
     private char _previous;
+
+    public Keyboard(Stream input)
+        : this(bytes => input.ReadAsync(bytes).AsTask())
+    {
+    }
 
     /// <summary>Whether more input has arrived already.</summary>
     public bool HasPending => _pending.Count > 0;
@@ -135,7 +141,7 @@ internal sealed class Keyboard(Stream input)
     {
         try
         {
-            return await input.ReadAsync(_bytes);
+            return await read(_bytes);
         }
         catch (IOException)
         {
