@@ -7,6 +7,12 @@
 # Ends with the slowest tests, the skipped and the failed ones, and one line: N passed, N failed, N skipped. Exit status 0 only if none failed.
 # If COTERIE_ALLOWED_SKIPS names a file, a skipped test fails the run unless its name contains one of the file's lines.
 set -uo pipefail
+if [[ $OSTYPE != linux* ]] || ((BASH_VERSINFO[0] * 100 + BASH_VERSINFO[1] < 501)); then
+    echo "test.sh needs Linux and bash 5.1. This runs the quick tier without the simulator and the process tests, on any system:" >&2
+    echo "  dotnet test -c Release --filter-not-trait tier=integration tier=long --ignore-exit-code 8" >&2
+    exit 69
+fi
+
 root="$(cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")" && pwd)"
 cd "$root" || exit
 source packaging/build.sh
@@ -32,6 +38,7 @@ suites() {
         grep -qs CoterieTestLibrary "$project" || basename "$project" .csproj
     done | awk '!seen[$0]++'
     if [[ $tier == long ]]; then
+        printf '%s\n' Platforms.{wine,arm,musl,one-address,macos}
         printf '%s\n' Packages.clone Soak.{seeds,day,crashes,lab} Bench.{allocation,client,messages,connections,rest,stop,failover,test-cluster,idle,conditional,dynamodb,sweep,expiry,count,memory,scale,anti-entropy,index,size,values,carts,feed,overload,disk,day}
     fi
 }
@@ -46,7 +53,7 @@ has_tests() {
 }
 
 # The bounds of benchmarks and the default timeouts hold only on a machine that does nothing else, and campaigns use every core themselves.
-runs_alone() { [[ $tier == long && $1 =~ ^(Bench|Soak|Drivers)\. ]]; }
+runs_alone() { [[ $tier == long && $1 =~ ^(Bench|Soak|Drivers|Platforms)\. ]]; }
 
 mapfile -t wanted < <(suites | while read -r suite; do has_tests "$suite" && say "$suite"; done | grep -F -- "$(printf '%s\n' "$@")")
 for name in "$@"; do

@@ -40,6 +40,14 @@ lacking() {
             has systemd-analyze || say systemd
             has podman && has crun && has iptables && has podman-compose || printf '%s\n' "${containers[@]}"
             ;;
+        Platforms.macos) has llvm-objdump || say llvm ;;
+        Platforms.wine) lacking Platforms; has wine || printf '%s\n' wine wine64 ;;
+        Platforms.arm) lacking Platforms; has qemu-aarch64 || say qemu-user ;;
+        Platforms.musl) lacking Platforms; has musl-gcc && has patchelf || printf '%s\n' musl-tools gcc patchelf ;;
+        Platforms*)
+            has ip || say iproute2
+            has python3 || say python3
+            ;;
         Lint)
             has shellcheck || say shellcheck
             has node || say nodejs

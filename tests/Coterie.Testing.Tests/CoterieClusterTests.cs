@@ -8,7 +8,7 @@ namespace Coterie.Testing.Tests;
 /// <summary>Starts and stops in-process clusters. Each test must leave the temporary directory empty.</summary>
 public sealed class CoterieClusterTests : IDisposable
 {
-    private const string TemporaryFiles = "TMPDIR";
+    private static readonly string TemporaryFiles = OperatingSystem.IsWindows() ? "TMP" : "TMPDIR";
 
     private readonly string? _before = Environment.GetEnvironmentVariable(TemporaryFiles);
     private readonly DirectoryInfo _directory = Directory.CreateTempSubdirectory("coterie-testing-tests-");

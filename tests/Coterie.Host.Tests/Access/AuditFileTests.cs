@@ -37,6 +37,7 @@ public sealed class AuditFileTests : IDisposable
     public async Task Events_that_could_not_be_written_are_counted_in_the_file(string unwritable)
     {
         var path = Path.Combine(_directory.FullName, "audit");
+        Assert.SkipUnless(OperatingSystem.IsLinux(), "Needs /dev/full, and symbolic links without a privilege");
         File.CreateSymbolicLink(path, unwritable);
         var log = new Errors();
         await using (var audit = new AuditFile(path, TimeProvider.System, log))
