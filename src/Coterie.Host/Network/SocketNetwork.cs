@@ -125,8 +125,15 @@ public sealed class SocketNetwork : INetwork, IDisposable
     {
         if (OperatingSystem.IsLinux())
         {
-            // Defer choosing the local port until connect, when only the four-tuple must be unique, not the port itself.
-            socket.SetRawSocketOption(IpProtocolLevel, BindAddressNoPort, [1, 0, 0, 0]);
+            try
+            {
+                // Defer choosing the local port until connect, when only the four-tuple must be unique, not the port itself.
+                socket.SetRawSocketOption(IpProtocolLevel, BindAddressNoPort, [1, 0, 0, 0]);
+            }
+            catch (SocketException e) when (e.SocketErrorCode == SocketError.ProtocolOption)
+            {
+                // qemu-user lacks the option, so Bind chooses the port.
+            }
         }
 
         socket.Bind(new IPEndPoint(local.Address, 0));
