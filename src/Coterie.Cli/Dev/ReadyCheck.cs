@@ -21,8 +21,8 @@ internal sealed class ReadyCheck(ImmutableArray<DevNode> plan, Func<DevNode, int
 {
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(30);
 
-    /// <summary>How long to wait for the cluster before assuming that something is wrong.</summary>
-    private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(60);
+    /// <summary>How long to wait for the cluster before assuming that something is wrong. Emulated nodes can take minutes.</summary>
+    private static readonly TimeSpan MaxWait = TimeSpan.FromMinutes(5);
 
     private readonly long _started = Stopwatch.GetTimestamp();
     private int _writes;
