@@ -211,7 +211,7 @@ internal static class CqlErrors
         RequestResult.Unavailable => Text($"Cannot achieve consistency level {ConsistencyLevelNames.Format(level)}: {outcome.Required} replicas are required, {outcome.Answered} are alive"),
         RequestResult.Timeout => Text($"Operation timed out - received only {outcome.Answered} responses of {outcome.Required}"),
         RequestResult.Failure => Text($"Operation failed - received {outcome.Answered} responses of {outcome.Required} and {outcome.Failed} failures"),
-        _ => "Too many requests are under way: the coordinator, or too many replicas, refused for lack of room",
+        _ => "Too many requests are under way at the coordinator or the replicas, or too many replicas are starting at new addresses",
     };
 
     private static string MessageOf(Exception exception) => exception switch
