@@ -188,6 +188,11 @@ public sealed class CoterieNode : IAsyncDisposable
         await cluster.FirstRoundAsync(linked.Token);
         await cluster.WaitForVotersAsync(_context.State.ClockCeiling(), linked.Token);
         await cluster.ConfirmAddressesAsync(linked.Token);
+        if (Metadata.Nodes.ContainsKey(Id) && !Failed.IsCompleted)
+        {
+            _context.Parts.Confirmed?.Invoke();
+        }
+
         _context.Stamps.Learn(cluster.Liveness.StampCeiling);
         await _clockCeiling.StartAsync(linked.Token);
         await replica.Counting.LoadAsync(_context.Parts.Ids);

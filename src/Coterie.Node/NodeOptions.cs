@@ -34,6 +34,9 @@ public sealed record NodeOptions
     /// <summary>The address on which the node listens for its peers, and by which they know it.</summary>
     public required IPEndPoint PeerAddress { get; init; }
 
+    /// <summary>The address that the network binds in place of <see cref="PeerAddress"/>; null if it binds that one.</summary>
+    public IPEndPoint? PeerListening { get; init; }
+
     /// <summary>The address on which the node listens for CQL clients, and which it advertises to drivers.</summary>
     public required IPEndPoint CqlAddress { get; init; }
 

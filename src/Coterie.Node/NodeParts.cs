@@ -40,6 +40,9 @@ public sealed record NodeParts
     /// <summary>Called once per start, as soon as the node is a cluster member. It returns before clients are served.</summary>
     public Action<ClusterId>? Joined { get; init; }
 
+    /// <summary>Called once per start, if the node is still a member after it has caught up with the peers that it reaches.</summary>
+    public Action? Confirmed { get; init; }
+
     /// <summary>Called with the other members' names or addresses, at startup and whenever they may have changed. Must not throw.</summary>
     public Action<IReadOnlyList<EndPoint>>? PeersChanged { get; init; }
 

@@ -49,7 +49,8 @@ public sealed class AddressUpdater(
 
     /// <summary>Completes when the metadata has this node's addresses. Waits indefinitely for a majority of the voters.</summary>
     /// <exception cref="BootstrapException">Another node replies under this member's id, or the cluster refuses the addresses.</exception>
-    public Task UpdateAsync(CancellationToken cancellationToken) => UpdateUntilAsync(() => IsUpToDate, cancellationToken);
+    public Task UpdateAsync(CancellationToken cancellationToken) =>
+        UpdateUntilAsync(() => IsUpToDate && !_metadata.MustFencePredecessor, cancellationToken);
 
     /// <summary>Starts recording this node's name, and its addresses if a change such as one from before a restart overwrites them.</summary>
     public void Start()
@@ -82,10 +83,10 @@ public sealed class AddressUpdater(
         long? refusedSince = null;
         while (!isDone())
         {
-            if (Known?.Name is not null && !_metadata.HasRecoveredVotes)
+            if (_metadata.MustFencePredecessor)
             {
                 // The entry that records the loss also fences off any process at the old address, so it must come first.
-                Obstacle = IsUpToDate ? null : "it has lost its store, and a majority of the voters must record that without it";
+                Obstacle = "it has lost its store, and a majority of the voters must record that without it";
                 await Task.Delay(Pause, time, cancellationToken);
                 continue;
             }

@@ -6,6 +6,9 @@ namespace Coterie.Cluster.Metadata;
 /// <summary>This node's identity in the metadata log: its id and its peer address.</summary>
 public sealed record MetadataIdentity(NodeId Id, IPEndPoint PeerAddress)
 {
+    /// <summary>Where the node listens. Only if that is the advertised address does it prove that no other process has that one.</summary>
+    public IPEndPoint ListeningAddress { get; init; } = PeerAddress;
+
     /// <summary>This node's address as recorded in the metadata and its voter list, which may differ from the current one.</summary>
     internal IPEndPoint NameIn(ClusterMetadata metadata) => metadata.Nodes.GetValueOrDefault(Id)?.PeerAddress ?? PeerAddress;
 

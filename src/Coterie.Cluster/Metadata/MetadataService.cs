@@ -79,6 +79,10 @@ public sealed class MetadataService : IMetadataView, IMetadataChanger, IEpochGat
     /// <summary>Whether an empty node has taken this member's identity since this store last had it.</summary>
     public bool IsReplaced => _recovery.IsReplaced(_self.Id, _log.Current);
 
+    /// <summary>Whether this node has resumed a named identity, and the member's earlier process could still run unfenced.</summary>
+    public bool MustFencePredecessor => !HasRecoveredVotes && Current.Nodes.GetValueOrDefault(_self.Id) is { Name: not null } known
+        && !known.PeerAddress.Equals(_self.ListeningAddress);
+
     /// <summary>Whether this process has recorded that it replaces the member's earlier one, which can then do no more harm.</summary>
     public bool HasFencedPredecessor { get; private set; }
 
@@ -282,7 +286,8 @@ public sealed class MetadataService : IMetadataView, IMetadataChanger, IEpochGat
         }
 
         var isNamed = _log.Current.Nodes.GetValueOrDefault(_self.Id)?.Name is not null;
-        if (await DecidedAtAsync(new LoseVotes(_self.Id, isNamed ? _self.PeerAddress : null)) is { } lost)
+        var loss = new LoseVotes(_self.Id, isNamed ? _self.ListeningAddress : null);
+        if (await DecidedAtAsync(loss) is { } lost)
         {
             return lost;
         }
@@ -295,7 +300,7 @@ public sealed class MetadataService : IMetadataView, IMetadataChanger, IEpochGat
             await AnnounceAsync(metadata, last, concernsDead: false, _stopping.Token);
         }
 
-        return mayTakeOver ? await DecidedAtAsync(new TakeOver([], [])) : null;
+        return mayTakeOver ? await DecidedAtAsync(new TakeOver([], []) { Loss = isNamed ? loss : null }) : null;
     }
 
     private async Task<long?> DecidedAtAsync(MembershipChange change)

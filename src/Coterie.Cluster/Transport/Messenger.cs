@@ -85,6 +85,9 @@ public sealed class Messenger : IMessenger, IPeerLinks, IAsyncDisposable
         }
     }
 
+    /// <summary>Whether another node answers at this node's address. Must be called before <see cref="StartAsync"/>.</summary>
+    public Task<bool> IsAddressTakenAsync() => AddressProbe.IsTakenAsync(_context);
+
     /// <summary>Starts listening and enables sending.</summary>
     /// <exception cref="IOException">The address cannot be bound; the message names it.</exception>
     public async Task StartAsync(IEpochGate gate, IAddressBook addresses, CancellationToken cancellationToken)

@@ -69,7 +69,7 @@ public sealed record HostOptions
     /// <summary>The member's name; null if it is configured with an IP address.</summary>
     internal MemberName? Name { get; init; }
 
-    /// <summary>A node that has left its cluster joins again if this text has changed since it last served. Empty for never.</summary>
+    /// <summary>A node that has left its cluster joins again if this text has changed since it was a member. Empty for never.</summary>
     internal string RejoinToken { get; init; } = "";
 
     /// <summary>Resolves a host name to its addresses.</summary>

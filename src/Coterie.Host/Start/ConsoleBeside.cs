@@ -66,8 +66,7 @@ internal sealed partial class ConsoleBeside(StartConsole start, HostOptions opti
             return listening;
         }
 
-        var isOnMachine = PortCheck.ProblemWith(new IPEndPoint(advertised.Address, 0)) is null;
-        return new IPEndPoint(isOnMachine ? advertised.Address : IPAddress.Loopback, listening.Port);
+        return new IPEndPoint(PortCheck.IsOnMachine(advertised) ? advertised.Address : IPAddress.Loopback, listening.Port);
     }
 
     private ConsolePlace PlaceOf(IPEndPoint address)

@@ -126,7 +126,7 @@ internal sealed class DataDirectory : IDisposable
     /// <summary>Records that this node left its cluster, so that it never serves again, even if no member is reachable.</summary>
     public void NoteLeft() => File.WriteAllBytes(Path.Combine(_path, LeftName), []);
 
-    /// <summary>Records the <c>RejoinToken</c> with which this node serves. A full disk must not keep it from starting.</summary>
+    /// <summary>Records the <c>RejoinToken</c> with which this node is a member. A full disk must not keep it from starting.</summary>
     public void NoteToken(string token)
     {
         try
@@ -142,7 +142,7 @@ internal sealed class DataDirectory : IDisposable
         }
     }
 
-    /// <summary>Whether the cluster has confirmed that this node left, and the token has changed since the node last served.</summary>
+    /// <summary>Whether the cluster has confirmed that this node left, and the token has changed since it last ran as a member.</summary>
     public bool MayRejoin(string token) => HasLeft(_path) && IsNewToken(_path, token);
 
     /// <summary>Moves aside the store of a node that has left, so that it can join as a new member. Returns the new path.</summary>

@@ -63,7 +63,14 @@ public static partial class NodeHost
             }
 
             await using var beside = new ConsoleBeside(console, options, logging);
-            (exitCode, last) = await RunAsync(options, directory, logging, beside, signals.Token);
+            using var stop = CancellationTokenSource.CreateLinkedTokenSource(signals.Token);
+            var watching = AdvertisedNameWatch.RunAsync(options, TimeProvider.System, stop);
+            (exitCode, last) = await RunAsync(options, directory, logging, beside, stop.Token);
+            await stop.CancelAsync();
+            if (await watching is { } outdated)
+            {
+                (exitCode, last) = (ExitCodes.Unavailable, [.. last, outdated]);
+            }
         }
 
         // Print these lines only after the log has been flushed, so that they come last.

@@ -72,6 +72,12 @@ internal sealed partial class RunningNode : IAsyncDisposable
         if (directory.MayRejoin(options.RejoinToken))
         {
             LogRejoins(directory.SetLeftStoreAside(time.GetUtcNow()));
+            directory.NoteToken(options.RejoinToken);
+        }
+
+        if (!directory.HasBeenMember)
+        {
+            directory.NoteToken(options.RejoinToken);
         }
 
         _peers = new KnownPeers(directory.PeersPath, options, _log);
@@ -125,6 +131,7 @@ internal sealed partial class RunningNode : IAsyncDisposable
             Audit = audit,
             Traces = traces,
             Joined = cluster => directory.NoteMember(cluster.ToString()),
+            Confirmed = () => directory.NoteToken(options.RejoinToken),
             PeersChanged = _peers.Update,
             Options = nodeOptions with { HasBeenMember = directory.HasBeenMember && !options.FormNewCluster },
         });
@@ -218,7 +225,6 @@ internal sealed partial class RunningNode : IAsyncDisposable
             answers?.Invoke();
             await running._node.StartAsync(stop);
             running._mark.Started(options.Sync);
-            directory.NoteToken(options.RejoinToken);
             running._signatures?.CheckKeyFile();
             if (running._scrubber is { } scrubber)
             {
@@ -397,6 +403,7 @@ internal sealed partial class RunningNode : IAsyncDisposable
         CqlAddress = options.CqlAddress,
         AdminAddress = options.AdminAddress,
         Name = options.Name,
+        PeerListening = options.PeerListening,
         InitialNodes = [.. options.InitialNames.Select(static name => name.ToEndPoint())],
         FurtherNodes = [.. options.FurtherNames.Select(static name => name.ToEndPoint())],
         Joins = options.Joins,

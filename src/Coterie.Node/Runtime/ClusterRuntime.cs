@@ -121,6 +121,11 @@ internal sealed class ClusterRuntime : IAsyncDisposable
             throw new ReplacedStoreException();
         }
 
+        if (_node.Options.PeerListening is not null && await Messenger.IsAddressTakenAsync())
+        {
+            throw new IOException($"Cannot advertise {_node.Options.PeerAddress}: another node answers there. A DNS record may be old");
+        }
+
         // A node that has resumed an identity by name needs the metadata to tell whether it is at that member's address.
         var mayHaveMoved = _node.Options.Name is not null && !Metadata.HasRecoveredVotes;
         Messenger.AnswersMembers = _addresses.IsUpToDate && !mayHaveMoved;
@@ -319,7 +324,8 @@ internal sealed class ClusterRuntime : IAsyncDisposable
         }
     }
 
-    private MetadataIdentity Identity() => new(Self, _node.Options.PeerAddress);
+    private MetadataIdentity Identity() =>
+        new(Self, _node.Options.PeerAddress) { ListeningAddress = _node.Options.PeerListening ?? _node.Options.PeerAddress };
 
     private BootstrapSettings Settings()
     {

@@ -65,6 +65,8 @@ public sealed class MemberNameTests
         Extends(new AddNode(unnamed), new AddNode(Node(1)), N1);
         Extends(Form with { Nodes = [unnamed] }, Form with { Nodes = [Node(1)] }, "0000000000000000" + "01" + N1);
         Extends(new LoseVotes(unnamed.Id), new LoseVotes(unnamed.Id, unnamed.PeerAddress), "047F0000011B58");
+        var taking = new TakeOver([], []);
+        Extends(taking, taking with { Loss = new LoseVotes(unnamed.Id, unnamed.PeerAddress) }, $"{unnamed.Id.Value:N}047F0000011B58");
 
         static void Extends(MetadataChange plain, MetadataChange named, string trailer)
         {

@@ -143,6 +143,31 @@ public sealed class NamedMemberTests
     });
 
     [Fact]
+    public void Stores_that_were_replaced_by_a_takeover_stay_out() => Run(Named, static script =>
+    {
+        var old = script.Cluster.Nodes.Skip(1).ToList();
+        old.ForEach(static node => node.Crash(silent: true));
+        var replacements = old.ConvertAll(script.Cluster.StartNamesake);
+        script.Cluster.AwaitServing(3 * Script.Limit);
+        replacements.ForEach(static node => node.Crash(silent: true));
+
+        old.ForEach(static node => node.Start());
+        script.Await(() => old.TrueForAll(static node => node.Refused is not null));
+    });
+
+    [Fact]
+    public void An_empty_node_that_only_advertises_the_members_address_fences_off_the_earlier_store() => Run(
+        Named with { Configure = static node => node with { PeerListening = new IPEndPoint(IPAddress.Any, node.PeerAddress.Port) } },
+        static script =>
+        {
+            var node = script.Cluster.Nodes[2];
+            node.LoseStore();
+            node.Start();
+            script.Await(() => node.IsServing);
+            Assert.NotEqual(0, node.Node!.Metadata.Nodes[node.Node.Id].ReplacedAt.Value);
+        });
+
+    [Fact]
     public void Members_of_the_previous_format_level_get_their_names_when_the_level_rises() => Run(
         Named with { Program = MemberName.Since.LeastWritten },
         static script =>

@@ -78,6 +78,12 @@ internal static class MembershipCodec
                 WriteNodes(writer, taking.Gone);
                 WriteNodes(writer, taking.Forgotten);
                 writer.WriteInt64(taking.Tie);
+                if (taking.Loss is { PeerAddress: { } proposer } own)
+                {
+                    writer.WriteNode(own.Node);
+                    writer.WriteEndPoint(proposer);
+                }
+
                 break;
             case ChangeRack moved:
                 writer.WriteByte((byte)Kind.ChangeRack);
@@ -153,7 +159,11 @@ internal static class MembershipCodec
             case Kind.LoseVotes:
                 return new LoseVotes(reader.ReadNode(), reader.Remaining == 0 ? null : reader.ReadEndPoint("peer address"));
             case Kind.TakeOver:
-                return new TakeOver(ReadNodes(ref reader), ReadNodes(ref reader)) { Tie = reader.ReadInt64() };
+                return new TakeOver(ReadNodes(ref reader), ReadNodes(ref reader))
+                {
+                    Tie = reader.ReadInt64(),
+                    Loss = reader.Remaining == 0 ? null : new LoseVotes(reader.ReadNode(), reader.ReadEndPoint("peer address")),
+                };
             case Kind.ChangeRack:
                 node = reader.ReadNode();
                 return new ChangeRack(node, reader.ReadString(NameBytesMax, "rack"));

@@ -61,8 +61,8 @@ internal static class MembershipTransition
     }
 
     /// <summary>At the member's recorded address nothing changes: the entry's epoch only marks when the member may vote again.</summary>
-    private static ClusterMetadata Fence(ClusterMetadata metadata, LoseVotes loss) =>
-        loss.PeerAddress is { } address && metadata.Nodes.TryGetValue(loss.Node, out var node) && !node.PeerAddress.Equals(address)
+    private static ClusterMetadata Fence(ClusterMetadata metadata, LoseVotes? loss) =>
+        loss?.PeerAddress is { } address && metadata.Nodes.TryGetValue(loss.Node, out var node) && !node.PeerAddress.Equals(address)
             ? metadata with { Nodes = metadata.Nodes.SetItem(node.Id, node with { ReplacedAt = metadata.Epoch }) }
             : metadata;
 
@@ -101,7 +101,8 @@ internal static class MembershipTransition
     {
         var gone = taking.Gone.Intersect(metadata.Nodes.Keys);
         var ring = metadata.Ring with { Leaving = metadata.Ring.Leaving.Union(gone), Gone = metadata.Ring.Gone.Union(gone) };
-        return Done(WithVoters(WithoutIdle(Joined(metadata with { Epoch = taking.EpochAfter(metadata.Epoch), Ring = ring }))));
+        var taken = Fence(metadata with { Epoch = taking.EpochAfter(metadata.Epoch), Ring = ring }, taking.Loss);
+        return Done(WithVoters(WithoutIdle(Joined(taken))));
     }
 
     private static ChangeOutcome Keep(ClusterMetadata metadata, KeepNode keep)

@@ -1,0 +1,41 @@
+using Coterie.Host.Configuration;
+
+namespace Coterie.Host.Start;
+
+/// <summary>
+/// Detects that a node got its own advertised address from an old DNS record. An address that the machine lacks may also belong to a
+/// router or proxy, so it counts as wrong only once the name leads to this machine.
+/// </summary>
+internal static class AdvertisedNameWatch
+{
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
+
+    /// <summary>Runs until the node stops, or stops it so that it can be restarted with the right address.</summary>
+    /// <returns>Why the node was stopped; null if it stopped for another reason.</returns>
+    public static async Task<string?> RunAsync(HostOptions options, TimeProvider time, CancellationTokenSource stop)
+    {
+        if (options.Name is not { } name || PortCheck.IsOnMachine(options.PeerAddress))
+        {
+            return null;
+        }
+
+        try
+        {
+            while (true)
+            {
+                var address = await new AddressName(name.Host, name.Port).ResolveAsync(options.LookUp).WaitAsync(stop.Token);
+                if (address is not null && !address.Equals(options.PeerAddress) && PortCheck.IsOnMachine(address))
+                {
+                    await stop.CancelAsync();
+                    return $"{name} resolved to {options.PeerAddress} at the start, and resolves to {address} now: start the node again";
+                }
+
+                await Task.Delay(Interval, time, stop.Token);
+            }
+        }
+        catch (OperationCanceledException)
+        {
+            return null;
+        }
+    }
+}
