@@ -97,7 +97,7 @@ public sealed record HostOptions
     public string? FirstRoleFile { get; init; }
 
     /// <summary>The first role's name, if <see cref="FirstRoleFile"/> has only its password.</summary>
-    public string? FirstRoleName { get; init; }
+    internal string? FirstRoleName { get; init; }
 
     /// <summary>The audit log file, which records logins, denied requests and changes. Null for no audit log.</summary>
     public string? AuditFile { get; init; }
