@@ -34,12 +34,13 @@ export COTERIE_TIER=$tier DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1 NO_COLOR
 # A suite is a test project, or tests/NAME/run.sh; NAME.PART passes it PART. The slowest come first, so that none of them is left over at the end.
 suites() {
     local project
-    for project in Coterie.Simulator.Tests Drivers.faults Coterie.Processes Packages Coterie.Browser Drivers.{python,dynamodb,node,go} Stored tests/*/*.csproj Lint; do
+    for project in Coterie.Simulator.Tests Drivers.faults Coterie.Processes Packages Coterie.Browser Drivers.{python,dynamodb,node,go} Stored tests/*/*.csproj Lint Chart; do
         grep -qs CoterieTestLibrary "$project" || basename "$project" .csproj
     done | awk '!seen[$0]++'
     if [[ $tier == long ]]; then
         printf '%s\n' Platforms.{wine,arm,musl,one-address,macos}
         printf '%s\n' Packages.clone Soak.{seeds,day,crashes,lab} Bench.{allocation,client,messages,connections,rest,stop,failover,test-cluster,idle,conditional,dynamodb,sweep,expiry,count,memory,scale,anti-entropy,index,size,values,carts,feed,overload,disk,day}
+        say Chart.kubernetes
     fi
 }
 

@@ -95,6 +95,10 @@ if [[ " $* " == *" Packages "* ]] && ! has promtool "$root/artifacts/promtool"; 
 ruff=()
 if [[ " $* " == *" Lint "* ]] && ! has ruff "$root/artifacts/ruff/bin/ruff" && has micromamba; then ruff=(ruff); fi
 
+helm=()
+if [[ " $* " == *" Chart"* ]] && ! has helm "$root/artifacts/helm/bin/helm" && has micromamba; then helm=(kubernetes-helm); fi
+
+[[ ${#helm[@]} -eq 0 ]] || say "fetching Helm from conda-forge, into artifacts/"
 [[ ${#ruff[@]} -eq 0 ]] || say "fetching Ruff from conda-forge, into artifacts/"
 [[ ${#packages[@]} -eq 0 ]] || say "installing on this system, with apt-get as root: ${packages[*]}"
 [[ ${#modules[@]} -eq 0 ]] || say "installing with npm ci, in: ${modules[*]}"
@@ -108,4 +112,6 @@ done
 
 [[ ${#promtool[@]} -eq 0 ]] || quietly fetch_promtool || say "promtool could not be fetched"
 [[ ${#ruff[@]} -eq 0 ]] || quietly micromamba create --yes --prefix "$root/artifacts/ruff" --channel conda-forge ruff || say "Ruff could not be fetched"
+[[ ${#helm[@]} -eq 0 ]] || quietly micromamba create --yes --prefix "$root/artifacts/helm" --channel conda-forge "${helm[@]}" ||
+    say "Helm could not be fetched"
 exit "$status"
