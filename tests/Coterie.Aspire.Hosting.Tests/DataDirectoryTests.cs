@@ -15,7 +15,7 @@ public sealed class DataDirectoryTests : IDisposable
         await using (var first = await StartAsync(builder => builder.AddCoterie("db").WithDataDirectory(_folder.PathOf("data"))))
         {
             await first.ReadyAsync("db");
-            var node = (await first.ContactPointsAsync("db"))[0];
+            var node = (await first.NodesAsync("db"))[0];
             await QueryAsync(node, "CREATE KEYSPACE shop WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 3}");
             await QueryAsync(node, "CREATE TABLE shop.cart (id int PRIMARY KEY, item text)");
             await QueryAsync(node, "INSERT INTO shop.cart (id, item) VALUES (1, 'tea')");
@@ -23,6 +23,6 @@ public sealed class DataDirectoryTests : IDisposable
 
         await using var second = await StartAsync(builder => builder.AddCoterie("db").WithDataDirectory(_folder.PathOf("data")));
         await second.ReadyAsync("db");
-        Assert.Equal(["tea"], await QueryAsync((await second.ContactPointsAsync("db"))[1], "SELECT item FROM shop.cart"));
+        Assert.Equal(["tea"], await QueryAsync((await second.NodesAsync("db"))[1], "SELECT item FROM shop.cart"));
     }
 }

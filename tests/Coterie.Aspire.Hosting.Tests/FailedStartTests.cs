@@ -34,13 +34,13 @@ public sealed class FailedStartTests : IDisposable
         Assert.False(File.Exists(_folder.PathOf("started")));
 
         Assert.Contains("Ask for WithNodes(1)", await ReasonAsync("resized"), StringComparison.Ordinal);
-        await Assert.ThrowsAsync<DistributedApplicationException>(() => application.ContactPointsAsync("resized"));
+        await Assert.ThrowsAsync<DistributedApplicationException>(() => application.NodesAsync("resized"));
 
         Assert.Contains(_folder.PathOf("cluttered/node2"), await ReasonAsync("cluttered"), StringComparison.Ordinal);
         await application.UntilAsync("cluttered-node2", KnownResourceStates.FailedToStart);
 
         await application.ReadyAsync("good");
-        Assert.Equal(["good"], await QueryAsync(Assert.Single(await application.ContactPointsAsync("good")), "SELECT cluster_name FROM system.local"));
+        Assert.Equal(["good"], await QueryAsync(Assert.Single(await application.NodesAsync("good")), "SELECT cluster_name FROM system.local"));
 
         async Task<string> ReasonAsync(string cluster)
         {

@@ -35,7 +35,7 @@ public sealed class RunningTests : IDisposable
         {
             // Wait only for the program: WaitFor guarantees that the init script has run by then.
             await application.UntilAsync("app", KnownResourceStates.Finished);
-            nodes = ContactPoints((await File.ReadAllTextAsync(_folder.PathOf("given"))).Trim());
+            nodes = await application.NodesAsync("db", (await File.ReadAllTextAsync(_folder.PathOf("given"))).Trim());
             Assert.Equal(3, nodes.Distinct().Count());
             foreach (var node in nodes)
             {
@@ -62,7 +62,7 @@ public sealed class RunningTests : IDisposable
     {
         await using var application = await StartAsync(builder => builder.AddCoterie("db").WithInitScript(_folder.Write("schema.cql", Schema)));
         await application.ReadyAsync("db");
-        var nodes = await application.ContactPointsAsync("db");
+        var nodes = await application.NodesAsync("db");
         Assert.Equal([KnownResourceCommands.StopCommand, KnownResourceCommands.RestartCommand], Offered(await application.ReadyAsync("db-node3")));
 
         await CommandAsync("db-node3", KnownResourceCommands.StopCommand);

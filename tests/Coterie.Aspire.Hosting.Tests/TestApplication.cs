@@ -70,8 +70,17 @@ internal sealed class TestApplication(DistributedApplication application) : IAsy
         return [.. (await connection.QueryAsync(statement, level, CancellationToken.None)).Rows.Select(static row => Encoding.UTF8.GetString(row[0]!.Value.Span))];
     }
 
-    public async Task<IPEndPoint[]> ContactPointsAsync(string name) =>
-        ContactPoints((await ((IResourceWithConnectionString)Resource(name)).GetConnectionStringAsync(_maxWait.Token))!);
+    /// <summary>The addresses of a cluster's nodes. The connection string must name all that have the first one's port.</summary>
+    public async Task<IPEndPoint[]> NodesAsync(string name, string? connectionString = null)
+    {
+        connectionString ??= await ((IResourceWithConnectionString)Resource(name)).GetConnectionStringAsync(_maxWait.Token);
+        var names = application.Services.GetRequiredService<DistributedApplicationModel>().Resources.Select(static one => one.Name);
+        var ready = await Task.WhenAll(names.Where(one => one.StartsWith($"{name}-node", StringComparison.Ordinal)).Select(ReadyAsync));
+        var urls = ready.Select(static node => new Uri(node.Urls.Single(static url => url.Name == "cql").Url));
+        var nodes = urls.Select(static url => IPEndPoint.Parse(url.Authority)).ToArray();
+        Assert.Equal(nodes.Where(node => node.Port == nodes[0].Port), ContactPoints(connectionString!));
+        return nodes;
+    }
 
     /// <summary>Waits as <c>WaitFor</c> does.</summary>
     public async Task<CustomResourceSnapshot> ReadyAsync(string name) =>

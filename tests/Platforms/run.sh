@@ -37,9 +37,9 @@ flushes_drive() {
 
 # Runs the tests of project $1 on the other system.
 run_tests() {
-    (lock_build && build publish "$root/tests/$1" --runtime "$runtime" --self-contained true --output "$work/$1") || return
-    local command=("$work/$1/$1")
-    if [[ $part == wine ]]; then command=(wine "$work/$1/$1.exe"); fi
+    (lock_build && build build "$root/tests/$1" --runtime "$runtime" --self-contained true) || return
+    local command=("$root/artifacts/bin/$1/release_$runtime/$1")
+    if [[ $part == wine ]]; then command=(wine "${command[0]}.exe"); fi
     inside "${command[@]}" -noLogo -noColor -parallelMode none | tee "$work/$1.log" && grep -q 'Total: [1-9]' "$work/$1.log"
 }
 

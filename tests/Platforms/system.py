@@ -13,7 +13,7 @@ import time
 import urllib.request
 from pathlib import Path
 
-PATIENCE_SECONDS = 300
+PATIENCE_SECONDS = 900
 HTTP = urllib.request.build_opener(urllib.request.ProxyHandler({}))
 
 

@@ -22,7 +22,7 @@ internal static class RocksLibrary
     /// <exception cref="StorageFailedException">There is no library for this system.</exception>
     public static void EnsureLoaded() => _ = Loaded.Value;
 
-    /// <summary>The package has the musl build beside the glibc build. Alpine's own .NET has an identifier such as alpine.3.22-x64.</summary>
+    /// <summary>The package has the musl build beside the glibc build. Alpine's own .NET reports, say, alpine.3.22-x64.</summary>
     internal static string NameFor(string runtime) => runtime.Split('-', '.') switch
     {
         ["win", "arm64"] => throw new StorageFailedException(
