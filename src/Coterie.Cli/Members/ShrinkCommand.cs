@@ -35,18 +35,25 @@ internal static class ShrinkCommand
         }
 
         await UntilRefilledAsync(client, contact, cancellationToken);
+        var contactId = (await client.GetAsync(contact, "/api/status", AdminJson.Default.StatusReport, cancellationToken)).Node;
         try
         {
             var json = RepairJson.Default;
-            var answer = await client.PostAsync(contact, "/shrink", new(count), json.ShrinkRequest, json.ShrinkAnswer, cancellationToken);
-            if (answer.Leaving.Count == 0)
+
+            // Ask again after each departure, because a surplus node may have joined meanwhile.
+            while (await client.PostAsync(contact, "/shrink", new(count), json.ShrinkRequest, json.ShrinkAnswer, cancellationToken)
+                is { Leaving: [_, ..] leaving })
             {
-                Console.WriteLine("No node has to leave");
-                return ExitCodes.Success;
+                var status = await new Departure(client, contact, leaving).RunAsync(
+                    waits: true, $"Each node from number {count} on is leaving", "They have left, and can be stopped", cancellationToken);
+                if (status != ExitCodes.Success || leaving.Contains(contactId))
+                {
+                    return status;
+                }
             }
 
-            return await new Departure(client, contact, answer.Leaving).RunAsync(
-                waits: true, $"Each node from number {count} on is leaving", "They have left, and can be stopped", cancellationToken);
+            Console.WriteLine("No node has to leave");
+            return ExitCodes.Success;
         }
         catch (AdminRefusedException refusal) when (refusal.Status == (int)HttpStatusCode.Conflict)
         {

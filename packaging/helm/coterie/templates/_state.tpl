@@ -32,7 +32,7 @@
 {{- $name := include "coterie.name" . -}}
 {{- $last := include "coterie.lastConfig" . | fromJson -}}
 {{- if kindIs "bool" .Values.newCluster -}}
-  {{- if .Values.newCluster }}true{{ end -}}
+  {{- if and .Values.newCluster (not (include "coterie.hasReadyPod" .)) }}true{{ end -}}
 {{- else if .Release.IsUpgrade -}}
   {{- /* An upgrade that repairs a failed first install keeps the permission, if it still lists every founder. */ -}}
   {{- if and $last.InitialNodes (le (len $last.InitialNodes) (int .Values.replicas)) (not (include "coterie.hasReadyPod" .)) -}}
@@ -53,7 +53,8 @@
 {{- if and $last (include "coterie.hasClaims" .) -}}
   {{- $count := include "coterie.lastNodes" . | fromJsonArray | len -}}
   {{- if and .Release.IsInstall (lt (int .Values.replicas) $count) -}}
-    {{- fail (printf "The retained volumes hold a cluster of %d nodes: install with replicas=%d, then scale down" $count $count) -}}
+    {{- fail (cat (printf "The retained volumes hold a cluster of %d nodes: install with replicas=%d, then scale down." $count $count)
+      "If no cluster ever formed, delete the release's claims, secrets and ConfigMap instead") -}}
   {{- end -}}
   {{- range $key, $value := pick (include "coterie.settings" . | fromJson) "ClusterName" "Datacenter" -}}
     {{- if ne $value (get $last $key) -}}
