@@ -4,9 +4,12 @@ using Coterie.Simulator.Runs;
 namespace Coterie.Campaigns.Tests;
 
 /// <summary>Tests the campaign command end to end: its output, and that it can report a failure.</summary>
+/// <remarks>The attribute also keeps them out of <c>dotnet test</c>, whose use of the thread pool makes simulations repeat.</remarks>
+[Integration]
 public sealed class SeedCampaignTests
 {
     [Fact]
+    [Quick]
     public void A_campaign_summarizes_its_runs()
     {
         var (status, summary) = Run("--workload", "registers,schema", "--seeds", "1-2", "--json", "--parallel", "1");
@@ -23,7 +26,6 @@ public sealed class SeedCampaignTests
 
     /// <summary>The canary has a planted bug. If a campaign does not find it, no other result of a campaign can be trusted.</summary>
     [Fact]
-    [Integration]
     public void The_canary_is_found_and_the_command_that_repeats_it_finds_it_again()
     {
         var (status, summary) = Run("--workload", RunCatalog.Canary, "--seeds", "1-10", "--json", "--parallel", "2");
@@ -41,7 +43,6 @@ public sealed class SeedCampaignTests
     }
 
     [Fact]
-    [Integration]
     public void A_failure_is_reported_as_text_with_the_command_that_reproduces_it()
     {
         // Do not hard-code the failing seed: it changes with the product code.
