@@ -72,7 +72,8 @@ public sealed class ConsoleAccessTests(GuardedNode guarded) : IClassFixture<Guar
     [Fact]
     public async Task Each_API_path_admits_the_right_roles()
     {
-        var (_, document, _) = await SendAsync("GET", "/api/openapi.json", GuardedNode.Credentials("ann"));
+        var (served, document, _) = await SendAsync("GET", "/api/openapi.json", GuardedNode.Credentials("ann"));
+        Assert.True(served == HttpStatusCode.OK, document);
         var described = JsonNode.Parse(document)!["paths"]!.AsObject().SelectMany(static path => path.Value!.AsObject().Select(method => $"{method.Key.ToUpperInvariant()} {path.Key}"));
         Assert.Equal(described.Order(StringComparer.Ordinal), Lines.Select(static line => $"{line.Method} {line.Path}").Order(StringComparer.Ordinal));
         foreach (var (method, path, asked, answered) in Lines)
