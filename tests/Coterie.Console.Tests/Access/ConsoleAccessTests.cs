@@ -15,7 +15,8 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace Coterie.WebConsole.Tests.Access;
 
 /// <summary>Tests the console's access control: root may do everything, ben may read shop.cart, ann has no permissions.</summary>
-public sealed class ConsoleAccessTests(GuardedNode guarded) : IClassFixture<GuardedNode>, IAsyncLifetime
+/// <remarks>Each test has its own node, because one test's wrong passwords would throttle the logins of the next.</remarks>
+public sealed class ConsoleAccessTests : IAsyncLifetime
 {
     private const string Everybody = "ann ben root";
 
@@ -49,24 +50,30 @@ public sealed class ConsoleAccessTests(GuardedNode guarded) : IClassFixture<Guar
         ("POST", "/api/lab/nodes/{name}/{action}", "/api/lab/nodes/none/kill", "root"),
     ];
 
+    private readonly GuardedNode _guarded = new();
     private readonly LaterTime _time = new();
     private readonly HttpClient _client = new(new SocketsHttpHandler { UseProxy = false, AllowAutoRedirect = false, UseCookies = false });
     private ConsoleServer _server = null!;
 
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
-    public async ValueTask InitializeAsync() => _server = await ConsoleServer.StartAsync(
-        new IPEndPoint(IPAddress.Loopback, 0),
-        new ConsoleCluster([new ConsoleNode("node1", guarded.Cql, guarded.Admin)]) { NeedsLogin = true },
-        _time,
-        NullLoggerFactory.Instance,
-        new FakeNodes(),
-        Cancel);
+    public async ValueTask InitializeAsync()
+    {
+        await _guarded.InitializeAsync();
+        _server = await ConsoleServer.StartAsync(
+            new IPEndPoint(IPAddress.Loopback, 0),
+            new ConsoleCluster([new ConsoleNode("node1", _guarded.Cql, _guarded.Admin)]) { NeedsLogin = true },
+            _time,
+            NullLoggerFactory.Instance,
+            new FakeNodes(),
+            Cancel);
+    }
 
     public async ValueTask DisposeAsync()
     {
         _client.Dispose();
         await _server.DisposeAsync();
+        await _guarded.DisposeAsync();
     }
 
     [Fact]
@@ -160,7 +167,7 @@ public sealed class ConsoleAccessTests(GuardedNode guarded) : IClassFixture<Guar
     public async Task A_node_that_does_not_answer_is_not_asked_first_again()
     {
         var first = new FirstNode();
-        var cluster = new ConsoleCluster([new ConsoleNode("gone", guarded.Cql, new IPEndPoint(IPAddress.Loopback, 1)), new ConsoleNode("node1", guarded.Cql, guarded.Admin)]);
+        var cluster = new ConsoleCluster([new ConsoleNode("gone", _guarded.Cql, new IPEndPoint(IPAddress.Loopback, 1)), new ConsoleNode("node1", _guarded.Cql, _guarded.Admin)]);
         var sessions = new Sessions(cluster, first, new EphemeralDataProtectionProvider(), _time, NullLogger<Sessions>.Instance);
         Assert.NotNull((await sessions.OpenAsync(GuardedNode.Credentials("ben"), null, Cancel)).Session);
         Assert.Equal(1, first.Of(cluster.Nodes.Count));
@@ -179,7 +186,7 @@ public sealed class ConsoleAccessTests(GuardedNode guarded) : IClassFixture<Guar
     [Fact]
     public async Task A_session_ends_when_its_role_is_dropped_even_if_the_role_is_recreated()
     {
-        await using var root = await NodeClient.ConnectAsync(new CqlServer(guarded.Cql) { Credentials = GuardedNode.Credentials("root") }, Cancel);
+        await using var root = await NodeClient.ConnectAsync(new CqlServer(_guarded.Cql) { Credentials = GuardedNode.Credentials("root") }, Cancel);
         await root.QueryAsync("CREATE ROLE eve WITH LOGIN = true AND PASSWORD = 'eve'", ConsistencyLevel.Quorum, Cancel);
         var cookie = CookieOf((await LogInAsync("eve", "eve", "")).Headers);
         Assert.Equal(HttpStatusCode.OK, (await SendAsync("GET", "/api/schema", cookie: cookie)).Status);
@@ -194,7 +201,7 @@ public sealed class ConsoleAccessTests(GuardedNode guarded) : IClassFixture<Guar
     [Fact]
     public async Task Disconnecting_during_a_role_check_does_not_extend_the_session()
     {
-        await using var root = await NodeClient.ConnectAsync(new CqlServer(guarded.Cql) { Credentials = GuardedNode.Credentials("root") }, Cancel);
+        await using var root = await NodeClient.ConnectAsync(new CqlServer(_guarded.Cql) { Credentials = GuardedNode.Credentials("root") }, Cancel);
         await root.QueryAsync("CREATE ROLE dan WITH LOGIN = true AND PASSWORD = 'dan'", ConsistencyLevel.Quorum, Cancel);
         var cookie = CookieOf((await LogInAsync("dan", "dan", "")).Headers);
         await root.QueryAsync("DROP ROLE dan", ConsistencyLevel.Quorum, Cancel);
