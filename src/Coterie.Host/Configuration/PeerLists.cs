@@ -4,7 +4,7 @@ using Coterie.Model.Metadata;
 
 namespace Coterie.Host.Configuration;
 
-/// <summary>The keys <c>InitialNodes</c> and <c>Join</c>. They may be the same on all nodes, and each node finds its role in them.</summary>
+/// <summary>The keys <c>InitialNodes</c> and <c>Join</c>. All nodes may share them; each finds its role in them.</summary>
 /// <param name="Name">This node's name; null if it is configured with an IP address.</param>
 /// <param name="Joins">True unless this node is one of the initial nodes.</param>
 /// <param name="Initial">The initial nodes or, for a node that joins, all other nodes of both lists.</param>

@@ -8,7 +8,10 @@ namespace Coterie.Model.Tests.Metadata;
 public sealed class MemberNameTests
 {
     private static readonly FormCluster Form =
-        new(TestSchema.Bootstrap.ClusterId, "test", [Node(1), Node(2), Node(3), Node(4) with { Name = null }]) { FormatLevel = MemberName.Since };
+        new(TestSchema.Bootstrap.ClusterId, "test", [Node(1), Node(2), Node(3), Node(4) with { Name = null }])
+        {
+            FormatLevel = MemberName.Since,
+        };
 
     private static readonly ClusterMetadata Formed = TestSchema.After(ClusterMetadata.Empty, Form);
 
