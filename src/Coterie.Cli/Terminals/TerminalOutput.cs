@@ -25,6 +25,7 @@ internal static class TerminalOutput
         if (OperatingSystem.IsWindows())
         {
             WindowsConsole.UseUnicode();
+            _ = WindowsConsole.TryEnableEscapeSequences();
         }
 
         if (!Console.IsOutputRedirected)

@@ -11,6 +11,7 @@ internal sealed class TokenMap
     private readonly Member[] _owners;
     private readonly string _datacenter;
     private readonly int _localRacks;
+    private readonly bool _hasNodeForEachMember;
     private readonly Dictionary<string, KeyspaceRow> _keyspaces;
 
     /// <summary>The replicas of each range, by keyspace. A range's entry is computed on first use.</summary>
@@ -21,6 +22,7 @@ internal sealed class TokenMap
         var ring = members.SelectMany(static member => member.Row.Tokens.Select(token => (Token: Parse(token), Owner: member))).OrderBy(static one => one.Token).ToList();
         (_tokens, _owners, _datacenter) = ([.. ring.Select(static one => one.Token)], [.. ring.Select(static one => one.Owner)], datacenter);
         _localRacks = _owners.Where(static owner => owner.Node is not null).DistinctBy(static owner => owner.Row.Rack).Count();
+        _hasNodeForEachMember = members.Select(static member => member.Node).OfType<ClusterNode>().Distinct().Count() == members.Count;
         _keyspaces = keyspaces.ToDictionary(static keyspace => keyspace.KeyspaceName, StringComparer.Ordinal);
 
         // Only Murmur3Partitioner's tokens fit. With another partitioner the caller passes no keyspaces, so the tokens are not used.
@@ -31,8 +33,8 @@ internal sealed class TokenMap
 
     public bool IsLeaderBased(string keyspace) => _keyspaces.GetValueOrDefault(keyspace)?.IsLeaderBased == true;
 
-    /// <summary>Returns a token for each different set of replicas; with several data centres, for each range.</summary>
-    public long[] SampleTokens(string keyspace) => Array.TrueForAll(_owners, static owner => owner.Node is not null)
+    /// <summary>Returns a token for each different set of replicas; with several data centres or shared addresses, for each range.</summary>
+    public long[] SampleTokens(string keyspace) => _hasNodeForEachMember
         ? [.. _tokens.DistinctBy(token => ReplicasOf(keyspace, token).ToHashSet(), HashSet<ClusterNode>.CreateSetComparer())]
         : [.. _tokens];
 

@@ -52,6 +52,10 @@ public sealed class AddressUpdater(
     public Task UpdateAsync(CancellationToken cancellationToken) =>
         UpdateUntilAsync(() => IsUpToDate && !_metadata.MustFencePredecessor, cancellationToken);
 
+    /// <summary>Whether another process answers as this member, or no node could be asked about that.</summary>
+    public async Task<bool> MayRunElsewhereAsync(CancellationToken cancellationToken) =>
+        await FindElsewhereAsync(cancellationToken) is not { There: null, Reached: > 0 };
+
     /// <summary>Starts recording this node's name, and its addresses if a change such as one from before a restart overwrites them.</summary>
     public void Start()
     {
@@ -86,7 +90,7 @@ public sealed class AddressUpdater(
             if (_metadata.MustFencePredecessor)
             {
                 // The entry that records the loss also fences off any process at the old address, so it must come first.
-                Obstacle = "it has lost its store, and a majority of the voters must record that without it";
+                Obstacle = "it has lost its store, and waits until its old process is gone and the other voters have recorded the loss";
                 await Task.Delay(Pause, time, cancellationToken);
                 continue;
             }
@@ -163,12 +167,18 @@ public sealed class AddressUpdater(
     private async Task<int> CheckAloneAsync(CancellationToken cancellationToken)
     {
         var self = settings.Self;
+        var (there, reached) = await FindElsewhereAsync(cancellationToken);
+        return there is null ? reached : throw new BootstrapException(DuplicateMemberMessage(self.Id, there, self.PeerAddress));
+    }
+
+    private Task<(IPEndPoint? There, int Reached)> FindElsewhereAsync(CancellationToken cancellationToken)
+    {
+        var self = settings.Self;
         var others = _metadata.Current.Nodes.Values.Where(node => node.Id != self.Id).ToList();
         var places = settings.Resolved(names).AllNodes
             .Concat(others.Select(static node => node.PeerAddress))
             .Concat(others.Select(node => node.Name is { } name ? names.Resolve(name) : null));
-        var (there, reached) = await search.FindElsewhereAsync(self.Id, places.OfType<IPEndPoint>(), cancellationToken);
-        return there is null ? reached : throw new BootstrapException(DuplicateMemberMessage(self.Id, there, self.PeerAddress));
+        return search.FindElsewhereAsync(self.Id, places.OfType<IPEndPoint>(), cancellationToken);
     }
 
     /// <returns>Why the update failed (null on success), and whether that was a refusal and not a lack of replies.</returns>

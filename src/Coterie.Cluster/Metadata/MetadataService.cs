@@ -19,7 +19,7 @@ public sealed class MetadataService : IMetadataView, IMetadataChanger, IEpochGat
 {
     private static readonly TimeSpan RecallPause = TimeSpan.FromSeconds(1);
 
-    /// <summary>How long a voter tries to commit the loss of its votes before proposing a takeover, so that its rows are restored first.</summary>
+    /// <summary>How long a voter tries to commit the loss of its votes before proposing a takeover, which is the last resort.</summary>
     private static readonly TimeSpan TakeOverDelay = TimeSpan.FromMinutes(1);
 
     private readonly MetadataIdentity _self;
@@ -79,9 +79,9 @@ public sealed class MetadataService : IMetadataView, IMetadataChanger, IEpochGat
     /// <summary>Whether an empty node has taken this member's identity since this store last had it.</summary>
     public bool IsReplaced => _recovery.IsReplaced(_self.Id, _log.Current);
 
-    /// <summary>Whether this node has resumed a named identity, and the member's earlier process could still run unfenced.</summary>
-    public bool MustFencePredecessor => !HasRecoveredVotes && Current.Nodes.GetValueOrDefault(_self.Id) is { Name: not null } known
-        && !known.PeerAddress.Equals(_self.ListeningAddress);
+    /// <summary>Whether this node has resumed an identity without binding its address, so that the earlier process may still run.</summary>
+    public bool MustFencePredecessor => !HasRecoveredVotes && Current.FormatLevel >= MemberName.Since
+        && Current.Nodes.GetValueOrDefault(_self.Id) is { } known && !known.PeerAddress.Equals(_self.ListeningAddress);
 
     /// <summary>Whether this process has recorded that it replaces the member's earlier one, which can then do no more harm.</summary>
     public bool HasFencedPredecessor { get; private set; }
@@ -128,11 +128,12 @@ public sealed class MetadataService : IMetadataView, IMetadataChanger, IEpochGat
     public bool HasRecoveredVotes => !_recovery.IsUnresolved;
 
     /// <summary>If this node lost its votes, starts finding out from which epoch it may vote again. Call once, as a member.</summary>
-    public void StartVoteRecovery()
+    /// <param name="mayRunElsewhere">Whether another process may answer as this member. Such a process is never fenced off.</param>
+    public void StartVoteRecovery(Func<CancellationToken, Task<bool>> mayRunElsewhere)
     {
         if (_recovery.IsUnresolved)
         {
-            _recalling = RecoverVotesAsync();
+            _recalling = RecoverVotesAsync(mayRunElsewhere);
         }
     }
 
@@ -242,7 +243,7 @@ public sealed class MetadataService : IMetadataView, IMetadataChanger, IEpochGat
         }
     }
 
-    private async Task RecoverVotesAsync()
+    private async Task RecoverVotesAsync(Func<CancellationToken, Task<bool>> mayRunElsewhere)
     {
         var applied = new Dictionary<IPEndPoint, Epoch>();
         var began = _time.GetTimestamp();
@@ -250,7 +251,8 @@ public sealed class MetadataService : IMetadataView, IMetadataChanger, IEpochGat
         {
             while (_recovery.IsUnresolved)
             {
-                if (await LossAsync(applied, _time.GetElapsedTime(began) >= TakeOverDelay) is { } until)
+                var mustWait = MustFencePredecessor && await mayRunElsewhere(_stopping.Token);
+                if (!mustWait && await LossAsync(applied, _time.GetElapsedTime(began) >= TakeOverDelay) is { } until)
                 {
                     HasFencedPredecessor = until > 0 && Current.Nodes.GetValueOrDefault(_self.Id)?.ReplacedAt.Value == until;
                     await _recovery.ResolveAsync(until);
@@ -285,8 +287,9 @@ public sealed class MetadataService : IMetadataView, IMetadataChanger, IEpochGat
             return VoterRecovery.Until(_log.Current, _self.NameIn(_log.Current), applied);
         }
 
-        var isNamed = _log.Current.Nodes.GetValueOrDefault(_self.Id)?.Name is not null;
-        var loss = new LoseVotes(_self.Id, isNamed ? _self.ListeningAddress : null);
+        // A named member's recorded address may change before the entry is decided, so the entry itself compares the two.
+        var mayFence = MustFencePredecessor || _log.Current.Nodes.GetValueOrDefault(_self.Id)?.Name is not null;
+        var loss = new LoseVotes(_self.Id, mayFence ? _self.ListeningAddress : null);
         if (await DecidedAtAsync(loss) is { } lost)
         {
             return lost;
@@ -300,7 +303,7 @@ public sealed class MetadataService : IMetadataView, IMetadataChanger, IEpochGat
             await AnnounceAsync(metadata, last, concernsDead: false, _stopping.Token);
         }
 
-        return mayTakeOver ? await DecidedAtAsync(new TakeOver([], []) { Loss = isNamed ? loss : null }) : null;
+        return mayTakeOver ? await DecidedAtAsync(new TakeOver([], []) { Loss = mayFence ? loss : null }) : null;
     }
 
     private async Task<long?> DecidedAtAsync(MembershipChange change)

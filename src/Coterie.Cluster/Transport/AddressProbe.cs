@@ -8,11 +8,9 @@ namespace Coterie.Cluster.Transport;
 /// </summary>
 internal static class AddressProbe
 {
-    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(2);
-
     public static async Task<bool> IsTakenAsync(TransportContext context)
     {
-        using var deadline = new CancellationTokenSource(Timeout, context.Time);
+        using var deadline = new CancellationTokenSource(context.Options.HandshakeTimeout, context.Time);
         try
         {
             var local = new IPEndPoint(context.Address.Address, 0);

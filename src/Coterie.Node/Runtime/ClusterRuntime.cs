@@ -126,8 +126,8 @@ internal sealed class ClusterRuntime : IAsyncDisposable
             throw new IOException($"Cannot advertise {_node.Options.PeerAddress}: another node answers there. A DNS record may be old");
         }
 
-        // A node that has resumed an identity by name needs the metadata to tell whether it is at that member's address.
-        var mayHaveMoved = _node.Options.Name is not null && !Metadata.HasRecoveredVotes;
+        // A node that has resumed an identity needs the metadata to tell whether it has bound that member's address.
+        var mayHaveMoved = _node.Options is not { Name: null, PeerListening: null } && !Metadata.HasRecoveredVotes;
         Messenger.AnswersMembers = _addresses.IsUpToDate && !mayHaveMoved;
         await Messenger.StartAsync(Metadata, new MetadataAddressBook(Metadata, _names), cancellationToken);
         Liveness.Start();
@@ -146,7 +146,7 @@ internal sealed class ClusterRuntime : IAsyncDisposable
         }
 
         NotePeers(Metadata.Current);
-        Metadata.StartVoteRecovery();
+        Metadata.StartVoteRecovery(_addresses.MayRunElsewhereAsync);
         await _addresses.UpdateAsync(cancellationToken);
         Messenger.AnswersMembers = true;
         await Formats.RaiseToWrittenAsync(cancellationToken);

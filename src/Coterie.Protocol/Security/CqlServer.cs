@@ -79,9 +79,12 @@ public sealed record CqlServer(IPEndPoint Address)
         try
         {
             var hosts = NamedEndPoint.HostsOf(Address);
+
+            // A copy, so that it differs from the same text if ConfigureTls assigns that.
+            var defaultHost = new string(hosts[0].AsSpan());
             var options = new SslClientAuthenticationOptions
             {
-                TargetHost = hosts[0],
+                TargetHost = defaultHost,
                 ClientCertificates = Certificate is null ? null : [Certificate],
             };
             if (Trust is { } trust)
@@ -94,7 +97,7 @@ public sealed record CqlServer(IPEndPoint Address)
             ConfigureTls?.Invoke(options);
 
             // A host that ConfigureTls has set replaces all others.
-            if (hosts.Count > 1 && ReferenceEquals(options.TargetHost, hosts[0]))
+            if (hosts.Count > 1 && ReferenceEquals(options.TargetHost, defaultHost))
             {
                 var validate = options.RemoteCertificateValidationCallback
                     ?? ((_, _, _, errors) => (problem = errors == SslPolicyErrors.None ? null : errors.ToString()) is null);

@@ -156,8 +156,28 @@ public sealed class NamedMemberTests
     });
 
     [Fact]
-    public void An_empty_node_that_only_advertises_the_members_address_fences_off_the_earlier_store() => Run(
-        Named with { Configure = static node => node with { PeerListening = new IPEndPoint(IPAddress.Any, node.PeerAddress.Port) } },
+    public void An_abandoned_replacement_does_not_fence_off_a_later_one() => Run(Named, static script =>
+    {
+        var (cluster, voter) = (script.Cluster, script.Cluster.Nodes[1]);
+        voter.Crash(silent: false);
+        cluster.Nodes[2].Crash(silent: false);
+        var abandoned = cluster.StartNamesake(cluster.Nodes[2]);
+        script.Await(() => abandoned.Node is { Metadata.IsBootstrapped: true });
+        abandoned.Crash(silent: false);
+        voter.Start();
+        var later = cluster.StartNamesake(abandoned);
+        script.Await(() => later.IsWhole);
+
+        abandoned.Start();
+        script.Wait(30);
+        Assert.Equal((true, false), (later.IsServing, abandoned.IsServing));
+    });
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void An_empty_node_that_only_advertises_the_members_address_fences_off_the_earlier_store(bool hasNames) => Run(
+        new() { HasNames = hasNames, Configure = static node => node with { PeerListening = new IPEndPoint(IPAddress.Any, 7000) } },
         static script =>
         {
             var node = script.Cluster.Nodes[2];

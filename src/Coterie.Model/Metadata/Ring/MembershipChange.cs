@@ -65,7 +65,7 @@ public sealed record ConfirmRaftMembers(ImmutableSortedDictionary<GroupId, ulong
 public sealed record DivideGroup(GroupId Group, ImmutableArray<Token> Ends, string? Keyspace = null) : MembershipChange;
 
 /// <summary>Records that a member lost its store, and so its Paxos state. The member may vote again on log entries after this one.</summary>
-/// <param name="PeerAddress">Where a named member listens. Unless it is the recorded address, this sets <see cref="NodeInfo.ReplacedAt"/>.</param>
+/// <param name="PeerAddress">Where the member listens. Unless it is the recorded address, this sets <see cref="NodeInfo.ReplacedAt"/>.</param>
 public sealed record LoseVotes(NodeId Node, IPEndPoint? PeerAddress = null) : MembershipChange
 {
     public override FormatLevel LeastLevel => PeerAddress is null ? Since : MemberName.Since;

@@ -20,7 +20,7 @@ public sealed record TakeOver(ImmutableSortedSet<NodeId> Gone, ImmutableSortedSe
     /// continue at different epochs, so neither mistakes the other's log entries for its own.</summary>
     public long Tie { get; init; }
 
-    /// <summary>The loss of a named proposer's own store, which this entry records too because no ordinary entry could.</summary>
+    /// <summary>The loss of the proposer's own store, which this entry records too because no ordinary entry could.</summary>
     public LoseVotes? Loss { get; init; }
 
     public override Formats.FormatLevel LeastLevel => Loss?.LeastLevel ?? Since;
