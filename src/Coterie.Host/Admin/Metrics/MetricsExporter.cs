@@ -9,6 +9,9 @@ namespace Coterie.Host.Admin;
 /// skipped and counted in a separate metric, so that the other metrics stay available during a failure.</remarks>
 internal sealed class MetricsExporter : IDisposable
 {
+    private readonly TrackedLock _exporting = new();
+
+    /// <summary>Guards the samples. No other lock is taken under it, because the runtime counts exceptions under any lock.</summary>
     private readonly TrackedLock _gate = new();
     private readonly MeterListener _listener = new();
     private readonly SortedDictionary<string, Family> _families = new(StringComparer.Ordinal);
@@ -34,14 +37,31 @@ internal sealed class MetricsExporter : IDisposable
 
     public string Export()
     {
+        using (_exporting.Enter())
+        {
+            ClearObserved();
+            _unreadable.Record(Observe());
+            return Text();
+        }
+    }
+
+    public void Dispose() => _listener.Dispose();
+
+    private void ClearObserved()
+    {
         using (_gate.Enter())
         {
             foreach (var family in _families.Values.Where(family => family.Instrument.IsObservable))
             {
                 family.Samples.Clear();
             }
+        }
+    }
 
-            _unreadable.Record(Observe());
+    private string Text()
+    {
+        using (_gate.Enter())
+        {
             var text = new StringBuilder();
             foreach (var family in _families.Values)
             {
@@ -51,8 +71,6 @@ internal sealed class MetricsExporter : IDisposable
             return text.ToString();
         }
     }
-
-    public void Dispose() => _listener.Dispose();
 
     private int Observe()
     {
