@@ -16,7 +16,9 @@ public sealed class LabLeaders(TimeSpan timeout, TimeProvider time) : IDisposabl
     private const double SettledSeconds = 5;
 
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(50);
-    private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(60);
+
+    /// <summary>An emulated node can take minutes to restart.</summary>
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromMinutes(5);
 
     /// <summary>The lab continues with a sick node after this long, since the sickness may not be the lab's doing.</summary>
     private static readonly TimeSpan HealthTimeout = TimeSpan.FromSeconds(20);
@@ -42,7 +44,7 @@ public sealed class LabLeaders(TimeSpan timeout, TimeProvider time) : IDisposabl
     }
 
     /// <summary>Waits until every Raft group's members agree on its leader, and returns the node that leads the most groups.</summary>
-    /// <exception cref="IOException">They did not agree within a minute.</exception>
+    /// <exception cref="IOException">They did not agree in time.</exception>
     public async Task<ConsoleNode> LeaderAsync(IReadOnlyList<ConsoleNode> places, CancellationToken cancellationToken)
     {
         const string What = "every group has a leader that all its members know";
@@ -50,7 +52,7 @@ public sealed class LabLeaders(TimeSpan timeout, TimeProvider time) : IDisposabl
     }
 
     /// <summary>Waits until every node serves clients and sees all others as up, and for a while longer until none is sick.</summary>
-    /// <exception cref="IOException">They were not ready within a minute.</exception>
+    /// <exception cref="IOException">They were not ready in time.</exception>
     public Task ReadyAsync(IReadOnlyList<ConsoleNode> places, CancellationToken cancellationToken)
     {
         var started = time.GetTimestamp();
