@@ -1,9 +1,9 @@
 using System.Net;
 using System.Net.Security;
 using System.Security.Authentication;
-using System.Security.Cryptography.X509Certificates;
 using Coterie.Clients.Cql;
 using Coterie.Cluster.Transport;
+using Coterie.Protocol;
 using Coterie.Server.Cql.Connections;
 using Microsoft.Extensions.Logging;
 
@@ -150,12 +150,7 @@ internal sealed class TlsNetwork(INetwork network, TlsOptions options, NodeCerti
         RemoteCertificateValidationCallback Trust(params string[] usages) => (_, certificate, chain, errors) =>
         {
             shown = [.. chain?.ChainElements.Select(static element => element.Certificate.RawData) ?? []];
-            if (errors.HasFlag(SslPolicyErrors.RemoteCertificateNameMismatch) && certificate is X509Certificate2 presented
-                && PeerNames().Any(name => presented.MatchesHostname(name)))
-            {
-                errors &= ~SslPolicyErrors.RemoteCertificateNameMismatch;
-            }
-
+            errors = NamedEndPoint.Match(PeerNames(), certificate, errors);
             return (problem = current.Trust.Problem(certificate, chain, errors, usages)) is null || tellsClient;
         };
     }
