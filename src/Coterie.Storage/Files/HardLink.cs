@@ -3,7 +3,7 @@ using System.Runtime.InteropServices;
 namespace Coterie.Storage.Files;
 
 /// <summary>Creates hard links: a second name for a file, which takes no space and survives the deletion of the first.</summary>
-internal static partial class HardLink
+public static partial class HardLink
 {
     /// <returns>False if the paths are on different file systems, links are unsupported, or the file's link limit is reached.</returns>
     public static bool TryMake(string file, string link) => OperatingSystem.IsWindows() ? CreateHardLink(link, file, securityAttributes: 0) : Link(file, link) == 0;
