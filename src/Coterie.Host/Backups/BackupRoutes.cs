@@ -2,6 +2,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Coterie.Host.Admin;
 using Coterie.Host.Admin.Peers;
+using Coterie.Host.Restores;
 using Coterie.Model.Threading;
 using Coterie.Node;
 using Coterie.Storage.Rocks;

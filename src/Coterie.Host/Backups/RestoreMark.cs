@@ -29,7 +29,7 @@ internal sealed record RestoreMark(string Backup, string? Replaces)
     public string CommentAt(string basis, Token done) =>
         string.Create(CultureInfo.InvariantCulture, $"{Comment}{BeforePosition}{basis}{BeforeToken}{done.Value}");
 
-    /// <summary>The token up to which a table has all its rows. A position with another <see cref="RestoreBasis"/> is ignored.</summary>
+    /// <summary>The token up to which a table has all its rows. A position with another basis is ignored.</summary>
     public static Token DoneOf(TableSchema table, string basis) =>
         table.Options.Comment.Split($"{BeforePosition}{basis}{BeforeToken}") is [_, var token]
         && long.TryParse(token, CultureInfo.InvariantCulture, out var done)

@@ -1,4 +1,4 @@
-using Coterie.Host.Backups;
+using Coterie.Host.Restores;
 using Coterie.Model.Ids;
 using Microsoft.Extensions.Time.Testing;
 

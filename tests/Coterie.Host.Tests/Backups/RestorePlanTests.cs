@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Coterie.Host.Backups;
+using Coterie.Host.Restores;
 using Coterie.Model.Ids;
 using Coterie.Model.Metadata;
 using Coterie.Model.Schema;

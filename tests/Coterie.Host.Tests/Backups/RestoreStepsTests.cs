@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Coterie.Cluster.Metadata;
 using Coterie.Host.Backups;
+using Coterie.Host.Restores;
 using Coterie.Model;
 using Coterie.Model.Formats;
 using Coterie.Model.Ids;

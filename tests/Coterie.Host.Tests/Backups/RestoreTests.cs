@@ -3,6 +3,7 @@ using System.Text.Json;
 using Coterie.Clients.Cql;
 using Coterie.Host.Admin;
 using Coterie.Host.Backups;
+using Coterie.Host.Restores;
 using Coterie.Model.Keys;
 using Coterie.Processes.Fixtures;
 using Coterie.Testing;

@@ -3,6 +3,7 @@ using Coterie.Cluster.Ring;
 using Coterie.Cluster.Transport;
 using Coterie.Coordinator;
 using Coterie.Coordinator.Writes;
+using Coterie.Host.Backups;
 using Coterie.Model.Consistency;
 using Coterie.Model.Formats;
 using Coterie.Model.Messages;
@@ -12,7 +13,7 @@ using Coterie.Model.Schema;
 using Coterie.Model.Time;
 using Coterie.Node;
 
-namespace Coterie.Host.Backups;
+namespace Coterie.Host.Restores;
 
 /// <summary>
 /// Writes restored rows to all their replicas, a page in one message, so that no repair is needed afterwards. If a replica does not take

@@ -1,9 +1,10 @@
 using Coterie.Cluster.Metadata;
+using Coterie.Host.Backups;
 using Coterie.Model.Metadata;
 using Coterie.Model.Schema;
 using Coterie.Model.Types;
 
-namespace Coterie.Host.Backups;
+namespace Coterie.Host.Restores;
 
 /// <summary>Creates the target tables of a restore, along with any missing keyspaces, types and companions.</summary>
 /// <param name="from">The metadata of the backup.</param>

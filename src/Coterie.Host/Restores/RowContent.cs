@@ -6,7 +6,7 @@ using Coterie.Model.Schema;
 using Coterie.Model.Time;
 using Coterie.Model.Types;
 
-namespace Coterie.Host.Backups;
+namespace Coterie.Host.Restores;
 
 /// <summary>Transforms a row that cannot be restored as it is. Cells of dropped columns are removed, and a counter becomes a single sum under a counting
 /// identity that no replica uses. The old identities are unsafe: a replica might use its own in the new table, and restart that sum from zero.</summary>

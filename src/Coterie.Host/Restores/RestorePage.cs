@@ -6,7 +6,7 @@ using Coterie.Model.Pooling;
 using Coterie.Model.Time;
 using Coterie.Model.Wire;
 
-namespace Coterie.Host.Backups;
+namespace Coterie.Host.Restores;
 
 /// <summary>Consecutive restored rows that have the same replicas, and fit one message.</summary>
 /// <param name="placed">The epoch by which the replicas were chosen.</param>

@@ -2,7 +2,7 @@ using Coterie.Model.Keys;
 using Coterie.Storage;
 using Coterie.Storage.Rocks;
 
-namespace Coterie.Host.Backups;
+namespace Coterie.Host.Restores;
 
 /// <summary>A cursor over one node's rows of a table in the given token ranges, in key order.</summary>
 /// <param name="ranges">The token ranges, in ascending order.</param>

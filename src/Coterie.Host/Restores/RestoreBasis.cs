@@ -1,10 +1,11 @@
 using System.Security.Cryptography;
 using System.Text;
 using Coterie.Cluster.Transport;
+using Coterie.Host.Backups;
 using Coterie.Model.Metadata;
 using Coterie.Node;
 
-namespace Coterie.Host.Backups;
+namespace Coterie.Host.Restores;
 
 /// <summary>A digest of where a table's restored rows came from and where they went. A position counts only while it is the same.</summary>
 internal static class RestoreBasis

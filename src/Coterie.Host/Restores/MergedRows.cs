@@ -2,7 +2,7 @@ using Coterie.Model.Pooling;
 using Coterie.Model.Rows;
 using Coterie.Storage;
 
-namespace Coterie.Host.Backups;
+namespace Coterie.Host.Restores;
 
 /// <summary>Merges the rows of several replicas into one sequence: each key appears once, with its versions merged.</summary>
 /// <param name="replicas">One cursor per replica. This object disposes them.</param>

@@ -1,4 +1,4 @@
-namespace Coterie.Host.Backups;
+namespace Coterie.Host.Restores;
 
 /// <summary>Decides when a restore records its position in a table, and which position.</summary>
 /// <remarks>

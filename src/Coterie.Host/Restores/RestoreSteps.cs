@@ -1,10 +1,11 @@
 using System.Globalization;
+using Coterie.Host.Backups;
 using Coterie.Model.Metadata;
 using Coterie.Model.Metadata.Drops;
 using Coterie.Model.Metadata.Ring;
 using Coterie.Model.Schema;
 
-namespace Coterie.Host.Backups;
+namespace Coterie.Host.Restores;
 
 /// <summary>The remaining steps of a restore plan in the current cluster: all of them, or the rest of an interrupted restore.</summary>
 /// <remarks>Invariant: from the creation of its first table until it ends, a restore always has a table with a <see cref="RestoreMark"/>, because the next

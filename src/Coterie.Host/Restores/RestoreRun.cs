@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
+using Coterie.Host.Backups;
 using Coterie.Model.Rows;
 using Coterie.Model.Schema;
 using Coterie.Model.Threading;
@@ -9,7 +10,7 @@ using Coterie.Storage;
 using Coterie.Storage.Rocks;
 using Microsoft.Extensions.Logging;
 
-namespace Coterie.Host.Backups;
+namespace Coterie.Host.Restores;
 
 /// <summary>
 /// Restores tables from a backup into this node's cluster, of any size: merges the rows of all replicas as a read would, and writes the

@@ -1,7 +1,8 @@
+using Coterie.Host.Backups;
 using Coterie.Model.Metadata;
 using Coterie.Model.Schema;
 
-namespace Coterie.Host.Backups;
+namespace Coterie.Host.Restores;
 
 /// <summary>Decides which tables of a backup to restore, under which names, and from which nodes' parts of the backup. It changes nothing.</summary>
 /// <param name="metadata">The newest metadata among the parts.</param>

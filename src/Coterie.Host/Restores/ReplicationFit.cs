@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 using Coterie.Model.Metadata;
 using Coterie.Model.Schema;
 
-namespace Coterie.Host.Backups;
+namespace Coterie.Host.Restores;
 
 /// <summary>Fits a keyspace's replication to the target cluster's nodes and data centres, so that all replicas can be written.</summary>
 internal static class ReplicationFit

@@ -6,7 +6,7 @@ using Coterie.Model.Pooling;
 using Coterie.Model.Rows;
 using Coterie.Model.Time;
 
-namespace Coterie.Host.Backups;
+namespace Coterie.Host.Restores;
 
 /// <param name="Token">The token of the mutation's partition.</param>
 /// <param name="Rows">The number of rows in the mutation.</param>
