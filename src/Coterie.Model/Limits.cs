@@ -360,8 +360,8 @@ public static class Limits
     /// <summary>Characters of the name of a snapshot.</summary>
     public const int SnapshotNameMax = 64;
 
-    /// <summary>Bytes of the path, and of the body, of an admin request that one node forwards to another.</summary>
-    public const int NodeQuestionBytesMax = 1_024;
+    /// <summary>Bytes of the path, and of the body, of an admin request that one node forwards to another. 1,024 before 0.11.0.</summary>
+    public const int NodeQuestionBytesMax = 1024 * 1024;
 
     /// <summary>Bytes of the reply to a forwarded admin request: enough for a report on 1,000 tables and 100 nodes.</summary>
     public const int NodeAnswerBytesMax = 16 * 1024 * 1024;

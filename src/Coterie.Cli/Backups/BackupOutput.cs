@@ -7,18 +7,62 @@ using Coterie.Host.Start;
 
 namespace Coterie.Cli.Backups;
 
-/// <summary>Prints the result of a backup, as JSON or as text.</summary>
-internal static class BackupOutput
+/// <summary>Prints the progress and results of <c>coterie backup</c>, as JSON or as text.</summary>
+internal sealed class BackupOutput(bool json)
 {
     private static readonly (string Name, bool RightAligned)[] Columns = [("node", false), ("linked", true), ("copied", true)];
 
-    /// <returns>The exit code: success only if the backup is certain to contain every earlier QUORUM write.</returns>
-    public static int Show(BackupProgress backup, bool json, Func<string, string> labelAt)
+    private static readonly (string Name, bool RightAligned)[] ListColumns =
+        [("name", false), ("kind", false), ("began", false), ("ended", false), ("parts", true), ("size", true), ("state", false)];
+
+    private readonly ProgressLines? _lines = json ? null : new();
+
+    public void Watch(BackupProgress backup) => _lines?.Report(backup.Nodes.Count == 0
+        ? "waiting for another backup to end"
+        : $"{backup.Nodes.Count(static node => node.Done)} of {backup.Nodes.Count} nodes done, "
+            + Share(backup.Nodes.Sum(static node => node.BytesLinked + node.BytesCopied), backup.Nodes.Sum(static node => node.Bytes)));
+
+    public void Watch(VerifyProgress verify) => _lines?.Report($"read {Share(verify.BytesRead, verify.Bytes)}");
+
+    public int Show(BackupList list, bool areDeleted)
     {
         if (json)
         {
+            Console.WriteLine(JsonSerializer.Serialize(list, PartJson.Default.BackupList));
+        }
+        else if (areDeleted || list.Backups.Count == 0)
+        {
+            Console.WriteLine(areDeleted ? $"{list.Backups[0].Name} is deleted" : $"There is no backup in {list.Address}");
+        }
+        else
+        {
+            ResultTable.Write(ResultTable.CreateConsole(!Console.IsOutputRedirected), ListColumns, [.. list.Backups.Reverse().Select(RowOf)]);
+        }
+
+        return ExitCodes.Success;
+    }
+
+    public int Show(VerifyProgress verify)
+    {
+        var verdict = verify.Problems.Count == 0
+            ? $"{verify.Backup} is complete and intact: {ByteSize.Describe(verify.BytesRead)} were read"
+            : $"{(verify.Backup.Length > 0 ? verify.Backup : "The backup")} failed the check";
+        Console.WriteLine(json
+            ? JsonSerializer.Serialize(verify, PartJson.Default.VerifyProgress)
+            : string.Join(Environment.NewLine, verify.Problems.Append(verdict)));
+        return verify.Problems.Count == 0 ? ExitCodes.Success : ExitCodes.Failure;
+    }
+
+    /// <returns>The exit code: success only if the backup is certain to contain every earlier QUORUM write.</returns>
+    public int Show(BackupProgress backup, Func<string, string> labelAt)
+    {
+        // A cluster without tables has no gaps, even if nothing was written.
+        var isWritten = backup.Nodes.Any(static node => node.BytesCopied > 0);
+        var isComplete = isWritten && backup.Gaps.Count == 0;
+        if (json)
+        {
             Console.WriteLine(JsonSerializer.Serialize(backup, BackupJson.Default.BackupProgress));
-            return backup.Gaps.Count == 0 ? ExitCodes.Success : ExitCodes.Failure;
+            return isComplete ? ExitCodes.Success : ExitCodes.Failure;
         }
 
         string[][] rows = [.. backup.Nodes.Where(static node => node.BytesCopied > 0)
@@ -33,7 +77,7 @@ internal static class BackupOutput
             Console.WriteLine($"{labelAt(node.Node)}: {node.Problem}");
         }
 
-        foreach (var gap in backup.Gaps)
+        foreach (var gap in isWritten ? backup.Gaps : [])
         {
             Console.WriteLine(string.Create(
                 CultureInfo.InvariantCulture,
@@ -41,7 +85,20 @@ internal static class BackupOutput
                     + $"tokens above {gap.After} up to {gap.End}: missing {string.Join(", ", gap.Missing.Select(labelAt))}"));
         }
 
-        Console.WriteLine(backup.Gaps.Count == 0 ? $"{backup.Name} is complete: it has every write that was acknowledged before it began" : $"{backup.Name} is incomplete");
-        return backup.Gaps.Count == 0 ? ExitCodes.Success : ExitCodes.Failure;
+        Console.WriteLine(isComplete ? $"{backup.Name} is complete: it has every write that was acknowledged before it began" : $"{backup.Name} is incomplete");
+        return isComplete ? ExitCodes.Success : ExitCodes.Failure;
     }
+
+    private static string Share(long done, long all) => ByteSize.Describe(done) + (all > done ? $" of {ByteSize.Describe(all)}" : "");
+
+    private static string[] RowOf(BackupManifest backup) =>
+    [
+        backup.Name,
+        JsonNamingPolicy.SnakeCaseLower.ConvertName(backup.Kind.ToString()),
+        BackupSource.Describe(backup.Began),
+        BackupSource.Describe(backup.Ended),
+        backup.Parts.Count.ToString(CultureInfo.InvariantCulture),
+        backup.Bytes > 0 ? ByteSize.Describe(backup.Bytes) : "",
+        backup.Complete ? "complete" : "incomplete",
+    ];
 }

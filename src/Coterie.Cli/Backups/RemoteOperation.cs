@@ -15,11 +15,17 @@ internal sealed class RemoteOperation(AdminClient client, IPEndPoint contact)
     /// <summary>Starts the operation on the node.</summary>
     /// <returns>The id to poll with, or null if the node refused; the reason has then been printed.</returns>
     /// <exception cref="IOException">The node does not respond, or denies access.</exception>
-    public async Task<string?> BeginAsync<T>(string path, T request, JsonTypeInfo<T> type, CancellationToken cancellationToken)
+    public async Task<string?> BeginAsync<T>(string path, T request, JsonTypeInfo<T> type, CancellationToken cancellationToken) =>
+        (await AskAsync(path, request, type, BackupJson.Default.RunBegun, cancellationToken))?.Id;
+
+    /// <returns>The node's answer, or null if it refused; the reason has then been printed.</returns>
+    public async Task<TAnswer?> AskAsync<T, TAnswer>(
+        string path, T request, JsonTypeInfo<T> type, JsonTypeInfo<TAnswer> answer, CancellationToken cancellationToken)
+        where TAnswer : class
     {
         try
         {
-            return (await client.PostAsync(contact, path, request, type, BackupJson.Default.RunBegun, cancellationToken)).Id;
+            return await client.PostAsync(contact, path, request, type, answer, cancellationToken);
         }
         catch (AdminRefusedException refused) when (!refused.IsOfAccess)
         {

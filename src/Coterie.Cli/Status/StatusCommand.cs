@@ -119,7 +119,7 @@ internal static class StatusCommand
                     + $"(its own or an issuer's): connections to it will fail after that"));
         }
 
-        foreach (var line in views.SelectMany(view => Hints(view.Node, view.Report)).Concat(FeedLines.Of(views)))
+        foreach (var line in views.SelectMany(view => Hints(view.Node, view.Report)).Concat(FeedLines.Of(views)).Concat(BackupLines.Of(views)))
         {
             Console.WriteLine(line);
         }

@@ -7,6 +7,7 @@ using Coterie.Cluster.Transport;
 using Coterie.Host.Admin.Drops;
 using Coterie.Host.Admin.Partitions;
 using Coterie.Host.Admin.Trees;
+using Coterie.Host.Backups;
 using Coterie.Host.Configuration;
 using Coterie.Host.Network;
 using Coterie.Host.Network.Tls;
@@ -21,7 +22,9 @@ internal static class AdminRoutes
 {
     private static readonly TimeSpan ProgressTimeout = TimeSpan.FromSeconds(1);
 
-    public static SortedDictionary<string, AdminRoute> Create(CoterieNode node, HostOptions options, IStorageEngine engine, NodeMeter meter, NodeCertificates? certificates, TimeProvider time)
+    public static SortedDictionary<string, AdminRoute> Create(
+        CoterieNode node, HostOptions options, IStorageEngine engine, NodeMeter meter, NodeCertificates? certificates, KnownBackups backups,
+        TimeProvider time)
     {
         var started = time.GetTimestamp();
         var routes = new SortedDictionary<string, AdminRoute>(StringComparer.Ordinal)
@@ -34,6 +37,7 @@ internal static class AdminRoutes
                     await StatusAsync(node, engine, time, started, gone) with
                     {
                         CertificateEnds = certificates?.EndsAt,
+                        Backup = backups.Report(),
                         IsConfiguredAlone = !options.HasOthers && node.Metadata.Nodes.Count > 1,
                         Disk = engine.IsFull ? "full" : engine.IsRunningFull ? "nearly full" : null,
                     },

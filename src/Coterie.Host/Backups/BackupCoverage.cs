@@ -28,6 +28,17 @@ internal static class BackupCoverage
         return gaps;
     }
 
+    /// <summary>Whether the parts cover all ranges of all tables.</summary>
+    public static bool IsComplete(IReadOnlyList<BackupPart> parts)
+    {
+        var metadata = parts.MaxBy(static part => part.Metadata.Epoch)!.Metadata;
+        var moments = parts.Select(static part => part.Kept).DistinctBy(static one => one.Epoch).OrderBy(static one => one.Epoch).ToList();
+        var byNode = parts.ToLookup(static part => part.Node);
+        return GapsOf(moments, metadata, RestoreMark.TablesOf(metadata), IsThere).Count == 0;
+
+        bool IsThere(NodeId node, TableSchema table, Token end) => byNode[node].Any(part => part.IsWhole(table.Keyspace, table.Name, end));
+    }
+
     private static List<(long After, long End, string Missing)> GapsOf(KeyspaceSchema keyspace, List<BackupRange> ranges, Func<NodeId, Token, bool> isThere)
     {
         var gaps = new List<(long After, long End, string Missing)>();

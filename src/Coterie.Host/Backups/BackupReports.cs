@@ -3,8 +3,8 @@ using System.Text.Json.Serialization;
 namespace Coterie.Host.Backups;
 
 /// <summary>A request to back up the cluster.</summary>
-/// <param name="To">The destination directory, which each node resolves on its own machine.</param>
-/// <param name="Keep">How many backups each node keeps if this one is complete. Null keeps all.</param>
+/// <param name="To"><c>s3://bucket/prefix</c>, or a directory, which each node resolves on its own machine. Empty for <c>Backup:To</c>.</param>
+/// <param name="Keep">How many complete manual backups remain if this one is complete. Null keeps all.</param>
 public sealed record BackupRequest(string To, string Name, int? Keep = null);
 
 /// <summary>The id with which to poll a backup or restore that has started.</summary>
@@ -16,22 +16,62 @@ public sealed record BackupProgress(string Name, bool Done, IReadOnlyList<NodeBa
 /// <param name="Node">The node's CQL address.</param>
 /// <param name="Done">True once the node's part is written or has failed.</param>
 /// <param name="Problem">Why the part failed or older parts could not be removed. Null if nothing failed.</param>
-/// <param name="BytesLinked">The size of the linked files, which take no extra space.</param>
+/// <param name="BytesLinked">The size of the linked or reused files, which take no extra space.</param>
 /// <param name="BytesCopied">The size of the copied files.</param>
-public sealed record NodeBackup(string Node, bool Done, string? Problem, long BytesLinked, long BytesCopied);
+public sealed record NodeBackup(string Node, bool Done, string? Problem, long BytesLinked, long BytesCopied)
+{
+    /// <summary>The size of the whole part. Reported only for buckets, because commands before 0.11.0 refuse unknown members.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public long Bytes { get; init; }
+}
 
 /// <summary>A token range (After, End] for which the backup may be missing data.</summary>
 /// <param name="Table">The table, or null for all tables of the keyspace.</param>
 /// <param name="Missing">The CQL addresses of the replicas whose rows for this range are missing.</param>
 public sealed record RangeGap(string Keyspace, string? Table, long After, long End, IReadOnlyList<string> Missing);
 
+/// <summary>A node's progress in writing its part of a backup.</summary>
+/// <param name="Problem">Why the part could not be written, or null if nothing has failed.</param>
+/// <param name="Lacks">The ranges that the part may be missing data for. Known only when it is done.</param>
+public sealed record PartProgress(bool Done, string? Problem, long BytesLinked, long BytesCopied, IReadOnlyList<LackingRange> Lacks)
+{
+    /// <summary>See <see cref="NodeBackup.Bytes"/>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public long Bytes { get; init; }
+}
+
+/// <summary>A token range (After, End] for which a node's part may be missing data, although the node is a replica.</summary>
+/// <param name="Table">The table, or null for all tables of the keyspace.</param>
+public sealed record LackingRange(string Keyspace, string? Table, long After, long End)
+{
+    public bool Has(string keyspace, string table, Token token) =>
+        Keyspace == keyspace && (Table is null || Table == table) && token.Value > After && token.Value <= End;
+}
+
 /// <summary>A request to restore tables from a backup.</summary>
-/// <param name="From">The backup's directory, or a directory of several backups, of which the latest is used.</param>
+/// <param name="From">The address of a backup, or of several, of which the latest is used.</param>
 /// <param name="Tables">The tables to restore, each as <c>keyspace.table</c>. Empty for all.</param>
 /// <param name="As">A new name, if a single table is restored. Null keeps its name.</param>
 /// <param name="Replace">True to replace existing tables of the same names.</param>
 /// <param name="Incomplete">True to restore the available data even if some is missing.</param>
-public sealed record RestoreRequest(string From, IReadOnlyList<string> Tables, string? As = null, bool Replace = false, bool Incomplete = false);
+public sealed record RestoreRequest(string From, IReadOnlyList<string> Tables, string? As = null, bool Replace = false, bool Incomplete = false)
+{
+    /// <summary>Chooses the last complete backup that ended before this time.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public DateTimeOffset? At { get; init; }
+
+    /// <summary>True to restore roles, their permissions and their access keys after the tables.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool Roles { get; init; }
+
+    /// <summary>With <see cref="Roles"/>, leaves out the tables.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool WithoutTables { get; init; }
+
+    /// <summary>With <see cref="Roles"/>, leaves out the access keys.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool WithoutKeys { get; init; }
+}
 
 /// <param name="Backup">The backup's name.</param>
 /// <param name="Failure">Why the restore failed, or null if it has not.</param>

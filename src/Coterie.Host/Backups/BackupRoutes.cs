@@ -1,116 +1,108 @@
-using System.Text.Json;
-using System.Text.Json.Serialization.Metadata;
 using Coterie.Host.Admin;
-using Coterie.Host.Admin.Peers;
-using Coterie.Host.Restores;
-using Coterie.Model.Threading;
-using Coterie.Node;
+using Coterie.Host.ObjectStores;
 using Coterie.Storage.Rocks;
 using Microsoft.Extensions.Logging;
 
 namespace Coterie.Host.Backups;
 
-/// <summary>Coordinates the backups and restores requested at this node, and writes its part of other nodes' backups.</summary>
-internal sealed class BackupRoutes : IAsyncDisposable
+/// <summary>The admin routes that make, list, verify and delete backups.</summary>
+internal sealed class BackupRoutes(BackupService service, ObjectStoreFactory stores, RunList runs, TimeProvider time, ILogger logger)
 {
-    private const int RememberedMax = 32;
+    public const string ListPath = "/backup-list";
+    public const string VerifyPath = "/backup-verify";
+    public const string DeletePath = "/backup-delete";
 
-    private readonly CancellationTokenSource _stopping = new();
-    private readonly TrackedLock _lock = new();
+    /// <summary>How long listing or deleting may take.</summary>
+    public static readonly TimeSpan Timeout = TimeSpan.FromMinutes(2);
 
-    // The most recent backups and restores, oldest first.
-    private readonly List<(string Id, Func<AdminAnswer> Progress, Task Running)> _runs = [];
-    private readonly PartJobs _parts;
-    private readonly CoterieNode _node;
-    private readonly PeerAdminProxy _peers;
-    private readonly TimeProvider _time;
-    private readonly ILogger _logger;
-
-    public BackupRoutes(CoterieNode node, RocksEngine engine, PeerAdminProxy peers, string datacenter, TimeProvider time, ILogger<BackupRoutes> logger)
-    {
-        _node = node;
-        _peers = peers;
-        _time = time;
-        _logger = logger;
-        _parts = new PartJobs(node, engine, datacenter, time, _stopping.Token);
-    }
+    private static readonly AdminAnswer NoAddress = AdminAnswer.Text(400, "give an address with --to, or set Backup:To on the nodes");
 
     public void AddTo(IDictionary<string, AdminJob> jobs)
     {
-        jobs.Add("/backup", new AdminJob { Begin = body => new(BackUp(body)), Follow = Follow });
-        jobs.Add("/restore", new AdminJob { Begin = body => new(Restore(body)), Follow = Follow });
-        _parts.AddTo(jobs);
+        jobs.Add("/backup", new AdminJob { Begin = body => new(BackUp(body)), Follow = runs.Follow });
+        jobs.Add(ListPath, new AdminJob { Begin = body => AnswerAsync(body, ListAsync) });
+        jobs.Add(DeletePath, new AdminJob { Begin = body => AnswerAsync(body, DeleteAsync) });
+        jobs.Add(VerifyPath, new AdminJob { Begin = body => AnswerAsync(body, VerifyAsync), Follow = runs.Follow });
     }
 
-    /// <summary>Aborts any running backup or restore. This node's unfinished part of a backup is deleted; a restore can be resumed later.</summary>
-    public async ValueTask DisposeAsync()
+    private static async Task<AdminAnswer> ListAsync(BackupCatalog catalog, string? name, CancellationToken cancellationToken)
     {
-        await _stopping.CancelAsync();
-        Task[] running;
-        using (_lock.Enter())
-        {
-            running = [.. _runs.Select(static run => run.Running), _parts.Running];
-        }
-
-        await Task.WhenAll(running).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        _stopping.Dispose();
+        var backups = (await catalog.ListAsync(cancellationToken)).Where(backup => name is null || backup.Name == name);
+        return RunList.Json(new BackupList(catalog.Store.Address, [.. backups]), PartJson.Default.BackupList);
     }
-
-    internal static AdminAnswer Json<T>(T answer, JsonTypeInfo<T> type) => new(200, AdminAnswer.Json, JsonSerializer.Serialize(answer, type));
 
     private AdminAnswer BackUp(ReadOnlyMemory<byte> body)
     {
         if (AdminBody.Parse(body, BackupJson.Default.BackupRequest) is not { Keep: null or >= 1 } request || !SnapshotName.IsValid(request.Name))
         {
-            return AdminAnswer.Text(400, $"not a request for a backup: expected a JSON object with a directory (to), a name, and how many to keep; {SnapshotName.Rule}");
+            return AdminAnswer.Text(
+                400, $"not a request for a backup: expected a JSON object with an address (to), a name, and how many to keep; {SnapshotName.Rule}");
         }
 
-        var run = new BackupRun(request, () => _node.Metadata, (node, path, part, maxWait) => _peers.AskAsync(node, path, part, maxWait, _stopping.Token), _time);
-        return Begin(() => Json(run.Progress, BackupJson.Default.BackupProgress), run.RunAsync);
-    }
-
-    private AdminAnswer Restore(ReadOnlyMemory<byte> body)
-    {
-        if (AdminBody.Parse(body, BackupJson.Default.RestoreRequest) is not { } request || (request.As is not null && request.Replace))
+        if ((request.To.Length > 0 ? request.To : service.Address) is not { } address)
         {
-            return AdminAnswer.Text(400, "not a request to restore: expected a JSON object with a directory (from) and tables");
+            return NoAddress;
         }
 
-        var run = new RestoreRun(request, _node, _time, _logger);
-        return Begin(() => Json(run.Progress, BackupJson.Default.RestoreProgress), run.RunAsync);
-    }
-
-    /// <summary>Starts a backup or restore. Only one runs at a time, because two would only slow each other down.</summary>
-    private AdminAnswer Begin(Func<AdminAnswer> progress, Func<CancellationToken, Task> run)
-    {
-        using (_lock.Enter())
+        try
         {
-            if (!_node.IsServing || _stopping.IsCancellationRequested)
-            {
-                return AdminAnswer.Text(503, "not ready: this node is not serving");
-            }
-
-            if (_runs.Exists(static one => !one.Running.IsCompleted))
-            {
-                return AdminAnswer.Text(409, "a backup or a restore is under way on this node: try again when it has finished");
-            }
-
-            if (_runs.Count == RememberedMax)
-            {
-                _runs.RemoveAt(0);
-            }
-
-            var id = Guid.NewGuid().ToString("N");
-            _runs.Add((id, progress, run(_stopping.Token)));
-            return Json(new RunBegun(id), BackupJson.Default.RunBegun);
+            var run = service.NewRun(request with { To = address }, BackupKind.Manual);
+            return runs.Begin(() => RunList.Json(run.Progress, BackupJson.Default.BackupProgress), run.RunAsync);
+        }
+        catch (BackupException refusal)
+        {
+            return AdminAnswer.Text(409, refusal.Message);
         }
     }
 
-    private AdminAnswer Follow(string id)
+    private async ValueTask<AdminAnswer> AnswerAsync(
+        ReadOnlyMemory<byte> body, Func<BackupCatalog, string?, CancellationToken, Task<AdminAnswer>> answer)
     {
-        using (_lock.Enter())
+        if (AdminBody.Parse(body, PartJson.Default.BackupChoice) is not { } choice || (choice.Name is { } name && !SnapshotName.IsValid(name)))
         {
-            return _runs.Find(one => one.Id == id).Progress?.Invoke() ?? AdminAnswer.Text(404, "no such run: this node has restarted since, or it was too long ago");
+            return AdminAnswer.Text(400, $"expected a JSON object with an address and a name; {SnapshotName.Rule}");
         }
+
+        if ((choice.Address ?? service.Address) is not { } address)
+        {
+            return NoAddress;
+        }
+
+        using var timeout = new CancellationTokenSource(Timeout, time);
+        try
+        {
+            return await answer(service.CatalogOf(address), choice.Name, timeout.Token).WaitAsync(timeout.Token);
+        }
+        catch (Exception exception) when (exception is IOException or BackupException)
+        {
+            return AdminAnswer.Text(409, exception.Message);
+        }
+        catch (OperationCanceledException)
+        {
+            return AdminAnswer.Text(504, "the store did not answer in time");
+        }
+    }
+
+    private Task<AdminAnswer> VerifyAsync(BackupCatalog catalog, string? name, CancellationToken cancellationToken)
+    {
+        var run = new VerifyRun(stores.Open, catalog.Store.Address, name, time, logger);
+        return Task.FromResult(runs.Begin(() => RunList.Json(run.Progress, PartJson.Default.VerifyProgress), run.RunAsync));
+    }
+
+    private async Task<AdminAnswer> DeleteAsync(BackupCatalog catalog, string? name, CancellationToken cancellationToken)
+    {
+        if (name is null || await catalog.FindAsync(name, cancellationToken) is not { } backup)
+        {
+            return AdminAnswer.Text(404, $"there is no backup {name} in {catalog.Store.Address}");
+        }
+
+        if (backup.Cluster != service.Cluster)
+        {
+            return AdminAnswer.Text(409, $"{name} is a backup of another cluster");
+        }
+
+        return await BackupPins.TryDeleteAsync(catalog, name, cancellationToken)
+            ? RunList.Json(new BackupList(catalog.Store.Address, [backup]), PartJson.Default.BackupList)
+            : AdminAnswer.Text(409, $"{name} is being restored or verified: try again afterwards");
     }
 }

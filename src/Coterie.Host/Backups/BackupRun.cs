@@ -1,155 +1,265 @@
+using System.Collections.Concurrent;
+using System.Collections.ObjectModel;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
-using Coterie.Host.Admin;
 using Coterie.Model.Metadata;
 using Coterie.Model.Schema;
-using Coterie.Model.Threading;
 
 namespace Coterie.Host.Backups;
 
-/// <summary>Coordinates one cluster backup: requests each member's part, then reports which ranges are missing.</summary>
-/// <param name="ask">Sends a request (path, body, timeout) to a member, which may be this node.</param>
-internal sealed class BackupRun(BackupRequest request, Func<ClusterMetadata> metadata, Func<NodeId, string, ReadOnlyMemory<byte>, TimeSpan, ValueTask<AdminAnswer>> ask, TimeProvider time)
+/// <summary>Coordinates one backup through the members' <see cref="PartJobs"/>. It never uses the store itself.</summary>
+internal sealed class BackupRun(BackupStep step, IBackupCluster cluster, BackupTurn turn, TimeProvider time)
 {
+    /// <summary>A part that makes no progress for this long has failed.</summary>
+    public static readonly TimeSpan StallTimeout = TimeSpan.FromMinutes(5);
+
+    /// <summary>Once it is complete, a backup that is not manual waits for the other parts as long again, and at least this long.</summary>
+    public static readonly TimeSpan LateWaitMin = TimeSpan.FromSeconds(15);
+
     private const int FailedPollsMax = 10;
 
     private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan CheckTimeout = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan StoreTimeout = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan PauseMin = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan PauseMax = TimeSpan.FromSeconds(1);
 
-    /// <summary>The timeout for deleting old parts, which may have many files.</summary>
-    private static readonly TimeSpan KeepTimeout = TimeSpan.FromMinutes(2);
+    private readonly ConcurrentDictionary<NodeId, (NodeInfo Node, PartProgress Part)> _parts = [];
 
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(50);
+    // Null until the backup has ended.
+    private volatile IReadOnlyList<RangeGap>? _gaps;
+    private CancellationToken _stopping;
 
-    private readonly TrackedLock _lock = new();
-    private readonly SortedDictionary<NodeId, (NodeInfo Node, PartProgress Part)> _parts = [];
-    private IReadOnlyList<RangeGap> _gaps = [];
-    private bool _isDone;
+    public IReadOnlyDictionary<string, string> Labels { get; init; } = ReadOnlyDictionary<string, string>.Empty;
+
+    /// <summary>The manifest, once it is stored. It stays null if the backup fails.</summary>
+    public BackupManifest? Manifest { get; private set; }
 
     public BackupProgress Progress
     {
         get
         {
-            using (_lock.Enter())
-            {
-                return new BackupProgress(
-                    request.Name,
-                    _isDone,
-                    [.. _parts.Values.Select(static one => new NodeBackup(one.Node.CqlAddress.ToString(), one.Part.Done, one.Part.Problem, one.Part.BytesLinked, one.Part.BytesCopied))],
-                    _gaps);
-            }
+            var gaps = _gaps;
+            var nodes =
+                from one in _parts.Values
+                orderby one.Node.Id
+                let part = one.Part
+                select new NodeBackup(one.Node.CqlAddress.ToString(), part.Done, part.Problem, part.BytesLinked, part.BytesCopied)
+                {
+                    Bytes = part.Bytes,
+                };
+            return new BackupProgress(step.Name, gaps is not null, [.. nodes], gaps ?? []);
         }
     }
 
+    /// <summary>Waits until no other backup runs in the cluster, and makes this one.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
-        // Yield first: the caller holds a lock, and messages must not be sent while a lock is held.
-        await Task.Yield();
+        while (!await TryRunAsync(cancellationToken))
+        {
+            await Task.Delay(PauseMin + (PauseMax * Random.Shared.NextDouble()), time, cancellationToken);
+        }
+    }
+
+    /// <returns>False if another backup runs in the cluster.</returns>
+    public async Task<bool> TryRunAsync(CancellationToken cancellationToken)
+    {
+        _stopping = cancellationToken;
+        if (!await turn.TryTakeAsync(cancellationToken))
+        {
+            return false;
+        }
+
+        var before = cluster.Metadata;
+        IReadOnlyList<RangeGap> gaps;
         try
         {
-            var before = metadata();
-            var members = before.Nodes;
-            foreach (var node in members.Values)
-            {
-                Set(node, new PartProgress(false, null, 0, 0, []));
-            }
-
-            // All members pause their sweeps before any member copies its store, so that the copies are consistent: see Sweeps.Hold.
-            await Task.WhenAll(members.Values.Select(HoldAsync));
-            await Task.WhenAll(members.Values.Where(IsUnderWay).Select(node => TakeAsync(node, cancellationToken)));
-            var after = metadata();
-            var kept = new BackupPlacement(after);
-            var gaps = BackupCoverage.GapsOf(
-                [new BackupPlacement(before), kept],
-                after,
-                after.Keyspaces.Values.SelectMany(static keyspace => keyspace.Tables.Values),
-                (node, table, end) => IsThere(node, table, end) && kept.Has(node, table.Keyspace, end));
-            if (gaps.Count == 0 && request.Keep is not null)
-            {
-                await Task.WhenAll(members.Values.Select(KeepAsync));
-            }
-
-            using (_lock.Enter())
-            {
-                _gaps = gaps;
-            }
+            gaps = await BackUpAsync(before);
+        }
+        catch (Exception exception)
+        {
+            // Whatever failed, the backup must not be reported as complete.
+            FailAll(before.Nodes.Values, exception is OperationCanceledException ? "the coordinating node is stopping" : exception.Message);
+            gaps = GapsSince(before);
         }
         finally
         {
-            using (_lock.Enter())
+            turn.Release();
+        }
+
+        _gaps = gaps;
+        return true;
+    }
+
+    private async Task<IReadOnlyList<RangeGap>> BackUpAsync(ClusterMetadata before)
+    {
+        var began = time.GetUtcNow();
+        foreach (var node in before.Nodes.Values)
+        {
+            _parts[node.Id] = (node, new PartProgress(false, null, 0, 0, []));
+        }
+
+        var highest = step.Kind is null ? 0 : await CheckAsync();
+        var reached = UnderWay();
+
+        // All members pause their sweeps before any member copies its store, so that the copies are consistent: see Sweeps.Hold.
+        await Task.WhenAll(reached.Select(node => RequireAsync(node, PartJobs.HoldPath, BackupJson.Default.RunBegun, MaxWait)));
+        await TakePartsAsync(before);
+        var gaps = GapsSince(before);
+        var written = reached.FindAll(node => _parts[node.Id].Part.Problem is null);
+        if (written.Count == 0)
+        {
+            return gaps;
+        }
+
+        if (step.Kind is { } kind)
+        {
+            var manifest = new BackupManifest(
+                step.Name, before.ClusterId.ToString(), kind, Math.Max(began.ToUnixTimeMilliseconds(), highest + 1), began, time.GetUtcNow(),
+                Complete: gaps.Count == 0,
+                [.. written.Select(static node => node.Id.ToString())],
+                written.Sum(node => _parts[node.Id].Part.BytesLinked + _parts[node.Id].Part.BytesCopied),
+                Labels);
+            await CommitAsync(written, manifest);
+        }
+
+        // Nodes that share a store have little left to delete after the first.
+        var purge = gaps.Count == 0 || step.Kind == BackupKind.Scheduled ? step : step with { Keep = null };
+        if (purge is not { Keep: null, Kind: null })
+        {
+            await PurgeAsync(written[0], purge);
+            await Task.WhenAll(reached.Where(node => node != written[0]).Select(node => PurgeAsync(node, purge)));
+        }
+
+        return gaps;
+    }
+
+    /// <returns>The highest sequence number in the store.</returns>
+    private async Task<long> CheckAsync()
+    {
+        var checks = await Task.WhenAll(
+            UnderWay().Select(node => RequireAsync(node, PartJobs.CheckPath, PartJson.Default.BackupChecked, CheckTimeout)));
+        return checks.Any(static check => check is { Exists: true })
+            ? throw new BackupException($"backup {step.Name} already exists in {step.To}")
+            : checks.Max(static check => check?.Sequence) ?? 0;
+    }
+
+    private async Task TakePartsAsync(ClusterMetadata before)
+    {
+        var began = time.GetTimestamp();
+        using var late = new CancellationTokenSource(Timeout.InfiniteTimeSpan, time);
+        var waitsForAll = step.Kind is null or BackupKind.Manual;
+        var isComplete = false;
+        await foreach (var taken in Task.WhenEach(UnderWay().ConvertAll(node => TakeAsync(node, late.Token))))
+        {
+            await taken;
+            if (!waitsForAll && !isComplete && GapsSince(before).Count == 0)
             {
-                _isDone = true;
+                isComplete = true;
+                late.CancelAfter(TimeSpan.FromTicks(Math.Max(time.GetElapsedTime(began).Ticks, LateWaitMin.Ticks)));
             }
         }
     }
 
-    private async Task HoldAsync(NodeInfo node)
+    private async Task TakeAsync(NodeInfo node, CancellationToken late)
     {
-        var (_, problem) = await AskAsync(node, PartJobs.HoldPath, BackupJson.Default.RunBegun, MaxWait);
-        if (problem is not null)
+        if (await RequireAsync(node, PartJobs.PartPath, BackupJson.Default.RunBegun, MaxWait) is not { } begun)
         {
-            Fail(node, problem);
+            return;
         }
-    }
 
-    private async Task TakeAsync(NodeInfo node, CancellationToken cancellationToken)
-    {
-        var (begun, problem) = await AskAsync(node, PartJobs.PartPath, BackupJson.Default.RunBegun, MaxWait);
-        var silences = 0;
-        while (begun is not null && silences < FailedPollsMax)
+        var (began, advanced) = (time.GetTimestamp(), time.GetTimestamp());
+        var (bytes, silences) = (0L, 0);
+        while (!_parts[node.Id].Part.Done)
         {
-            await Task.Delay(Pause, time, cancellationToken);
-            (var part, problem) = await AskAsync(node, $"{PartJobs.PartPath}/{begun.Id}", BackupJson.Default.PartProgress, MaxWait, isQuestion: true);
+            var pause = Math.Clamp(time.GetElapsedTime(began).Ticks / 10, PauseMin.Ticks, PauseMax.Ticks);
+            await Task.Delay(TimeSpan.FromTicks(pause), time, _stopping);
+            var (part, silence) = await AskAsync(node, $"{PartJobs.PartPath}/{begun.Id}", null, BackupJson.Default.PartProgress, MaxWait);
             silences = part is null ? silences + 1 : 0;
             if (part is not null)
             {
-                Set(node, part);
-                if (part.Done)
-                {
-                    return;
-                }
+                _parts[node.Id] = (node, part);
+                advanced = part.BytesLinked + part.BytesCopied == bytes ? advanced : time.GetTimestamp();
+                bytes = part.BytesLinked + part.BytesCopied;
+            }
+
+            var problem = part is { Done: true } ? null
+                : silences >= FailedPollsMax ? silence
+                : time.GetElapsedTime(advanced) > StallTimeout ? "its part makes no progress"
+                : late.IsCancellationRequested ? "its part takes much longer than the others; a later backup will reuse its files"
+                : null;
+            if (problem is not null)
+            {
+                FailAll([node], problem);
             }
         }
-
-        Fail(node, problem ?? "it does not answer");
     }
 
-    private async Task KeepAsync(NodeInfo node)
+    private async Task CommitAsync(List<NodeInfo> nodes, BackupManifest manifest)
     {
-        var (_, problem) = await AskAsync(node, PartJobs.KeepPath, BackupJson.Default.RunBegun, KeepTimeout);
-        if (problem is not null && Part(node.Id) is { Problem: null } part)
+        var answers = await Task.WhenAll(nodes.Select(
+            node => AskAsync(node, PartJobs.CommitPath, step with { Manifest = manifest }, BackupJson.Default.RunBegun, StoreTimeout)));
+        Manifest = answers.Any(static answer => answer.Problem is null)
+            ? manifest
+            : throw new BackupException($"the manifest could not be written: {answers[0].Problem}");
+    }
+
+    private async Task PurgeAsync(NodeInfo node, BackupStep purge)
+    {
+        var (_, problem) = await AskAsync(node, PartJobs.KeepPath, purge, BackupJson.Default.RunBegun, StoreTimeout);
+        if (problem is not null && _parts[node.Id].Part is { Problem: null } part)
         {
-            Set(node, part with { Problem = $"its part is there, but older ones could not be removed: {problem}" });
+            _parts[node.Id] = (node, part with { Problem = $"its part is there, but older ones could not be removed: {problem}" });
         }
     }
 
-    private async Task<(T? Answer, string? Problem)> AskAsync<T>(NodeInfo node, string path, JsonTypeInfo<T> type, TimeSpan maxWait, bool isQuestion = false)
+    /// <summary>Requests a step. If it fails, so does the node's part, and the result is null.</summary>
+    private async Task<T?> RequireAsync<T>(NodeInfo node, string path, JsonTypeInfo<T> type, TimeSpan timeout)
         where T : class
     {
-        var body = isQuestion ? [] : JsonSerializer.SerializeToUtf8Bytes(request, BackupJson.Default.BackupRequest);
-        var answer = await ask(node.Id, path, body, maxWait);
+        var (answer, problem) = await AskAsync(node, path, step, type, timeout);
+        if (problem is not null)
+        {
+            FailAll([node], problem);
+        }
+
+        return answer;
+    }
+
+    private async Task<(T? Answer, string? Problem)> AskAsync<T>(
+        NodeInfo node, string path, BackupStep? request, JsonTypeInfo<T> type, TimeSpan timeout)
+        where T : class
+    {
+        if (!cluster.IsAlive(node.Id) && request is not null)
+        {
+            return (null, "it is down");
+        }
+
+        var body = request is null ? [] : JsonSerializer.SerializeToUtf8Bytes(request, PartJson.Default.BackupStep);
+        var answer = await cluster.AskAsync(node.Id, path, body, timeout, _stopping);
         return answer.Status == 200 ? (JsonSerializer.Deserialize(answer.Body, type), null) : (null, answer.Body.Trim());
     }
 
-    private bool IsUnderWay(NodeInfo node) => Part(node.Id) is { Done: false };
-
-    private bool IsThere(NodeId node, TableSchema table, Token end) =>
-        Part(node) is { Done: true, Problem: null } part && !part.Lacks.Any(lacking => lacking.Has(table.Keyspace, table.Name, end));
-
-    private PartProgress? Part(NodeId node)
+    private IReadOnlyList<RangeGap> GapsSince(ClusterMetadata before)
     {
-        using (_lock.Enter())
-        {
-            return _parts.TryGetValue(node, out var known) ? known.Part : null;
-        }
+        var after = cluster.Metadata;
+        var kept = new BackupPlacement(after);
+        var tables = after.Keyspaces.Values.SelectMany(static keyspace => keyspace.Tables.Values);
+        return BackupCoverage.GapsOf([new BackupPlacement(before), kept], after, tables, IsThere);
+
+        bool IsThere(NodeId node, TableSchema table, Token end) =>
+            _parts.GetValueOrDefault(node).Part is { Done: true, Problem: null } part
+            && !part.Lacks.Any(lacking => lacking.Has(table.Keyspace, table.Name, end))
+            && kept.Has(node, table.Keyspace, end);
     }
 
-    private void Fail(NodeInfo node, string problem) => Set(node, new PartProgress(true, problem, 0, 0, []));
+    private List<NodeInfo> UnderWay() => [.. from one in _parts.Values where !one.Part.Done orderby one.Node.Id select one.Node];
 
-    private void Set(NodeInfo node, PartProgress part)
+    private void FailAll(IEnumerable<NodeInfo> nodes, string problem)
     {
-        using (_lock.Enter())
+        foreach (var node in nodes)
         {
-            _parts[node.Id] = (node, part);
+            _parts[node.Id] = (node, new PartProgress(true, problem, 0, 0, []));
         }
     }
 }

@@ -1,98 +1,152 @@
 using Coterie.Host.Admin;
+using Coterie.Host.ObjectStores;
 using Coterie.Model.Threading;
 using Coterie.Node;
 using Coterie.Storage.Rocks;
+using Microsoft.Extensions.Logging;
 
 namespace Coterie.Host.Backups;
 
-/// <summary>A node's steps in a backup, run at the coordinator's request. First all nodes pause their sweeps. Then each node writes its part, a copy of its
-/// store. Once all parts are written, older backups are deleted.</summary>
-internal sealed class PartJobs(CoterieNode node, RocksEngine engine, string datacenter, TimeProvider time, CancellationToken stopping)
+/// <summary>
+/// A node's steps in a backup, in the order in which the coordinator requests them: check the store, pause the sweeps, write the part,
+/// write the manifest, and purge.
+/// </summary>
+/// <remarks>Invariant: one step runs at a time. <see cref="BackupPurge"/> relies on that, and a hung store blocks only that step.</remarks>
+internal sealed class PartJobs(
+    CoterieNode node, RocksEngine engine, LackingRanges lacking, ObjectStoreFactory stores, KnownBackups known, ILogger logger)
+    : IAsyncDisposable
 {
+    public const string CheckPath = "/backup-check";
     public const string HoldPath = "/backup-hold";
     public const string PartPath = "/backup-part";
+    public const string CommitPath = "/backup-commit";
     public const string KeepPath = "/backup-keep";
 
     /// <summary>How long sweeps stay paused. The store must be checkpointed within this time.</summary>
     private static readonly TimeSpan HoldTimeout = TimeSpan.FromMinutes(1);
 
-    private readonly TrackedLock _lock = new();
-    private PartWriter? _last;
-    private string _lastId = "";
-    private Task _running = Task.CompletedTask;
+    private static readonly AdminAnswer Busy = AdminAnswer.Text(409, "this node is still writing its part of another backup");
+    private static readonly AdminAnswer Done = RunList.Json(new RunBegun(""), BackupJson.Default.RunBegun);
 
-    /// <summary>Completes when this node is not writing its part of any backup.</summary>
-    public Task Running
-    {
-        get
-        {
-            using (_lock.Enter())
-            {
-                return _running;
-            }
-        }
-    }
+    private readonly CancellationTokenSource _stopping = new();
+    private readonly TrackedLock _lock = new();
+    private Task _running = Task.CompletedTask;
+    private (PartWriter Writer, Task Writing)? _part;
+
+    // The last store that was used, with what was read from it. Only the running step uses this field.
+    private (string Address, BackupCatalog Catalog, BackupPurge Purge)? _store;
+
+    private string Cluster => node.Metadata.ClusterId.ToString();
 
     public void AddTo(IDictionary<string, AdminJob> jobs)
     {
-        jobs.Add(HoldPath, new AdminJob { Begin = body => new(Answer(body, Hold)) });
-        jobs.Add(PartPath, new AdminJob { Begin = body => new(Answer(body, Begin)), Follow = Follow });
-        jobs.Add(KeepPath, new AdminJob { Begin = body => new(Answer(body, Keep)) });
+        jobs.Add(CheckPath, new AdminJob { Begin = body => AnswerAsync(body, step => RunAsync(step, CheckAsync)) });
+        jobs.Add(HoldPath, new AdminJob { Begin = body => AnswerAsync(body, step => RunAsync(step, HoldAsync)) });
+        jobs.Add(PartPath, new AdminJob { Begin = body => AnswerAsync(body, step => Task.FromResult(Begin(step))), Follow = Follow });
+        jobs.Add(CommitPath, new AdminJob { Begin = body => AnswerAsync(body, step => RunAsync(step, CommitAsync)) });
+        jobs.Add(KeepPath, new AdminJob { Begin = body => AnswerAsync(body, step => RunAsync(step, PurgeAsync)) });
     }
 
-    private static AdminAnswer Answer(ReadOnlyMemory<byte> body, Func<BackupRequest, AdminAnswer> answer)
+    public async ValueTask DisposeAsync()
     {
-        if (AdminBody.Parse(body, BackupJson.Default.BackupRequest) is not { } request || !SnapshotName.IsValid(request.Name))
+        await _stopping.CancelAsync();
+        Task running;
+        using (_lock.Enter())
         {
-            return AdminAnswer.Text(400, $"not a request for a backup: expected a JSON object with a directory (to) and a name; {SnapshotName.Rule}");
+            running = _running;
+        }
+
+        await running.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        _stopping.Dispose();
+    }
+
+    private async ValueTask<AdminAnswer> AnswerAsync(ReadOnlyMemory<byte> body, Func<BackupStep, Task<AdminAnswer>> answer)
+    {
+        if (AdminBody.Parse(body, PartJson.Default.BackupStep) is not { Keep: null or >= 1 } step || !SnapshotName.IsValid(step.Name))
+        {
+            return AdminAnswer.Text(400, $"not a request for a backup: expected a JSON object with an address (to) and a name; {SnapshotName.Rule}");
         }
 
         try
         {
-            return answer(request);
+            return node.IsServing ? await answer(step) : AdminAnswer.Text(503, "not ready: this node is not serving yet");
         }
-        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+        catch (Exception exception) when (exception is IOException or BackupException or OperationCanceledException)
         {
+            known.Failed(step.To, exception.Message);
             return AdminAnswer.Text(409, exception.Message);
         }
     }
 
-    private BackupDirectory DirectoryOf(BackupRequest request) => new(request.To, node.Id.ToString());
-
-    private AdminAnswer Hold(BackupRequest request)
-    {
-        if (node.Sweeps is not { } sweeps || !node.IsServing)
-        {
-            return AdminAnswer.Text(503, "not ready: this node is not serving yet");
-        }
-
-        if (DirectoryOf(request).Problem(request.Name) is { } problem)
-        {
-            return AdminAnswer.Text(409, problem);
-        }
-
-        if (!Running.IsCompleted)
-        {
-            return AdminAnswer.Text(409, "this node is still writing its part of another backup");
-        }
-
-        sweeps.Hold(HoldTimeout);
-        return BackupRoutes.Json(new RunBegun(""), BackupJson.Default.RunBegun);
-    }
-
-    private AdminAnswer Begin(BackupRequest request)
+    private Task<AdminAnswer> RunAsync(BackupStep step, Func<BackupStep, BackupCatalog, Task<AdminAnswer>> run)
     {
         using (_lock.Enter())
         {
-            if (!_running.IsCompleted)
+            if (!_running.IsCompleted || _stopping.IsCancellationRequested)
             {
-                return AdminAnswer.Text(409, "this node is still writing its part of another backup");
+                return Task.FromResult(Busy);
             }
 
-            _last = new PartWriter(node, engine, datacenter, time, DirectoryOf(request), request.Name);
-            _lastId = Guid.NewGuid().ToString("N");
-            _running = _last.RunAsync(stopping);
-            return BackupRoutes.Json(new RunBegun(_lastId), BackupJson.Default.RunBegun);
+            var running = Task.Run(() => run(step, Open(step).Catalog));
+            _running = running;
+            return running;
+        }
+    }
+
+    private (string Address, BackupCatalog Catalog, BackupPurge Purge) Open(BackupStep step)
+    {
+        if (_store is not { } store || store.Address != step.To)
+        {
+            var catalog = new BackupCatalog(stores.Open(step.To));
+            _store = store = (step.To, catalog, new BackupPurge(catalog));
+        }
+
+        return store;
+    }
+
+    private async Task<AdminAnswer> CheckAsync(BackupStep step, BackupCatalog catalog)
+    {
+        // Manual backups of several clusters can share a directory.
+        await catalog.CheckOwnerAsync(Cluster, claims: step.Kind != BackupKind.Manual || catalog.Store is not DirectoryStore, _stopping.Token);
+        var backups = await catalog.ListAsync(_stopping.Token);
+        known.Listed(step.To, backups, Cluster, node.Id.ToString());
+        var answer = new BackupChecked(backups is [var newest, ..] ? newest.Sequence : 0, backups.Any(backup => backup.Folder == step.Name));
+        return RunList.Json(answer, PartJson.Default.BackupChecked);
+    }
+
+    private async Task<AdminAnswer> HoldAsync(BackupStep step, BackupCatalog catalog)
+    {
+        // Below format level 10, no check comes before this step.
+        if (step.Kind is null && await catalog.FindAsync(step.Name, _stopping.Token) is not null)
+        {
+            throw new BackupException(catalog.Taken(step.Name));
+        }
+
+        node.Sweeps?.Hold(HoldTimeout);
+        return Done;
+    }
+
+    private AdminAnswer Begin(BackupStep step)
+    {
+        known.Writing(step.Name);
+        using (_lock.Enter())
+        {
+            if (!_running.IsCompleted || _stopping.IsCancellationRequested)
+            {
+                return Busy;
+            }
+
+            var writer = new PartWriter(node, engine, lacking, new PartUpload(Open(step).Catalog, step.Name, node.Id.ToString()), logger);
+            _running = Task.Run(async () =>
+            {
+                await writer.RunAsync(_stopping.Token);
+                if (writer.Progress.Problem is { } problem)
+                {
+                    known.Failed(step.To, problem);
+                }
+            });
+            _part = (writer, _running);
+            return RunList.Json(new RunBegun(writer.Id), BackupJson.Default.RunBegun);
         }
     }
 
@@ -100,20 +154,42 @@ internal sealed class PartJobs(CoterieNode node, RocksEngine engine, string data
     {
         using (_lock.Enter())
         {
-            return _last is { } part && id == _lastId
-                ? BackupRoutes.Json(part.Progress, BackupJson.Default.PartProgress)
-                : AdminAnswer.Text(404, "no such part: this node has restarted since");
+            if (_part is not var (writer, writing) || writer.Id != id)
+            {
+                return AdminAnswer.Text(404, "no such part: this node has restarted since");
+            }
+
+            // The part is reported as done only once the next step can run.
+            return RunList.Json(writing.IsCompleted ? writer.Progress : writer.Upload.Progress, BackupJson.Default.PartProgress);
         }
     }
 
-    private AdminAnswer Keep(BackupRequest request)
+    private async Task<AdminAnswer> CommitAsync(BackupStep step, BackupCatalog catalog)
     {
-        if (request.Keep is not >= 1)
+        if (step.Manifest is not { } manifest || manifest.Name != step.Name)
         {
-            return AdminAnswer.Text(400, "at least one backup must be kept");
+            return AdminAnswer.Text(400, "the request has no manifest of this backup");
         }
 
-        DirectoryOf(request).Keep(request.Keep.Value);
-        return BackupRoutes.Json(new RunBegun(""), BackupJson.Default.RunBegun);
+        // Other nodes' parts may be in their own machines' directories.
+        foreach (var part in catalog.Store is DirectoryStore ? [node.Id.ToString()] : manifest.Parts)
+        {
+            await using var description =
+                await catalog.Store.OpenAsync(BackupLayout.Description(BackupLayout.Part(step.Name, part)), _stopping.Token)
+                ?? throw new BackupException($"the part of node {part} was deleted, or the nodes do not use the same store");
+        }
+
+        await catalog.CommitAsync(manifest, _stopping.Token);
+        known.Committed(step.To, manifest);
+        return Done;
+    }
+
+    private async Task<AdminAnswer> PurgeAsync(BackupStep step, BackupCatalog catalog)
+    {
+        var retention = step.Keep is { } keep ? new Retention(Cluster, step.Kind ?? BackupKind.Manual, keep, step.KeepDaily) : null;
+        var files = _part?.Writer.Upload is { } upload && upload.Catalog == catalog && upload.Backup == step.Name ? upload.Files : null;
+        var members = node.Metadata.Nodes.Keys.Select(static member => member.ToString());
+        await Open(step).Purge.RunAsync(step.Name, retention, node.Id.ToString(), files, members, _stopping.Token);
+        return Done;
     }
 }

@@ -4,6 +4,7 @@ using Coterie.Cluster.Drops;
 using Coterie.Cluster.Formats;
 using Coterie.Coordinator.Hints;
 using Coterie.Host.Access;
+using Coterie.Host.Backups;
 using Coterie.Host.Dynamo;
 using Coterie.Host.Network.Tls;
 using Coterie.Host.Telemetry;
@@ -107,6 +108,8 @@ public sealed record HostOptions
 
     /// <summary>The file whose first line is the token for reading metrics. Null if no token is configured.</summary>
     public string? MetricsTokenFile { get; init; }
+
+    internal BackupOptions Backups { get; init; } = BackupOptions.Default;
 
     /// <summary>Where metrics and traces are exported, or null if they are not.</summary>
     public TelemetryOptions? Telemetry { get; init; }

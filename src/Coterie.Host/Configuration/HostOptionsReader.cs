@@ -84,6 +84,7 @@ public static class HostOptionsReader
         var firstRole = settings.Text("Authentication:FirstRoleFile", "");
         var firstRoleName = FirstRoleName(settings, hasFile: firstRole.Length > 0);
         var audit = settings.Text("Audit:File", "");
+        var backups = BackupSettings.Read(settings);
         var metricsToken = settings.Text("Metrics:TokenFile", "");
         var telemetry = TelemetrySettings.Read(settings, sources.TelemetryHeaders);
         var tls = TlsSettings.Read(settings, cql, peer, lists);
@@ -173,6 +174,7 @@ public static class HostOptionsReader
             ServesAlone = servesAlone,
             NeedsLogin = needsLogin,
             MetricsAddress = addresses.Metrics,
+            Backups = backups,
             MetricsTokenFile = metricsToken.Length > 0 ? metricsToken : null,
             Telemetry = telemetry,
             AuditFile = audit.Length > 0 ? Path.GetFullPath(audit) : null,

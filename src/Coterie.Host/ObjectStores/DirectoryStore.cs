@@ -46,7 +46,9 @@ internal sealed class DirectoryStore(string root) : IObjectStore
         {
             try
             {
-                return new FileStream(PathOf(key), FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
+                // A folder that this account cannot enter, such as lost+found, counts as empty.
+                var share = FileShare.ReadWrite | FileShare.Delete;
+                return File.Exists(PathOf(key)) ? new FileStream(PathOf(key), FileMode.Open, FileAccess.Read, share) : null;
             }
             catch (IOException exception) when (exception is FileNotFoundException or DirectoryNotFoundException)
             {
@@ -197,7 +199,7 @@ internal sealed class DirectoryStore(string root) : IObjectStore
             {
                 foreach (var key in files)
                 {
-                    File.Delete(PathOf(key));
+                    DeleteFile(PathOf(key));
                 }
 
                 DurableFile.Sync(PathOf(files.Key));
@@ -211,6 +213,19 @@ internal sealed class DirectoryStore(string root) : IObjectStore
         }
 
         return keys.Count;
+    }
+
+    /// <summary>Windows can keep a deleted link while a store has its file open. The link is moved first, so that its folder can go.</summary>
+    private void DeleteFile(string path)
+    {
+        if (OperatingSystem.IsWindows() && File.Exists(path))
+        {
+            var aside = PathOf($".deleted-{Guid.NewGuid():N}");
+            File.Move(path, aside);
+            path = aside;
+        }
+
+        File.Delete(path);
     }
 
     private void RemoveIfEmpty(string folder)

@@ -52,14 +52,22 @@ internal sealed class RestorePlan(RestoreRequest request, IReadOnlyList<BackupPa
     {
         // A node that was still joining held no data.
         var absent = metadata.Nodes.Values.Where(member => !member.Tokens.IsEmpty && !_parts.ContainsKey(member.Id)).ToList();
+        if (parts[0].Manifest is { Complete: true } manifest)
+        {
+            // A complete backup does not need the nodes that were down.
+            absent.RemoveAll(member => !manifest.Parts.Contains(member.Id.ToString()));
+        }
+
         var gaps = BackupCoverage.GapsOf(_moments, metadata, Tables.Select(static table => table.Schema), (member, table, end) => IsThere(member, table, end));
         if (request.Incomplete || (absent.Count == 0 && gaps.Count == 0))
         {
             return;
         }
 
-        var backup = Path.GetDirectoryName(parts[0].Path);
-        var copy = string.Join("; ", absent.Select(member => $"copy {backup}/{member.Id} from the machine of {member.Label}, if it took part"));
+        var backup = $"{parts[0].Store.Address}/{parts[0].BackupFolder}";
+        var copy = string.Join("; ", absent.Select(member => parts[0].LocalStorePath is null
+            ? $"{backup}/{member.Id}, the part of {member.Label}, is missing or damaged"
+            : $"copy {backup}/{member.Id} from the machine of {member.Label}, if it took part"));
         throw new BackupException(
             $"the backup is incomplete here: {(absent.Count > 0 ? copy : "it was taken by nodes that had lost data")}. "
             + (gaps.Count == 0 ? "What is here has everything written at QUORUM" : $"Without it there may be no copy of rows in {gaps.Count} token ranges")

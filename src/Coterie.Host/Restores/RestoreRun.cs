@@ -1,6 +1,10 @@
 using System.Security.Cryptography;
 using System.Text;
+using Coterie.Cluster.Metadata;
+using Coterie.Host.Access;
 using Coterie.Host.Backups;
+using Coterie.Host.ObjectStores;
+using Coterie.Model.Metadata.Access;
 using Coterie.Model.Rows;
 using Coterie.Model.Schema;
 using Coterie.Model.Threading;
@@ -16,7 +20,8 @@ namespace Coterie.Host.Restores;
 /// Restores tables from a backup into this node's cluster, of any size: merges the rows of all replicas as a read would, and writes the
 /// live data to new tables. In the old tables, newer tombstones would shadow the restored rows.
 /// </summary>
-internal sealed class RestoreRun(RestoreRequest request, CoterieNode node, TimeProvider time, ILogger logger)
+internal sealed class RestoreRun(
+    RestoreRequest request, CoterieNode node, ObjectStoreFactory objectStores, KeyFile? keyFile, TimeProvider time, ILogger logger)
 {
     /// <summary>Larger rows are split into several mutations.</summary>
     private const int RowBytesMax = 1024 * 1024;
@@ -70,18 +75,57 @@ internal sealed class RestoreRun(RestoreRequest request, CoterieNode node, TimeP
     private async Task RestoreAsync(CancellationToken cancellationToken)
     {
         var changer = node.MetadataChanger ?? throw new BackupException("this node is not yet a member of its cluster");
-        var steps = RestoreSteps.Of(request, node.Metadata, name => BackupDirectory.Read(request.From, name));
+        var source = await BackupSource.OpenAsync(objectStores.Open, request.From, cancellationToken);
+        var steps = await RestoreSteps.OfAsync(
+            request, node.Metadata, name => source.Catalog.ReadPartsAsync(source.Choose(name, request.At).Folder, Note, cancellationToken));
         var plan = steps.Plan;
         using (_lock.Enter())
         {
             _backup = plan.Backup;
         }
 
+        var backup = source.Backups.First(one => one.Folder == plan.Parts[0].BackupFolder);
+        var isPassedOver = !source.Backups[0].Complete && source.Backups[0] != backup;
+        if (!source.IsNamed && (request.At is not null || isPassedOver || backup.Kind != BackupKind.Manual))
+        {
+            Note($"the backup is {backup.Name}, which began at {BackupSource.Describe(backup.Began)} "
+                + $"and ended at {BackupSource.Describe(backup.Ended)}{(isPassedOver ? $"; {source.Backups[0].Name} is newer, but incomplete" : "")}");
+        }
+
+        var access = request.Roles ? CheckedAccess(changer, plan) : null;
+        if (!request.WithoutTables)
+        {
+            await using var pin = await BackupPins.PinAsync(source.Catalog, backup.Folder, time, cancellationToken);
+            if (pin is null)
+            {
+                Note($"{source.Catalog.Store.Address} cannot be written, so the backup is not protected from expiring during the restore");
+            }
+
+            await RestoreTablesAsync(changer, steps, cancellationToken);
+        }
+
+        var created = request is { WithoutTables: false, Replace: false, As: null } ? plan.Tables : [];
+        await (access?.RestoreAsync(created.Select(static one => Resource.OfTable(one.Schema.Keyspace, one.Name)).ToHashSet(), cancellationToken)
+            ?? Task.CompletedTask);
+    }
+
+    private RestoredAccess CheckedAccess(IMetadataChanger changer, RestorePlan plan)
+    {
+        var part = plan.Parts.Where(static part => part.Description.Files is not null).MaxBy(static part => part.Metadata.Epoch)
+            ?? throw new BackupException("a backup from before version 0.11.0 has no roles: restore it without --roles");
+        var access = new RestoredAccess(changer, () => node.Metadata, part.Metadata, withKeys: !request.WithoutKeys, Note);
+        access.Check(keyFile);
+        return access;
+    }
+
+    private async Task RestoreTablesAsync(IMetadataChanger changer, RestoreSteps steps, CancellationToken cancellationToken)
+    {
+        var plan = steps.Plan;
         steps.Check();
         var notes = steps.Notes;
         using (_lock.Enter())
         {
-            _notes = notes;
+            _notes = [.. _notes, .. notes];
             _tables.AddRange(steps.Left.Select(static step => new TableProgress(step.Table.FullName, 0, 0, Done: false)));
         }
 
@@ -110,7 +154,7 @@ internal sealed class RestoreRun(RestoreRequest request, CoterieNode node, TimeP
     {
         try
         {
-            return ClosedStore.Open(part.StorePath, RowMerge.Merge, logger);
+            return ClosedStore.Open(part.LocalStorePath ?? throw new BackupException("only a directory can be restored"), RowMerge.Merge, logger);
         }
         catch (Exception exception) when (exception is StorageCorruptException or StorageFailedException or StorageTooNewException)
         {

@@ -69,13 +69,14 @@ internal sealed class RestoreSteps
     /// <summary>Returns the steps for the backup that an interrupted run of this request used, or else for the latest one.</summary>
     /// <param name="read">Reads the parts of the named backup, or of the latest if the name is null.</param>
     /// <exception cref="BackupException">There is no backup with these tables.</exception>
-    public static RestoreSteps Of(RestoreRequest request, ClusterMetadata cluster, Func<string?, IReadOnlyList<BackupPart>> read)
+    public static async Task<RestoreSteps> OfAsync(
+        RestoreRequest request, ClusterMetadata cluster, Func<string?, Task<IReadOnlyList<BackupPart>>> read)
     {
         foreach (var backup in RestoreMark.TablesOf(cluster).Select(static table => RestoreMark.Of(table)?.Backup).OfType<string>().Distinct())
         {
             try
             {
-                if (From(read(backup)) is { IsResumed: true } begun)
+                if (From(await read(backup)) is { IsResumed: true } begun)
                 {
                     return begun;
                 }
@@ -86,7 +87,7 @@ internal sealed class RestoreSteps
             }
         }
 
-        return From(read(null));
+        return From(await read(null));
 
         RestoreSteps From(IReadOnlyList<BackupPart> parts) => new(new RestorePlan(request, parts, parts.MaxBy(static part => part.Metadata.Epoch)!.Metadata), cluster);
     }

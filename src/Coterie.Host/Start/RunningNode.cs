@@ -47,7 +47,7 @@ internal sealed partial class RunningNode : IAsyncDisposable
     private readonly NodeMeter _meter;
     private readonly NodeTelemetry? _telemetry;
     private readonly PeerAdminHandler _questions = new();
-    private readonly BackupRoutes? _backups;
+    private readonly BackupRuntime? _backups;
     private readonly NodeHistory _history;
     private readonly AdminServer _admin;
     private readonly List<HttpServer> _remote = [];
@@ -138,9 +138,10 @@ internal sealed partial class RunningNode : IAsyncDisposable
 
         // Backups, restores, signatures and reports go by the node's time, like the node itself.
         time = _node.Time;
-        _meter = new NodeMeter(_node, _engine, certificates, time);
+        var backups = new KnownBackups(options.Backups, time);
+        _meter = new NodeMeter(_node, _engine, certificates, backups, time);
         _telemetry = traces is null ? null : new NodeTelemetry(options.Telemetry!, traces, _node, _meter, logging.CreateLogger<NodeTelemetry>());
-        var routes = AdminRoutes.Create(_node, options, _engine, _meter, certificates, time);
+        var routes = AdminRoutes.Create(_node, options, _engine, _meter, certificates, backups, time);
         var file = OperatorFile.Create(options.DataDirectory, options.AdminAddress);
         var roles = new RoleSetting(_node, file, _hasher, audit, time);
         _firstRole = new FirstRole(options.FirstRoleFile, options.FirstRoleName, _node, roles, time, logging.CreateLogger<FirstRole>());
@@ -152,7 +153,7 @@ internal sealed partial class RunningNode : IAsyncDisposable
         {
             _scrubber = new Scrubber(files, directory, options.ScrubInterval, options.ScrubBytesPerSecond, time, logging.CreateLogger<Scrubber>());
             new SnapshotRoutes(files).AddTo(routes, jobs);
-            _backups = new BackupRoutes(_node, files, peers, options.Datacenter, time, logging.CreateLogger<BackupRoutes>());
+            _backups = new BackupRuntime(_node, files, peers, options, backups, logging);
             _backups.AddTo(jobs);
         }
 
@@ -233,6 +234,7 @@ internal sealed partial class RunningNode : IAsyncDisposable
 
             running._node.Supervise(running._firstRole);
             running._node.Supervise(running._history);
+            running._backups?.Start();
             running._telemetry?.Start(options);
             return running;
         }

@@ -65,6 +65,12 @@ internal static unsafe partial class RocksNativeOptions
     internal static partial void rocksdb_options_set_info_log_level(nint options, int level);
 
     [LibraryImport(Library)]
+    internal static partial void rocksdb_options_set_max_manifest_file_size(nint options, nuint bytes);
+
+    [LibraryImport(Library)]
+    internal static partial void rocksdb_options_set_max_manifest_space_amp_pct(nint options, int percent);
+
+    [LibraryImport(Library)]
     internal static partial void rocksdb_options_set_max_log_file_size(nint options, nuint bytes);
 
     [LibraryImport(Library)]

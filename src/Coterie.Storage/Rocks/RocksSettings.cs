@@ -112,6 +112,10 @@ internal sealed class RocksSettings : IDisposable
         rocksdb_options_set_max_open_files(database, options.OpenFilesMax);
         rocksdb_options_set_max_total_wal_size(database, (ulong)options.LogBytesMax);
 
+        // Every backup copies the manifest, which by default grows to 1 GiB. It is rewritten once it is over this size and has doubled.
+        rocksdb_options_set_max_manifest_file_size(database, 256 * 1024);
+        rocksdb_options_set_max_manifest_space_amp_pct(database, 100);
+
         // Syncs large files incrementally, so that syncing one does not delay a commit's fsync.
         rocksdb_options_set_bytes_per_sync(database, 1024 * 1024);
         rocksdb_options_set_skip_stats_update_on_db_open(database, 1);

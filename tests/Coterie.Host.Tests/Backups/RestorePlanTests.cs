@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Coterie.Host.Backups;
+using Coterie.Host.ObjectStores;
 using Coterie.Host.Restores;
 using Coterie.Model.Ids;
 using Coterie.Model.Metadata;
@@ -62,7 +63,8 @@ public sealed class RestorePlanTests
         new(ImmutableSortedDictionary.Create<string, int>(StringComparer.Ordinal).Add(datacenter, copies));
 
     private static BackupPart Part(int node, ClusterMetadata metadata, params LackingRange[] lacks) => new(
-        $"/backups/one/{node}",
+        new DirectoryStore(Path.GetFullPath("/backups")),
+        $"one/{node}",
         Members.Id(node),
         new PartDescription(1, "one", "", "", Members.Id(node).ToString(), DateTimeOffset.UnixEpoch, 1, 7, null, new Dictionary<string, string>(), lacks),
         metadata);

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Coterie.Cluster.Metadata;
 using Coterie.Host.Backups;
+using Coterie.Host.ObjectStores;
 using Coterie.Host.Restores;
 using Coterie.Model;
 using Coterie.Model.Formats;
@@ -190,7 +191,7 @@ public sealed class RestoreStepsTests
     public async Task A_position_is_recorded_once_all_members_can_read_it(ushort level, long expected)
     {
         var cluster = new MadeUpCluster(Empty with { FormatLevel = new(level) });
-        var step = RestoreSteps.Of(All with { Replace = true }, cluster.Metadata, _ => [Part("one", Shop)]).Left[0];
+        var step = new RestoreSteps(new RestorePlan(All with { Replace = true }, [Part("one", Shop)], Shop), cluster.Metadata).Left[0];
         var schema = new RestoredSchema(cluster, () => cluster.Metadata, Shop, TimeProvider.System, static _ => { });
         await schema.CreateAsync(step, CancellationToken.None);
 
@@ -208,7 +209,7 @@ public sealed class RestoreStepsTests
 
         Assert.StartsWith(
             "keyspace shop has replication {'dc1': 1} here, and had replication {'dc1': 3, 'dc2': 2}",
-                Assert.Single(RestoreSteps.Of(All, Empty, _ => [Part("one", wide)]).Notes), StringComparison.Ordinal);
+                Assert.Single(new RestoreSteps(new RestorePlan(All, [Part("one", wide)], wide), Empty).Notes), StringComparison.Ordinal);
     }
 
     private static IEnumerable<string> Comments(MadeUpCluster cluster) => RestoreMark.TablesOf(cluster.Metadata).Select(static table => $"{table.Name}: {table.Options.Comment}");
@@ -221,7 +222,8 @@ public sealed class RestoreStepsTests
         static (metadata, name) => MetadataTransition.Apply(metadata, new CreateTable(Table(name), IfNotExists: false)).Metadata);
 
     private static BackupPart Part(string backup, ClusterMetadata metadata, int node = 1) => new(
-        $"/backups/{backup}/{node}",
+        new DirectoryStore(Path.GetFullPath("/backups")),
+        $"{backup}/{node}",
         Members.Id(node),
         new PartDescription(1, backup, "", "", Members.Id(node).ToString(), DateTimeOffset.UnixEpoch, 1, 7, null, new Dictionary<string, string>(), []),
         metadata);
@@ -243,7 +245,8 @@ public sealed class RestoreStepsTests
 
         public async Task<RestoreSteps> RestoreAsync(RestoreRequest request)
         {
-            var steps = RestoreSteps.Of(request, Metadata, name => Backups.FindLast(parts => name is null || parts[0].Description.Backup == name) ?? throw new BackupException("there is no backup"));
+            var steps = await RestoreSteps.OfAsync(request, Metadata, name => Task.FromResult<IReadOnlyList<BackupPart>>(
+                Backups.FindLast(parts => name is null || parts[0].Description.Backup == name) ?? throw new BackupException("there is no backup")));
             steps.Check();
             var schema = new RestoredSchema(this, () => Metadata, steps.Plan.Metadata, TimeProvider.System, static _ => { });
             await steps.RunAsync(schema, (place, _) => FillAsync(steps.Left[place]), static _ => { }, CancellationToken.None);

@@ -3,6 +3,7 @@ using System.Text.Json;
 using Coterie.Clients.Cql;
 using Coterie.Host.Admin;
 using Coterie.Host.Backups;
+using Coterie.Host.ObjectStores;
 using Coterie.Host.Restores;
 using Coterie.Model.Keys;
 using Coterie.Processes.Fixtures;
@@ -129,7 +130,7 @@ public sealed class RestoreTests : IAsyncLifetime
     {
         var request = await BreakOffAsync("s.b");
         await BackUpAsync("two");
-        var part = BackupDirectory.Read(Backups, "two")[0];
+        var part = (await new BackupCatalog(new DirectoryStore(Backups)).ReadPartsAsync("two", Cancel))[0];
         var basis = RestoreBasis.Of(
             part.Metadata.Table("s", "b")!.StorageId,
             change == "parts" ? [] : [part.Node],

@@ -19,7 +19,8 @@ internal sealed class PeerAdminHandler : IRequestHandler, IAsyncDisposable
     private static readonly string[] Allowed =
     [
         "/accept-loss", "/api/history", "/api/partitions", "/api/ring", "/api/snapshots", "/api/status",
-        PartJobs.HoldPath, PartJobs.KeepPath, PartJobs.PartPath, "/metrics", "/repair", "/snapshot", "/snapshot/clear",
+        PartJobs.CheckPath, PartJobs.CommitPath, PartJobs.HoldPath, PartJobs.KeepPath, PartJobs.PartPath, BackupTurn.Path,
+        "/metrics", "/repair", "/snapshot", "/snapshot/clear",
     ];
 
     private readonly SemaphoreSlim _permits = new(AtOnceMax);

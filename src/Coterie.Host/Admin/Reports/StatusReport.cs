@@ -44,6 +44,9 @@ public sealed record StatusReport(
     /// <summary>When the reporting node's certificate or one of its issuers expires. Null if it has no certificate.</summary>
     public DateTimeOffset? CertificateEnds { get; init; }
 
+    /// <summary>Null if the reporting node has no address for backups, and has taken part in none since it started.</summary>
+    public BackupReport? Backup { get; init; }
+
     /// <summary>The reporting node's backlog of each change feed. Null if its version has no feeds.</summary>
     public IReadOnlyList<FeedReport>? Feeds { get; init; }
 }

@@ -1,0 +1,20 @@
+namespace Coterie.Host.Admin;
+
+/// <summary>The cluster's backups, as the reporting node knows them.</summary>
+public sealed class BackupReport
+{
+    /// <summary>The node's <c>Backup:To</c>, or null if it has none.</summary>
+    public string? To { get; init; }
+
+    /// <summary>The schedule's interval, or null if the node has no schedule.</summary>
+    public double? EverySeconds { get; init; }
+
+    /// <summary>The name of the last complete backup, or null if none is known.</summary>
+    public string? Last { get; init; }
+
+    /// <summary>The time since that backup began, or since the node started if there is none.</summary>
+    public double AgeSeconds { get; init; }
+
+    /// <summary>What has failed since the node last took part in a complete backup, or null if nothing has.</summary>
+    public string? Problem { get; init; }
+}

@@ -1,0 +1,45 @@
+using System.Text.RegularExpressions;
+
+namespace Coterie.Host.Backups;
+
+/// <summary>The keys of backups in an object store. A "part" is one node's copy of its store. See docs/formats.md.</summary>
+internal static partial class BackupLayout
+{
+    /// <summary>Holds the id of the only cluster that may write here.</summary>
+    public const string Owner = ".cluster";
+
+    /// <summary>Has a folder for each node, with the table files that the node's parts in a bucket share.</summary>
+    public const string Pools = ".files";
+
+    /// <summary>The suffix of the empty object that marks a file as damaged, so that no backup reuses it.</summary>
+    public const string Damaged = ".damaged";
+
+    public const string TableFile = ".sst";
+
+    public static string Manifest(string backup) => $"{backup}/manifest.json";
+
+    public static string Locks(string backup) => $"{backup}/.locks";
+
+    public static string Part(string backup, string node) => $"{backup}/{node}";
+
+    public static string Description(string part) => $"{part}/backup.json";
+
+    public static string Metadata(string part) => $"{part}/metadata";
+
+    public static string Store(string part) => $"{part}/store";
+
+    public static string Pool(string node) => $"{Pools}/{node}";
+
+    public static string Pooled(string node, PartFile file) => $"{Pool(node)}/{file.Id}-{file.Sha256}{TableFile}";
+
+    /// <summary>Matches the names of parts, including those that versions before 0.11.0 hid while they wrote or deleted them.</summary>
+    [GeneratedRegex(@"^([0-9a-f-]{36}|\.[0-9a-f-]{36}\.(coming|going))$")]
+    public static partial Regex PartName { get; }
+
+    /// <summary>Matches the keys of a part's objects. Nothing else in a backup's folder is ever deleted.</summary>
+    [GeneratedRegex(@"^[^/]+/[^/]+/(backup\.json|metadata|store/(\d+\.(sst|log)|CURRENT|(MANIFEST|OPTIONS)-\d+))(\.new|\.damaged)?$")]
+    public static partial Regex PartObject { get; }
+
+    [GeneratedRegex(@"/(?<id>[0-9a-f]{32})-(?<sha256>[0-9a-f]{64})\.sst$")]
+    public static partial Regex PooledObject { get; }
+}

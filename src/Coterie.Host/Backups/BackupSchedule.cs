@@ -1,0 +1,117 @@
+using System.Globalization;
+using Coterie.Node;
+using Microsoft.Extensions.Logging;
+
+namespace Coterie.Host.Backups;
+
+/// <summary>Starts a backup when one is due. Every node runs this loop, and the store says when the last backup was.</summary>
+/// <remarks>
+/// There is no leader. Each node waits a little longer than the healthy members before it, so it starts a backup only if they have
+/// not, whatever the reason.
+/// </remarks>
+internal sealed partial class BackupSchedule(
+    CoterieNode node, BackupService service, BackupOptions options, KnownBackups known, ILogger logger) : BackgroundLoop
+{
+    private static readonly TimeSpan Stagger = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan PauseMax = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan RetryMax = TimeSpan.FromMinutes(5);
+
+    private BackupCatalog? _catalog;
+
+    /// <summary>Returns the time until a node should start a backup. It is not positive if one is due.</summary>
+    /// <param name="rank">The number of healthy members that come before the node.</param>
+    public static TimeSpan TimeLeft(BackupManifest? last, DateTimeOffset now, TimeSpan every, int rank)
+    {
+        // A backup from the future was made by a wrong clock, and must not stop the schedule.
+        if (last is null || last.Began > now + PauseMax)
+        {
+            return TimeSpan.Zero;
+        }
+
+        var due = last.Began + (last.Complete ? every : Min(every, RetryMax));
+
+        // Backups that take longer than the interval leave a gap, for sweeps and for manual backups.
+        var rested = last.Ended + Min(every / 2, Stagger);
+        return (due > rested || rested > now + PauseMax ? due : rested) + (rank * Stagger) - now;
+    }
+
+    protected override async Task RunAsync()
+    {
+        var address = options.To!;
+        var isListed = false;
+        await Task.Delay(Rank() * Stagger, node.Time, Stopping);
+        while (!isListed || options.IsScheduled)
+        {
+            try
+            {
+                if (!isListed || TimeLeft() <= TimeSpan.Zero)
+                {
+                    await ListAsync(address);
+                    isListed = true;
+                }
+
+                if (options.IsScheduled)
+                {
+                    await (TimeLeft() is { Ticks: > 0 } left ? PauseAsync(left) : BackUpAsync(address));
+                }
+            }
+            catch (Exception exception) when (exception is IOException or BackupException)
+            {
+                known.Failed(address, exception.Message);
+                LogFailed(exception.Message);
+                await PauseAsync(options.IsScheduled ? options.Every : PauseMax);
+            }
+        }
+    }
+
+    private static TimeSpan Min(TimeSpan one, TimeSpan other) => one < other ? one : other;
+
+    private TimeSpan TimeLeft() => TimeLeft(known.LastScheduled, node.Time.GetUtcNow(), options.Every, Rank());
+
+    /// <summary>A sick node comes after all healthy ones.</summary>
+    private int Rank() =>
+        node.Metadata.Nodes.Keys.Where(member => node.Liveness?.IsHealthy(member) == true).TakeWhile(member => member != node.Id).Count();
+
+    private Task PauseAsync(TimeSpan length) => Task.Delay(Min(length, PauseMax) + TimeSpan.FromMilliseconds(1), node.Time, Stopping);
+
+    private async Task ListAsync(string address)
+    {
+        // Off the caller's thread, because the first use of a bucket loads the SDK.
+        _catalog ??= await Task.Run(() => service.CatalogOf(address), Stopping);
+        await _catalog.CheckOwnerAsync(service.Cluster, claims: false, Stopping).WaitAsync(Stopping);
+        known.Listed(address, await _catalog.ListAsync(Stopping).WaitAsync(Stopping), service.Cluster, node.Id.ToString());
+    }
+
+    private async Task BackUpAsync(string address)
+    {
+        var name = BackupManifest.ScheduledPrefix + node.Time.GetUtcNow().ToString("yyyyMMdd'T'HHmmss'Z'", CultureInfo.InvariantCulture);
+        var run = service.NewRun(new BackupRequest(address, name, options.Keep), BackupKind.Scheduled);
+        if (!await run.TryRunAsync(Stopping))
+        {
+            await PauseAsync((options.Every / 10) + (Stagger * Random.Shared.NextDouble()));
+            return;
+        }
+
+        Stopping.ThrowIfCancellationRequested();
+        var problems = string.Join("; ", run.Progress.Nodes.Where(static part => part.Problem is not null)
+            .GroupBy(static part => part.Problem, static part => part.Node)
+            .Select(static nodes => $"{string.Join(", ", nodes)}: {nodes.Key}"));
+        if (run.Manifest is not { Complete: true } manifest)
+        {
+            throw new BackupException($"{name} is incomplete: {(problems.Length > 0 ? problems : "too many replicas lack data")}");
+        }
+
+        LogComplete(name, manifest.Ended - manifest.Began, problems);
+        if (known.LastScheduled?.Name != name)
+        {
+            // This node has no part in the backup, so its own directory may not show it.
+            await Task.Delay(options.Every, node.Time, Stopping);
+        }
+    }
+
+    [LoggerMessage(Level = LogLevel.Information, Message = "Backup {Name} is complete after {Elapsed}. {Problems}")]
+    private partial void LogComplete(string name, TimeSpan elapsed, string problems);
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "The scheduled backup failed: {Reason}")]
+    private partial void LogFailed(string reason);
+}

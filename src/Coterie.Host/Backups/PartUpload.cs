@@ -1,0 +1,155 @@
+using System.Buffers;
+using System.Security.Cryptography;
+using System.Text;
+using Coterie.Host.ObjectStores;
+using Coterie.Model.Metadata;
+using Coterie.Storage.Rocks;
+
+namespace Coterie.Host.Backups;
+
+/// <summary>Copies a checkpoint to an object store as one node's part of a backup. Each instance runs once.</summary>
+/// <remarks>Invariant: a part with a description is whole, because the description is written last.</remarks>
+internal sealed class PartUpload(BackupCatalog catalog, string backup, string node)
+{
+    /// <summary>How many final bytes of a table file identify it. They name its store, session and file number.</summary>
+    private const int EndBytes = 16 * 1024;
+
+    private const int IdDigits = 32;
+    private const int PieceBytes = 256 * 1024;
+
+    private readonly string _folder = BackupLayout.Part(backup, node);
+    private long _bytes;
+    private long _bytesReused;
+    private long _bytesCopied;
+
+    public string Backup => backup;
+
+    public BackupCatalog Catalog => catalog;
+
+    /// <summary>The part's files, once it is written.</summary>
+    public IReadOnlyList<PartFile>? Files { get; private set; }
+
+    public PartProgress Progress =>
+        new(false, null, Volatile.Read(ref _bytesReused), Volatile.Read(ref _bytesCopied), []) { Bytes = Volatile.Read(ref _bytes) };
+
+    private IObjectStore Store => catalog.Store;
+
+    public static string IdOf(FileInfo tableFile)
+    {
+        using var handle = File.OpenHandle(tableFile.FullName, share: FileShare.ReadWrite | FileShare.Delete);
+        var end = new byte[Math.Min(EndBytes, tableFile.Length)];
+        RandomAccess.Read(handle, end, tableFile.Length - end.Length);
+        return PartDescription.ChecksumOf([.. Encoding.UTF8.GetBytes($"{tableFile.Name} {tableFile.Length}"), .. end])[..IdDigits];
+    }
+
+    /// <param name="checkpoint">A closed store. Each of its files is deleted once it is no longer needed, to free the disk early.</param>
+    public async Task RunAsync(
+        string checkpoint, IReadOnlyList<RowFileBounds> rowFiles, PartDescription description, ClusterMetadata metadata,
+        CancellationToken cancellationToken)
+    {
+        if (await Store.ReadAsync(BackupLayout.Description(_folder), cancellationToken) is not null)
+        {
+            throw new BackupException(catalog.Taken(backup));
+        }
+
+        await catalog.DeletePartAsync(_folder, cancellationToken);
+        ITableFiles tables = Store is DirectoryStore directory
+            ? await LinkedFiles.OpenAsync(catalog, directory, backup, node, cancellationToken)
+            : await FilePool.OpenAsync(Store, node, cancellationToken);
+        try
+        {
+            var rows = rowFiles.ToDictionary(static file => file.Name, FileRows.Of, StringComparer.Ordinal);
+            var files = await CopyAsync(new DirectoryInfo(checkpoint), rows, tables, cancellationToken);
+            var encoded = MetadataCodec.Encode(metadata);
+            var checksum = PartDescription.ChecksumOf(encoded);
+            await WriteAsync(BackupLayout.Metadata(_folder), encoded, cancellationToken);
+            description = description with { Files = files, Pooled = tables is FilePool, MetadataSha256 = checksum };
+            await WriteAsync(BackupLayout.Description(_folder), description.Encode(), cancellationToken);
+            Files = files;
+        }
+        catch (Exception) when (tables is LinkedFiles)
+        {
+            // The disk may be full. A pool keeps its files instead, and the next backup continues with them.
+            await catalog.DeletePartAsync(_folder, CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            throw;
+        }
+    }
+
+    private static bool IsTableFile(FileInfo file) => file.Extension == BackupLayout.TableFile;
+
+    private static void Release(FileInfo file)
+    {
+        // Windows keeps a deleted link while the store has the file open, and then cannot remove the checkpoint's directory.
+        if (!OperatingSystem.IsWindows())
+        {
+            File.Delete(file.FullName);
+        }
+    }
+
+    private async Task<List<PartFile>> CopyAsync(
+        DirectoryInfo checkpoint, Dictionary<string, FileRows> rows, ITableFiles tables, CancellationToken cancellationToken)
+    {
+        // Table files come first, so that the writes of the other files make the links in their folder durable.
+        var sources = checkpoint.GetFiles().OrderByDescending(IsTableFile).ToList();
+        if (tables is FilePool)
+        {
+            // A restore reads only rows. Hints, logs, trees and indexes also change while no data does.
+            sources.FindAll(HasNoRows).ForEach(Release);
+            sources.RemoveAll(HasNoRows);
+            Volatile.Write(ref _bytes, sources.Sum(static source => source.Length));
+        }
+
+        var files = new List<PartFile>();
+        var identified = sources.Select(static source => (Source: source, Id: IsTableFile(source) ? IdOf(source) : null));
+
+        // Reused files are released before the first upload begins.
+        foreach (var (source, id) in identified.OrderBy(one => one.Id is null || tables.ChecksumOf(one.Id) is null))
+        {
+            files.Add(await CopyAsync(source, id, tables, cancellationToken) with { Rows = rows.GetValueOrDefault(source.Name) });
+            Release(source);
+        }
+
+        return files;
+
+        bool HasNoRows(FileInfo file) => IsTableFile(file) && !rows.ContainsKey(file.Name);
+    }
+
+    private async Task<PartFile> CopyAsync(FileInfo source, string? id, ITableFiles tables, CancellationToken cancellationToken)
+    {
+        var share = FileShare.ReadWrite | FileShare.Delete;
+        await using var content = new FileStream(source.FullName, FileMode.Open, FileAccess.Read, share, bufferSize: 0);
+        var checksum = (id is null ? null : tables.ChecksumOf(id)) ?? await ChecksumAsync(content, cancellationToken);
+        var file = new PartFile(source.Name, source.Length, checksum, id);
+        if (id is not null && await tables.TryReuseAsync(file, source, cancellationToken))
+        {
+            Interlocked.Add(ref _bytesReused, file.Length);
+            return file;
+        }
+
+        content.Position = 0;
+        await (id is null
+            ? Store.PutAsync($"{BackupLayout.Store(_folder)}/{file.Name}", content, Sent, cancellationToken)
+            : tables.AddAsync(file, content, Sent, cancellationToken));
+        return file;
+    }
+
+    private static async Task<string> ChecksumAsync(FileStream content, CancellationToken cancellationToken)
+    {
+        using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
+        using var piece = MemoryPool<byte>.Shared.Rent(PieceBytes);
+        while (await content.ReadAsync(piece.Memory, cancellationToken) is > 0 and var length)
+        {
+            hash.AppendData(piece.Memory.Span[..length]);
+        }
+
+        return Convert.ToHexStringLower(hash.GetCurrentHash());
+    }
+
+    private async Task WriteAsync(string key, byte[] content, CancellationToken cancellationToken)
+    {
+        await Store.WriteAsync(key, content, cancellationToken);
+        Sent(content.Length);
+    }
+
+    private void Sent(long bytes) => Interlocked.Add(ref _bytesCopied, bytes);
+}

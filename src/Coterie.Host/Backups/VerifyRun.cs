@@ -1,0 +1,109 @@
+using Coterie.Host.ObjectStores;
+using Coterie.Model.Rows;
+using Coterie.Storage;
+using Coterie.Storage.Rocks;
+using Microsoft.Extensions.Logging;
+
+namespace Coterie.Host.Backups;
+
+/// <summary>Reads all objects of one backup, and compares them with their checksums. Each instance runs once.</summary>
+/// <param name="name">Null for the backup that a restore would choose.</param>
+internal sealed class VerifyRun(Func<string, IObjectStore> open, string address, string? name, TimeProvider time, ILogger logger)
+{
+    private const int ProblemsMax = 1_000;
+
+    private volatile VerifyProgress _progress = new(name ?? "", Done: false, 0, 0, []);
+
+    public VerifyProgress Progress => _progress;
+
+    public async Task RunAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            var source = await BackupSource.OpenAsync(open, address, cancellationToken);
+            await VerifyAsync(source.Catalog, source.Choose(name), cancellationToken);
+        }
+        catch (Exception exception)
+        {
+            // Whatever failed, the backup is not verified.
+            Report(exception.Message);
+        }
+
+        _progress = _progress with { Done = true };
+    }
+
+    private async Task VerifyAsync(BackupCatalog catalog, BackupManifest backup, CancellationToken cancellationToken)
+    {
+        _progress = _progress with { Backup = backup.Name };
+        await using var pin = await BackupPins.PinAsync(catalog, backup.Folder, time, cancellationToken);
+        var parts = await catalog.ReadPartsAsync(backup.Folder, Report, cancellationToken);
+        _progress = _progress with { Bytes = parts.SelectMany(static part => part.Description.Files ?? []).Sum(static file => file.Length) };
+        if (!backup.Complete)
+        {
+            Report(backup.Origin == ManifestOrigin.Unfinished ? "its manifest is missing or damaged" : "it is incomplete");
+        }
+
+        foreach (var node in backup.Parts.Except(parts.Select(static part => part.Description.Node)))
+        {
+            Report($"the part {catalog.Store.Address}/{BackupLayout.Part(backup.Folder, node)} cannot be read from this node");
+        }
+
+        foreach (var part in parts)
+        {
+            if (part.Description.Files is null)
+            {
+                await ScanAsync(part, cancellationToken);
+            }
+
+            foreach (var file in part.Description.Files ?? [])
+            {
+                await VerifyAsync(part, file, cancellationToken);
+            }
+        }
+    }
+
+    private async Task VerifyAsync(BackupPart part, PartFile file, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await part.CopyAsync(file, Stream.Null, cancellationToken);
+        }
+        catch (DamagedBackupException damage)
+        {
+            Report(damage.Message);
+            await part.Store.WriteAsync(part.KeyOf(file) + BackupLayout.Damaged, [], cancellationToken)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
+        _progress = _progress with { BytesRead = _progress.BytesRead + file.Length };
+    }
+
+    /// <summary>A part from before version 0.11.0 has only RocksDB's checksums, which reading its rows checks.</summary>
+    private async Task ScanAsync(BackupPart part, CancellationToken cancellationToken)
+    {
+        var path = part.LocalStorePath ?? throw new BackupException("a backup from before version 0.11.0 can only be read in a directory");
+        try
+        {
+            await using var store = ClosedStore.Open(path, RowMerge.Merge, logger);
+            await Task.Factory.StartNew(() => Scan(store), cancellationToken, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+        }
+        catch (Exception exception) when (exception is StorageCorruptException or StorageFailedException)
+        {
+            Report(exception.Message);
+        }
+
+        _progress = _progress with { BytesRead = _progress.BytesRead + new DirectoryInfo(path).GetFiles().Sum(static file => file.Length) };
+
+        void Scan(ClosedStore store)
+        {
+            using var rows = store.Scan([], [byte.MaxValue]);
+            while (rows.MoveNext())
+            {
+                cancellationToken.ThrowIfCancellationRequested();
+            }
+        }
+    }
+
+    private void Report(string problem) =>
+        _progress = _progress with { Problems = [.. _progress.Problems.Append(problem).Take(ProblemsMax)] };
+}

@@ -1,0 +1,65 @@
+using Coterie.Host.Admin;
+using Coterie.Host.Admin.Peers;
+using Coterie.Host.Backups;
+using Coterie.Host.Configuration;
+using Coterie.Host.ObjectStores;
+using Coterie.Host.Restores;
+using Coterie.Node;
+using Coterie.Storage.Rocks;
+using Microsoft.Extensions.Logging;
+
+namespace Coterie.Host.Start;
+
+/// <summary>Wires everything of a node that uses object stores: backups, their schedule, and restores.</summary>
+internal sealed class BackupRuntime : IAsyncDisposable
+{
+    private readonly CoterieNode _node;
+    private readonly ObjectStoreFactory _stores;
+    private readonly RunList _runs;
+    private readonly PartJobs _parts;
+    private readonly BackupRoutes _routes;
+    private readonly BackupSchedule? _schedule;
+
+    public BackupRuntime(
+        CoterieNode node, RocksEngine engine, PeerAdminProxy peers, HostOptions options, KnownBackups known, ILoggerFactory logging)
+    {
+        var logger = logging.CreateLogger<BackupRoutes>();
+        _node = node;
+        _stores = new ObjectStoreFactory();
+        _runs = new RunList(() => node.IsServing);
+        _parts = new PartJobs(node, engine, new LackingRanges(node, options.Datacenter, node.Time), _stores, known, logger);
+        Backups = new BackupService(node, peers, _stores, options.Backups);
+        Restores = new RestoreRoutes(node, _stores, options.KeyFile, _runs, logger);
+        _routes = new BackupRoutes(Backups, _stores, _runs, node.Time, logger);
+        _schedule = options.Backups.To is null ? null : new BackupSchedule(node, Backups, options.Backups, known, logger);
+    }
+
+    public BackupService Backups { get; }
+
+    public RestoreRoutes Restores { get; }
+
+    public void AddTo(IDictionary<string, AdminJob> jobs)
+    {
+        _parts.AddTo(jobs);
+        _routes.AddTo(jobs);
+        Backups.AddTo(jobs);
+        Restores.AddTo(jobs);
+    }
+
+    /// <summary>Called once the node serves.</summary>
+    public void Start()
+    {
+        if (_schedule is not null)
+        {
+            _node.Supervise(_schedule);
+        }
+    }
+
+    /// <summary>Aborts any running backup or restore. A restore can be resumed later.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        await (_schedule?.DisposeAsync() ?? ValueTask.CompletedTask);
+        await _runs.DisposeAsync();
+        await _parts.DisposeAsync();
+    }
+}
