@@ -132,3 +132,9 @@ groups:
         annotations:
           summary: "The certificate of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}"
           description: "Replace the old files with new ones: no restart is needed. See docs/security.md."
+      - alert: CoterieBackupOld
+        expr: coterie_backup_age_seconds > 2 * (coterie_backup_interval_seconds > 0) + 1800
+        labels: { severity: ticket }
+        annotations:
+          summary: "{{ $labels.instance }} has seen no complete backup for {{ $value | humanizeDuration }}"
+          description: "coterie status says why. See docs/guide/backups.md."

@@ -24,3 +24,19 @@ tests:
             exp_annotations:
               summary: "b refuses writes to 3 tables after a wrong clock"
               description: "Correct all clocks, then run: coterie reset-floors"
+  - interval: 1m
+    input_series:
+      - { series: 'coterie_backup_age_seconds{instance="a"}', values: 3600 }
+      - { series: 'coterie_backup_interval_seconds{instance="a"}', values: 300 }
+      - { series: 'coterie_backup_age_seconds{instance="daily"}', values: 3600 }
+      - { series: 'coterie_backup_interval_seconds{instance="daily"}', values: 86400 }
+      - { series: 'coterie_backup_age_seconds{instance="no schedule"}', values: 3600 }
+      - { series: 'coterie_backup_interval_seconds{instance="no schedule"}', values: 0 }
+    alert_rule_test:
+      - alertname: CoterieBackupOld
+        eval_time: 0m
+        exp_alerts:
+          - exp_labels: { severity: ticket, instance: a }
+            exp_annotations:
+              summary: "a has seen no complete backup for 1h 0m 0s"
+              description: "coterie status says why. See docs/guide/backups.md."

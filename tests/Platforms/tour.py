@@ -96,7 +96,7 @@ class Tour:
         for drink in ("cocoa", "milk", "juice"):
             self._cql(f"INSERT INTO shop.cart (id, v) VALUES (3, '{drink}')")
             assert "is complete" in self.run("backup", "--to", self.system.path("backups"), "--keep", "2")
-        assert len(list(Path("backups").glob("*/[!.]*"))) == 2 * 3
+        assert len(list(Path("backups").glob("*/*/backup.json"))) == 2 * 3
         self.run("restore", "--from", self.system.path("backups"), "--table", "shop.cart", "--as", "restored")
         assert "juice" in self._cql("SELECT v FROM shop.restored")
 
@@ -136,7 +136,7 @@ class Tour:
         assert "Stopped" in Path(".coterie/dev/node1/coterie.log").read_text()
 
     def deleted_snapshots_and_backups_leave_no_table_files(self):
-        assert not [*NODE2.glob("snapshots/**/*.sst"), *Path("backups").glob("*/.*/**/*.sst")]
+        assert not [*NODE2.glob("snapshots/**/*.sst"), *Path("backups").glob(".deleted-*")]
 
     def the_shell_connects_with_a_client_certificate(self):
         if self.system.is_wine:

@@ -3,7 +3,6 @@ using System.Collections.ObjectModel;
 using System.Text;
 using System.Text.Json;
 using Coterie.Host.ObjectStores;
-using Coterie.Storage.Rocks;
 
 namespace Coterie.Host.Backups;
 
@@ -67,7 +66,7 @@ internal sealed class BackupCatalog(IObjectStore store)
     public async Task CommitAsync(BackupManifest manifest, CancellationToken cancellationToken)
     {
         var key = BackupLayout.Manifest(manifest.Name);
-        var content = JsonSerializer.SerializeToUtf8Bytes(manifest, PartJson.Default.BackupManifest);
+        var content = CheckedJson.Encode(manifest, PartJson.Default.BackupManifest);
         if (!await store.TryCreateAsync(key, content, cancellationToken)
             && !(await store.ReadAsync(key, cancellationToken) ?? []).SequenceEqual(content))
         {
@@ -142,8 +141,8 @@ internal sealed class BackupCatalog(IObjectStore store)
     {
         try
         {
-            return await store.ReadAsync(BackupLayout.Manifest(folder), cancellationToken) is { } content
-                && JsonSerializer.Deserialize(content, PartJson.Default.BackupManifest) is { } manifest && SnapshotName.IsValid(manifest.Name)
+            return await store.ReadAsync(BackupLayout.Manifest(folder), cancellationToken) is { } content && CheckedJson.IsIntact(content)
+                && JsonSerializer.Deserialize(content, PartJson.Default.BackupManifest) is { } manifest
                 ? manifest with { Folder = folder }
                 : null;
         }

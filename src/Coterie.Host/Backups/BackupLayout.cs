@@ -40,6 +40,10 @@ internal static partial class BackupLayout
     [GeneratedRegex(@"^[^/]+/[^/]+/(backup\.json|metadata|store/(\d+\.(sst|log)|CURRENT|(MANIFEST|OPTIONS)-\d+))(\.new|\.damaged)?$")]
     public static partial Regex PartObject { get; }
 
+    /// <summary>Matches keys that show a folder to be the remains of a backup, and not another program's.</summary>
+    [GeneratedRegex(@"/(store/(\d+\.(sst|log)|CURRENT|(MANIFEST|OPTIONS)-\d+)|\.locks/(reading|deleting)-[0-9a-f]{32})$")]
+    public static partial Regex Distinctive { get; }
+
     [GeneratedRegex(@"/(?<id>[0-9a-f]{32})-(?<sha256>[0-9a-f]{64})\.sst$")]
     public static partial Regex PooledObject { get; }
 }

@@ -81,7 +81,7 @@ internal sealed record BackupPart(IObjectStore Store, string Folder, NodeId Node
         var name = $"{store.Address}/{BackupLayout.Metadata(folder)}";
         var metadata = await store.ReadAsync(BackupLayout.Metadata(folder), cancellationToken)
             ?? throw new DamagedBackupException($"{name} is missing");
-        if (description.MetadataSha256 is { } checksum && checksum != PartDescription.ChecksumOf(metadata))
+        if (description.MetadataSha256 is { } checksum && checksum != CheckedJson.ChecksumOf(metadata))
         {
             throw new DamagedBackupException($"{name} is damaged: its checksum is wrong");
         }

@@ -58,20 +58,19 @@ internal sealed class BackupPurge(BackupCatalog catalog)
 
     private static bool AreOld(IEnumerable<StoredObject> objects, DateTimeOffset? now) => objects.All(one => now - one.Modified > Grace);
 
-    /// <summary>Whether the folder has files of a node's store, and nothing was added to its parts for a long time.</summary>
+    /// <summary>Whether the folder has files of a node's store or markers, and none was added for a long time.</summary>
     private async Task<bool> IsAbandonedAsync(string folder, DateTimeOffset? now, CancellationToken cancellationToken)
     {
         var objects = new List<StoredObject>();
         foreach (var name in await Store.ListFoldersAsync(folder, cancellationToken))
         {
-            if (BackupLayout.PartName.IsMatch(name))
+            if (BackupLayout.PartName.IsMatch(name) || $"{folder}/{name}" == BackupLayout.Locks(folder))
             {
-                objects.AddRange(await Store.ListAsync(BackupLayout.Part(folder, name), cancellationToken));
+                objects.AddRange(await Store.ListAsync($"{folder}/{name}", cancellationToken));
             }
         }
 
-        return objects.Exists(static one => BackupLayout.PartObject.IsMatch(one.Key) && one.Key.Contains("/store/", StringComparison.Ordinal))
-            && AreOld(objects, now);
+        return objects.Exists(static one => BackupLayout.Distinctive.IsMatch(one.Key)) && AreOld(objects, now);
     }
 
     private async Task PurgeFormerMembersAsync(

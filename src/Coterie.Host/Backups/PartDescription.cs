@@ -1,5 +1,3 @@
-using System.Security.Cryptography;
-using System.Text;
 using System.Text.Json;
 using Coterie.Model.Keys;
 using Coterie.Model.Metadata;
@@ -18,7 +16,6 @@ namespace Coterie.Host.Backups;
 /// <param name="Restoring">The ids of tables still being restored when the part was started. The saved metadata is slightly newer.</param>
 /// <param name="Files">The files of the store. Null before version 0.11.0, whose parts have neither checksums nor roles.</param>
 /// <param name="Pooled">Whether the table files are in the node's pool instead of the part's own folder.</param>
-/// <param name="Sha256">The checksum of this file, with zeros in place of these digits.</param>
 internal sealed record PartDescription(
     int Version,
     string Backup,
@@ -34,12 +31,9 @@ internal sealed record PartDescription(
     IReadOnlyList<Guid>? Restoring = null,
     IReadOnlyList<PartFile>? Files = null,
     bool Pooled = false,
-    string? MetadataSha256 = null,
-    string? Sha256 = null)
+    string? MetadataSha256 = null)
 {
     public const int NewestVersion = 1;
-
-    private static readonly string Zeros = new('0', 2 * SHA256.HashSizeInBytes);
 
     /// <param name="before">The metadata before the store was copied.</param>
     public static PartDescription Of(
@@ -57,14 +51,11 @@ internal sealed record PartDescription(
         lacks,
         [.. RestoreMark.TablesOf(metadata).Where(table => RestoreMark.WasUnfinished(table, before)).Select(static table => table.Id)]);
 
-    public static string ChecksumOf(ReadOnlySpan<byte> content) => Convert.ToHexStringLower(SHA256.HashData(content));
-
     /// <exception cref="JsonException">The content is damaged.</exception>
     public static PartDescription Decode(byte[] content)
     {
         var description = JsonSerializer.Deserialize(content, PartJson.Default.PartDescription) ?? throw new JsonException("it is empty");
-        if (description is not { Files: null, Sha256: null }
-            && (description.Sha256 is not { } checksum || ChecksumOf(ReplaceLast(content, checksum, Zeros)) != checksum))
+        if (description is not { Files: null, MetadataSha256: null } && !CheckedJson.IsIntact(content))
         {
             throw new JsonException("its checksum is wrong");
         }
@@ -75,16 +66,7 @@ internal sealed record PartDescription(
             : description;
     }
 
-    public byte[] Encode()
-    {
-        var content = JsonSerializer.SerializeToUtf8Bytes(this with { Sha256 = Zeros }, PartJson.Default.PartDescription);
-        return ReplaceLast(content, Zeros, ChecksumOf(content));
-    }
-
-    private static byte[] ReplaceLast(byte[] content, string text, string replacement) =>
-        content.AsSpan().LastIndexOf(Encoding.UTF8.GetBytes(text)) is >= 0 and var at
-            ? [.. content.AsSpan(0, at), .. Encoding.UTF8.GetBytes(replacement), .. content.AsSpan(at + text.Length)]
-            : content;
+    public byte[] Encode() => CheckedJson.Encode(this, PartJson.Default.PartDescription);
 }
 
 /// <summary>A file of a part's store.</summary>

@@ -39,7 +39,7 @@ internal sealed class PartUpload(BackupCatalog catalog, string backup, string no
         using var handle = File.OpenHandle(tableFile.FullName, share: FileShare.ReadWrite | FileShare.Delete);
         var end = new byte[Math.Min(EndBytes, tableFile.Length)];
         RandomAccess.Read(handle, end, tableFile.Length - end.Length);
-        return PartDescription.ChecksumOf([.. Encoding.UTF8.GetBytes($"{tableFile.Name} {tableFile.Length}"), .. end])[..IdDigits];
+        return CheckedJson.ChecksumOf([.. Encoding.UTF8.GetBytes($"{tableFile.Name} {tableFile.Length}"), .. end])[..IdDigits];
     }
 
     /// <param name="checkpoint">A closed store. Each of its files is deleted once it is no longer needed, to free the disk early.</param>
@@ -61,7 +61,7 @@ internal sealed class PartUpload(BackupCatalog catalog, string backup, string no
             var rows = rowFiles.ToDictionary(static file => file.Name, FileRows.Of, StringComparer.Ordinal);
             var files = await CopyAsync(new DirectoryInfo(checkpoint), rows, tables, cancellationToken);
             var encoded = MetadataCodec.Encode(metadata);
-            var checksum = PartDescription.ChecksumOf(encoded);
+            var checksum = CheckedJson.ChecksumOf(encoded);
             await WriteAsync(BackupLayout.Metadata(_folder), encoded, cancellationToken);
             description = description with { Files = files, Pooled = tables is FilePool, MetadataSha256 = checksum };
             await WriteAsync(BackupLayout.Description(_folder), description.Encode(), cancellationToken);

@@ -7,7 +7,7 @@ namespace Coterie.Host.ObjectStores;
 
 /// <summary>An object store in a directory. The directory must exist, so that an unmounted disk is not mistaken for an empty one.</summary>
 /// <remarks>Folders at the top may be shared by several accounts. Those below them are private to the account that made them.</remarks>
-internal sealed class DirectoryStore(string root) : IObjectStore
+internal sealed class DirectoryStore(string root, long freeBytesMin = DirectoryStore.FreeBytesMin) : IObjectStore
 {
     /// <summary>The space that stays free. A node's store on the same disk rejects writes at a quarter of this.</summary>
     public const long FreeBytesMin = 256L * 1024 * 1024;
@@ -137,12 +137,12 @@ internal sealed class DirectoryStore(string root) : IObjectStore
     /// <summary>Empty objects are always allowed: deleting a backup begins with one.</summary>
     private void CheckRoom(string key, long length)
     {
-        if (length > 0 && new DriveInfo(Address).AvailableFreeSpace is var free && free - length < FreeBytesMin)
+        if (length > 0 && new DriveInfo(Address).AvailableFreeSpace is var free && free - length < freeBytesMin)
         {
             throw new IOException(string.Create(
                 CultureInfo.InvariantCulture,
                 $"{free / 1024} KiB are free on the file system of {PathOf(key)}, which takes {length / 1024}, "
-                + $"and {FreeBytesMin / 1024} must stay free"));
+                + $"and {freeBytesMin / 1024} must stay free"));
         }
     }
 
