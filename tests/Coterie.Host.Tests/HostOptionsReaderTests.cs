@@ -37,6 +37,20 @@ public sealed class HostOptionsReaderTests : IDisposable
         Assert.Equal(50_000, options.Trees.RowsPerSecond);
     }
 
+    [Theory]
+    [InlineData("S3:Endpoint", "https://id:hidden@s3.example")]
+    [InlineData("S3:Endpoint", "s3.example:9000")]
+    [InlineData("S3:Region", "s3.example/")]
+    [InlineData("S3:AuthorityFile", "/no/such/file")]
+    [InlineData("S3:UploadBytesPerSecond", "0B")]
+    public void A_bad_S3_setting_is_refused(string key, string value)
+    {
+        Assert.Null(Read(Valid, [$"--{key}={value}"], out var problems));
+
+        Assert.Contains(key, Assert.Single(problems));
+        Assert.DoesNotMatch("hidden|not a known key", problems[0]);
+    }
+
     [Fact]
     public void Repair_settings_are_read()
     {

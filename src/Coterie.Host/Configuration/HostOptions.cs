@@ -7,6 +7,7 @@ using Coterie.Host.Access;
 using Coterie.Host.Backups;
 using Coterie.Host.Dynamo;
 using Coterie.Host.Network.Tls;
+using Coterie.Host.ObjectStores;
 using Coterie.Host.Telemetry;
 using Coterie.Model.Metadata;
 using Coterie.Repair;
@@ -118,6 +119,8 @@ public sealed record HostOptions
     public bool LogsJson { get; init; }
 
     public TlsOptions Tls { get; init; } = TlsOptions.None;
+
+    internal S3Options S3 { get; init; } = new();
 
     /// <summary>Lets the node listen on non-loopback addresses without authentication and TLS.</summary>
     public required bool InsecureNoAuthNoTls { get; init; }

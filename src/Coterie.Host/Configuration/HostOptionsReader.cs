@@ -88,6 +88,7 @@ public static class HostOptionsReader
         var metricsToken = settings.Text("Metrics:TokenFile", "");
         var telemetry = TelemetrySettings.Read(settings, sources.TelemetryHeaders);
         var tls = TlsSettings.Read(settings, cql, peer, lists);
+        var s3 = S3Settings.Read(settings);
         var insecure = settings.Boolean(InsecureKey, false);
         var dynamo = Dynamo(settings, addresses.Dynamo, needsLogin, tls);
         var keyFile = ReadKeyFile(settings, isNeeded: dynamo is not null && needsLogin);
@@ -180,6 +181,7 @@ public static class HostOptionsReader
             AuditFile = audit.Length > 0 ? Path.GetFullPath(audit) : null,
             LogsJson = logsJson,
             Tls = tls,
+            S3 = s3,
             FirstRoleFile = firstRole.Length > 0 ? firstRole : null,
             FirstRoleName = firstRoleName,
             InsecureNoAuthNoTls = insecure,

@@ -197,6 +197,9 @@ internal sealed class SettingReader(IReadOnlyDictionary<string, Setting> setting
 
     public void Report(string key, string problem) => problems.Add(Line(key, problem));
 
+    /// <summary>Reports a problem without quoting the value, which may contain a secret.</summary>
+    public void ReportUnquoted(string key, string problem) => problems.Add($"{settings[key].Source}: {key} {problem}");
+
     /// <summary>Records a warning about a setting that may be valid in some setups, or may become valid while the node runs.</summary>
     public void Doubt(string key, string problem) => Doubts.Add(Line(key, problem));
 

@@ -1,0 +1,42 @@
+namespace Coterie.Host.ObjectStores;
+
+/// <summary>One attempt at a request. Its token is cancelled when it stalls, or when the caller cancels.</summary>
+internal sealed class S3Attempt : IDisposable
+{
+    private static readonly AsyncLocal<S3Attempt?> Ambient = new();
+
+    private readonly CancellationTokenSource _cancellation;
+    private readonly CancellationTokenRegistration _caller;
+    private readonly TimeSpan _stallTimeout;
+
+    public S3Attempt(S3Options options, CancellationToken cancellationToken)
+    {
+        _stallTimeout = options.StallTimeout;
+        _cancellation = new CancellationTokenSource(_stallTimeout, options.Time);
+        _caller = cancellationToken.Register(_cancellation.Cancel);
+        Token = _cancellation.Token;
+        Ambient.Value = this;
+    }
+
+    /// <summary>The calling flow's attempt. The SDK passes no state from a request to its HTTP handler.</summary>
+    public static S3Attempt? Current => Ambient.Value;
+
+    public CancellationToken Token { get; }
+
+    /// <summary>Called with the number of the body's bytes that were sent so far.</summary>
+    public Action<long>? Sent { get; init; }
+
+    /// <summary>Waits for something that is not the server's delay, and then restarts the timeout.</summary>
+    public async Task SuspendAsync(Task wait)
+    {
+        _cancellation.CancelAfter(Timeout.InfiniteTimeSpan);
+        await wait;
+        _cancellation.CancelAfter(_stallTimeout);
+    }
+
+    public void Dispose()
+    {
+        _caller.Dispose();
+        _cancellation.Dispose();
+    }
+}
