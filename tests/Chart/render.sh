@@ -2,11 +2,14 @@
 # The tests that need no cluster. Sourced by run.sh.
 
 everything=(--set "dynamodb.enabled=true,console.enabled=true,prometheus.rules=true,prometheus.podMonitor=true")
+everything+=(--set "backup.to=s3://bucket/a,backup.every=1h,backup.keep=7,backup.keepDaily=0,backup.rate=8MiB,backup.region=north"
+    --set "backup.endpoint=https://s3.example,backup.existingSecret=keys,backup.authoritySecret=private,serviceAccount.annotations.role=r")
 own_secrets=(--set "auth.existingSecret=a,tls.existingSecret=b,dynamodb.existingSecret=c,prometheus.existingSecret=d")
 
 render() { helm template db "${chart:?}" --kube-version 1.30.0 "$@"; }
 only() { render "${own_secrets[@]}" --show-only "templates/$1.yaml" "${@:2}" 2>/dev/null; }
 pod_template() { only statefulset "$@" | grep -A 1000 '^  template:'; }
+compact() { only "$@" | tr -d ' \n"'; }
 alerts() { grep -o 'alert: .*'; }
 
 # Prints whether these options change the pods' template.
@@ -29,7 +32,17 @@ check "scaling and the permission to found restart no pod" prints no restarts --
 check "a change of configuration restarts the pods" prints yes restarts --set config.Timeouts.Write=5s
 check "without zones it needs no rights" omits 'ClusterRole|RackFile' render "${own_secrets[@]}" --set zones.asRacks=false
 check "it has all alert rules" same "$(alerts <packaging/monitoring/coterie-alerts.yml)" "$(only prometheus "${everything[@]}" | alerts)"
-for value in replicas=0 replicaCount=5 storage.size=big newCluster=maybe; do
+check "there is no schedule without an address" omits Backup only configmap
+check "the backup's values become keys" prints \
+    'Backup:.Every:1h,Keep:7,KeepDaily:0,To:s3://bucket/a.*/s3-ca.crt,Endpoint:https://s3.example,Region:north,UploadBytesPerSecond:8MiB' \
+    compact configmap "${everything[@]}"
+check "the pods get the bucket's keys and authority" prints \
+    'keys,key:AWS_ACCESS_KEY_ID.*keys,key:AWS_SECRET_ACCESS_KEY.*private.*path:s3-ca.crt' compact statefulset "${everything[@]}"
+check "the account takes a role" prints 'annotations:role:r' compact account "${everything[@]}"
+check "a new role restarts the pods" prints yes restarts --set serviceAccount.annotations.role=r
+check "an existing account runs the pods, may read zones, and is not created" same 2 \
+    "$(render "${own_secrets[@]}" --set serviceAccount.existingName=mine 2>&1 | grep -cE '[nN]ame: mine|^kind: ServiceAccount')"
+for value in replicas=0 replicaCount=5 storage.size=big newCluster=maybe backup.every=5m backup.to=s3://id:secret@bucket; do
     check "the schema refuses $value" refuses "${value%%[.=]*}" render --set "$value"
 done
 check "the chart's own keys cannot be configured" refuses 'config.InitialNodes cannot be set' render --set config.InitialNodes=a:7000

@@ -44,6 +44,31 @@ dynamodb:
   # A secret with the key `key-file`, from `coterie access-key key-file`. Without one, a key file is generated.
   existingSecret: ""
 
+backup:
+  # s3://BUCKET/PREFIX, or the path of a shared volume. It turns the schedule on. Every new cluster needs a new one.
+  to: ""
+  # 0s takes only the backups that a command asks for.
+  every: 5min
+  # How many of the latest backups stay. 0 keeps a day's worth.
+  keep: 0
+  # For how many days the day's last backup stays.
+  keepDaily: 30
+  # The URL of a server other than Amazon S3.
+  endpoint: ""
+  region: ""
+  # What each node may upload in a second.
+  rate: 32MiB
+  # A secret with the keys `AWS_ACCESS_KEY_ID` and `AWS_SECRET_ACCESS_KEY`. Not needed if the service account has a role.
+  existingSecret: ""
+  # A secret with the key `ca.crt`, if a private authority has signed the server's certificate.
+  authoritySecret: ""
+
+serviceAccount:
+  # An account for the nodes' pods. Without one, the chart creates it.
+  existingName: ""
+  # For the created account, such as { eks.amazonaws.com/role-arn: ARN }. A change restarts the pods one by one.
+  annotations: {}
+
 console:
   enabled: false
 

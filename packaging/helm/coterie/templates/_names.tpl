@@ -16,6 +16,10 @@
 {{ include "coterie.name" . }}-nodes.{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}
 {{- end -}}
 
+{{- define "coterie.account" -}}
+{{ .Values.serviceAccount.existingName | default (include "coterie.name" .) }}
+{{- end -}}
+
 {{- define "coterie.authSecret" -}}
 {{ .Values.auth.existingSecret | default (printf "%s-auth" (include "coterie.name" .)) }}
 {{- end -}}

@@ -19,6 +19,28 @@ Console: { Address: "0.0.0.0:9080" }
 {{- if .Values.prometheus.podMonitor }}
 Metrics: { TokenFile: /secrets/token }
 {{- end }}
+{{- with .Values.backup }}
+{{- if .to }}
+Backup:
+  To: {{ quote .to }}
+  Every: {{ .every }}
+  KeepDaily: {{ .keepDaily }}
+  {{- with .keep }}
+  Keep: {{ . }}
+  {{- end }}
+{{- end }}
+S3:
+  UploadBytesPerSecond: {{ .rate }}
+  {{- with .endpoint }}
+  Endpoint: {{ quote . }}
+  {{- end }}
+  {{- with .region }}
+  Region: {{ quote . }}
+  {{- end }}
+  {{- if .authoritySecret }}
+  AuthorityFile: /secrets/s3-ca.crt
+  {{- end }}
+{{- end }}
 {{- end -}}
 
 {{/* All keys whose change restarts the pods, as JSON. The list of nodes is not among them, so scaling restarts none. */}}

@@ -19,10 +19,14 @@ spec:
       annotations:
         kubectl.kubernetes.io/default-container: coterie
         coterie/settings: {{ include "coterie.settings" . | sha256sum | quote }}
+        {{- with .Values.serviceAccount.annotations }}
+        # A pod gets its account's role only when it is created.
+        coterie/account: {{ toJson . | sha256sum | quote }}
+        {{- end }}
         {{- with .Values.podAnnotations }}{{ toYaml . | nindent 8 }}{{ end }}
     spec:
       {{- include "coterie.pod" . | nindent 6 }}
-      serviceAccountName: {{ include "coterie.name" . }}
+      serviceAccountName: {{ include "coterie.account" . }}
       terminationGracePeriodSeconds: {{ .Values.terminationGracePeriodSeconds }}
       {{- with .Values.priorityClassName }}
       priorityClassName: {{ quote . }}
@@ -78,6 +82,10 @@ spec:
             - { name: COTERIE__Cql__Advertise, value: "$(POD).{{ include "coterie.nodeDomain" . }}:9042" }
             # A node that has left stays out when its container restarts, and joins again in a new pod.
             - { name: COTERIE__RejoinToken, valueFrom: { fieldRef: { fieldPath: metadata.uid } } }
+            {{- with .Values.backup.existingSecret }}
+            - { name: AWS_ACCESS_KEY_ID, valueFrom: { secretKeyRef: { name: {{ quote . }}, key: AWS_ACCESS_KEY_ID } } }
+            - { name: AWS_SECRET_ACCESS_KEY, valueFrom: { secretKeyRef: { name: {{ quote . }}, key: AWS_SECRET_ACCESS_KEY } } }
+            {{- end }}
             {{- with .Values.extraEnv }}{{ toYaml . | nindent 12 }}{{ end }}
           ports:
             - { name: cql, containerPort: 9042 }
@@ -134,6 +142,11 @@ spec:
               - secret:
                   name: {{ include "coterie.dynamodbSecret" . }}
                   items: [ { key: key-file, path: key-file } ]
+              {{- end }}
+              {{- with .Values.backup.authoritySecret }}
+              - secret:
+                  name: {{ quote . }}
+                  items: [ { key: ca.crt, path: s3-ca.crt } ]
               {{- end }}
               {{- if .Values.prometheus.podMonitor }}
               - secret:
