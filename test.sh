@@ -40,6 +40,7 @@ suites() {
     if [[ $tier == long ]]; then
         printf '%s\n' Platforms.{wine,arm,musl,one-address,macos}
         printf '%s\n' Packages.clone Soak.{seeds,day,crashes,lab} Bench.{allocation,client,messages,connections,rest,stop,failover,test-cluster,idle,conditional,dynamodb,sweep,expiry,count,memory,scale,anti-entropy,index,size,values,carts,feed,overload,disk,day}
+        printf '%s\n' Backups.{drill,faults} Bench.upload
         say Chart.kubernetes
     fi
 }
@@ -54,7 +55,7 @@ has_tests() {
 }
 
 # The bounds of benchmarks and the default timeouts hold only on a machine that does nothing else, and campaigns use every core themselves.
-runs_alone() { [[ $tier == long && $1 =~ ^(Bench|Soak|Drivers|Platforms)\. ]]; }
+runs_alone() { [[ $tier == long && $1 =~ ^(Backups|Bench|Soak|Drivers|Platforms)\. ]]; }
 
 mapfile -t wanted < <(suites | while read -r suite; do has_tests "$suite" && say "$suite"; done | grep -F -- "$(printf '%s\n' "$@")")
 for name in "$@"; do
@@ -76,7 +77,7 @@ build_wanted() (
 
 # Tests start the command that users get, compiled ahead of time.
 publish_command() {
-    [[ "${wanted[*]}" =~ Processes|Browser|Drivers|Stored|Packages|Soak|Bench ]] || return 0
+    [[ "${wanted[*]}" =~ Processes|Browser|Drivers|Stored|Packages|Soak|Bench|Backups ]] || return 0
     export COTERIE_COMMAND="$root/artifacts/coterie/coterie"
     ./coterie --version >/dev/null
 }
@@ -143,6 +144,7 @@ run_in_halves() {
 # Runs a suite, and prints a line for each of its tests as results.sh describes.
 run() {
     case $1 in
+        Bench.upload) "${limited[@]}" tests/Backups/seaweed.py tests/Backups/run.sh bench ;;
         Bench.*) check_aloud "bench ${1#*.}" "${limited[@]}" artifacts/bin/Coterie.Bench/release/Coterie.Bench "${1#*.}"; finish ;;
         Soak.*) tests/Soak/run.sh "${1#*.}" ;;
         Coterie.*) if runs_in_background "$1"; then run_in_halves "$1"; else run_project "$1" '*' "$1"; fi ;;
@@ -163,7 +165,7 @@ run_logged() {
     fi
 
     say "== $1, $((SECONDS - begun)) s, $((cpu)) s of CPU: $(counts "$log")"
-    if grep -qa '^\[failed\] ' "$log" || [[ $1 =~ ^(Bench|Soak) ]]; then grep -vaE "$result" "$log"; fi
+    if grep -qa '^\[failed\] ' "$log" || [[ $1 =~ ^(Backups|Bench|Soak) ]]; then grep -vaE "$result" "$log"; fi
     return 0
 }
 

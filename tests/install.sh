@@ -31,9 +31,14 @@ lacking() {
             has go || say golang-go
             [[ -d /usr/share/gocode/src/github.com/gocql/gocql ]] || say golang-github-gocql-gocql-dev
             ;;
+        Backups.* | Bench.upload)
+            imports pytest || say python3-pytest
+            imports boto3 || say python3-boto3
+            ;;
         Stored) imports cassandra || say python3-cassandra ;;
         Packages*)
             has curl || say curl
+            [[ ${COTERIE_TIER:-} != long ]] || lacking Backups.drill
             [[ $EUID -eq 0 ]] || return
             lacking Stored
             has ip || say iproute2
@@ -98,6 +103,12 @@ if [[ " $* " == *" Lint "* ]] && ! has ruff "$root/artifacts/ruff/bin/ruff" && h
 helm=()
 if [[ " $* " == *" Chart"* ]] && ! has helm "$root/artifacts/helm/bin/helm" && has micromamba; then helm=(kubernetes-helm); fi
 
+seaweed=()
+if [[ ${COTERIE_TIER:-} == long && " $* " =~ \ (Backups|Bench.upload|Packages\ ) ]]; then
+    if ! has weed "$root/artifacts/seaweedfs/bin/weed" && has micromamba; then seaweed=(seaweedfs); fi
+fi
+
+[[ ${#seaweed[@]} -eq 0 ]] || say "fetching SeaweedFS from conda-forge, into artifacts/"
 [[ ${#helm[@]} -eq 0 ]] || say "fetching Helm from conda-forge, into artifacts/"
 [[ ${#ruff[@]} -eq 0 ]] || say "fetching Ruff from conda-forge, into artifacts/"
 [[ ${#packages[@]} -eq 0 ]] || say "installing on this system, with apt-get as root: ${packages[*]}"
@@ -114,4 +125,6 @@ done
 [[ ${#ruff[@]} -eq 0 ]] || quietly micromamba create --yes --prefix "$root/artifacts/ruff" --channel conda-forge ruff || say "Ruff could not be fetched"
 [[ ${#helm[@]} -eq 0 ]] || quietly micromamba create --yes --prefix "$root/artifacts/helm" --channel conda-forge "${helm[@]}" ||
     say "Helm could not be fetched"
+[[ ${#seaweed[@]} -eq 0 ]] || quietly micromamba create --yes --prefix "$root/artifacts/seaweedfs" --channel conda-forge "${seaweed[@]}" ||
+    say "SeaweedFS could not be fetched"
 exit "$status"

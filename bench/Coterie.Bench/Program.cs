@@ -28,6 +28,8 @@ switch (args.FirstOrDefault())
     case "ingest":
         await IngestCase.RunAsync(number ?? 3_000_000);
         break;
+    case "upload":
+        return await UploadCase.RunAsync(number ?? 5_000_000);
     case "grow":
         await GrowCase.RunAsync(number ?? 100_000);
         break;
@@ -104,7 +106,7 @@ switch (args.FirstOrDefault())
             "cases: marks [PAIRS], survey, drift [ROWS], drift-one-partition [ROWS], refill [ROWS], join [ROWS], grow [ROWS], "
             + "restore [ROWS], ingest [ROWS], scale [ROWS], "
             + "steady [SECONDS], handoff [WRITES], idle [SECONDS], conditional [SECONDS [KIND ...]], sweep [ROWS], keeper [ROWS], "
-            + "anti-entropy [ROWS], expiry [ROWS [text]], "
+            + "anti-entropy [ROWS], expiry [ROWS [text]], upload [ROWS], "
             + "count [ROWS], memory [ROWS], index [ROWS], size, values, disk [ROWS], day [MINUTES], events [MINUTES], tls [SECONDS], dynamodb [SECONDS], "
             + "test-cluster [CLUSTERS], allocation, client [ROWS], messages, connections, rest, stop, failover, carts, feed [SECONDS], serial [ROWS], overload [SECONDS]");
         return 64;

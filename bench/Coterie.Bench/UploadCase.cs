@@ -1,0 +1,88 @@
+using System.Diagnostics;
+using System.Globalization;
+using Coterie.Processes.Fixtures;
+using Coterie.Tools.LoadGenerator;
+
+namespace Coterie.Bench;
+
+/// <summary>Compares clients' p99 and the nodes' memory while three nodes upload all their data to a bucket with those before.</summary>
+/// <remarks>tests/Backups/seaweed.py provides the bucket. The nodes inherit the environment, so it can also set their rate.</remarks>
+internal static class UploadCase
+{
+    private const int Rate = 2_000;
+    private const int Rounds = 3;
+    private const double SlowdownAim = 2;
+    private const long GrowthBytesAim = 64L << 20;
+
+    private static readonly TimeSpan Usual = TimeSpan.FromSeconds(15);
+
+    public static async Task<int> RunAsync(int rows)
+    {
+        if (Environment.GetEnvironmentVariable("COTERIE_BUCKET") is not { Length: > 0 } bucket)
+        {
+            await Console.Error.WriteLineAsync("this case needs an S3 server: put tests/Backups/seaweed.py before the command");
+            return 64;
+        }
+
+        // Small caches are full before the first round, so they do not count as growth.
+        await using var cluster = await LargeTable.StartAsync(rows, "--Storage:BlockCache=16MiB", "--Storage:RowCache=1MiB");
+        var load = await cluster.LoadOfAsync(LargeTable.Name, rows) with
+        {
+            Workload = LoadWorkload.Mixed, Rate = Rate, Duration = TimeSpan.FromHours(1),
+        };
+        await MeasureAsync(cluster, load, Task.Delay(2 * Usual));
+        var (slowdowns, growth, errors) = (new List<double>(), 0L, 0L);
+        for (var round = 0; round < Rounds; round++)
+        {
+            var usual = await MeasureAsync(cluster, load, Task.Delay(Usual));
+            var during = await MeasureAsync(cluster, load, BackUpAsync(cluster, $"{bucket}/{Guid.NewGuid():N}"));
+            Say($"  p99 {usual.Load.P99Ms:F2} ms before, and {during.Load.P99Ms:F2} ms meanwhile");
+            Say($"  a node's peak memory {usual.Memory >> 20} MiB before, and {during.Memory >> 20} MiB meanwhile");
+            slowdowns.Add(during.Load.P99Ms / usual.Load.P99Ms);
+            growth = Math.Max(growth, during.Memory - usual.Memory);
+            errors += during.Load.Errors.Values.Sum();
+        }
+
+        var slowdown = Figures.Median(slowdowns);
+        Say($"at {Rate} requests a second, p99 is {slowdown:F2} times the usual (aim {SlowdownAim}), with {errors} errors");
+        Say($"memory grows by at most {growth >> 20} MiB (aim {GrowthBytesAim >> 20})");
+        return slowdown <= SlowdownAim && growth <= GrowthBytesAim && errors == 0 ? 0 : 1;
+    }
+
+    private static async Task BackUpAsync(BenchCluster cluster, string address)
+    {
+        var (watch, cpu) = (Stopwatch.StartNew(), cluster.CpuSeconds());
+        await using var command = CoterieProcess.Start("backup", "--to", address, "--contact", cluster.Node(0).Admin.ToString());
+        while (!command.HasExited)
+        {
+            await Task.Delay(100);
+        }
+
+        if (await command.ExitAsync() != 0)
+        {
+            throw new InvalidOperationException(string.Join('\n', command.Lines));
+        }
+
+        var mebibytes = BenchCluster.BytesIn(cluster.Node(0).StoreDirectory, "*.sst") >> 20;
+        Say($"{mebibytes} MiB for each node in {watch.Elapsed.TotalSeconds:F1} s; the nodes used {cluster.CpuSeconds() - cpu:F1} s of CPU");
+    }
+
+    /// <summary>Runs the load until the task ends.</summary>
+    private static async Task<(LoadReport Load, long Memory)> MeasureAsync(BenchCluster cluster, LoadOptions load, Task until)
+    {
+        using var stop = new CancellationTokenSource();
+        var running = Task.Factory.StartNew(
+            () => new LoadLoop(load).Run(stop.Token), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+        var peak = 0L;
+        while (await Task.WhenAny(until, Task.Delay(200)) != until)
+        {
+            peak = Math.Max(peak, cluster.MemoryOfLargest());
+        }
+
+        await stop.CancelAsync();
+        await until;
+        return (await running, peak);
+    }
+
+    private static void Say(FormattableString text) => Console.WriteLine(text.ToString(CultureInfo.InvariantCulture));
+}
