@@ -18,6 +18,8 @@ stops() {
     podman stop "$1" && [[ "$(podman inspect --format '{{.State.ExitCode}}' "$1")" == 0 ]] && podman logs "$1" 2>&1 | tail -n 1 | grep ' Stopped$'
 }
 runs_as() { [[ "$(ps -o uid= -p "$(podman inspect --format '{{.State.Pid}}' "$1")" | tr -d ' ')" == "$2" ]]; }
+has_roots() { (("$(podman cp coterie:/etc/ssl/certs/ca-certificates.crt - | grep -ac 'BEGIN CERTIFICATE')" > 100)); }
+lacks_sdk() { prints coterie.dll cat "/proc/$1/maps" >/dev/null && ! grep AWSSDK "/proc/$1/maps"; }
 coterie() { podman run --rm --interactive --network host --user 0 --volume "$work/server:/server" --workdir /server localhost/coterie "$@"; }
 is_set_up() {
     mkdir "$work/server"
@@ -46,6 +48,8 @@ check "it becomes healthy" within 60 podman healthcheck run coterie
 check "it is not root" runs_as coterie 10001
 check "it answers" bash -e -c "$(block 5 | tail -n 1)"
 check "it takes a write" cql coterie -e "CREATE KEYSPACE k WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 1}; CREATE TABLE k.t (id int PRIMARY KEY); INSERT INTO k.t (id) VALUES (42)"
+check "it has the public root certificates" has_roots
+check "without a bucket it has not loaded the AWS SDK" lacks_sdk "$(podman inspect --format '{{.State.Pid}}' coterie)"
 check "it stops in order" stops coterie
 check "it starts again" podman start coterie
 check "what was written to the container is there" within 60 prints 42 cql coterie -e "SELECT * FROM k.t"
@@ -66,4 +70,5 @@ check "its console logs in to the node" within 60 prints '"t"' curl --silent --f
 check "it stops in order, as all others" stops server
 
 "$root/tests/Packages/container-clusters.sh" "$root" || failed=1
+[[ ${COTERIE_TIER:-} != long ]] || "$root/tests/Backups/seaweed.py" "$root/tests/Packages/container-buckets.sh" || failed=1
 finish

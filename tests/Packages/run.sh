@@ -117,6 +117,7 @@ END
         NUGET_PACKAGES="$folder/cache" timeout 300 dotnet run --project program -- "$folder/tool/coterie" >program.log 2>&1 && grep -x Strong program.log && grep -w tea program.log || { cat program.log; return 1; }
     }
     check "a program uses the libraries, as their readmes say" run_program
+    check "they bring it no AWS SDK" test "$(grep -c AWSSDK program/obj/project.assets.json)" = 0
     abort_program() {
         mkdir aborted
         TMPDIR="$folder/aborted" timeout 300 program/bin/Debug/net10.0/program "$folder/tool/coterie" abort >program.log 2>&1
