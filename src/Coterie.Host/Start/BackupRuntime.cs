@@ -25,7 +25,7 @@ internal sealed class BackupRuntime : IAsyncDisposable
     {
         var logger = logging.CreateLogger<BackupRoutes>();
         _node = node;
-        _stores = new ObjectStoreFactory();
+        _stores = new ObjectStoreFactory(options.S3);
         _runs = new RunList(() => node.IsServing);
         _parts = new PartJobs(node, engine, new LackingRanges(node, options.Datacenter, node.Time), _stores, known, logger);
         Backups = new BackupService(node, peers, _stores, options.Backups);
