@@ -7,14 +7,17 @@ using Spectre.Console;
 
 namespace Coterie.Cli.Backups;
 
-/// <summary>Shows a restore: a progress bar per table on a terminal, then the totals as JSON or as text.</summary>
+/// <summary>Shows a restore: a progress bar per table on a terminal and progress lines elsewhere, then the totals as JSON or as text.</summary>
 internal sealed class RestoreOutput(bool json)
 {
     public async Task<RestoreProgress> WatchAsync(Func<Action<RestoreProgress>, Task<RestoreProgress>> run)
     {
         if (json || Console.IsOutputRedirected)
         {
-            return await run(static _ => { });
+            var lines = json ? null : new ProgressLines();
+            return await run(progress => lines?.Report(progress.Tables.FirstOrDefault(static table => !table.Done) is { } table
+                ? $"{Describe(table)}, {(int)(100 * table.Fraction)} %"
+                : progress.Tables.Count == 0 ? "reading the backup" : "all tables are restored"));
         }
 
         return await ResultTable.CreateConsole(terminal: true)

@@ -70,10 +70,11 @@ internal sealed class LeaderRequests(
     /// <param name="members">The Raft group's members.</param>
     /// <param name="isConditional">Whether the payload is a compare-and-set instead of a plain mutation.</param>
     /// <param name="rest">The payload, which follows the request's header.</param>
-    public Task<LeaderAnswer> WriteAsync(ReplicaSet members, bool isConditional, ReadOnlySpan<byte> rest, TimeSpan timeout)
+    public Task<LeaderAnswer> WriteAsync(
+        ReplicaSet members, bool isConditional, ReadOnlySpan<byte> rest, TimeSpan timeout, bool isOfRestore = false)
     {
         var once = new byte[RetryableWrite.Bytes + rest.Length];
-        new RetryableWrite(cluster.Ids.NextGuid(), default, false).Write(once);
+        new RetryableWrite(cluster.Ids.NextGuid(), default, false, isOfRestore).Write(once);
         rest.CopyTo(once.AsSpan(RetryableWrite.Bytes));
         return SendToLeaderAsync(members, isConditional ? Verb.LeaderCompareAndSetOnce : Verb.LeaderWriteOnce, Body(members, once), timeout);
     }

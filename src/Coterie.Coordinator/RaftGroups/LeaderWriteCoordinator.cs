@@ -14,7 +14,7 @@ internal sealed class LeaderWriteCoordinator(
     {
         var began = cluster.Time.GetTimestamp();
         var members = cluster.Maps.For(request.Keyspace.Name)?.Lookup(request.Token) ?? ReplicaSet.Empty;
-        var answer = await requests.WriteAsync(members, isConditional: false, request.Mutation.Span, request.Timeout);
+        var answer = await requests.WriteAsync(members, isConditional: false, request.Mutation.Span, request.Timeout, request.IsOfRestore);
         if (answer.Result == RequestResult.Success)
         {
             own.Acknowledged(members, request.Token);

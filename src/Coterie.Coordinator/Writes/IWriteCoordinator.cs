@@ -25,6 +25,9 @@ public readonly record struct WriteRequest(
     bool WantReport)
     : IRequest<WriteRequest>
 {
+    /// <summary>See <see cref="Model.Messages.RetryableWrite.IsOfRestore"/>. Leaderless keyspaces ignore it.</summary>
+    public bool IsOfRestore { get; init; }
+
     /// <summary>Whether a node's clock assigned all the mutation's timestamps. If so, replicas report any greater node-assigned timestamp.</summary>
     public bool IsStampedByClock { get; init; }
 

@@ -10,7 +10,7 @@ namespace Coterie.Host.Restores;
 
 /// <param name="Token">The token of the mutation's partition.</param>
 /// <param name="Rows">The number of rows in the mutation.</param>
-internal sealed record RestoredRows(Token Token, ReadOnlyMemory<byte> Mutation, int Rows);
+internal readonly record struct RestoredRows(Token Token, ReadOnlyMemory<byte> Mutation, int Rows);
 
 /// <summary>
 /// Converts a table's live data to mutations for another table, keeping timestamps and expiry times. Deleted data, expired data and
@@ -33,7 +33,10 @@ internal sealed class LiveRowMutations(MergedRows entries, RowContent? content, 
     private readonly PooledBuffer _left = new();
     private readonly PooledBuffer _changed = new();
     private readonly Queue<RestoredRows> _ready = [];
-    private ArrayBufferWriter<byte> _mutation = new();
+    private readonly ArrayBufferWriter<byte> _mutation = new();
+
+    /// <summary>The unused rest of an array that many small mutations share, which saves the garbage collector most of its work.</summary>
+    private Memory<byte> _spare;
     private Token _token;
     private int _rows;
 
@@ -140,8 +143,13 @@ internal sealed class LiveRowMutations(MergedRows entries, RowContent? content, 
         if (_mutation.WrittenCount > 0)
         {
             MutationWriter.Resume(_mutation).Finish();
-            _ready.Enqueue(new RestoredRows(_token, _mutation.WrittenMemory, _rows));
-            (_mutation, _rows) = (new ArrayBufferWriter<byte>(), 0);
+            var length = _mutation.WrittenCount;
+            _spare = _spare.Length >= length ? _spare : GC.AllocateUninitializedArray<byte>(Math.Max(length, MutationBytes));
+            _mutation.WrittenMemory.CopyTo(_spare);
+            _ready.Enqueue(new RestoredRows(_token, _spare[..length], _rows));
+            _spare = _spare[length..];
+            _mutation.ResetWrittenCount();
+            _rows = 0;
         }
     }
 }

@@ -6,9 +6,9 @@ namespace Coterie.Host.Restores;
 
 /// <summary>Merges the rows of several replicas into one sequence: each key appears once, with its versions merged.</summary>
 /// <param name="replicas">One cursor per replica. This object disposes them.</param>
-internal sealed class MergedRows(IReadOnlyList<IStorageCursor> replicas) : IDisposable
+internal sealed class MergedRows(IStorageCursor[] replicas) : IDisposable
 {
-    private readonly bool[] _isAtRow = new bool[replicas.Count];
+    private readonly bool[] _isAtRow = new bool[replicas.Length];
     private readonly PooledBuffer _key = new();
     private PooledBuffer _value = new();
     private PooledBuffer _joined = new();
@@ -18,11 +18,11 @@ internal sealed class MergedRows(IReadOnlyList<IStorageCursor> replicas) : IDisp
 
     public ReadOnlySpan<byte> Value => _value.Span;
 
-    /// <exception cref="StorageCorruptException">A replica's file is damaged; the message names it.</exception>
+    /// <exception cref="UnreadablePartException">A replica's file is damaged; the message names it.</exception>
     public bool MoveNext()
     {
         var least = -1;
-        for (var i = 0; i < replicas.Count; i++)
+        for (var i = 0; i < replicas.Length; i++)
         {
             if (!_hasBegun || (_isAtRow[i] && replicas[i].Key.SequenceEqual(Key)))
             {
@@ -43,7 +43,7 @@ internal sealed class MergedRows(IReadOnlyList<IStorageCursor> replicas) : IDisp
 
         Set(_key, replicas[least].Key);
         Set(_value, replicas[least].Value);
-        for (var i = least + 1; i < replicas.Count; i++)
+        for (var i = least + 1; i < replicas.Length; i++)
         {
             if (_isAtRow[i] && replicas[i].Key.SequenceEqual(Key) && !replicas[i].Value.SequenceEqual(Value))
             {

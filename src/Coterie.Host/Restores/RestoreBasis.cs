@@ -1,7 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
 using Coterie.Cluster.Transport;
-using Coterie.Host.Backups;
 using Coterie.Model.Metadata;
 using Coterie.Node;
 

@@ -32,8 +32,11 @@ internal sealed class RestorePage(ReplicaSet replicas, Epoch placed, int wantedB
     /// <summary>The token of the last partition, which may continue on the next page.</summary>
     public Token Last => _mutations[^1].Token;
 
+    public int RowsOfLast { get; private set; }
+
     public void Add(RestoredRows rows)
     {
+        RowsOfLast = rows.Rows + (_mutations.Count > 0 && Last == rows.Token ? RowsOfLast : 0);
         _mutations.Add(rows);
 
         // The request repeats the partition's key for each row.

@@ -23,6 +23,12 @@ internal sealed class RestorePlan(RestoreRequest request, IReadOnlyList<BackupPa
 
     public bool Replaces => request.Replace;
 
+    public bool AllowsIncomplete => request.Incomplete;
+
+    /// <summary>The keyspaces to restore. Unless tables are chosen, these include the keyspaces that have none.</summary>
+    public IEnumerable<string> Keyspaces =>
+        request is { Tables: [], As: null } ? metadata.Keyspaces.Keys : Tables.Select(static table => table.Schema.Keyspace).Distinct();
+
     /// <summary>Notes about tables that the backup contains only partly.</summary>
     public IEnumerable<string> Notes =>
         from table in RestoreMark.TablesOf(metadata)
@@ -76,14 +82,17 @@ internal sealed class RestorePlan(RestoreRequest request, IReadOnlyList<BackupPa
 
     /// <summary>Returns the nodes whose rows are merged, each with its ranges. A leader-based range is read from only one replica: the Raft log keeps the
     /// replicas equal, and a second replica could bring back data that the first has swept.</summary>
-    public IEnumerable<(NodeId Node, IEnumerable<(Token After, Token End)> Ranges)> SourcesOf(TableSchema table)
+    /// <remarks>That replica is the one with the latest part, so that as many ranges as possible show the same moment.</remarks>
+    /// <param name="damaged">The nodes whose parts are left out.</param>
+    public IEnumerable<PartRanges> SourcesOf(TableSchema table, IReadOnlyCollection<NodeId> damaged)
     {
         var chosen = _parts.Keys.ToDictionary(static node => node, static _ => new List<(Token After, Token End)>());
         var isLeaderBased = metadata.Keyspaces[table.Keyspace].IsLeaderBased;
         var after = Token.Minimum;
         foreach (var range in BackupPlacement.During(_moments, table.Keyspace))
         {
-            var there = range.All.Where(member => _parts.ContainsKey(member.Id)).Select(static member => member.Id).ToList();
+            var there = range.All.Select(static member => member.Id).Where(_parts.ContainsKey).Except(damaged)
+                .OrderByDescending(member => _parts[member].Description.Taken).ToList();
             var whole = there.Where(member => IsThere(member, table, range.End)).ToList();
             foreach (var member in (whole.Count > 0 ? whole : there).Take(isLeaderBased ? 1 : int.MaxValue))
             {
@@ -101,8 +110,13 @@ internal sealed class RestorePlan(RestoreRequest request, IReadOnlyList<BackupPa
             after = range.End;
         }
 
-        return chosen.Where(static one => one.Value.Count > 0).Select(static one => (one.Key, one.Value.AsEnumerable()));
+        return chosen.Where(static one => one.Value.Count > 0).Select(one => new PartRanges(_parts[one.Key], one.Value));
     }
+
+    /// <summary>Whether the backup is complete for the tokens (after, end] without the damaged parts.</summary>
+    public bool Covers(TableSchema table, Token after, Token end, IReadOnlyCollection<NodeId> damaged) => !BackupCoverage
+        .GapsOf(_moments, metadata, [table], (member, _, last) => !damaged.Contains(member) && IsThere(member, table, last))
+        .Any(gap => gap.After < end.Value && gap.End > after.Value);
 
     private bool IsThere(NodeId member, TableSchema table, Token end) => _parts.TryGetValue(member, out var part) && part.IsWhole(table.Keyspace, table.Name, end);
 
@@ -126,6 +140,15 @@ internal sealed class RestorePlan(RestoreRequest request, IReadOnlyList<BackupPa
         string CommentOf(TableSchema table) => IsPartlyRestored(parts, table) ? $"restored in part from the backup {parts[0].Description.Backup}"
             : RestoreMark.Of(table) is null ? table.Options.Comment : "";
     }
+}
+
+/// <summary>The token ranges that are read from a part, in ascending order.</summary>
+internal sealed record PartRanges(BackupPart Part, IReadOnlyList<(Token After, Token End)> Ranges)
+{
+    public PartRanges Within(Token after, Token end) => new(Part, [
+        .. from range in Ranges
+           where range.After.Value < end.Value && range.End.Value > after.Value
+           select (new Token(Math.Max(range.After.Value, after.Value)), new Token(Math.Min(range.End.Value, end.Value)))]);
 }
 
 /// <param name="Schema">The table's schema in the backup.</param>

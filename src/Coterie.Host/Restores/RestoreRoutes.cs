@@ -3,17 +3,16 @@ using Coterie.Host.Admin;
 using Coterie.Host.Backups;
 using Coterie.Host.ObjectStores;
 using Coterie.Node;
-using Microsoft.Extensions.Logging;
 
 namespace Coterie.Host.Restores;
 
 /// <summary>The admin route that starts a restore.</summary>
-internal sealed class RestoreRoutes(CoterieNode node, ObjectStoreFactory stores, KeyFile? keyFile, RunList runs, ILogger logger)
+internal sealed class RestoreRoutes(CoterieNode node, ObjectStoreFactory stores, KeyFile? keyFile, RunList runs, RestoreWorker worker)
 {
     public void AddTo(IDictionary<string, AdminJob> jobs) =>
         jobs.Add("/restore", new AdminJob { Begin = body => new(Restore(body)), Follow = runs.Follow });
 
-    public RestoreRun NewRun(RestoreRequest request) => new(request, node, stores, keyFile, node.Time, logger);
+    public RestoreRun NewRun(RestoreRequest request) => new(request, node, stores, keyFile, node.Time, worker);
 
     private AdminAnswer Restore(ReadOnlyMemory<byte> body)
     {

@@ -1,37 +1,22 @@
-using System.Security.Cryptography;
-using System.Text;
 using Coterie.Cluster.Metadata;
 using Coterie.Host.Access;
 using Coterie.Host.Backups;
 using Coterie.Host.ObjectStores;
+using Coterie.Model.Metadata;
 using Coterie.Model.Metadata.Access;
-using Coterie.Model.Rows;
 using Coterie.Model.Schema;
 using Coterie.Model.Threading;
-using Coterie.Model.Time;
 using Coterie.Node;
-using Coterie.Storage;
-using Coterie.Storage.Rocks;
-using Microsoft.Extensions.Logging;
 
 namespace Coterie.Host.Restores;
 
 /// <summary>
-/// Restores tables from a backup into this node's cluster, of any size: merges the rows of all replicas as a read would, and writes the
-/// live data to new tables. In the old tables, newer tombstones would shadow the restored rows.
+/// Restores tables from a backup into this node's cluster, of any size: creates new tables, and has all nodes fill them. In the old
+/// tables, newer tombstones would shadow the restored rows.
 /// </summary>
 internal sealed class RestoreRun(
-    RestoreRequest request, CoterieNode node, ObjectStoreFactory objectStores, KeyFile? keyFile, TimeProvider time, ILogger logger)
+    RestoreRequest request, CoterieNode node, ObjectStoreFactory objectStores, KeyFile? keyFile, TimeProvider time, RestoreWorker worker)
 {
-    /// <summary>Larger rows are split into several mutations.</summary>
-    private const int RowBytesMax = 1024 * 1024;
-
-    /// <summary>
-    /// The row size limit for leader-based keyspaces. The leader timestamps each mutation, and list order depends on that timestamp, so a
-    /// row is not split as long as it fits in one mutation with its keys.
-    /// </summary>
-    private const int LeaderRowBytesMax = Limits.MutationBytesMax - (1024 * 1024);
-
     private readonly TrackedLock _lock = new();
     private readonly List<TableProgress> _tables = [];
     private string _backup = "";
@@ -129,70 +114,40 @@ internal sealed class RestoreRun(
             _tables.AddRange(steps.Left.Select(static step => new TableProgress(step.Table.FullName, 0, 0, Done: false)));
         }
 
-        var stores = new Dictionary<NodeId, ClosedStore>();
-        try
-        {
-            foreach (var part in plan.Parts)
-            {
-                stores.Add(part.Node, Open(part));
-            }
-
-            var schema = new RestoredSchema(changer, () => node.Metadata, plan.Metadata, time, Note);
-            await steps.RunAsync(
-                schema, (place, created) => FillAsync(place, steps, schema, created, stores, cancellationToken), Finish, cancellationToken);
-        }
-        finally
-        {
-            foreach (var store in stores.Values)
-            {
-                await store.DisposeAsync();
-            }
-        }
-    }
-
-    private ClosedStore Open(BackupPart part)
-    {
-        try
-        {
-            return ClosedStore.Open(part.LocalStorePath ?? throw new BackupException("only a directory can be restored"), RowMerge.Merge, logger);
-        }
-        catch (Exception exception) when (exception is StorageCorruptException or StorageFailedException or StorageTooNewException)
-        {
-            throw new BackupException($"the part of node {part.Node} cannot be read: {exception.Message}");
-        }
+        var team = new RestoreTeam(node, worker, RestoreSource.Of(plan), plan.Parts);
+        await using var scheduler = new SliceScheduler(team, time, Note);
+        var schema = new RestoredSchema(changer, () => node.Metadata, plan.Metadata, time, Note);
+        await steps.RunAsync(
+            schema, (place, created) => FillAsync(place, steps, schema, created, scheduler, cancellationToken), Finish, cancellationToken);
     }
 
     private async Task FillAsync(
-        int place, RestoreSteps steps, RestoredSchema schema, TableSchema created, Dictionary<NodeId, ClosedStore> stores,
+        int place, RestoreSteps steps, RestoredSchema schema, TableSchema created, SliceScheduler scheduler,
         CancellationToken cancellationToken)
     {
-        var table = steps.Left[place].Table.Schema;
-        var keyspace = node.Metadata.Keyspaces[table.Keyspace];
-        var basis = await RestoreBasis.AskAsync(node, created.StorageId, stores.Keys, cancellationToken);
+        var (step, parts) = (steps.Left[place], steps.Plan.Parts);
+        var basis = await RestoreBasis.AskAsync(node, created.StorageId, parts.Select(static part => part.Node), cancellationToken);
         var done = basis is null ? Token.Minimum : RestoreMark.DoneOf(created, basis);
+        var count = TableSlices.CountOf(parts, step.Table.Schema.StorageId, Math.Max(1, scheduler.Workers.Count));
+        var slices = new TableSlices(step.Table.Schema.StorageId, created.StorageId, done, count);
         if (done != Token.Minimum)
         {
-            Note($"{steps.Left[place].Table.FullName} continues at {(int)(100 * FractionOf(done))} %; earlier rows are not counted again");
+            Note($"{step.Table.FullName} continues at {(int)(100 * slices.Fraction)} %; earlier rows are not counted again");
         }
 
-        using var rows = new MergedRows([
-            .. from source in steps.Plan.SourcesOf(table)
-               let left = source.Ranges
-                   .Where(range => range.End.Value > done.Value)
-                   .Select(range => (range.After.Value > done.Value ? range.After : done, range.End))
-               select new StoredRows(stores[source.Node], table.StorageId, left)]);
-        var now = new CreationTime(time.GetUtcNow().ToUnixTimeMilliseconds());
-        var content = RowContent.Of(table, created, Counted(table), keyspace.IsLeaderBased ? now : null);
-        var living = new LiveRowMutations(
-            rows, content, created.StorageId, now, keyspace.IsLeaderBased ? LeaderRowBytesMax : RowBytesMax);
         var checkpoints = new RestoreCheckpoints(time);
-        await new RestoreWriter(node, keyspace, created, time).WriteAsync(living.Next, WrittenAsync, cancellationToken);
+        await scheduler.RunAsync(slices, AdvanceAsync, cancellationToken);
 
-        Task WrittenAsync(RestorePage page)
+        Task AdvanceAsync()
         {
-            Advance(place, page);
-            return basis is not null && checkpoints.Pass(page.Last) is { } token
-                ? schema.MarkAsync(steps.Left[place], basis, token, cancellationToken)
+            using (_lock.Enter())
+            {
+                _tables[place] = _tables[place] with { Rows = slices.Rows, Fraction = slices.Fraction };
+            }
+
+            // A position must not hide lost rows from a later command that does not accept them.
+            return basis is not null && !slices.LacksRows && slices.Current is { } current && checkpoints.Pass(current) is { } token
+                ? schema.MarkAsync(step, basis, token, cancellationToken)
                 : Task.CompletedTask;
         }
     }
@@ -201,7 +156,7 @@ internal sealed class RestoreRun(
     {
         using (_lock.Enter())
         {
-            _notes = [.. _notes, note];
+            _notes = _notes.Contains(note) ? _notes : [.. _notes, note];
         }
     }
 
@@ -212,18 +167,4 @@ internal sealed class RestoreRun(
             _tables[place] = _tables[place] with { Fraction = 1, Done = true };
         }
     }
-
-    private void Advance(int place, RestorePage written)
-    {
-        var fraction = FractionOf(written.Last);
-        using (_lock.Enter())
-        {
-            var table = _tables[place];
-            _tables[place] = table with { Rows = table.Rows + written.Rows, Fraction = Math.Max(table.Fraction, fraction) };
-        }
-    }
-
-    private static double FractionOf(Token token) => (token.Value - (double)long.MinValue) / Math.ScaleB(1, 64);
-
-    private CountingId Counted(TableSchema table) => new(new Guid(SHA256.HashData(Encoding.UTF8.GetBytes($"{_backup} {table.Id}")).AsSpan(0, 16)));
 }

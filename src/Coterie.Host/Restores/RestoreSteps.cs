@@ -62,8 +62,8 @@ internal sealed class RestoreSteps
         .. IsResumed ? [$"resuming an interrupted restore from the backup {_plan.Backup}"] : Array.Empty<string>(),
         .. _finished.Select(static table => $"{table.FullName} was already restored, and is left as it is"),
         .. _plan.Notes,
-        .. _plan.Tables.Select(static table => table.Schema.Keyspace).Distinct().Select(ReplicationNote).OfType<string>(),
-        .. _plan.Tables.Select(static table => table.Schema.Keyspace).Distinct().Select(ConsistencyNote).OfType<string>(),
+        .. _plan.Keyspaces.Select(ReplicationNote).OfType<string>(),
+        .. _plan.Keyspaces.Select(ConsistencyNote).OfType<string>(),
     ];
 
     /// <summary>Returns the steps for the backup that an interrupted run of this request used, or else for the latest one.</summary>
@@ -147,6 +147,11 @@ internal sealed class RestoreSteps
     /// <exception cref="BackupException">The cluster rejected a change.</exception>
     public async Task RunAsync(RestoredSchema schema, Func<int, TableSchema, Task> fill, Action<int> finished, CancellationToken cancellationToken)
     {
+        foreach (var keyspace in _plan.Keyspaces.Except(_plan.Tables.Select(static table => table.Schema.Keyspace)))
+        {
+            await schema.CreateKeyspaceAsync(_plan.Metadata.Keyspaces[keyspace], cancellationToken);
+        }
+
         var table = await CreateAsync(0);
         for (var i = 0; i < _left.Count; i++)
         {

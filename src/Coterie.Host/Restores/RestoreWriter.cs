@@ -7,6 +7,7 @@ using Coterie.Host.Backups;
 using Coterie.Model.Consistency;
 using Coterie.Model.Formats;
 using Coterie.Model.Messages;
+using Coterie.Model.Metadata;
 using Coterie.Model.Mutations;
 using Coterie.Model.Pooling;
 using Coterie.Model.Schema;
@@ -20,7 +21,12 @@ namespace Coterie.Host.Restores;
 /// a page, or the keyspace is leader-based, its mutations take the normal write path, where a majority suffices while a replica is down.
 /// </summary>
 /// <remarks>Failed writes are retried, which is safe because writing a row is idempotent.</remarks>
-internal sealed class RestoreWriter(CoterieNode node, KeyspaceSchema keyspace, TableSchema table, TimeProvider time)
+/// <param name="ordered">
+/// Returns the creation time of the writes: that of the contact node's last order. So a late worker's rows are refused like any old
+/// mutation if the tombstones that shadow them may be gone.
+/// </param>
+internal sealed class RestoreWriter(
+    CoterieNode node, KeyspaceSchema keyspace, TableSchema table, Func<CreationTime> ordered, TimeProvider time)
 {
     private const int PagesAtOnce = 2;
     private const int MutationsOfPageAtOnce = 128;
@@ -32,6 +38,7 @@ internal sealed class RestoreWriter(CoterieNode node, KeyspaceSchema keyspace, T
     /// <summary>How long to retry a write. A cluster that rejects writes for this long needs an operator.</summary>
     private static readonly TimeSpan TimeoutMax = TimeSpan.FromMinutes(2);
 
+    private readonly bool _isFenced = node.Metadata.FormatLevel >= RestoreTeam.Since;
     private volatile int _wantedBytes;
 
     private ReplicaMap Map => node.Maps?.For(keyspace.Name) ?? throw new BackupException($"{keyspace.Name} was dropped in the meantime");
@@ -39,7 +46,7 @@ internal sealed class RestoreWriter(CoterieNode node, KeyspaceSchema keyspace, T
     /// <summary>Completes when all rows are written.</summary>
     /// <param name="written">Called for each page, once it and all earlier pages are written.</param>
     /// <exception cref="BackupException">The cluster did not accept the rows.</exception>
-    public async Task WriteAsync(Func<RestoredRows?> next, Func<RestorePage, Task> written, CancellationToken cancellationToken)
+    public async Task WriteAsync(Func<RestoredRows?> next, Action<RestorePage> written, CancellationToken cancellationToken)
     {
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         var writing = new Queue<Task<RestorePage>>();
@@ -47,6 +54,7 @@ internal sealed class RestoreWriter(CoterieNode node, KeyspaceSchema keyspace, T
         {
             foreach (var page in Pages(next))
             {
+                CheckUnfinished();
                 writing.Enqueue(WriteAsync(page, ended.Token));
                 await WaitAsync(left: PagesAtOnce - 1);
             }
@@ -63,7 +71,7 @@ internal sealed class RestoreWriter(CoterieNode node, KeyspaceSchema keyspace, T
         {
             while (writing.Count > left)
             {
-                await written(await writing.Dequeue());
+                written(await writing.Dequeue());
             }
         }
     }
@@ -75,10 +83,10 @@ internal sealed class RestoreWriter(CoterieNode node, KeyspaceSchema keyspace, T
             // Read the epoch first. If it is older than the map, replicas refuse the page; a newer one would hide an outdated map.
             var epoch = node.Metadata.Epoch;
             var map = Map;
-            var page = new RestorePage(map.LookupForWrite(rows.Token), epoch, _wantedBytes);
-            for (; rows is not null && !page.IsFull && map.LookupForWrite(rows.Token).HasSameQuorums(page.Replicas); rows = next())
+            var page = new RestorePage(map.LookupForWrite(rows.Value.Token), epoch, _wantedBytes);
+            for (; rows is { } some && !page.IsFull && map.LookupForWrite(some.Token).HasSameQuorums(page.Replicas); rows = next())
             {
-                page.Add(rows);
+                page.Add(some);
             }
 
             yield return page;
@@ -102,7 +110,7 @@ internal sealed class RestoreWriter(CoterieNode node, KeyspaceSchema keyspace, T
     {
         var body = new PooledBuffer();
         if (node.Metadata.FormatLevel < PagesSince || !CanWaitForAll(page.Replicas) || node.Messenger is not { } messenger
-            || !page.TryWrite(table.StorageId, new CreationTime(time.GetUtcNow().ToUnixTimeMilliseconds()), body))
+            || !page.TryWrite(table.StorageId, ordered(), body))
         {
             return false;
         }
@@ -121,13 +129,18 @@ internal sealed class RestoreWriter(CoterieNode node, KeyspaceSchema keyspace, T
         var mutation = rows.Mutation;
         while (true)
         {
-            var writes = node.Writes ?? throw new BackupException("this node is stopping");
-            var result = (await writes.WriteAsync(new WriteRequest(keyspace, table, rows.Token, mutation, RequirementOf(rows), Timeout, WantReport: false))).Outcome.Result;
+            var writes = node.Writes ?? throw new OperationCanceledException();
+            var request = new WriteRequest(keyspace, table, rows.Token, mutation, RequirementOf(rows), Timeout, WantReport: false)
+            {
+                IsOfRestore = _isFenced,
+            };
+            var result = (await writes.WriteAsync(request)).Outcome.Result;
             if (result == RequestResult.Success)
             {
                 return;
             }
 
+            CheckUnfinished();
             if (time.GetElapsedTime(began) > TimeoutMax)
             {
                 throw new BackupException($"{table.Keyspace}.{table.Name} is not accepting rows: {Describe(result)}. Once it is, run the same command to resume");
@@ -135,6 +148,16 @@ internal sealed class RestoreWriter(CoterieNode node, KeyspaceSchema keyspace, T
 
             await Task.Delay(Pause, time, cancellationToken);
             mutation = CreatedNow(mutation);
+        }
+    }
+
+    private void CheckUnfinished()
+    {
+        if (node.Metadata.Table(table.Keyspace, table.Name) is not { } current || current.StorageId != table.StorageId
+            || (_isFenced && !RestoreMark.IsFilling(current)))
+        {
+            throw new BackupException(
+                $"{table.Keyspace}.{table.Name} is no longer being restored: it was dropped, truncated, finished or given another comment");
         }
     }
 
@@ -165,7 +188,7 @@ internal sealed class RestoreWriter(CoterieNode node, KeyspaceSchema keyspace, T
     {
         var reader = new MutationReader(mutation.Span);
         var destination = new ArrayBufferWriter<byte>(mutation.Length);
-        var writer = new MutationWriter(destination, reader.Table, reader.Token, new CreationTime(time.GetUtcNow().ToUnixTimeMilliseconds()), reader.PartitionKey);
+        var writer = new MutationWriter(destination, reader.Table, reader.Token, ordered(), reader.PartitionKey);
         while (reader.MoveNext())
         {
             writer.Entry(reader.EntryKey, reader.Row);

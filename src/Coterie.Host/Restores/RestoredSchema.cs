@@ -129,7 +129,8 @@ internal sealed class RestoredSchema(
         ? table
         : throw new BackupException($"{step.Table.Schema.Keyspace}.{step.Target} was dropped or created by someone else in the meantime");
 
-    private async Task CreateKeyspaceAsync(KeyspaceSchema keyspace, CancellationToken cancellationToken)
+    /// <summary>Creates a keyspace and all its types, unless they exist.</summary>
+    public async Task CreateKeyspaceAsync(KeyspaceSchema keyspace, CancellationToken cancellationToken)
     {
         if (!metadata().Keyspaces.ContainsKey(keyspace.Name))
         {

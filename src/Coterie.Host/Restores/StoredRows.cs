@@ -5,17 +5,39 @@ using Coterie.Storage.Rocks;
 namespace Coterie.Host.Restores;
 
 /// <summary>A cursor over one node's rows of a table in the given token ranges, in key order.</summary>
-/// <param name="ranges">The token ranges, in ascending order.</param>
-internal sealed class StoredRows(ClosedStore store, StorageId table, IEnumerable<(Token After, Token End)> ranges) : IStorageCursor
+/// <param name="moved">Called for each entry.</param>
+internal sealed class StoredRows(ClosedStore store, StorageId table, PartRanges source, Action moved) : IStorageCursor
 {
-    private readonly IEnumerator<(Token After, Token End)> _ranges = ranges.GetEnumerator();
+    private readonly IEnumerator<(Token After, Token End)> _ranges = source.Ranges.GetEnumerator();
     private IStorageCursor? _current;
 
     public ReadOnlySpan<byte> Key => _current!.Key;
 
     public ReadOnlySpan<byte> Value => _current!.Value;
 
+    /// <exception cref="UnreadablePartException">A file is damaged or absent.</exception>
     public bool MoveNext()
+    {
+        moved();
+        try
+        {
+            return Move();
+        }
+        catch (Exception exception) when (exception is StorageCorruptException or StorageFailedException)
+        {
+            throw new UnreadablePartException(source.Part, exception.Message);
+        }
+    }
+
+    public void SkipTo(ReadOnlySpan<byte> key) => throw new NotSupportedException();
+
+    public void Dispose()
+    {
+        _current?.Dispose();
+        _ranges.Dispose();
+    }
+
+    private bool Move()
     {
         while (_current is null || !_current.MoveNext())
         {
@@ -31,13 +53,5 @@ internal sealed class StoredRows(ClosedStore store, StorageId table, IEnumerable
         }
 
         return true;
-    }
-
-    public void SkipTo(ReadOnlySpan<byte> key) => throw new NotSupportedException();
-
-    public void Dispose()
-    {
-        _current?.Dispose();
-        _ranges.Dispose();
     }
 }

@@ -17,6 +17,7 @@ internal sealed class BackupRuntime : IAsyncDisposable
     private readonly ObjectStoreFactory _stores;
     private readonly RunList _runs;
     private readonly PartJobs _parts;
+    private readonly RestoreWorker _worker;
     private readonly BackupRoutes _routes;
     private readonly BackupSchedule? _schedule;
 
@@ -29,7 +30,8 @@ internal sealed class BackupRuntime : IAsyncDisposable
         _runs = new RunList(() => node.IsServing);
         _parts = new PartJobs(node, engine, new LackingRanges(node, options.Datacenter, node.Time), _stores, known, logger);
         Backups = new BackupService(node, peers, _stores, options.Backups);
-        Restores = new RestoreRoutes(node, _stores, options.KeyFile, _runs, logger);
+        _worker = new RestoreWorker(node, options.DataDirectory, _stores, logger);
+        Restores = new RestoreRoutes(node, _stores, options.KeyFile, _runs, _worker);
         _routes = new BackupRoutes(Backups, _stores, _runs, node.Time, logger);
         _schedule = options.Backups.To is null ? null : new BackupSchedule(node, Backups, options.Backups, known, logger);
     }
@@ -41,6 +43,7 @@ internal sealed class BackupRuntime : IAsyncDisposable
     public void AddTo(IDictionary<string, AdminJob> jobs)
     {
         _parts.AddTo(jobs);
+        _worker.AddTo(jobs);
         _routes.AddTo(jobs);
         Backups.AddTo(jobs);
         Restores.AddTo(jobs);
@@ -60,6 +63,7 @@ internal sealed class BackupRuntime : IAsyncDisposable
     {
         await (_schedule?.DisposeAsync() ?? ValueTask.CompletedTask);
         await _runs.DisposeAsync();
+        await _worker.DisposeAsync();
         await _parts.DisposeAsync();
     }
 }

@@ -33,14 +33,13 @@ public sealed record PartitionIntent(string Keyspace, Guid Attempt, ReadOnlyMemo
     /// <summary>Returns the partition's write intent; null if it has none.</summary>
     /// <param name="found">The result of the <see cref="ReadOf"/> command.</param>
     /// <exception cref="MalformedDataException">The cell is not a valid write intent.</exception>
-    public static PartitionIntent? In(IReadOnlyList<PartitionRows> found)
-    {
-        if (found is not [{ Static: { IsEmpty: false } row }])
-        {
-            return null;
-        }
+    public static PartitionIntent? In(IReadOnlyList<PartitionRows> found) =>
+        found is [{ Static: { IsEmpty: false } row }] ? InStatic(row.Span) : null;
 
-        for (var cells = new RowReader(row.Span); cells.MoveNext();)
+    /// <summary>Like <see cref="In"/>, for the live cells of a static row.</summary>
+    public static PartitionIntent? InStatic(ReadOnlySpan<byte> row)
+    {
+        for (var cells = new RowReader(row); cells.MoveNext();)
         {
             if (cells.Part == RowPart.SimpleColumn && cells.Column == Column && cells.Cell.Kind == CellKind.Plain)
             {

@@ -66,7 +66,7 @@ public sealed class LeaderHandler(GroupMembers members, LiveTables tables, TimeP
     private OnceWrite OnceOf(in Request request, ref ByteReader reader)
     {
         var asked = RetryableWrite.Read(ref reader);
-        return new OnceWrite(asked.Id, request.Deadline - time.UnitsOf(asked.Span), asked.IsRetry);
+        return new OnceWrite(asked.Id, request.Deadline - time.UnitsOf(asked.Span), asked.IsRetry, asked.IsOfRestore);
     }
 
     private void Write(in Request request, GroupMember? member, OnceWrite? once, ReadOnlySpan<byte> mutation)

@@ -1,6 +1,7 @@
 using Coterie.Cluster.Transport;
 using Coterie.Model.Items;
 using Coterie.Model.Messages;
+using Coterie.Model.Metadata;
 using Coterie.Model.Mutations;
 using Coterie.Raft;
 
@@ -56,6 +57,14 @@ internal sealed class Proposals(MemberContext member, Waiters waiters)
         if (RefusalOf(mutation) is { } refusal)
         {
             Decide(reply, refusal);
+            return;
+        }
+
+        // A restored row gets a new timestamp, so a late one would overwrite what clients have written to the finished table.
+        if (once is { IsOfRestore: true } && member.Parts.Tables.Find(new MutationReader(mutation).Table) is { } table
+            && !RestoreMark.IsFilling(table))
+        {
+            Decide(reply, LeaderVerdict.Stale);
             return;
         }
 

@@ -5,7 +5,8 @@ namespace Coterie.Replica.RaftGroups;
 /// <summary>A retryable write that must be applied at most once, although several leaders may receive it.</summary>
 /// <param name="Since">The earliest time at which any member may have appended the write, as a timestamp of this node's clock.</param>
 /// <param name="IsAskedAgain">True if this is a retry, and an earlier recipient may have applied the write.</param>
-internal readonly record struct OnceWrite(Guid Id, long Since, bool IsAskedAgain);
+/// <param name="IsOfRestore">True if the write is valid only while its table is being restored.</param>
+internal readonly record struct OnceWrite(Guid Id, long Since, bool IsAskedAgain, bool IsOfRestore = false);
 
 /// <summary>The ids of recent writes in a member's log, kept to deduplicate retries. Guarded by the member's lock.</summary>
 /// <remarks>A leader's log has every committed entry, and an entry that the leader lacks will never commit. So a write with an unknown id was not applied,

@@ -20,10 +20,14 @@ public sealed class ClosedStore : IAsyncDisposable
     }
 
     /// <summary>Opens the store. Blocks the calling thread.</summary>
+    /// <param name="isPartial">
+    /// Whether table files may be absent. A scan that needs one throws, and the message names it. Damage in a log then goes unnoticed,
+    /// so the caller must have verified the files.
+    /// </param>
     /// <exception cref="StorageTooNewException">The store has a format level that this program cannot read.</exception>
     /// <exception cref="StorageCorruptException">The store is damaged; the message names the file.</exception>
     /// <exception cref="StorageFailedException">The store cannot be read.</exception>
-    public static ClosedStore Open(string path, RowMergeFunction merge, ILogger logger)
+    public static ClosedStore Open(string path, RowMergeFunction merge, ILogger logger, bool isPartial = false)
     {
         RocksLibrary.EnsureLoaded();
         if (FormatMark.Of(path) is [var mark, ..] && mark.Level > FormatLevel.Newest)
@@ -32,6 +36,7 @@ public sealed class ClosedStore : IAsyncDisposable
         }
 
         var settings = new RocksSettings(new RocksOptions { Path = path, BlockCacheBytes = CacheBytes, OpenFilesMax = OpenFiles }, merge, logger, create: false);
+        RocksNativeOptions.rocksdb_options_set_paranoid_checks(settings.Database, isPartial ? (byte)0 : (byte)1);
 
         // Only the first column family is needed: it holds the rows.
         if (ReadOnlyDatabase.Open(settings, path, LaterAreas.NamesAt(FormatLevel.Zero)[..1], out var status) is { } database)

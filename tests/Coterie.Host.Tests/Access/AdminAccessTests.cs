@@ -55,6 +55,7 @@ public sealed class AdminAccessTests(GuardedNode guarded) : IClassFixture<Guarde
         ("POST", "/backup-keep", AdminNeed.Operating, "root"),
         ("POST", "/backup-part", AdminNeed.Operating, "root"),
         ("POST", "/restore", AdminNeed.Operating, "root"),
+        ("POST", "/restore-slice", AdminNeed.Operating, "root"),
         ("POST", "/lab/diverge", AdminNeed.Operating, "root"),
         ("POST", "/lab/cable", AdminNeed.Operating, "root"),
         ("POST", "/lab/disk", AdminNeed.Operating, "root"),

@@ -28,6 +28,16 @@ public sealed class RestorePlanTests
         Assert.Equal(["1: ..1000", "1: 3000..", "2: 1000..2000", "3: 2000..3000"], Sources(metadata, Part(1, metadata), Part(2, metadata), Part(3, metadata)));
     }
 
+    /// <summary>Parts from different moments could each have half of a transaction.</summary>
+    [Fact]
+    public void Leader_based_ranges_are_read_from_the_latest_part()
+    {
+        var metadata = Three.WithShop(replicas: 3, KeyspaceConsistency.Global, "a");
+        var second = Part(2, metadata);
+        var latest = second with { Description = second.Description with { Taken = DateTimeOffset.MaxValue } };
+        Assert.Equal(["2: .."], Sources(metadata, Part(1, metadata), latest, Part(3, metadata)));
+    }
+
     /// <summary>A node's leftover rows of a range that other nodes own may have been deleted since.</summary>
     [Fact]
     public void A_node_that_was_not_a_replica_when_backed_up_is_not_a_source()
@@ -73,8 +83,8 @@ public sealed class RestorePlanTests
     private static List<string> Sources(ClusterMetadata metadata, params BackupPart[] parts)
     {
         var plan = new RestorePlan(new RestoreRequest("/backups", []), parts, metadata);
-        return [.. plan.SourcesOf(Assert.Single(plan.Tables).Schema)
-            .SelectMany(static source => source.Ranges.Select(range => $"{source.Node.ToString()[7]}: {Text(range.After)}..{Text(range.End)}"))];
+        return [.. plan.SourcesOf(Assert.Single(plan.Tables).Schema, [])
+            .SelectMany(static source => source.Ranges.Select(range => $"{source.Part.Node.ToString()[7]}: {Text(range.After)}..{Text(range.End)}"))];
     }
 
     private static string Text(Token token) => token.Value is long.MinValue or long.MaxValue ? "" : token.ToString();

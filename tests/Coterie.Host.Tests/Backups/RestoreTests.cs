@@ -6,6 +6,7 @@ using Coterie.Host.Backups;
 using Coterie.Host.ObjectStores;
 using Coterie.Host.Restores;
 using Coterie.Model.Keys;
+using Coterie.Model.Metadata;
 using Coterie.Processes.Fixtures;
 using Coterie.Testing;
 

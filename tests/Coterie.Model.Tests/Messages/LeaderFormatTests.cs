@@ -59,9 +59,11 @@ public sealed class LeaderFormatTests
 
         var reader = new ByteReader(Asked);
         Assert.Equal(Asked, Rewritten(RetryableWrite.Read(ref reader)));
+        reader = new ByteReader((byte[])[.. Asked[..^1], 2]);
+        Assert.True(RetryableWrite.Read(ref reader) is { IsOfRestore: true, IsRetry: false });
         Assert.Throws<MalformedDataException>(static () =>
         {
-            var damaged = new ByteReader([.. Asked[..^1], 2]);
+            var damaged = new ByteReader([.. Asked[..^1], 4]);
             RetryableWrite.Read(ref damaged);
         });
 

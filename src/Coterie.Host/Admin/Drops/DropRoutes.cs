@@ -1,6 +1,5 @@
 using System.Text.Json;
 using Coterie.Cluster.Metadata;
-using Coterie.Host.Backups;
 using Coterie.Host.Configuration;
 using Coterie.Model.Keys;
 using Coterie.Model.Metadata;

@@ -2,15 +2,14 @@ using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
 using Coterie.Model.Formats;
-using Coterie.Model.Metadata;
 using Coterie.Model.Schema;
 
-namespace Coterie.Host.Backups;
+namespace Coterie.Model.Metadata;
 
 /// <summary>The marker in a table's comment while the table is being restored. The marker and the table's id let any node resume the restore.</summary>
 /// <param name="Backup">The backup's name.</param>
 /// <param name="Replaces">The name of the table that the marked table will replace, or null if the marked table already has its final name.</param>
-internal sealed record RestoreMark(string Backup, string? Replaces)
+public sealed record RestoreMark(string Backup, string? Replaces)
 {
     private const string Before = "being restored from the backup ";
     private const string Between = " to replace ";
