@@ -10,7 +10,7 @@ internal static class BackupSettings
 
     public static BackupOptions Read(SettingReader settings)
     {
-        var to = settings.Text("Backup:To", "");
+        var to = Address(settings);
         var every = settings.Length("Backup:Every", BackupOptions.Default.Every, TimeSpan.Zero, TimeSpan.FromDays(31));
         var perDay = every == TimeSpan.Zero ? BackupOptions.Default.Keep : (int)Math.Clamp(TimeSpan.FromDays(1) / every, 2, 1_440);
         var keep = settings.Number("Backup:Keep", perDay, 1, KeepMax);
@@ -20,11 +20,24 @@ internal static class BackupSettings
             settings.Report("Backup:Every", "must be at least 1s, or 0s for no schedule");
         }
 
-        if (to.Length > 0 && !ObjectStoreFactory.IsBucket(to) && !Path.IsPathFullyQualified(to))
-        {
-            settings.Report("Backup:To", "is neither s3://bucket/prefix nor the full path of a directory");
-        }
+        return new BackupOptions(to, every, keep, daily);
+    }
 
-        return new BackupOptions(to.Length > 0 ? Path.TrimEndingDirectorySeparator(to) : null, every, keep, daily);
+    /// <summary>An invalid address is not quoted, since it may contain a secret.</summary>
+    private static string? Address(SettingReader settings)
+    {
+        var to = settings.Text("Backup:To", "");
+        try
+        {
+            return to.Length == 0 ? null
+                : ObjectStoreFactory.IsBucket(to) ? S3Address.Parse(to).ToString()
+                : Path.IsPathFullyQualified(to) ? Path.TrimEndingDirectorySeparator(to)
+                : throw new IOException("it must be s3://bucket/prefix or the full path of a directory");
+        }
+        catch (IOException invalid)
+        {
+            settings.ReportUnquoted("Backup:To", $"is invalid: {invalid.Message}");
+            return null;
+        }
     }
 }
