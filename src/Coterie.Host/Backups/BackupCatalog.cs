@@ -36,6 +36,14 @@ internal sealed class BackupCatalog(IObjectStore store)
         }
     }
 
+    /// <returns>What the operator must know if two clusters with one identity have written here, or else null.</returns>
+    public async Task<string?> ConflictAsync(CancellationToken cancellationToken) =>
+        await store.ReadAsync(BackupLayout.Conflict, cancellationToken) is { } first
+            ? $"a cluster and a clone of its disks have both written to {store.Address}, so backups from about "
+                + $"{Encoding.UTF8.GetString(first)} on may be the clone's, and none expires. Give the clone another Backup:To, "
+                + $"restart the original's nodes, and delete the object {BackupLayout.Conflict}"
+            : null;
+
     /// <summary>Lists the folders that may be backups.</summary>
     public async Task<List<string>> FoldersAsync(CancellationToken cancellationToken) =>
         [.. (await store.ListFoldersAsync("", cancellationToken)).Where(static name => !name.StartsWith('.'))];
@@ -79,7 +87,7 @@ internal sealed class BackupCatalog(IObjectStore store)
     public Task<IReadOnlyList<BackupPart>> ReadPartsAsync(string folder, CancellationToken cancellationToken) =>
         ReadPartsAsync(folder, static _ => { }, cancellationToken);
 
-    /// <param name="damaged">Called with the problem of each part that is left out because it is damaged.</param>
+    /// <param name="damaged">Called with the problem of each part that is missing or damaged.</param>
     public async Task<IReadOnlyList<BackupPart>> ReadPartsAsync(string folder, Action<string> damaged, CancellationToken cancellationToken)
     {
         var manifest = await ReadManifestAsync(folder, cancellationToken);
@@ -100,6 +108,11 @@ internal sealed class BackupCatalog(IObjectStore store)
                 problem = damage.Message;
                 damaged(problem);
             }
+        }
+
+        foreach (var node in manifest?.Parts.Except(parts.Select(static part => part.Description.Node)) ?? [])
+        {
+            damaged($"the part {store.Address}/{BackupLayout.Part(folder, node)} cannot be read from this node");
         }
 
         return parts.Count > 0 ? parts : throw new BackupException(problem);
@@ -130,6 +143,8 @@ internal sealed class BackupCatalog(IObjectStore store)
         }
     }
 
+    private static bool IsDenied(Exception exception) => exception.InnerException is UnauthorizedAccessException;
+
     /// <summary>In a directory, a part that was copied from another machine may have any name.</summary>
     private async Task<IEnumerable<string>> PartFoldersAsync(string folder, CancellationToken cancellationToken) =>
         (await store.ListFoldersAsync(folder, cancellationToken))
@@ -146,9 +161,9 @@ internal sealed class BackupCatalog(IObjectStore store)
                 ? manifest with { Folder = folder }
                 : null;
         }
-        catch (JsonException)
+        catch (Exception exception) when (exception is JsonException || (store is DirectoryStore && IsDenied(exception)))
         {
-            // The parts describe themselves, so the backup can still be restored by its name.
+            // It may be another program's file. Otherwise the parts describe themselves, and can still be restored by the name.
             return null;
         }
     }

@@ -8,10 +8,13 @@ internal static partial class BackupLayout
     /// <summary>Holds the id of the only cluster that may write here.</summary>
     public const string Owner = ".cluster";
 
+    /// <summary>Holds the name of the first backup that a clone of the owner was seen to write. Nothing is purged while it exists.</summary>
+    public const string Conflict = ".conflict";
+
     /// <summary>Has a folder for each node, with the table files that the node's parts in a bucket share.</summary>
     public const string Pools = ".files";
 
-    /// <summary>The suffix of the empty object that marks a file as damaged, so that no backup reuses it.</summary>
+    /// <summary>After a <see cref="Pooled"/> key, also in a directory: an empty object that keeps a damaged file from reuse.</summary>
     public const string Damaged = ".damaged";
 
     public const string TableFile = ".sst";
@@ -37,7 +40,7 @@ internal static partial class BackupLayout
     public static partial Regex PartName { get; }
 
     /// <summary>Matches the keys of a part's objects. Nothing else in a backup's folder is ever deleted.</summary>
-    [GeneratedRegex(@"^[^/]+/[^/]+/(backup\.json|metadata|store/(\d+\.(sst|log)|CURRENT|(MANIFEST|OPTIONS)-\d+))(\.new|\.damaged)?$")]
+    [GeneratedRegex(@"^[^/]+/[^/]+/(backup\.json|metadata|store/(\d+\.(sst|log)|CURRENT|(MANIFEST|OPTIONS)-\d+))(\.new)?$")]
     public static partial Regex PartObject { get; }
 
     /// <summary>Matches keys that show a folder to be the remains of a backup, and not another program's.</summary>

@@ -35,9 +35,7 @@ internal sealed record BackupPart(IObjectStore Store, string Folder, NodeId Node
     /// <summary>Whether the part may be missing rows that an unfinished restore had yet to write to the table.</summary>
     public bool IsBeforeRestored(TableSchema table) => Description.Restoring?.Contains(table.Id) == true || RestoreMark.WasUnfinished(table, Metadata);
 
-    public string KeyOf(PartFile file) => Description.Pooled && file.Id is not null
-        ? BackupLayout.Pooled(Description.Node, file)
-        : $"{BackupLayout.Store(Folder)}/{file.Name}";
+    public string KeyOf(PartFile file) => Description.KeyOf(Folder, file);
 
     /// <summary>Copies one of the part's files, and checks it.</summary>
     /// <exception cref="DamagedBackupException">The object is missing or damaged. The destination may have some of it.</exception>

@@ -26,6 +26,11 @@ internal sealed class BackupPurge(BackupCatalog catalog)
         string latest, Retention? retention, string node, IReadOnlyList<PartFile>? files, IEnumerable<string> members,
         CancellationToken cancellationToken)
     {
+        if (await catalog.ConflictAsync(cancellationToken) is { } conflict)
+        {
+            throw new BackupException(conflict);
+        }
+
         var now = (await Store.ListAsync(latest, cancellationToken)).Max(static one => (DateTimeOffset?)one.Modified);
         var folders = await catalog.FoldersAsync(cancellationToken);
         var backups = (await catalog.ListAsync(cancellationToken)).ToList();

@@ -13,7 +13,7 @@ internal sealed class BackupRun(BackupStep step, IBackupCluster cluster, BackupT
     /// <summary>A part that makes no progress for this long has failed.</summary>
     public static readonly TimeSpan StallTimeout = TimeSpan.FromMinutes(5);
 
-    /// <summary>Once it is complete, a backup that is not manual waits for the other parts as long again, and at least this long.</summary>
+    /// <summary>Once it is complete, a backup waits for the other parts as long again, and at least this long.</summary>
     public static readonly TimeSpan LateWaitMin = TimeSpan.FromSeconds(15);
 
     private const int FailedPollsMax = 10;
@@ -31,6 +31,9 @@ internal sealed class BackupRun(BackupStep step, IBackupCluster cluster, BackupT
     private CancellationToken _stopping;
 
     public IReadOnlyDictionary<string, string> Labels { get; init; } = ReadOnlyDictionary<string, string>.Empty;
+
+    /// <summary>True to wait for every part that makes progress, however long it takes.</summary>
+    public bool WaitsForAll { get; init; }
 
     /// <summary>The manifest, once it is stored. It stays null if the backup fails.</summary>
     public BackupManifest? Manifest { get; private set; }
@@ -105,14 +108,14 @@ internal sealed class BackupRun(BackupStep step, IBackupCluster cluster, BackupT
         // All members pause their sweeps before any member copies its store, so that the copies are consistent: see Sweeps.Hold.
         await Task.WhenAll(reached.Select(node => RequireAsync(node, PartJobs.HoldPath, BackupJson.Default.RunBegun, MaxWait)));
         await TakePartsAsync(before);
-        var gaps = GapsSince(before);
-        var written = reached.FindAll(node => _parts[node.Id].Part.Problem is null);
-        if (written.Count == 0)
+        if (step.Kind is not null)
         {
-            return gaps;
+            // A part that was finished early may have been deleted, or its disk unmounted, while the others were written.
+            await Task.WhenAll(Written().Select(node => RequireAsync(node, PartJobs.CommitPath, BackupJson.Default.RunBegun, CheckTimeout)));
         }
 
-        if (step.Kind is { } kind)
+        var (gaps, written) = (GapsSince(before), Written());
+        if (written.Count > 0 && step.Kind is { } kind)
         {
             var manifest = new BackupManifest(
                 step.Name, before.ClusterId.ToString(), kind, Math.Max(began.ToUnixTimeMilliseconds(), highest + 1), began, time.GetUtcNow(),
@@ -124,11 +127,11 @@ internal sealed class BackupRun(BackupStep step, IBackupCluster cluster, BackupT
         }
 
         // Nodes that share a store have little left to delete after the first.
-        var purge = gaps.Count == 0 || step.Kind == BackupKind.Scheduled ? step : step with { Keep = null };
-        if (purge is not { Keep: null, Kind: null })
+        var purge = (gaps.Count == 0 && written.Count > 0) || step.Kind == BackupKind.Scheduled ? step : step with { Keep = null };
+        if (purge is not { Keep: null, Kind: null } && written.Union(reached).ToList() is [var first, .. var others])
         {
-            await PurgeAsync(written[0], purge);
-            await Task.WhenAll(reached.Where(node => node != written[0]).Select(node => PurgeAsync(node, purge)));
+            await PurgeAsync(first, purge);
+            await Task.WhenAll(others.Select(node => PurgeAsync(node, purge)));
         }
 
         return gaps;
@@ -148,12 +151,11 @@ internal sealed class BackupRun(BackupStep step, IBackupCluster cluster, BackupT
     {
         var began = time.GetTimestamp();
         using var late = new CancellationTokenSource(Timeout.InfiniteTimeSpan, time);
-        var waitsForAll = step.Kind is null or BackupKind.Manual;
         var isComplete = false;
         await foreach (var taken in Task.WhenEach(UnderWay().ConvertAll(node => TakeAsync(node, late.Token))))
         {
             await taken;
-            if (!waitsForAll && !isComplete && GapsSince(before).Count == 0)
+            if (!WaitsForAll && !isComplete && GapsSince(before).Count == 0)
             {
                 isComplete = true;
                 late.CancelAfter(TimeSpan.FromTicks(Math.Max(time.GetElapsedTime(began).Ticks, LateWaitMin.Ticks)));
@@ -254,6 +256,9 @@ internal sealed class BackupRun(BackupStep step, IBackupCluster cluster, BackupT
     }
 
     private List<NodeInfo> UnderWay() => [.. from one in _parts.Values where !one.Part.Done orderby one.Node.Id select one.Node];
+
+    private List<NodeInfo> Written() =>
+        [.. from one in _parts.Values where one.Part is { Done: true, Problem: null } orderby one.Node.Id select one.Node];
 
     private void FailAll(IEnumerable<NodeInfo> nodes, string problem)
     {

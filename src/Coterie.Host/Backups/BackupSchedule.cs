@@ -79,12 +79,14 @@ internal sealed partial class BackupSchedule(
         // Off the caller's thread, because the first use of a bucket loads the SDK.
         _catalog ??= await Task.Run(() => service.CatalogOf(address), Stopping);
         await _catalog.CheckOwnerAsync(service.Cluster, claims: false, Stopping).WaitAsync(Stopping);
-        known.Listed(address, await _catalog.ListAsync(Stopping).WaitAsync(Stopping), service.Cluster, node.Id.ToString());
+        await known.ListAsync(_catalog, service.Cluster, node.Id.ToString(), Stopping).WaitAsync(Stopping);
     }
 
     private async Task BackUpAsync(string address)
     {
-        var name = BackupManifest.ScheduledPrefix + node.Time.GetUtcNow().ToString("yyyyMMdd'T'HHmmss'Z'", CultureInfo.InvariantCulture);
+        // A node that is cut off from the others starts its own backup at the same time, and must not take their name.
+        var time = node.Time.GetUtcNow().ToString("yyyyMMdd'T'HHmmss'Z'", CultureInfo.InvariantCulture);
+        var name = $"{BackupManifest.ScheduledPrefix}{time}-{Random.Shared.GetHexString(4, lowercase: true)}";
         var run = service.NewRun(new BackupRequest(address, name, options.Keep), BackupKind.Scheduled);
         if (!await run.TryRunAsync(Stopping))
         {

@@ -50,7 +50,13 @@ internal sealed class BackupService : IBackupCluster
                 + "coterie format shows what keeps the cluster below it");
         }
 
-        return new BackupRun(step, this, _turn, _node.Time) { Labels = labels ?? ReadOnlyDictionary<string, string>.Empty };
+        return new BackupRun(step, this, _turn, _node.Time)
+        {
+            Labels = labels ?? ReadOnlyDictionary<string, string>.Empty,
+
+            // With a schedule, one slow node must not hold up the backups that wait for this one.
+            WaitsForAll = step.Kind is null || (kind == BackupKind.Manual && !_options.IsScheduled),
+        };
     }
 
     public bool IsAlive(NodeId member) => _node.Liveness?.IsAlive(member) == true;

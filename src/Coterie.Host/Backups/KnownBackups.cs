@@ -1,3 +1,4 @@
+using System.Text;
 using Coterie.Host.Admin;
 using Coterie.Model.Threading;
 
@@ -20,7 +21,7 @@ internal sealed class KnownBackups(BackupOptions options, TimeProvider time)
     private volatile BackupManifest? _scheduled;
     private volatile string? _problem;
 
-    /// <summary>The last scheduled backup that has ended, complete or not.</summary>
+    /// <summary>The last scheduled backup that is complete or has a part of this node.</summary>
     public BackupManifest? LastScheduled => _scheduled;
 
     /// <summary>The time since the last complete backup began, or else since the node started. One from the future counts as old.</summary>
@@ -52,34 +53,21 @@ internal sealed class KnownBackups(BackupOptions options, TimeProvider time)
         }
     }
 
-    /// <param name="backups">Newest first.</param>
-    /// <exception cref="BackupException">A copy of this node, made from its disk, has written a part since the first listing.</exception>
-    public void Listed(string address, IReadOnlyList<BackupManifest> backups, string cluster, string node)
+    /// <summary>Lists a store's backups, newest first, and learns from them.</summary>
+    /// <exception cref="BackupException">A copy of this node, made from its disk, has written a part while this node ran.</exception>
+    public async Task<IReadOnlyList<BackupManifest>> ListAsync(
+        BackupCatalog catalog, string cluster, string node, CancellationToken cancellationToken)
     {
-        if (!options.IsAt(address))
+        var backups = await catalog.ListAsync(cancellationToken);
+        var ended = backups.Where(backup => backup.Cluster == cluster && backup.Origin != ManifestOrigin.Unfinished).ToList();
+        if (options.IsAt(catalog.Store.Address) && Learn(ended, node) is { } copy)
         {
-            return;
+            // The copy may be the one that continues. It must not expire the original's backups.
+            await catalog.Store.TryCreateAsync(BackupLayout.Conflict, Encoding.UTF8.GetBytes(copy.Name), cancellationToken);
+            throw new BackupException(await catalog.ConflictAsync(cancellationToken) ?? $"{copy.Name} is a copy's backup");
         }
 
-        var own = backups.Where(backup => backup.Cluster == cluster).ToLookup(static backup => backup.Origin != ManifestOrigin.Unfinished);
-        var (ended, unfinished) = (own[true].ToList(), own[false].ToList());
-        using (_lock.Enter())
-        {
-            if (_listed is null)
-            {
-                // This node may have written their parts before it restarted.
-                unfinished.ForEach(backup => _written.Enqueue(backup.Name));
-            }
-            else if (ended.Find(backup => backup.Sequence > _listed && backup.Parts.Contains(node) && !_written.Contains(backup.Name)) is { } copy)
-            {
-                throw new BackupException($"{copy.Name} was written by a copy of this cluster that runs on copies of its disks: "
-                    + "give one of the two clusters another Backup:To, and restart the nodes of both");
-            }
-
-            _listed = Math.Max(_listed ?? 0, ended.FirstOrDefault()?.Sequence ?? 0);
-            _complete = ended.Find(static backup => backup.Complete);
-            _scheduled = ended.Find(static backup => backup.Kind == BackupKind.Scheduled);
-        }
+        return backups;
     }
 
     public void Committed(string address, BackupManifest backup)
@@ -100,6 +88,25 @@ internal sealed class KnownBackups(BackupOptions options, TimeProvider time)
         if (options.IsAt(address))
         {
             _problem = problem;
+        }
+    }
+
+    /// <returns>A new, complete backup with a part under this node's id that this node did not write. Nothing is learned then.</returns>
+    private BackupManifest? Learn(List<BackupManifest> ended, string node)
+    {
+        var started = time.GetUtcNow() - time.GetElapsedTime(_started);
+        using (_lock.Enter())
+        {
+            var recent = ended.Where(backup => backup.Complete && backup.Sequence > _listed && backup.Began > started);
+            if (recent.LastOrDefault(backup => backup.Parts.Contains(node) && !_written.Contains(backup.Name)) is { } copy)
+            {
+                return copy;
+            }
+
+            _listed = Math.Max(_listed ?? 0, ended.FirstOrDefault()?.Sequence ?? 0);
+            _complete = ended.Find(static backup => backup.Complete);
+            _scheduled = ended.Find(backup => backup.Kind == BackupKind.Scheduled && (backup.Complete || backup.Parts.Contains(node)));
+            return null;
         }
     }
 }

@@ -6,7 +6,8 @@ namespace Coterie.Host.Backups;
 /// The table files of a part in a directory: hard links to the node's own files, or to those of its previous part. So each backup's
 /// folder is whole by itself, and can be moved, archived or deleted.
 /// </summary>
-internal sealed class LinkedFiles(DirectoryStore store, string part, string? previous, IEnumerable<PartFile> previousFiles) : ITableFiles
+internal sealed class LinkedFiles(DirectoryStore store, string node, string part, string? previous, IEnumerable<PartFile> previousFiles)
+    : ITableFiles
 {
     private readonly ILookup<string?, string> _checksums = previousFiles.ToLookup(static file => file.Id, static file => file.Sha256);
 
@@ -32,11 +33,11 @@ internal sealed class LinkedFiles(DirectoryStore store, string part, string? pre
             var previous = BackupLayout.Part(earlier.Folder, node);
             if (await catalog.TryReadDescriptionAsync(previous, cancellationToken) is { } description)
             {
-                return new LinkedFiles(store, BackupLayout.Part(backup, node), previous, description.Files ?? []);
+                return new LinkedFiles(store, node, BackupLayout.Part(backup, node), previous, description.Files ?? []);
             }
         }
 
-        return new LinkedFiles(store, BackupLayout.Part(backup, node), previous: null, []);
+        return new LinkedFiles(store, node, BackupLayout.Part(backup, node), previous: null, []);
     }
 
     public string? ChecksumOf(string id) => _checksums[id].FirstOrDefault();
@@ -51,12 +52,20 @@ internal sealed class LinkedFiles(DirectoryStore store, string part, string? pre
         return previous is not null
             && new FileInfo(store.PathOf(KeyIn(previous, file))) is { Exists: true } earlier
             && PartUpload.IdOf(earlier) == file.Id
-            && !File.Exists(earlier.FullName + BackupLayout.Damaged)
+            && !File.Exists(store.PathOf(DamageMarkOf(file)))
             && await store.TryLinkAsync(KeyIn(part, file), earlier.FullName, cancellationToken);
     }
 
-    public Task AddAsync(PartFile file, Stream content, Action<long> sent, CancellationToken cancellationToken) =>
-        store.PutAsync(KeyIn(part, file), content, sent, cancellationToken);
+    public async Task AddAsync(PartFile file, Stream content, Action<long> sent, CancellationToken cancellationToken)
+    {
+        await store.PutAsync(KeyIn(part, file), content, sent, cancellationToken);
+        if (File.Exists(store.PathOf(DamageMarkOf(file))))
+        {
+            await store.DeleteAsync([DamageMarkOf(file)], cancellationToken);
+        }
+    }
+
+    private string DamageMarkOf(PartFile file) => BackupLayout.Pooled(node, file) + BackupLayout.Damaged;
 
     private static string KeyIn(string folder, PartFile file) => $"{BackupLayout.Store(folder)}/{file.Name}";
 }

@@ -66,6 +66,10 @@ internal sealed record PartDescription(
             : description;
     }
 
+    /// <param name="part">The part's folder.</param>
+    public string KeyOf(string part, PartFile file) =>
+        Pooled && file.Id is not null ? BackupLayout.Pooled(Node, file) : $"{BackupLayout.Store(part)}/{file.Name}";
+
     public byte[] Encode() => CheckedJson.Encode(this, PartJson.Default.PartDescription);
 }
 

@@ -44,7 +44,7 @@ internal sealed class PartJobs(
         jobs.Add(HoldPath, new AdminJob { Begin = body => AnswerAsync(body, step => RunAsync(step, HoldAsync)) });
         jobs.Add(PartPath, new AdminJob { Begin = body => AnswerAsync(body, step => Task.FromResult(Begin(step))), Follow = Follow });
         jobs.Add(CommitPath, new AdminJob { Begin = body => AnswerAsync(body, step => RunAsync(step, CommitAsync)) });
-        jobs.Add(KeepPath, new AdminJob { Begin = body => AnswerAsync(body, step => RunAsync(step, PurgeAsync)) });
+        jobs.Add(KeepPath, new AdminJob { Begin = body => AnswerAsync(body, PurgeAfterPartAsync) });
     }
 
     public async ValueTask DisposeAsync()
@@ -108,8 +108,7 @@ internal sealed class PartJobs(
     {
         // Manual backups of several clusters can share a directory.
         await catalog.CheckOwnerAsync(Cluster, claims: step.Kind != BackupKind.Manual || catalog.Store is not DirectoryStore, _stopping.Token);
-        var backups = await catalog.ListAsync(_stopping.Token);
-        known.Listed(step.To, backups, Cluster, node.Id.ToString());
+        var backups = await known.ListAsync(catalog, Cluster, node.Id.ToString(), _stopping.Token);
         var answer = new BackupChecked(backups is [var newest, ..] ? newest.Sequence : 0, backups.Any(backup => backup.Folder == step.Name));
         return RunList.Json(answer, PartJson.Default.BackupChecked);
     }
@@ -164,24 +163,43 @@ internal sealed class PartJobs(
         }
     }
 
+    /// <summary>Confirms that the parts are still there. Then writes the manifest, if the request has one.</summary>
     private async Task<AdminAnswer> CommitAsync(BackupStep step, BackupCatalog catalog)
     {
-        if (step.Manifest is not { } manifest || manifest.Name != step.Name)
-        {
-            return AdminAnswer.Text(400, "the request has no manifest of this backup");
-        }
-
         // Other nodes' parts may be in their own machines' directories.
-        foreach (var part in catalog.Store is DirectoryStore ? [node.Id.ToString()] : manifest.Parts)
+        foreach (var part in catalog.Store is DirectoryStore || step.Manifest is null ? [node.Id.ToString()] : step.Manifest.Parts)
         {
             await using var description =
                 await catalog.Store.OpenAsync(BackupLayout.Description(BackupLayout.Part(step.Name, part)), _stopping.Token)
                 ?? throw new BackupException($"the part of node {part} was deleted, or the nodes do not use the same store");
         }
 
-        await catalog.CommitAsync(manifest, _stopping.Token);
-        known.Committed(step.To, manifest);
+        if (step.Manifest is { } manifest)
+        {
+            await catalog.CommitAsync(manifest with { Name = step.Name }, _stopping.Token);
+            known.Committed(step.To, manifest);
+        }
+
         return Done;
+    }
+
+    /// <summary>A node whose part is late purges once that is written. Otherwise one that is always late would never purge.</summary>
+    private Task<AdminAnswer> PurgeAfterPartAsync(BackupStep step)
+    {
+        using (_lock.Enter())
+        {
+            if (_part is ({ } writer, { IsCompleted: false } writing) && writing == _running && writer.Upload.Backup == step.Name)
+            {
+                _running = Task.Run(async () =>
+                {
+                    await writing;
+                    await PurgeAsync(step, Open(step).Catalog);
+                });
+                return Task.FromResult(Busy);
+            }
+        }
+
+        return RunAsync(step, PurgeAsync);
     }
 
     private async Task<AdminAnswer> PurgeAsync(BackupStep step, BackupCatalog catalog)

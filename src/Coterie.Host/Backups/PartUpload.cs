@@ -64,6 +64,7 @@ internal sealed class PartUpload(BackupCatalog catalog, string backup, string no
             var checksum = CheckedJson.ChecksumOf(encoded);
             await WriteAsync(BackupLayout.Metadata(_folder), encoded, cancellationToken);
             description = description with { Files = files, Pooled = tables is FilePool, MetadataSha256 = checksum };
+            await CheckStoredAsync(description, cancellationToken);
             await WriteAsync(BackupLayout.Description(_folder), description.Encode(), cancellationToken);
             Files = files;
         }
@@ -102,8 +103,11 @@ internal sealed class PartUpload(BackupCatalog catalog, string backup, string no
         var files = new List<PartFile>();
         var identified = sources.Select(static source => (Source: source, Id: IsTableFile(source) ? IdOf(source) : null));
 
-        // Reused files are released before the first upload begins.
-        foreach (var (source, id) in identified.OrderBy(one => one.Id is null || tables.ChecksumOf(one.Id) is null))
+        // Links keep their files' old times, so a new CURRENT first shows other clusters' purges that this part is not abandoned.
+        // Reused files come next, and are released before the long uploads begin.
+        var ordered = identified.OrderBy(static one => one.Source.Name != "CURRENT")
+            .ThenBy(one => one.Id is null || tables.ChecksumOf(one.Id) is null);
+        foreach (var (source, id) in ordered)
         {
             files.Add(await CopyAsync(source, id, tables, cancellationToken) with { Rows = rows.GetValueOrDefault(source.Name) });
             Release(source);
@@ -143,6 +147,18 @@ internal sealed class PartUpload(BackupCatalog catalog, string backup, string no
         }
 
         return Convert.ToHexStringLower(hash.GetCurrentHash());
+    }
+
+    /// <summary>An upload can take hours, in which a script or a lifecycle rule may have deleted its first files.</summary>
+    private async Task CheckStoredAsync(PartDescription description, CancellationToken cancellationToken)
+    {
+        var own = await Store.ListAsync(_folder, cancellationToken);
+        var pooled = description.Pooled ? await Store.ListAsync(BackupLayout.Pool(node), cancellationToken) : [];
+        var needed = description.Files!.Select(file => description.KeyOf(_folder, file));
+        if (needed.Except(own.Concat(pooled).Select(static one => one.Key)).FirstOrDefault() is { } missing)
+        {
+            throw new BackupException($"{Store.Address}/{missing} was deleted during the backup");
+        }
     }
 
     private async Task WriteAsync(string key, byte[] content, CancellationToken cancellationToken)

@@ -43,11 +43,6 @@ internal sealed class VerifyRun(Func<string, IObjectStore> open, string address,
             Report(backup.Origin == ManifestOrigin.Unfinished ? "its manifest is missing or damaged" : "it is incomplete");
         }
 
-        foreach (var node in backup.Parts.Except(parts.Select(static part => part.Description.Node)))
-        {
-            Report($"the part {catalog.Store.Address}/{BackupLayout.Part(backup.Folder, node)} cannot be read from this node");
-        }
-
         foreach (var part in parts)
         {
             if (part.Description.Files is null)
@@ -71,8 +66,11 @@ internal sealed class VerifyRun(Func<string, IObjectStore> open, string address,
         catch (DamagedBackupException damage)
         {
             Report(damage.Message);
-            await part.Store.WriteAsync(part.KeyOf(file) + BackupLayout.Damaged, [], cancellationToken)
-                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (file.Id is not null)
+            {
+                await part.Store.WriteAsync(BackupLayout.Pooled(part.Description.Node, file) + BackupLayout.Damaged, [], cancellationToken)
+                    .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            }
         }
 
         _progress = _progress with { BytesRead = _progress.BytesRead + file.Length };

@@ -21,6 +21,8 @@ internal sealed class RestorePlan(RestoreRequest request, IReadOnlyList<BackupPa
     /// <summary>The backup's name.</summary>
     public string Backup => parts[0].Description.Backup;
 
+    public bool HasRoles => request.Roles;
+
     public bool Replaces => request.Replace;
 
     public bool AllowsIncomplete => request.Incomplete;
@@ -65,7 +67,7 @@ internal sealed class RestorePlan(RestoreRequest request, IReadOnlyList<BackupPa
         }
 
         var gaps = BackupCoverage.GapsOf(_moments, metadata, Tables.Select(static table => table.Schema), (member, table, end) => IsThere(member, table, end));
-        if (request.Incomplete || (absent.Count == 0 && gaps.Count == 0))
+        if (request.Incomplete || (gaps.Count == 0 && (absent.Count == 0 || parts[0] is { LocalStorePath: null, Manifest.Complete: true })))
         {
             return;
         }

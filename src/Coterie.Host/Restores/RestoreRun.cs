@@ -77,6 +77,12 @@ internal sealed class RestoreRun(
                 + $"and ended at {BackupSource.Describe(backup.Ended)}{(isPassedOver ? $"; {source.Backups[0].Name} is newer, but incomplete" : "")}");
         }
 
+        if (!source.IsNamed && await source.Catalog.ConflictAsync(cancellationToken) is { } conflict)
+        {
+            throw new BackupException($"name the backup, as in --from ADDRESS/NAME: {conflict}");
+        }
+
+        var before = node.Metadata;
         var access = request.Roles ? CheckedAccess(changer, plan) : null;
         if (!request.WithoutTables)
         {
@@ -89,9 +95,15 @@ internal sealed class RestoreRun(
             await RestoreTablesAsync(changer, steps, cancellationToken);
         }
 
-        var created = request is { WithoutTables: false, Replace: false, As: null } ? plan.Tables : [];
-        await (access?.RestoreAsync(created.Select(static one => Resource.OfTable(one.Schema.Keyspace, one.Name)).ToHashSet(), cancellationToken)
-            ?? Task.CompletedTask);
+        var created =
+            from table in plan.Tables
+            let there = before.Table(table.Schema.Keyspace, table.Name)
+            where !request.WithoutTables && request.As is null && (there is null || (steps.IsResumed && !request.Replace))
+            from resource in (Resource[])[Resource.OfTable(table.Schema.Keyspace, table.Name), .. KeyspaceIfNew(table.Schema.Keyspace)]
+            select resource;
+        await (access?.RestoreAsync(created.ToHashSet(), cancellationToken) ?? Task.CompletedTask);
+
+        Resource[] KeyspaceIfNew(string name) => before.Keyspaces.ContainsKey(name) ? [] : [Resource.OfKeyspace(name), Resource.AllTablesOf(name)];
     }
 
     private RestoredAccess CheckedAccess(IMetadataChanger changer, RestorePlan plan)

@@ -118,7 +118,8 @@ internal sealed class RestoreSteps
             throw new BackupException(
                 $"the cluster already has {string.Join(", ", taken.Take(NamedMax))}"
                 + (taken.Count > NamedMax ? $", and {taken.Count - NamedMax} more" : "")
-                + ": replace what is there (--replace), or restore one table under another name (--as)");
+                + ": replace what is there (--replace), or restore one table under another name (--as)"
+                + (_plan.HasRoles ? ". If only the roles are left to restore, add --without-tables" : ""));
         }
 
         foreach (var table in _left.Where(static step => !step.HasRows).Select(static step => step.Table.Schema))

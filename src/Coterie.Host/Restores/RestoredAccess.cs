@@ -25,7 +25,7 @@ internal sealed class RestoredAccess(
         }
     }
 
-    /// <param name="created">The tables that the restore has created, not replaced, under their own names.</param>
+    /// <param name="created">The keyspaces and tables that the restore has created, not replaced, under their own names.</param>
     /// <exception cref="BackupException">The cluster rejected a role, or cannot change its metadata.</exception>
     public async Task RestoreAsync(IReadOnlySet<Resource> created, CancellationToken cancellationToken)
     {
@@ -79,9 +79,9 @@ internal sealed class RestoredAccess(
             from grant in role.Grants
             where (grant.Value & ~current.Grants.GetValueOrDefault(grant.Key)) != Permissions.None
             select new ChangePermissions(grant.Value, grant.Key, role.Name, IsRevoked: false);
-        if (current.Id == role.Id)
+        if (before.ClusterId == backup.ClusterId && before.Roles.ContainsKey(role.Name))
         {
-            // This is the backup's own role. What it has lost since was revoked on purpose, unless it went with a dropped table.
+            // This cluster made the backup. What the role has lost since was revoked on purpose, unless it went with a dropped table.
             return grants.Where(grant => created.Contains(grant.Resource));
         }
 

@@ -23,7 +23,7 @@ public sealed class BackupRunTests
     [InlineData(PartJobs.HoldPath, 2)]
     [InlineData(PartJobs.PartPath, 2)]
     [InlineData(FakeCluster.Poll, 2)]
-    [InlineData(PartJobs.CommitPath, 3)]
+    [InlineData(PartJobs.CommitPath, 2)]
     [InlineData(PartJobs.KeepPath, 3)]
     public async Task A_backup_is_complete_whichever_step_of_one_node_fails(string failing, int parts)
     {
@@ -53,10 +53,29 @@ public sealed class BackupRunTests
     [Fact]
     public async Task A_backup_without_its_manifest_is_incomplete_and_purges_nothing()
     {
-        _cluster.Fault = static (_, path) => path == PartJobs.CommitPath ? AdminAnswer.Text(409, "503") : null;
+        // The first three requests only confirm the parts.
+        var commits = 0;
+        _cluster.Fault = (_, path) => path == PartJobs.CommitPath && ++commits > 3 ? AdminAnswer.Text(409, "503") : null;
 
         Assert.NotEmpty((await RunAsync(Scheduled)).Progress.Gaps);
         Assert.DoesNotContain(_cluster.Requests, static request => request.Path == PartJobs.KeepPath);
+    }
+
+    [Fact]
+    public async Task Parts_that_vanish_before_the_manifest_do_not_count()
+    {
+        _cluster.Fault = static (node, path) => path == PartJobs.CommitPath && node != Members.Id(3) ? AdminAnswer.Text(409, "gone") : null;
+
+        Assert.False((await RunAsync(Scheduled)).Manifest!.Complete);
+    }
+
+    [Fact]
+    public async Task Retention_also_runs_if_the_store_is_too_full_for_any_part()
+    {
+        _cluster.Fault = static (_, path) => path == PartJobs.PartPath ? AdminAnswer.Text(409, "full") : null;
+
+        Assert.Null((await RunAsync(Scheduled)).Manifest);
+        Assert.Contains(_cluster.Requests, static request => request.Path == PartJobs.KeepPath);
     }
 
     [Fact]
@@ -94,7 +113,7 @@ public sealed class BackupRunTests
 
     private async Task<BackupRun> RunAsync(BackupStep step)
     {
-        var run = new BackupRun(step, _cluster, new BackupTurn(_cluster), _time);
+        var run = new BackupRun(step, _cluster, new BackupTurn(_cluster), _time) { WaitsForAll = step.Kind == BackupKind.Manual };
         var running = run.RunAsync(TestContext.Current.CancellationToken);
 
         // Time passes only while the coordinator waits for node 2 alone, so the other nodes are never late.

@@ -68,6 +68,16 @@ public sealed class BucketBackupTests : IDisposable
         Assert.Equal(2 * FileBytes, (await _rig.BackUpAsync("b", 1, 1, 2, 3)).BytesLinked);
     }
 
+    [Fact]
+    public async Task A_part_fails_if_a_file_is_deleted_while_it_is_written()
+    {
+        _rig.Bucket.Before = (_, key) =>
+            key.EndsWith("/metadata", StringComparison.Ordinal) ? _rig.Bucket.DeleteAsync(_rig.Pooled, Cancel) : Task.CompletedTask;
+
+        await Assert.ThrowsAsync<BackupException>(() => _rig.UploadAsync("a", 1));
+        Assert.Empty(await _rig.NamesAsync());
+    }
+
     /// <summary>The planted mistake is a purge that keeps only the files that backups refer to.</summary>
     [Theory]
     [InlineData(false)]

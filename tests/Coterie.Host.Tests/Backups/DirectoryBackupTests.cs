@@ -43,7 +43,8 @@ public sealed class DirectoryBackupTests : IDisposable
         Assert.Equal(0, (await rig.BackUpAsync("c", 1, 1)).BytesLinked);
 
         Flip(store.PathOf($"c/{rig.NodeId}/store/1.sst"), 0);
-        Assert.Single(await rig.VerifyAsync());
+        await rig.BackUpAsync("meanwhile", 2, 1);
+        Assert.Single(await rig.VerifyAsync("c"));
         await rig.BackUpAsync("d", 1, 1);
         Assert.Empty(await rig.VerifyAsync());
         Assert.Single(Directory.GetFileSystemEntries(store.Address));

@@ -30,7 +30,7 @@ public sealed class RestoredAccessTests : IMetadataChanger
             new ChangePermissions(Permissions.Modify, Orders, "app", IsRevoked: false),
             new ChangePermissions(Permissions.Select, Resource.OfKeyspace("shop"), "readers", IsRevoked: false),
             new AddAccessKey("app", app.Id, _keyFile.Seal("KEY", "secret", DateTimeOffset.UnixEpoch)));
-        (_backup, _cluster) = (_cluster, _cluster with { Roles = _cluster.Roles.Clear() });
+        (_backup, _cluster) = (_cluster, _cluster with { ClusterId = new(Guid.NewGuid()), Roles = _cluster.Roles.Clear() });
     }
 
     private Role App => _cluster.Roles["app"];

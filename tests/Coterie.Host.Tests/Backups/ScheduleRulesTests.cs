@@ -1,5 +1,4 @@
 using Coterie.Host.Backups;
-using Microsoft.Extensions.Time.Testing;
 using static Coterie.Host.Tests.Backups.BackupRig;
 
 namespace Coterie.Host.Tests.Backups;
@@ -80,17 +79,40 @@ public sealed class ScheduleRulesTests
     }
 
     [Fact]
-    public void A_backup_by_a_copy_of_this_node_stops_its_own_and_does_not_count_as_fresh()
+    public async Task A_backup_by_a_clone_does_not_count_as_fresh_and_stops_all_purges()
     {
-        var known = new KnownBackups(BackupOptions.Default with { To = "s3://b" }, new FakeTimeProvider(Start.AddHours(3)));
-        BackupManifest[] backups = [.. ((int[])[2, 1, 0]).Select(static hour => Manifest($"b{hour}", Start.AddHours(hour), node: "n"))];
-        known.Listed("s3://b", backups[2..], ClusterId, "n");
-        known.Writing("b1");
-        known.Listed("s3://b", backups[1..], ClusterId, "n");
+        using var rig = new BackupRig();
+        var known = new KnownBackups(BackupOptions.Default with { To = rig.Bucket.Address }, rig.Time);
+        await ListAsync(known, rig);
 
-        Assert.Throws<BackupException>(() => known.Listed("s3://b", backups, ClusterId, "n"));
-        Assert.Equal(TimeSpan.FromHours(2), known.Age);
+        // As on a share that was mounted late.
+        await rig.Catalog.CommitAsync(Manifest("before", rig.Time.GetUtcNow().AddHours(-1), node: rig.NodeId), CancellationToken.None);
+        known.Writing("own");
+        await rig.BackUpAsync("own", 9, 1);
+        await ListAsync(known, rig);
+
+        await rig.BackUpAsync("clones", 9, 2);
+        await Assert.ThrowsAsync<BackupException>(() => ListAsync(known, rig));
+        Assert.Equal("own", known.Report()!.Last);
+        await Assert.ThrowsAsync<BackupException>(() => rig.BackUpAsync("next", 1, 2));
+        Assert.Empty(await rig.VerifyAsync("own"));
     }
+
+    [Fact]
+    public async Task The_incomplete_backup_of_an_isolated_node_does_not_postpone_the_others()
+    {
+        using var rig = new BackupRig();
+        var known = new KnownBackups(BackupOptions.Default with { To = rig.Bucket.Address }, rig.Time);
+        await rig.Catalog.CommitAsync(Manifest("whole", Start), CancellationToken.None);
+        await rig.Catalog.CommitAsync(Manifest("alone", Start.AddHours(1), complete: false, node: "other"), CancellationToken.None);
+
+        await ListAsync(known, rig);
+
+        Assert.Equal("whole", known.LastScheduled!.Name);
+    }
+
+    private static async Task ListAsync(KnownBackups known, BackupRig rig) =>
+        await known.ListAsync(rig.Catalog, ClusterId, rig.NodeId, CancellationToken.None);
 
     private void RunHourly(DateTimeOffset first, int count, bool complete = true)
     {

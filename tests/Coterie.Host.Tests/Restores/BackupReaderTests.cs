@@ -57,7 +57,7 @@ public sealed class BackupReaderTests : IAsyncLifetime
         var rows = RowFiles.Of(snapshot.Path, RowMerge.Merge, NullLogger.Instance).ToDictionary(static file => file.Name, FileRows.Of);
         foreach (var file in new DirectoryInfo(snapshot.Path).GetFiles())
         {
-            var checksum = PartDescription.ChecksumOf(await File.ReadAllBytesAsync(file.FullName));
+            var checksum = CheckedJson.ChecksumOf(await File.ReadAllBytesAsync(file.FullName));
             _files.Add(new PartFile(file.Name, file.Length, checksum, Rows: rows.GetValueOrDefault(file.Name)));
             for (var node = 1; node <= 3; node++)
             {
