@@ -18,7 +18,7 @@ build() {
     DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1 DOTNET_EnableWriteXorExecute=0 DOTNET_TieredPGO=0 DOTNET_TC_CallCountThreshold=1000 DOTNET_TC_CallCountingDelayMs=0 \
         DOTNET_gcServer=0 DOTNET_gcConcurrent=0 DOTNET_GCgen0size=0x10000000 \
         dotnet "$1" -p:RunAnalyzers=false "${@:2}" --configuration Release -verbosity:minimal -terminalLogger:off 2>&1 9>&- </dev/null |
-        tee "$log" | sed -unE 's/^  ([A-Za-z.]+) -> .*\.dll$/  built \1/p; s/^  (Determining projects to restore).*/  restoring packages/p; s/^  (compiling ahead of time)$/&/p' >&2
+        tee "$log" | sed -unE 's/^  ([A-Za-z0-9.]+) -> .*\.dll$/  built \1/p; s/^  (Determining projects to restore).*/  restoring packages/p; s/^  (compiling ahead of time)$/&/p' >&2
     status=${PIPESTATUS[0]}
     if [[ $status -ne 0 ]]; then cat "$log" >&2; fi
     rm -f "$log"

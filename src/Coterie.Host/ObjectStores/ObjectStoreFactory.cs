@@ -1,6 +1,3 @@
-using System.Reflection;
-using System.Runtime.CompilerServices;
-
 namespace Coterie.Host.ObjectStores;
 
 /// <summary>Opens object stores by their addresses. A node has one, so its buckets share connections and one upload rate.</summary>
@@ -8,7 +5,7 @@ internal sealed class ObjectStoreFactory(S3Options options)
 {
     public const string BucketScheme = "s3://";
 
-    private S3Connection? _connection;
+    private IBuckets? _buckets;
 
     public static bool IsBucket(string address) => address.StartsWith(BucketScheme, StringComparison.OrdinalIgnoreCase);
 
@@ -19,8 +16,7 @@ internal sealed class ObjectStoreFactory(S3Options options)
         if (IsBucket(address))
         {
             var parsed = S3Address.Parse(address);
-            RequireSdk();
-            return OpenBucket(parsed);
+            return LazyInitializer.EnsureInitialized(ref _buckets, LoadBuckets).Open(parsed);
         }
 
         return address.Contains("://", StringComparison.Ordinal) && !Path.IsPathFullyQualified(address)
@@ -28,21 +24,7 @@ internal sealed class ObjectStoreFactory(S3Options options)
             : new DirectoryStore(address);
     }
 
-    /// <summary>The libraries' packages do not depend on the SDK, because an application may use another major version of it.</summary>
-    private static void RequireSdk()
-    {
-        try
-        {
-            Assembly.Load("AWSSDK.S3, Version=4.0.0.0");
-        }
-        catch (IOException missing)
-        {
-            throw new IOException("a program that hosts nodes must reference version 4 of the package AWSSDK.S3 to use buckets", missing);
-        }
-    }
-
-    /// <summary>Not inlined, so that only a node that opens a bucket loads the SDK.</summary>
-    [MethodImpl(MethodImplOptions.NoInlining)]
-    private S3Store OpenBucket(S3Address address) =>
-        new(LazyInitializer.EnsureInitialized(ref _connection, () => new S3Connection(options)), address);
+    private IBuckets LoadBuckets() => Type.GetType("Coterie.S3.S3Connection, Coterie.S3") is { } type
+        ? (IBuckets)Activator.CreateInstance(type, options)!
+        : throw new IOException("a program that hosts nodes must reference the package Coterie.S3 to use buckets");
 }

@@ -1,4 +1,5 @@
 using Coterie.Host.ObjectStores;
+using Coterie.S3;
 
 namespace Coterie.Host.Tests.ObjectStores;
 

@@ -1,6 +1,7 @@
 using Coterie.Clients.Cql;
 using Coterie.Host.Certificates;
 using Coterie.Host.ObjectStores;
+using Coterie.S3;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Time.Testing;
 

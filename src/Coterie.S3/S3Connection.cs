@@ -1,16 +1,19 @@
 using Amazon;
 using Amazon.Runtime;
 using Amazon.S3;
+using Coterie.Host.ObjectStores;
 
-namespace Coterie.Host.ObjectStores;
+namespace Coterie.S3;
 
 /// <summary>A node's client of S3. It retries requests, and turns every failure into an <see cref="S3Exception"/>.</summary>
-internal sealed class S3Connection(S3Options options)
+internal sealed class S3Connection(S3Options options) : IBuckets
 {
     private const int BackoffMillisecondsMin = 50;
     private const int BackoffMillisecondsMax = 4_000;
 
     private AmazonS3Client? _client;
+
+    public IObjectStore Open(S3Address address) => new S3Store(this, address);
 
     /// <param name="subject">The address that an error names.</param>
     /// <param name="sent">See <see cref="S3Attempt.Sent"/>.</param>

@@ -3,8 +3,9 @@ using System.Net;
 using System.Security.Authentication;
 using Amazon.Runtime;
 using Coterie.Clients.Cql;
+using Coterie.Host.ObjectStores;
 
-namespace Coterie.Host.ObjectStores;
+namespace Coterie.S3;
 
 /// <summary>Gives the SDK an HTTP client that trusts the configured authorities and limits the upload rate.</summary>
 /// <remarks>The rate is applied here, because the SDK also reads a body to sign it.</remarks>

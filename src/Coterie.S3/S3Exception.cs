@@ -4,7 +4,7 @@ using System.Security.Authentication;
 using System.Xml;
 using Amazon.Runtime;
 
-namespace Coterie.Host.ObjectStores;
+namespace Coterie.S3;
 
 /// <summary>A failed request to S3. It keeps neither the server's text nor the SDK's exception, since both may quote a key.</summary>
 internal sealed class S3Exception(string message) : IOException(message)

@@ -1,4 +1,6 @@
-namespace Coterie.Host.ObjectStores;
+using Coterie.Host.ObjectStores;
+
+namespace Coterie.S3;
 
 /// <summary>One attempt at a request. Its token is cancelled when it stalls, or when the caller cancels.</summary>
 internal sealed class S3Attempt : IDisposable

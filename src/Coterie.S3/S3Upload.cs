@@ -1,8 +1,9 @@
 using System.Security.Cryptography;
 using Amazon.S3;
 using Amazon.S3.Model;
+using Coterie.Host.ObjectStores;
 
-namespace Coterie.Host.ObjectStores;
+namespace Coterie.S3;
 
 /// <summary>Writes one object, in parts if it is large. Parts are streamed from the source, each with a checksum.</summary>
 internal sealed class S3Upload(S3Connection connection, S3Address address, string key, Stream content, Action<long>? sent)

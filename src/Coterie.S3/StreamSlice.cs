@@ -1,4 +1,4 @@
-namespace Coterie.Host.ObjectStores;
+namespace Coterie.S3;
 
 /// <summary>A range of a seekable stream, with its own position, so that an abandoned reader cannot disturb the next one.</summary>
 internal sealed class StreamSlice(Stream source, long start, long length) : Stream

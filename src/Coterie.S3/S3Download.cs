@@ -1,7 +1,8 @@
 using System.Net;
 using Amazon.S3.Model;
+using Coterie.Host.ObjectStores;
 
-namespace Coterie.Host.ObjectStores;
+namespace Coterie.S3;
 
 /// <summary>Reads an object. After a broken or stalled connection it asks for the rest of the same version.</summary>
 internal sealed class S3Download(S3Connection connection, S3Address address, string key, GetObjectResponse first) : Stream

@@ -1,4 +1,4 @@
-namespace Coterie.Host.ObjectStores;
+namespace Coterie.S3;
 
 /// <summary>Limits the rate of uploads. Each reserves one piece at a time, so a small object never waits for a whole file.</summary>
 internal sealed class UploadRate(long bytesPerSecond, TimeProvider time)

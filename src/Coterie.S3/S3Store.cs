@@ -1,7 +1,8 @@
 using Amazon.S3;
 using Amazon.S3.Model;
+using Coterie.Host.ObjectStores;
 
-namespace Coterie.Host.ObjectStores;
+namespace Coterie.S3;
 
 /// <summary>An object store under a prefix in a bucket. The bucket must exist.</summary>
 internal sealed class S3Store(S3Connection connection, S3Address address) : IObjectStore
