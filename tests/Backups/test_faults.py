@@ -1,7 +1,9 @@
 """Backups to a bucket while nodes and objects fail."""
 
+import http.server
 import os
 import re
+import threading
 import time
 from concurrent.futures import ThreadPoolExecutor
 
@@ -132,3 +134,47 @@ def test_no_key_is_shown_or_stored(bucket, prefix, monkeypatch):
 
         assert "403" in cluster.refusal("backup")
         eventually(lambda: "answered 403" in cluster.call("status", "--json").stdout, "the refusal in the status")
+
+
+def test_a_web_identity_is_exchanged_for_keys(prefix, monkeypatch, tmp_path):
+    """One stand-in on loopback issues the keys, and records the requests that are signed with them."""
+    seen = []
+
+    class Amazon(http.server.BaseHTTPRequestHandler):
+        def do_POST(self):
+            seen.append(self.rfile.read(int(self.headers["Content-Length"])).decode())
+            self.answer("""<AssumeRoleWithWebIdentityResponse><AssumeRoleWithWebIdentityResult><Credentials>
+                <AccessKeyId>ISSUED</AccessKeyId><SecretAccessKey>secret</SecretAccessKey><SessionToken>session</SessionToken>
+                <Expiration>2099-01-01T00:00:00Z</Expiration></Credentials>
+                <AssumedRoleUser><Arn>arn:aws:sts::123456789012:assumed-role/backups/node</Arn></AssumedRoleUser>
+                </AssumeRoleWithWebIdentityResult></AssumeRoleWithWebIdentityResponse>""")
+
+        def do_GET(self):
+            seen.append(self.headers["Authorization"])
+            self.answer("<ListBucketResult><IsTruncated>false</IsTruncated></ListBucketResult>")
+
+        def answer(self, text):
+            self.send_response_only(200)
+            self.send_header("Content-Length", str(len(text)))
+            self.end_headers()
+            self.wfile.write(text.encode())
+
+    with http.server.ThreadingHTTPServer(("127.0.0.1", 0), Amazon) as amazon, Servers(1) as cluster:
+        threading.Thread(target=amazon.serve_forever, daemon=True).start()
+        endpoint = f"http://127.0.0.1:{amazon.server_port}"
+        (tmp_path / "token").write_text("token-of-the-pod")
+        with monkeypatch.context() as pod:
+            pod.setenv("AWS_ENDPOINT_URL_STS", endpoint)
+            pod.setenv("AWS_WEB_IDENTITY_TOKEN_FILE", str(tmp_path / "token"))
+            pod.setenv("AWS_ROLE_ARN", "arn:aws:iam::123456789012:role/backups")
+            pod.setenv("HOME", str(tmp_path))
+            pod.delenv("AWS_ACCESS_KEY_ID")
+            pod.delenv("AWS_SECRET_ACCESS_KEY")
+            cluster.nodes[0].configure(S3={"Endpoint": endpoint, "Region": "eu-north-1"})
+        try:
+            assert cluster.backups(prefix) == []
+        finally:
+            amazon.shutdown()
+
+    assert "WebIdentityToken=token-of-the-pod" in seen[0]
+    assert re.search(r"Credential=ISSUED/\d+/eu-north-1/s3", seen[-1])
