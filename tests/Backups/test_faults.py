@@ -116,6 +116,37 @@ def test_a_damaged_or_missing_object_is_found_and_the_next_backup_replaces_it(bu
             assert_restores(cluster, prefix, 23, name)
 
 
+def test_a_restore_survives_a_dead_or_frozen_worker_and_its_late_rows_do_no_harm(bucket, prefix):
+    def files_of(index):
+        return list(cluster.directory.glob(f"node{index}/restoring/*"))
+
+    def restore_despite(fail, recover, name):
+        """Returns whether the third node failed before it had finished its slice."""
+        restoring = pool.submit(cluster.run, "restore", "--from", address(prefix), "--table", "g.t", "--as", name)
+        while not files_of(3) and not restoring.done():
+            time.sleep(0.005)
+        fail()
+        output = restoring.result()
+        assert "900 rows" in output
+        count = f"SELECT count(*) FROM g.{name} WHERE l CONTAINS 2 ALLOW FILTERING;"
+        assert re.search(r"\b900\b", cluster.run("cql", "--consistency", "QUORUM", script=count))
+        cluster.run("cql", script="\n".join(f"DELETE FROM g.{name} WHERE id = {n};" for n in range(900)))
+        recover()
+        eventually(lambda: not files_of("*"), "the end of all workers")
+        assert re.search(r"\s0\s", cluster.run("cql", "--consistency", "QUORUM", script=count))
+        return f"other nodes take the share of {worker.address}" in output
+
+    with ThreadPoolExecutor() as pool, Servers(3) as cluster:
+        cluster.cql(";\n".join([
+            "CREATE KEYSPACE g WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 3} AND consistency = 'global'",
+            "CREATE TABLE g.t (id int PRIMARY KEY, l list<int>)"]))
+        cluster.run("cql", script="\n".join(f"INSERT INTO g.t (id, l) VALUES ({n}, [1, 2]);" for n in range(900)))
+        cluster.run("backup", "--to", address(prefix))
+        worker = cluster.nodes[2]
+        assert any(restore_despite(worker.pause, worker.resume, f"frozen{attempt}") for attempt in range(3))
+        assert any(restore_despite(worker.kill, worker.start, f"dead{attempt}") for attempt in range(3))
+
+
 def test_no_key_is_shown_or_stored(bucket, prefix, monkeypatch):
     """Servers checks every output and log."""
     with Servers(1, Backup={"To": address(prefix), "Every": "1h"}, Logging={"Level": "Trace"}) as cluster:

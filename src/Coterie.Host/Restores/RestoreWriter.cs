@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Collections.Concurrent;
 using Coterie.Cluster.Ring;
 using Coterie.Cluster.Transport;
 using Coterie.Coordinator;
@@ -38,6 +39,7 @@ internal sealed class RestoreWriter(
     /// <summary>How long to retry a write. A cluster that rejects writes for this long needs an operator.</summary>
     private static readonly TimeSpan TimeoutMax = TimeSpan.FromMinutes(2);
 
+    private readonly ConcurrentDictionary<NodeId, long> _healthyAt = [];
     private readonly bool _isFenced = node.Metadata.FormatLevel >= RestoreTeam.Since;
     private volatile int _wantedBytes;
 
@@ -109,18 +111,41 @@ internal sealed class RestoreWriter(
     private async Task<bool> TrySendAsync(RestorePage page, CancellationToken cancellationToken)
     {
         var body = new PooledBuffer();
-        if (node.Metadata.FormatLevel < PagesSince || !CanWaitForAll(page.Replicas) || node.Messenger is not { } messenger
-            || !page.TryWrite(table.StorageId, ordered(), body))
+        if (node.Metadata.FormatLevel < PagesSince || keyspace.IsLeaderBased || !page.Replicas.Nodes.All(WasHealthyLately)
+            || node.Messenger is not { } messenger || !page.TryWrite(table.StorageId, ordered(), body))
         {
             return false;
         }
 
-        var replies = await Task.WhenAll(page.Replicas.Nodes.Select(
-            replica => messenger.AskAsync(replica, Verb.RestoreRows, body.Span, Timeout, page.Placed, cancellationToken)));
+        var replies = await Task.WhenAll(page.Replicas.Nodes.Select(SendAsync));
         body.Release();
         var isStored = replies.Length > 0 && replies.All(static reply => reply.Status == ReplyStatus.Ok);
         _wantedBytes = isStored ? replies.Min(static reply => RowsStored.Read(reply.Body).WantedBytes) : 0;
         return isStored;
+
+        // The pages of many workers can fill a replica's queue.
+        async Task<ReplyQueue.Reply> SendAsync(NodeId replica)
+        {
+            for (var began = time.GetTimestamp(); ; await Task.Delay(Pause, time, cancellationToken))
+            {
+                var reply = await messenger.AskAsync(replica, Verb.RestoreRows, body.Span, Timeout, page.Placed, cancellationToken);
+                if (reply.Status != ReplyStatus.Overloaded || time.GetElapsedTime(began) > Timeout)
+                {
+                    return reply;
+                }
+            }
+        }
+    }
+
+    /// <summary>A replica may be sick only from the restore's load, which single mutations in place of pages would multiply.</summary>
+    private bool WasHealthyLately(NodeId replica)
+    {
+        if (node.Liveness?.IsHealthy(replica) == true)
+        {
+            _healthyAt[replica] = time.GetTimestamp();
+        }
+
+        return node.Liveness?.IsAlive(replica) == true && _healthyAt.TryGetValue(replica, out var at) && time.GetElapsedTime(at) < Timeout;
     }
 
     private async ValueTask WriteAsync(RestoredRows rows, CancellationToken cancellationToken)

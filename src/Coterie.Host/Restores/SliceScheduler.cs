@@ -9,6 +9,10 @@ internal sealed class SliceScheduler(IRestoreTeam team, TimeProvider time, Actio
     public static readonly TimeSpan StallMax = TimeSpan.FromMinutes(1);
 
     private const int FailuresMax = 3;
+    private const string Sick = "it is sick";
+
+    /// <summary>The restore's own load can make a node look sick for a few seconds.</summary>
+    private static readonly TimeSpan SickMax = TimeSpan.FromSeconds(10);
 
     /// <summary>How long a worker gets no slice after a failure.</summary>
     private static readonly TimeSpan Rest = TimeSpan.FromMinutes(5);
@@ -45,6 +49,7 @@ internal sealed class SliceScheduler(IRestoreTeam team, TimeProvider time, Actio
                 {
                     Answer = team.OrderAsync(worker, slice, cancellationToken),
                     ActiveAt = time.GetTimestamp(),
+                    HealthyAt = time.GetTimestamp(),
                 });
             }
 
@@ -105,19 +110,25 @@ internal sealed class SliceScheduler(IRestoreTeam team, TimeProvider time, Actio
         }
 
         var workers = Workers;
+        assignment.HealthyAt = workers.Contains(assignment.Worker) ? time.GetTimestamp() : assignment.HealthyAt;
         if (progress.Failure is not null || assignment.State.IsDone || workers.TrueForAll(worker => worker == assignment.Worker))
         {
             return progress.Failure;
         }
 
-        return !workers.Contains(assignment.Worker) ? "it is sick"
+        return time.GetElapsedTime(assignment.HealthyAt) > SickMax ? Sick
             : time.GetElapsedTime(assignment.ActiveAt) > StallMax ? "it makes no progress"
             : null;
     }
 
     private async Task DismissAsync(NodeId worker, string failure)
     {
-        _failures[worker] = (_failures.GetValueOrDefault(worker).Count + 1, time.GetTimestamp());
+        // A sick worker gets slices again as soon as it is healthy.
+        if (failure != Sick)
+        {
+            _failures[worker] = (_failures.GetValueOrDefault(worker).Count + 1, time.GetTimestamp());
+        }
+
         _lastFailure = $"{team.LabelOf(worker)}: {failure.TrimEnd('.')}";
         if (Workers.Count > 0)
         {
@@ -134,6 +145,8 @@ internal sealed class SliceScheduler(IRestoreTeam team, TimeProvider time, Actio
         public required Task<SliceProgress> Answer { get; set; }
 
         public required long ActiveAt { get; set; }
+
+        public required long HealthyAt { get; set; }
 
         public long Activity { get; set; }
     }

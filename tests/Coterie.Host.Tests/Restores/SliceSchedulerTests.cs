@@ -50,6 +50,20 @@ public sealed class SliceSchedulerTests
     }
 
     [Fact]
+    public async Task A_worker_that_is_sick_for_a_moment_keeps_its_slice()
+    {
+        var answers = 0;
+        await RunAsync((_, slice) =>
+        {
+            _time.Advance(TimeSpan.FromSeconds(1));
+            _team.Sick = ++answers < 7 ? Second : null;
+            return answers < 20 ? new SliceProgress(slice.After, 0, answers, []) : Done(slice);
+        });
+
+        Assert.Empty(_notes);
+    }
+
+    [Fact]
     public async Task A_slow_worker_keeps_its_slice_while_it_is_active()
     {
         var activity = 0;

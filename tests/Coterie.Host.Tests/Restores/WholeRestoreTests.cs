@@ -74,7 +74,8 @@ public sealed class WholeRestoreTests : IAsyncLifetime
             CREATE INDEX by_v ON s.t (v);
             """,
             Cancel);
-        await AskAsync("UpdateTimeToLive", """{"TableName": "orders", "TimeToLiveSpecification": {"Enabled": true, "AttributeName": "t"}}""");
+        await AskAsync(
+            "UpdateTimeToLive", """{"TableName": "orders", "TimeToLiveSpecification": {"Enabled": true, "AttributeName": "t"}}""");
         var before = await SchemaAsync();
         await BackUpAsync();
 
@@ -115,7 +116,8 @@ public sealed class WholeRestoreTests : IAsyncLifetime
             {"ClientRequestToken": "t", "TransactItems": [{"Put": {"TableName": "orders", "Item": {"id": {"N": "0"}, "v": {"S": "new"}}}}]}
             """);
         await _cluster.ExecuteAsync("CREATE TABLE led.t (k text PRIMARY KEY, v text)", Cancel);
-        await _cluster.ExecuteScriptAsync(string.Concat("abc".Select(static k => $"INSERT INTO led.t (k, v) VALUES ('{k}', 'old');")), Cancel);
+        await _cluster.ExecuteScriptAsync(
+            string.Concat("abc".Select(static k => $"INSERT INTO led.t (k, v) VALUES ('{k}', 'old');")), Cancel);
         var part = await BackUpAsync();
         var (catalog, committed, pending) = (new DynamoCatalog(part.Metadata), Guid.NewGuid(), Guid.NewGuid());
         var table = part.Metadata.Table("led", "t")!;
@@ -142,7 +144,7 @@ public sealed class WholeRestoreTests : IAsyncLifetime
         ReadOnlyMemory<byte> Held(int id, string? old, string? next, Guid attempt, bool writes = true) => Put(
             catalog.Find("orders")!,
             Order(id, "key")!,
-            new StoredItem(Order(id, old)) { Intent = new ItemIntent(TransactionRecord.NameOf(attempt), attempt, writes, Order(id, next)) });
+            new StoredItem(Order(id, old)) { Intent = new(TransactionRecord.NameOf(attempt), attempt, writes, Order(id, next)) });
     }
 
     private static Item? Order(long id, string? v) => v is null ? null : new(new() { ["id"] = ItemValue.Of(id), ["v"] = ItemValue.Of(v) });
@@ -164,7 +166,7 @@ public sealed class WholeRestoreTests : IAsyncLifetime
         }
         else
         {
-            cells.SimpleColumn(table.Regulars[0].Id, new Cell { Kind = CellKind.Plain, Timestamp = new WriteTimestamp(1), Value = "new"u8 });
+            cells.SimpleColumn(table.Regulars[0].Id, new Cell { Kind = CellKind.Plain, Timestamp = new(1), Value = "new"u8 });
         }
 
         cells.Finish();

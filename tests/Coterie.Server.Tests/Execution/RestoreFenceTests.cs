@@ -30,7 +30,8 @@ public sealed class RestoreFenceTests
         writer.Entry([(byte)EntryKind.Row], row.WrittenSpan);
         writer.Finish();
         var one = new ReplicaRequirement(RequirementScope.Anywhere, 1);
-        var request = new WriteRequest(node.Metadata.Keyspaces["g"], table, token, mutation.WrittenMemory, one, TimeSpan.FromMinutes(1), false);
+        var request = new WriteRequest(
+            node.Metadata.Keyspaces["g"], table, token, mutation.WrittenMemory, one, TimeSpan.FromMinutes(1), WantReport: false);
         Assert.Equal(RequestResult.Success, await WriteAsync(isOfRestore: true));
 
         await client.RunAsync("ALTER TABLE g.t WITH comment = ''");
