@@ -19,10 +19,15 @@ internal static class BackupPins
 
     /// <returns>The pin, which lasts until it is disposed. Null if it cannot be written, as with read-only access.</returns>
     /// <exception cref="BackupException">The backup is being deleted, or is gone.</exception>
+    public static Task<IAsyncDisposable?> PinAsync(
+        BackupCatalog catalog, string folder, TimeProvider time, CancellationToken cancellationToken) =>
+        PinAsync(catalog, folder, reader: null, time, cancellationToken);
+
+    /// <param name="reader">Names the pin, so that a reader that resumes after a crash takes its old one over.</param>
     public static async Task<IAsyncDisposable?> PinAsync(
-        BackupCatalog catalog, string folder, TimeProvider time, CancellationToken cancellationToken)
+        BackupCatalog catalog, string folder, Guid? reader, TimeProvider time, CancellationToken cancellationToken)
     {
-        var marker = NewMarker(folder, Reading);
+        var marker = NewMarker(folder, Reading, reader);
         try
         {
             await catalog.Store.WriteAsync(marker, [], cancellationToken);
@@ -84,7 +89,8 @@ internal static class BackupPins
         }
     }
 
-    private static string NewMarker(string folder, string kind) => $"{BackupLayout.Locks(folder)}/{kind}{Guid.NewGuid():N}";
+    private static string NewMarker(string folder, string kind, Guid? id = null) =>
+        $"{BackupLayout.Locks(folder)}/{kind}{id ?? Guid.NewGuid():N}";
 
     private static async Task<bool> SeesAsync(IObjectStore store, string folder, string own, string kind, CancellationToken cancellationToken)
     {

@@ -24,6 +24,9 @@ internal sealed class RestoreRun(
     private string? _failure;
     private bool _isDone;
 
+    /// <inheritdoc cref="RestoredSchema.PreparedTable"/>
+    public Guid? PreparedTable { get; set; }
+
     public RestoreProgress Progress
     {
         get
@@ -86,7 +89,7 @@ internal sealed class RestoreRun(
         var access = request.Roles ? CheckedAccess(changer, plan) : null;
         if (!request.WithoutTables)
         {
-            await using var pin = await BackupPins.PinAsync(source.Catalog, backup.Folder, time, cancellationToken);
+            await using var pin = await BackupPins.PinAsync(source.Catalog, backup.Folder, PreparedTable, time, cancellationToken);
             if (pin is null)
             {
                 Note($"{source.Catalog.Store.Address} cannot be written, so the backup is not protected from expiring during the restore");
@@ -128,7 +131,7 @@ internal sealed class RestoreRun(
 
         var team = new RestoreTeam(node, worker, RestoreSource.Of(plan), plan.Parts);
         await using var scheduler = new SliceScheduler(team, time, Note);
-        var schema = new RestoredSchema(changer, () => node.Metadata, plan.Metadata, time, Note);
+        var schema = new RestoredSchema(changer, () => node.Metadata, plan.Metadata, time, Note) { PreparedTable = PreparedTable };
         await steps.RunAsync(
             schema, (place, created) => FillAsync(place, steps, schema, created, scheduler, cancellationToken), Finish, cancellationToken);
     }

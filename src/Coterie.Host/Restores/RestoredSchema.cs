@@ -12,10 +12,18 @@ namespace Coterie.Host.Restores;
 internal sealed class RestoredSchema(
     IMetadataChanger changer, Func<ClusterMetadata> metadata, ClusterMetadata from, TimeProvider time, Action<string> note)
 {
+    /// <summary>The id of the only target, if the caller has created it. It keeps its own settings, and is never created again.</summary>
+    public Guid? PreparedTable { get; init; }
+
     /// <summary>Creates the step's target table, and returns its schema in the cluster.</summary>
     /// <exception cref="BackupException">The cluster rejected a change.</exception>
     public async Task<TableSchema> CreateAsync(RestoreStep step, CancellationToken cancellationToken)
     {
+        if (PreparedTable is { } id)
+        {
+            return Current(step with { Id = id });
+        }
+
         var (table, name) = (step.Table.Schema, step.Target);
         await CreateKeyspaceAsync(from.Keyspaces[table.Keyspace], cancellationToken);
 
@@ -52,7 +60,7 @@ internal sealed class RestoredSchema(
                 await ChangeAsync(change, cancellationToken);
             }
 
-            await StartHistoryAsync(step, cancellationToken);
+            await (PreparedTable is null ? StartHistoryAsync(step, cancellationToken) : Task.CompletedTask);
         }
 
         if (name != step.Target)
