@@ -6,6 +6,7 @@ using Coterie.Cli.Bench;
 using Coterie.Cli.Certificates;
 using Coterie.Cli.Cql;
 using Coterie.Cli.Dev;
+using Coterie.Cli.Exports;
 using Coterie.Cli.Feeds;
 using Coterie.Cli.Formats;
 using Coterie.Cli.Lab;
@@ -44,6 +45,8 @@ internal static class Commands
         UndropCommand.Create(),
         BackupCommand.Create(),
         RestoreCommand.Create(),
+        TransferCommands.CreateImport(),
+        TransferCommands.CreateExport(),
         FormatCommand.Create(),
         QuorumCommand.Create(),
         CqlCommand.Create(),

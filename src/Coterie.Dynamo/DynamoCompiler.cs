@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Coterie.Dynamo.Backups;
 using Coterie.Dynamo.PartiQL;
 using Coterie.Dynamo.Plans;
 using Coterie.Dynamo.Requests;
@@ -45,6 +46,11 @@ public static class DynamoCompiler
             "DescribeTimeToLive" => TableBinder.DescribeExpiry,
             "UpdateContinuousBackups" => ReportedSettingsBinder.UpdateRecovery,
             "DescribeContinuousBackups" => ReportedSettingsBinder.DescribeRecovery,
+            "CreateBackup" => BackupBinder.Create,
+            "ListBackups" => BackupBinder.List,
+            "DescribeBackup" => BackupBinder.Describe,
+            "DeleteBackup" => BackupBinder.Delete,
+            "RestoreTableFromBackup" => BackupBinder.Restore,
             "DescribeLimits" => TableBinder.DescribeLimits,
             "DescribeEndpoints" => TableBinder.DescribeEndpoints,
             "TagResource" => TagBinder.Tag,
@@ -61,6 +67,11 @@ public static class DynamoCompiler
         var report = request.Choice("ReturnConsumedCapacity", "INDEXES", "TOTAL", "NONE");
         var wantsSizes = request.Choice("ReturnItemCollectionMetrics", "SIZE", "NONE") == "SIZE";
         var plan = bind(request, scope);
+        if (plan is AlterTablePlan { Table: { Restore: not null, Name: var name } })
+        {
+            throw DynamoException.InUse($"Attempt to change a resource which is still in use: Table is being restored: {name}");
+        }
+
         plan = wantsSizes && plan is WritesPlan writes ? writes with { SizeOf = scope.SizeOf } : plan;
         return report is null or "NONE" ? plan : plan with { Report = report == "TOTAL" ? CapacityReport.Total : CapacityReport.Indexes };
     }

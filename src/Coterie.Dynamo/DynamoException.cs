@@ -11,6 +11,7 @@ public sealed class DynamoException(string type, string message, int status = 40
     public const string ConflictType = "TransactionConflictException";
     public const string NotFoundType = "ResourceNotFoundException";
     public const string TableNotFoundType = "TableNotFoundException";
+    public const string InUseType = "ResourceInUseException";
     public const string AccessDeniedType = "AccessDeniedException";
     public const string LimitType = "LimitExceededException";
     public const string ThrottlingType = "ThrottlingException";
@@ -72,7 +73,11 @@ public sealed class DynamoException(string type, string message, int status = 40
 
     public static DynamoException NotFound(string table) => new(NotFoundType, $"Requested resource not found: Table: {table} not found");
 
-    public static DynamoException InUse(string message) => new("ResourceInUseException", message) { DependsOnMetadata = true };
+    /// <summary>The error for a request for the items of a table that is still being filled.</summary>
+    internal static DynamoException BeingRestored(string table) =>
+        new(NotFoundType, $"Requested resource not found: Table: {table} is being restored");
+
+    public static DynamoException InUse(string message) => new(InUseType, message) { DependsOnMetadata = true };
 
     public static DynamoException LimitExceeded(string message) => new(LimitType, message);
 

@@ -37,7 +37,15 @@ public sealed record DynamoScope(DynamoCatalog Catalog, DateTimeOffset Now, IdSo
     internal DynamoTable Table(Fields request) => Table(NameIn(request));
 
     /// <param name="name">The table's name or ARN.</param>
-    internal DynamoTable Table(string name) => Table(name, static _ => DynamoException.NotFound());
+    internal DynamoTable Table(string name)
+    {
+        var table = Table(name, static _ => DynamoException.NotFound());
+        return table.Restore is null ? table : throw DynamoException.BeingRestored(table.Name);
+    }
+
+    /// <summary>Returns the table of a request about its backups.</summary>
+    internal DynamoTable BackedUpTable(Fields request) => Table(
+        request.Required("TableName").AsString(), static name => new(DynamoException.TableNotFoundType, $"Table not found: {name}"));
 
     /// <summary>Returns the table of a request that describes, changes or deletes the table itself.</summary>
     internal DynamoTable ManagedTable(Fields request) => Table(NameIn(request), DynamoException.NotFound);

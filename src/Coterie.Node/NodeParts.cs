@@ -4,6 +4,7 @@ using Coterie.Coordinator;
 using Coterie.Model.Formats;
 using Coterie.Server.Access;
 using Coterie.Server.Cql.Tracing;
+using Coterie.Server.Dynamo.Backups;
 using Coterie.Storage;
 using Microsoft.Extensions.Logging;
 
@@ -55,6 +56,9 @@ public sealed record NodeParts
 
     /// <summary>Handles operator queries from other nodes (<see cref="Verb.Question"/>). If null, the verb is unsupported.</summary>
     public IRequestHandler? Questions { get; init; }
+
+    /// <summary>Returns the backups that DynamoDB's API serves, or null if there are none. Called while the node starts.</summary>
+    public Func<IClusterBackups?> Backups { get; init; } = static () => null;
 
     /// <summary>The password hasher. Null if passwords are not supported, in which case login cannot be required.</summary>
     public IPasswordHasher? Passwords { get; init; }

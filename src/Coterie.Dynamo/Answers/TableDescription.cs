@@ -22,7 +22,9 @@ public static class TableDescription
             ["TableName"] = table.Name,
             ["TableArn"] = table.ArnIn(scope.Region),
             ["TableId"] = table.Schema.Id.ToString(),
-            ["TableStatus"] = isDeleted ? "DELETING" : definition.OpenStream is { SettledAt: null } ? "UPDATING" : "ACTIVE",
+            ["TableStatus"] = isDeleted ? "DELETING"
+                : table.Restore is not null ? "CREATING"
+                : definition.OpenStream is { SettledAt: null } ? "UPDATING" : "ACTIVE",
             ["ItemCount"] = rows,
             ["TableSizeBytes"] = bytes,
             ["DeletionProtectionEnabled"] = definition.IsProtected,
@@ -49,6 +51,17 @@ public static class TableDescription
         if (isDeleted)
         {
             return description;
+        }
+
+        if (table.Restore is { From: var backup })
+        {
+            description["RestoreSummary"] = new JsonObject
+            {
+                ["SourceBackupArn"] = backup.In(scope.Region),
+                ["SourceTableArn"] = DynamoTable.ArnOf(backup.Table, scope.Region),
+                ["RestoreDateTime"] = table.Restore.BackupTime.ToUnixTimeMilliseconds() / 1000.0,
+                ["RestoreInProgress"] = true,
+            };
         }
 
         description["CreationDateTime"] = created;
@@ -80,7 +93,7 @@ public static class TableDescription
         };
         if (definition.IsGlobal)
         {
-            description["IndexStatus"] = index.IsFilled ? "ACTIVE" : "CREATING";
+            description["IndexStatus"] = index.IsFilled && table.Restore is null ? "ACTIVE" : "CREATING";
             Describe(definition.Throughput, description, index.IsFilled);
         }
 

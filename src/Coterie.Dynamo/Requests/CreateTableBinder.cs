@@ -61,7 +61,7 @@ internal static class CreateTableBinder
         : index;
 
     /// <summary>Returns the mode's keyspace if it exists; otherwise a new one with up to three replicas per data centre.</summary>
-    private static KeyspaceSchema KeyspaceOf(TableMode mode, ClusterMetadata metadata)
+    public static KeyspaceSchema KeyspaceOf(TableMode mode, ClusterMetadata metadata)
     {
         var (name, consistency) = mode == TableMode.Global ? (ItemSchema.Keyspace, KeyspaceConsistency.Global) : (ItemSchema.LeaderlessKeyspace, KeyspaceConsistency.Eventual);
         if (metadata.Keyspaces.TryGetValue(name, out var keyspace))

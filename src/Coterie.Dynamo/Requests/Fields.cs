@@ -92,6 +92,10 @@ internal readonly struct Fields(JsonElement json, RequestRoot root)
         ? throw Outside("value", number, least, most)
         : (long)number;
 
+    /// <summary>Reads a time in Unix seconds.</summary>
+    public double AsSeconds() =>
+        Of(JsonValueKind.Number).TryGetDouble(out var seconds) && double.IsFinite(seconds) ? seconds : throw Violated("be a time");
+
     public IReadOnlyList<Fields> Elements(int countMin = 0, int countMax = int.MaxValue)
     {
         var count = Of(JsonValueKind.Array).GetArrayLength();

@@ -1,6 +1,5 @@
 using System.Text.Json.Nodes;
 using Coterie.Dynamo.Plans;
-using Coterie.Dynamo.Tables;
 using Coterie.Model.Items;
 
 namespace Coterie.Dynamo.Requests;
@@ -37,20 +36,18 @@ internal static class ReportedSettingsBinder
         };
     }
 
-    public static AnsweredPlan DescribeRecovery(Fields request, DynamoScope scope) => new(Recovery(Table(request, scope).Definition.Reported.RecoveryDays));
+    public static AnsweredPlan DescribeRecovery(Fields request, DynamoScope scope) =>
+        new(Recovery(scope.BackedUpTable(request).Definition.Reported.RecoveryDays));
 
     public static AlterTablePlan UpdateRecovery(Fields request, DynamoScope scope)
     {
         var given = request.Required("PointInTimeRecoverySpecification");
         var (isOn, period) = (given.Required("PointInTimeRecoveryEnabled").AsBoolean(), given["RecoveryPeriodInDays"]?.AsNumber(1, RecoveryDaysMax));
-        var (table, days) = (Table(request, scope), (byte)(isOn ? period ?? RecoveryDaysMax : 0));
+        var (table, days) = (scope.BackedUpTable(request), (byte)(isOn ? period ?? RecoveryDaysMax : 0));
         return !isOn || scope.Accepted == AcceptedSettings.All
             ? new AlterTablePlan(table, table.Definition with { Reported = table.Definition.Reported with { RecoveryDays = days } }, Recovery(days))
             : throw DynamoException.NotSupported("point-in-time recovery", $"use coterie backup and coterie restore. {Pretend}");
     }
-
-    private static DynamoTable Table(Fields request, DynamoScope scope) =>
-        scope.Table(request.Required("TableName").AsString(), static name => new DynamoException(DynamoException.TableNotFoundType, $"Table not found: {name}"));
 
     /// <summary>The description has no restorable times, because there are none.</summary>
     private static JsonObject Recovery(int days)

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Text;
 using System.Text.Json.Nodes;
+using Coterie.Dynamo.Backups;
 using Coterie.Dynamo.Plans;
 using Coterie.Dynamo.Tables;
 
@@ -30,8 +31,12 @@ internal static class TagBinder
         return new AlterTablePlan(table, table.Definition with { Tags = table.Definition.Tags.RemoveRange(keys) }, []);
     }
 
-    public static AnsweredPlan List(Fields request, DynamoScope scope) =>
-        new(new() { ["Tags"] = new JsonArray([.. Resource(request, scope).Definition.Tags.Select(static tag => new JsonObject { ["Key"] = tag.Key, ["Value"] = tag.Value })]) });
+    public static AnsweredPlan List(Fields request, DynamoScope scope)
+    {
+        var tags = Resource(request, scope).Definition.Tags.Remove(TableRestore.Tag)
+            .Select(static tag => new JsonObject { ["Key"] = tag.Key, ["Value"] = tag.Value });
+        return new(new() { ["Tags"] = new JsonArray([.. tags]) });
+    }
 
     public static ImmutableSortedDictionary<string, string> With(ImmutableSortedDictionary<string, string> tags, IReadOnlyList<Fields> given)
     {

@@ -5,7 +5,6 @@ namespace Coterie.Dynamo.Requests;
 /// <summary>Rejects, by name, DynamoDB features that Coterie or one of its table modes does not support.</summary>
 internal static class UnsupportedFeatures
 {
-    private const string Backups = "use coterie backup and coterie restore";
     private const string Replicas = "set the replication of the keyspace in CQL";
     private const string Roles = "grant permissions to roles in CQL";
     private const string NoThrottling = "capacity is never enforced";
@@ -15,7 +14,8 @@ internal static class UnsupportedFeatures
     private static readonly (string Word, string Instead)[] Operations =
     [
         ("Kinesis", "read the table's own stream"),
-        ("Backup", Backups), ("Restore", Backups), ("Export", Backups), ("Import", Backups),
+        ("Restore", "use RestoreTableFromBackup; ListBackups shows the scheduled backups as SYSTEM"),
+        ("Export", "use coterie export"), ("Import", "use coterie import"),
         ("AutoScaling", NoThrottling), ("GlobalTable", Replicas), ("ResourcePolicy", Roles),
         ("ContributorInsights", "the node's /api/partitions shows hot partitions"), ("Vector", NoVectors),
     ];

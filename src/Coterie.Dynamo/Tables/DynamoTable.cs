@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Coterie.Dynamo.Backups;
 using Coterie.Dynamo.Expressions;
 using Coterie.Dynamo.Requests;
 using Coterie.Model.Items;
@@ -29,6 +30,7 @@ public sealed class DynamoTable
     {
         (Keyspace, Schema, Definition) = (keyspace, schema, (ItemTable)schema.Options.Items!);
         (Name, Key) = (ItemSchema.NameOf(schema), ItemSchema.KeyOf(schema));
+        Restore = TableRestore.Of(schema, Definition);
         Indexes = [.. Definition.Indexes.Select(index => new DynamoIndex(this, index, entriesOf(new ItemEntries(schema.Id, index.Name, index.Generation))))];
     }
 
@@ -44,12 +46,17 @@ public sealed class DynamoTable
 
     public ImmutableArray<DynamoIndex> Indexes { get; }
 
+    /// <summary>Null unless RestoreTableFromBackup is still filling the table or its indexes.</summary>
+    public TableRestore? Restore { get; }
+
     public TableMode Mode => Keyspace.IsLeaderBased ? TableMode.Global : Definition.IsAgreed ? TableMode.Agreed : TableMode.Eventual;
 
     /// <summary>The resource on which permissions for this table are granted.</summary>
     public Resource Resource => Resource.OfTable(Schema.Keyspace, Schema.Name);
 
-    internal string ArnIn(string region) => $"arn:aws:dynamodb:{region}:000000000000:table/{Name}";
+    public string ArnIn(string region) => ArnOf(Name, region);
+
+    internal static string ArnOf(string name, string region) => $"arn:aws:dynamodb:{region}:000000000000:table/{name}";
 
     /// <summary>The distinct key attributes of the table and its indexes.</summary>
     internal IEnumerable<KeyAttribute> KeyAttributes => Key.All.Concat(Definition.Indexes.SelectMany(static index => index.Key.All)).Distinct();

@@ -4,6 +4,7 @@ using Coterie.Model.Threading;
 using Coterie.Server;
 using Coterie.Server.Cql.Execution;
 using Coterie.Server.Dynamo;
+using Coterie.Server.Dynamo.Backups;
 using Coterie.Server.Dynamo.Items;
 using Coterie.Server.Dynamo.Streams;
 
@@ -29,10 +30,15 @@ internal sealed class DynamoRuntime : IAsyncDisposable
         (_node, _cluster) = (node, cluster);
         var items = new ItemParts(services with { Coordinators = node.Parts.ItemCoordinators(services.Coordinators) });
         var parts = new LoopParts(items, cluster.Metadata, cluster.Liveness, cluster.Self, cluster.EpochOf, node.Time);
-        Frontend = new DynamoFrontend(services, items, node.Options.DynamoMode, SizeOf);
+        var backups = node.Parts.Backups();
+        Frontend = new DynamoFrontend(services, items, node.Options.DynamoMode, SizeOf)
+        {
+            Backups = backups is null ? null : new BackupRequests(services, items.Tables, backups, cluster.Self),
+        };
         Batches = new LeaderBatches(services, items);
         var expiryTime = node.Parts.ExpiryTime ?? node.Time;
         _loops = [items.Sweeper, new ItemBackfiller(parts, services.Timeouts.LongestWrite), new ItemExpiry(parts, expiryTime), new StreamSettler(parts, expiryTime)];
+        _loops = backups is null ? _loops : [.. _loops, new RestoreFiller(parts, backups)];
         _waiting = [.. _loops];
         cluster.Metadata.Changed += StartIfNeeded;
         StartIfNeeded(cluster.Metadata.Current, cluster.Metadata.Current);

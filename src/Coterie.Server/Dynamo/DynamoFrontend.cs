@@ -2,6 +2,7 @@ using System.Net;
 using Coterie.Cluster.Metadata;
 using Coterie.Dynamo;
 using Coterie.Dynamo.Answers;
+using Coterie.Dynamo.Backups;
 using Coterie.Dynamo.Plans;
 using Coterie.Dynamo.Streams;
 using Coterie.Dynamo.Tables;
@@ -9,6 +10,7 @@ using Coterie.Model.Schema;
 using Coterie.Protocol;
 using Coterie.Server.Access;
 using Coterie.Server.Cql.Execution;
+using Coterie.Server.Dynamo.Backups;
 using Coterie.Server.Dynamo.Items;
 
 namespace Coterie.Server.Dynamo;
@@ -20,7 +22,12 @@ namespace Coterie.Server.Dynamo;
 /// <param name="Endpoint">The host and port that the client connected to.</param>
 /// <param name="Region">The region in the request's signature, or null if it has none.</param>
 public readonly record struct DynamoRequest(
-    string Operation, ReadOnlyMemory<byte> Body, Login? Login, IPEndPoint From, string Endpoint, string? Region = null, AcceptedSettings Accepted = default);
+    string Operation, ReadOnlyMemory<byte> Body, Login? Login, IPEndPoint From, string Endpoint, string? Region = null,
+    AcceptedSettings Accepted = default)
+{
+    /// <summary>True if the node itself makes the request, for an operator's job. It then needs no login.</summary>
+    public bool IsOfOperator { get; init; }
+}
 
 /// <summary>The entry point of the DynamoDB API. It compiles a request, checks its role's permissions and runs the plan.</summary>
 public sealed class DynamoFrontend
@@ -35,6 +42,9 @@ public sealed class DynamoFrontend
 
     internal DynamoFrontend(ExecutionServices services, ItemParts parts, TableMode defaultMode, Func<TableSchema, (long, long)> sizeOf) =>
         (_services, _parts, _defaultMode, _sizeOf) = (services, parts, defaultMode, sizeOf);
+
+    /// <summary>Null if the node has no address for backups.</summary>
+    internal BackupRequests? Backups { get; init; }
 
     /// <summary>Executes a request. Never throws: a failure is returned as an error response.</summary>
     public async Task<DynamoAnswer> AnswerAsync(DynamoRequest request)
@@ -55,7 +65,8 @@ public sealed class DynamoFrontend
                     : plan is ReadsPlan or PagePlan or ShardPlan or SelectPlan or StatementBatchPlan ? RequestKind.Read
                     : RequestKind.Other;
                 await AuthorizeAsync(request, plan);
-                if (await (kind == RequestKind.Other ? ChangeAsync(request, plan) : RunLimitedAsync(request, plan)) is { } answer)
+                var isOfTable = kind == RequestKind.Other && plan is not BackupPlan;
+                if (await (isOfTable ? ChangeAsync(request, plan) : RunLimitedAsync(request, plan)) is { } answer)
                 {
                     return answer;
                 }
@@ -153,7 +164,8 @@ public sealed class DynamoFrontend
 
     private void CheckAccess(in DynamoRequest request, DynamoPlan plan)
     {
-        Check.Request(request.Login is not null || _services.Access.Logins is null, "a request that nobody has signed");
+        var needsLogin = _services.Access.Logins is not null && !request.IsOfOperator;
+        Check.Request(request.Login is not null || !needsLogin, "a request that nobody has signed");
         if (request.Login?.AuthorityIn(_services.Metadata.Current) is { IsSuperuser: false } authority)
         {
             foreach (var (permission, resource) in plan.Needs)
@@ -190,6 +202,10 @@ public sealed class DynamoFrontend
                 return transaction.Answer();
             case ShardPlan shard:
                 return await _parts.Streams.ReadAsync(shard);
+            case BackupPlan backup:
+                return Backups is not null
+                    ? await Backups.RunAsync(request, backup, ScopeOf(request))
+                    : throw DynamoException.Validation("This node has no place for backups: set Backup:To on every node");
             default:
                 throw new BrokenRequestException($"nothing executes a {plan.GetType().Name}");
         }
