@@ -30,7 +30,7 @@ internal sealed class RunList(Func<bool> isServing) : IAsyncDisposable
 
             if (_runs.Exists(static one => !one.Running.IsCompleted))
             {
-                return AdminAnswer.Text(409, "a backup or a restore is under way on this node: try again when it has finished");
+                return AdminAnswer.Text(409, "a backup, restore, import or export is under way on this node: try again afterwards");
             }
 
             if (_runs.Count == RememberedMax)

@@ -2,6 +2,8 @@ using Coterie.Host.Admin;
 using Coterie.Host.Admin.Peers;
 using Coterie.Host.Backups;
 using Coterie.Host.Configuration;
+using Coterie.Host.Dynamo.Backups;
+using Coterie.Host.Dynamo.Exports;
 using Coterie.Host.ObjectStores;
 using Coterie.Host.Restores;
 using Coterie.Node;
@@ -10,7 +12,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Coterie.Host.Start;
 
-/// <summary>Wires everything of a node that uses object stores: backups, their schedule, and restores.</summary>
+/// <summary>Wires everything of a node that uses object stores: backups, their schedule, restores, imports and exports.</summary>
 internal sealed class BackupRuntime : IAsyncDisposable
 {
     private readonly CoterieNode _node;
@@ -33,12 +35,16 @@ internal sealed class BackupRuntime : IAsyncDisposable
         _worker = new RestoreWorker(node, options.DataDirectory, _stores, logger);
         Restores = new RestoreRoutes(node, _stores, options.KeyFile, _runs, _worker);
         _routes = new BackupRoutes(Backups, _stores, _runs, node.Time, logger);
+        Tables = options.Backups.To is { } address ? new ClusterBackups(node, address, Backups, Restores, logger) : null;
         _schedule = options.Backups.To is null ? null : new BackupSchedule(node, Backups, options.Backups, known, logger);
     }
 
     public BackupService Backups { get; }
 
     public RestoreRoutes Restores { get; }
+
+    /// <summary>The backups of DynamoDB's API. Null without <c>Backup:To</c>.</summary>
+    public ClusterBackups? Tables { get; }
 
     public void AddTo(IDictionary<string, AdminJob> jobs)
     {
@@ -47,6 +53,8 @@ internal sealed class BackupRuntime : IAsyncDisposable
         _routes.AddTo(jobs);
         Backups.AddTo(jobs);
         Restores.AddTo(jobs);
+        Tables?.AddTo(jobs);
+        new TransferRoutes(_node, _stores, _runs).AddTo(jobs);
     }
 
     /// <summary>Called once the node serves.</summary>
@@ -62,6 +70,7 @@ internal sealed class BackupRuntime : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         await (_schedule?.DisposeAsync() ?? ValueTask.CompletedTask);
+        await (Tables?.DisposeAsync() ?? ValueTask.CompletedTask);
         await _runs.DisposeAsync();
         await _worker.DisposeAsync();
         await _parts.DisposeAsync();

@@ -127,6 +127,7 @@ internal sealed partial class RunningNode : IAsyncDisposable
             MayHaveLostWrites = mayHaveLostWrites,
             RaiseFormat = files is null ? null : (level, from) => files.RaiseFormatAfterSnapshotAsync(level, from).AsTask(),
             Questions = _questions,
+            Backups = () => _backups?.Tables,
             Passwords = _hasher,
             Audit = audit,
             Traces = traces,
@@ -261,6 +262,8 @@ internal sealed partial class RunningNode : IAsyncDisposable
         _node.Liveness is { } liveness && _node.Metadata.Nodes.Values.Any(node => node.PeerAddress.Equals(peer) && liveness.IsAlive(node.Id));
 
     public CoterieNode Node => _node;
+
+    public BackupRuntime? Backups => _backups;
 
     public IStorageEngine Engine => _engine;
 

@@ -1,6 +1,7 @@
 using System.Buffers;
 using Coterie.Cluster.Transport;
 using Coterie.Host.Backups;
+using Coterie.Host.Dynamo.Backups;
 using Coterie.Host.Restores;
 using Coterie.Model.Messages;
 using Microsoft.AspNetCore.Http;
@@ -21,7 +22,7 @@ internal sealed class PeerAdminHandler : IRequestHandler, IAsyncDisposable
     [
         "/accept-loss", "/api/history", "/api/partitions", "/api/ring", "/api/snapshots", "/api/status",
         PartJobs.CheckPath, PartJobs.CommitPath, PartJobs.HoldPath, PartJobs.KeepPath, PartJobs.PartPath, BackupTurn.Path,
-        "/metrics", "/repair", RestoreWorker.SlicePath, "/snapshot", "/snapshot/clear",
+        PendingBackups.Path, "/metrics", "/repair", RestoreWorker.SlicePath, "/snapshot", "/snapshot/clear",
     ];
 
     private readonly SemaphoreSlim _permits = new(AtOnceMax);
