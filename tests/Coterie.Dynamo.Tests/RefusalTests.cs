@@ -10,6 +10,8 @@ public sealed class RefusalTests
 
     private const string ByG = "'KeySchema': [{'AttributeName': 'g', 'KeyType': 'HASH'}], 'Projection': {'ProjectionType': 'ALL'}";
 
+    private const string Restore = "'TargetTableName': 'copy', 'BackupArn': 'arn:aws:dynamodb:local:000000000000:table/things/backup/1', ";
+
     private readonly TestCatalog _catalog = new();
 
     public RefusalTests() => _catalog.Create((CreateTablePlan)Compile("CreateTable", $$"""
@@ -34,6 +36,20 @@ public sealed class RefusalTests
     [InlineData("Scan", "'ExclusiveStartKey': {}", "The provided starting key is invalid")]
     [InlineData("Scan", "'FilterExpression': 'begins_with(a, size(a))'", "operator or function: begins_with, operand type: N")]
     public void Error_messages_use_the_wording_of_DynamoDB(string operation, string members, string words) => Assert.Contains(words, Refusal(operation, members).Message, StringComparison.Ordinal);
+
+    [Theory]
+    [InlineData("CreateBackup", "'BackupName': 'a b'", "at 'backupName' failed to satisfy")]
+    [InlineData("DescribeBackup", "'BackupArn': 'arn:aws:dynamodb:local:000000000000:table/things'", "Invalid Backup ARN")]
+    [InlineData("ListBackups", "'Limit': 101", "less than or equal to 100")]
+    [InlineData("ListBackups", "'TimeRangeLowerBound': 1e400", "must be a time")]
+    [InlineData("ListBackups", "'TimeRangeLowerBound': 1.5, 'TimeRangeUpperBound': 1.25", "is after")]
+    [InlineData("RestoreTableFromBackup", Restore + "'SSESpecificationOverride': {}", "does not support SSESpecificationOverride")]
+    [InlineData("RestoreTableFromBackup", Restore + "'ProvisionedThroughputOverride': {}", "does not support ProvisionedThroughput")]
+    [InlineData("RestoreTableFromBackup", Restore + "'GlobalSecondaryIndexOverride': [{}]", "does not support indexes in")]
+    [InlineData("RestoreTableToPointInTime", "'UseLatestRestorableTime': true", "use RestoreTableFromBackup")]
+    [InlineData("ExportTableToPointInTime", "'S3Bucket': 'b'", "use coterie export")]
+    public void A_bad_request_about_backups_is_refused(string operation, string members, string words) =>
+        Assert.Contains(words, Refusal(operation, members).Message, StringComparison.Ordinal);
 
     /// <summary>source: docs/api-quirks in aws-controllers-k8s/dynamodb-controller.</summary>
     [Fact]

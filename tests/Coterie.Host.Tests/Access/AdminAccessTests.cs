@@ -43,6 +43,8 @@ public sealed class AdminAccessTests(GuardedNode guarded) : IClassFixture<Guarde
         ("POST", "/take-over", AdminNeed.Operating, "root"),
         ("POST", "/snapshot", AdminNeed.Operating, "root"),
         ("POST", "/snapshot/clear", AdminNeed.Operating, "root"),
+        ("POST", "/import", AdminNeed.Operating, "root"),
+        ("POST", "/export", AdminNeed.Operating, "root"),
         ("POST", "/undrop", AdminNeed.Operating, "root"),
         ("POST", "/backup", AdminNeed.Operating, "root"),
         ("POST", "/backup-check", AdminNeed.Operating, "root"),

@@ -116,6 +116,18 @@ public sealed class ItemTablesTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Without_an_address_for_backups_the_error_names_the_setting()
+    {
+        using var content = JsonContent("{}", "application/x-amz-json-1.0");
+        content.Headers.Add("X-Amz-Target", "DynamoDB_20120810.ListBackups");
+
+        using var response = await _http.PostAsync("/", content, Cancel);
+
+        Assert.Equal(HttpStatusCode.BadRequest, response.StatusCode);
+        Assert.Contains("set Backup:To", await response.Content.ReadAsStringAsync(Cancel), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task An_undropped_table_has_its_items_and_its_index()
     {
         await AskAsync("DeleteTable", """{"TableName": "orders"}""");
