@@ -51,7 +51,7 @@ internal sealed class MetadataVoter(
                 Verb.MetadataCommit => await OnCommitAsync(from, body),
 
                 // A voter that has lost its votes serves no pulls: another such voter would rely on its epoch, which may be too low.
-                Verb.MetadataPull => recovery.IsUnresolved ? null : OnPull(body),
+                Verb.MetadataPull => recovery.IsUnresolved && !IsBeforeTakeOver(body) ? null : OnPull(body),
                 _ => null,
             };
             reply.Send(answer is null ? ReplyStatus.Failed : ReplyStatus.Ok, answer);
@@ -119,6 +119,12 @@ internal sealed class MetadataVoter(
 
         return MetadataMessages.JustEpoch(log.Current.Epoch);
     }
+
+    /// <summary>
+    /// Whether the sender of a pull lacks a takeover. This node may be the only one that has learned it, as when it has finished another
+    /// node's proposal. No entry is kept that it could announce, and nothing can be decided until the others have its snapshot.
+    /// </summary>
+    private bool IsBeforeTakeOver(byte[] pull) => TakeOver.IsBetween(MetadataMessages.ReadJustEpoch(pull), log.Current.Epoch);
 
     private byte[] OnPull(byte[] body)
     {
