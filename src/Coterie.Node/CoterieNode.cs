@@ -17,6 +17,7 @@ using Coterie.Replica.Feeds;
 using Coterie.Replica.Outliers;
 using Coterie.Replica.Paxos;
 using Coterie.Replica.RaftGroups;
+using Coterie.Replica.Recovery;
 using Coterie.Server.Access;
 using Coterie.Server.Dynamo;
 using Coterie.Storage.Cache;
@@ -101,6 +102,9 @@ public sealed class CoterieNode : IAsyncDisposable
 
     /// <summary>Whether the node knows from which epoch it may vote on metadata. False for a while after it has lost its store.</summary>
     public bool HasRecoveredVotes => _cluster?.Metadata.HasRecoveredVotes ?? false;
+
+    /// <summary>Finds lost majorities, and takes over from them. Null unless the node is serving.</summary>
+    public MajorityRecovery? Recovery => IsServing && _cluster is { } cluster ? new(cluster.Context, cluster.Metadata) : null;
 
     /// <summary>The current Merkle tree leaves of all tables.</summary>
     public MerkleLeaves Leaves => _context.Leaves;

@@ -54,6 +54,9 @@ public sealed class Membership : IEquatable<Membership>
         return new Membership([.. Enumerable.Range(0, voters)], []);
     }
 
+    /// <summary>A group with one member.</summary>
+    public static Membership Only(int voter) => new([voter], []);
+
     /// <exception cref="MalformedDataException">The bytes were not produced by <see cref="Encode"/>.</exception>
     public static Membership Decode(ReadOnlySpan<byte> bytes)
     {

@@ -247,6 +247,23 @@ public sealed class RaftCore
         }
     }
 
+    /// <summary>
+    /// Makes this member the only voter without the group's agreement, so that it commits its whole log. Committed entries that it lacks
+    /// are lost, so every other member must discard its state. Appends nothing if the log has reached the term already.
+    /// </summary>
+    /// <param name="term">A term above any that the group has had.</param>
+    public void ContinueAlone(long term)
+    {
+        IsPassive = false;
+        if (Log.Last.Term < term)
+        {
+            Follow(Math.Max(term, Term + 1), null);
+            Vote = _self;
+            Append(RaftEntryKind.Membership, Membership.Only(_self).Encode());
+            CampaignSoon();
+        }
+    }
+
     public void Step(RaftMessage message)
     {
         // Accept messages from non-members too: this member may not know the latest membership (thesis §4.1).

@@ -3,56 +3,78 @@ using System.Net;
 using Coterie.Cli.Status;
 using Coterie.Host.Admin;
 using Coterie.Host.Start;
+using Coterie.Model.Metadata.Ring;
 
 namespace Coterie.Cli.Members;
 
 /// <summary>
-/// <c>coterie take-over NODE...</c>: makes the remaining members continue without the named nodes, when so many metadata voters are
-/// permanently lost that no node can join or be removed.
+/// <c>coterie take-over [NODE...]</c>: makes the cluster continue from its surviving copies, when most voters of the metadata or of a Raft
+/// group are gone or have lost their disks.
 /// </summary>
 internal static class TakeOverCommand
 {
+    /// <summary>Longer than the contact node tries.</summary>
+    private static readonly TimeSpan MaxWait = TimeSpan.FromMinutes(2);
+
     public static Command Create()
     {
-        var named = new Argument<string[]>("NODE") { Description = "All nodes that will not come back, each by id, name or address", Arity = ArgumentArity.OneOrMore };
-        var yes = new Option<bool>("--yes") { Description = "Do not ask before giving up data that only these nodes may have" };
+        var named = new Argument<string[]>("NODE")
+        {
+            Description = "All nodes that will not come back, each by id, name or address. Leave out those that run with an empty disk",
+            Arity = ArgumentArity.ZeroOrMore,
+        };
+        var yes = new Option<bool>("--yes") { Description = "Do not ask before giving up data that only the lost disks may have" };
         var contact = new AdminContact();
-        var command = new Command("take-over", "Continue without nodes that are gone for good, when too many are gone to remove them one by one") { named, yes };
+        var command = new Command("take-over", "Continue from the surviving copies after most nodes or disks are lost") { named, yes };
         contact.AddTo(command);
         command.SetAction((result, cancellationToken) => contact.RunAsync(
-            result, (client, admin) => RunAsync(client, admin, result.GetValue(named)!, result.GetValue(yes), cancellationToken), cancellationToken));
+            result,
+            (client, admin) => RunAsync(client, admin, result.GetValue(named) ?? [], result.GetValue(yes), cancellationToken),
+            cancellationToken,
+            MaxWait));
         return command;
     }
 
     private static async Task<int> RunAsync(AdminClient client, IPEndPoint contact, string[] named, bool isConfirmed, CancellationToken cancellationToken)
     {
         var status = await client.GetAsync(contact, "/api/status", AdminJson.Default.StatusReport, cancellationToken);
-        var gone = named.Select(name => NamedNode.Find(status.Nodes, name)).ToList();
-        if (gone.IndexOf(null) is >= 0 and var unknown)
+        if (Array.Find(named, name => NamedNode.Find(status.Nodes, name) is null) is { } unknown)
         {
-            return await Removal.RefuseAsync(NamedNode.Unknown(status.Nodes, named[unknown]), ExitCodes.Failure);
+            return await Removal.RefuseAsync(NamedNode.Unknown(status.Nodes, unknown), ExitCodes.Failure);
         }
 
-        var ids = gone.Select(static node => node!.Id).Distinct().ToList();
+        var gone = named.Select(name => NamedNode.Find(status.Nodes, name)!).Distinct().ToList();
+        var request = new TakeOverRequest(gone.ConvertAll(static node => node.Id));
         try
         {
-            var asked = await AskAsync(client, contact, new TakeOverRequest(ids), cancellationToken);
-            Console.WriteLine(
-                $"The other {status.Nodes.Count - ids.Count} of {status.Nodes.Count} nodes will continue without "
-                    + $"{string.Join(", ", gone.Select(static node => NamedNode.Describe(node!)))}.");
-            Console.WriteLine("These nodes will be removed for good: make sure they are off. Data that only they may have will be lost:");
-            Console.WriteLine("- writes that no other replica has acknowledged, hints that they kept for other nodes, and schema changes that no other node has received");
-            foreach (var table in asked.LostTables)
+            var restartsGroups = await RestartsGroupsAsync(client, contact, cancellationToken);
+            if (!restartsGroups && gone.Count == 0)
             {
-                Console.WriteLine($"- rows of {table}: some have no copy on any other node");
+                return await Removal.RefuseAsync(
+                    $"name the nodes that are gone: a takeover without names needs format level {RestartGroups.Level}",
+                    ExitCodes.Usage);
             }
 
+            var asked = await AskAsync(client, contact, request, restartsGroups, cancellationToken);
+            if (restartsGroups && asked is { Groups: 0, Emptied.Count: 0 } && gone.TrueForAll(static node => node.Removed))
+            {
+                Console.WriteLine("There is nothing to take over: the metadata and every Raft group have a majority");
+                return ExitCodes.Success;
+            }
+
+            Console.WriteLine(string.Join(Environment.NewLine, TakeOverLosses.Of(asked, status.Nodes, gone)));
             if (await Removal.ConfirmAsync(isConfirmed, "Continue without them?") is { } exitCode)
             {
                 return exitCode;
             }
 
-            await AskAsync(client, contact, new TakeOverRequest(ids, Confirmed: true), cancellationToken);
+            Console.WriteLine("Waiting for all remaining nodes to agree, for a minute at most");
+            var done = await AskAsync(client, contact, request with { Confirmed = true }, restartsGroups, cancellationToken);
+            if (TakeOverLosses.OfTables(done).Except(TakeOverLosses.OfTables(asked)).ToList() is [_, ..] further)
+            {
+                Console.WriteLine(string.Join(Environment.NewLine, further.Prepend("More was lost in the meantime:")));
+            }
+
             Console.WriteLine("The other nodes have taken over and are rebuilding the missing copies; 'coterie status' shows the progress");
             return ExitCodes.Success;
         }
@@ -62,6 +84,31 @@ internal static class TakeOverCommand
         }
     }
 
-    private static Task<TakeOverAnswer> AskAsync(AdminClient client, IPEndPoint contact, TakeOverRequest request, CancellationToken cancellationToken) =>
-        client.PostAsync(contact, "/take-over", request, RepairJson.Default.TakeOverRequest, RepairJson.Default.TakeOverAnswer, cancellationToken);
+    /// <summary>False if the contact node's version or the cluster's format level can take over only the metadata.</summary>
+    private static async Task<bool> RestartsGroupsAsync(AdminClient client, IPEndPoint contact, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await client.GetTextAsync(contact, "/api/recovery", cancellationToken);
+            return true;
+        }
+        catch (AdminRefusedException refusal) when (refusal.Status == (int)HttpStatusCode.NotFound)
+        {
+            return false;
+        }
+    }
+
+    private static async Task<RecoveryReport> AskAsync(
+        AdminClient client, IPEndPoint contact, TakeOverRequest request, bool restartsGroups, CancellationToken cancellationToken)
+    {
+        var requestType = RepairJson.Default.TakeOverRequest;
+        if (restartsGroups)
+        {
+            return await client.PostAsync(contact, "/recover", request, requestType, StatusJson.Default.RecoveryReport, cancellationToken);
+        }
+
+        var answerType = RepairJson.Default.TakeOverAnswer;
+        var answer = await client.PostAsync(contact, "/take-over", request, requestType, answerType, cancellationToken);
+        return RecoveryReport.None with { LostTables = answer.LostTables };
+    }
 }

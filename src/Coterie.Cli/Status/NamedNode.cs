@@ -19,6 +19,10 @@ internal static class NamedNode
     public static string LabelAt(IReadOnlyList<PeerReport> nodes, string address) =>
         nodes.FirstOrDefault(node => node.CqlAddress == address)?.Label ?? address;
 
+    /// <summary>Lists the labels of the nodes with these ids.</summary>
+    public static string Labels(IReadOnlyList<PeerReport> nodes, IEnumerable<string> ids) =>
+        string.Join(", ", ids.Select(id => nodes.FirstOrDefault(node => node.Id == id)?.Label ?? id).Order(StringComparer.Ordinal));
+
     public static string Describe(PeerReport node) => $"{node.Label} ({node.Id})";
 
     /// <summary>Builds the error message for a name that matches no node.</summary>

@@ -8,6 +8,7 @@ using Coterie.Host.Admin;
 using Coterie.Host.Network.Tls;
 using Coterie.Host.Configuration;
 using Coterie.Host.Start;
+using Coterie.Model.Metadata.Ring;
 
 namespace Coterie.Cli.Status;
 
@@ -46,16 +47,18 @@ internal static class StatusCommand
     private static async Task<int> RunAsync(AdminClient client, IPEndPoint contact, bool json, CancellationToken cancellationToken)
     {
         var first = await client.GetAsync(contact, "/api/status", AdminJson.Default.StatusReport, cancellationToken);
+        var recovery = RecoveryAsync(client, contact, cancellationToken);
         var views = await NodeView.AllAsync(client, contact, first, cancellationToken);
         var tables = TableEquality.Of(views, NamedNode.Naming(json));
         var groups = GroupView.Of(views, NamedNode.Naming(json));
         if (json)
         {
-            Console.WriteLine(JsonSerializer.Serialize(new ClusterStatus(first.Cluster, first.ClusterId, views, tables, groups), StatusJson.Default.ClusterStatus));
+            var status = new ClusterStatus(first.Cluster, first.ClusterId, views, tables, groups, await recovery);
+            Console.WriteLine(JsonSerializer.Serialize(status, StatusJson.Default.ClusterStatus));
         }
         else
         {
-            Show(first, views);
+            Show(first, views, await recovery ?? RecoveryReport.None);
             GroupTable.Show(groups);
             EqualityTable.Show(tables, [.. views.Where(static view => view.Report is null).Select(static view => view.Node.Label)]);
         }
@@ -63,7 +66,20 @@ internal static class StatusCommand
         return ExitCodes.Success;
     }
 
-    private static void Show(StatusReport first, NodeView[] views)
+    /// <summary>Null if the contact node cannot tell, as while it starts or below format level 10.</summary>
+    private static async Task<RecoveryReport?> RecoveryAsync(AdminClient client, IPEndPoint contact, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await client.GetAsync(contact, "/api/recovery", StatusJson.Default.RecoveryReport, cancellationToken);
+        }
+        catch (IOException)
+        {
+            return null;
+        }
+    }
+
+    private static void Show(StatusReport first, NodeView[] views, RecoveryReport recovery)
     {
         if (first.Nodes.Count == 0)
         {
@@ -74,7 +90,7 @@ internal static class StatusCommand
         var ready = views.Count(static view => view.Report is { Ready: true, Incomplete: 0, FloorsAhead: 0 });
         Console.WriteLine($"Cluster {first.Cluster} ({first.ClusterId}): {ready} of {views.Length} nodes ready");
         NodeTable.Write(ResultTable.CreateConsole(!Console.IsOutputRedirected), views);
-        foreach (var line in AbsenceLines.Of(views))
+        foreach (var line in AbsenceLines.Of(views).Concat(MajorityLines.Of(recovery, first.Nodes)))
         {
             Console.WriteLine(line);
         }
@@ -137,7 +153,8 @@ internal static class StatusCommand
 
 /// <summary>The report that <c>coterie status --json</c> prints.</summary>
 internal sealed record ClusterStatus(
-    string Cluster, string ClusterId, IReadOnlyList<NodeView> Nodes, IReadOnlyList<TableEquality> Tables, IReadOnlyList<GroupView> Groups);
+    string Cluster, string ClusterId, IReadOnlyList<NodeView> Nodes, IReadOnlyList<TableEquality> Tables, IReadOnlyList<GroupView> Groups,
+    RecoveryReport? Recovery);
 
 /// <summary>A node and its own status report, which is null if the node does not respond.</summary>
 internal sealed record NodeView(PeerReport Node, StatusReport? Report)
@@ -163,4 +180,5 @@ internal sealed record NodeView(PeerReport Node, StatusReport? Report)
 [JsonSourceGenerationOptions(JsonSerializerDefaults.Web, WriteIndented = true)]
 [JsonSerializable(typeof(ClusterStatus))]
 [JsonSerializable(typeof(RingReport))]
+[JsonSerializable(typeof(RecoveryReport))]
 internal sealed partial class StatusJson : JsonSerializerContext;

@@ -37,6 +37,7 @@ public sealed class MetadataService : IMetadataView, IMetadataChanger, IEpochGat
     private readonly CancellationTokenSource _stopping = new();
 
     private int _waiting;
+    private volatile bool _skipsTakeOverDelay;
 
     /// <summary>Replays the log from the store.</summary>
     /// <param name="initialVoters">The first entry's voters, as far as their addresses are configured. Ignored once it exists.</param>
@@ -126,6 +127,12 @@ public sealed class MetadataService : IMetadataView, IMetadataChanger, IEpochGat
 
     /// <summary>False while this node has lost its votes and does not yet know from which epoch it may vote again.</summary>
     public bool HasRecoveredVotes => !_recovery.IsUnresolved;
+
+    /// <inheritdoc cref="VoterRecovery.LostAt"/>
+    public Epoch? VotesLostAt => _recovery.LostAt;
+
+    /// <summary>Lets a voter that has lost its votes propose a takeover at once, because an operator has confirmed the loss.</summary>
+    public void SkipTakeOverDelay() => _skipsTakeOverDelay = true;
 
     /// <summary>If this node lost its votes, starts finding out from which epoch it may vote again. Call once, as a member.</summary>
     /// <param name="mayRunElsewhere">Whether another process may answer as this member. Such a process is never fenced off.</param>
@@ -303,7 +310,7 @@ public sealed class MetadataService : IMetadataView, IMetadataChanger, IEpochGat
             await AnnounceAsync(metadata, last, concernsDead: false, _stopping.Token);
         }
 
-        return mayTakeOver ? await DecidedAtAsync(new TakeOver([], []) { Loss = mayFence ? loss : null }) : null;
+        return mayTakeOver || _skipsTakeOverDelay ? await DecidedAtAsync(new TakeOver([], []) { Loss = mayFence ? loss : null }) : null;
     }
 
     private async Task<long?> DecidedAtAsync(MembershipChange change)

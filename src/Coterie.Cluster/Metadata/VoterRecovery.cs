@@ -40,6 +40,9 @@ internal sealed class VoterRecovery
     /// <summary>Whether the epoch up to which this voter must abstain is still unknown.</summary>
     public bool IsUnresolved => Volatile.Read(ref _until) == Unknown;
 
+    /// <summary>The last epoch from which this voter abstains: zero if it has lost no store, and null while that is unknown.</summary>
+    public Epoch? LostAt => Volatile.Read(ref _until) is var until and not Unknown ? new Epoch(until) : null;
+
     /// <summary>Whether the member was replaced later than this store recovered from any loss of its own.</summary>
     public bool IsReplaced(NodeId self, ClusterMetadata metadata) =>
         Volatile.Read(ref _until) is var until and not Unknown && metadata.Nodes.GetValueOrDefault(self)?.ReplacedAt.Value > until;

@@ -166,6 +166,10 @@ public enum Verb : byte
     LeaderWriteOnce = 67,
     LeaderCompareAndSetOnce = 68,
 
+    /// <summary>Asks a member what its store has kept of its votes and Raft logs, for a takeover. Since format level 10.</summary>
+    [Message(PassesEpochGate = true)]
+    StoreSurvey = 69,
+
     /// <summary>An admin query from a peer that is collecting a cluster-wide answer for an operator. A node with outdated metadata replies too, and reports its
     /// lag.</summary>
     [Message(ConnectionClass.Bulk, PassesEpochGate = true)]

@@ -44,6 +44,7 @@ internal static class AdminRoutes
                     AdminJson.Default.StatusReport)),
             ["/api/format"] = (_, _) => new(new FormatJobs(node, engine).Report()),
             ["/api/dropped"] = (_, _) => new(new DropRoutes(node, engine, options.Drops.KeepFor).List()),
+            ["/api/recovery"] = (_, _) => new TakeOverJob(node).InspectAsync(),
             ["/api/ring"] = (_, _) => new(Json(
                 JsonSerializer.Serialize(ClusterReports.Ring(node.Metadata, LivenessOf(node)), AdminJson.Default.RingReport))),
             ["/api/replicas"] = (query, _) => new(Replicas(node, query, options.Datacenter)),
@@ -66,6 +67,7 @@ internal static class AdminRoutes
             ["/shrink"] = new AdminJob { Begin = members.ShrinkAsync },
             ["/remove"] = new AdminJob { Begin = members.RemoveAsync },
             ["/take-over"] = new AdminJob { Begin = new TakeOverJob(node).RunAsync },
+            ["/recover"] = new AdminJob { Begin = new TakeOverJob(node).RecoverAsync },
             ["/undrop"] = new AdminJob { Begin = new DropRoutes(node, engine, options.Drops.KeepFor).UndropAsync },
             ["/role"] = new AdminJob { Begin = roles.SetAsync },
             ["/format/raise"] = new AdminJob { Begin = new FormatJobs(node, engine).RaiseAsync },

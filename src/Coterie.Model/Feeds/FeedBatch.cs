@@ -92,7 +92,8 @@ public sealed record FeedBatch(long First, long Last, long AppendedAt, long Expi
     }
 
     /// <summary>Adds a break, after which the shard is in the given period.</summary>
-    public FeedBatch WithBreak(int period) => this with { Last = Last + 1, Period = period, EndsWithBreak = true };
+    public FeedBatch WithBreak(int period) =>
+        this with { Last = Math.Max(Last + 1, FeedOptions.TakeOverBreakOf(period)), Period = period, EndsWithBreak = true };
 
     /// <summary>Divides the batch into rows of the log. Every node that finishes the batch must get the same rows.</summary>
     public IEnumerable<FeedBatch> Rows()

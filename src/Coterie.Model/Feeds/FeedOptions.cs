@@ -16,13 +16,17 @@ public sealed record FeedOptions(bool IsOn, int Shards, int KeepSeconds)
     private const byte OnFlag = 1;
     private const byte PeriodFlag = 2;
 
+    // A period's high bits count the takeovers, and each takeover begins a range of numbers above any that can have been given.
+    private const int PeriodsPerTakeOver = 1 << 20;
+    private const long NumbersPerTakeOver = 1L << 40;
+
     /// <summary>The format level that introduced feeds.</summary>
     public static FormatLevel Since { get; } = new(9);
 
     /// <summary>The format level from which a feed that is turned on again has a break.</summary>
     public static FormatLevel BreaksSince { get; } = new(10);
 
-    /// <summary>How often the feed was turned on again. In each shard, a break separates the writes of different periods.</summary>
+    /// <summary>Rises when the feed is turned on again or taken over. In each shard, a break separates different periods.</summary>
     public int Period { get; init; }
 
     /// <summary>Identifies the feed. It is the storage id of the pending rows, and the log has the next one. Zero in a statement.</summary>
@@ -32,6 +36,11 @@ public sealed record FeedOptions(bool IsOn, int Shards, int KeepSeconds)
     public string Text => IsOn ? $"{{'keep_seconds': {KeepSeconds}, 'shards': {Shards}}}" : "{}";
 
     private byte Flags => (byte)((IsOn ? OnFlag : 0) | (Period > 0 ? PeriodFlag : 0));
+
+    /// <summary>The number of the break of the last takeover up to this period; 0 if there was none.</summary>
+    public static long TakeOverBreakOf(int period) => period / PeriodsPerTakeOver * NumbersPerTakeOver;
+
+    internal FeedOptions AfterTakeOver() => this with { Period = ((Period / PeriodsPerTakeOver) + 1) * PeriodsPerTakeOver };
 
     internal static FeedOptions Read(ref ByteReader reader)
     {

@@ -39,6 +39,33 @@ internal static class FeedTransition
             ? altered.WithOptions(altered.Options with { Feed = feed with { Period = feed.Period + 1 } })
             : altered;
 
+    /// <summary>
+    /// Invalidates every cursor of a keyspace that may have lost acknowledged writes, since its shards would give numbers again that
+    /// readers have passed. Streams have no breaks, so they are turned off.
+    /// </summary>
+    public static ClusterMetadata AfterLoss(ClusterMetadata metadata, string name)
+    {
+        if (!metadata.Keyspaces.TryGetValue(name, out var keyspace))
+        {
+            return metadata;
+        }
+
+        var changed = keyspace.Tables.Values.Where(static table => !table.Feeds.IsEmpty)
+            .Select(static table => KeyValuePair.Create(table.Name, table.WithOptions(Interrupted(table.Options))));
+        return metadata with { Keyspaces = metadata.Keyspaces.SetItem(name, keyspace with { Tables = keyspace.Tables.SetItems(changed) }) };
+    }
+
+    private static TableOptions Interrupted(TableOptions options)
+    {
+        if (options.Items is not ItemTable { Streams: [.. var earlier, { Feed.IsOn: true } open] } items)
+        {
+            return options with { Feed = options.Feed?.AfterTakeOver() };
+        }
+
+        var closed = open with { Feed = open.Feed with { IsOn = false }, SettledAt = null };
+        return options with { Items = items with { Streams = [.. earlier, closed] } };
+    }
+
     private static string? Problem(KeyspaceSchema keyspace, TableSchema table)
     {
         if (table.IsCounter)

@@ -17,8 +17,8 @@ public sealed record NodeInfo(
     public MemberName? Name { get; init; }
 
     /// <summary>
-    /// The epoch at which an empty node last took this member's identity at another address, or zero. The earlier process and store
-    /// may still exist, and are fenced off from this epoch on.
+    /// The epoch at which an empty node last took this member's identity at another address or before a takeover, or zero. The
+    /// earlier process and store may still exist, and are fenced off from this epoch on.
     /// </summary>
     public Epoch ReplacedAt { get; init; }
 

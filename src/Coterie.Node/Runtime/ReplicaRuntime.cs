@@ -14,6 +14,7 @@ using Coterie.Replica.RaftGroups.Restore;
 using Coterie.Replica.Ranges;
 using Coterie.Replica.Reads;
 using Coterie.Replica.Reads.Isolation;
+using Coterie.Replica.Recovery;
 using Coterie.Server.Cql.Tracing;
 using Coterie.Storage.Writer;
 
@@ -252,6 +253,7 @@ internal sealed class ReplicaRuntime : IAsyncDisposable
         _cluster.Messenger.Register(leaders, Verb.LeaderWriteOnce, Verb.LeaderBarrier, Verb.LeaderCompareAndSetOnce, Verb.GroupProgress);
         var restores = new RestoreHandler(members, groupTables, closed, _node.Engine, counters, _node.CreateLogger<RestoreHandler>());
         _cluster.Messenger.Register(restores, Verb.GroupRows, Verb.GroupTerm);
+        _cluster.Messenger.Register(new StoreSurveyHandler(_cluster.Metadata, members, parts.LastLoss), Verb.StoreSurvey);
         return members;
     }
 }

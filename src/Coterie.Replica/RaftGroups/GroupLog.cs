@@ -25,6 +25,9 @@ internal static partial class GroupLog
             + "and reads of them are refused until they are here")]
     public static partial void Fetching(ILogger logger, GroupId group, NodeId source);
 
+    [LoggerMessage(Level = LogLevel.Warning, Message = "Group {Group} had lost its majority, and continues from this member's copy")]
+    public static partial void Restarted(ILogger logger, GroupId group);
+
     [LoggerMessage(Level = LogLevel.Information, Message = "Group {Group}: all rows are here")]
     public static partial void Fetched(ILogger logger, GroupId group);
 

@@ -53,6 +53,7 @@ internal sealed class GroupMember : IAsyncDisposable
         _stamps = new TimestampProposer(_context);
         _driver = new RaftDriver(_context, messages, _requests, State, _restore, _stamps, LogWritten);
         _memberChanges = new MemberChanges(_context, _stamps);
+        _restore.RestartGroupIfChosen();
     }
 
     /// <inheritdoc cref="MemberContext.MemberId"/>
@@ -91,6 +92,18 @@ internal sealed class GroupMember : IAsyncDisposable
                 var core = _context.Core;
                 return new GroupStatus(
                     _context.Group, core.Role, core.Term, _context.Leader, core.Log.Committed, State.Applied, core.Log.Bytes, _driver.LeaderChanges, core.IsPassive, _context.IsClosed);
+            }
+        }
+    }
+
+    public GroupCopy Copy
+    {
+        get
+        {
+            using (_context.Gate.Enter())
+            {
+                var core = _context.Core;
+                return new(_context.Store.Group, core.Term, core.Log.Last, core.Log.Membership, core.IsPassive, _context.NeedsRows);
             }
         }
     }
@@ -144,6 +157,7 @@ internal sealed class GroupMember : IAsyncDisposable
         using (_context.Gate.Enter())
         {
             (_context.Group, _memberChanges.DividedAt) = (group, dividedAt);
+            _restore.RestartGroupIfChosen();
         }
 
         WakeUp();

@@ -27,6 +27,9 @@ public sealed class GroupMembers : ILeaderView, IAsyncDisposable
     private readonly List<Task> _left = [];
     private Task _ticking = Task.CompletedTask;
 
+    // The members match the metadata of this epoch or a later one. Zero before the start. Guarded by the lock.
+    private Epoch _followed;
+
     // True while ticks are paused. Changed under the lock; read for every message.
     private volatile bool _isResting = true;
 
@@ -98,6 +101,15 @@ public sealed class GroupMembers : ILeaderView, IAsyncDisposable
         foreach (var member in _members.Values.Where(member => member.Leader == _parts.Self))
         {
             member.WakeUp(_parts.Self);
+        }
+    }
+
+    /// <summary>What this node has of its groups, and the epoch that its members have followed: zero before the start.</summary>
+    internal (Epoch Epoch, ImmutableArray<GroupCopy> Copies) Copies()
+    {
+        using (_gate.Enter())
+        {
+            return (_followed, [.. _members.OrderBy(static one => one.Key).Select(static one => one.Value.Copy)]);
         }
     }
 
@@ -216,6 +228,7 @@ public sealed class GroupMembers : ILeaderView, IAsyncDisposable
 
             _left.RemoveAll(static left => left.IsCompleted);
             _members = members;
+            _followed = after.Epoch > _followed ? after.Epoch : _followed;
             if (hasNew)
             {
                 BeginTicks();

@@ -88,6 +88,12 @@ public sealed class RaftMembershipSync(GroupMembers members, GroupParts parts, I
             }
 
             _left.Remove(group.Id);
+            if (members.Find(group.Id) is not null)
+            {
+                // Either the node has joined, or its member under an earlier id has not stopped writing yet.
+                continue;
+            }
+
             // A founding member of a split-off group waits for the parent's log, unless the group has started without it.
             var memberId = group.Roster.MemberIdOf(parts.Self);
             if ((group.Roster.HasBegun || !group.Roster.IsFounder(memberId)) && !members.HasJoined(group)

@@ -175,6 +175,65 @@ public sealed class MembershipTests : IDisposable
         await RefusesToStartAsync(nodes[0], []);
     }
 
+    [Fact]
+    [Long]
+    public async Task Two_emptied_nodes_continue_from_the_third_and_an_old_disk_is_shut_out()
+    {
+        var nodes = NodeConfiguration.Cluster(_directory.Path, 3);
+        await using var one = nodes[0].Start();
+        await using var two = nodes[1].Start();
+        await using var three = nodes[2].Start();
+        await Task.WhenAll(one.LineAsync(" Up: "), two.LineAsync(" Up: "), three.LineAsync(" Up: "));
+        await using var client = await Client.ConnectAsync(nodes[2].Cql);
+        await client.AskAsync(
+            "CREATE KEYSPACE bank WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 3} AND consistency = 'global'");
+        await client.AskAsync("CREATE TABLE bank.accounts (k int PRIMARY KEY, v int)");
+        await client.EventuallyAsync("INSERT INTO bank.accounts (k, v) VALUES (1, 100)", ConsistencyLevel.Quorum);
+        await Until.TrueAsync(
+            "the survivor has the row",
+            async () => (await client.AskAsync("SELECT v FROM bank.accounts", ConsistencyLevel.One)).Rows.Any());
+        Assert.Contains("nothing to take over", (await AskAsync("take-over", nodes[2])).Output, StringComparison.Ordinal);
+
+        one.Signal(PosixSignalNumber.Kill);
+        two.Signal(PosixSignalNumber.Kill);
+        await Task.WhenAll(one.ExitAsync(), two.ExitAsync());
+        var oldDisk = nodes[0].DataDirectory + ".old";
+        Directory.Move(nodes[0].DataDirectory, oldDisk);
+        Directory.Delete(nodes[1].DataDirectory, recursive: true);
+        await using var first = nodes[0].Start();
+        await using var second = nodes[1].Start();
+        await Task.WhenAll(first.LineAsync(" Up: "), second.LineAsync(" Up: "));
+        await StatusAsync(static text => text.Contains("surviving copies: coterie take-over", StringComparison.Ordinal));
+        var asked = await AskAsync("take-over", nodes[2]);
+        Assert.Equal(Usage, asked.ExitCode);
+        Assert.Contains("acknowledged writes to bank.accounts", asked.Output, StringComparison.Ordinal);
+
+        var taken = await AskAsync("take-over", nodes[2], "--yes");
+        Assert.True(taken.ExitCode == 0, taken.ToString());
+        await client.AskAsync("CREATE TABLE bank.later (k int PRIMARY KEY)");
+        await client.EventuallyAsync("INSERT INTO bank.accounts (k, v) VALUES (2, 50)", ConsistencyLevel.Quorum);
+        await StatusAsync(static text => text.Contains("3 of 3 nodes ready", StringComparison.Ordinal));
+        await Until.TrueAsync("the group has its members", async () =>
+            !(await AskAsync("status", nodes[2], "--json")).Output.Contains("\"step\"", StringComparison.Ordinal));
+
+        three.Signal(PosixSignalNumber.Kill);
+        await three.ExitAsync();
+        await using var other = await Client.ConnectAsync(nodes[1].Cql);
+        var rows = (await other.EventuallyAsync("SELECT v FROM bank.accounts", ConsistencyLevel.Quorum)).Rows;
+        Assert.Equal(150, rows.Sum(static row => Client.Int(row[0])));
+
+        first.Signal(PosixSignalNumber.Kill);
+        await first.ExitAsync();
+        Directory.Delete(nodes[0].DataDirectory, recursive: true);
+        Directory.Move(oldDisk, nodes[0].DataDirectory);
+        await using var old = nodes[0].Start();
+        Assert.Equal(Refused, await old.ExitAsync());
+        Assert.Contains(old.Lines, static line => line.Contains("coterie take-over", StringComparison.Ordinal));
+
+        Task StatusAsync(Func<string, bool> isExpected) =>
+            Until.TrueAsync("the status is as expected", async () => isExpected((await AskAsync("status", nodes[2])).Output));
+    }
+
     private static Task<CommandResult> AskAsync(string command, NodeConfiguration contact, params string[] arguments) =>
         CoterieCommand.RunAsync([command, .. arguments, "--contact", contact.Admin.ToString()]);
 

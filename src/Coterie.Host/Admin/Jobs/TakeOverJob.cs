@@ -1,4 +1,5 @@
 using System.Text.Json;
+using System.Text.Json.Serialization;
 using Coterie.Cluster.Metadata;
 using Coterie.Model.Metadata;
 using Coterie.Model.Metadata.Ring;
@@ -6,9 +7,40 @@ using Coterie.Node;
 
 namespace Coterie.Host.Admin;
 
-/// <summary>Lets the surviving members take over when the metadata is stuck because most voters are permanently lost.</summary>
+/// <summary>Lets the surviving members take over when most voters of the metadata or of a Raft group are lost.</summary>
 internal sealed class TakeOverJob(CoterieNode node)
 {
+    /// <summary>Reports which majorities are lost. Like earlier versions, it answers 404 below the format level that this needs.</summary>
+    public async ValueTask<AdminAnswer> InspectAsync() => node.Recovery is not { } recovery ? AdminAnswer.NotReady
+        : node.Metadata.FormatLevel < RestartGroups.Level ? AdminAnswer.Text(404, $"this needs format level {RestartGroups.Level}")
+        : Json(await recovery.InspectAsync());
+
+    /// <summary>Takes over the metadata and the Raft groups, from members that are gone and from emptied ones.</summary>
+    public async ValueTask<AdminAnswer> RecoverAsync(ReadOnlyMemory<byte> body)
+    {
+        var request = AdminBody.Parse(body, RepairJson.Default.TakeOverRequest);
+        if (request?.Gone is not { } named || !named.All(static id => Guid.TryParse(id, out _)))
+        {
+            return AdminAnswer.Text(400, "not a request to recover: expected a JSON object with gone, a list of node ids, and confirmed");
+        }
+
+        if (node.Recovery is not { } recovery)
+        {
+            return AdminAnswer.NotReady;
+        }
+
+        try
+        {
+            var (report, refusal) = await recovery.TakeOverAsync([.. named.Select(id => new NodeId(Guid.Parse(id)))], request.Confirmed);
+            return refusal is null ? Json(report) : AdminAnswer.Text(409, refusal);
+        }
+        catch (MetadataUnavailableException unavailable)
+        {
+            return AdminAnswer.Text(503, unavailable.Message);
+        }
+    }
+
+    /// <summary>Takes over only the metadata, as commands before 0.11.0 and clusters below format level 10 do.</summary>
     public async ValueTask<AdminAnswer> RunAsync(ReadOnlyMemory<byte> body)
     {
         var request = AdminBody.Parse(body, RepairJson.Default.TakeOverRequest);
@@ -56,5 +88,12 @@ internal sealed class TakeOverJob(CoterieNode node)
             : null;
     }
 
+    private static AdminAnswer Json(RecoveryReport report) =>
+        new(200, AdminAnswer.Json, JsonSerializer.Serialize(report, RecoveryJson.Default.RecoveryReport));
+
     private static string Named(IEnumerable<NodeInfo> nodes) => string.Join(", ", nodes.Select(static member => member.Label));
 }
+
+[JsonSourceGenerationOptions(JsonSerializerDefaults.Web)]
+[JsonSerializable(typeof(RecoveryReport))]
+internal sealed partial class RecoveryJson : JsonSerializerContext;

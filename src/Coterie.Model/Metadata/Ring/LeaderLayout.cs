@@ -41,6 +41,13 @@ public sealed record LeaderLayout(ImmutableSortedDictionary<GroupId, RaftRoster>
         return IsSame(layout) ? this : layout;
     }
 
+    /// <summary>The keyspaces with a range in any of these groups.</summary>
+    public IEnumerable<string> KeyspacesOf(IEnumerable<GroupId> groups)
+    {
+        var wanted = groups.ToHashSet();
+        return Keyspaces.Where(pair => pair.Value.Any(span => wanted.Contains(span.Group))).Select(static pair => pair.Key);
+    }
+
     /// <summary>Returns the layout with a keyspace renamed.</summary>
     internal LeaderLayout Renamed(string name, string to) => Keyspaces.TryGetValue(name, out var spans) ? this with { Keyspaces = Keyspaces.Remove(name).Add(to, spans) } : this;
 

@@ -13,12 +13,23 @@ internal static class LeaderLayoutCodec
     /// <summary>A flag in the byte that counts a group's founding members: the roster's abandoned members and parent group follow.</summary>
     private const byte HasMore = 0x80;
 
+    /// <summary>Precedes a roster's restart, which precedes the roster. No count of founding members has this value.</summary>
+    private const byte HasRestart = 0xFF;
+
     public static void Write(IBufferWriter<byte> writer, LeaderLayout layout)
     {
         writer.WriteInt32(layout.Groups.Count);
         foreach (var (group, roster) in layout.Groups)
         {
             writer.WriteUInt64(group.Value);
+            if (roster.Restart is { } restart)
+            {
+                writer.WriteByte(HasRestart);
+                writer.WriteByte((byte)restart.MemberId);
+                writer.WriteInt64(restart.Incarnation);
+                writer.WriteInt64(restart.Term);
+            }
+
             writer.WriteByte((byte)(roster.Founders | (HasMoreOf(roster) ? HasMore : 0)));
             writer.WriteUInt64(roster.Present);
             writer.WriteUInt64(roster.ToCome);
@@ -90,6 +101,13 @@ internal static class LeaderLayoutCodec
     private static RaftRoster ReadRoster(ref ByteReader reader)
     {
         var head = reader.ReadByte();
+        GroupRestart? restart = null;
+        if (head == HasRestart)
+        {
+            restart = new GroupRestart(reader.ReadByte(), reader.ReadInt64(), reader.ReadInt64());
+            head = reader.ReadByte();
+        }
+
         var founders = head & ~HasMore;
         var (present, toCome) = (reader.ReadUInt64(), reader.ReadUInt64());
         var roster = new NodeId[reader.ReadCount(RaftRoster.Max, 16, "seats")];
@@ -99,7 +117,7 @@ internal static class LeaderLayoutCodec
         }
 
         Require(founders <= roster.Length && present != 0 && BitOperations.Log2(present | toCome) < roster.Length, "seats");
-        var read = new RaftRoster([.. roster], founders, present, toCome);
+        var read = new RaftRoster([.. roster], founders, present, toCome) { Restart = restart };
         return (head & HasMore) == 0 ? read : read with { Past = reader.ReadUInt64(), Parent = ReadPart(ref reader) };
     }
 

@@ -23,6 +23,7 @@ internal static class MembershipCodec
         DivideGroup = 10,
         HoldRangesBack = 11,
         TakeOver = 12,
+        RestartGroups = 13,
     }
 
     public static void Write(IBufferWriter<byte> writer, MembershipChange change)
@@ -84,6 +85,10 @@ internal static class MembershipCodec
                     writer.WriteEndPoint(proposer);
                 }
 
+                break;
+            case RestartGroups restart:
+                writer.WriteByte((byte)Kind.RestartGroups);
+                restart.Write(writer);
                 break;
             case ChangeRack moved:
                 writer.WriteByte((byte)Kind.ChangeRack);
@@ -164,6 +169,8 @@ internal static class MembershipCodec
                     Tie = reader.ReadInt64(),
                     Loss = reader.Remaining == 0 ? null : new LoseVotes(reader.ReadNode(), reader.ReadEndPoint("peer address")),
                 };
+            case Kind.RestartGroups:
+                return RestartGroups.Read(ref reader);
             case Kind.ChangeRack:
                 node = reader.ReadNode();
                 return new ChangeRack(node, reader.ReadString(NameBytesMax, "rack"));

@@ -21,6 +21,7 @@ internal static class MembershipTransition
         ConfirmRaftMembers take => Take(metadata, take),
         DivideGroup divide => Divide(metadata, divide),
         TakeOver taking => Remove(metadata, taking),
+        RestartGroups restart => Restart(metadata, restart),
         LoseVotes loss => Done(Fence(metadata, loss)),
         _ => Refused(metadata, $"Unknown change of membership {change.GetType().Name}"),
     };
@@ -104,6 +105,9 @@ internal static class MembershipTransition
         var taken = Fence(metadata with { Epoch = taking.EpochAfter(metadata.Epoch), Ring = ring }, taking.Loss);
         return Done(WithVoters(WithoutIdle(Joined(taken))));
     }
+
+    private static ChangeOutcome Restart(ClusterMetadata metadata, RestartGroups restart) =>
+        RestartTransition.Apply(metadata, restart) is var outcome && outcome.Changed ? Done(WithoutIdle(outcome.Metadata)) : outcome;
 
     private static ChangeOutcome Keep(ClusterMetadata metadata, KeepNode keep)
     {

@@ -27,6 +27,9 @@ public sealed record RaftRoster(ImmutableArray<NodeId> Nodes, int Founders, ulon
     /// <summary>A bit mask of members that an abandoned change was adding. They stay in the group while its Raft log may still list them.</summary>
     public ulong Past { get; init; }
 
+    /// <summary>Set from a takeover of the group until it has its target membership. Needs format level 10.</summary>
+    public GroupRestart? Restart { get; init; }
+
     /// <summary>A bit mask of the members once any pending change has finished.</summary>
     public ulong Wanted => ToCome == 0 ? Present : ToCome;
 
@@ -74,7 +77,31 @@ public sealed record RaftRoster(ImmutableArray<NodeId> Nodes, int Founders, ulon
 
     /// <summary>Returns the roster once the pending change is complete: the given members are the current ones, and the group has started.</summary>
     /// <param name="epoch">The epoch of the metadata entry that records the completion.</param>
-    internal RaftRoster Settled(ulong taken, Epoch epoch) => this with { Present = taken, ToCome = 0, Past = 0, Parent = Parent is { } part ? part with { Begun = part.Begun ?? epoch } : null };
+    internal RaftRoster Settled(ulong taken, Epoch epoch) => this with
+    {
+        Present = taken,
+        ToCome = 0,
+        Past = 0,
+        Restart = null,
+        Parent = Parent is { } part ? part with { Begun = part.Begun ?? epoch } : null,
+    };
+
+    /// <summary>
+    /// Makes the source the only current member. The others join under new member ids, and so discard their logs and rows, as does a
+    /// source without a copy. Null if the source has a copy but is no member, or no member id is free.
+    /// </summary>
+    internal RaftRoster? RestartedFrom(GroupSource source, IEnumerable<NodeId> others, Epoch epoch)
+    {
+        var seated = source.HasCopy ? this : Settled(0, epoch).Replace(null, source.Node);
+        if (seated?.MemberIdOf(source.Node) is not (>= 0 and int memberId))
+        {
+            return null;
+        }
+
+        var alone = 1UL << memberId;
+        var roster = seated.Settled(alone, epoch) with { ToCome = alone, Restart = new(memberId, source.Incarnation, source.Term) };
+        return others.Aggregate<NodeId, RaftRoster?>(roster, static (grown, node) => grown?.Replace(null, node));
+    }
 
     /// <summary>
     /// Starts replacing one node with another. Null if the old node is not a member, the new one already is, no member id is free, or no
@@ -99,7 +126,8 @@ public sealed record RaftRoster(ImmutableArray<NodeId> Nodes, int Founders, ulon
     }
 
     public bool Equals(RaftRoster? other) =>
-        other is not null && Founders == other.Founders && Present == other.Present && ToCome == other.ToCome && Past == other.Past && Parent == other.Parent && Nodes.SequenceEqual(other.Nodes);
+        other is not null && Founders == other.Founders && Present == other.Present && ToCome == other.ToCome && Past == other.Past
+        && Parent == other.Parent && Restart == other.Restart && Nodes.SequenceEqual(other.Nodes);
 
     public override int GetHashCode() => HashCode.Combine(Founders, Present, ToCome, Nodes.Length);
 

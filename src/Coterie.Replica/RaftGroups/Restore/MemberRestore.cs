@@ -60,6 +60,21 @@ internal sealed class MemberRestore : IAsyncDisposable
         SetClosed();
     }
 
+    /// <summary>Restarts the group from this member's log and rows, if a takeover has chosen them and they are still here.</summary>
+    public void RestartGroupIfChosen()
+    {
+        if (_member.Group.Roster.Restart is not { } restart || restart.MemberId != _member.MemberId
+            || restart.Incarnation != _parts.LastLoss || _member.NeedsRows)
+        {
+            return;
+        }
+
+        GroupLog.Restarted(_parts.Logger, _group);
+        (_return, _isPassiveKept) = (null, _isPassiveKept || _core.IsPassive);
+        _core.ContinueAlone(restart.Term);
+        SetClosed();
+    }
+
     /// <param name="isLogIdle">True if no write of a term or vote is pending.</param>
     public void Tick(bool isLogIdle)
     {

@@ -1,0 +1,46 @@
+using Coterie.Cli.Status;
+using Coterie.Host.Admin;
+using Coterie.Model.Metadata.Ring;
+
+namespace Coterie.Cli.Members;
+
+/// <summary>Says what a takeover does and what it may lose.</summary>
+internal static class TakeOverLosses
+{
+    public static IEnumerable<string> Of(RecoveryReport report, IReadOnlyList<PeerReport> nodes, IReadOnlyList<PeerReport> gone)
+    {
+        if (gone.Count > 0)
+        {
+            yield return $"The other {nodes.Count - gone.Count} of {nodes.Count} nodes will continue without "
+                + $"{string.Join(", ", gone.Select(NamedNode.Describe))}.";
+            yield return "These nodes will be removed for good: make sure they are off.";
+        }
+
+        if (report.Emptied.Count > 0)
+        {
+            yield return $"The earlier disks of {NamedNode.Labels(nodes, report.Emptied)} will be shut out for good: erase them.";
+        }
+
+        if (report.Starting.Count > 0)
+        {
+            yield return $"Still starting: {NamedNode.Labels(nodes, report.Starting)}. Their copies will be used, so less may be lost.";
+        }
+
+        yield return "Data that only the lost disks may have will be lost:";
+        yield return "- writes that no other replica has acknowledged, hints that they kept for other nodes, "
+            + "and schema changes that no other node has received";
+        foreach (var line in OfTables(report))
+        {
+            yield return line;
+        }
+    }
+
+    public static IEnumerable<string> OfTables(RecoveryReport report) =>
+    [
+        .. report.StoppedTables.Select(static table =>
+            $"- acknowledged writes to {table} that the surviving copy has not received, even parts of batches and transactions"),
+        .. report.LostTables.Select(static table => $"- rows of {table}: some may have no copy left"),
+        .. report.Feeds.Select(static table => $"- the records in the feed of {table}: its readers get a break, and must rebuild"),
+        .. report.Streams.Select(static table => $"- the stream of {table}: it is turned off, and you must enable a new one"),
+    ];
+}

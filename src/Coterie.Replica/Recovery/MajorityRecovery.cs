@@ -1,0 +1,134 @@
+using System.Collections.Immutable;
+using Coterie.Cluster;
+using Coterie.Cluster.Metadata;
+using Coterie.Cluster.Transport;
+using Coterie.Model.Metadata;
+using Coterie.Model.Metadata.Ring;
+
+namespace Coterie.Replica.Recovery;
+
+/// <summary>
+/// Runs an operator's takeover: first of the metadata log, then of the Raft groups. It keeps no state. Each step follows from a new survey
+/// of all members, so any node can continue an interrupted run. See docs/decisions/0044-lost-majorities.md.
+/// </summary>
+public sealed class MajorityRecovery(ClusterContext cluster, IMetadataChanger changer)
+{
+    private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan MaxWait = TimeSpan.FromMinutes(1);
+
+    /// <summary>Reports which majorities are lost, counting silent members as lost. Needs <see cref="RestartGroups.Level"/>.</summary>
+    public async Task<RecoveryReport> InspectAsync() => (await SurveyAsync([], isConfirmed: false)).Report();
+
+    /// <param name="gone">The members that will not come back. Emptied members are found without being named.</param>
+    /// <param name="isConfirmed">False only reports what may be lost.</param>
+    /// <returns>What may be lost, and the reason if the takeover is refused.</returns>
+    /// <exception cref="MetadataUnavailableException">The takeover did not finish in time. It may be repeated.</exception>
+    public async Task<(RecoveryReport Report, string? Refusal)> TakeOverAsync(ImmutableSortedSet<NodeId> gone, bool isConfirmed)
+    {
+        if (cluster.Metadata.Current.FormatLevel is var level && level < RestartGroups.Level)
+        {
+            return (RecoveryReport.None, $"this needs format level {RestartGroups.Level}, and the cluster uses {level}");
+        }
+
+        var plan = await SurveyAsync(gone, isConfirmed: false);
+        var refusal = Refusal(plan);
+        if (refusal is not null || !isConfirmed)
+        {
+            return (plan.Report(), refusal);
+        }
+
+        var began = cluster.Time.GetTimestamp();
+        while (await StepAsync(plan) is { } obstacle)
+        {
+            if (cluster.Time.GetElapsedTime(began) > MaxWait)
+            {
+                throw new MetadataUnavailableException($"the takeover is not finished: {obstacle}. Repeat the command to continue it");
+            }
+
+            await Task.Delay(Pause, cluster.Time);
+            plan = await SurveyAsync(gone, isConfirmed: true);
+        }
+
+        return (plan.Report(), null);
+    }
+
+    private string? Refusal(RecoveryPlan plan)
+    {
+        if (plan.Removal.Gone.Where(cluster.Liveness.IsAlive).ToList() is [_, ..] alive)
+        {
+            return $"{Labels(alive)}: alive. Name only nodes that will not come back, and none that runs with an empty disk";
+        }
+
+        if (plan.Silent.Count > 0)
+        {
+            return $"all other nodes must agree, but these do not answer: {Labels(plan.Silent)}. "
+                + "Start them, or name them too if they will not come back";
+        }
+
+        return plan.Removal.Gone.IsEmpty ? null : plan.Removal.Problem(cluster.Metadata.Current);
+    }
+
+    /// <returns>Why another step is needed; null if the takeover is finished.</returns>
+    private async Task<string?> StepAsync(RecoveryPlan plan)
+    {
+        if (!plan.Removal.Gone.IsEmpty)
+        {
+            return await TryChangeAsync(plan.Removal) ?? "the Raft groups have not restarted yet";
+        }
+
+        if (plan.Awaited is [_, ..] awaited)
+        {
+            return $"it waits for {Labels(awaited)}";
+        }
+
+        return plan.Restart() is { } restart ? await TryChangeAsync(restart) : null;
+    }
+
+    private async Task<string?> TryChangeAsync(MembershipChange change)
+    {
+        try
+        {
+            var (outcome, _) = await changer.ChangeAsync(change, CancellationToken.None);
+            return outcome.Refusal == ChangeRefusal.None ? null : outcome.Message;
+        }
+        catch (MetadataUnavailableException unavailable)
+        {
+            return unavailable.Message;
+        }
+    }
+
+    private async Task<RecoveryPlan> SurveyAsync(ImmutableSortedSet<NodeId> gone, bool isConfirmed)
+    {
+        var metadata = cluster.Metadata.Current;
+        var asked = metadata.Nodes.Keys.Except(gone.Union(metadata.Ring.Gone)).Where(cluster.Liveness.IsAlive)
+            .Select(node => (node, AskAsync(node, isConfirmed))).ToList();
+        var reports = new SortedDictionary<NodeId, StoreReport>();
+        foreach (var (node, answer) in asked)
+        {
+            if (await answer is { } report)
+            {
+                reports.Add(node, report);
+            }
+        }
+
+        return new RecoveryPlan(metadata, gone, reports);
+    }
+
+    private async Task<StoreReport?> AskAsync(NodeId node, bool isConfirmed)
+    {
+        byte[] body = [isConfirmed ? (byte)1 : (byte)0];
+        var reply = await cluster.Messenger.AskAsync(node, Verb.StoreSurvey, body, AnswerTimeout, CancellationToken.None);
+        try
+        {
+            return reply.Status == ReplyStatus.Ok ? StoreReport.Read(reply.Body) : null;
+        }
+        catch (MalformedDataException)
+        {
+            return null;
+        }
+    }
+
+    private string Labels(IEnumerable<NodeId> nodes) =>
+        string.Join(", ", nodes.Select(node => cluster.Metadata.Current.Nodes.GetValueOrDefault(node)?.Label ?? node.ToString()));
+}

@@ -1,0 +1,27 @@
+using Coterie.Cluster.Metadata;
+using Coterie.Cluster.Transport;
+using Coterie.Model.Wire;
+using Coterie.Replica.RaftGroups;
+
+namespace Coterie.Replica.Recovery;
+
+/// <summary>Answers with this node's <see cref="StoreReport"/>. The request says whether an operator has confirmed a takeover.</summary>
+/// <param name="lastLoss">As in <see cref="GroupParts.LastLoss"/>.</param>
+public sealed class StoreSurveyHandler(MetadataService metadata, GroupMembers members, long lastLoss) : IRequestHandler
+{
+    public void Handle(in Request request)
+    {
+        if (request.Body is not [0 or 1])
+        {
+            throw new MalformedDataException("a survey of stores that is not one flag");
+        }
+
+        if (request.Body is [1])
+        {
+            metadata.SkipTakeOverDelay();
+        }
+
+        var (epoch, copies) = members.Copies();
+        request.Reply.Send(ReplyStatus.Ok, new StoreReport(epoch, metadata.VotesLostAt, lastLoss, copies).ToBytes());
+    }
+}

@@ -1,0 +1,45 @@
+using Coterie.Model.Ids;
+using static Coterie.Simulator.Tests.Recovery.LossSteps;
+
+namespace Coterie.Simulator.Tests.Recovery;
+
+/// <summary>Disks that a takeover has given up come back.</summary>
+public sealed class OldDiskTests
+{
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void An_old_disk_serves_again_only_if_reports_hide_the_loss(bool isPlanted) => Run(script =>
+    {
+        var (disks, node) = (script.Empty(1, 2), script.Cluster.Nodes[1]);
+        script.Falsify(report => isPlanted && report.LostAt is not null ? report with { LostAt = Epoch.Zero } : report);
+        script.TakeOver();
+        script.ExpectRebuilt(Below(Initial));
+
+        // Any recovered member shuts it out, not only the survivor.
+        script.Cluster.Nodes[0].Crash(silent: false);
+        node.StartWith(disks[0]);
+        script.Wait(5);
+        Assert.Equal((isPlanted, isPlanted), (node.IsServing, node.Refused is null));
+    });
+
+    [Fact]
+    [Long]
+    public void Two_old_disks_that_return_alone_take_writes_that_are_lost_when_they_reach_the_survivor() => Run(static script =>
+    {
+        var (disks, nodes) = (script.Empty(1, 2), script.Cluster.Nodes);
+        script.TakeOver();
+        script.Cluster.AwaitServing(Limit);
+        var (second, third) = (nodes[1].Disk, nodes[2].Disk);
+        script.CutOff(nodes[0]);
+        nodes[1].StartWith(disks[0]);
+        nodes[2].StartWith(disks[1]);
+        script.Insert(Initial, 2 * Initial, via: 1);
+
+        script.Cluster.Simulation.Network.HealAll();
+        script.Await(() => nodes[1].Refused is not null && nodes[2].Refused is not null);
+        nodes[1].StartWith(second);
+        nodes[2].StartWith(third);
+        script.ExpectRebuilt(Below(Initial));
+    });
+}
