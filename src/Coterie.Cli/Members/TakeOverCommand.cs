@@ -44,7 +44,7 @@ internal static class TakeOverCommand
         }
 
         var gone = named.Select(name => NamedNode.Find(status.Nodes, name)!).Distinct().ToList();
-        var request = new TakeOverRequest(gone.ConvertAll(static node => node.Id));
+        var request = new RecoverRequest(gone.ConvertAll(static node => node.Id));
         try
         {
             var restartsGroups = await RestartsGroupsAsync(client, contact, cancellationToken);
@@ -56,9 +56,10 @@ internal static class TakeOverCommand
             }
 
             var asked = await AskAsync(client, contact, request, restartsGroups, cancellationToken);
-            if (restartsGroups && asked is { Groups: 0, Emptied.Count: 0 } && gone.TrueForAll(static node => node.Removed))
+            if (restartsGroups && asked is { Groups: 0, Unfenced.Count: 0 } && gone.TrueForAll(static node => node.Removed))
             {
                 Console.WriteLine("There is nothing to take over: the metadata and every Raft group have a majority");
+                asked.LostTables.ToList().ForEach(static table => Console.WriteLine($"Rows of {table} may have had no copy left"));
                 return ExitCodes.Success;
             }
 
@@ -69,12 +70,7 @@ internal static class TakeOverCommand
             }
 
             Console.WriteLine("Waiting for all remaining nodes to agree, for a minute at most");
-            var done = await AskAsync(client, contact, request with { Confirmed = true }, restartsGroups, cancellationToken);
-            if (TakeOverLosses.OfTables(done).Except(TakeOverLosses.OfTables(asked)).ToList() is [_, ..] further)
-            {
-                Console.WriteLine(string.Join(Environment.NewLine, further.Prepend("More was lost in the meantime:")));
-            }
-
+            await AskAsync(client, contact, request with { Accepted = asked }, restartsGroups, cancellationToken);
             Console.WriteLine("The other nodes have taken over and are rebuilding the missing copies; 'coterie status' shows the progress");
             return ExitCodes.Success;
         }
@@ -99,16 +95,17 @@ internal static class TakeOverCommand
     }
 
     private static async Task<RecoveryReport> AskAsync(
-        AdminClient client, IPEndPoint contact, TakeOverRequest request, bool restartsGroups, CancellationToken cancellationToken)
+        AdminClient client, IPEndPoint contact, RecoverRequest request, bool restartsGroups, CancellationToken cancellationToken)
     {
-        var requestType = RepairJson.Default.TakeOverRequest;
         if (restartsGroups)
         {
-            return await client.PostAsync(contact, "/recover", request, requestType, StatusJson.Default.RecoveryReport, cancellationToken);
+            var json = RecoveryJson.Default;
+            return await client.PostAsync(contact, "/recover", request, json.RecoverRequest, json.RecoveryReport, cancellationToken);
         }
 
-        var answerType = RepairJson.Default.TakeOverAnswer;
-        var answer = await client.PostAsync(contact, "/take-over", request, requestType, answerType, cancellationToken);
+        var older = new TakeOverRequest(request.Gone) { Confirmed = request.Accepted is not null };
+        var answer = await client.PostAsync(
+            contact, "/take-over", older, RepairJson.Default.TakeOverRequest, RepairJson.Default.TakeOverAnswer, cancellationToken);
         return RecoveryReport.None with { LostTables = answer.LostTables };
     }
 }

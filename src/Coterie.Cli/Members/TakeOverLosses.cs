@@ -16,9 +16,9 @@ internal static class TakeOverLosses
             yield return "These nodes will be removed for good: make sure they are off.";
         }
 
-        if (report.Emptied.Count > 0)
+        if (report.Unfenced.Count > 0)
         {
-            yield return $"The earlier disks of {NamedNode.Labels(nodes, report.Emptied)} will be shut out for good: erase them.";
+            yield return $"The earlier disks of {NamedNode.Labels(nodes, report.Unfenced)} will be shut out for good: erase them.";
         }
 
         if (report.Starting.Count > 0)
@@ -35,7 +35,7 @@ internal static class TakeOverLosses
         }
     }
 
-    public static IEnumerable<string> OfTables(RecoveryReport report) =>
+    private static IEnumerable<string> OfTables(RecoveryReport report) =>
     [
         .. report.StoppedTables.Select(static table =>
             $"- acknowledged writes to {table} that the surviving copy has not received, even parts of batches and transactions"),

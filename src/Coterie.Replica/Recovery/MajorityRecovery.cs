@@ -22,9 +22,11 @@ public sealed class MajorityRecovery(ClusterContext cluster, IMetadataChanger ch
 
     /// <param name="gone">The members that will not come back. Emptied members are found without being named.</param>
     /// <param name="isConfirmed">False only reports what may be lost.</param>
+    /// <param name="accepted">The report that the operator has confirmed. No group restarts if more would be lost.</param>
     /// <returns>What may be lost, and the reason if the takeover is refused.</returns>
     /// <exception cref="MetadataUnavailableException">The takeover did not finish in time. It may be repeated.</exception>
-    public async Task<(RecoveryReport Report, string? Refusal)> TakeOverAsync(ImmutableSortedSet<NodeId> gone, bool isConfirmed)
+    public async Task<(RecoveryReport Report, string? Refusal)> TakeOverAsync(
+        ImmutableSortedSet<NodeId> gone, bool isConfirmed, RecoveryReport? accepted = null)
     {
         if (cluster.Metadata.Current.FormatLevel is var level && level < RestartGroups.Level)
         {
@@ -39,8 +41,14 @@ public sealed class MajorityRecovery(ClusterContext cluster, IMetadataChanger ch
         }
 
         var began = cluster.Time.GetTimestamp();
-        while (await StepAsync(plan) is { } obstacle)
+        accepted ??= plan.Report();
+        while (plan.Awaited.Count > 0 || !plan.Report().LosesMoreThan(accepted))
         {
+            if (await StepAsync(plan) is not { } obstacle)
+            {
+                return (plan.Report(), null);
+            }
+
             if (cluster.Time.GetElapsedTime(began) > MaxWait)
             {
                 throw new MetadataUnavailableException($"the takeover is not finished: {obstacle}. Repeat the command to continue it");
@@ -50,7 +58,7 @@ public sealed class MajorityRecovery(ClusterContext cluster, IMetadataChanger ch
             plan = await SurveyAsync(gone, isConfirmed: true);
         }
 
-        return (plan.Report(), null);
+        return (plan.Report(), "more would be lost than you have confirmed, so no Raft group was restarted. Repeat the command to see it");
     }
 
     private string? Refusal(RecoveryPlan plan)
@@ -66,7 +74,10 @@ public sealed class MajorityRecovery(ClusterContext cluster, IMetadataChanger ch
                 + "Start them, or name them too if they will not come back";
         }
 
-        return plan.Removal.Gone.IsEmpty ? null : plan.Removal.Problem(cluster.Metadata.Current);
+        var problem = plan.Removal.Gone.IsEmpty ? null : plan.Removal.Problem(cluster.Metadata.Current);
+        return problem is not null && plan.Report() is { Groups: > 0, LacksVoters: false }
+            ? $"{problem}. Or start them with empty disks. Either way, then run take-over without names to restart the Raft groups"
+            : problem;
     }
 
     /// <returns>Why another step is needed; null if the takeover is finished.</returns>
@@ -112,7 +123,7 @@ public sealed class MajorityRecovery(ClusterContext cluster, IMetadataChanger ch
             }
         }
 
-        return new RecoveryPlan(metadata, gone, reports);
+        return new RecoveryPlan(metadata, gone, reports, cluster.Time.GetUtcNow());
     }
 
     private async Task<StoreReport?> AskAsync(NodeId node, bool isConfirmed)

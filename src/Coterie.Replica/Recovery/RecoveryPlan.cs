@@ -9,18 +9,24 @@ namespace Coterie.Replica.Recovery;
 /// <summary>Derives a takeover's entries and its losses from one survey of the members' stores. Pure.</summary>
 internal sealed class RecoveryPlan
 {
+    /// <summary>After this time, a member that has lost its store and has recovered counts as a survivor again.</summary>
+    private static readonly TimeSpan RecentFor = TimeSpan.FromDays(1);
+
     private readonly ClusterMetadata _metadata;
     private readonly LeaderLayout _layout;
     private readonly SortedDictionary<NodeId, StoreReport> _reports;
     private readonly ImmutableArray<GroupSource> _sources;
     private readonly List<NodeId> _emptied;
+    private readonly List<NodeId> _unfenced;
 
     /// <param name="gone">The members that the operator has given up. They have no reports.</param>
-    public RecoveryPlan(ClusterMetadata metadata, ImmutableSortedSet<NodeId> gone, SortedDictionary<NodeId, StoreReport> reports)
+    public RecoveryPlan(
+        ClusterMetadata metadata, ImmutableSortedSet<NodeId> gone, SortedDictionary<NodeId, StoreReport> reports, DateTimeOffset now)
     {
         (_metadata, _layout, _reports) = (metadata, metadata.Ring.Leaders ?? LeaderLayout.Of(metadata), reports);
         _sources = [.. new LostGroups(metadata, _layout, reports).Sources()];
-        _emptied = [.. reports.Keys.Where(node => reports[node].LostAt is not { } lost || lost > metadata.Nodes[node].ReplacedAt)];
+        _emptied = [.. reports.Keys.Where(node => IsEmptied(reports[node], now))];
+        _unfenced = [.. reports.Keys.Where(node => reports[node].LostAt is not { } lost || lost > metadata.Nodes[node].ReplacedAt)];
         Silent = [.. metadata.Nodes.Keys.Except([.. gone, .. metadata.Ring.Gone, .. reports.Keys])];
 
         // Of two voters, neither abstains after a loss.
@@ -39,9 +45,9 @@ internal sealed class RecoveryPlan
         [.. Silent, .. _reports.Keys.Where(node => _reports[node].LostAt is null || _reports[node].Epoch != _metadata.Epoch)];
 
     /// <summary>The entry that restarts groups and fences off stores; null if there are none. No member may be awaited.</summary>
-    public RestartGroups? Restart() => _sources.IsEmpty && _emptied.Count == 0
+    public RestartGroups? Restart() => _sources.IsEmpty && _unfenced.Count == 0
         ? null
-        : new RestartGroups(_metadata.Epoch, _sources, [.. _emptied.Select(node => (node, _reports[node].LostAt!.Value))]);
+        : new RestartGroups(_metadata.Epoch, _sources, [.. _unfenced.Select(node => (node, _reports[node].LostAt!.Value))]);
 
     public RecoveryReport Report()
     {
@@ -52,14 +58,20 @@ internal sealed class RecoveryPlan
         return new RecoveryReport(
             LacksVoters: voting < ReplicaCounts.Majority(_metadata.Voters.Length),
             Groups: _sources.Length,
-            Emptied: Ids(_emptied),
+            Emptied: Ids(_sources.IsEmpty ? _emptied.Intersect(_unfenced) : _emptied),
+            Unfenced: Ids(_unfenced),
             Silent: Ids(Silent),
-            Starting: Ids(_reports.Keys.Where(node => _reports[node] is { Epoch.Value: 0, LostAt: not null })),
+            Starting: Ids(_reports.Keys.Where(node => _reports[node].Epoch != _metadata.Epoch && _reports[node].LostAt is not null)),
             StoppedTables: Names(stopped),
             LostTables: Names(TablesOf(lost)),
             Feeds: Names(stopped.Where(static table => table.Feed is not null)),
             Streams: Names(stopped.Where(static table => table is { Feed: null, Feeds: [.., { Options.IsOn: true }] })));
     }
+
+    /// <summary>An incarnation is the time of its loss.</summary>
+    private static bool IsEmptied(StoreReport store, DateTimeOffset now) => store.LostAt is not { } lost
+        || (lost.Value > 0
+            && (store.Incarnation > (now - RecentFor).ToUnixTimeMilliseconds() || store.Copies.Any(static copy => copy.IsPassive)));
 
     private static List<string> Ids(IEnumerable<NodeId> nodes) => [.. nodes.Select(static node => node.ToString())];
 

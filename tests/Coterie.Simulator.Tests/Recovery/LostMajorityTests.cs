@@ -261,6 +261,39 @@ public sealed class LostMajorityTests
 
     [Fact]
     [Long]
+    public void Rows_without_a_copy_are_named_after_new_addresses_have_fenced_the_old_disks() => Run(
+        ShortLogs with { HasNames = true },
+        copies: 3,
+        static script =>
+        {
+            script.Must(
+                "CREATE KEYSPACE twice WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 2}",
+                "CREATE TABLE twice.t (k bigint PRIMARY KEY)");
+            var old = script.Cluster.Nodes.Skip(1).ToList();
+            old.ForEach(static node => node.Crash(silent: true));
+            old.ForEach(node => script.Cluster.StartNamesake(node));
+            script.Wait(120);
+            var (report, _) = script.TryTakeOver(isConfirmed: false, via: 0);
+            Assert.Equal((2, 0), (report.Emptied.Count, report.Unfenced.Count));
+            Assert.Equal(["twice.t"], report.LostTables);
+        });
+
+    [Fact]
+    [Long]
+    public void A_confirmation_does_not_cover_a_disk_that_is_lost_after_the_report() => Run(static script =>
+    {
+        script.Empty(1, 2);
+        var (shown, _) = script.TryTakeOver(isConfirmed: false, via: 0);
+        script.Wait(90);
+        script.Empty(0);
+        var contact = script.Cluster.Nodes[1];
+        var (_, refusal) = script.Cluster.Simulation.Run(
+            contact.Machine.Process!, () => contact.Node!.Recovery!.TakeOverAsync([], isConfirmed: true, shown), TimeSpan.FromMinutes(2));
+        Assert.StartsWith("more would be lost", refusal, StringComparison.Ordinal);
+    });
+
+    [Fact]
+    [Long]
     public void Members_that_all_lost_their_unsynced_writes_continue_from_their_logs() => Run(
         new SimulatedClusterOptions
         {

@@ -18,10 +18,10 @@ internal sealed class TakeOverJob(CoterieNode node)
     /// <summary>Takes over the metadata and the Raft groups, from members that are gone and from emptied ones.</summary>
     public async ValueTask<AdminAnswer> RecoverAsync(ReadOnlyMemory<byte> body)
     {
-        var request = AdminBody.Parse(body, RepairJson.Default.TakeOverRequest);
+        var request = AdminBody.Parse(body, RecoveryJson.Default.RecoverRequest);
         if (request?.Gone is not { } named || !named.All(static id => Guid.TryParse(id, out _)))
         {
-            return AdminAnswer.Text(400, "not a request to recover: expected a JSON object with gone, a list of node ids, and confirmed");
+            return AdminAnswer.Text(400, "not a request to recover: expected a JSON object with gone, a list of node ids, and accepted");
         }
 
         if (node.Recovery is not { } recovery)
@@ -31,7 +31,8 @@ internal sealed class TakeOverJob(CoterieNode node)
 
         try
         {
-            var (report, refusal) = await recovery.TakeOverAsync([.. named.Select(id => new NodeId(Guid.Parse(id)))], request.Confirmed);
+            var (report, refusal) = await recovery.TakeOverAsync(
+                [.. named.Select(id => new NodeId(Guid.Parse(id)))], isConfirmed: request.Accepted is not null, request.Accepted);
             return refusal is null ? Json(report) : AdminAnswer.Text(409, refusal);
         }
         catch (MetadataUnavailableException unavailable)
@@ -94,6 +95,11 @@ internal sealed class TakeOverJob(CoterieNode node)
     private static string Named(IEnumerable<NodeInfo> nodes) => string.Join(", ", nodes.Select(static member => member.Label));
 }
 
-[JsonSourceGenerationOptions(JsonSerializerDefaults.Web)]
+/// <param name="Accepted">The answer to an earlier request, which confirms its losses. Null only asks for them.</param>
+[JsonUnmappedMemberHandling(JsonUnmappedMemberHandling.Disallow)]
+internal sealed record RecoverRequest(IReadOnlyList<string> Gone, RecoveryReport? Accepted = null);
+
+[JsonSourceGenerationOptions(JsonSerializerDefaults.Web, RespectNullableAnnotations = true, RespectRequiredConstructorParameters = true)]
+[JsonSerializable(typeof(RecoverRequest))]
 [JsonSerializable(typeof(RecoveryReport))]
 internal sealed partial class RecoveryJson : JsonSerializerContext;
