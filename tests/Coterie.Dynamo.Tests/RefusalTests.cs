@@ -1,4 +1,6 @@
+using Coterie.Dynamo.Backups;
 using Coterie.Dynamo.Plans;
+using Coterie.Dynamo.Tables;
 
 namespace Coterie.Dynamo.Tests;
 
@@ -50,6 +52,21 @@ public sealed class RefusalTests
     [InlineData("ExportTableToPointInTime", "'S3Bucket': 'b'", "use coterie export")]
     public void A_bad_request_about_backups_is_refused(string operation, string members, string words) =>
         Assert.Contains(words, Refusal(operation, members).Message, StringComparison.Ordinal);
+
+    [Theory]
+    [InlineData("Scan", DynamoException.NotFoundType)]
+    [InlineData("UpdateTable", DynamoException.InUseType)]
+    [InlineData("CreateBackup", "TableInUseException")]
+    public void A_table_that_is_being_restored_takes_no_requests(string operation, string error)
+    {
+        var scope = new DynamoScope(new DynamoCatalog(_catalog.Metadata), DateTimeOffset.UnixEpoch, _catalog, default, _ => default, "");
+        var backup = TableBackup.AllOf(new ClusterBackup("1", scope.Now, IsAvailable: true, null), _catalog.Metadata).Single();
+        var plan = (RestoreTablePlan)Compile("RestoreTableFromBackup", Restore + "'GlobalSecondaryIndexOverride': []");
+        _catalog.Create(plan.Create(backup, new RestoreTarget(_catalog.NextGuid(), ""), default, scope));
+        var request = TestCatalog.Json("{'TableName': 'copy', 'BackupName': 'half', 'DeletionProtectionEnabled': true}");
+
+        Assert.Equal(error, Assert.Throws<DynamoException>(() => _catalog.Compile(operation, request)).Type);
+    }
 
     /// <summary>source: docs/api-quirks in aws-controllers-k8s/dynamodb-controller.</summary>
     [Fact]

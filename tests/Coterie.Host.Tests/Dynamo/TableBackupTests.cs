@@ -80,7 +80,7 @@ public sealed class TableBackupTests(StoreCluster cluster)
     }
 
     [Fact]
-    [Integration]
+    [Long]
     public async Task A_table_takes_no_requests_while_its_node_is_down_and_is_filled_afterwards()
     {
         await cluster.CreateAsync("source", items: 4);
@@ -108,6 +108,7 @@ public sealed class TableBackupTests(StoreCluster cluster)
     }
 
     [Fact]
+    [Long]
     public async Task A_restore_outlives_a_former_member_and_a_damaged_backup_leaves_no_table()
     {
         await cluster.CreateAsync("fragile", items: 3, "eventual");
