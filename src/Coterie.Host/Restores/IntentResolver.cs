@@ -4,7 +4,6 @@ using Coterie.Model.Items;
 using Coterie.Model.Keys;
 using Coterie.Model.Mutations;
 using Coterie.Model.Reads;
-using Coterie.Model.Rows;
 using Coterie.Model.Schema;
 using Coterie.Model.Time;
 

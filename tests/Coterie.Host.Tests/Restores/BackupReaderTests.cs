@@ -5,7 +5,6 @@ using Coterie.Host.Restores;
 using Coterie.Host.Tests.Backups;
 using Coterie.Model.Ids;
 using Coterie.Model.Keys;
-using Coterie.Model.Metadata;
 using Coterie.Model.Rows;
 using Coterie.Model.Schema;
 using Coterie.Storage;
