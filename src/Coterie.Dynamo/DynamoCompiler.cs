@@ -67,6 +67,8 @@ public static class DynamoCompiler
         var report = request.Choice("ReturnConsumedCapacity", "INDEXES", "TOTAL", "NONE");
         var wantsSizes = request.Choice("ReturnItemCollectionMetrics", "SIZE", "NONE") == "SIZE";
         var plan = bind(request, scope);
+
+        // An unfinished table of coterie restore can be changed, because it may have deletion protection to turn off.
         if (plan is AlterTablePlan { Table: { Restore: not null, Name: var name } })
         {
             throw DynamoException.InUse($"Attempt to change a resource which is still in use: Table is being restored: {name}");

@@ -40,7 +40,7 @@ public sealed record DynamoScope(DynamoCatalog Catalog, DateTimeOffset Now, IdSo
     internal DynamoTable Table(string name)
     {
         var table = Table(name, static _ => DynamoException.NotFound());
-        return table.Restore is null ? table : throw DynamoException.BeingRestored(table.Name);
+        return table.IsBeingRestored ? throw DynamoException.BeingRestored(table.Name) : table;
     }
 
     /// <summary>Returns the table of a request about its backups.</summary>

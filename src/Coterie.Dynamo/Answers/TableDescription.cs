@@ -23,7 +23,7 @@ public static class TableDescription
             ["TableArn"] = table.ArnIn(scope.Region),
             ["TableId"] = table.Schema.Id.ToString(),
             ["TableStatus"] = isDeleted ? "DELETING"
-                : table.Restore is not null ? "CREATING"
+                : table.IsBeingRestored ? "CREATING"
                 : definition.OpenStream is { SettledAt: null } ? "UPDATING" : "ACTIVE",
             ["ItemCount"] = rows,
             ["TableSizeBytes"] = bytes,
@@ -93,7 +93,7 @@ public static class TableDescription
         };
         if (definition.IsGlobal)
         {
-            description["IndexStatus"] = index.IsFilled && table.Restore is null ? "ACTIVE" : "CREATING";
+            description["IndexStatus"] = index.IsFilled && !table.IsBeingRestored ? "ACTIVE" : "CREATING";
             Describe(definition.Throughput, description, index.IsFilled);
         }
 

@@ -17,7 +17,7 @@ internal static class BackupBinder
     {
         var name = DynamoScope.CheckName(request.Required("BackupName"));
         var table = scope.BackedUpTable(request);
-        if (table.Restore is not null)
+        if (table.IsBeingRestored)
         {
             throw BackupErrors.TableInUse(table.Name);
         }
@@ -61,7 +61,7 @@ internal static class BackupBinder
         return scope.Catalog.Find(plan.Target) switch
         {
             null => plan,
-            { Restore: null } => throw BackupErrors.TableExists(plan.Target),
+            { IsBeingRestored: false } => throw BackupErrors.TableExists(plan.Target),
             _ => throw BackupErrors.TableInUse(plan.Target),
         };
     }

@@ -19,14 +19,15 @@ public sealed record TableBackup(ClusterBackup Backup, DynamoTable Table, Cluste
         var catalog = new DynamoCatalog(metadata);
         return from name in catalog.Names
                let table = catalog.Find(name)!
-               where table.Restore is null && (backup.Subject is null || backup.Subject.TableId == table.Schema.Id)
+               where !table.IsBeingRestored && (backup.Subject is null || backup.Subject.TableId == table.Schema.Id)
                select new TableBackup(backup, table, metadata);
     }
 
     /// <summary>The resource on which a role needs the permission now, to use it on this backup.</summary>
     /// <remarks>
     /// Names prove nothing, because a role that creates a table or a keyspace again gets all permissions on it. So the table counts only
-    /// if it has the same id. Keyspaces have no ids, so the keyspace counts only for a role that also had the permission in the backup.
+    /// if it has the same id. Keyspaces have no ids, so the keyspace counts only if it still has a table from the backup, and only for a
+    /// role that also had the permission in the backup.
     /// </remarks>
     public Resource ResourceFor(Permissions permission, string? role, DynamoCatalog now)
     {
@@ -38,6 +39,8 @@ public sealed record TableBackup(ClusterBackup Backup, DynamoTable Table, Cluste
         var hadPermission = role is not null
             && Metadata.Roles.GetValueOrDefault(role)?.Id == now.Metadata.Roles.GetValueOrDefault(role)?.Id
             && new RoleAuthority(Metadata, role).Has(permission, Table.Resource);
-        return hadPermission ? Resource.AllTablesOf(Table.Keyspace.Name) : Resource.AllKeyspaces;
+        var isSameKeyspace = now.Metadata.Keyspaces.GetValueOrDefault(Table.Keyspace.Name) is { } keyspace
+            && keyspace.Tables.Values.Any(table => Table.Keyspace.Tables.GetValueOrDefault(table.Name)?.StorageId == table.StorageId);
+        return hadPermission && isSameKeyspace ? Resource.AllTablesOf(Table.Keyspace.Name) : Resource.AllKeyspaces;
     }
 }

@@ -3,6 +3,7 @@ using Coterie.Dynamo.Backups;
 using Coterie.Dynamo.Expressions;
 using Coterie.Dynamo.Requests;
 using Coterie.Model.Items;
+using Coterie.Model.Metadata;
 using Coterie.Model.Metadata.Access;
 using Coterie.Model.Schema;
 
@@ -31,6 +32,7 @@ public sealed class DynamoTable
         (Keyspace, Schema, Definition) = (keyspace, schema, (ItemTable)schema.Options.Items!);
         (Name, Key) = (ItemSchema.NameOf(schema), ItemSchema.KeyOf(schema));
         Restore = TableRestore.Of(schema, Definition);
+        IsBeingRestored = Restore is not null || RestoreMark.IsFilling(schema);
         Indexes = [.. Definition.Indexes.Select(index => new DynamoIndex(this, index, entriesOf(new ItemEntries(schema.Id, index.Name, index.Generation))))];
     }
 
@@ -48,6 +50,9 @@ public sealed class DynamoTable
 
     /// <summary>Null unless RestoreTableFromBackup is still filling the table or its indexes.</summary>
     public TableRestore? Restore { get; }
+
+    /// <summary>Whether RestoreTableFromBackup or <c>coterie restore</c> has created the table and not finished it.</summary>
+    public bool IsBeingRestored { get; }
 
     public TableMode Mode => Keyspace.IsLeaderBased ? TableMode.Global : Definition.IsAgreed ? TableMode.Agreed : TableMode.Eventual;
 

@@ -118,6 +118,28 @@ internal sealed class BackupCatalog(IObjectStore store)
         return parts.Count > 0 ? parts : throw new BackupException(problem);
     }
 
+    /// <returns>The first part that can be read, or null.</returns>
+    public async Task<BackupPart?> TryReadAnyPartAsync(string folder, CancellationToken cancellationToken)
+    {
+        var manifest = _scheduled.GetValueOrDefault(folder) ?? await ReadManifestAsync(folder, cancellationToken);
+        foreach (var node in manifest?.Parts ?? [])
+        {
+            try
+            {
+                if (await BackupPart.ReadAsync(store, BackupLayout.Part(folder, node), cancellationToken) is { } part)
+                {
+                    return part;
+                }
+            }
+            catch (BackupException)
+            {
+                // The next part may be intact.
+            }
+        }
+
+        return null;
+    }
+
     /// <returns>Null if the description is missing or damaged.</returns>
     public async Task<PartDescription?> TryReadDescriptionAsync(string part, CancellationToken cancellationToken)
     {
@@ -186,10 +208,11 @@ internal sealed class BackupCatalog(IObjectStore store)
 
         var isOlder = parts.Exists(static part => part.FormatLevel < BackupManifest.Since.Number);
         var isScheduled = !isOlder && first.Backup.StartsWith(BackupManifest.ScheduledPrefix, StringComparison.Ordinal);
+        var isTable = !isOlder && BackupLayout.TableBackupName.IsMatch(first.Backup);
         return new BackupManifest(
             first.Backup,
             string.Join(' ', parts.Select(static part => part.Cluster).Distinct()),
-            isScheduled ? BackupKind.Scheduled : BackupKind.Manual,
+            isScheduled ? BackupKind.Scheduled : isTable ? BackupKind.Table : BackupKind.Manual,
             first.Taken.ToUnixTimeMilliseconds(),
             first.Taken,
             parts.Max(static part => part.Taken),

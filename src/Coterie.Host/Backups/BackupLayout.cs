@@ -35,6 +35,10 @@ internal static partial class BackupLayout
 
     public static string Pooled(string node, PartFile file) => $"{Pool(node)}/{file.Id}-{file.Sha256}{TableFile}";
 
+    /// <summary>Matches the names that CreateBackup gives.</summary>
+    [GeneratedRegex(@"^0\d{13}-[0-9a-f]{8}$")]
+    public static partial Regex TableBackupName { get; }
+
     /// <summary>Matches the names of parts, including those that versions before 0.11.0 hid while they wrote or deleted them.</summary>
     [GeneratedRegex(@"^([0-9a-f-]{36}|\.[0-9a-f-]{36}\.(coming|going))$")]
     public static partial Regex PartName { get; }

@@ -51,6 +51,18 @@ internal sealed class BackupPurge(BackupCatalog catalog)
             }
         }
 
+        // DynamoDB's API does not show these, so no client deletes them. One with a damaged manifest may be complete, and stays.
+        foreach (var backup in backups.FindAll(static one => one is { Kind: BackupKind.Table, Complete: false } && one.Folder == one.Name))
+        {
+            var isDamaged = backup.Origin != ManifestOrigin.Stored
+                && await Store.ReadAsync(BackupLayout.Manifest(backup.Folder), cancellationToken) is not null;
+            if (!isDamaged && backup.Name != latest && await IsAbandonedAsync(backup.Folder, now, cancellationToken)
+                && await BackupPins.TryDeleteAsync(catalog, backup.Folder, cancellationToken))
+            {
+                backups.Remove(backup);
+            }
+        }
+
         if (files is not null && Store is not DirectoryStore)
         {
             var listed = backups.Select(static backup => (backup.Folder, backup.Sequence)).ToHashSet();

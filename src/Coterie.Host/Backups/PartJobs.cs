@@ -1,5 +1,6 @@
 using Coterie.Host.Admin;
 using Coterie.Host.ObjectStores;
+using Coterie.Model.Metadata;
 using Coterie.Model.Threading;
 using Coterie.Node;
 using Coterie.Storage.Rocks;
@@ -204,7 +205,10 @@ internal sealed class PartJobs(
 
     private async Task<AdminAnswer> PurgeAsync(BackupStep step, BackupCatalog catalog)
     {
-        var retention = step.Keep is { } keep ? new Retention(Cluster, step.Kind ?? BackupKind.Manual, keep, step.KeepDaily) : null;
+        var awaited = RestoreMark.TablesOf(node.Metadata).Select(static table => RestoreMark.Of(table)?.Backup).OfType<string>();
+        var retention = step.Keep is { } keep
+            ? new Retention(Cluster, step.Kind ?? BackupKind.Manual, keep, step.KeepDaily) { Awaited = [.. awaited] }
+            : null;
         var files = _part?.Writer.Upload is { } upload && upload.Catalog == catalog && upload.Backup == step.Name ? upload.Files : null;
         var members = node.Metadata.Nodes.Keys.Select(static member => member.ToString());
         await Open(step).Purge.RunAsync(step.Name, retention, node.Id.ToString(), files, members, _stopping.Token);

@@ -6,6 +6,9 @@ namespace Coterie.Host.Backups;
 /// <param name="Daily">For how many days, of those that have a complete backup, the last one stays. Days are in UTC.</param>
 internal sealed record Retention(string Cluster, BackupKind Kind, int Latest, int Daily)
 {
+    /// <summary>The backups that unfinished restores name. They stay, because a restore that waits or was interrupted has no pin.</summary>
+    public IReadOnlyList<string> Awaited { get; init; } = [];
+
     /// <param name="backups">Newest first.</param>
     public IEnumerable<BackupManifest> Expired(IReadOnlyList<BackupManifest> backups)
     {
@@ -14,6 +17,6 @@ internal sealed record Retention(string Cluster, BackupKind Kind, int Latest, in
         var daily = complete.DistinctBy(static backup => backup.Began.UtcDateTime.Date).Take(Daily);
 
         // An incomplete backup stays while it is among the newest, since it may have the only copy of recent writes.
-        return own.Skip(Latest).Except(complete.Take(Latest)).Except(daily);
+        return own.Skip(Latest).Except(complete.Take(Latest)).Except(daily).ExceptBy(Awaited, static backup => backup.Name);
     }
 }

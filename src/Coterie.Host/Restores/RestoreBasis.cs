@@ -11,23 +11,29 @@ internal static class RestoreBasis
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
 
-    /// <returns>Null if the format level has no positions, or a member does not say whether it has lost writes.</returns>
-    public static async Task<string?> AskAsync(
-        CoterieNode node, StorageId storage, IEnumerable<NodeId> parts, CancellationToken cancellationToken)
+    /// <returns>The last loss of writes of each member that answers. Empty if the format level has no positions.</returns>
+    public static async Task<Dictionary<NodeId, byte[]>> AskLossesAsync(CoterieNode node, CancellationToken cancellationToken)
     {
         var cluster = node.Metadata;
-        if (cluster.FormatLevel < RestoreMark.PositionSince || node is not { Messenger: { } messenger, Liveness: { } liveness }
-            || !cluster.Nodes.Keys.All(liveness.IsAlive))
+        if (cluster.FormatLevel < RestoreMark.PositionSince || node is not { Messenger: { } messenger, Liveness: { } liveness })
         {
-            return null;
+            return [];
         }
 
-        var replies = await Task.WhenAll(
-            cluster.Nodes.Keys.Select(member => messenger.AskAsync(member, Verb.LastLoss, [], Timeout, cancellationToken)));
-        return replies.All(static reply => reply.Status == ReplyStatus.Ok)
-            ? Of(storage, parts, cluster, replies.SelectMany(static reply => reply.Body))
-            : null;
+        var asked = cluster.Nodes.Keys.Where(liveness.IsAlive).ToList();
+        var replies = await Task.WhenAll(asked.Select(member => messenger.AskAsync(member, Verb.LastLoss, [], Timeout, cancellationToken)));
+        return asked.Zip(replies).Where(static one => one.Second.Status == ReplyStatus.Ok)
+            .ToDictionary(static one => one.First, static one => one.Second.Body);
     }
+
+    /// <summary>Whether a member that answered both times has lost writes in between.</summary>
+    public static bool HasNewLoss(Dictionary<NodeId, byte[]> before, Dictionary<NodeId, byte[]> after) =>
+        before.Any(one => after.TryGetValue(one.Key, out var now) && !now.SequenceEqual(one.Value));
+
+    /// <returns>Null if a member has not said whether it has lost writes.</returns>
+    public static string? IfKnown(
+        StorageId storage, IEnumerable<NodeId> parts, ClusterMetadata cluster, Dictionary<NodeId, byte[]> losses) =>
+        cluster.Nodes.Keys.All(losses.ContainsKey) ? Of(storage, parts, cluster, cluster.Nodes.Keys.SelectMany(one => losses[one])) : null;
 
     /// <param name="losses">The members' answers to <see cref="Verb.LastLoss"/>, in the order of their ids.</param>
     public static string Of(StorageId storage, IEnumerable<NodeId> parts, ClusterMetadata cluster, IEnumerable<byte> losses)

@@ -27,6 +27,9 @@ internal sealed class RestoreRun(
     /// <inheritdoc cref="RestoredSchema.PreparedTable"/>
     public Guid? PreparedTable { get; set; }
 
+    /// <summary>Whether the run has ended with an error of the backup's store.</summary>
+    public bool HasStoreFailed { get; private set; }
+
     public RestoreProgress Progress
     {
         get
@@ -52,6 +55,7 @@ internal sealed class RestoreRun(
         {
             // On any failure, report the reason to the operator.
             failure = exception is OperationCanceledException ? "this node is stopping; run the same command to resume when it is back" : exception.Message;
+            HasStoreFailed = exception is IOException;
         }
 
         using (_lock.Enter())
@@ -140,8 +144,27 @@ internal sealed class RestoreRun(
         int place, RestoreSteps steps, RestoredSchema schema, TableSchema created, SliceScheduler scheduler,
         CancellationToken cancellationToken)
     {
+        var parts = steps.Plan.Parts.Select(static part => part.Node).ToList();
+        var losses = await RestoreBasis.AskLossesAsync(node, cancellationToken);
+        while (true)
+        {
+            var basis = RestoreBasis.IfKnown(created.StorageId, parts, node.Metadata, losses);
+            await CopyAsync(place, steps, schema, created, basis, scheduler, cancellationToken);
+            (var before, losses) = (losses, await RestoreBasis.AskLossesAsync(node, cancellationToken));
+            if (!RestoreBasis.HasNewLoss(before, losses))
+            {
+                return;
+            }
+
+            Note($"a node lost writes while {steps.Left[place].Table.FullName} was filled, so all its rows are written again");
+        }
+    }
+
+    private async Task CopyAsync(
+        int place, RestoreSteps steps, RestoredSchema schema, TableSchema created, string? basis, SliceScheduler scheduler,
+        CancellationToken cancellationToken)
+    {
         var (step, parts) = (steps.Left[place], steps.Plan.Parts);
-        var basis = await RestoreBasis.AskAsync(node, created.StorageId, parts.Select(static part => part.Node), cancellationToken);
         var done = basis is null ? Token.Minimum : RestoreMark.DoneOf(created, basis);
         var count = TableSlices.CountOf(parts, step.Table.Schema.StorageId, Math.Max(1, scheduler.Workers.Count));
         var slices = new TableSlices(step.Table.Schema.StorageId, created.StorageId, done, count);

@@ -17,7 +17,10 @@ internal sealed class SliceScheduler(IRestoreTeam team, TimeProvider time, Actio
     /// <summary>How long a worker gets no slice after a failure.</summary>
     private static readonly TimeSpan Rest = TimeSpan.FromMinutes(5);
 
-    private readonly Dictionary<NodeId, (int Count, long At)> _failures = [];
+    /// <summary>The pause after all workers have failed, as they do while the store is down.</summary>
+    private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(20);
+
+    private readonly Dictionary<NodeId, (int Count, long? At)> _failures = [];
     private readonly HashSet<NodeId> _engaged = [];
     private long _number;
     private string _lastFailure = "";
@@ -55,7 +58,8 @@ internal sealed class SliceScheduler(IRestoreTeam team, TimeProvider time, Actio
 
             if (running.Count == 0)
             {
-                throw new BackupException($"no node can continue the restore. {_lastFailure}. Run the same command to resume");
+                await RecallWorkersAsync(cancellationToken);
+                continue;
             }
 
             var answer = await Task.WhenAny(running.Select(static one => one.Answer));
@@ -84,7 +88,25 @@ internal sealed class SliceScheduler(IRestoreTeam team, TimeProvider time, Actio
     private Task EndAsync(NodeId worker) => team.OrderAsync(worker, slice: null, CancellationToken.None);
 
     private bool IsRested(NodeId worker) =>
-        !_failures.TryGetValue(worker, out var failed) || (failed.Count < FailuresMax && time.GetElapsedTime(failed.At) > Rest);
+        !_failures.TryGetValue(worker, out var failed)
+        || (failed.Count < FailuresMax && (failed.At is not { } at || time.GetElapsedTime(at) > Rest));
+
+    /// <summary>Ends the workers' rests early.</summary>
+    private async Task RecallWorkersAsync(CancellationToken cancellationToken)
+    {
+        foreach (var (worker, failed) in _failures.ToList())
+        {
+            _failures[worker] = (failed.Count, null);
+        }
+
+        if (Workers.Count == 0)
+        {
+            throw new BackupException($"no node can continue the restore. {_lastFailure}. Run the same command to resume");
+        }
+
+        note($"all nodes have failed, and try again after a pause. {_lastFailure}");
+        await Task.Delay(RetryPause, time, cancellationToken);
+    }
 
     /// <returns>Why the worker loses its slice, or null if it does not.</returns>
     private string? Record(Assignment assignment, SliceProgress progress)

@@ -255,6 +255,7 @@ public static class MetadataTransition
         var (altered, problem) = TableAlterations.Apply(table, alter.Alteration);
         altered = TypeChanges.Current(keyspace, FeedTransition.WithPeriod(table, altered, metadata.FormatLevel));
         problem ??= table.Feed is null && altered.Feed is not null ? IdProblem(metadata, altered) : null;
+        problem ??= PositionComments.Problem(table, altered, metadata);
         if ((problem ?? SchemaRules.TableProblem(altered) ?? AddWins.Problem(keyspace, altered)
             ?? TypeChanges.UnknownType(keyspace, altered)) is { } refusal)
         {

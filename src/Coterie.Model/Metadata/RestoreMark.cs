@@ -66,4 +66,8 @@ public sealed record RestoreMark(string Backup, string? Replaces)
         id[8] = (byte)(0x80 | (id[8] & 0x3F));
         return new Guid(id, bigEndian: true);
     }
+
+    /// <summary>Whether an alteration records a position for a marker that the table does not have.</summary>
+    internal static bool IsLatePosition(TableSchema table, TableSchema altered) =>
+        Of(altered) is { } mark && altered.Options.Comment != mark.Comment && mark != Of(table);
 }

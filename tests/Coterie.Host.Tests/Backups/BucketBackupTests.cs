@@ -32,6 +32,23 @@ public sealed class BucketBackupTests : IDisposable
     }
 
     [Fact]
+    public async Task An_interrupted_table_backup_is_deleted_after_a_day_but_not_one_with_a_damaged_manifest()
+    {
+        const string Interrupted = "01700000000000-0123abcd", Damaged = "01700000000001-0123abcd";
+        await _rig.UploadAsync(Interrupted, 1);
+        await _rig.UploadAsync(Damaged, 2);
+        await _rig.Bucket.TryCreateAsync(BackupLayout.Manifest(Damaged), "{"u8.ToArray(), Cancel);
+        await _rig.BackUpAsync("a", 9, 3);
+        Assert.Equal(["a", Damaged, Interrupted], await _rig.NamesAsync());
+
+        _rig.Time.Advance(BackupPurge.Grace);
+        await _rig.BackUpAsync("b", 9, 3);
+
+        Assert.Equal(["b", "a", Damaged], await _rig.NamesAsync());
+        Assert.Equal(2, _rig.Pooled.Count);
+    }
+
+    [Fact]
     public async Task A_crash_at_any_operation_leaves_a_good_backup_and_no_lasting_garbage()
     {
         for (var crashAt = 0; ; crashAt++)

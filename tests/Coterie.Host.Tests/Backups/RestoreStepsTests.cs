@@ -202,6 +202,35 @@ public sealed class RestoreStepsTests
     }
 
     [Fact]
+    public async Task A_late_position_does_not_mark_a_finished_table()
+    {
+        var cluster = new MadeUpCluster(Empty with { FormatLevel = RestoreMark.PositionSince });
+        var step = new RestoreSteps(new RestorePlan(All, [Part("one", Shop)], Shop), cluster.Metadata).Left[0];
+        var schema = new RestoredSchema(cluster, () => cluster.Metadata, Shop, TimeProvider.System, static _ => { });
+        var table = await schema.CreateAsync(step, CancellationToken.None);
+        var stale = cluster.Metadata;
+        await schema.FinishAsync(step, table, CancellationToken.None);
+
+        var late = new RestoredSchema(cluster, () => stale, Shop, TimeProvider.System, static _ => { });
+        await late.MarkAsync(step, "basis", new(-5), CancellationToken.None);
+        var import = new TableOptions { Comment = $"the import of one{PositionComments.BeforeItems(table)}256" };
+        var position = new AlterTable("shop", table.Name, IfExists: false, new SetTableOptions(import, GivenOptions.Comment));
+        await cluster.ChangeAsync(position, CancellationToken.None);
+
+        Assert.Equal(["a: of a"], Comments(cluster));
+    }
+
+    [Fact]
+    public void Only_a_changed_loss_makes_a_restore_fill_a_table_again()
+    {
+        var (one, two) = (Members.Id(1), Members.Id(2));
+
+        Assert.True(RestoreBasis.HasNewLoss(new() { [one] = [0], [two] = [0] }, new() { [two] = [1] }));
+        Assert.False(RestoreBasis.HasNewLoss(new() { [one] = [0], [two] = [1] }, new() { [two] = [1] }));
+        Assert.False(RestoreBasis.HasNewLoss(new() { [one] = [0] }, new() { [one] = [0], [two] = [1] }));
+    }
+
+    [Fact]
     public void A_restore_reports_omitted_data_centres()
     {
         var topology = new NetworkTopologyStrategy(ImmutableSortedDictionary.Create<string, int>(StringComparer.Ordinal).Add("dc1", 3).Add("dc2", 2));

@@ -73,7 +73,9 @@ public sealed class ImportTests(StoreCluster cluster)
         Assert.Null((await ImportAsync(request)).Failure);
 
         await RefusesAsync(request, "--overwrite");
-        Assert.Null((await ImportAsync(request with { Overwrite = true })).Failure);
+        var repeated = await ImportAsync(request with { Overwrite = true });
+        Assert.Null(repeated.Failure);
+        Assert.Contains("includes earlier items", Assert.Single(repeated.Notes), StringComparison.Ordinal);
     }
 
     [Fact]

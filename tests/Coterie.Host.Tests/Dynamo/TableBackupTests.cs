@@ -6,6 +6,7 @@ using Coterie.Host.Backups;
 using Coterie.Model.Ids;
 using Coterie.Model.Metadata;
 using Coterie.Model.Metadata.Access;
+using Coterie.Model.Schema;
 using Coterie.Processes.Fixtures;
 using Coterie.Server.Access;
 
@@ -80,6 +81,43 @@ public sealed class TableBackupTests(StoreCluster cluster)
     }
 
     [Fact]
+    public async Task A_grant_on_a_new_keyspace_of_the_same_name_opens_no_backup()
+    {
+        await cluster.CreateAsync("secrets");
+        await RoleAsync("former", Permissions.Select, Resource.OfKeyspace("dynamodb"));
+        var then = cluster[0].Metadata;
+        var backup = TableBackup.AllOf(new("one", default, true, null), then).Single(static one => one.Table.Name == "secrets");
+        var keyspace = backup.Table.Keyspace;
+        var now = then with { Keyspaces = then.Keyspaces.SetItem(keyspace.Name, keyspace with { Tables = keyspace.Tables.Clear() }) };
+
+        Assert.Equal(Resource.AllKeyspaces, backup.ResourceFor(Permissions.Select, "former", new DynamoCatalog(now)));
+    }
+
+    [Fact]
+    public async Task A_table_with_only_the_mark_of_a_restore_takes_no_items_and_keeps_its_backup()
+    {
+        const string Table = "'TableName': 'marked'";
+        var directory = cluster.NewDirectory();
+        await cluster.CreateAsync("marked");
+        await KeepOneAsync("awaited");
+        var mark = new SetTableOptions(new TableOptions { Comment = new RestoreMark("awaited", null).Comment }, GivenOptions.Comment);
+        await cluster.ChangeAsync(new AlterTable("dynamodb", "marked", IfExists: false, mark));
+        await cluster[1].ConfirmMetadataAsync("");
+        await cluster[2].ConfirmMetadataAsync("");
+
+        Assert.Equal("CREATING", $"{(await cluster.AskAsync("DescribeTable", Table))["Table"]!["TableStatus"]}");
+        Assert.Equal("ResourceNotFoundException", await cluster.ErrorAsync("PutItem", $"{Table}, 'Item': {StoreCluster.ItemOf(9)}"));
+        Assert.Equal("TableInUseException", await cluster.ErrorAsync("CreateBackup", $"{Table}, 'BackupName': 'half'"));
+        await KeepOneAsync("second");
+        Assert.True(Directory.Exists(Path.Combine(directory, "awaited")));
+        await cluster.AskAsync("DeleteTable", Table);
+        await KeepOneAsync("third");
+        Assert.False(File.Exists(Path.Combine(directory, BackupLayout.Manifest("awaited"))));
+
+        Task KeepOneAsync(string name) => cluster.Runtime.Backups.NewRun(new(directory, name, 1), BackupKind.Manual).RunAsync(Cancel);
+    }
+
+    [Fact]
     [Long]
     public async Task A_table_takes_no_requests_while_its_node_is_down_and_is_filled_afterwards()
     {
@@ -145,6 +183,10 @@ public sealed class TableBackupTests(StoreCluster cluster)
         await cluster.AskAsync(Restore, Into("bare", arn) + ", 'LocalSecondaryIndexOverride': []");
         Assert.Null((await UntilActiveAsync("bare"))["LocalSecondaryIndexes"]);
         Assert.Equal(2, (int)(await cluster.AskAsync("Scan", "'TableName': 'bare', 'ConsistentRead': true"))["Count"]!);
+
+        // A second list reads no part.
+        Array.ForEach(Directory.GetFiles(FolderOf(arn), "metadata", SearchOption.AllDirectories), File.Delete);
+        Assert.Single(await ListAsync(Page));
     }
 
     [Fact]

@@ -11,7 +11,7 @@ public sealed class SliceSchedulerTests
 {
     private static readonly NodeId Second = Members.Id(2);
 
-    private readonly FakeTimeProvider _time = new();
+    private readonly PauselessTime _time = new();
     private readonly TableSlices _slices = new(default, default, Token.Minimum, count: 3);
     private readonly Team _team = new();
     private readonly List<string> _notes = [];
@@ -94,7 +94,17 @@ public sealed class SliceSchedulerTests
         var failed = SliceProgress.Failed("bad") with { IsFatal = isFatal };
 
         Assert.Equal(message, (await Assert.ThrowsAsync<BackupException>(() => RunAsync((_, _) => failed))).Message);
-        Assert.Equal(3, _team.Orders.Count(static order => order.Slice is null));
+        Assert.Equal(isFatal ? 3 : 9, _team.Orders.Count(static order => order.Slice is null));
+    }
+
+    [Fact]
+    public async Task A_restore_outlasts_half_a_minute_without_its_store()
+    {
+        var back = _time.GetUtcNow().AddSeconds(30);
+
+        await RunAsync((_, slice) => _time.GetUtcNow() < back ? SliceProgress.Failed("the store is down") : Done(slice));
+
+        Assert.Equal(30, _slices.Rows);
     }
 
     private static SliceProgress Done(Slice slice, int rows = 10) => new(slice.End, rows, 0, []);
@@ -110,6 +120,17 @@ public sealed class SliceSchedulerTests
             _positions.Add(_slices.Current?.Value);
             Assert.InRange(_positions.Count, 1, 100);
             return Task.CompletedTask;
+        }
+    }
+
+    /// <summary>Advances to the end of each pause at once.</summary>
+    private sealed class PauselessTime : FakeTimeProvider
+    {
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
+        {
+            var timer = base.CreateTimer(callback, state, dueTime, period);
+            Advance(dueTime);
+            return timer;
         }
     }
 

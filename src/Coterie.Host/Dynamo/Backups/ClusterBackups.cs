@@ -18,9 +18,18 @@ internal sealed partial class ClusterBackups(
     CoterieNode node, string address, BackupService service, RestoreRoutes restores, ILogger logger)
     : IClusterBackups, IAsyncDisposable
 {
+    private const int FillsMax = 5;
+
+    /// <summary>Other transient failures end a restore only after it has waited for them.</summary>
+    private static readonly TimeSpan StorePause = TimeSpan.FromSeconds(30);
+
+    /// <summary>A node that stops waits this long for the deletion of an unfinished backup. A purge removes the rest.</summary>
+    private static readonly TimeSpan DeleteWait = TimeSpan.FromSeconds(5);
+
     /// <summary>Well below the timeouts of SDKs, whose retry would take a second backup.</summary>
     private static readonly TimeSpan CreateWait = TimeSpan.FromSeconds(5);
 
+    private readonly ScheduledSubjects _subjects = new();
     private volatile bool _isStopping;
 
     public PendingBackups Pending { get; } = new(service);
@@ -50,7 +59,8 @@ internal sealed partial class ClusterBackups(
         {
             // In this order, so that a backup that ends in between is not missed.
             var (pending, _) = await Pending.AskAllAsync(cancellationToken);
-            var stored = (await Catalog.ListAsync(cancellationToken)).Select(Shown).OfType<ClusterBackup>();
+            var stored = (await Catalog.ListAsync(cancellationToken)).Select(Shown).OfType<ClusterBackup>().ToList();
+            _subjects.KeepOnly(stored);
             var running = from one in pending where one.Failure is null select one.Backup;
             return [.. running.UnionBy(stored, static backup => backup.Id)];
         });
@@ -85,6 +95,9 @@ internal sealed partial class ClusterBackups(
         }
     });
 
+    public Task<IReadOnlyList<BackupSubject>> ListSubjectsAsync(ClusterBackup backup, CancellationToken cancellationToken) =>
+        ServeAsync(() => _subjects.OfAsync(backup, Catalog, cancellationToken));
+
     public Task<bool> TryDeleteAsync(string id, CancellationToken cancellationToken) =>
         ServeAsync(() => BackupPins.TryDeleteAsync(Catalog, id, cancellationToken));
 
@@ -107,21 +120,27 @@ internal sealed partial class ClusterBackups(
     public async Task<bool> TryFillAsync(DynamoTable table, CancellationToken cancellationToken)
     {
         var (keyspace, name, id) = (table.Schema.Keyspace, table.Schema.Name, table.Schema.Id);
-        if (!await LacksRowsAsync())
+        for (var fills = 1; await LacksRowsAsync(); fills++)
         {
-            return true;
+            var run = restores.NewRun(RequestOf(table.Restore!.From, keyspace, name));
+            run.PreparedTable = id;
+            await run.RunAsync(cancellationToken);
+            if (run.Progress.Failure is not { } failure || !await LacksRowsAsync())
+            {
+                break;
+            }
+
+            if (fills == FillsMax)
+            {
+                LogRestoreFailed(table.Name, failure);
+                return false;
+            }
+
+            LogRestoreResumes(table.Name, failure);
+            await Task.Delay(run.HasStoreFailed ? StorePause : TimeSpan.Zero, node.Time, cancellationToken);
         }
 
-        var run = restores.NewRun(RequestOf(table.Restore!.From, keyspace, name));
-        run.PreparedTable = id;
-        await run.RunAsync(cancellationToken);
-        if (run.Progress.Failure is not { } failure || !await LacksRowsAsync())
-        {
-            return true;
-        }
-
-        LogRestoreFailed(table.Name, failure);
-        return false;
+        return true;
 
         // Throws while this node is starting, stopping or cut off. The restore then continues later.
         async Task<bool> LacksRowsAsync()
@@ -174,7 +193,9 @@ internal sealed partial class ClusterBackups(
         if (await ProblemOfAsync(backup, run, cancellationToken) is { } problem)
         {
             LogBackupFailed(backup.Id, problem);
-            await ((Task)TryDeleteAsync(backup.Id, cancellationToken)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            using var limit = new CancellationTokenSource(DeleteWait, node.Time);
+            var token = cancellationToken.IsCancellationRequested ? limit.Token : cancellationToken;
+            await ((Task)TryDeleteAsync(backup.Id, token)).WaitAsync(token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             throw DynamoException.Internal($"The backup {backup.Id} failed: {problem}");
         }
     }
@@ -198,6 +219,9 @@ internal sealed partial class ClusterBackups(
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "DynamoDB's API cannot show the backup {Backup}: {Reason}")]
     private partial void LogUnreadable(string backup, string reason);
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "RestoreTableFromBackup resumes the table {Table} after a failure: {Reason}")]
+    private partial void LogRestoreResumes(string table, string reason);
 
     [LoggerMessage(Level = LogLevel.Error, Message = "RestoreTableFromBackup failed, so the table {Table} is deleted: {Reason}")]
     private partial void LogRestoreFailed(string table, string reason);

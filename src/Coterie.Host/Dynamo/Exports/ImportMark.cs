@@ -13,8 +13,7 @@ internal sealed class ImportMark(TableClient table, string digest, IMetadataChan
     /// <summary>Each record is a schema change, which is sent to every node and driver.</summary>
     public static readonly TimeSpan Interval = TimeSpan.FromSeconds(15);
 
-    // With the table's id, because a restored copy of the table has the comment, but may have fewer items.
-    private readonly string _prefix = $"the import of {digest} into {table.Table.Schema.Id} is complete up to item ";
+    private readonly string _prefix = $"the import of {digest}{PositionComments.BeforeItems(table.Table.Schema)}";
     private long _passedAt = time.GetTimestamp();
     private long? _passed;
 
@@ -27,13 +26,17 @@ internal sealed class ImportMark(TableClient table, string digest, IMetadataChan
 
     public Task BeginAsync(CancellationToken cancellationToken) => SetAsync($"{_prefix}0", cancellationToken);
 
-    public Task EndAsync(CancellationToken cancellationToken) => SetAsync("", cancellationToken);
+    /// <summary>Leaves the mark of another import alone.</summary>
+    public Task EndAsync(CancellationToken cancellationToken) => Position is null ? Task.CompletedTask : SetAsync("", cancellationToken);
+
+    /// <returns>The recorded position.</returns>
+    /// <exception cref="BackupException">Another run has ended the import, so clients may be writing newer items.</exception>
+    public long Check() => Position ?? throw new BackupException($"another import into {table.Table.Name} has begun or ended meanwhile");
 
     /// <summary>Once in an interval, records the position of one interval ago, which replicas have synced in every sync mode.</summary>
-    /// <exception cref="BackupException">Another run has ended the import, so clients may be writing newer items.</exception>
     public async Task PassAsync(long position, CancellationToken cancellationToken)
     {
-        var recorded = Position ?? throw new BackupException($"another import into {table.Table.Name} has begun or ended in the meantime");
+        var recorded = Check();
         if (time.GetElapsedTime(_passedAt) < Interval)
         {
             return;

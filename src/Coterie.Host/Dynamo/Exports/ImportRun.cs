@@ -23,9 +23,9 @@ internal sealed class ImportRun(ImportRequest request, Func<string, IObjectStore
         {
             Note($"resuming an interrupted import after {resumed:N0} items");
         }
-        else if (!request.Overwrite && await table.HasItemsAsync(cancellationToken))
+        else
         {
-            throw new BackupException($"{request.Table} has items: use an empty table, or replace those with the same keys (--overwrite)");
+            await CheckEmptyAsync(table, cancellationToken);
         }
 
         foreach (var (file, before) in FilesAfter(export, resumed ?? 0))
@@ -36,6 +36,8 @@ internal sealed class ImportRun(ImportRequest request, Func<string, IObjectStore
 
         if (resumed is null)
         {
+            // Another import may have filled the table while the files were checked.
+            await CheckEmptyAsync(table, cancellationToken);
             await mark.BeginAsync(cancellationToken);
         }
 
@@ -61,13 +63,13 @@ internal sealed class ImportRun(ImportRequest request, Func<string, IObjectStore
         }
     }
 
-    private static async Task PutAsync(TableClient table, ExportLine line, CancellationToken cancellationToken)
+    private static async Task PutAsync(TableClient table, ImportMark mark, ExportLine line, CancellationToken cancellationToken)
     {
         try
         {
             using var json = JsonDocument.Parse(line.Json, TableClient.Parsing);
             await (json.RootElement.ValueKind == JsonValueKind.Object && json.RootElement.TryGetProperty("Item", out var item)
-                ? table.PutAsync(item, cancellationToken)
+                ? table.PutAsync(item, () => mark.Check(), cancellationToken)
                 : throw new BackupException("it has no Item"));
         }
         catch (Exception exception) when (exception is JsonException or BackupException)
@@ -89,6 +91,14 @@ internal sealed class ImportRun(ImportRequest request, Func<string, IObjectStore
 
         return await TableClient.FindAsync(node, request.Table) ?? throw new BackupException(
             $"DynamoDB's API has no table {request.Table}, and an export does not name its keys: create the table, or give --definition");
+    }
+
+    private async Task CheckEmptyAsync(TableClient table, CancellationToken cancellationToken)
+    {
+        if (!request.Overwrite && await table.HasItemsAsync(cancellationToken))
+        {
+            throw new BackupException($"{request.Table} has items: use an empty table, or replace those with the same keys (--overwrite)");
+        }
     }
 
     private async Task WriteAsync(
@@ -113,7 +123,7 @@ internal sealed class ImportRun(ImportRequest request, Func<string, IObjectStore
         async Task FlushAsync()
         {
             await mark.PassAsync(written, cancellationToken);
-            await Task.WhenAll(batch.Select(line => PutAsync(table, line, cancellationToken)));
+            await Task.WhenAll(batch.Select(line => PutAsync(table, mark, line, cancellationToken)));
             (written, bytes) = (written + batch.Count, 0);
             batch.Clear();
             Report("importing", written, (double)written / Math.Max(export.Items, 1));
@@ -148,6 +158,10 @@ internal sealed class ImportRun(ImportRequest request, Func<string, IObjectStore
             }
 
             Note(problem);
+        }
+        else if (request.Overwrite)
+        {
+            Note($"the count includes earlier items of {request.Table}, so it does not show that its key is that of the exported table");
         }
     }
 }

@@ -40,7 +40,7 @@ internal sealed class TableClient(CoterieNode node, DynamoTable table)
     /// <returns>Null if there is no such table.</returns>
     public static async Task<TableClient?> FindAsync(CoterieNode node, string name)
     {
-        if (new DynamoCatalog(node.Metadata).Find(name) is not { Restore: null })
+        if (new DynamoCatalog(node.Metadata).Find(name) is not { IsBeingRestored: false })
         {
             await node.ConfirmMetadataAsync($"there is no table {name}");
         }
@@ -62,8 +62,9 @@ internal sealed class TableClient(CoterieNode node, DynamoTable table)
             ? now
             : throw new BackupException($"{table.Name} was deleted in the meantime");
 
-    public Task PutAsync(JsonElement item, CancellationToken cancellationToken) =>
-        AskAsync("PutItem", [.. _putPrefix, .. JsonMarshal.GetRawUtf8Value(item), (byte)'}'], cancellationToken);
+    /// <param name="check">Called before each attempt. It throws if the item must no longer be written.</param>
+    public Task PutAsync(JsonElement item, Action check, CancellationToken cancellationToken) =>
+        AskAsync("PutItem", [.. _putPrefix, .. JsonMarshal.GetRawUtf8Value(item), (byte)'}'], check, cancellationToken);
 
     public async Task<bool> HasItemsAsync(CancellationToken cancellationToken) =>
         await ScanAsync("COUNT", cancellationToken).AnyAsync(static page => page.Count > 0, cancellationToken);
@@ -78,7 +79,7 @@ internal sealed class TableClient(CoterieNode node, DynamoTable table)
         for (var segment = 0; segment < Segments;)
         {
             request["Segment"] = segment;
-            var answer = await AskAsync("Scan", Encoding.UTF8.GetBytes(request.ToJsonString()), cancellationToken);
+            var answer = await AskAsync("Scan", Encoding.UTF8.GetBytes(request.ToJsonString()), check: null, cancellationToken);
 
             // Leave the event loop that delivered the answer.
             await Task.Yield();
@@ -90,13 +91,14 @@ internal sealed class TableClient(CoterieNode node, DynamoTable table)
         }
     }
 
-    private Task<ReadOnlyMemory<byte>> AskAsync(string operation, byte[] body, CancellationToken cancellationToken)
+    private Task<ReadOnlyMemory<byte>> AskAsync(string operation, byte[] body, Action? check, CancellationToken cancellationToken)
     {
         return AskAsync(node, operation, Checked, cancellationToken);
 
         byte[] Checked()
         {
             Current();
+            check?.Invoke();
             return body;
         }
     }

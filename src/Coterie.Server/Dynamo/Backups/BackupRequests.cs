@@ -10,6 +10,11 @@ namespace Coterie.Server.Dynamo.Backups;
 /// <summary>Executes the backup operations of DynamoDB's API.</summary>
 internal sealed class BackupRequests(ExecutionServices services, ItemTables tables, IClusterBackups backups, NodeId self)
 {
+    /// <summary>Any key may list, and each list reads from the store. SDKs retry the refusal.</summary>
+    private const int ListingsMax = 4;
+
+    private int _listings;
+
     public async Task<DynamoAnswer> RunAsync(DynamoRequest request, BackupPlan plan, DynamoScope scope) => plan switch
     {
         CreateBackupPlan create => await CreateAsync(request, create, scope),
@@ -29,10 +34,24 @@ internal sealed class BackupRequests(ExecutionServices services, ItemTables tabl
 
     private async Task<DynamoAnswer> ListAsync(ListBackupsPlan plan, DynamoScope scope)
     {
+        try
+        {
+            return Interlocked.Increment(ref _listings) <= ListingsMax
+                ? await ReadListAsync(plan, scope)
+                : throw DynamoException.LimitExceeded($"This node is answering {ListingsMax} calls of ListBackups, the most allowed");
+        }
+        finally
+        {
+            Interlocked.Decrement(ref _listings);
+        }
+    }
+
+    private async Task<DynamoAnswer> ReadListAsync(ListBackupsPlan plan, DynamoScope scope)
+    {
         List<(ClusterBackup, BackupSubject)> found = [];
         foreach (var backup in plan.Candidates(await backups.ListAsync(services.Stopping)).TakeWhile(_ => found.Count <= plan.Limit))
         {
-            var subjects = backup.Subject is { } only ? [only] : (await TablesOfAsync(backup)).Select(static table => table.Subject);
+            var subjects = backup.Subject is { } only ? [only] : await backups.ListSubjectsAsync(backup, services.Stopping);
             found.AddRange(subjects.Where(subject => plan.Lists(backup, subject.TableName)).Select(subject => (backup, subject)));
         }
 

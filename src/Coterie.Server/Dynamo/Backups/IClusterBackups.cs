@@ -19,6 +19,9 @@ public interface IClusterBackups
     /// <returns>Null if the backup has been deleted, or all its parts are damaged.</returns>
     Task<ClusterMetadata?> ReadMetadataAsync(string id, CancellationToken cancellationToken);
 
+    /// <summary>The tables of a scheduled backup, ordered by name.</summary>
+    Task<IReadOnlyList<BackupSubject>> ListSubjectsAsync(ClusterBackup backup, CancellationToken cancellationToken);
+
     /// <returns>False if a restore is reading the backup.</returns>
     Task<bool> TryDeleteAsync(string id, CancellationToken cancellationToken);
 
