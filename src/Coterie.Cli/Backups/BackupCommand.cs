@@ -19,13 +19,15 @@ internal static class BackupCommand
             HelpName = "ADDRESS",
         };
         var name = new Option<string?>("--name") { Description = "The name of the backup (default: the current time)", HelpName = "NAME" };
-        var keep = new Option<int?>("--keep") { Description = "Once this backup is complete, keep only the newest N manual ones", HelpName = "N" };
+        var keep =
+            new Option<int?>("--keep") { Description = "Once this backup is complete, keep only the newest N manual ones", HelpName = "N" };
         var list = new Option<bool>("--list") { Description = "List the backups at the address instead" };
         var verify = new Option<bool>("--verify") { Description = "Read and check the named backup, or the last complete one, instead" };
         var delete = new Option<bool>("--delete") { Description = "Delete the named backup instead" };
         var json = new Option<bool>("--json") { Description = "Print JSON" };
         var contact = new AdminContact();
-        var command = new Command("backup", "Back up the data of all nodes; data that is already in an earlier backup there takes no time or space")
+        var command =
+            new Command("backup", "Back up the data of all nodes; data that is already in an earlier backup there takes no time or space")
         {
             to, name, keep, list, verify, delete, json,
         };
@@ -91,7 +93,8 @@ internal static class BackupCommand
         return output.Show(ended, address => NamedNode.LabelAt(nodes, address));
     }
 
-    private static async Task<int> VerifyAsync(RemoteOperation run, BackupChoice choice, BackupOutput output, CancellationToken cancellationToken)
+    private static async Task<int> VerifyAsync(
+        RemoteOperation run, BackupChoice choice, BackupOutput output, CancellationToken cancellationToken)
     {
         if (await run.BeginAsync(BackupRoutes.VerifyPath, choice, PartJson.Default.BackupChoice, cancellationToken) is not { } id)
         {
@@ -99,6 +102,7 @@ internal static class BackupCommand
         }
 
         return output.Show(await run.FollowAsync(
-            $"{BackupRoutes.VerifyPath}/{id}", PartJson.Default.VerifyProgress, static progress => progress.Done, output.Watch, cancellationToken));
+            $"{BackupRoutes.VerifyPath}/{id}", PartJson.Default.VerifyProgress, static progress => progress.Done, output.Watch,
+            cancellationToken));
     }
 }

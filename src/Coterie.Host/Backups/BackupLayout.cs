@@ -8,7 +8,9 @@ internal static partial class BackupLayout
     /// <summary>Holds the id of the only cluster that may write here.</summary>
     public const string Owner = ".cluster";
 
-    /// <summary>Holds the name of the first backup that a clone of the owner was seen to write. Nothing is purged while it exists.</summary>
+    /// <summary>
+    /// Holds the name of the first backup that a clone of the owner was seen to write. Nothing is purged while it exists.
+    /// </summary>
     public const string Conflict = ".conflict";
 
     /// <summary>Has a folder for each node, with the table files that the node's parts in a bucket share.</summary>

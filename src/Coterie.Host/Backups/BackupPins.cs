@@ -92,7 +92,8 @@ internal static class BackupPins
     private static string NewMarker(string folder, string kind, Guid? id = null) =>
         $"{BackupLayout.Locks(folder)}/{kind}{id ?? Guid.NewGuid():N}";
 
-    private static async Task<bool> SeesAsync(IObjectStore store, string folder, string own, string kind, CancellationToken cancellationToken)
+    private static async Task<bool> SeesAsync(
+        IObjectStore store, string folder, string own, string kind, CancellationToken cancellationToken)
     {
         var markers = await store.ListAsync(BackupLayout.Locks(folder), cancellationToken);
         var now = markers.FirstOrDefault(marker => marker.Key == own)?.Modified;

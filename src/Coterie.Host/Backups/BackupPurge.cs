@@ -10,7 +10,9 @@ namespace Coterie.Host.Backups;
 /// </remarks>
 internal sealed class BackupPurge(BackupCatalog catalog)
 {
-    /// <summary>Objects of a backup without a manifest, or of an unknown node, may belong to a backup that still runs for this long.</summary>
+    /// <summary>
+    /// Objects of a backup without a manifest, or of an unknown node, may belong to a backup that still runs for this long.
+    /// </summary>
     public static readonly TimeSpan Grace = TimeSpan.FromDays(1);
 
     // The pooled keys of each part with a manifest. Parts share the strings.
@@ -66,7 +68,8 @@ internal sealed class BackupPurge(BackupCatalog catalog)
         if (files is not null && Store is not DirectoryStore)
         {
             var listed = backups.Select(static backup => (backup.Folder, backup.Sequence)).ToHashSet();
-            _references.Keys.Where(part => !listed.Contains((part.Folder, part.Sequence))).ToList().ForEach(part => _references.Remove(part));
+            var deleted = _references.Keys.Where(part => !listed.Contains((part.Folder, part.Sequence))).ToList();
+            deleted.ForEach(part => _references.Remove(part));
             var pool = await Store.ListAsync(BackupLayout.Pool(node), cancellationToken);
             await PurgePoolAsync(node, pool, [.. files.Select(file => BackupLayout.Pooled(node, file))], backups, cancellationToken);
             await PurgeFormerMembersAsync(members.Append(node), backups, now, cancellationToken);
@@ -105,7 +108,8 @@ internal sealed class BackupPurge(BackupCatalog catalog)
     }
 
     private async Task PurgePoolAsync(
-        string node, IReadOnlyList<StoredObject> pool, HashSet<string> current, List<BackupManifest> backups, CancellationToken cancellationToken)
+        string node, IReadOnlyList<StoredObject> pool, HashSet<string> current, List<BackupManifest> backups,
+        CancellationToken cancellationToken)
     {
         var needed = new HashSet<string>(StringComparer.Ordinal);
 
@@ -115,7 +119,8 @@ internal sealed class BackupPurge(BackupCatalog catalog)
             if (!_references.TryGetValue((backup.Folder, backup.Sequence, node), out var keys))
             {
                 var part = await catalog.TryReadDescriptionAsync(BackupLayout.Part(backup.Folder, node), cancellationToken);
-                keys = [.. (part?.Files ?? []).Where(static file => file.Id is not null).Select(file => Shared(BackupLayout.Pooled(node, file)))];
+                var tableFiles = (part?.Files ?? []).Where(static file => file.Id is not null);
+                keys = [.. tableFiles.Select(file => Shared(BackupLayout.Pooled(node, file)))];
                 if (part is not null && backup.Origin == ManifestOrigin.Stored)
                 {
                     _references[(backup.Folder, backup.Sequence, node)] = keys;

@@ -33,10 +33,13 @@ internal sealed class BackupRoutes(BackupService service, ObjectStoreFactory sto
 
     private AdminAnswer BackUp(ReadOnlyMemory<byte> body)
     {
-        if (AdminBody.Parse(body, BackupJson.Default.BackupRequest) is not { Keep: null or >= 1 } request || !SnapshotName.IsValid(request.Name))
+        if (AdminBody.Parse(body, BackupJson.Default.BackupRequest) is not { Keep: null or >= 1 } request
+            || !SnapshotName.IsValid(request.Name))
         {
             return AdminAnswer.Text(
-                400, $"not a request for a backup: expected a JSON object with an address (to), a name, and how many to keep; {SnapshotName.Rule}");
+                400,
+                "not a request for a backup: expected a JSON object with an address (to), a name, and how many to keep; "
+                + SnapshotName.Rule);
         }
 
         if ((request.To.Length > 0 ? request.To : service.Address) is not { } address)
@@ -58,7 +61,8 @@ internal sealed class BackupRoutes(BackupService service, ObjectStoreFactory sto
     private async ValueTask<AdminAnswer> AnswerAsync(
         ReadOnlyMemory<byte> body, Func<BackupCatalog, string?, CancellationToken, Task<AdminAnswer>> answer)
     {
-        if (AdminBody.Parse(body, PartJson.Default.BackupChoice) is not { } choice || (choice.Name is { } name && !SnapshotName.IsValid(name)))
+        if (AdminBody.Parse(body, PartJson.Default.BackupChoice) is not { } choice
+            || (choice.Name is { } name && !SnapshotName.IsValid(name)))
         {
             return AdminAnswer.Text(400, $"expected a JSON object with an address and a name; {SnapshotName.Rule}");
         }

@@ -19,7 +19,7 @@ internal sealed class BackupRun(BackupStep step, IBackupCluster cluster, BackupT
     private const int FailedPollsMax = 10;
 
     private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(5);
-    private static readonly TimeSpan CheckTimeout = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan CheckTimeout = PartJobs.CheckTimeout + MaxWait;
     private static readonly TimeSpan StoreTimeout = TimeSpan.FromMinutes(2);
     private static readonly TimeSpan PauseMin = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan PauseMax = TimeSpan.FromSeconds(1);
@@ -111,14 +111,16 @@ internal sealed class BackupRun(BackupStep step, IBackupCluster cluster, BackupT
         if (step.Kind is not null)
         {
             // A part that was finished early may have been deleted, or its disk unmounted, while the others were written.
-            await Task.WhenAll(Written().Select(node => RequireAsync(node, PartJobs.CommitPath, BackupJson.Default.RunBegun, CheckTimeout)));
+            await Task.WhenAll(
+                Written().Select(node => RequireAsync(node, PartJobs.CommitPath, BackupJson.Default.RunBegun, CheckTimeout)));
         }
 
         var (gaps, written) = (GapsSince(before), Written());
         if (written.Count > 0 && step.Kind is { } kind)
         {
             var manifest = new BackupManifest(
-                step.Name, before.ClusterId.ToString(), kind, Math.Max(began.ToUnixTimeMilliseconds(), highest + 1), began, time.GetUtcNow(),
+                step.Name, before.ClusterId.ToString(), kind, Math.Max(began.ToUnixTimeMilliseconds(), highest + 1), began,
+                time.GetUtcNow(),
                 Complete: gaps.Count == 0,
                 [.. written.Select(static node => node.Id.ToString())],
                 written.Sum(node => _parts[node.Id].Part.BytesLinked + _parts[node.Id].Part.BytesCopied),

@@ -61,6 +61,7 @@ internal sealed class BackupService : IBackupCluster
 
     public bool IsAlive(NodeId member) => _node.Liveness?.IsAlive(member) == true;
 
-    public ValueTask<AdminAnswer> AskAsync(NodeId member, string path, byte[] body, TimeSpan timeout, CancellationToken cancellationToken) =>
+    public ValueTask<AdminAnswer> AskAsync(
+        NodeId member, string path, byte[] body, TimeSpan timeout, CancellationToken cancellationToken) =>
         _peers.AskAsync(member, path, body, timeout, cancellationToken);
 }

@@ -22,7 +22,8 @@ internal sealed record BackupSource(BackupCatalog Catalog, IReadOnlyList<BackupM
         return new BackupSource(catalog, await catalog.ListAsync(cancellationToken), IsNamed: false);
     }
 
-    public static string Describe(DateTimeOffset time) => time.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture);
+    public static string Describe(DateTimeOffset time) =>
+        time.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture);
 
     /// <summary>Chooses the backup with the name if there is one, or else the last complete backup.</summary>
     /// <param name="at">If given, the backup must be complete and have ended before this time.</param>

@@ -31,7 +31,8 @@ internal sealed class BackupTurn(IBackupCluster cluster)
         try
         {
             var others = cluster.Metadata.Nodes.Keys.Where(member => member != cluster.Self && cluster.IsAlive(member));
-            var answers = await Task.WhenAll(others.Select(member => cluster.AskAsync(member, Path, [], Timeout, cancellationToken).AsTask()));
+            var answers =
+                await Task.WhenAll(others.Select(member => cluster.AskAsync(member, Path, [], Timeout, cancellationToken).AsTask()));
             isFree = answers.All(static answer => answer.Status != Locked);
             return isFree;
         }

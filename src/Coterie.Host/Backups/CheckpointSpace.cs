@@ -22,7 +22,8 @@ internal static class CheckpointSpace
             {
                 if (freeBytes() < least)
                 {
-                    throw new BackupException($"the upload was stopped, because less than {ByteSize.Describe(least)} of the node's disk are free");
+                    throw new BackupException(
+                        $"the upload was stopped, because less than {ByteSize.Describe(least)} of the node's disk are free");
                 }
             }
 

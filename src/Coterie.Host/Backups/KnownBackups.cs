@@ -25,7 +25,8 @@ internal sealed class KnownBackups(BackupOptions options, TimeProvider time)
     public BackupManifest? LastScheduled => _scheduled;
 
     /// <summary>The time since the last complete backup began, or else since the node started. One from the future counts as old.</summary>
-    public TimeSpan Age => Volatile.Read(ref _complete) is { } last ? (time.GetUtcNow() - last.Began).Duration() : time.GetElapsedTime(_started);
+    public TimeSpan Age =>
+        Volatile.Read(ref _complete) is { } last ? (time.GetUtcNow() - last.Began).Duration() : time.GetElapsedTime(_started);
 
     /// <summary>Null if the node has no address for backups and knows of none.</summary>
     public BackupReport? Report()

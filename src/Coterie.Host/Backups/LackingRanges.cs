@@ -26,8 +26,10 @@ internal sealed class LackingRanges(CoterieNode node, string datacenter, TimePro
         from span in kept.Group.Ranges
         select new LackingRange(keyspace.Name, table.Name, span.Start.Value, span.End.Value);
 
-    /// <summary>Waits for pending Paxos proposals to commit, and returns the ranges in which a proposal is still pending at the timeout. The wait is needed
-    /// because a conditional write is acknowledged once all replicas have accepted it, just before it is written to their tables.</summary>
+    /// <summary>
+    /// Waits for pending Paxos proposals to commit, and returns the ranges in which a proposal is still pending at the timeout. The wait is
+    /// needed because a conditional write is acknowledged once all replicas have accepted it, just before it is written to their tables.
+    /// </summary>
     private async Task<IEnumerable<LackingRange>> UndecidedAsync(ClusterMetadata metadata, CancellationToken cancellationToken)
     {
         var began = time.GetTimestamp();
@@ -47,8 +49,10 @@ internal sealed class LackingRanges(CoterieNode node, string datacenter, TimePro
             select new LackingRange(keyspace.Name, table.Name, range.Start.Value, range.End.Value)).Distinct();
     }
 
-    /// <summary>Waits until this node has applied all committed Raft entries, and returns the ranges in which it cannot catch up. The wait is needed because a
-    /// write is acknowledged before it is applied to the tables.</summary>
+    /// <summary>
+    /// Waits until this node has applied all committed Raft entries, and returns the ranges in which it cannot catch up. The wait is needed
+    /// because a write is acknowledged before it is applied to the tables.
+    /// </summary>
     private async Task<IEnumerable<LackingRange>> BehindAsync(ClusterMetadata metadata)
     {
         var closed = node.Groups.Where(static group => group.IsClosed).Select(static group => group.Group.Id).ToHashSet();

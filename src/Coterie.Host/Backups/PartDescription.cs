@@ -37,7 +37,8 @@ internal sealed record PartDescription(
 
     /// <param name="before">The metadata before the store was copied.</param>
     public static PartDescription Of(
-        string backup, NodeId node, ClusterMetadata before, ClusterMetadata metadata, DateTimeOffset taken, List<LackingRange> lacks) => new(
+        string backup, NodeId node, ClusterMetadata before, ClusterMetadata metadata, DateTimeOffset taken,
+        List<LackingRange> lacks) => new(
         NewestVersion,
         backup,
         metadata.ClusterId.ToString(),
@@ -87,6 +88,7 @@ internal sealed record FileRows(int Level, uint FirstTable, long FirstToken, uin
         byte[] first = [.. file.First.Span, .. new byte[DataKey.TokenStartBytes]];
         byte[] last = [.. file.Last.Span, .. new byte[DataKey.TokenStartBytes]];
         return new FileRows(
-            file.Level, DataKey.TableOf(first).Value, DataKey.TokenOf(first).Value, DataKey.TableOf(last).Value, DataKey.TokenOf(last).Value);
+            file.Level, DataKey.TableOf(first).Value, DataKey.TokenOf(first).Value, DataKey.TableOf(last).Value,
+            DataKey.TokenOf(last).Value);
     }
 }

@@ -23,10 +23,13 @@ internal sealed class PartJobs(
     public const string CommitPath = "/backup-commit";
     public const string KeepPath = "/backup-keep";
 
+    public static readonly TimeSpan CheckTimeout = TimeSpan.FromSeconds(35);
+
     /// <summary>How long sweeps stay paused. The store must be checkpointed within this time.</summary>
     private static readonly TimeSpan HoldTimeout = TimeSpan.FromMinutes(1);
 
-    private static readonly AdminAnswer Busy = AdminAnswer.Text(409, "this node is still writing its part of another backup");
+    private static readonly AdminAnswer Busy =
+        AdminAnswer.Text(409, "this node is still writing its part of another backup, or waits for its store");
     private static readonly AdminAnswer Done = RunList.Json(new RunBegun(""), BackupJson.Default.RunBegun);
 
     private readonly CancellationTokenSource _stopping = new();
@@ -41,7 +44,7 @@ internal sealed class PartJobs(
 
     public void AddTo(IDictionary<string, AdminJob> jobs)
     {
-        jobs.Add(CheckPath, new AdminJob { Begin = body => AnswerAsync(body, step => RunAsync(step, CheckAsync)) });
+        jobs.Add(CheckPath, new AdminJob { Begin = body => AnswerAsync(body, CheckInTimeAsync) });
         jobs.Add(HoldPath, new AdminJob { Begin = body => AnswerAsync(body, step => RunAsync(step, HoldAsync)) });
         jobs.Add(PartPath, new AdminJob { Begin = body => AnswerAsync(body, step => Task.FromResult(Begin(step))), Follow = Follow });
         jobs.Add(CommitPath, new AdminJob { Begin = body => AnswerAsync(body, step => RunAsync(step, CommitAsync)) });
@@ -65,7 +68,8 @@ internal sealed class PartJobs(
     {
         if (AdminBody.Parse(body, PartJson.Default.BackupStep) is not { Keep: null or >= 1 } step || !SnapshotName.IsValid(step.Name))
         {
-            return AdminAnswer.Text(400, $"not a request for a backup: expected a JSON object with an address (to) and a name; {SnapshotName.Rule}");
+            return AdminAnswer.Text(
+                400, $"not a request for a backup: expected a JSON object with an address (to) and a name; {SnapshotName.Rule}");
         }
 
         try
@@ -105,12 +109,27 @@ internal sealed class PartJobs(
         return store;
     }
 
+    /// <summary>Answers before the coordinator's timeout, so that the error names the store and not the node.</summary>
+    private async Task<AdminAnswer> CheckInTimeAsync(BackupStep step)
+    {
+        try
+        {
+            return await RunAsync(step, CheckAsync).WaitAsync(CheckTimeout, node.Time);
+        }
+        catch (TimeoutException)
+        {
+            throw new IOException($"{step.To} did not answer in time");
+        }
+    }
+
     private async Task<AdminAnswer> CheckAsync(BackupStep step, BackupCatalog catalog)
     {
         // Manual backups of several clusters can share a directory.
-        await catalog.CheckOwnerAsync(Cluster, claims: step.Kind != BackupKind.Manual || catalog.Store is not DirectoryStore, _stopping.Token);
+        await catalog.CheckOwnerAsync(
+            Cluster, claims: step.Kind != BackupKind.Manual || catalog.Store is not DirectoryStore, _stopping.Token);
         var backups = await known.ListAsync(catalog, Cluster, node.Id.ToString(), _stopping.Token);
-        var answer = new BackupChecked(backups is [var newest, ..] ? newest.Sequence : 0, backups.Any(backup => backup.Folder == step.Name));
+        var answer =
+            new BackupChecked(backups is [var newest, ..] ? newest.Sequence : 0, backups.Any(backup => backup.Folder == step.Name));
         return RunList.Json(answer, PartJson.Default.BackupChecked);
     }
 

@@ -37,7 +37,8 @@ internal sealed class VerifyRun(Func<string, IObjectStore> open, string address,
         _progress = _progress with { Backup = backup.Name };
         await using var pin = await BackupPins.PinAsync(catalog, backup.Folder, time, cancellationToken);
         var parts = await catalog.ReadPartsAsync(backup.Folder, Report, cancellationToken);
-        _progress = _progress with { Bytes = parts.SelectMany(static part => part.Description.Files ?? []).Sum(static file => file.Length) };
+        _progress =
+            _progress with { Bytes = parts.SelectMany(static part => part.Description.Files ?? []).Sum(static file => file.Length) };
         if (!backup.Complete)
         {
             Report(backup.Origin == ManifestOrigin.Unfinished ? "its manifest is missing or damaged" : "it is incomplete");

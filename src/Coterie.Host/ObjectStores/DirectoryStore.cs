@@ -215,7 +215,9 @@ internal sealed class DirectoryStore(string root, long freeBytesMin = DirectoryS
         return keys.Count;
     }
 
-    /// <summary>Windows can keep a deleted link while a store has its file open. The link is moved first, so that its folder can go.</summary>
+    /// <summary>
+    /// Windows can keep a deleted link while a store has its file open. The link is moved first, so that its folder can go.
+    /// </summary>
     private void DeleteFile(string path)
     {
         if (OperatingSystem.IsWindows() && File.Exists(path))

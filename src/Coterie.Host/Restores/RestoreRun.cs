@@ -54,7 +54,9 @@ internal sealed class RestoreRun(
         catch (Exception exception)
         {
             // On any failure, report the reason to the operator.
-            failure = exception is OperationCanceledException ? "this node is stopping; run the same command to resume when it is back" : exception.Message;
+            failure = exception is OperationCanceledException
+                ? "this node is stopping; run the same command to resume when it is back"
+                : exception.Message;
             HasStoreFailed = exception is IOException;
         }
 
@@ -81,7 +83,8 @@ internal sealed class RestoreRun(
         if (!source.IsNamed && (request.At is not null || isPassedOver || backup.Kind != BackupKind.Manual))
         {
             Note($"the backup is {backup.Name}, which began at {BackupSource.Describe(backup.Began)} "
-                + $"and ended at {BackupSource.Describe(backup.Ended)}{(isPassedOver ? $"; {source.Backups[0].Name} is newer, but incomplete" : "")}");
+                + $"and ended at {BackupSource.Describe(backup.Ended)}"
+                + (isPassedOver ? $"; {source.Backups[0].Name} is newer, but incomplete" : ""));
         }
 
         if (!source.IsNamed && await source.Catalog.ConflictAsync(cancellationToken) is { } conflict)
@@ -110,7 +113,8 @@ internal sealed class RestoreRun(
             select resource;
         await (access?.RestoreAsync(created.ToHashSet(), cancellationToken) ?? Task.CompletedTask);
 
-        Resource[] KeyspaceIfNew(string name) => before.Keyspaces.ContainsKey(name) ? [] : [Resource.OfKeyspace(name), Resource.AllTablesOf(name)];
+        Resource[] KeyspaceIfNew(string name) =>
+            before.Keyspaces.ContainsKey(name) ? [] : [Resource.OfKeyspace(name), Resource.AllTablesOf(name)];
     }
 
     private RestoredAccess CheckedAccess(IMetadataChanger changer, RestorePlan plan)

@@ -37,7 +37,8 @@ internal sealed class RestoredAccess(
             {
                 RequestLimits = role.RequestLimits,
             };
-            if (await RefusalAsync(new CreateRole(role.Name, Guid.NewGuid(), settings, IfNotExists: false), cancellationToken) is { } refusal)
+            var create = new CreateRole(role.Name, Guid.NewGuid(), settings, IfNotExists: false);
+            if (await RefusalAsync(create, cancellationToken) is { } refusal)
             {
                 throw new BackupException($"the role {role.Name} cannot be restored: {refusal}");
             }

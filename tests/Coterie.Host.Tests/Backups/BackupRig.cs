@@ -37,7 +37,8 @@ internal sealed class BackupRig : IDisposable
 
     public string NodeId => Members.Id(Node).ToString();
 
-    public List<string> Pooled => [.. Bucket.Objects.Keys.Where(static key => key.StartsWith(BackupLayout.Pools, StringComparison.Ordinal))];
+    public List<string> Pooled =>
+        [.. Bucket.Objects.Keys.Where(static key => key.StartsWith(BackupLayout.Pools, StringComparison.Ordinal))];
 
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
@@ -59,7 +60,8 @@ internal sealed class BackupRig : IDisposable
         }
 
         var upload = new PartUpload(Catalog, name, NodeId);
-        var rows = files.Where(static number => number < 100).Select(static number => new RowFileBounds($"{number}.sst", 0, default, default));
+        var rows =
+            files.Where(static number => number < 100).Select(static number => new RowFileBounds($"{number}.sst", 0, default, default));
         var description = PartDescription.Of(name, Members.Id(Node), Metadata, Metadata, Time.GetUtcNow(), []);
         await upload.RunAsync(_checkpoint.FullName, [.. rows], description, Metadata, Cancel);
         return upload;

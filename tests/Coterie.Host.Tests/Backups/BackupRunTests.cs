@@ -142,7 +142,8 @@ public sealed class BackupRunTests
 
         public bool IsAlive(NodeId member) => true;
 
-        public ValueTask<AdminAnswer> AskAsync(NodeId member, string path, byte[] body, TimeSpan timeout, CancellationToken cancellationToken)
+        public ValueTask<AdminAnswer> AskAsync(
+            NodeId member, string path, byte[] body, TimeSpan timeout, CancellationToken cancellationToken)
         {
             Requests.Enqueue((path, body));
             return new(Fault(member, path) ?? path switch

@@ -135,7 +135,8 @@ public sealed class BucketBackupTests : IDisposable
 
             async Task DeleteAsync() => isDeleted = await BackupPins.TryDeleteAsync(rig.Catalog, "a", Cancel);
 
-            async Task PinAsync() => isPinned = await Record.ExceptionAsync(() => BackupPins.PinAsync(rig.Catalog, "a", rig.Time, Cancel)) is null;
+            async Task PinAsync() =>
+                isPinned = await Record.ExceptionAsync(() => BackupPins.PinAsync(rig.Catalog, "a", rig.Time, Cancel)) is null;
         }
 
         Assert.Equal(2, outcomes.Count);
@@ -152,7 +153,8 @@ public sealed class BucketBackupTests : IDisposable
         Assert.Empty(await _rig.VerifyAsync("a"));
 
         _rig.Time.Advance(BackupPins.Lifetime);
-        await Until.TrueAsync("the pin is renewed", () => readerDies || _rig.Bucket.Objects.Values.Any(one => one.Modified == _rig.Time.GetUtcNow()));
+        await Until.TrueAsync(
+            "the pin is renewed", () => readerDies || _rig.Bucket.Objects.Values.Any(one => one.Modified == _rig.Time.GetUtcNow()));
         await _rig.BackUpAsync("c", 1, 2);
         Assert.Equal(readerDies ? ["c"] : ["c", "a"], await _rig.NamesAsync());
     }

@@ -56,7 +56,8 @@ public sealed class DirectoryBackupTests : IDisposable
         var store = new DirectoryStore(NewStore(Path.GetTempPath()).Address, freeBytesMin: long.MaxValue);
         using var rig = new BackupRig(store);
 
-        Assert.Contains("must stay free", (await Assert.ThrowsAsync<IOException>(() => rig.UploadAsync("a", 1))).Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "must stay free", (await Assert.ThrowsAsync<IOException>(() => rig.UploadAsync("a", 1))).Message, StringComparison.Ordinal);
         Assert.Empty(Directory.GetFileSystemEntries(store.Address));
     }
 

@@ -125,7 +125,8 @@ public sealed class RestoredAccessTests : IMetadataChanger
 
     private RestoredAccess Access(bool withKeys) => new(this, () => _cluster, _backup, withKeys, _notes.Add);
 
-    private Task RestoreAsync(params Resource[] created) => Access(withKeys: true).RestoreAsync(created.ToHashSet(), CancellationToken.None);
+    private Task RestoreAsync(params Resource[] created) =>
+        Access(withKeys: true).RestoreAsync(created.ToHashSet(), CancellationToken.None);
 
     private void Apply(params MetadataChange[] changes)
     {

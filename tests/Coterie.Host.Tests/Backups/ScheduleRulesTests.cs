@@ -49,7 +49,8 @@ public sealed class ScheduleRulesTests
     public void Backups_of_other_kinds_and_clusters_never_expire()
     {
         var old = Manifest("old", Start);
-        BackupManifest[] others = [old with { Kind = BackupKind.Manual }, old with { Kind = BackupKind.Table }, old with { Cluster = "other" }];
+        BackupManifest[] others =
+            [old with { Kind = BackupKind.Manual }, old with { Kind = BackupKind.Table }, old with { Cluster = "other" }];
         _backups.AddRange(others);
 
         RunHourly(Start, 100);
@@ -69,7 +70,8 @@ public sealed class ScheduleRulesTests
     [Fact]
     public void A_restore_chooses_the_last_complete_backup_that_ended_before_the_time()
     {
-        BackupManifest[] backups = [Manifest("c", Start.AddHours(2), complete: false), Manifest("b", Start.AddHours(1)), Manifest("a", Start)];
+        BackupManifest[] backups =
+            [Manifest("c", Start.AddHours(2), complete: false), Manifest("b", Start.AddHours(1)), Manifest("a", Start)];
         var source = new BackupSource(new BackupCatalog(new MemoryBucket(TimeProvider.System)), backups, IsNamed: false);
 
         Assert.Equal("b", source.Choose().Name);

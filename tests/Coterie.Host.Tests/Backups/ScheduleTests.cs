@@ -40,7 +40,8 @@ public sealed class ScheduleTests : IDisposable
         Assert.Equal(before, Files());
     }
 
-    private List<string> Files() => [.. Directory.GetFiles(Backups.FullName, "*", SearchOption.AllDirectories).Order(StringComparer.Ordinal)];
+    private List<string> Files() =>
+        [.. Directory.GetFiles(Backups.FullName, "*", SearchOption.AllDirectories).Order(StringComparer.Ordinal)];
 
     private async Task<BackupReport> ReportAsync(CoterieCluster cluster) =>
         (await _admin.GetAsync(cluster.Nodes[0].AdminAddress, "/api/status", AdminJson.Default.StatusReport, Cancel)).Backup!;
