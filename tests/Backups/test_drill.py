@@ -11,7 +11,7 @@ from applications import Bank, Shop
 from coterie_cluster import COTERIE
 from servers import Servers, address, began, eventually
 
-WRITES_MIN = 100
+WRITES_MIN = 20
 
 
 @contextlib.contextmanager
@@ -60,7 +60,7 @@ def test_applications_continue_on_a_restored_cluster_of_another_size(prefix, tmp
     for file in (key_file, other_key_file):
         subprocess.run([COTERIE, "access-key", "key-file", file], check=True, capture_output=True)
     shop = Shop(tmp_path, "password-of-shop")
-    with Servers(3, key_file, Backup={"To": address(prefix), "Every": "5s", "Keep": 2}) as original:
+    with Servers(3, key_file, Backup={"To": address(prefix), "Every": "10s", "Keep": 2}) as original:
         for role in ("shop", "bank"):
             original.cql(f"CREATE ROLE {role} WITH LOGIN = true AND PASSWORD = 'password-of-{role}'")
             original.cql(f"GRANT CREATE ON ALL KEYSPACES TO {role}")

@@ -15,7 +15,7 @@ backs_up() {
         podman exec "$1" coterie backup --to "$COTERIE_BUCKET/$1" --verify
     status=$?
     podman rm --force --volumes "$1"
-    return $status
+    return "$status"
 }
 
 check "the image refuses a bucket whose authority it does not know" refuses 'TLS failed' backs_up unknown
