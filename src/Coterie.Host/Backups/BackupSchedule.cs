@@ -28,11 +28,7 @@ internal sealed partial class BackupSchedule(
             return TimeSpan.Zero;
         }
 
-        var due = last.Began + (last.Complete ? every : Min(every, RetryMax));
-
-        // Backups that take longer than the interval leave a gap, for sweeps and for manual backups.
-        var rested = last.Ended + Min(every / 2, Stagger);
-        return (due > rested || rested > now + PauseMax ? due : rested) + (rank * Stagger) - now;
+        return last.Began + (last.Complete ? every : Min(every, RetryMax)) + (rank * Stagger) - now;
     }
 
     protected override async Task RunAsync()
@@ -104,11 +100,10 @@ internal sealed partial class BackupSchedule(
         }
 
         LogComplete(name, manifest.Ended - manifest.Began, problems);
-        if (known.LastScheduled?.Name != name)
-        {
-            // This node has no part in the backup, so its own directory may not show it.
-            await Task.Delay(options.Every, node.Time, Stopping);
-        }
+
+        // Even a backup that took longer than the interval leaves a gap, in which a manual one can begin. If this node has no part in
+        // the backup, its own directory may not show it, so it waits for the whole interval.
+        await Task.Delay(known.LastScheduled?.Name == name ? Min(options.Every / 2, Stagger) : options.Every, node.Time, Stopping);
     }
 
     [LoggerMessage(Level = LogLevel.Information, Message = "Backup {Name} is complete after {Elapsed}. {Problems}")]
