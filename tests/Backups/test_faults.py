@@ -137,9 +137,9 @@ def test_a_restore_survives_a_dead_or_frozen_worker_and_its_late_rows_do_no_harm
         return f"other nodes take the share of {worker.address}" in output
 
     with ThreadPoolExecutor() as pool, Servers(3) as cluster:
-        cluster.cql(";\n".join([
-            "CREATE KEYSPACE g WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 3} AND consistency = 'global'",
-            "CREATE TABLE g.t (id int PRIMARY KEY, l list<int>)"]))
+        cluster.cql(
+            "CREATE KEYSPACE g WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 3} AND consistency = 'global';"
+            "CREATE TABLE g.t (id int PRIMARY KEY, l list<int>)")
         cluster.run("cql", script="\n".join(f"INSERT INTO g.t (id, l) VALUES ({n}, [1, 2]);" for n in range(900)))
         cluster.run("backup", "--to", address(prefix))
         worker = cluster.nodes[2]
