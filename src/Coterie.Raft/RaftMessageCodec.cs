@@ -103,7 +103,7 @@ public static class RaftMessageCodec
     {
         if (!isSo)
         {
-            throw new MalformedDataException($"a message of Raft with a {what} that cannot be");
+            throw new MalformedDataException($"a Raft message with an invalid field: {what}");
         }
     }
 }

@@ -85,7 +85,9 @@ internal sealed class BackupOutput(bool json)
                     + $"tokens above {gap.After} up to {gap.End}: missing {string.Join(", ", gap.Missing.Select(labelAt))}"));
         }
 
-        Console.WriteLine(isComplete ? $"{backup.Name} is complete: it has every write that was acknowledged before it began" : $"{backup.Name} is incomplete");
+        Console.WriteLine(isComplete ? $"{backup.Name} is complete: it has every write that was acknowledged before it began"
+            : isWritten ? $"{backup.Name} is incomplete"
+            : "No backup was made");
         return isComplete ? ExitCodes.Success : ExitCodes.Failure;
     }
 

@@ -23,7 +23,7 @@ internal static class BackupLines
         {
             if (nodes.Key is { } problem)
             {
-                yield return $"Backups fail on {string.Join(", ", nodes)}: {problem}";
+                yield return $"A problem with backups, seen by {string.Join(", ", nodes)}: {problem}";
             }
         }
     }

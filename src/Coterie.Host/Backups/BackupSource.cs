@@ -34,7 +34,9 @@ internal sealed record BackupSource(BackupCatalog Catalog, IReadOnlyList<BackupM
         if (at is { } time)
         {
             return candidates.Find(backup => backup.Complete && backup.Ended < time) ?? throw new BackupException(
-                $"no complete backup in {Catalog.Store.Address} ended before {Describe(time)}: coterie backup --list shows them");
+                IsNamed
+                    ? $"{Backups[0].Name} is incomplete or ended after {Describe(time)}: with --at, give the address without a name"
+                    : $"no complete backup in {Catalog.Store.Address} ended before {Describe(time)}: coterie backup --list shows them");
         }
 
         // A manual backup in a directory is never skipped: its other parts may only have to be copied from their machines.

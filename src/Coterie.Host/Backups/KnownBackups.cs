@@ -79,7 +79,7 @@ internal sealed class KnownBackups(BackupOptions options, TimeProvider time)
             {
                 _complete = backup.Complete ? backup : _complete;
                 _scheduled = backup.Kind == BackupKind.Scheduled ? backup : _scheduled;
-                _problem = backup.Complete ? null : $"{backup.Name} is incomplete";
+                _problem = backup.Complete ? null : $"{backup.Name} is incomplete, because parts are missing or lack data";
             }
         }
     }

@@ -30,7 +30,7 @@ internal sealed class RunList(Func<bool> isServing) : IAsyncDisposable
 
             if (_runs.Exists(static one => !one.Running.IsCompleted))
             {
-                return AdminAnswer.Text(409, "a backup, restore, import or export is under way on this node: try again afterwards");
+                return AdminAnswer.Text(409, "a backup, verification, restore, import or export runs on this node: try another, or later");
             }
 
             if (_runs.Count == RememberedMax)

@@ -41,7 +41,9 @@ internal sealed class VerifyRun(Func<string, IObjectStore> open, string address,
             _progress with { Bytes = parts.SelectMany(static part => part.Description.Files ?? []).Sum(static file => file.Length) };
         if (!backup.Complete)
         {
-            Report(backup.Origin == ManifestOrigin.Unfinished ? "its manifest is missing or damaged" : "it is incomplete");
+            Report(backup.Origin == ManifestOrigin.Unfinished
+                ? "its manifest is missing or damaged"
+                : "it is incomplete: too few replicas of some ranges took part");
         }
 
         foreach (var part in parts)

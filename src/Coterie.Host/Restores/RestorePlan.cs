@@ -8,6 +8,8 @@ namespace Coterie.Host.Restores;
 /// <param name="metadata">The newest metadata among the parts.</param>
 internal sealed class RestorePlan(RestoreRequest request, IReadOnlyList<BackupPart> parts, ClusterMetadata metadata)
 {
+    private const int SimilarNamesMax = 5;
+
     private readonly Dictionary<NodeId, BackupPart> _parts = parts.ToDictionary(static part => part.Node);
     private readonly List<BackupPlacement> _moments = [.. parts.Select(static part => part.Kept).DistinctBy(static moment => moment.Epoch).OrderBy(static moment => moment.Epoch)];
 
@@ -32,7 +34,12 @@ internal sealed class RestorePlan(RestoreRequest request, IReadOnlyList<BackupPa
         request is { Tables: [], As: null } ? metadata.Keyspaces.Keys : Tables.Select(static table => table.Schema.Keyspace).Distinct();
 
     /// <summary>Notes about tables that the backup contains only partly.</summary>
-    public IEnumerable<string> Notes =>
+    public IEnumerable<string> Notes => UnfinishedNotes.Concat(
+        from table in Tables
+        where request.Incomplete && BackupCoverage.GapsOf(_moments, metadata, [table.Schema], IsThere).Count > 0
+        select $"{table.FullName} may lack rows, or have deleted ones: the backup has too few of its replicas");
+
+    private IEnumerable<string> UnfinishedNotes =>
         from table in RestoreMark.TablesOf(metadata)
         let isChosen = Tables.Any(chosen => chosen.Schema == table)
         where (isChosen || request.Tables.Count == 0) && IsPartlyRestored(parts, table)
@@ -49,7 +56,7 @@ internal sealed class RestorePlan(RestoreRequest request, IReadOnlyList<BackupPa
                 + (RestoreMark.Of(half) is { } mark
                     ? $"the backup {mark.Backup}, or from a later one that has all of it"
                     : "another backup")
-                + " (--from DIR/NAME). "
+                + " (--from ADDRESS/NAME). "
                 + (request.Tables.Count == 0 ? "You can restore the other tables with --incomplete" : "You can restore what this backup has with --incomplete, but never with --replace"));
         }
     }
@@ -96,7 +103,9 @@ internal sealed class RestorePlan(RestoreRequest request, IReadOnlyList<BackupPa
             var there = range.All.Select(static member => member.Id).Where(_parts.ContainsKey).Except(damaged)
                 .OrderByDescending(member => _parts[member].Description.Taken).ToList();
             var whole = there.Where(member => IsThere(member, table, range.End)).ToList();
-            foreach (var member in (whole.Count > 0 ? whole : there).Take(isLeaderBased ? 1 : int.MaxValue))
+
+            // Without a whole part, any of them may be empty, so even a Raft group's are merged.
+            foreach (var member in whole.Count > 0 ? whole.Take(isLeaderBased ? 1 : int.MaxValue) : there)
             {
                 var ranges = chosen[member];
                 if (ranges.Count > 0 && ranges[^1].End == after)
@@ -131,10 +140,17 @@ internal sealed class RestorePlan(RestoreRequest request, IReadOnlyList<BackupPa
     {
         var all = RestoreMark.TablesOf(metadata).ToList();
         var chosen = request.Tables.Count == 0 ? all.FindAll(table => !IsLeftOut(table)) : request.Tables.Distinct().Select(name =>
-            all.Find(table => $"{table.Keyspace}.{table.Name}" == name) ?? throw new BackupException($"the backup has no table {name}")).ToList();
+            all.Find(table => $"{table.Keyspace}.{table.Name}" == name) ?? throw Unknown(name)).ToList();
         return request.As is null || chosen.Count == 1
             ? chosen.ConvertAll(table => new RestoredTable(table, request.As ?? table.Name, CommentOf(table)))
             : throw new BackupException("only one table can be renamed: choose it with --table");
+
+        BackupException Unknown(string name)
+        {
+            var similar = all.Select(static table => $"{table.Keyspace}.{table.Name}")
+                .OrderByDescending(other => other.AsSpan().CommonPrefixLength(name)).Take(SimilarNamesMax);
+            return new($"the backup has no table {name}{(all.Count == 0 ? "" : $"; the closest names are {string.Join(", ", similar)}")}");
+        }
 
         // A partly restored table that was meant to replace another can safely be skipped, because the backup has that other table.
         bool IsLeftOut(TableSchema table) => IsPartlyRestored(parts, table) && (request.Incomplete || (RestoreMark.IsFilling(table) && RestoreMark.Of(table)!.Replaces is not null));

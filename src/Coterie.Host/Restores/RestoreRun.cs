@@ -80,7 +80,7 @@ internal sealed class RestoreRun(
 
         var backup = source.Backups.First(one => one.Folder == plan.Parts[0].BackupFolder);
         var isPassedOver = !source.Backups[0].Complete && source.Backups[0] != backup;
-        if (!source.IsNamed && (request.At is not null || isPassedOver || backup.Kind != BackupKind.Manual))
+        if (!source.IsNamed && (request.At is not null || source.Backups.Count > 1 || backup.Kind != BackupKind.Manual))
         {
             Note($"the backup is {backup.Name}, which began at {BackupSource.Describe(backup.Began)} "
                 + $"and ended at {BackupSource.Describe(backup.Ended)}"

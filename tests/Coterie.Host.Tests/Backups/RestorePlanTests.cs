@@ -38,6 +38,18 @@ public sealed class RestorePlanTests
         Assert.Equal(["2: .."], Sources(metadata, Part(1, metadata), latest, Part(3, metadata)));
     }
 
+    /// <summary>After two of three disks are lost, the survivor cannot confirm its copy, and the other parts are empty.</summary>
+    [Fact]
+    public void A_Raft_group_without_a_confirmed_copy_is_read_from_all_parts_with_a_note()
+    {
+        var metadata = Three.WithShop(replicas: 3, KeyspaceConsistency.Global, "a");
+        var all = new LackingRange("shop", null, long.MinValue, long.MaxValue);
+        BackupPart[] parts = [Part(1, metadata, all), Part(2, metadata, all), Part(3, metadata, all)];
+        Assert.Equal(["1: ..", "2: ..", "3: .."], Sources(metadata, parts));
+        var plan = new RestorePlan(new RestoreRequest("", [], Incomplete: true), parts, metadata);
+        Assert.StartsWith("shop.a may lack rows", Assert.Single(plan.Notes), StringComparison.Ordinal);
+    }
+
     /// <summary>A node's leftover rows of a range that other nodes own may have been deleted since.</summary>
     [Fact]
     public void A_node_that_was_not_a_replica_when_backed_up_is_not_a_source()
