@@ -11,7 +11,12 @@ source tests/results.sh
 case "${1:-}" in
     drill) (lock_build && build build samples/Shop) || exit ;;
     faults) ;;
-    bench) check_aloud "bench upload" artifacts/bin/Coterie.Bench/release/Coterie.Bench upload; finish ;;
+    bench)
+        # Three nodes, the load and the S3 server saturate two cores far below the default rate, which then limits nothing.
+        export COTERIE__S3__UploadBytesPerSecond="${COTERIE__S3__UploadBytesPerSecond:-2MiB}"
+        check_aloud "bench upload" artifacts/bin/Coterie.Bench/release/Coterie.Bench upload 300000
+        finish
+        ;;
     *) say "usage: run.sh drill | faults | bench" >&2; exit 64 ;;
 esac
 
