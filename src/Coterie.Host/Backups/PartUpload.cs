@@ -105,7 +105,7 @@ internal sealed class PartUpload(BackupCatalog catalog, string backup, string no
 
         // Links keep their files' old times, so a new CURRENT first shows other clusters' purges that this part is not abandoned.
         // Reused files come next, and are released before the long uploads begin.
-        var ordered = identified.OrderBy(static one => one.Source.Name != "CURRENT")
+        var ordered = identified.OrderByDescending(one => tables is LinkedFiles && one.Source.Name == "CURRENT")
             .ThenBy(one => one.Id is null || tables.ChecksumOf(one.Id) is null);
         foreach (var (source, id) in ordered)
         {
