@@ -41,9 +41,9 @@ public sealed class AdminContactTests
                 heard.Append(Encoding.ASCII.GetString(bytes, 0, await client.ReceiveAsync(bytes, Cancel)));
             }
         }
-        catch (SocketException)
+        catch (Exception exception) when (exception is SocketException or InvalidOperationException)
         {
-            // The node has been stopped.
+            // The node has been stopped, during an accept or between two.
             return heard.ToString();
         }
     }
