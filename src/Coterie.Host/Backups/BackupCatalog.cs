@@ -36,7 +36,7 @@ internal sealed class BackupCatalog(IObjectStore store)
         }
     }
 
-    /// <returns>What the operator must know if two clusters with one identity have written here, or else null.</returns>
+    /// <returns>A message for the operator if two clusters with one identity have written here, or else null.</returns>
     public async Task<string?> ConflictAsync(CancellationToken cancellationToken) =>
         await store.ReadAsync(BackupLayout.Conflict, cancellationToken) is { } first
             ? $"a cluster and a clone of its disks have both written to {store.Address}, so backups from about "

@@ -3,7 +3,7 @@ using Coterie.Model.Formats;
 
 namespace Coterie.Host.Backups;
 
-/// <summary>What started a backup. Retention counts and deletes each kind separately.</summary>
+/// <summary>The origin of a backup. Retention counts and deletes each kind separately.</summary>
 [JsonConverter(typeof(JsonStringEnumConverter<BackupKind>))]
 internal enum BackupKind
 {

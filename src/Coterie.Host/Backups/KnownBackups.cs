@@ -4,7 +4,7 @@ using Coterie.Model.Threading;
 
 namespace Coterie.Host.Backups;
 
-/// <summary>What this node knows of its cluster's backups at <c>Backup:To</c>, or anywhere if that is not set.</summary>
+/// <summary>Tracks the latest backups and the last error at <c>Backup:To</c>, or the backups at any address if that is not set.</summary>
 internal sealed class KnownBackups(BackupOptions options, TimeProvider time)
 {
     private const int WrittenMax = 1_024;

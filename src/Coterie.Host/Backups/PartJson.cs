@@ -38,5 +38,5 @@ internal sealed record BackupChoice(string? Address = null, string? Name = null)
 /// <param name="Backups">Newest first.</param>
 internal sealed record BackupList(string Address, IReadOnlyList<BackupManifest> Backups);
 
-/// <param name="Problems">What is missing or damaged, or why the backup could not be read.</param>
+/// <param name="Problems">A message for each missing or damaged object, and for any other failure.</param>
 internal sealed record VerifyProgress(string Backup, bool Done, long BytesRead, long Bytes, IReadOnlyList<string> Problems);

@@ -43,8 +43,6 @@ internal sealed class RestoreRun(
 
     public async Task RunAsync(CancellationToken cancellationToken)
     {
-        // Yield first: the caller holds a lock, and messages must not be sent while a lock is held.
-        await Task.Yield();
         string? failure = null;
         try
         {

@@ -104,7 +104,7 @@ public sealed class GroupMembers : ILeaderView, IAsyncDisposable
         }
     }
 
-    /// <summary>What this node has of its groups, and the epoch that its members have followed: zero before the start.</summary>
+    /// <summary>Returns the state of this node's Raft replicas, and the metadata epoch that they reflect (zero before startup).</summary>
     internal (Epoch Epoch, ImmutableArray<GroupCopy> Copies) Copies()
     {
         using (_gate.Enter())

@@ -23,7 +23,7 @@ public sealed class MajorityRecovery(ClusterContext cluster, IMetadataChanger ch
     /// <param name="gone">The members that will not come back. Emptied members are found without being named.</param>
     /// <param name="isConfirmed">False only reports what may be lost.</param>
     /// <param name="accepted">The report that the operator has confirmed. No group restarts if more would be lost.</param>
-    /// <returns>What may be lost, and the reason if the takeover is refused.</returns>
+    /// <returns>The possible data loss, and the reason if the takeover is refused.</returns>
     /// <exception cref="MetadataUnavailableException">The takeover did not finish in time. It may be repeated.</exception>
     public async Task<(RecoveryReport Report, string? Refusal)> TakeOverAsync(
         ImmutableSortedSet<NodeId> gone, bool isConfirmed, RecoveryReport? accepted = null)

@@ -29,7 +29,7 @@ internal sealed class RecoveryPlan
         _unfenced = [.. reports.Keys.Where(node => reports[node].LostAt is not { } lost || lost > metadata.Nodes[node].ReplacedAt)];
         Silent = [.. metadata.Nodes.Keys.Except([.. gone, .. metadata.Ring.Gone, .. reports.Keys])];
 
-        // Of two voters, neither abstains after a loss.
+        // With only two voters, a voter that has lost its store still votes.
         var forgotten = reports.Keys.Where(node => reports[node].LostAt is null && metadata.Voters.Length > 2);
         Removal = new TakeOver(gone.Intersect(metadata.Nodes.Keys).Except(metadata.Ring.Gone), [.. forgotten]);
     }

@@ -7,7 +7,7 @@ using Coterie.Replica.RaftGroups;
 
 namespace Coterie.Replica.Recovery;
 
-/// <summary>What a member's store has kept of its votes and Raft logs. Format: docs/formats.md.</summary>
+/// <summary>A member's last store loss, and the state of its Raft logs. Format: docs/formats.md.</summary>
 /// <param name="Epoch">The epoch whose groups <paramref name="Copies"/> lists; zero while the node has not loaded its Raft logs.</param>
 /// <param name="LostAt">The epoch that recorded the member's last lost store: zero if it has lost none, null until it is recorded.</param>
 /// <param name="Incarnation">The incarnation that the node took when it last lost writes; 0 if it never has.</param>

@@ -1,6 +1,6 @@
 namespace Coterie.Storage.Files;
 
-/// <summary>Deletes directories with hard links to the table files of an open store: snapshots, backups and scrub checkpoints.</summary>
+/// <summary>Deletes directories with hard links to the table files of an open store: snapshots and scrub checkpoints.</summary>
 /// <remarks>
 /// Wine, and Windows without POSIX delete semantics, can keep a deleted link until the file is closed, and with it the directory. So on
 /// Windows the directory first gets a unique name. What remains of it is deleted by a later call with the same path.

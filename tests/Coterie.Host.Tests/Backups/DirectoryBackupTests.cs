@@ -4,7 +4,7 @@ using static Coterie.Host.Tests.Backups.BackupRig;
 
 namespace Coterie.Host.Tests.Backups;
 
-/// <summary>What is particular to backups in a directory: hard links, disk space, and other people's files.</summary>
+/// <summary>Tests backups in a directory: hard links, disk space, and other programs' files.</summary>
 public sealed class DirectoryBackupTests : IDisposable
 {
     /// <summary>On almost all systems, a different file system from the temporary directory's.</summary>

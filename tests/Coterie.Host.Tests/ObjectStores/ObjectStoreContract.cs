@@ -3,7 +3,7 @@ using Coterie.S3;
 
 namespace Coterie.Host.Tests.ObjectStores;
 
-/// <summary>What every object store does.</summary>
+/// <summary>The tests that every object store must pass.</summary>
 public abstract class ObjectStoreContract
 {
     private protected abstract IObjectStore Store { get; }

@@ -3,7 +3,7 @@ using static Coterie.Simulator.Tests.Recovery.LossSteps;
 
 namespace Coterie.Simulator.Tests.Recovery;
 
-/// <summary>What is built on the replicas works again after a takeover.</summary>
+/// <summary>Tests that features which depend on the replicas work again after a takeover.</summary>
 public sealed class RecoveredFeatureTests
 {
     [Fact]

@@ -15,6 +15,6 @@ public sealed class BackupReport
     /// <summary>The time since that backup began, or since the node started if there is none.</summary>
     public double AgeSeconds { get; init; }
 
-    /// <summary>What has failed since the node last took part in a complete backup, or null if nothing has.</summary>
+    /// <summary>The latest error since the node took part in a complete backup, or null if there was none.</summary>
     public string? Problem { get; init; }
 }

@@ -29,7 +29,7 @@ internal static class ExportFormat
 internal sealed record ExportSummary(long ItemCount, string OutputFormat, string? ExportType = null);
 
 /// <summary>One line of the files manifest.</summary>
-/// <param name="Md5Checksum">Of the compressed file, in Base64.</param>
+/// <param name="Md5Checksum">The MD5 checksum of the compressed file, in Base64.</param>
 /// <param name="DataFileS3Key">The key in the bucket that the export was first written to.</param>
 internal sealed record ExportFile(long ItemCount, string Md5Checksum, string DataFileS3Key, string? Etag = null);
 

@@ -1,6 +1,6 @@
 namespace Coterie.Model.Metadata.Ring;
 
-/// <summary>What a takeover would do and may lose. Members are given by their ids, and tables as <c>keyspace.table</c>.</summary>
+/// <summary>A takeover's effects and possible data loss. Members are given by id, and tables as <c>keyspace.table</c>.</summary>
 /// <param name="LacksVoters">Whether most of the metadata's voters are gone, silent or have lost their votes.</param>
 /// <param name="Groups">The number of Raft groups that can elect no leader.</param>
 /// <param name="Emptied">The members that have lost their stores recently, or have not recovered from that.</param>
