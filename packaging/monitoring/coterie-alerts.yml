@@ -9,12 +9,14 @@ groups:
         annotations:
           summary: "All other nodes see {{ $labels.node }} as down"
           description: "Reads and writes continue, and the writes that it misses are kept as hints. Start it again."
+          runbook: docs/guide/troubleshooting.md#node-down
       - alert: CoterieHintsDropped
         expr: increase(coterie_hints_dropped_total[10m]) > 0
         labels: { severity: ticket }
         annotations:
           summary: "{{ $labels.instance }} is dropping hints for another node ({{ $labels.reason }})"
           description: "When that node is back, it gets the rest through repair, which takes longer. Nothing is lost."
+          runbook: docs/guide/troubleshooting.md#hints-dropped
       - alert: CoterieIncomplete
         expr: coterie_replica_incomplete_groups > 0
         for: 30m
@@ -22,6 +24,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has not yet recovered all the data that it lost"
           description: "Until then it answers no reads of that data. See docs/guide/repair.md."
+          runbook: docs/guide/troubleshooting.md#node-incomplete
       - alert: CoterieFeedBehind
         expr: coterie_feed_backlog_oldest_seconds > 60
         for: 5m
@@ -29,18 +32,29 @@ groups:
         annotations:
           summary: "The change feed of {{ $labels.keyspace }}.{{ $labels.table }} is {{ $value | humanizeDuration }} behind on {{ $labels.instance }}"
           description: "Its readers get the writes late. Start the nodes that are down, or reduce the load. See docs/guide/feed.md."
+          runbook: docs/guide/troubleshooting.md#feed-behind
+      - alert: CoterieRequestsFail
+        expr: sum without (reason) (rate(coterie_cql_failures_total{reason!="Overloaded"}[2m])) > 0.01 * rate(coterie_cql_requests_total[2m])
+        for: 2m
+        labels: { severity: page }
+        annotations:
+          summary: "More than 1 % of the requests to {{ $labels.instance }} fail, because replicas are down or slow"
+          description: "coterie status says why."
+          runbook: docs/guide/troubleshooting.md#requests-fail
       - alert: CoterieOverloaded
         expr: rate(coterie_cql_overloaded_total[5m]) > 0.01 * rate(coterie_cql_requests_total[5m])
         for: 10m
         labels: { severity: page }
         annotations:
           summary: "{{ $labels.instance }} refuses more than 1 % of its requests because it is overloaded"
+          runbook: docs/guide/troubleshooting.md#requests-fail
       - alert: CoterieSlow
         expr: histogram_quantile(0.99, sum by (le, instance, kind) (rate(coterie_cql_request_seconds_bucket[5m]))) > 0.5
         for: 10m
         labels: { severity: ticket }
         annotations:
           summary: "One in a hundred requests ({{ $labels.kind }}) on {{ $labels.instance }} takes over half a second"
+          runbook: docs/guide/troubleshooting.md#slow-requests
       - alert: CoterieRoleRefused
         expr: rate(coterie_cql_role_refused_total[5m]) > 0
         for: 10m
@@ -48,18 +62,21 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} refuses requests from {{ $labels.role }}, which is over its limits"
           description: "The application asks for too much, or LIST ROLES shows limits that are too low for it."
+          runbook: docs/guide/troubleshooting.md#requests-fail
       - alert: CoterieHotPartition
         expr: increase(coterie_partitions_hot_seen_total[10m]) > 30
         labels: { severity: ticket }
         annotations:
           summary: "One partition gets a large share of the requests to {{ $labels.instance }}"
           description: "Its log and /api/partitions name the key. Only the replicas of that key can share the load: spread its data over several partitions."
+          runbook: docs/guide/troubleshooting.md#slow-requests
       - alert: CoterieHugePartition
         expr: coterie_partitions_huge > 0
         labels: { severity: ticket }
         annotations:
           summary: "{{ $labels.instance }} has partitions larger than Partitions:HugeBytes"
           description: "Its log and /api/partitions name the keys. Add a day or a bucket number to the partition key."
+          runbook: docs/guide/troubleshooting.md#slow-requests
       - alert: CoterieReadsOfDeleted
         expr: rate(coterie_replica_reads_of_deleted_total[10m]) > 1
         for: 10m
@@ -67,30 +84,35 @@ groups:
         annotations:
           summary: "Reads skip many deleted rows on {{ $labels.instance }}"
           description: "Its log and /api/partitions name the tables. Such tables are often used as queues: start reading after the deleted rows."
+          runbook: docs/guide/troubleshooting.md#slow-requests
       - alert: CoterieDiskNearlyFull
         expr: coterie_storage_nearly_full == 1 and coterie_storage_full == 0
         labels: { severity: ticket }
         annotations:
           summary: "The disk of {{ $labels.instance }} is nearly full"
           description: "Less than 512 MiB are free. Free space, clear snapshots, drop a table or add a node."
+          runbook: docs/guide/troubleshooting.md#disk-full
       - alert: CoterieDiskFull
         expr: coterie_storage_full == 1
         labels: { severity: page }
         annotations:
           summary: "The disk of {{ $labels.instance }} is full"
           description: "The node refuses writes. Free space, clear snapshots, drop a table or add a node."
+          runbook: docs/guide/troubleshooting.md#disk-full
       - alert: CoterieWritesFail
         expr: increase(coterie_writer_failed_writes_total[5m]) + increase(coterie_writer_full_writes_total[5m]) > 0
         labels: { severity: page }
         annotations:
           summary: "The disk of {{ $labels.instance }} is not accepting writes"
           description: "It is full or failing. The other replicas keep working."
+          runbook: docs/guide/troubleshooting.md#disk-full
       - alert: CoterieDataDamaged
         expr: increase(coterie_replica_corrupt_total[10m]) > 0
         labels: { severity: ticket }
         annotations:
           summary: "{{ $labels.instance }} has read damaged data"
           description: "It gets the data back from the others by itself. Check the disk."
+          runbook: docs/guide/troubleshooting.md#damaged-data
       - alert: CoterieNodeSick
         expr: coterie_sick == 1
         for: 1m
@@ -98,6 +120,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} is sick: {{ $labels.cause }}"
           description: "The other nodes keep working. Mend it before a second node fails; its log has the figures."
+          runbook: docs/guide/troubleshooting.md#sick-nodes
       - alert: CoterieFloorsAhead
         expr: coterie_floors_ahead > 0
         for: 1m
@@ -105,6 +128,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} refuses writes to {{ $value }} tables after a wrong clock"
           description: "Correct all clocks, then run: coterie reset-floors"
+          runbook: docs/guide/troubleshooting.md#floors-ahead
       - alert: CoterieClockOff
         expr: abs(coterie_clock_offset_seconds) > 0.5
         for: 5m
@@ -112,6 +136,7 @@ groups:
         annotations:
           summary: "The clock of {{ $labels.instance }} is {{ $value }} s off"
           description: "The node works by the time of the majority, which protects it only while most clocks are right."
+          runbook: docs/guide/troubleshooting.md#wrong-clock
       - alert: CoterieLoginsRefused
         expr: rate(coterie_cql_logins_refused_total[10m]) > 1
         for: 10m
@@ -119,6 +144,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} refuses more than one login a second"
           description: "An application has a wrong password, or someone is guessing passwords. Audit:File says who."
+          runbook: docs/guide/troubleshooting.md#logins-refused
       - alert: CoterieSignaturesRefused
         expr: rate(coterie_dynamodb_signatures_refused_total[10m]) > 1
         for: 10m
@@ -126,15 +152,18 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} refuses more than one request of DynamoDB's API a second for its signature"
           description: "An application has a wrong or revoked access key, or its clock is off. The node's log says who and why."
+          runbook: docs/guide/troubleshooting.md#logins-refused
       - alert: CoterieCertificateEnds
         expr: coterie_certificate_seconds_left < 30 * 86400
         labels: { severity: ticket }
         annotations:
           summary: "The certificate of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}"
           description: "Replace the old files with new ones: no restart is needed. See docs/security.md."
+          runbook: docs/guide/troubleshooting.md#certificate-expires
       - alert: CoterieBackupOld
         expr: coterie_backup_age_seconds > 2 * (coterie_backup_interval_seconds > 0) + 1800
         labels: { severity: ticket }
         annotations:
           summary: "{{ $labels.instance }} has seen no complete backup for {{ $value | humanizeDuration }}"
           description: "coterie status says why. See docs/guide/backups.md."
+          runbook: docs/guide/troubleshooting.md#backups-fail

@@ -10,6 +10,12 @@ public sealed record ConsoleCluster(IReadOnlyList<ConsoleNode> Nodes)
     /// <summary>Whether users must log in with a role of the cluster. They then have that role's permissions.</summary>
     public bool NeedsLogin { get; init; }
 
+    /// <summary>Whether a node serves the console. It then opens on the Cluster page, and otherwise on the Quorum page.</summary>
+    public bool IsDeployed { get; init; }
+
+    /// <summary>The address of the first page, and that of the Quorum page, relative to the root.</summary>
+    internal (string Home, string Quorum) Addresses => IsDeployed ? ("cluster", "quorum") : ("", "");
+
     /// <summary>Adds the client TLS settings that the nodes require.</summary>
     public Func<CqlServer, CqlServer> Secured { get; init; } = static server => server;
 

@@ -178,6 +178,14 @@ public sealed class ConsoleServer : IAsyncDisposable
             application.Use(next => new SessionGate(next, application.Services.GetRequiredService<Sessions>()).InvokeAsync);
         }
 
+        if (cluster.IsDeployed)
+        {
+            // With a query, the root is a link to a setting of the Quorum page.
+            application.MapWhen(
+                static context => context.Request is { Path.Value: "/", QueryString.HasValue: false, Method: "GET" },
+                static root => root.Run(static context => Results.LocalRedirect("/cluster").ExecuteAsync(context)));
+        }
+
         application.UseRouting();
         application.UseAntiforgery();
         EmbeddedAssets.Map(application);

@@ -20,6 +20,7 @@ using Coterie.Replica.RaftGroups;
 using Coterie.Replica.Recovery;
 using Coterie.Server.Access;
 using Coterie.Server.Dynamo;
+using Coterie.Server.Feeds;
 using Coterie.Storage.Cache;
 using Coterie.Storage.Merkle;
 using Coterie.Storage.Writer;
@@ -144,6 +145,9 @@ public sealed class CoterieNode : IAsyncDisposable
 
     /// <summary>For each feed, the writes on this node that are not in it yet.</summary>
     public IReadOnlyList<FeedBacklog> FeedBacklogs => _replica?.Feeds.Backlogs() ?? [];
+
+    /// <summary>Finds the processors of feeds, and their lag. Null unless the node is serving.</summary>
+    public ProcessorSurvey? Processors => IsServing ? _frontend?.Processors : null;
 
     /// <summary>The number of hints being written to disk.</summary>
     public long HintsStoring => _coordinator?.Hints.Storing ?? 0;

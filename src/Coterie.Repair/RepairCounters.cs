@@ -10,6 +10,7 @@ public sealed class RepairCounters
     private readonly ExchangeFigures _total = new();
     private readonly SortedDictionary<string, LastEqual> _equal = new(StringComparer.Ordinal);
     private readonly SortedDictionary<string, string> _failures = new(StringComparer.Ordinal);
+    private Dictionary<string, DateTimeOffset> _created = [];
 
     public long Exchanges { get; private set; }
 
@@ -54,6 +55,15 @@ public sealed class RepairCounters
         }
     }
 
+    /// <summary>When this node began to drive the target. Null if background repair has not seen it.</summary>
+    internal DateTimeOffset? CreatedAt(string key)
+    {
+        using (_lock.Enter())
+        {
+            return _created.TryGetValue(key, out var at) ? at : null;
+        }
+    }
+
     /// <param name="key">The repair target's key.</param>
     /// <param name="failure">The reason for the failure; null on success.</param>
     internal void Compared(string key, string? failure)
@@ -79,10 +89,11 @@ public sealed class RepairCounters
         }
     }
 
-    internal void Keep(IReadOnlySet<string> keys)
+    internal void Keep(IReadOnlySet<string> keys, DateTimeOffset now)
     {
         using (_lock.Enter())
         {
+            _created = keys.ToDictionary(static key => key, key => _created.GetValueOrDefault(key, now), StringComparer.Ordinal);
             foreach (var gone in _equal.Keys.Where(key => !keys.Contains(key)).ToList())
             {
                 _equal.Remove(gone);

@@ -75,13 +75,17 @@ public sealed class RepairService : BackgroundLoop
         .. from target in Targets()
            where !target.IsAlone
            let state = _parts.Counters.StateOf(target.Key)
-           group state by (target.Table.Keyspace, Name: target.Table.OwnerName, target.Peer) into pair
+           group (state.EqualAt, state.Failure, CreatedAt: _parts.Counters.CreatedAt(target.Key))
+           by (target.Table.Keyspace, Name: target.Table.OwnerName, target.Peer) into pair
            select new RepairPair(
                pair.Key.Keyspace,
                pair.Key.Name,
                pair.Key.Peer,
                pair.Any(static state => state.EqualAt is null) ? null : pair.Min(static state => state.EqualAt),
-               pair.FirstOrDefault(static state => state.Failure is not null).Failure),
+               pair.FirstOrDefault(static state => state.Failure is not null).Failure)
+           {
+               CreatedAt = pair.Where(static state => state.EqualAt is null).Min(static state => state.CreatedAt),
+           },
     ];
 
     public override async ValueTask DisposeAsync()
@@ -379,7 +383,7 @@ public sealed class RepairService : BackgroundLoop
         new(Math.Max(_parts.Cluster.Time.GetConfirmedNow().ToUnixTimeMilliseconds(), (long)Now.TotalMilliseconds));
 
     private void ForgetAllBut(List<RepairTarget> targets) =>
-        _parts.Counters.Keep(targets.Select(static target => target.Key).ToHashSet(StringComparer.Ordinal));
+        _parts.Counters.Keep(targets.Select(static target => target.Key).ToHashSet(StringComparer.Ordinal), _parts.Cluster.Time.GetUtcNow());
 
     private void LivenessChanged(NodeId node, bool isAlive)
     {
@@ -400,4 +404,8 @@ public sealed class RepairService : BackgroundLoop
 /// <param name="Peer">The other replica.</param>
 /// <param name="EqualAt">The time up to which all ranges are known to match; null if one is unverified since startup.</param>
 /// <param name="Failure">Why the last comparison of some range failed; null if none failed.</param>
-public sealed record RepairPair(string Keyspace, string Table, NodeId Peer, DateTimeOffset? EqualAt, string? Failure);
+public sealed record RepairPair(string Keyspace, string Table, NodeId Peer, DateTimeOffset? EqualAt, string? Failure)
+{
+    /// <summary>Since when this node has had the oldest unverified range to compare; null if all are verified.</summary>
+    public DateTimeOffset? CreatedAt { get; init; }
+}

@@ -5,6 +5,7 @@ public sealed class ServerCounters
 {
     private readonly RequestLatencies _reads = new();
     private readonly RequestLatencies _writes = new();
+    private readonly Counter[] _failures = [.. Enum.GetValues<FailureReason>().Select(static _ => new Counter())];
 
     /// <summary>The latency histogram of reads or of writes, including requests that failed.</summary>
     public RequestLatencies Latencies(RequestKind kind) => kind == RequestKind.Read ? _reads : _writes;
@@ -29,6 +30,9 @@ public sealed class ServerCounters
 
     /// <summary>Error responses of both APIs, counted when sent. A failed condition is not an error.</summary>
     public Counter Errors { get; } = new();
+
+    /// <summary>Those of <see cref="Errors"/> that are the cluster's fault, and not the request's.</summary>
+    public Counter Failures(FailureReason reason) => _failures[(int)reason];
 
     /// <summary>Reads and writes that exceeded the configured slow request threshold.</summary>
     public Counter Slow { get; } = new();

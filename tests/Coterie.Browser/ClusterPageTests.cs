@@ -47,7 +47,15 @@ public sealed class ClusterPageTests(ConsoleInBrowser console)
             await Expect(page.Page.Locator(".views .silent")).ToHaveTextAsync("does not answer");
             await Expect(page.Page.Locator(".arc.down.owner-1").First).ToBeVisibleAsync();
             await Expect(page.Page.Locator("[data-node=node2] .state")).ToHaveTextAsync("no answer");
+            await Expect(page.Page.Locator(".findings-headline").First).ToContainTextAsync("node2 is down");
             await page.PictureAsync("cluster-killed-laptop-light");
+
+            await page.GoAsync("schema");
+            await Expect(page.Page.Locator(".findings-first")).ToContainTextAsync("node2 is down");
+            await page.Page.Locator(".findings-fold").ClickAsync();
+            await page.Page.Locator(".findings-list a").First.ClickAsync();
+            await Expect(page.Page.Locator(".guide h1")).ToHaveTextAsync("Troubleshooting");
+            await page.GoAsync("cluster");
         }
         finally
         {

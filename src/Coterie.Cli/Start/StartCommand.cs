@@ -96,7 +96,12 @@ internal static class StartCommand
 
     private static async Task<IAsyncDisposable> StartConsoleAsync(ConsolePlace place, TimeProvider time, ILoggerFactory logging, CancellationToken cancellationToken)
     {
-        var cluster = new ConsoleCluster([new ConsoleNode("this node", place.Cql, place.Admin) { DataDirectory = place.DataDirectory }]) { NeedsLogin = place.NeedsLogin, Secured = place.Secured };
+        var cluster = new ConsoleCluster([new ConsoleNode("this node", place.Cql, place.Admin) { DataDirectory = place.DataDirectory }])
+        {
+            NeedsLogin = place.NeedsLogin,
+            Secured = place.Secured,
+            IsDeployed = true,
+        };
         return await ConsoleServer.StartAsync(place.Address, cluster, time, logging, lab: null, cancellationToken, place.Https);
     }
 }

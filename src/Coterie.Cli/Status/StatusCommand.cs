@@ -5,26 +5,41 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using Coterie.Cli.Cql;
 using Coterie.Host.Admin;
-using Coterie.Host.Network.Tls;
+using Coterie.Host.Admin.Findings;
 using Coterie.Host.Configuration;
 using Coterie.Host.Start;
 using Coterie.Model.Metadata.Ring;
 
 namespace Coterie.Cli.Status;
 
-/// <summary><c>coterie status</c>: shows the nodes of the cluster, and how each of them sees the others.</summary>
+/// <summary><c>coterie status</c>: shows what is wrong with the cluster, its nodes, and how each of them sees the others.</summary>
 internal static class StatusCommand
 {
     public static Command Create()
     {
         var json = new Option<bool>("--json") { Description = "Print JSON" };
         var ready = new Option<bool>("--ready") { Description = "Only check whether the contact node is ready; the exit status is non-zero if it is not" };
+        var canStop = new Option<string?>("--can-stop")
+        {
+            Description = "Only check whether that node, or else the contact node, can be stopped now; the exit status is 1 if it cannot",
+            HelpName = "NODE",
+            Arity = ArgumentArity.ZeroOrOne,
+        };
         var contact = new AdminContact();
-        var command = new Command("status", "Show the nodes as each node sees them") { json, ready };
+        var command = new Command("status", "Show what is wrong, and the nodes as each node sees them") { json, ready, canStop };
         contact.AddTo(command);
+        command.Validators.Add(result =>
+        {
+            if (result.GetResult(ready) is { Implicit: false } && result.GetResult(canStop) is not null)
+            {
+                result.AddError("--ready and --can-stop are separate checks: give one of them");
+            }
+        });
         command.SetAction((result, cancellationToken) => contact.RunAsync(
             result,
-            (client, admin) => result.GetValue(ready) ? SayReadyAsync(client, admin, cancellationToken) : RunAsync(client, admin, result.GetValue(json), cancellationToken),
+            (client, admin) => result.GetValue(ready) ? SayReadyAsync(client, admin, cancellationToken)
+                : result.GetResult(canStop) is null ? RunAsync(client, admin, result.GetValue(json), cancellationToken)
+                : SayCanStopAsync(client, admin, result.GetValue(canStop), result.GetValue(json), cancellationToken),
             cancellationToken,
             AdminClient.UsualPatience));
         return command;
@@ -44,98 +59,99 @@ internal static class StatusCommand
         }
     }
 
+    /// <param name="named">Null for the contact node.</param>
+    private static async Task<int> SayCanStopAsync(
+        AdminClient client, IPEndPoint contact, string? named, bool json, CancellationToken cancellationToken)
+    {
+        var (first, _, survey) = await SurveyAsync(client, contact, cancellationToken);
+        var peers = survey.Newest!.Nodes;
+        if (NamedNode.Find(peers, named ?? first.Node) is not { } peer)
+        {
+            var problem = named is null ? "the contact node is not a member of a cluster yet" : NamedNode.Unknown(peers, named);
+            return await CqlContact.FailAsync(problem, named is null ? ExitCodes.Unavailable : ExitCodes.Usage);
+        }
+
+        var reasons = StopCheck.Of(survey, survey.ById[peer.Id]);
+        if (json)
+        {
+            Console.WriteLine(JsonSerializer.Serialize(new StopAnswer(peer.Id, reasons.Count == 0, reasons), StatusJson.Default.StopAnswer));
+        }
+        else
+        {
+            Print([reasons.Count == 0 ? $"{peer.Label} can be stopped now" : $"Do not stop {peer.Label} now", .. FindingLines.Of(reasons)]);
+        }
+
+        return reasons.Count == 0 ? ExitCodes.Success : ExitCodes.Failure;
+    }
+
     private static async Task<int> RunAsync(AdminClient client, IPEndPoint contact, bool json, CancellationToken cancellationToken)
     {
-        var first = await client.GetAsync(contact, "/api/status", AdminJson.Default.StatusReport, cancellationToken);
-        var recovery = RecoveryAsync(client, contact, cancellationToken);
-        var views = await NodeView.AllAsync(client, contact, first, cancellationToken);
+        var (first, views, survey) = await SurveyAsync(client, contact, cancellationToken);
         var tables = TableEquality.Of(views, NamedNode.Naming(json));
         var groups = GroupView.Of(views, NamedNode.Naming(json));
         if (json)
         {
-            var status = new ClusterStatus(first.Cluster, first.ClusterId, views, tables, groups, await recovery);
+            var status = new ClusterStatus(
+                first.Cluster, first.ClusterId, views, tables, groups, survey.Recovery, survey.Findings(), survey.Processors?.Processors);
             Console.WriteLine(JsonSerializer.Serialize(status, StatusJson.Default.ClusterStatus));
+            return ExitCodes.Success;
         }
-        else
+
+        if (first.Nodes.Count > 0)
         {
-            Show(first, views, await recovery ?? RecoveryReport.None);
+            Show(first, views, survey);
             GroupTable.Show(groups);
             EqualityTable.Show(tables, [.. views.Where(static view => view.Report is null).Select(static view => view.Node.Label)]);
         }
 
+        // The findings come last, so that a long list of tables does not push them off the screen.
+        Print(FindingLines.Of(survey.Findings()).DefaultIfEmpty("No problems found"));
         return ExitCodes.Success;
     }
 
-    /// <summary>Null if the contact node cannot tell, as while it starts or below format level 10.</summary>
-    private static async Task<RecoveryReport?> RecoveryAsync(AdminClient client, IPEndPoint contact, CancellationToken cancellationToken)
+    /// <returns>The contact node's status, every member's, and all that the findings need.</returns>
+    private static async Task<(StatusReport First, NodeView[] Views, ClusterSurvey Survey)> SurveyAsync(
+        AdminClient client, IPEndPoint contact, CancellationToken cancellationToken)
     {
-        try
+        var first = await client.GetAsync(contact, "/api/status", AdminJson.Default.StatusReport, cancellationToken);
+        var placement = client.TryGetAsync(contact, PlacementReport.Path, SurveyJson.Default.PlacementReport, cancellationToken);
+        var processors = client.TryGetAsync(contact, ProcessorsReport.Path, SurveyJson.Default.ProcessorsReport, cancellationToken);
+        var recovery = client.TryGetAsync(contact, "/api/recovery", SurveyJson.Default.RecoveryReport, cancellationToken);
+        var views = await NodeView.AllAsync(client, contact, first, cancellationToken);
+        var others = views.Select(static view => view.Report).OfType<StatusReport>().Where(report => report.Node != first.Node);
+        var survey = new ClusterSurvey([first, .. others], static node => node.Label)
         {
-            return await client.GetAsync(contact, "/api/recovery", StatusJson.Default.RecoveryReport, cancellationToken);
-        }
-        catch (IOException)
-        {
-            return null;
-        }
+            Placement = await placement,
+            Processors = await processors,
+            Recovery = await recovery,
+            Now = DateTimeOffset.UtcNow,
+        };
+        return (first, views, survey);
     }
 
-    private static void Show(StatusReport first, NodeView[] views, RecoveryReport recovery)
+    private static void Show(StatusReport first, NodeView[] views, ClusterSurvey survey)
     {
-        if (first.Nodes.Count == 0)
-        {
-            Console.WriteLine($"The contact node is not a member of a cluster yet{(first.JoinObstacle is { } obstacle ? $": {obstacle}" : "")}");
-            return;
-        }
-
         var ready = views.Count(static view => view.Report is { Ready: true, Incomplete: 0, FloorsAhead: 0 });
         Console.WriteLine($"Cluster {first.Cluster} ({first.ClusterId}): {ready} of {views.Length} nodes ready");
         NodeTable.Write(ResultTable.CreateConsole(!Console.IsOutputRedirected), views);
-        foreach (var line in AbsenceLines.Of(views).Concat(MajorityLines.Of(recovery, first.Nodes)))
-        {
-            Console.WriteLine(line);
-        }
-
-        if (first.JoinObstacle is { } lonely)
-        {
-            Console.WriteLine($"The contact node is not serving clients: {lonely}");
-        }
-
-        if (MovingRanges.Describe(views.Select(static view => view.Report).OfType<StatusReport>()) is { } moving)
+        if (MovingRanges.Describe(survey.Reports) is { } moving)
         {
             Console.WriteLine(moving);
         }
 
-        foreach (var (node, report) in views.Where(static view => view.Report?.Incomplete > 0))
+        Print(views.SelectMany(view => Hints(view.Node, view.Report)).Concat(FeedLines.Of(views)));
+        if (UpkeepFindings.LatestBackup(survey.Reports) is { } backup)
         {
-            Console.WriteLine(
-                $"{node.Label} has not recovered all the data it lost, and refuses reads of {report!.Incomplete} tables "
-                    + "and groups of replicas: do not remove any other node's data until it has");
+            Console.WriteLine(backup.Last is null
+                ? $"No complete backup of this cluster is known in {backup.To}"
+                : $"The last complete backup, {backup.Last}{(backup.To is null ? "" : $" in {backup.To}")}, "
+                    + $"began {Duration.Describe(TimeSpan.FromSeconds(backup.AgeSeconds))} ago");
         }
+    }
 
-        foreach (var (node, report) in views.Where(static view => view.Report?.Disk is not null))
-        {
-            Console.WriteLine($"{node.Label} has a disk that is {report!.Disk}: free space, clear snapshots, drop a table or add a node");
-        }
-
-        foreach (var (node, _) in views.Where(static view => view.Report?.IsConfiguredAlone == true))
-        {
-            Console.WriteLine($"{node.Label} names only itself in InitialNodes, and would start a second cluster if it lost its disk: replace that key with Join, and name other members");
-        }
-
-        foreach (var line in views.SelectMany(SicknessLines.Of))
-        {
-            Console.WriteLine(line);
-        }
-
-        foreach (var (node, report) in views.Where(static view => view.Report?.CertificateEnds - DateTimeOffset.UtcNow < TlsOptions.WarnsBefore))
-        {
-            Console.WriteLine(string.Create(
-                CultureInfo.InvariantCulture,
-                $"{node.Label} has a certificate that expires on {report!.CertificateEnds:yyyy-MM-dd} "
-                    + $"(its own or an issuer's): connections to it will fail after that"));
-        }
-
-        foreach (var line in views.SelectMany(view => Hints(view.Node, view.Report)).Concat(FeedLines.Of(views)).Concat(BackupLines.Of(views)))
+    private static void Print(IEnumerable<string> lines)
+    {
+        foreach (var line in lines)
         {
             Console.WriteLine(line);
         }
@@ -154,7 +170,11 @@ internal static class StatusCommand
 /// <summary>The report that <c>coterie status --json</c> prints.</summary>
 internal sealed record ClusterStatus(
     string Cluster, string ClusterId, IReadOnlyList<NodeView> Nodes, IReadOnlyList<TableEquality> Tables, IReadOnlyList<GroupView> Groups,
-    RecoveryReport? Recovery);
+    RecoveryReport? Recovery, IReadOnlyList<Finding> Findings, IReadOnlyList<ProcessorReport>? Processors);
+
+/// <summary>The report that <c>coterie status --can-stop --json</c> prints.</summary>
+/// <param name="Findings">The reasons not to stop the node.</param>
+internal sealed record StopAnswer(string Node, bool CanStop, IReadOnlyList<Finding> Findings);
 
 /// <summary>A node and its own status report, which is null if the node does not respond.</summary>
 internal sealed record NodeView(PeerReport Node, StatusReport? Report)
@@ -181,4 +201,5 @@ internal sealed record NodeView(PeerReport Node, StatusReport? Report)
 [JsonSerializable(typeof(ClusterStatus))]
 [JsonSerializable(typeof(RingReport))]
 [JsonSerializable(typeof(RecoveryReport))]
+[JsonSerializable(typeof(StopAnswer))]
 internal sealed partial class StatusJson : JsonSerializerContext;

@@ -18,6 +18,8 @@ internal sealed class ClusterPoll(ConsoleCluster cluster, TimeProvider time) : I
     private ClusterSnapshot _last = new(0, [], null, 0);
     private int _notAsked;
 
+    private SurveyPoll Survey => field ??= new SurveyPoll(_admin, time);
+
     public async Task<ClusterSnapshot> AskAsync(CancellationToken cancellationToken)
     {
         var beside = await Task.WhenAll(cluster.Nodes.Select(node => AskAsync(node.Name, $"{node.Admin}", node.Admin, cancellationToken)));
@@ -33,11 +35,12 @@ internal sealed class ClusterPoll(ConsoleCluster cluster, TimeProvider time) : I
         var before = _last.Answers.Where(static answer => answer.Status is not null)
             .DistinctBy(static answer => answer.Status!.Node)
             .ToDictionary(static answer => answer.Status!.Node, StringComparer.Ordinal);
-        return _last = new ClusterSnapshot(
+        var moment = new ClusterSnapshot(
             _last.Number + 1,
             [.. answers.Select(answer => answer with { Before = Earlier(answer, before) })],
             ring,
             _notAsked);
+        return _last = await Survey.CompleteAsync(moment, beside, cancellationToken);
     }
 
     public void Dispose() => _admin.Dispose();
@@ -87,13 +90,6 @@ internal sealed class ClusterPoll(ConsoleCluster cluster, TimeProvider time) : I
             return _last.Ring;
         }
 
-        try
-        {
-            return await _admin.GetAsync(newest.Target, "/api/ring", AdminJson.Default.RingReport, cancellationToken);
-        }
-        catch (IOException)
-        {
-            return _last.Ring;
-        }
+        return await _admin.TryGetAsync(newest.Target, "/api/ring", AdminJson.Default.RingReport, cancellationToken) ?? _last.Ring;
     }
 }

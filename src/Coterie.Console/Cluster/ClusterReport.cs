@@ -1,4 +1,6 @@
 using System.Text.Json.Serialization;
+using Coterie.Host.Admin;
+using Coterie.Host.Admin.Findings;
 
 namespace Coterie.WebConsole.Cluster;
 
@@ -32,7 +34,27 @@ public sealed record ClusterReport(
 {
     /// <summary>The progress of range movement between nodes, for display; null if no range is moving.</summary>
     public string? Moving { get; init; }
+
+    /// <summary>What is wrong, outages first. Empty for a healthy cluster.</summary>
+    public IReadOnlyList<Finding> Findings { get; init; } = [];
+
+    /// <summary>The requests to all nodes together; null until two polls are known.</summary>
+    public ClientFigures? Clients { get; init; }
+
+    /// <summary>The latest complete backup; null if no node has an address for backups or knows of one.</summary>
+    public BackupReport? Backup { get; init; }
+
+    /// <summary>The tables that have a feed, first those with a processor that is behind.</summary>
+    public IReadOnlyList<FeedLine> Feeds { get; init; } = [];
+
+    /// <summary>Whether all lease tables could be read, so that <see cref="Feeds"/> has all processors.</summary>
+    public bool ProcessorsKnown { get; init; }
 }
+
+/// <summary>The clients' requests since the previous poll.</summary>
+public sealed record ClientFigures(double RequestsPerSecond, double? ErrorsPerSecond, Latency? Reads, Latency? Writes);
+
+public sealed record FeedLine(string Keyspace, string Table, IReadOnlyList<ProcessorReport> Processors);
 
 /// <summary>
 /// A node and the figures it reports, which are null if it does not reply. Rates and latencies cover the time since the previous poll, and
@@ -70,6 +92,12 @@ public sealed record ClusterNode(
 
     /// <summary>The causes of the node's sickness, such as "slow disk". If the node does not reply, they come from its peers.</summary>
     public IReadOnlyList<string> Sickness { get; init; } = [];
+
+    /// <summary>The rate of requests that the node answered with an error.</summary>
+    public double? ErrorsPerSecond { get; init; }
+
+    /// <summary>The reasons not to stop the node now: empty if that is safe, and null if the node is not a member.</summary>
+    public IReadOnlyList<Finding>? StopFindings { get; init; }
 }
 
 /// <summary>The rate and latency of the requests that completed since the previous poll.</summary>

@@ -1,4 +1,5 @@
 using Coterie.Host.Admin;
+using Coterie.Model.Metadata.Ring;
 using Coterie.WebConsole.Metrics;
 
 namespace Coterie.WebConsole.Cluster;
@@ -9,6 +10,16 @@ namespace Coterie.WebConsole.Cluster;
 /// <param name="NotAsked">The number of nodes that were not polled because of the node limit.</param>
 internal sealed record ClusterSnapshot(long Number, IReadOnlyList<NodeAnswer> Answers, RingReport? Ring, int NotAsked)
 {
+    /// <summary>Null if no node has reported it. The same holds for the next two.</summary>
+    public PlacementReport? Placement { get; init; }
+
+    public RecoveryReport? Recovery { get; init; }
+
+    public ProcessorsReport? Processors { get; init; }
+
+    /// <summary>The time of the poll.</summary>
+    public DateTimeOffset Now { get; init; }
+
     /// <summary>The total number of metric series and tables in the replies.</summary>
     public int Size => Answers.Sum(static answer => (answer.Metrics?.Families.Values.Sum(static family => family.Samples.Count) ?? 0) + (answer.Status?.Tables.Count ?? 0));
 }

@@ -1,4 +1,5 @@
 using Coterie.Host.Admin;
+using Coterie.Host.Admin.Findings;
 using Coterie.WebConsole.Metrics;
 
 namespace Coterie.WebConsole.Cluster;
@@ -10,7 +11,10 @@ internal static class ClusterView
     public const int TablesMax = 1_000;
 
     private const string Requests = "coterie_cql_requests_total";
+    private const string Errors = "coterie_cql_errors_total";
     private const string Times = "coterie_cql_request_seconds";
+    private const string Reads = "kind=\"read\"";
+    private const string Writes = "kind=\"write\"";
 
     public static ClusterReport Of(ClusterSnapshot moment)
     {
@@ -19,7 +23,8 @@ internal static class ClusterView
         var names = Names(moment, newest);
         var leaders = new GroupLeaders(reports);
         var rings = moment.Ring is { } ring ? RingLayout.Of(ring) : [];
-        var nodes = Nodes(moment, newest, rings, leaders);
+        var survey = SurveyOf(moment);
+        var nodes = Nodes(moment, survey, newest, rings, leaders);
         var views = nodes.Select(by => new NodeView(by.Name, [.. nodes.Select(of => OpinionOf(moment, by, of))])).ToList();
         var tables = Tables(moment, names);
         return new ClusterReport(
@@ -40,7 +45,46 @@ internal static class ClusterView
             rings)
         {
             Moving = MovingRanges.Describe(reports),
+            Findings = survey.Findings(),
+            Clients = Clients(moment.Answers, nodes),
+            Backup = UpkeepFindings.LatestBackup(reports),
+            Feeds = Feeds(reports, moment.Processors),
+            ProcessorsKnown = moment.Processors is { Unreadable: [] },
         };
+    }
+
+    /// <summary>Collects what findings are computed from, with the names that the pages use.</summary>
+    public static ClusterSurvey SurveyOf(ClusterSnapshot moment)
+    {
+        var reports = moment.Answers.Select(static answer => answer.Status).OfType<StatusReport>().ToList();
+        var names = Names(moment, reports.MaxBy(static report => report.Epoch));
+        return new ClusterSurvey(reports, peer => names.GetValueOrDefault(peer.Id, peer.Label))
+        {
+            Placement = moment.Placement,
+            Recovery = moment.Recovery,
+            Processors = moment.Processors,
+            Now = moment.Now,
+        };
+    }
+
+    private static ClientFigures? Clients(IReadOnlyList<NodeAnswer> answers, List<ClusterNode> nodes) =>
+        nodes.TrueForAll(static node => node.RequestsPerSecond is null) ? null : new ClientFigures(
+            nodes.Sum(static node => node.RequestsPerSecond ?? 0),
+            nodes.Sum(static node => node.ErrorsPerSecond),
+            LatencyOf(answers, Reads),
+            LatencyOf(answers, Writes));
+
+    private static List<FeedLine> Feeds(List<StatusReport> reports, ProcessorsReport? found)
+    {
+        var processors = (found?.Processors ?? []).ToLookup(static processor => (processor.Keyspace, processor.Table));
+        return
+        [
+            .. reports.SelectMany(static report => report.Feeds ?? []).Select(static feed => (feed.Keyspace, feed.Table))
+                .Union(processors.Select(static table => table.Key))
+                .Select(table => new FeedLine(table.Keyspace, table.Table, [.. processors[table]]))
+                .OrderByDescending(static feed => feed.Processors.Any(static one => one.LagSeconds > UpkeepFindings.LagSecondsMax))
+                .ThenBy(static feed => $"{feed.Keyspace}.{feed.Table}", StringComparer.Ordinal),
+        ];
     }
 
     /// <summary>Returns the nodes' display names by node id.</summary>
@@ -62,7 +106,8 @@ internal static class ClusterView
     private static string? IdOf(NodeAnswer answer, StatusReport? newest) =>
         answer.Status?.Node ?? answer.Target.Peer?.Id ?? newest?.Nodes.FirstOrDefault(node => node.AdminAddress == answer.Admin)?.Id;
 
-    private static List<ClusterNode> Nodes(ClusterSnapshot moment, StatusReport? newest, IReadOnlyList<Ring> rings, GroupLeaders leaders)
+    private static List<ClusterNode> Nodes(
+        ClusterSnapshot moment, ClusterSurvey survey, StatusReport? newest, IReadOnlyList<Ring> rings, GroupLeaders leaders)
     {
         var owners = rings.SelectMany(static ring => ring.Owners).ToDictionary(static owner => owner.Node, StringComparer.Ordinal);
         return [.. moment.Answers.Select((answer, number) =>
@@ -83,9 +128,9 @@ internal static class ClusterView
                 report?.Ready ?? false,
                 report?.UptimeSeconds,
                 report?.LoadBytes,
-                Rate(answer),
-                LatencyOf(answer, "kind=\"read\""),
-                LatencyOf(answer, "kind=\"write\""),
+                Rate(answer, Requests),
+                LatencyOf([answer], Reads),
+                LatencyOf([answer], Writes),
                 report is null ? 0 : leaders.LedBy(report),
                 owner?.Ownership,
                 owner?.Tokens)
@@ -93,19 +138,34 @@ internal static class ClusterView
                 Membership = known?.Membership ?? Membership.Member,
                 Disk = report?.Disk,
                 Sickness = report?.Sickness ?? (known is { Up: true } ? known.Sickness : null) ?? [],
+                ErrorsPerSecond = Rate(answer, Errors),
+                StopFindings = id is not null && survey.ById.TryGetValue(id, out var member) ? StopCheck.Of(survey, member) : null,
             };
         })];
     }
 
-    private static double? Rate(NodeAnswer answer) =>
-        answer.SecondsSinceBefore is { } seconds && answer.Metrics?.Single(Requests) is { } now && answer.Before!.Metrics?.Single(Requests) is { } before && now >= before
+    private static double? Rate(NodeAnswer answer, string counter) =>
+        answer.SecondsSinceBefore is { } seconds && answer.Metrics?.Single(counter) is { } now
+        && answer.Before!.Metrics?.Single(counter) is { } before && now >= before
             ? (now - before) / seconds
             : null;
 
-    private static Latency? LatencyOf(NodeAnswer answer, string kind) =>
-        answer.SecondsSinceBefore is { } seconds && answer.Metrics is { } now && LatencyWindow.Between(answer.Before!.Metrics, now, Times, kind) is { } window
-            ? new Latency(window.Count / seconds, window.P50 * 1_000, window.P99 * 1_000)
-            : null;
+    /// <summary>The rate and latency of one kind of request, over all these nodes.</summary>
+    private static Latency? LatencyOf(IEnumerable<NodeAnswer> answers, string kind)
+    {
+        var windows = (from answer in answers
+                       where answer is { SecondsSinceBefore: not null, Metrics: not null }
+                       let window = LatencyWindow.Between(answer.Before!.Metrics, answer.Metrics!, Times, kind)
+                       where window is not null
+                       select (Window: window.Value, Seconds: answer.SecondsSinceBefore!.Value)).ToList();
+        if (windows.Count == 0)
+        {
+            return null;
+        }
+
+        var all = LatencyWindow.Sum(windows.Select(static one => one.Window));
+        return new Latency(windows.Sum(static one => one.Window.Count / one.Seconds), all.P50 * 1_000, all.P99 * 1_000);
+    }
 
     private static Opinion OpinionOf(ClusterSnapshot moment, ClusterNode by, ClusterNode of)
     {

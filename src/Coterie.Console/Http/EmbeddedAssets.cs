@@ -23,7 +23,7 @@ internal static class EmbeddedAssets
     private static readonly string[] StylesInOrder =
     [
         Styles, "quorum.css", "story.css", "trial.css", "lab.css", "query.css", "schema.css", "cluster.css", "repair.css", "metrics.css",
-        "api.css", "guides.css",
+        "api.css", "guides.css", "findings.css",
     ];
 
     private static readonly ImmutableSortedDictionary<string, Asset> Assets = Load();

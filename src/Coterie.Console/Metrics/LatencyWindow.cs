@@ -4,10 +4,26 @@ using Coterie.Model.Time;
 namespace Coterie.WebConsole.Metrics;
 
 /// <summary>The request count and latency quantiles between two scrapes of a histogram.</summary>
-/// <param name="Count">The number of requests that completed in the window.</param>
-/// <param name="P50">The median latency in seconds; null if no request completed.</param>
-internal readonly record struct LatencyWindow(double Count, double? P50, double? P99)
+/// <param name="Ended">For each bucket's end, the number of requests of the window that took at most that long.</param>
+internal readonly record struct LatencyWindow(List<(double End, double Count)> Ended)
 {
+    /// <summary>The number of requests that completed in the window.</summary>
+    public double Count => Ended[^1].Count;
+
+    /// <summary>The median latency in seconds; null if no request completed.</summary>
+    public double? P50 => BucketQuantile.Of(Ended, 0.5);
+
+    public double? P99 => BucketQuantile.Of(Ended, 0.99);
+
+    /// <summary>Combines the windows of several nodes, which have the same buckets.</summary>
+    public static LatencyWindow Sum(IEnumerable<LatencyWindow> windows) => new(
+    [
+        .. from bucket in windows.SelectMany(static window => window.Ended)
+           group bucket.Count by bucket.End into same
+           orderby same.Key
+           select (same.Key, same.Sum()),
+    ]);
+
     /// <param name="label">A label that the series must have, in exposition syntax: <c>kind="read"</c>.</param>
     /// <returns>Null if the histogram is missing from either scrape, or was reset between them.</returns>
     public static LatencyWindow? Between(MetricSet? before, MetricSet now, string family, string label)
@@ -18,9 +34,7 @@ internal readonly record struct LatencyWindow(double Count, double? P50, double?
         }
 
         var ended = last.Select((bucket, i) => (bucket.End, Count: bucket.Count - first[i].Count)).ToList();
-        return ended.Any(static bucket => bucket.Count < 0)
-            ? null
-            : new LatencyWindow(ended[^1].Count, BucketQuantile.Of(ended, 0.5), BucketQuantile.Of(ended, 0.99));
+        return ended.Any(static bucket => bucket.Count < 0) ? null : new LatencyWindow(ended);
     }
 
     private static List<(double End, double Count)>? Buckets(MetricSet set, string family, string label)

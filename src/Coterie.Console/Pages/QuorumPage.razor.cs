@@ -76,7 +76,7 @@ public sealed partial class QuorumPage
         }
     }
 
-    private string Address() => Navigation.BaseUri + QuorumQuery.Link(_state.Question);
+    private string Address() => Navigation.BaseUri + Nodes.Addresses.Quorum + QuorumQuery.Link(_state.Question);
 
     private void OnLocationChanged(object? sender, LocationChangedEventArgs change)
     {

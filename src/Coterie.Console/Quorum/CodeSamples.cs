@@ -48,21 +48,20 @@ internal static class CodeSamples
 
     private static string CSharp(Need read, Need write)
     {
-        return $"""
-            var write = new SimpleStatement("{Insert}", 1, "tea"){Level(write)};{Payload("write", write)}
-            await session.ExecuteAsync(write);
+        return $$"""
+            using Coterie.Clients;
 
-            var read = new SimpleStatement("{Select}", 1){Level(read)};{Payload("read", read)}
-            var rows = await session.ExecuteAsync(read);
+            await using var db = new CoterieClient("Contact Points=127.0.0.1");
+            var (id, v) = (1, "tea");
+
+            var write = new RequestOptions { {{Option(write)}} };
+            await db.ExecuteAsync($"INSERT INTO app.cart (id, v) VALUES ({id}, {v})", write);
+
+            var read = new RequestOptions { {{Option(read)}} };
+            var found = await db.QueryAsync<string>($"SELECT v FROM app.cart WHERE id = {id}", read).ToListAsync();
             """;
 
-        static string Level(Need need) => $"\n    .SetConsistencyLevel(ConsistencyLevel.{need.Pascal})";
-        static string Payload(string name, Need need) => need.Payload is { } count
-            ? $$"""
-
-            {{name}}.SetOutgoingPayload(new Dictionary<string, byte[]> { ["coterie.required"] = "{{count}}"u8.ToArray() });
-            """
-            : "";
+        static string Option(Need need) => need.Payload is { } count ? $"Replicas = {count}" : $"Consistency = Consistency.{need.Pascal}";
     }
 
     private static string Java(Need read, Need write)

@@ -15,6 +15,9 @@ public readonly record struct DynamoAnswer(int Status, ReadOnlyMemory<byte> Body
     /// <summary>True if the response counts as an error in metrics. As in CQL, a failed condition is no error, even in a transaction.</summary>
     public bool IsError { get; private init; }
 
+    /// <summary>True if the request was refused for lack of capacity.</summary>
+    public bool IsThrottled { get; private init; }
+
     /// <summary>Builds a success response. As in DynamoDB, a table operation with an empty result sends no body.</summary>
     public static DynamoAnswer Of(JsonObject answer) => answer.Count == 0 ? new DynamoAnswer(Ok, default) : Of(writer =>
     {
@@ -51,7 +54,12 @@ public readonly record struct DynamoAnswer(int Status, ReadOnlyMemory<byte> Body
                 WriteReasons(writer, reasons);
             }
         },
-        error.Status) with { IsError = (error.Reasons ?? [error]).Any(static reason => reason is { Type: not (DynamoException.ConditionFailedType or DynamoException.DuplicateType) }) };
+        error.Status) with
+    {
+        IsError = (error.Reasons ?? [error])
+            .Any(static reason => reason is { Type: not (DynamoException.ConditionFailedType or DynamoException.DuplicateType) }),
+        IsThrottled = error.Type == DynamoException.ThrottlingType,
+    };
 
     /// <param name="writeMembers">Writes the members of the top-level JSON object.</param>
     internal static DynamoAnswer Of(Action<Utf8JsonWriter> writeMembers, int status = Ok)

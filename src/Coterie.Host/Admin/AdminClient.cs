@@ -50,6 +50,21 @@ public sealed class AdminClient : IDisposable
     public Task<TReport> GetAsync<TReport>(AdminTarget target, string path, JsonTypeInfo<TReport> type, CancellationToken cancellationToken) =>
         AskAsync(target, path, GetAsync, content => content.ReadFromJsonAsync(type, cancellationToken), cancellationToken);
 
+    /// <returns>Null if the node does not answer or refuses, as one does that is starting or whose version lacks the path.</returns>
+    internal async Task<TReport?> TryGetAsync<TReport>(
+        AdminTarget target, string path, JsonTypeInfo<TReport> type, CancellationToken cancellationToken)
+        where TReport : class
+    {
+        try
+        {
+            return await GetAsync(target, path, type, cancellationToken);
+        }
+        catch (IOException)
+        {
+            return null;
+        }
+    }
+
     /// <exception cref="AdminRefusedException">The node rejected the request.</exception>
     /// <exception cref="IOException">The node does not answer.</exception>
     public Task<string> GetTextAsync(AdminTarget target, string path, CancellationToken cancellationToken) =>

@@ -5,6 +5,8 @@ using Coterie.Cluster.Membership;
 using Coterie.Cluster.Ring;
 using Coterie.Cluster.Transport;
 using Coterie.Host.Admin.Drops;
+using Coterie.Host.Admin.Findings;
+using Coterie.Host.Admin.History;
 using Coterie.Host.Admin.Partitions;
 using Coterie.Host.Admin.Trees;
 using Coterie.Host.Backups;
@@ -24,7 +26,7 @@ internal static class AdminRoutes
 
     public static SortedDictionary<string, AdminRoute> Create(
         CoterieNode node, HostOptions options, IStorageEngine engine, NodeMeter meter, NodeCertificates? certificates, KnownBackups backups,
-        TimeProvider time)
+        NodeHistory history, TimeProvider time)
     {
         var started = time.GetTimestamp();
         var routes = new SortedDictionary<string, AdminRoute>(StringComparer.Ordinal)
@@ -40,6 +42,8 @@ internal static class AdminRoutes
                         Backup = backups.Report(),
                         IsConfiguredAlone = !options.HasOthers && node.Metadata.Nodes.Count > 1,
                         Disk = engine.IsFull ? "full" : engine.IsRunningFull ? "nearly full" : null,
+                        RepairIntervalSeconds = options.Repair.Enabled ? options.Repair.Interval.TotalSeconds : 0,
+                        Requests = history.Requests,
                     },
                     AdminJson.Default.StatusReport)),
             ["/api/format"] = (_, _) => new(new FormatJobs(node, engine).Report()),
@@ -48,7 +52,10 @@ internal static class AdminRoutes
             ["/api/ring"] = (_, _) => new(Json(
                 JsonSerializer.Serialize(ClusterReports.Ring(node.Metadata, LivenessOf(node)), AdminJson.Default.RingReport))),
             ["/api/replicas"] = (query, _) => new(Replicas(node, query, options.Datacenter)),
+            [PlacementReport.Path] = (_, _) => new(Placement(node, options.Datacenter)),
+            [ProcessorsReport.Path] = (_, gone) => ProcessorsAsync(node, gone),
         };
+        history.AddTo(routes);
         new TreeRoutes(node, options.Datacenter).AddTo(routes);
         new PartitionRoutes(node).AddTo(routes);
         return routes;
@@ -84,6 +91,7 @@ internal static class AdminRoutes
         return report with
         {
             Ready = report.Ready && !node.RefusesClients,
+            Serving = node.IsServing,
             Tables = ClusterReports.Tables(node.Metadata, node.Repair?.Pairs() ?? [], time.GetUtcNow()),
             Groups = ClusterReports.Groups(node.Groups),
             Feeds = [.. node.FeedBacklogs.Select(static feed => new FeedReport(feed.Keyspace, feed.Table, feed.Writes, feed.Age.TotalSeconds))],
@@ -127,6 +135,29 @@ internal static class AdminRoutes
         var replicas = ReplicaMap.Create(metadata, keyspace, datacenter).Lookup(new Token(token)).Nodes
             .Select(id => ring.Nodes.First(one => one.Id == id.ToString()));
         return Json(JsonSerializer.Serialize(ring with { Nodes = [.. replicas] }, AdminJson.Default.RingReport));
+    }
+
+    private static AdminAnswer Placement(CoterieNode node, string datacenter)
+    {
+        var metadata = node.Metadata;
+        if (!metadata.IsBootstrapped)
+        {
+            return AdminAnswer.NotReady;
+        }
+
+        var report = PlacementReport.Of(metadata, keyspace => node.Maps?.For(keyspace.Name) ?? ReplicaMap.Create(metadata, keyspace, datacenter));
+        return Json(JsonSerializer.Serialize(report, SurveyJson.Default.PlacementReport));
+    }
+
+    private static async ValueTask<AdminAnswer> ProcessorsAsync(CoterieNode node, CancellationToken gone)
+    {
+        if (node.Processors is not { } survey)
+        {
+            return AdminAnswer.NotReady;
+        }
+
+        var (processors, unreadable) = await survey.RunAsync(gone);
+        return Json(JsonSerializer.Serialize(ProcessorsReport.Of(processors, unreadable), SurveyJson.Default.ProcessorsReport));
     }
 
     private static AdminAnswer Healthy(CoterieNode node) =>

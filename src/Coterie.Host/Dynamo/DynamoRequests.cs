@@ -8,6 +8,7 @@ using Coterie.Dynamo.Answers;
 using Coterie.Dynamo.Signing;
 using Coterie.Model.Pooling;
 using Coterie.Node;
+using Coterie.Server;
 using Coterie.Server.Cql.Connections;
 using Coterie.Server.Dynamo;
 using Microsoft.AspNetCore.Http;
@@ -48,6 +49,14 @@ internal sealed class DynamoRequests(CoterieNode node, SignatureGate? gate, Dyna
         if (answer.IsError)
         {
             node.Counters.Server.Errors.Increment();
+        }
+
+        if (answer.IsThrottled || answer.Status >= StatusCodes.Status500InternalServerError)
+        {
+            var reason = answer.IsThrottled ? FailureReason.Overloaded
+                : answer.Status == StatusCodes.Status503ServiceUnavailable ? FailureReason.Unavailable
+                : FailureReason.Failed;
+            node.Counters.Server.Failures(reason).Increment();
         }
 
         var body = answer.Body;

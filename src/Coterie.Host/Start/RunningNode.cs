@@ -142,7 +142,8 @@ internal sealed partial class RunningNode : IAsyncDisposable
         var backups = new KnownBackups(options.Backups, time);
         _meter = new NodeMeter(_node, _engine, certificates, backups, time);
         _telemetry = traces is null ? null : new NodeTelemetry(options.Telemetry!, traces, _node, _meter, logging.CreateLogger<NodeTelemetry>());
-        var routes = AdminRoutes.Create(_node, options, _engine, _meter, certificates, backups, time);
+        _history = new NodeHistory(new NodeReader(_node, _engine, time).Read, time);
+        var routes = AdminRoutes.Create(_node, options, _engine, _meter, certificates, backups, _history, time);
         var file = OperatorFile.Create(options.DataDirectory, options.AdminAddress);
         var roles = new RoleSetting(_node, file, _hasher, audit, time);
         _firstRole = new FirstRole(options.FirstRoleFile, options.FirstRoleName, _node, roles, time, logging.CreateLogger<FirstRole>());
@@ -158,8 +159,6 @@ internal sealed partial class RunningNode : IAsyncDisposable
             _backups.AddTo(jobs);
         }
 
-        _history = new NodeHistory(new NodeReader(_node, _engine, time).Read, time);
-        _history.AddTo(routes);
         var service = new AdminEndpoints(routes, jobs);
         _questions.Open(service);
         var token = options.MetricsTokenFile is { } tokenFile ? File.ReadLines(tokenFile).First().Trim() : null;

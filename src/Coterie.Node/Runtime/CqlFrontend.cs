@@ -54,6 +54,7 @@ internal sealed class CqlFrontend : IAsyncDisposable
         var byStorageId = (coordinator.Router with { RetriesAfterTruncate = false }).All;
         Dynamo = new DynamoRuntime(node, cluster, execution with { Coordinators = byStorageId });
         Sequencers = new FeedSequencers(execution with { Coordinators = node.Parts.FeedCoordinators(byStorageId) });
+        Processors = new ProcessorSurvey(execution);
         node.Start(Sequencers);
         replica.FeedOffers.Set(Sequencers);
         IRequestDispatcher dispatcher = new RequestDispatcher(execution, Dynamo.Batches);
@@ -79,6 +80,8 @@ internal sealed class CqlFrontend : IAsyncDisposable
 
     /// <summary>Numbers the writes of feeds. The node disposes of it with <see cref="Dynamo"/>.</summary>
     public FeedSequencers Sequencers { get; }
+
+    public ProcessorSurvey Processors { get; }
 
     public PreparedStatements Prepared { get; } = new();
 

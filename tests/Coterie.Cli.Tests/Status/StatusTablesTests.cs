@@ -1,7 +1,6 @@
 using Coterie.Cli.Cql;
 using Coterie.Cli.Status;
 using Coterie.Host.Admin;
-using Coterie.Model.Metadata.Ring;
 
 namespace Coterie.Cli.Tests.Status;
 
@@ -52,36 +51,6 @@ public sealed class StatusTablesTests
         var lines = Lines(200, Displaced(Named(View("b", epoch: 1))), Named(View("a", epoch: 1)));
         Assert.Matches(@"^\| db-a .*\| a:9042 +\| a ", lines[3]);
         Assert.Matches(@"^\| db-b .*\| none +\| b ", lines[4]);
-    }
-
-    [Fact]
-    public void Members_that_are_down_are_named_with_what_to_do()
-    {
-        var (a, b) = (Named(View("a", epoch: 1, down: "c")), Named(View("b", epoch: 1, down: "c")));
-        var c = new NodeView(Peer("c", up: false), null);
-        Assert.Empty(AbsenceLines.Of([a, b, c]));
-        Assert.Empty(AbsenceLines.Of([a, View("b", epoch: 1), Named(c)]));
-        Assert.Empty(AbsenceLines.Of([a, b, Named(c with { Node = c.Node with { Removed = true } })]));
-        Assert.Matches(
-            "^db-c.db.shop:7000 is down.*member\nStart db-c again.*\n.*coterie remove db-c$",
-            string.Join('\n', AbsenceLines.Of([a, b, Named(c)])));
-        Assert.Matches(
-            "its last address\nWith 1 of 2 members down there is no majority.*\n.*\n.*coterie take-over db-c$",
-            string.Join('\n', AbsenceLines.Of([a, Displaced(Named(c))])));
-    }
-
-    [Fact]
-    public void A_lost_majority_is_named_with_the_command_unless_nodes_are_only_down_or_starting()
-    {
-        var nodes = View("a", epoch: 1).Report!.Nodes;
-        var lost = RecoveryReport.None with { Groups = 1, Emptied = ["c", "b"], StoppedTables = ["bank.accounts"] };
-        Assert.Matches(
-            "^Majority lost: 1 Raft group .* bank.accounts fail\n.*: b:9042, c:9042\n.*: coterie take-over$",
-            string.Join('\n', MajorityLines.Of(lost, nodes)));
-        Assert.Matches("^Start c:9042 again", MajorityLines.Of(lost with { Emptied = ["b"], Silent = ["c"] }, nodes).Last());
-        Assert.Empty(MajorityLines.Of(lost with { Groups = 0 }, nodes));
-        Assert.Empty(MajorityLines.Of(lost with { Starting = ["a"] }, nodes));
-        Assert.Empty(MajorityLines.Of(lost with { Emptied = [], Silent = ["b", "c"] }, nodes));
     }
 
     private static NodeView Named(NodeView view) =>

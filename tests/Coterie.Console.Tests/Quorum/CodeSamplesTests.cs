@@ -7,7 +7,7 @@ public sealed class CodeSamplesTests
 {
     [Theory]
     [InlineData("CQL", "'dc1': 3, 'dc2': 2}", "CONSISTENCY LOCAL_QUORUM;", "CONSISTENCY EACH_QUORUM;")]
-    [InlineData("C#", ".SetConsistencyLevel(ConsistencyLevel.LocalQuorum);", ".SetConsistencyLevel(ConsistencyLevel.EachQuorum);")]
+    [InlineData("C#", "read = new RequestOptions { Consistency = Consistency.LocalQuorum }", "{ Consistency = Consistency.EachQuorum }")]
     [InlineData("Java", "DefaultConsistencyLevel.LOCAL_QUORUM)", "DefaultConsistencyLevel.EACH_QUORUM)")]
     [InlineData("Python", "ConsistencyLevel.LOCAL_QUORUM)", "ConsistencyLevel.EACH_QUORUM)")]
     [InlineData("Node.js", "consistencies.localQuorum }", "consistencies.eachQuorum }")]
@@ -20,7 +20,7 @@ public sealed class CodeSamplesTests
     }
 
     [Theory]
-    [InlineData("C#", "read.SetOutgoingPayload(new Dictionary<string, byte[]> { [\"coterie.required\"] = \"4\"u8.ToArray() });")]
+    [InlineData("C#", "read = new RequestOptions { Replicas = 4 };")]
     [InlineData("Java", ".setCustomPayload(Map.of(\"coterie.required\", ByteBuffer.wrap(\"4\".getBytes())))")]
     [InlineData("Python", "(1,), custom_payload={\"coterie.required\": b\"4\"})")]
     [InlineData("Node.js", "consistencies.quorum, customPayload: { \"coterie.required\": Buffer.from(\"4\") } }")]

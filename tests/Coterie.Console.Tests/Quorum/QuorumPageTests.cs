@@ -16,6 +16,7 @@ public sealed class QuorumPageTests : BunitContext
 
     public QuorumPageTests()
     {
+        Services.AddSingleton(new ConsoleCluster([]));
         Services.AddSingleton<Predictions>();
         Services.AddSingleton<ITrialService>(new FakeTrialService());
         Services.AddSingleton<TimeProvider>(_time);

@@ -203,7 +203,7 @@ public sealed class MembershipTests : IDisposable
         await using var first = nodes[0].Start();
         await using var second = nodes[1].Start();
         await Task.WhenAll(first.LineAsync(" Up: "), second.LineAsync(" Up: "));
-        await StatusAsync(static text => text.Contains("surviving copies: coterie take-over", StringComparison.Ordinal));
+        await StatusAsync(static text => text.Contains("surviving copies: `coterie take-over`", StringComparison.Ordinal));
         var asked = await AskAsync("take-over", nodes[2]);
         Assert.Equal(Usage, asked.ExitCode);
         Assert.Contains("acknowledged writes to bank.accounts", asked.Output, StringComparison.Ordinal);

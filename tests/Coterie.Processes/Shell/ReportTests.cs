@@ -60,6 +60,31 @@ public sealed class ReportTests(SharedCluster shared)
     }
 
     [Fact]
+    public async Task Status_lists_findings_and_its_exit_status_says_whether_a_node_can_be_stopped()
+    {
+        await using var cluster = await PatientCluster.StartAsync();
+        await cluster.ExecuteScriptAsync("""
+            CREATE KEYSPACE shop WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 3};
+            CREATE TABLE shop.cart (id int PRIMARY KEY);
+            """);
+        await Until.TrueAsync("a node can be stopped", async () => (await StatusAsync("--can-stop", $"{cluster.Cql(2)}")).ExitCode == 0);
+
+        await cluster.Nodes[1].KillAsync();
+        var refused = await StatusAsync("--can-stop");
+        await cluster.Nodes[2].KillAsync();
+        await Until.TrueAsync("the outage is listed", async () => await StatusAsync() is { ExitCode: 0 } status
+            && status.Output.Contains("OUTAGE   Writes and reads at QUORUM to shop fail: ", StringComparison.Ordinal));
+
+        Assert.Equal(1, refused.ExitCode);
+        Assert.StartsWith($"Do not stop {cluster.Cql(1)} now\nWARNING  Requests at QUORUM to shop", refused.Output, StringComparison.Ordinal);
+        Assert.Equal("quorum-lost", (string?)JsonNode.Parse((await StatusAsync("--json")).Output)!["findings"]![0]!["kind"]);
+        Assert.Equal(64, (await StatusAsync("--can-stop", "nobody")).ExitCode);
+
+        Task<CommandResult> StatusAsync(params string[] options) =>
+            CoterieCommand.RunAsync(["status", "--contact", $"{cluster.Admin(1)}", .. options]);
+    }
+
+    [Fact]
     public async Task Status_shows_the_leader_of_a_leader_based_keyspace()
     {
         var cluster = shared.Cluster;

@@ -18,6 +18,9 @@ internal sealed class NodeHistory(Func<NodeReading> read, TimeProvider time) : B
     private readonly Queue<(long At, HistorySample Sample)> _samples = new();
     private (long At, NodeReading Reading)? _before;
 
+    /// <summary>The requests between the last two samples. Null before the second.</summary>
+    public RequestsReport? Requests { get => Volatile.Read(ref field); private set => Volatile.Write(ref field, value); }
+
     public void AddTo(IDictionary<string, AdminRoute> routes) =>
         routes[HistoryReport.Path] = (_, _) => new(new AdminAnswer(200, AdminAnswer.Json, JsonSerializer.Serialize(Report(), HistoryJson.Default.HistoryReport)));
 
@@ -37,6 +40,9 @@ internal sealed class NodeHistory(Func<NodeReading> read, TimeProvider time) : B
         if (_before is { } before && now.At > before.At)
         {
             var sample = Between(before.Reading, now.Reading, time.GetElapsedTime(before.At, now.At).TotalSeconds);
+            Requests = new RequestsReport(
+                now.Reading.Requests - before.Reading.Requests,
+                now.Reading.Failures.ToDictionary(static one => one.Key.ToString(), one => one.Value - before.Reading.Failures[one.Key]));
             using (_gate.Enter())
             {
                 _samples.Enqueue((now.At, sample));

@@ -26,6 +26,7 @@ internal sealed class NodeReader(CoterieNode node, IStorageEngine engine, TimePr
         {
             Requests = server.Requests.Value,
             Errors = server.Errors.Value,
+            Failures = Enum.GetValues<FailureReason>().ToDictionary(static reason => reason, reason => server.Failures(reason).Value),
             Reads = server.Latencies(RequestKind.Read).Counts(),
             Writes = server.Latencies(RequestKind.Write).Counts(),
             HintsWaiting = node.HintsWaiting.Sum(static hints => (long)hints.Count),
@@ -51,6 +52,8 @@ internal sealed record NodeReading
     public long Requests { get; init; }
 
     public long Errors { get; init; }
+
+    public IReadOnlyDictionary<FailureReason, long> Failures { get; init; } = new Dictionary<FailureReason, long>();
 
     public required IReadOnlyList<long> Reads { get; init; }
 

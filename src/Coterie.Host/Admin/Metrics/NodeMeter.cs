@@ -92,6 +92,12 @@ internal sealed class NodeMeter : IDisposable
         Counter("dynamodb_signatures_refused", "Requests of DynamoDB's API without a valid signature", () => counters.SignaturesRefused.Value);
         Counter("cql_requests", "Requests", () => counters.Requests.Value);
         Counter("cql_errors", "Requests answered with an error", () => counters.Errors.Value);
+        _meter.CreateObservableCounter(
+            "coterie.cql_failures",
+            () => Enum.GetValues<FailureReason>().Select(reason => new Measurement<long>(
+                counters.Failures(reason).Value, new KeyValuePair<string, object?>("reason", reason.ToString()))),
+            null,
+            "Errors that are the cluster's fault, and not the request's");
         Counter("cql_slow", "Reads and writes that took longer than Cql:SlowAfter", () => counters.Slow.Value);
         Counter("cql_overloaded", "Requests refused for lack of room", () => counters.Overloaded.Value);
         _meter.CreateObservableCounter("coterie.cql_role_delayed", () => ByRole(static one => one.Delayed), null, "Requests delayed because they exceeded their role's limits");

@@ -81,9 +81,14 @@ internal static class ClusterReports
                    table.Name,
                    [
                        .. from pair in byTable[(table.Keyspace, table.Name)]
-                          select new PairReport(pair.Peer.ToString(), pair.EqualAt is { } at ? Math.Max(0, (now - at).TotalSeconds) : null, pair.Failure),
+                          select new PairReport(pair.Peer.ToString(), SecondsSince(pair.EqualAt), pair.Failure)
+                          {
+                              SecondsSinceCreated = SecondsSince(pair.CreatedAt),
+                          },
                    ]),
         ];
+
+        double? SecondsSince(DateTimeOffset? time) => time is { } at ? Math.Max(0, (now - at).TotalSeconds) : null;
     }
 
     public static IReadOnlyList<GroupReport> Groups(IReadOnlyList<GroupStatus> groups) =>

@@ -49,7 +49,20 @@ public sealed record StatusReport(
 
     /// <summary>The reporting node's backlog of each change feed. Null if its version has no feeds.</summary>
     public IReadOnlyList<FeedReport>? Feeds { get; init; }
+
+    /// <summary>Whether the node has finished starting, and has not begun to stop. Null from versions before 0.11.0.</summary>
+    public bool? Serving { get; init; }
+
+    /// <summary>The interval of background comparisons, or 0 if they are off. Null from versions before 0.11.0.</summary>
+    public double? RepairIntervalSeconds { get; init; }
+
+    /// <summary>The requests of the latest full period of ten seconds. Null before the first, and from versions before 0.11.0.</summary>
+    public RequestsReport? Requests { get; init; }
 }
+
+/// <param name="Count">The number of requests from clients.</param>
+/// <param name="Failures">How many failed by the cluster's fault, by reason: Unavailable, Overloaded or Failed.</param>
+public sealed record RequestsReport(long Count, IReadOnlyDictionary<string, long> Failures);
 
 /// <summary>A cluster node as the reporting node sees it. Other nodes may see it differently.</summary>
 /// <param name="Hints">The hints that the reporting node stores for that node, or null if there are none.</param>
@@ -102,7 +115,11 @@ public sealed record TableReport(string Keyspace, string Table, IReadOnlyList<Pa
 /// <param name="Peer">The other replica's id.</param>
 /// <param name="SecondsSinceEqual">The time since all shared ranges were last found equal. Null if that has not happened since the node started.</param>
 /// <param name="Failure">Why the last comparison failed, or null if it did not.</param>
-public sealed record PairReport(string Peer, double? SecondsSinceEqual, string? Failure);
+public sealed record PairReport(string Peer, double? SecondsSinceEqual, string? Failure)
+{
+    /// <summary>How long the node has had a range to compare that was never found equal. Null if there is none.</summary>
+    public double? SecondsSinceCreated { get; init; }
+}
 
 /// <summary>A Raft group member's view of its own state.</summary>
 /// <param name="Id">The Raft group's id, which is the same on every member.</param>

@@ -352,6 +352,10 @@ internal sealed class CqlConnection
         if (FrameHeader.OpcodeOf(frames) == Opcode.Error)
         {
             _services.Counters.Errors.Increment();
+            if (CqlErrors.FailureOf(frames) is { } reason)
+            {
+                _services.Counters.Failures(reason).Increment();
+            }
         }
 
         if (_output.Append(frames) == ConnectionOutput.AppendResult.OverLimit)

@@ -1,3 +1,4 @@
+using System.Buffers.Binary;
 using System.Globalization;
 using Coterie.Cluster.Metadata;
 using Coterie.Coordinator;
@@ -36,6 +37,16 @@ internal static class CqlErrors
         MetadataUnavailableException => ErrorCode.WriteTimeout,
         _ => ErrorCode.Server,
     };
+
+    /// <summary>Why the request of an ERROR frame failed. Null if the request was at fault, or if a trace or a warning precedes the code.</summary>
+    public static FailureReason? FailureOf(ReadOnlySpan<byte> frame) =>
+        FrameHeader.Read(frame).Flags != FrameFlags.None ? null : (ErrorCode)BinaryPrimitives.ReadInt32BigEndian(frame[FrameHeader.Size..]) switch
+        {
+            ErrorCode.Unavailable => FailureReason.Unavailable,
+            ErrorCode.Overloaded => FailureReason.Overloaded,
+            ErrorCode.WriteTimeout or ErrorCode.ReadTimeout or ErrorCode.WriteFailure or ErrorCode.ReadFailure => FailureReason.Failed,
+            _ => null,
+        };
 
     /// <summary>Whether the exception is a bug or corruption to be logged, rather than a client error or a cluster state.</summary>
     public static bool IsUnexpected(Exception exception) =>

@@ -15,6 +15,7 @@ public sealed class TrialPanelTests : BunitContext
 
     public TrialPanelTests()
     {
+        Services.AddSingleton(new ConsoleCluster([]));
         Services.AddSingleton<Predictions>();
         Services.AddSingleton<TimeProvider>(_time);
         Services.AddSingleton<ITrialService>(_service);

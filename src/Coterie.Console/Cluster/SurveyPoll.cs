@@ -1,0 +1,55 @@
+using Coterie.Host.Admin;
+using Coterie.Host.Admin.Findings;
+using Coterie.Model.Metadata.Ring;
+
+namespace Coterie.WebConsole.Cluster;
+
+/// <summary>
+/// Fetches the reports that findings need besides the nodes' status. Those of lost majorities and of processors make a node ask its peers,
+/// so they are fetched less often, and no poll waits for them.
+/// </summary>
+internal sealed class SurveyPoll(AdminClient admin, TimeProvider time)
+{
+    private static readonly TimeSpan Pace = TimeSpan.FromSeconds(4);
+
+    /// <summary>An older result is from before a pause in polling.</summary>
+    private static readonly TimeSpan AgeMax = TimeSpan.FromSeconds(15);
+
+    private PlacementReport? _placement;
+    private Task<Fetched>? _fetching;
+    private Fetched? _fetched;
+
+    /// <param name="local">The replies of the nodes that the console contacts directly.</param>
+    public async Task<ClusterSnapshot> CompleteAsync(ClusterSnapshot moment, IEnumerable<NodeAnswer> local, CancellationToken stop)
+    {
+        var best = local.Where(static answer => answer.Status is not null)
+            .MaxBy(static answer => (answer.Status!.Epoch, answer.Status.Nodes.Count(static peer => peer.Up)));
+        if (best is { Status: { } status })
+        {
+            if (_placement?.ClusterId != status.ClusterId || _placement.Epoch < status.Epoch)
+            {
+                _placement = await admin.TryGetAsync(best.Target, PlacementReport.Path, SurveyJson.Default.PlacementReport, stop) ?? _placement;
+            }
+
+            if (_fetching is { IsCompleted: true } ended)
+            {
+                _fetching = null;
+                _fetched = await ended;
+            }
+
+            _fetching ??= _fetched is null || time.GetElapsedTime(_fetched.At) >= Pace ? FetchAsync(best.Target, stop) : null;
+        }
+
+        var recent = _fetched is { } last && time.GetElapsedTime(last.At) <= AgeMax ? last : null;
+        return moment with { Placement = _placement, Recovery = recent?.Recovery, Processors = recent?.Processors, Now = time.GetUtcNow() };
+    }
+
+    private async Task<Fetched> FetchAsync(AdminTarget target, CancellationToken stop)
+    {
+        var recovery = admin.TryGetAsync(target, "/api/recovery", SurveyJson.Default.RecoveryReport, stop);
+        var processors = admin.TryGetAsync(target, ProcessorsReport.Path, SurveyJson.Default.ProcessorsReport, stop);
+        return new Fetched(await recovery, await processors, time.GetTimestamp());
+    }
+
+    private sealed record Fetched(RecoveryReport? Recovery, ProcessorsReport? Processors, long At);
+}

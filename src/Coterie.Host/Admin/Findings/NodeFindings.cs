@@ -1,0 +1,162 @@
+using System.Globalization;
+using Coterie.Cluster.Health;
+using Coterie.Host.Network.Tls;
+using static Coterie.Host.Admin.Findings.FindingText;
+
+namespace Coterie.Host.Admin.Findings;
+
+/// <summary>Finds the faults of single nodes that are running: their disks, clocks, links, certificates and configuration.</summary>
+internal static class NodeFindings
+{
+    public const string WaysToFreeSpace =
+        "Delete other files, clear a snapshot (`coterie snapshot --list`), drop a table, or add a node. Writes resume by themselves.";
+
+    public static IEnumerable<Finding> Of(ClusterSurvey survey) =>
+        survey.Members.SelectMany(member => Sicknesses(survey, member))
+            .Concat(survey.Answering.SelectMany(static one => Storage(one.Member, one.Report)))
+            .Concat(survey.Answering.SelectMany(one => Setup(one.Member, one.Report, survey.Now)));
+
+    /// <summary>The only finding if no node answers, or none that answers is a member.</summary>
+    public static Finding WithoutMembers(ClusterSurvey survey) => survey.Reports.Count == 0
+        ? new Finding
+        {
+            Kind = FindingKinds.NoAnswer,
+            Outage = true,
+            Effect = "Requests probably fail",
+            Cause = "no node answers at its admin address",
+            Next = "Start the nodes, or ask another one: `coterie status --contact HOST`.",
+        }
+        : new Finding
+        {
+            Kind = FindingKinds.NotServing,
+            Outage = true,
+            Effect = "Clients cannot connect",
+            Cause = $"the node is not a member of a cluster yet{Obstacle(survey.Newest!)}",
+            Next = "Start the other nodes that its InitialNodes or Join names, and read its log.",
+        };
+
+    public static bool Has(Member member, Sickness cause) => member.Sickness.Contains(cause.Describe());
+
+    private static IEnumerable<Finding> Sicknesses(ClusterSurvey survey, Member member)
+    {
+        if (Has(member, Sickness.SlowDisk))
+        {
+            yield return new Finding
+            {
+                Kind = FindingKinds.SlowDisk,
+                Effect = $"Requests that need {member.Name} are slow, and its clients must use other nodes",
+                Cause = $"{member.Name} is sick: slow disk",
+                Next = "Check its disk with `iostat -x 1` and `dmesg`. Stop other work on that disk, or replace it.",
+            };
+        }
+
+        // A node that is cut off from all others has its own finding.
+        if (member.IsUp && Has(member, Sickness.BadNetwork))
+        {
+            var unseen = (member.Report?.Nodes ?? []).Where(static peer => !peer.Up).Select(static peer => peer.Id);
+            var cut = survey.MembersOf(unseen).FindAll(static other => other.IsUp);
+            yield return new Finding
+            {
+                Kind = FindingKinds.BadNetwork,
+                Effect = $"Requests through {member.Name} can time out",
+                Cause = $"{member.Name} is sick: bad network{(cut.Count > 0 ? $", and it cannot reach {List(cut)}" : "")}",
+                Next = "Check its links to the other nodes with `ping` or `mtr`. A process that gets too little CPU time looks the same.",
+            };
+        }
+
+        if (Has(member, Sickness.WrongClock))
+        {
+            var offset = member.Report?.ClockOffsetSeconds ?? 0;
+            var size = Math.Abs(offset) < 60 ? Math.Abs(offset).ToString("0.0 s", CultureInfo.InvariantCulture) : Age(Math.Abs(offset));
+            yield return new Finding
+            {
+                Kind = FindingKinds.WrongClock,
+                Effect = "Clients notice nothing yet, but data expires at the wrong time if most clocks go wrong",
+                Cause = $"{member.Name} is sick: wrong clock"
+                    + (offset == 0 ? "" : $", {size} {(offset > 0 ? "ahead of" : "behind")} the other nodes' clocks"),
+                Next = $"Correct the clock of {member.Name}: `timedatectl set-ntp true`. The node needs no restart.",
+            };
+        }
+    }
+
+    private static IEnumerable<Finding> Storage(Member member, StatusReport report)
+    {
+        if (report.Disk is { } disk)
+        {
+            yield return new Finding
+            {
+                Kind = FindingKinds.DiskFull,
+                Effect = member.WriteTrouble == Trouble.Full
+                    ? $"Writes that need {member.Name} fail, such as those at ALL"
+                    : "Dropped tables cannot be brought back, and writes will soon be refused",
+                Cause = $"{member.Name} has a disk that is {disk}",
+                Next = WaysToFreeSpace,
+            };
+        }
+
+        if (report.Incomplete > 0)
+        {
+            yield return new Finding
+            {
+                Kind = FindingKinds.NodeIncomplete,
+                Effect = $"Some rows have one copy fewer, and reads that need {member.Name} fail",
+                Cause = $"{member.Name} has not recovered all the data it lost ({report.Incomplete} tables and groups of replicas remain)",
+                Next = "Keep all other nodes running and their data intact: it recovers by itself. "
+                    + "Only if another replica is gone for good: `coterie repair --accept-loss NODE`.",
+            };
+        }
+
+        if (report.FloorsAhead > 0)
+        {
+            yield return new Finding
+            {
+                Kind = FindingKinds.FloorsAhead,
+                Outage = true,
+                Effect = $"Writes to {Count(report.FloorsAhead, "table")} are refused by {member.Name}",
+                Cause = "a wrong clock has moved their floors into the future",
+                Next = "Correct all clocks, then run `coterie reset-floors`.",
+            };
+        }
+    }
+
+    private static IEnumerable<Finding> Setup(Member member, StatusReport report, DateTimeOffset now)
+    {
+        var isStarting = member is { IsUp: true, Peer.Membership: not Membership.Joining } && report.Serving == false;
+        if (isStarting || report.JoinObstacle is not null)
+        {
+            yield return new Finding
+            {
+                Kind = FindingKinds.NotServing,
+                Effect = $"Clients cannot connect to {member.Name}",
+                Cause = report.JoinObstacle ?? "it is starting or stopping",
+                Next = "If that lasts, start the nodes that are down, and read its log: `journalctl -u coterie`.",
+            };
+        }
+
+        if (report.CertificateEnds is { } end && end - now < TlsOptions.WarnsBefore)
+        {
+            var (hasExpired, day) = (end <= now, end.UtcDateTime.ToString("yyyy-MM-dd", CultureInfo.InvariantCulture));
+            yield return new Finding
+            {
+                Kind = FindingKinds.CertificateExpires,
+                Outage = hasExpired,
+                Effect = $"New connections to {member.Name} {(hasExpired ? "fail" : $"will fail in {Age((end - now).TotalSeconds)}")}",
+                Cause = $"it has a certificate that {(hasExpired ? "expired" : "expires")} on {day} (its own or an issuer's)",
+                Next = "Create a new one with `coterie cert node HOST`, and replace the node's files. It needs no restart.",
+            };
+        }
+
+        if (report.IsConfiguredAlone)
+        {
+            yield return new Finding
+            {
+                Kind = FindingKinds.ConfiguredAlone,
+                Effect = $"Clients would reach a second, empty cluster if {member.Name} lost its disk",
+                Cause = "it names only itself in InitialNodes",
+                Next = "In its configuration, replace `InitialNodes` with `Join` and name other members. Then restart it.",
+            };
+        }
+    }
+
+    private static string Obstacle(StatusReport report) => report.JoinObstacle is { } obstacle ? $": {obstacle}" : "";
+}

@@ -1,0 +1,167 @@
+using static Coterie.Host.Admin.Findings.FindingText;
+
+namespace Coterie.Host.Admin.Findings;
+
+/// <summary>Finds the members that are down, and the quorums that cannot be reached.</summary>
+internal static class QuorumFindings
+{
+    public static IEnumerable<Finding> Of(ClusterSurvey survey)
+    {
+        var lost = (survey.Placement?.Layouts ?? []).Select(layout => LossOf(survey, layout)).OfType<Loss>().ToList();
+        foreach (var same in lost.GroupBy(static loss => (loss.Requests, loss.Layout.Level, loss.Extent, loss.Cause)))
+        {
+            var keyspaces = List(same.SelectMany(static loss => loss.Layout.Keyspaces).Order(StringComparer.Ordinal));
+            yield return new Finding
+            {
+                Kind = FindingKinds.QuorumLost,
+                Outage = true,
+                Effect = $"{same.Key.Requests} at {same.Key.Level} to {keyspaces} fail{same.Key.Extent}",
+                Cause = same.Key.Cause,
+                Next = Remedy(survey, same.First().Culprits),
+            };
+        }
+
+        var named = lost.SelectMany(static loss => loss.Culprits).ToHashSet();
+        if (VotersDown(survey) is { } voters)
+        {
+            named.UnionWith(voters);
+            yield return new Finding
+            {
+                Kind = FindingKinds.VotersDown,
+                Effect = "Changes of the schema, the roles and the members fail",
+                Cause = Describe(voters, static member => member.Absence),
+                Next = Remedy(survey, voters),
+            };
+        }
+
+        if (survey.Members.Where(member => member is { IsUp: false, Peer.Removed: false } && !named.Contains(member)).ToList()
+            is [_, ..] absent)
+        {
+            yield return new Finding
+            {
+                Kind = FindingKinds.NodeDown,
+                Effect = EffectOfAbsence(survey, absent),
+                Cause = Describe(absent, static member => member.Absence),
+                Next = Remedy(survey, absent),
+            };
+        }
+
+        if (MajorityLost(survey) is { } majority)
+        {
+            yield return majority;
+        }
+    }
+
+    /// <summary>How many more members the quorum could lose. Negative if it has lost too many.</summary>
+    public static int Spare(ClusterSurvey survey, QuorumReport quorum, Func<Member, Trouble?> troubleOf) =>
+        quorum.Nodes.Count(id => survey.ById.TryGetValue(id, out var member) && troubleOf(member) is null) - quorum.Needed;
+
+    private static Loss? LossOf(ClusterSurvey survey, LayoutReport layout)
+    {
+        var writes = layout.Quorums.Where(quorum => Spare(survey, quorum, static member => member.WriteTrouble) < 0).ToList();
+        var reads = layout.Quorums.Where(quorum => Spare(survey, quorum, static member => member.ReadTrouble) < 0).ToList();
+        var failing = writes.Union(reads).ToList();
+        if (failing.Count == 0)
+        {
+            return null;
+        }
+
+        var culprits = survey.MembersOf(failing.SelectMany(static quorum => quorum.Nodes)).FindAll(member => TroubleOf(member) is not null);
+        var share = failing.Sum(static quorum => quorum.Share);
+        var cause = failing.Find(static quorum => quorum.Nodes.Count < quorum.Needed) is { } scarce && culprits.Count == 0
+            ? $"a quorum needs {scarce.Needed} replicas, and there {(scarce.Nodes.Count == 1 ? "is" : "are")} only {scarce.Nodes.Count}"
+            : Describe(culprits, TroubleOf);
+        return new Loss(
+            layout,
+            reads.Count == 0 ? "Writes" : writes.Count == 0 ? "Reads" : "Writes and reads",
+            failing.Count < layout.Quorums.Count ? $" for {Percent(share)} of the keys" : "",
+            cause,
+            culprits);
+
+        Trouble? TroubleOf(Member member) => (writes.Count > 0 ? member.WriteTrouble : null) ?? (reads.Count > 0 ? member.ReadTrouble : null);
+    }
+
+    /// <returns>The absent voters, if they are too many.</returns>
+    private static List<Member>? VotersDown(ClusterSurvey survey)
+    {
+        // Without a placement, all members are taken for voters. That is exact up to five.
+        var all = survey.Members.Where(static member => member.Peer is { Removed: false, Membership: not Membership.Joining }).ToList();
+        var voters = survey.Placement?.Voters ?? new QuorumReport(all.ConvertAll(static member => member.Peer.Id), (all.Count / 2) + 1, 1);
+        var absent = survey.MembersOf(voters.Nodes).FindAll(static member => !member.IsUp);
+        return absent.Count > 0 && Spare(survey, voters, static member => member.Absence) < 0 ? absent : null;
+    }
+
+    private static string EffectOfAbsence(ClusterSurvey survey, List<Member> absent)
+    {
+        if (survey.Placement is not { } placement)
+        {
+            return "Requests at ALL fail, and those at QUORUM may";
+        }
+
+        var ids = absent.Select(static member => member.Peer.Id).ToHashSet(StringComparer.Ordinal);
+        var hit = (from layout in placement.Layouts
+                   from quorum in layout.Quorums
+                   where quorum.Nodes.Any(ids.Contains)
+                   select (layout, Spare: Spare(survey, quorum, static member => member.Absence))).ToList();
+        var atRisk = hit.Where(static one => one.Spare == 0).SelectMany(static one => one.layout.Keyspaces).Order(StringComparer.Ordinal);
+        return hit.Count == 0 ? "Clients have fewer nodes to use"
+            : List(atRisk) is { Length: > 0 } keyspaces ? $"Requests at ALL fail, and one more failure would stop QUORUM for {keyspaces}"
+            : "Requests at ALL fail, but QUORUM still works";
+    }
+
+    private static string Remedy(ClusterSurvey survey, List<Member> culprits)
+    {
+        var steps = culprits.GroupBy(static member => member.WriteTrouble ?? member.ReadTrouble).Select(same =>
+            same.Key == Trouble.Down ? Restart(survey, [.. same])
+            : same.Key == Trouble.CutOff ? $"Check the network between {List(same)} and the other nodes: firewall, routes and certificates."
+            : same.Key == Trouble.Full ? $"Free disk space on {List(same)}. {NodeFindings.WaysToFreeSpace}"
+            : same.Key == Trouble.Removed ? $"Wait until the copies of {List(same)} are rebuilt, or add nodes: `coterie start --join PEER`."
+            : $"Keep all nodes running, and wait for {List(same)}.");
+        return string.Join(' ', steps.DefaultIfEmpty(
+            "Add nodes with `coterie start --join PEER`, or lower the replication factor with `ALTER KEYSPACE`."));
+    }
+
+    private static string Restart(ClusterSurvey survey, List<Member> down)
+    {
+        var labels = down.ConvertAll(static member => member.Peer.Label);
+        var displaced = down.Find(static member => !member.Peer.HasAddress) is { } one
+            ? $" Another member has the last address of {one.Name}."
+            : "";
+        var start = $"Start {List(down)} again: `systemctl start coterie`, or check the pods.{displaced}";
+        return VotersDown(survey) is { } voters
+            ? $"{start} If they are running, the network has cut off {List(survey.Members.Where(static member => member.IsUp))}. "
+                + "Only for nodes that are gone for good, because it can lose data: "
+                + $"`coterie take-over {string.Join(' ', voters.Union(down).Select(static member => member.Peer.Label))}`."
+            : $"{start} A node that is running is hung or cut off. "
+                + $"Only for a node that is gone for good: `coterie remove {(labels is [var only] ? only : "NODE")}`.";
+    }
+
+    private static Finding? MajorityLost(ClusterSurvey survey)
+    {
+        // Members that are only down or starting have lost nothing.
+        if (survey.Recovery is not { } lost
+            || lost is { LacksVoters: false, Groups: 0 } or { Starting.Count: > 0 } or { Silent.Count: > 0, Emptied.Count: 0 })
+        {
+            return null;
+        }
+
+        var tables = List(lost.StoppedTables.DefaultIfEmpty("new leader-based tables"));
+        var emptied = lost.Emptied.Count > 0 ? $"{List(survey.MembersOf(lost.Emptied))} started with an empty disk" : "most copies are lost";
+        return new Finding
+        {
+            Kind = FindingKinds.MajorityLost,
+            Outage = lost.Groups > 0,
+            Effect = lost.Groups == 0 ? "Changes of the schema and the members fail"
+                : $"Writes and QUORUM reads of {tables} fail{(lost.LacksVoters ? ", as do changes of the schema and the members" : "")}",
+            Cause = lost.Groups == 0 ? $"most voters have lost their votes, since {emptied}"
+                : $"{Count(lost.Groups, "Raft group")} can elect no leader, since {emptied}",
+            Next = lost.Silent.Count > 0
+                ? $"Start {List(survey.MembersOf(lost.Silent))} again. Only for disks that are lost for good: `coterie take-over`."
+                : "If no lost disk can be brought back, continue from the surviving copies: `coterie take-over`.",
+        };
+    }
+
+    /// <param name="Requests">The kinds of request that fail.</param>
+    /// <param name="Extent">The share of the keys, as the end of a sentence. Empty for all keys.</param>
+    private sealed record Loss(LayoutReport Layout, string Requests, string Extent, string Cause, List<Member> Culprits);
+}

@@ -1,0 +1,53 @@
+using Coterie.Server;
+using static Coterie.Host.Admin.Findings.FindingText;
+
+namespace Coterie.Host.Admin.Findings;
+
+/// <summary>Finds that clients' requests fail, from the errors that the nodes have counted. That also covers unknown causes.</summary>
+internal static class RequestFindings
+{
+    // Single requests fail in a healthy cluster too, as when conditional writes contend.
+    private const int FailuresMin = 5;
+    private const double ShareMin = 0.01;
+
+    public static IEnumerable<Finding> Of(ClusterSurvey survey)
+    {
+        var counted = survey.Answering.Where(static one => one.Report.Requests is not null)
+            .Select(static one => (one.Member, Requests: one.Report.Requests!)).ToList();
+        foreach (var reason in Enum.GetValues<FailureReason>())
+        {
+            var failing = counted.FindAll(one => FailuresOf(one.Requests) >= Math.Max(FailuresMin, ShareMin * one.Requests.Count));
+            if (failing.Count == 0)
+            {
+                continue;
+            }
+
+            var failures = failing.Sum(one => FailuresOf(one.Requests));
+            var share = Math.Min(1, (double)failures / Math.Max(1, failing.Sum(static one => one.Requests.Count)));
+            var (cause, next) = Explain(reason);
+            yield return new Finding
+            {
+                Kind = FindingKinds.RequestsFail,
+                Outage = true,
+                Effect = $"{Percent(share)} of the recent requests through {List(failing.Select(static one => one.Member))} failed",
+                Cause = cause,
+                Next = next,
+            };
+
+            long FailuresOf(RequestsReport requests) => requests.Failures.GetValueOrDefault(reason.ToString());
+        }
+    }
+
+    private static (string Cause, string Next) Explain(FailureReason reason) => reason switch
+    {
+        FailureReason.Unavailable => (
+            "too few replicas were alive for their consistency level",
+            "Mend the other findings. If there are none, clients ask for more replicas than the keyspace has: `DESCRIBE KEYSPACE`."),
+        FailureReason.Overloaded => (
+            "the nodes were overloaded, or a role was over its limits",
+            "Reduce the load or add nodes. The metric `coterie_cql_role_refused_total` names a role that is over its limits."),
+        _ => (
+            "replicas timed out or failed",
+            "Mend the other findings. If there are none, look for slow requests and hot partitions in the log: `journalctl -u coterie`."),
+    };
+}

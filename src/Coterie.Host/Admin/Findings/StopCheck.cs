@@ -1,0 +1,89 @@
+using Coterie.Cluster.Health;
+using static Coterie.Host.Admin.Findings.FindingText;
+
+namespace Coterie.Host.Admin.Findings;
+
+/// <summary>Answers "can I stop this node now?" with the findings that stopping it would cause.</summary>
+internal static class StopCheck
+{
+    /// <returns>The reasons not to stop the member; none if it is safe.</returns>
+    public static IReadOnlyList<Finding> Of(ClusterSurvey survey, Member member)
+    {
+        if (member.Absence == Trouble.Down || member.Peer.Removed)
+        {
+            return [];
+        }
+
+        return survey.Placement is { } placement
+            ? [.. Quorums(survey, placement, member), .. Work(survey, member)]
+            : [Reason("The effect is not known", "the contact node is starting, or runs a version before 0.11.0", "Ask another node.")];
+    }
+
+    private static IEnumerable<Finding> Quorums(ClusterSurvey survey, PlacementReport placement, Member member)
+    {
+        var lost =
+            from layout in placement.Layouts
+            let quorums = layout.Quorums.Where(IsLost).ToList()
+            where quorums.Count > 0
+            group layout by (layout.Level, Why: Explain(quorums)) into same
+            let keyspaces = List(same.SelectMany(static layout => layout.Keyspaces).Order(StringComparer.Ordinal))
+            select Reason($"Requests at {same.Key.Level} to {keyspaces} would fail", same.Key.Why.Cause, same.Key.Why.Next);
+        foreach (var finding in lost)
+        {
+            yield return finding;
+        }
+
+        if (IsLost(placement.Voters))
+        {
+            var (cause, next) = Explain([placement.Voters]);
+            yield return Reason("Changes of the schema, the roles and the members would fail", cause, next);
+        }
+
+        bool IsLost(QuorumReport quorum) => quorum.Nodes.Contains(member.Peer.Id)
+            && QuorumFindings.Spare(survey, quorum, other => other == member ? Trouble.Down : TroubleOf(other)) < 0;
+
+        (string Cause, string Next) Explain(List<QuorumReport> quorums) =>
+            survey.MembersOf(quorums.SelectMany(static quorum => quorum.Nodes)).FindAll(other => other != member && TroubleOf(other) is not null)
+                is [_, ..] troubled
+                ? (Describe(troubled, TroubleOf), $"First mend or wait for {List(troubled)}.")
+                : ($"a quorum needs {quorums[0].Needed} of {Count(quorums[0].Nodes.Count, "node")}",
+                    "Keep three copies on at least three nodes, or accept the outage.");
+    }
+
+    /// <summary>Finds the work that needs the member, or that must end before the next node can be spared.</summary>
+    private static IEnumerable<Finding> Work(ClusterSurvey survey, Member member)
+    {
+        var others = survey.Members.Where(other => other != member && other.IsUp).ToList();
+        if (others.FindAll(static other => other.Report?.Incomplete > 0) is [_, ..] incomplete)
+        {
+            var cause = Describe(incomplete, static _ => Trouble.Incomplete);
+            yield return Reason("A recovery would pause, because it needs every other replica", cause, "Wait until it has ended.");
+        }
+
+        if (survey.Newest!.Moving is not null && member.WriteTrouble is null)
+        {
+            yield return Reason("A move of data would pause", "nodes are joining or leaving, or replication is changing", "Wait for it.");
+        }
+
+        var hinted = survey.Answering.SelectMany(static one => one.Report.Nodes).Where(static peer => peer.Hints?.Count > 0);
+        if (survey.MembersOf(hinted.Select(static peer => peer.Id)).FindAll(others.Contains) is [_, ..] behind)
+        {
+            yield return Reason(
+                "Recent writes could be left with one live copy",
+                $"hints are still waiting for {List(behind)}",
+                "Wait until they are delivered.");
+        }
+    }
+
+    /// <summary>A member counts toward a quorum only if it is known to answer reads and writes in time.</summary>
+    private static Trouble? TroubleOf(Member member) => member.WriteTrouble ?? member.ReadTrouble ?? member switch
+    {
+        { Report: null } => Trouble.Silent,
+        { Report.Serving: false, Peer.Membership: not Membership.Joining } => Trouble.Starting,
+        _ when NodeFindings.Has(member, Sickness.SlowDisk) || NodeFindings.Has(member, Sickness.BadNetwork) => Trouble.Sick,
+        _ => null,
+    };
+
+    private static Finding Reason(string effect, string cause, string next) =>
+        new() { Kind = FindingKinds.UnsafeToStop, Effect = effect, Cause = cause, Next = next };
+}

@@ -1,0 +1,142 @@
+using static Coterie.Host.Admin.Findings.FindingText;
+
+namespace Coterie.Host.Admin.Findings;
+
+/// <summary>Finds background work that has stalled: range moves, anti-entropy, feeds and their processors, and backups.</summary>
+internal static class UpkeepFindings
+{
+    /// <summary>The delay from which a feed or a processor is behind. Under load, both always lag by a moment.</summary>
+    public const double LagSecondsMax = 60;
+
+    public static IEnumerable<Finding> Of(ClusterSurvey survey) =>
+        [.. Move(survey), .. Comparisons(survey), .. Feeds(survey), .. Processors(survey), .. Backups(survey)];
+
+    /// <summary>The report of the latest complete backup or, if none is known, of the node that has waited longest for one.</summary>
+    public static BackupReport? LatestBackup(IEnumerable<StatusReport> reports)
+    {
+        var backups = reports.Select(static report => report.Backup).OfType<BackupReport>().ToList();
+        return backups.Where(static backup => backup.Last is not null).MinBy(static backup => backup.AgeSeconds)
+            ?? backups.MaxBy(static backup => backup.AgeSeconds);
+    }
+
+    /// <summary>A move can rightly take hours, so it is stuck only if it has an obstacle.</summary>
+    private static IEnumerable<Finding> Move(ClusterSurvey survey)
+    {
+        var blocking = survey.Members.Where(static member => member is { WriteTrouble: not null, Peer.Removed: false }).ToList();
+        if (survey.Newest!.Moving is null || blocking.Count == 0)
+        {
+            yield break;
+        }
+
+        var changing = survey.Members.Where(static member => member.Peer.Membership != Membership.Member)
+            .Select(static member => $"the {(member.Peer.Membership == Membership.Joining ? "join" : "leave")} of {member.Name}");
+        yield return new Finding
+        {
+            Kind = FindingKinds.MoveStuck,
+            Effect = $"Data cannot finish moving for {List(changing.DefaultIfEmpty("a change of replication or racks"))}",
+            Cause = Describe(blocking, static member => member.WriteTrouble),
+            Next = $"Mend {List(blocking)}, and the move continues by itself. To give up a join, run `coterie leave` at the new node; "
+                + "to give up a leave, `coterie leave --cancel NODE`.",
+        };
+    }
+
+    private static IEnumerable<Finding> Comparisons(ClusterSurvey survey)
+    {
+        const string Risk = "can stay different, so reads at ONE can be stale, and deleted data stays on disk";
+        var idle = survey.Answering
+            .Where(static one => one.Report.RepairIntervalSeconds == 0 && one.Report.Tables.Any(static table => table.Pairs.Count > 0))
+            .Select(static one => one.Member).ToList();
+        if (idle.Count > 0)
+        {
+            yield return new Finding
+            {
+                Kind = FindingKinds.NotCompared,
+                Effect = $"Replicas {Risk}",
+                Cause = $"Repair:Enabled is false on {List(idle)}",
+                Next = "Remove that setting, and restart the node. Until then, run `coterie repair` regularly.",
+            };
+        }
+
+        var overdue = survey.Answering.SelectMany(one => OverduePairs(survey, one.Member, one.Report)).ToList();
+        if (overdue.MaxBy(static pair => (pair.Failure is not null, pair.Seconds)) is { } worst)
+        {
+            var names = survey.Members.ToDictionary(static member => member.Peer.Id, static member => member.Name, StringComparer.Ordinal);
+            yield return new Finding
+            {
+                Kind = FindingKinds.NotCompared,
+                Effect = $"Replicas of {List(overdue.Select(static pair => pair.Table))} {Risk}",
+                Cause = $"{worst.Nodes} have not been found equal for {Age(worst.Seconds)}"
+                    + (worst.Failure is { } failure ? $" ({TablePairs.Named(failure, names)})" : ""),
+                Next = $"Compare them now: `coterie repair {worst.Table}`. If that works, raise `Repair:RowsPerSecond`.",
+            };
+        }
+    }
+
+    /// <summary>Leaves out pairs that another finding explains, and those that a move is still filling.</summary>
+    private static IEnumerable<OverduePair> OverduePairs(ClusterSurvey survey, Member member, StatusReport report) =>
+        from table in report.Tables
+        from pair in table.Pairs
+        let peer = survey.ById.GetValueOrDefault(pair.Peer)
+        where report.RepairIntervalSeconds > 0 && member.IsUp && peer is { IsUp: true, Report: not null }
+        let seconds = Math.Min(pair.SecondsSinceEqual ?? pair.SecondsSinceCreated ?? 0, peer.Report!.UptimeSeconds)
+        where seconds > 600 + (5 * report.RepairIntervalSeconds) && (report.Moving is null || pair.Failure is not null)
+        select new OverduePair($"{table.Keyspace}.{table.Table}", $"{member.Name} and {peer.Name}", seconds, pair.Failure);
+
+    private static IEnumerable<Finding> Feeds(ClusterSurvey survey) =>
+        from one in survey.Answering
+        from feed in one.Report.Feeds ?? []
+        where feed.OldestSeconds > LagSecondsMax
+        group (one.Member, feed) by $"{feed.Keyspace}.{feed.Table}" into table
+        select new Finding
+        {
+            Kind = FindingKinds.FeedBehind,
+            Effect = $"Readers of the feed of {table.Key} get writes {Age(table.Max(static one => one.feed.OldestSeconds))} late",
+            Cause = $"{Count(table.Max(static one => one.feed.Writes), "write")} on {List(table.Select(static one => one.Member))} "
+                + "cannot be numbered, which needs a quorum",
+            Next = "Mend the other findings. If there are none, reduce the rate of writes or add nodes. No record is lost.",
+        };
+
+    private static IEnumerable<Finding> Processors(ClusterSurvey survey) =>
+        from processor in survey.Processors?.Processors ?? []
+        where processor.LagSeconds > LagSecondsMax
+        select new Finding
+        {
+            Kind = FindingKinds.ProcessorBehind,
+            Effect = $"The processor '{processor.Name}' is {Age(processor.LagSeconds)} behind {processor.Keyspace}.{processor.Table}"
+                + (processor.Rebuilding ? "" : $", by {Count(processor.LagRecords, "record")}"),
+            Cause = processor.Instances == 0 ? "no instance of it is running"
+                : processor.Rebuilding ? "it is rebuilding from the table, which needs all replicas"
+                : "it is running, but its handler fails or is too slow",
+            Next = processor.Instances == 0
+                ? $"Start the application that runs it. If the processor is retired, delete its rows from `{processor.Leases}`."
+                : "Read the application's log. Records that expire before they are handled are lost to it.",
+        };
+
+    private static IEnumerable<Finding> Backups(ClusterSurvey survey)
+    {
+        if (LatestBackup(survey.Answering.Select(static one => one.Report)) is not { } latest)
+        {
+            yield break;
+        }
+
+        // The same bound as in the alert CoterieBackupOld.
+        var isOld = latest.AgeSeconds > (2 * latest.EverySeconds) + 1_800;
+        var problems = survey.Answering.Where(static one => one.Report.Backup?.Problem is not null)
+            .GroupBy(static one => one.Report.Backup!.Problem, static one => one.Member)
+            .Select(static same => $"{same.Key} (seen by {List(same)})").ToList();
+        if (isOld || problems.Count > 0)
+        {
+            yield return new Finding
+            {
+                Kind = FindingKinds.BackupsFail,
+                Effect = latest.Last is null
+                    ? $"No complete backup in {latest.To} could be restored"
+                    : $"A restore would lose the writes of the last {Age(latest.AgeSeconds)}",
+                Cause = problems.Count > 0 ? string.Join("; ", problems.Take(3)) : "scheduled backups have not been completed",
+                Next = "Mend that cause, and start all nodes. Then check with `coterie backup`.",
+            };
+        }
+    }
+
+    private sealed record OverduePair(string Table, string Nodes, double Seconds, string? Failure);
+}

@@ -1,0 +1,74 @@
+using Coterie.Cluster.Ring;
+using Coterie.Model.Consistency;
+using Coterie.Model.Metadata;
+using Coterie.Model.Schema;
+
+namespace Coterie.Host.Admin;
+
+/// <summary>The response of <c>/api/placement</c>: which nodes each quorum needs. It changes only with the epoch.</summary>
+/// <param name="Voters">The quorum that changes the schema and the members.</param>
+/// <param name="Layouts">One entry for each consistency level and each distinct placement of replicas.</param>
+internal sealed record PlacementReport(string ClusterId, long Epoch, QuorumReport Voters, IReadOnlyList<LayoutReport> Layouts)
+{
+    public const string Path = "/api/placement";
+
+    /// <summary><c>coterie dev</c> checks its start with this keyspace. It has one copy and no data of users.</summary>
+    private const string StartCheck = "coterie_check";
+
+    private static readonly ReplicaRequirement Majority = new(RequirementScope.Anywhere, 1) { Share = ReplicaShare.Majority };
+
+    public static PlacementReport Of(ClusterMetadata metadata, Func<KeyspaceSchema, ReplicaMap> mapOf)
+    {
+        var layouts =
+            from keyspace in metadata.Keyspaces.Values
+            where !keyspace.Tables.IsEmpty && keyspace.Name != StartCheck
+            from level in QuorumsOf(keyspace, mapOf(keyspace))
+            group (keyspace.Name, level) by $"{level.Key} {string.Join(' ', level.Quorums.Select(SignatureOf))}" into same
+            let first = same.First().level
+            select new LayoutReport([.. same.Select(static one => one.Name)], first.Key, first.Quorums);
+        var voters = metadata.Voters.Select(metadata.MemberAt).OfType<NodeId>().Select(static node => node.ToString());
+        return new PlacementReport(
+            metadata.ClusterId.ToString(),
+            metadata.Epoch.Value,
+            new QuorumReport([.. voters], ReplicaCounts.Majority(metadata.Voters.Length), Share: 1),
+            [.. layouts]);
+    }
+
+    private static IEnumerable<(string Key, List<QuorumReport> Quorums)> QuorumsOf(KeyspaceSchema keyspace, ReplicaMap map) =>
+        from range in map.Ranges
+        let share = ((double)range.End.Value - range.Start.Value) / Math.ScaleB(1, 64)
+        from one in QuorumsOf(keyspace, range.Replicas)
+        group one.Quorum with { Share = share } by one.Level into level
+        select (level.Key, level.GroupBy(static quorum => SignatureOf(quorum with { Share = 0 }))
+            .Select(static same => same.First() with { Share = same.Sum(static quorum => quorum.Share) }).ToList());
+
+    private static IEnumerable<(string Level, QuorumReport Quorum)> QuorumsOf(KeyspaceSchema keyspace, ReplicaSet replicas)
+    {
+        yield return ("QUORUM", Among(static _ => true, keyspace.IsLeaderBased ? replicas.Majority : replicas.Required(Majority)));
+        if (!keyspace.IsLeaderBased && replicas.MajorityByDatacenter is { Count: > 1 } majorities)
+        {
+            foreach (var (datacenter, needed) in majorities)
+            {
+                yield return ($"LOCAL_QUORUM in {datacenter}", Among(other => other == datacenter, needed));
+            }
+        }
+
+        QuorumReport Among(Func<string, bool> isIncluded, int needed)
+        {
+            var nodes = replicas.Nodes.Take(replicas.Answering).Where((_, i) => isIncluded(replicas.Datacenters[i]));
+            return new QuorumReport([.. nodes.Order().Select(static node => node.ToString())], needed, Share: 0);
+        }
+    }
+
+    private static string SignatureOf(QuorumReport quorum) =>
+        FormattableString.Invariant($"{quorum.Needed} of {string.Join(',', quorum.Nodes)} for {quorum.Share}");
+}
+
+/// <summary>The quorums of keyspaces whose replicas are placed alike.</summary>
+/// <param name="Level">"QUORUM", or "LOCAL_QUORUM in" and a data centre.</param>
+internal sealed record LayoutReport(IReadOnlyList<string> Keyspaces, string Level, IReadOnlyList<QuorumReport> Quorums);
+
+/// <param name="Nodes">The ids of the replicas.</param>
+/// <param name="Needed">How many of them must answer.</param>
+/// <param name="Share">The fraction of all keys that have these replicas.</param>
+internal sealed record QuorumReport(IReadOnlyList<string> Nodes, int Needed, double Share);

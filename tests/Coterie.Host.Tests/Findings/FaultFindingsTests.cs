@@ -1,0 +1,141 @@
+using System.Reflection;
+using System.Runtime.CompilerServices;
+using System.Text.RegularExpressions;
+using Coterie.Host.Admin;
+using Coterie.Host.Admin.Findings;
+
+namespace Coterie.Host.Tests.Findings;
+
+/// <summary>Each fault of a running node, with the nearest state that is still healthy.</summary>
+public sealed partial class FaultFindingsTests
+{
+    private static readonly BackupReport Hourly = Backup(3_000, null);
+
+    private static readonly ProcessorReport Invoices = new() { Name = "invoices", Keyspace = "shop", Table = "orders", Leases = "shop.l" };
+
+    private static readonly Dictionary<string, (Func<StatusReport, StatusReport> Change, string? Headline)> Cases = new()
+    {
+        ["slow disk"] = (static r => r with { Sickness = ["slow disk"] }, "node1 is sick: slow disk$"),
+        ["wrong clock"] = (
+            static r => r with { Sickness = ["wrong clock"], ClockOffsetSeconds = -7_200 }, "node1 is sick: wrong clock, 2h 0min behind"),
+        ["floors"] = (static r => r with { FloorsAhead = 3 }, "^Writes to 3 tables are refused by node1: a wrong clock"),
+        ["full"] = (static r => r with { Disk = "full" }, "^Writes that need node1 fail.*has a disk that is full$"),
+        ["nearly full"] = (static r => r with { Disk = "nearly full" }, "soon be refused: node1 has a disk that is nearly full$"),
+        ["incomplete"] = (static r => r with { Incomplete = 4 }, "node1 has not recovered all the data it lost"),
+        ["starting"] = (static r => r with { Serving = false }, "^Clients cannot connect to node1: it is starting"),
+        ["alone"] = (static r => r with { IsConfiguredAlone = true }, "names only itself in InitialNodes"),
+        ["new certificate"] = (static r => r with { CertificateEnds = FakeCluster.Now.AddDays(31) }, null),
+        ["old certificate"] = (
+            static r => r with { CertificateEnds = FakeCluster.Now.AddDays(9) }, "will fail in 9d 0h: .* expires on 2030-01-10"),
+        ["expired certificate"] = (static r => r with { CertificateEnds = FakeCluster.Now }, "^New connections to node1 fail: .* expired"),
+        ["few failures"] = (static r => r with { Requests = Requests(100, "Failed", 4) }, null),
+        ["rare failures"] = (static r => r with { Requests = Requests(10_000, "Failed", 99) }, null),
+        ["overload"] = (
+            static r => r with { Requests = Requests(1_000, "Overloaded", 250) }, "^25 % of the recent requests through node1 .*overloaded"),
+        ["compared"] = (static r => Compared(r, new PairReport("id2", 800, "node2 is ahead")), null),
+        ["new table"] = (static r => Compared(r, new PairReport("id2", null, null) { SecondsSinceCreated = 5 }), null),
+        ["never compared"] = (
+            static r => Compared(r, new PairReport("id2", null, null) { SecondsSinceCreated = 1_000 }), "^Replicas of shop.cart .* 16min 40s$"),
+        ["comparison fails"] = (
+            static r => Compared(r, new PairReport("id2", 1_000, "id2 refused")), @"node1 and node2 have not .* \(node2 refused\)$"),
+        ["repair off"] = (
+            static r => Compared(r, new PairReport("id2", null, null)) with { RepairIntervalSeconds = 0 }, "Repair:Enabled is false on node1"),
+        ["busy feed"] = (static r => r with { Feeds = [new FeedReport("shop", "orders", 9_000, 5)] }, null),
+        ["stalled feed"] = (
+            static r => r with { Feeds = [new FeedReport("shop", "orders", 1_200, 200)] }, "shop.orders get writes 3min 20s late: 1,200 writes"),
+        ["moving"] = (static r => r with { Moving = new MovingReport("Filling", 9, 1) }, null),
+        ["recent backup"] = (static r => r with { Backup = Hourly }, null),
+        ["old backup"] = (static r => r with { Backup = Backup(10_000, null) }, "^A restore would lose the writes of the last 2h 46min"),
+        ["failed backup"] = (static r => r with { Backup = Backup(60, "access denied") }, @"access denied \(seen by node1\)$"),
+    };
+
+    public static TheoryData<string> Names => [.. Cases.Keys];
+
+    [Theory]
+    [MemberData(nameof(Names))]
+    public void A_fault_has_one_finding_and_a_healthy_state_has_none(string name)
+    {
+        var (change, expected) = Cases[name];
+
+        var headlines = new FakeCluster().Change(1, change).Headlines;
+
+        Assert.Equal(expected is null ? 0 : 1, headlines.Length);
+        Assert.All(headlines, headline => Assert.Matches(expected!, headline));
+    }
+
+    [Fact]
+    public void Heartbeats_give_a_sickness_only_if_the_node_does_not_answer()
+    {
+        var cluster = new FakeCluster().ChangePeer(2, static peer => peer with { Sickness = ["bad network"] });
+
+        Assert.Empty(cluster.Headlines);
+        Assert.Equal(["Requests through node2 can time out: node2 is sick: bad network"], cluster.Silence(2).Headlines);
+    }
+
+    [Fact]
+    public void A_cut_link_is_named_by_its_other_end() => Assert.Equal(
+        ["Requests through node1 can time out: node1 is sick: bad network, and it cannot reach node3"],
+        new FakeCluster().Cut(1, 3).Change(1, static report => report with { Sickness = ["bad network"] }).Headlines);
+
+    [Fact]
+    public void Replicas_are_not_overdue_while_one_is_down_or_has_just_returned()
+    {
+        FakeCluster Overdue() => new FakeCluster().Change(1, static report => Compared(report, new PairReport("id2", 5_000, null)));
+
+        Assert.Equal(FindingKinds.NodeDown, Assert.Single(Overdue().Kill(2).Survey.Findings()).Kind);
+        Assert.Empty(Overdue().Change(2, static report => report with { UptimeSeconds = 30 }).Headlines);
+    }
+
+    [Fact]
+    public void A_move_is_stuck_while_a_member_is_down() => Assert.Contains(
+        "Data cannot finish moving for the join of node4: node2 is down",
+        new FakeCluster(4).Kill(2).ChangePeer(4, static peer => peer with { Membership = Membership.Joining })
+            .ChangeAll(static report => report with { Moving = new MovingReport("Filling", 9, 1) }).Headlines);
+
+    [Fact]
+    public void One_recent_backup_suffices_even_if_another_node_has_not_heard_of_it() => Assert.Empty(new FakeCluster()
+        .Change(1, static report => report with { Backup = Backup(90_000, null) })
+        .Change(2, static report => report with { Backup = Hourly }).Headlines);
+
+    [Fact]
+    public void A_processor_is_behind_after_a_minute_whether_it_runs_or_not()
+    {
+        var behind = Invoices with { LagRecords = 1_500, LagSeconds = 90 };
+
+        Assert.Empty(new FakeCluster { Processor = behind with { LagSeconds = 5 } }.Headlines);
+        Assert.Equal(
+            ["The processor 'invoices' is 1min 30s behind shop.orders, by 1,500 records: no instance of it is running"],
+            new FakeCluster { Processor = behind }.Headlines);
+        Assert.Matches("its handler fails", Assert.Single(new FakeCluster { Processor = behind with { Instances = 2 } }.Headlines));
+    }
+
+    [Fact]
+    public void Outages_come_before_warnings() => Assert.Equal(
+        [FindingKinds.FloorsAhead, FindingKinds.NodeDown],
+        new FakeCluster().Kill(2).Change(1, static report => report with { FloorsAhead = 1 }).Survey.Findings().Select(static f => f.Kind));
+
+    [Fact]
+    public void Every_kind_of_finding_and_every_alert_links_to_a_heading_of_the_troubleshooting_guide()
+    {
+        var headings = File.ReadLines(InRepository("docs/guide/troubleshooting.md")).Where(static line => line.StartsWith('#'))
+            .Select(static line => line.TrimStart('#', ' ').ToLowerInvariant().Replace(' ', '-')).ToHashSet();
+        var kinds = typeof(FindingKinds).GetFields(BindingFlags.Public | BindingFlags.Static).Select(static kind => $"{kind.GetValue(null)}");
+        var alerts = File.ReadAllText(InRepository("packaging/monitoring/coterie-alerts.yml")).Split("- alert: ").Skip(1);
+
+        Assert.All(kinds, kind => Assert.Contains(kind, headings));
+        Assert.All(alerts, alert => Assert.Contains(GuideLink().Match(alert).Groups[1].Value, headings));
+    }
+
+    private static string InRepository(string path, [CallerFilePath] string here = "") =>
+        Path.Combine(Path.GetDirectoryName(here)!, "..", "..", "..", path);
+
+    private static BackupReport Backup(double age, string? problem) =>
+        new() { To = "s3://b", EverySeconds = 3_600, Last = "b1", AgeSeconds = age, Problem = problem };
+
+    private static RequestsReport Requests(long count, string reason, long failed) => new(count, new Dictionary<string, long> { [reason] = failed });
+
+    private static StatusReport Compared(StatusReport report, PairReport pair) => report with { Tables = [new("shop", "cart", [pair])] };
+
+    [GeneratedRegex("runbook: docs/guide/troubleshooting.md#([a-z-]+)")]
+    private static partial Regex GuideLink();
+}
