@@ -40,6 +40,7 @@ if [[ "${1:-}" != --inside ]]; then
     rm -rf "$root/artifacts/packages"
     check "the packages are built" "$root/package" linux-x64 image tool libraries
     [[ $failed -eq 0 ]] || finish
+    "$root/tests/Packages/notices.sh" || failed=1
     folder="$(mktemp -d)"
     tar -xzf "$root"/artifacts/packages/coterie-*-linux-x64.tar.gz -C "$folder"
     version="$(sed -n 's:.*<Version>\(.*\)</Version>.*:\1:p' "$root/Directory.Build.props")"
