@@ -43,7 +43,8 @@ public sealed partial class NoticesPageTests
     public void The_libraries_inside_RocksDBs_binaries_are_listed()
     {
         var found = new SortedSet<string>(StringComparer.Ordinal);
-        foreach (var file in Directory.GetFiles(Path.Combine(NoticesPage.FolderOf("RocksDB"), "runtimes"), "*", SearchOption.AllDirectories))
+        var runtimes = Path.Combine(NoticesPage.FolderOf("RocksDB"), "runtimes");
+        foreach (var file in Directory.GetFiles(runtimes, "*", SearchOption.AllDirectories))
         {
             var binary = File.ReadAllBytes(file);
             found.UnionWith(Traces.Keys.Where(name => binary.AsSpan().IndexOf(Encoding.ASCII.GetBytes(Traces[name])) >= 0));

@@ -61,8 +61,10 @@ public sealed class RetryAdviceTests
         async Task SendAsync(string write, long timestamp) =>
             await cluster.Client.ExecuteAsync(CqlStatement.FromText(write, []), new RequestOptions { Timestamp = timestamp }, Cancel);
 
-        async Task<T?> ReadAsync<T>(string query) => await cluster.Client.QueryFirstOrDefaultAsync<T>(CqlStatement.FromText(query, []), Cancel);
+        async Task<T?> ReadAsync<T>(string query) =>
+            await cluster.Client.QueryFirstOrDefaultAsync<T>(CqlStatement.FromText(query, []), Cancel);
 
-        async Task<string> ListAsync(string table, int id) => string.Join(' ', await ReadAsync<int[]>($"SELECT l FROM {table} WHERE id = {id}") ?? []);
+        async Task<string> ListAsync(string table, int id) =>
+            string.Join(' ', await ReadAsync<int[]>($"SELECT l FROM {table} WHERE id = {id}") ?? []);
     }
 }
