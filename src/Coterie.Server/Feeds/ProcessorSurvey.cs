@@ -3,7 +3,6 @@ using System.Buffers.Binary;
 using System.Text;
 using Coterie.Coordinator.Reads;
 using Coterie.Model.Consistency;
-using Coterie.Model.Feeds;
 using Coterie.Model.Keys;
 using Coterie.Model.Reads;
 using Coterie.Model.Rows;
