@@ -16,16 +16,26 @@ public sealed class StoryTests(ConsoleInBrowser console)
           const player = document.querySelector("quorum-story"), wrong = [], tops = new Set();
           const find = selector => player.querySelector(selector);
           const texts = selector => [...player.querySelectorAll(selector)].map(e => e.textContent);
+
+          // Returns what the last recorded step shows. The worst cases that follow it are checked on the way.
           const play = name => {
-            for (; ; find("[data-do=next]").click()) {
+            for (let shown; ; find("[data-do=next]").click()) {
               tops.add(Math.round(find("svg").getBoundingClientRect().top));
               if (/undefined|NaN/.test(player.innerHTML)) wrong.push(`${name}, ${player.dataset.step}: a value is missing`);
-              if (find("[data-do=next]").ariaDisabled === "true") break;
+              for (const label of player.querySelectorAll(".story-label, .story-copy")) {
+                if (label.lastChild.getBBox().width > label.firstChild.getBBox().width)
+                  wrong.push(`${name}: ${label.textContent} does not fit`);
+              }
+              if (find(".story-span")) checkWorstCase(name);
+              else shown = [...texts(".story-result"), ...texts(".story-answer"), ...texts(".story-copy")].join();
+              if (find("[data-do=next]").ariaDisabled === "true") return shown;
             }
-            for (const label of player.querySelectorAll(".story-label, .story-copy")) {
-              if (label.lastChild.getBBox().width > label.firstChild.getBBox().width)
-                wrong.push(`${name}: ${label.textContent} does not fit`);
-            }
+          };
+          const checkWorstCase = name => {
+            const [w, r] = texts(".story-span").map(words => +words.at(-1)), copies = texts(".story-copy");
+            const meets = copies.slice(-r).includes("coffee");
+            if (copies.filter(copy => copy === "coffee").length !== w || meets !== !!find(".story-shared")
+              || meets !== find(".story-result").textContent.includes("always")) wrong.push(`${name}: W = ${w}, R = ${r} shows ${copies}`);
           };
           for (const chapter of player.querySelectorAll("[data-do=chapter]")) {
             chapter.click();
@@ -36,7 +46,7 @@ public sealed class StoryTests(ConsoleInBrowser console)
             player.setAttribute("setting", key);
             find("[data-do=choice]:last-child").click();
             for (const run of runs) {
-              play(key);
+              const shown = play(key);
               const returned = run.includes("T@") ? "Read returns old “tea”" : run.includes("C@") ? "Read returns “coffee”" : run.includes("F@") ? "Read refused" : "Read";
               const answers = [...run.matchAll(/([tc])(\d)@/g)].sort((a, b) => a[2] - b[2]).map(m => (m[1] === "t" ? "tea" : "coffee"));
 
@@ -44,7 +54,6 @@ public sealed class StoryTests(ConsoleInBrowser console)
               const told = run.split("T@")[0];
               const copies = [..."12345".slice(0, key[0])].map(copy => (new RegExp(`[wph]${copy}`).test(told) ? "coffee"
                 : told.includes(`k${copy}`) && !told.includes("b") ? "down" : "tea"));
-              const shown = [...texts(".story-result"), ...texts(".story-answer"), ...texts(".story-copy")].join();
               if (shown !== [returned, ...answers, ...copies].join()) wrong.push(`${key} ${run}: ${shown}`);
               find("[data-do=again]").click();
             }
@@ -66,8 +75,14 @@ public sealed class StoryTests(ConsoleInBrowser console)
         await Expect(page.Page.Locator(".story-copy.is-coffee")).ToHaveCountAsync(1);
         await Expect(page.Page.Locator(".story-answer")).ToHaveTextAsync("tea");
         await Expect(page.Page.Locator(".story-result")).ToHaveTextAsync("Read returns old “tea”");
-        await Expect(page.Page.Locator("[data-do=next]")).ToHaveAttributeAsync("aria-disabled", "true");
         await page.PictureAsync("story-tea");
+
+        await StepToAsync(page, "equal");
+        await Expect(page.Page.Locator(".story-result")).ToHaveTextAsync("2 + 1 ≤ 3: may get “tea”");
+        await StepToAsync(page, "meet");
+        await Expect(page.Page.Locator(".story-result")).ToHaveTextAsync("2 + 2 > 3: always “coffee”");
+        await Expect(page.Page.Locator("[data-do=next]")).ToHaveAttributeAsync("aria-disabled", "true");
+        await PageChecks.AreRightAsync(page, "story-worst-case");
 
         await PressAsync(page, "Play again");
         await StepToAsync(page, "return");
@@ -107,7 +122,7 @@ public sealed class StoryTests(ConsoleInBrowser console)
     }
 
     [Fact]
-    public async Task The_other_chapters_end_on_what_their_recordings_hold()
+    public async Task The_leader_and_repair_chapters_end_on_what_their_recordings_hold()
     {
         await using var page = await console.OpenAsync();
         await StepToAsync(page, "continue");
@@ -127,17 +142,45 @@ public sealed class StoryTests(ConsoleInBrowser console)
         await StepToAsync(page, "end");
         var hashes = await page.Page.EvaluateAsync<string>("storyRuns.merkle.hashes.toLocaleString('en-US')");
         await Expect(page.Page.Locator(".story-result")).ToHaveTextAsync($"{hashes} hashes, 1 row sent");
+    }
 
+    [Fact]
+    public async Task The_cart_shows_which_tags_each_deletion_names_and_why_each_row_stays_or_goes()
+    {
+        await using var page = await console.OpenAsync();
+        ILocator Texts(string cart) => page.Page.Locator($"[data-cart='{cart}'] text");
         await PressAsync(page, "5 The cart");
-        await StepToAsync(page, "kept");
-        await Expect(page.Page.Locator("[data-cart='phone ordinary'] .is-lost")).ToHaveTextAsync("coffee");
-        await Expect(page.Page.Locator("[data-cart='phone addWins'] .story-item:not(.is-lost)")).ToHaveTextAsync(["coffee", "sugar"]);
-        await PageChecks.AreRightAsync(page, "story-cart");
+        await StepToAsync(page, "heal6");
+        await Expect(Texts("laptop addWins")).ToHaveTextAsync(["milk, tag a", "tea, tag b", "delete tags a, b", "sugar, tag d"]);
+        await Expect(Texts("phone addWins")).ToHaveTextAsync(["milk, tag a", "tea, tag b", "coffee, tag c", "delete tag a"]);
+        await PageChecks.AreRightAsync(page, "story-cart-split");
 
+        await StepToAsync(page, "kept");
+        await Expect(page.Page.Locator("[data-cart='merged ordinary'] .is-lost")).ToContainTextAsync("coffee");
+        await Expect(page.Page.Locator("[data-cart='merged ordinary'] .story-text"))
+            .ToContainTextAsync(["before", "before", "before", "after"]);
+        await Expect(page.Page.Locator("[data-cart='merged addWins'] .story-text"))
+            .ToHaveTextAsync(["a is deleted: gone", "b is deleted: gone", "c is not deleted: stays", "d is not deleted: stays"]);
+        await PageChecks.AreRightAsync(page, "story-cart");
+    }
+
+    [Fact]
+    public async Task The_late_order_lands_behind_the_cursor_by_time_and_ahead_of_the_cursor_by_number()
+    {
+        await using var page = await console.OpenAsync();
+        ILocator Texts(string reader) => page.Page.Locator($"[data-reader={reader}] .story-label");
+        async Task<bool> IsBehindAsync(string reader) => await TopAsync(reader, "coffee") < await TopAsync(reader, "cursor");
+        async Task<float> TopAsync(string reader, string text) =>
+            (await Texts(reader).Filter(new() { HasText = text }).BoundingBoxAsync())!.Y;
         await PressAsync(page, "6 The feed");
-        await StepToAsync(page, "next");
+        await StepToAsync(page, "number");
+        Assert.Equal((true, false), (await IsBehindAsync("byTime"), await IsBehindAsync("byFeed")));
+
+        await StepToAsync(page, "last");
         await Expect(page.Page.Locator("[data-reader=byTime] .is-lost")).ToContainTextAsync("coffee");
-        await Expect(page.Page.Locator("[data-reader=byFeed] .story-item")).ToHaveTextAsync(["#1 tea", "#2 milk", "#3 coffee", "#4 sugar"]);
+        await Expect(page.Page.Locator("[data-reader=byTime] .story-tick")).ToHaveCountAsync(3);
+        await Expect(page.Page.Locator("[data-reader=byFeed] .story-tick")).ToHaveCountAsync(4);
+        await Expect(Texts("byFeed")).ToHaveTextAsync(["#1 tea", "#2 milk", "#3 coffee", "#4 sugar", "cursor #4"]);
         await PageChecks.AreRightAsync(page, "story-feed");
     }
 

@@ -1,17 +1,16 @@
 /* global story, storyRuns */
 (() => {
-  const { part, ease, label, message, cup, way, ask } = story;
+  const { part, ease, text, fade, label, box, tick, message, cup, way, ask } = story;
   const PARKED = 0.76; // How far along its way a message waits.
   const copies = count => story.count(count, "copy", "copies");
-  const tick = ([x, y]) => `<g class="story-tick" transform="translate(${x} ${y})"><circle r="9"/><path d="M-4 0 -1 3 4 -3"/></g>`;
   const runsOf = (setting, fits = () => true) => (storyRuns.quorum[setting] ?? []).filter(fits).map(events => ({ setting, events }));
   const hasDeadNode = events => events[0] === "k";
   const hasNoDeadNode = events => !hasDeadNode(events);
 
   /** What happened to which copies. Story.cs explains the letters. */
-  function parse({ setting, events: text }) {
+  function parse({ setting, events: words }) {
     const [n, w, r] = [...setting].map(Number);
-    const events = text.split(" ").map(word => ({ what: word[0], copy: parseInt(word[1]) }));
+    const events = words.split(" ").map(word => ({ what: word[0], copy: parseInt(word[1]) }));
     const of = (kinds, list = events) => list.filter(e => kinds.includes(e.what)).map(e => e.copy);
     const has = kind => of(kind).length > 0;
     const answered = events.findIndex(e => "SX".includes(e.what));
@@ -24,7 +23,7 @@
 
   function stepsOf(run) {
     const { n, w, r, has } = run;
-    const steps = [["start", n === 1 ? "The only copy says “tea”." : `${n === 2 ? "Both" : `All N = ${n}`} copies say “tea”.`]];
+    const steps = [["start", `A value is kept in N = ${copies(n)}. ${n === 1 ? "It says" : "They say"} “tea”.`]];
     const add = (when, name, caption) => when && steps.push([name, caption]);
     const late = run.late.length;
     const up = n === 1 ? "none is up" : `only ${n - 1} ${n === 2 ? "is" : "are"} up`;
@@ -35,7 +34,8 @@
     add(!run.refused, "save", `The write waits for W = ${copies(w)}, then it counts as saved${run.dead ? ", even with a node down" : ""}.`);
     add(has("F"), "return", `The read needs ${copies(r)} and ${up}, so it is refused.`);
     const got = !run.coffee.length ? "only “tea”" : run.tea.length ? "both “tea” and “coffee”" : "“coffee”";
-    add(run.result, "read", `A read asks R = ${copies(r)} and gets ${r === 1 ? got.replace("only ", "") : got}.`);
+    const which = r < n ? ", without knowing which are new," : "";
+    add(run.result, "read", `A read asks R = ${copies(r)}${which} and gets ${r === 1 ? got.replace("only ", "") : got}.`);
     if (run.result === "tea") return [...steps, ["return", "The read returns the old “tea”, although “coffee” was saved."]];
 
     const old = run.repaired.length;
@@ -48,16 +48,59 @@
     return steps;
   }
 
-  function draw(run, progress, width) {
+  /** The worst case of the run's setting, and then of the nearest settings on both sides of the rule. These are drawn, not recorded. */
+  function worstCasesOf({ n, w, r, dead }) {
+    if (dead) return [];
+    const old = n - w;
+    const opening = `At worst, ${n} − ${w} = ${copies(old)} still ${old === 1 ? "says" : "say"} “tea”.`;
+    const worst = caption => ({ name: "worst", w, r, caption });
+    const change = `${r < old ? "Raise" : "Lower"} R to ${old}, and the read may ${r < old ? "still " : ""}get “tea”.`;
+    const equal = { name: "equal", w, r: old, caption: `${change} A sum that equals N is not enough.` };
+    if (old === 0) return [worst("With W = N, no copy is old once the write is saved. So any one copy is enough for a read.")];
+    if (r > old) return [worst(`${opening} A read that asks ${r} must find a “coffee”, and the newest wins.`), equal];
+
+    const meeting = `Raise W to ${w + 1}, and read and write must share a copy. One is enough: the newest value wins.`;
+    return [
+      worst(`${opening} A read that asks ${r} can miss the “coffee”.`),
+      ...(r < old ? [equal] : []),
+      { name: "meet", w: w + 1, r: old, caption: meeting },
+    ];
+  }
+
+  /** The distance between two copies, their radius, and the x of a copy, whose numbers start at 1. */
+  function rowOf(n, width) {
+    const gap = Math.min(104, width / n);
+    return { gap, radius: Math.min(34, gap / 2 - 4), xOf: copy => width / 2 + (copy - (n + 1) / 2) * gap };
+  }
+
+  /** The write takes its copies from the left, and the read from the right. They overlap only if there is no room for both. */
+  function drawWorstCase(n, before, now, t, width) {
+    const { gap, radius, xOf } = rowOf(n, width);
+    const [w, r] = ["w", "r"].map(key => before[key] + (now[key] - before[key]) * ease(t));
+    const [middle, row, shared] = [width / 2, 132, w + r - n];
+    const meets = now.w + now.r > n;
+    const bar = (kind, x, size, y, words) => label(`story-span ${kind}`, [x, y], words, size * gap - 6, 26);
+    const cups = Array.from({ length: n }, (_, i) => cup([xOf(i + 1), row], radius - 2, part(w, i, i + 1)));
+    return text("is-title", [middle, 14], `The worst case of N = ${copies(n)}`)
+      + (shared > 0 ? box([xOf(w - (shared - 1) / 2), 60], shared * gap, 144, "story-shared") : "")
+      + text("is-left is-writing", [xOf(0.5) + 4, 48], "the write has reached")
+      + bar("is-saved", xOf((w + 1) / 2), w, 78, `W = ${now.w}`)
+      + cups.join("")
+      + bar("is-asked", xOf(n - (r - 1) / 2), r, 186, `R = ${now.r}`)
+      + text("is-right is-leading", [xOf(n + 0.5) - 4, 216], "the read asks")
+      + label(`story-client story-result ${meets ? "is-new" : "is-old"}`, [middle, 262],
+        `${now.r} + ${now.w} ${meets ? "&gt;" : "≤"} ${n}: ${meets ? "always “coffee”" : "may get “tea”"}`, 290, 42);
+  }
+
+  function drawRun(run, progress, width) {
     const [write, save, read, repair, returned, late, hint, refuse] =
       ["write", "save", "read", "repair", "return", "late", "hint", "refuse"].map(progress);
-    const gap = Math.min(104, width / run.n);
-    const radius = Math.min(34, gap / 2 - 4);
+    const { radius, xOf } = rowOf(run.n, width);
     const [middle, top, row, bottom] = [width / 2, 20, 138, 262];
     const lines = [], cups = [], messages = [];
 
     for (let copy = 1; copy <= run.n; copy++) {
-      const x = middle + (copy - (run.n + 1) / 2) * gap;
+      const x = xOf(copy);
       const down = way([middle, top + 18], [x, row - radius]), up = way([middle, bottom - 21], [x, row + radius]);
       const [onTime, isLate, acked, repaired] = [run.onTime, run.late, run.acked, run.repaired].map(list => list.includes(copy));
       const killed = copy === run.dead;
@@ -89,6 +132,9 @@
     const reader = returned <= 0.3 ? [read > 0 ? "is-reading" : "", "Read", 110] : !run.result ? ["is-refused", "Read refused", 170]
       : run.result === "tea" ? ["is-old", "Read returns old “tea”", 240] : ["is-new", "Read returns “coffee”", 240];
     return lines.join("") + cups.join("") + messages.join("")
+      + text("is-title is-right", [width - 6, top], `N = ${run.n}`)
+      + fade(write + refuse, text("is-title is-left is-writing", [6, top], `W = ${run.w}`))
+      + fade(read + returned, text("is-title is-left is-leading", [6, bottom - 34], `R = ${run.r}`))
       + label(`story-client ${writer[0]}`, [middle, top], writer[1], 170, 36)
       + label(`story-client story-result ${reader[0]}`, [middle, bottom], reader[1], reader[2], 42);
   }
@@ -105,11 +151,16 @@
     ].filter(choice => choice.runs.length),
     tell(recording) {
       const run = parse(recording), sum = `${run.r} + ${run.w}`;
+      const cases = worstCasesOf(run);
       return {
-        steps: stepsOf(run),
-        moral: run.r + run.w > run.n ? `<b>R + W &gt; N</b> (${sum} &gt; ${run.n}), so every read meets the latest saved write.`
-          : `<b class="is-old">R + W ≤ N</b> (${sum} ≤ ${run.n}), so a read can miss the latest saved write.`,
-        draw: (progress, width) => draw(run, progress, width),
+        steps: [...stepsOf(run), ...cases.map(({ name, caption }) => [name, caption])],
+        moral: run.r + run.w > run.n ? `This run has <b>R + W &gt; N</b> (${sum} &gt; ${run.n}): every read meets the latest saved write.`
+          : `This run has <b class="is-old">R + W ≤ N</b> (${sum} ≤ ${run.n}): a read can miss the latest saved write.`,
+        draw(progress, width) {
+          const at = cases.findLastIndex(({ name }) => progress(name) > 0);
+          return at < 0 ? drawRun(run, progress, width)
+            : drawWorstCase(run.n, cases[Math.max(0, at - 1)], cases[at], progress(cases[at].name), width);
+        },
       };
     },
   });

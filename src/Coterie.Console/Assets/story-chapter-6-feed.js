@@ -1,73 +1,93 @@
 /* global story, storyRuns */
-story.chapters.push({
-  title: "The feed",
-  run: storyRuns.feed,
-  tell(run) {
-    const { part, ease, text, fade, label } = story;
-    const clock = row => new Date(row.position).toISOString().slice(11, 16);
-    const has = (rows, row) => rows.some(({ item }) => item === row.item);
-    const orders = run.next.stored[0];
-    const [, late, later, last] = orders;
-    const numbered = run.heal.byFeed.at(-1);
+(() => {
+  const { part, ease, text, fade, label, box, tick, minute } = story;
+  const [TOP, LINE, CHIP, GUTTER] = [92, 42, 98, 26];
+  const POLLS = { later: "poll", heal: "miss", next: "last" }; // For each moment of the run, the step in which the readers poll.
+  const has = (rows, { item }) => rows.some(row => row.item === item);
+  const time = row => minute(row.position);
+  const number = row => `#${row.position}`;
+  const yOf = line => TOP + 18 + LINE * line;
+  const chip = (kind, place, words) => label(kind, place, words, CHIP, 20);
 
-    /** A box with a line for each order. */
-    const box = (x, y, wide, title) => text("is-title", [x, y - 12], title)
-      + `<rect class="story-box" x="${x - wide / 2}" y="${y}" width="${wide}" height="102" rx="12"/>`;
-    const line = (y, place) => y + 15 + 24 * place;
-    const chip = (row, place, position, wide, kind = `is-${row.item}`) =>
-      label(`story-item story-row ${kind}`, place, `${position} ${row.item}`, wide - 8, 18);
+  /** The two readers. For each moment of the run, lands names the step in which its row appears in the reader's list. */
+  const readersOf = run => [
+    {
+      key: "byTime", side: -1, title: "By time", rows: run.next.stored[0], position: time,
+      lands: { later: "later", heal: "heal", next: "next" },
+    },
+    {
+      key: "byFeed", side: 1, title: "By feed number", rows: run.next.byFeed, position: number,
+      lands: { later: "later", heal: "number", next: "next" },
+    },
+  ];
 
-    return {
-      steps: [
-        ["start", "Two readers wait for new orders. One goes by time, and one by the feed’s numbers."],
-        ["cut", `C is cut off. At ${clock(late)} it takes an order of ${late.item}, and keeps hints for A and B.`],
-        ["later", `At ${clock(later)}, A and B take an order of ${later.item}. Both readers get it, and move on.`],
-        ["heal", `The network heals, and hints deliver what each side missed. The ${late.item} still says ${clock(late)}.`],
-        ["miss", `The first reader asks for orders after ${clock(run.heal.byTime.at(-1))}, so it does not get the ${late.item}.`],
-        ["number", `In the feed, a write gets its number after it is stored. So the ${numbered.item} is number ${numbered.position}.`],
-        ["next", `Both readers get the ${last.item}. The first will never see the ${late.item}, and nothing tells it so.`],
-      ],
-      moral: "<b>The feed misses no late write</b>, because its numbers do not come from a clock.",
-      draw(progress, width) {
-        const [middle, top, bottom, gap] = [width / 2, 24, 162, width > 400 ? 144 : 108];
+  /** A reader's list, sorted by its positions. The part up to the cursor is shaded, and an arrow shows where the newest row landed. */
+  function drawReader(run, { key, side, title, rows, position, lands }, progress, width) {
+    const middle = width / 2, wide = Math.min(190, middle - GUTTER / 2 - 2), x = middle + side * (wide + GUTTER) / 2;
+    const firstMoment = (row, rowsAt) => Object.keys(run).find(moment => has(rowsAt(run[moment]), row));
+    const during = (steps, moment) => (moment === "start" ? 1 : progress(steps[moment]));
+    const landed = rows.map(row => during(lands, firstMoment(row, moment => moment.stored[0])));
+    const got = rows.map(row => during(POLLS, firstMoment(row, moment => moment[key])));
+    const cursor = got.reduce((at, t, line) => at + (line - at) * ease(t), 0);
+    const cursorY = yOf(cursor) + LINE / 2, cursorAt = position(rows[got.findLastIndex(t => t > 0.5)]);
 
-        /** How far a row has appeared in a list of the run. The feed's reader is shown after the other once the network has healed. */
-        function shown(row, list, from, to, healed = "heal") {
-          const step = Object.keys(run).find(name => has(list(run[name]), row));
-          return step === "start" ? 1 : part(progress(step === "heal" ? healed : step), from, to);
-        }
+    const lines = rows.map((row, line) => {
+      const isMissed = !has(run.next[key], row) && progress("miss") > 0.5;
+      const place = [x + side * (CHIP + 12 - wide) / 2, yOf(line)], mark = [place[0] + side * (CHIP / 2 + 18), yOf(line)];
+      return fade(part(landed[line], 0.5, 1), chip(`story-item ${isMissed ? "is-lost" : ""}`, place, `${position(row)} ${row.item}`))
+        + fade(part(got[line], 0.5, 1), tick(mark, "is-read")) + (isMissed ? text("is-title is-bad", mark, "✕") : "");
+    });
+    const arrows = rows.map((row, line) => {
+      const moment = firstMoment(row, one => one.stored[0]);
+      const opacity = part(landed[line], 0, 0.5) - (moment === "heal" ? progress("next") : during(POLLS, moment));
+      return fade(opacity, `<path class="story-way counts" d="M${middle} 60V${yOf(line)}h${side * 15}`
+        + `m${-side * 5} -4l${side * 5} 4l${-side * 5} 4"/>`);
+    });
+    return `<g data-reader="${key}">${text("is-title", [x, TOP - 12], title)}${box([x, TOP], wide, 4 * LINE + 10)}`
+      + box([x, TOP], wide, cursorY - TOP, "story-passed") + lines.join("")
+      + `<path class="story-way to-read counts" d="M${x - wide / 2} ${cursorY}h${wide}"/>`
+      + label("is-asked", [x, cursorY], `cursor ${cursorAt}`, CHIP, 15)
+      + `${text("is-leading", [x, 279], `asks: after ${cursorAt}`)}</g>${arrows.join("")}`;
+  }
 
-        const nodes = [..."ABC"].map((name, i) => {
-          const x = middle + (i - 1) * gap;
-          return box(x, top, gap - 10, name) + orders
-            .map((row, place) => fade(shown(row, step => step.stored[i], 0.4, 0.6), chip(row, [x, line(top, place)], clock(row), gap - 10)))
-            .join("");
-        });
-        const flight = part(progress("heal"), 0, 0.5);
-        const hints = run.later.stored.flatMap((rows, to) => run.heal.stored[to].map((row, place) => {
-          const from = run.later.stored.findIndex(other => has(other, row));
-          return has(rows, row) || flight % 1 === 0 ? ""
-            : label("is-held", [middle + (from - 1 + (to - from) * ease(flight)) * gap, line(top, place)], "hint", 40);
-        }));
+  /** The nodes, with the order that has last reached A and B, and the late order while only C has it. */
+  function drawNodes(run, progress, width) {
+    const [first, late, later, last] = run.next.stored[0];
+    const middle = width / 2, apart = Math.min(150, middle - CHIP / 2 - 2);
+    const [cut, heal] = [progress("cut"), part(progress("heal"), 0, 0.5)];
+    const order = (row, x, kind = "story-item") => chip(kind, [x, 48], `${time(row)} ${row.item}`);
+    const isLateShown = heal > 0 && progress("next") === 0;
+    const newest = progress("next") > 0 ? last : progress("later") > 0 ? later : first;
+    const nodes = [["A", middle - 20], ["B", middle + 20], ["C", middle + apart]];
+    return nodes.map(([name, x]) => label("story-node", [x, 17], name, 28, 28)).join("")
+      + text("is-right", [middle - 42, 17], "both readers ask")
+      + fade(part(cut, 0, 0.3) - heal, `<path class="story-cut" d="M${middle + apart / 2} 2V62"/>`)
+      + (isLateShown ? "" : order(newest, middle))
+      + (isLateShown || heal === 0 ? fade(part(cut, 0.4, 1), order(late, middle + apart * (1 - ease(heal)), "is-held")) : "");
+  }
 
-        /** What a reader has got, with a line and a condition for its cursor. */
-        function reader(key, side, title, rows, column, position) {
-          const wide = Math.min(190, middle - 12), x = middle + side * (wide / 2 + 7);
-          const got = rows.map(row => (has(run.next[key], row) ? shown(row, step => step[key], 0.6, 1, "number") : 0));
-          const cursor = got.findLastIndex(t => t > 0.5);
-          const chips = rows.map((row, i) => (has(run.next[key], row)
-            ? fade(got[i], chip(row, [x, line(bottom, i)], position(row), wide - 16))
-            : fade(progress("miss"), chip(row, [x, line(bottom, i)], position(row), wide - 16, "is-lost"))));
-          return `<g data-reader="${key}">${box(x, bottom, wide, title)}${chips.join("")}</g>`
-            + `<path class="story-way to-read counts" d="M${x - wide / 2} ${line(bottom, cursor) + 12}h${wide}"/>`
-            + text("is-leading", [x, bottom + 114], `${column} &gt; ${position(rows[cursor]).replace("#", "")}`);
-        }
-
-        return nodes.join("") + hints.join("")
-          + fade(part(progress("cut"), 0, 0.3) - flight, `<path class="story-cut" d="M${middle + gap / 2} 2V132"/>`)
-          + reader("byTime", -1, "Reader by time", orders, "at", clock)
-          + reader("byFeed", 1, "Reader of the feed", run.next.byFeed, "feed_seq", row => `#${row.position}`);
-      },
-    };
-  },
-});
+  story.chapters.push({
+    title: "The feed",
+    run: storyRuns.feed,
+    tell(run) {
+      const [, late, later, last] = run.next.stored[0];
+      const numberOf = ({ item }) => number(run.next.byFeed.find(row => row.item === item));
+      return {
+        steps: [
+          ["start", "Two readers poll for orders. Each has a cursor: the time, or number, of the last one it got."],
+          ["cut", `C is cut off, and takes an order of ${late.item} at ${time(late)}. It has a time, but no number yet.`],
+          ["later", `At ${time(later)}, A and B take ${later.item}. Once most nodes can see an order, it gets the next number.`],
+          ["poll", `Each reader asks for what comes after its cursor, gets the ${later.item}, and moves its cursor there.`],
+          ["heal", `The network heals, and the ${late.item} arrives. Its time is still ${time(late)}: behind the cursor.`],
+          ["number", `Only now does the ${late.item} get a number. The next one is ${numberOf(late)}: ahead of the cursor.`],
+          ["miss", `Both ask again. “After ${numberOf(later)}” finds the ${late.item}. “After ${time(later)}” finds nothing.`],
+          ["next", `An order is missed only if it lands behind the cursor. The ${last.item} lands ahead of both.`],
+          ["last", `Both get the ${last.item}. A cursor never goes back, so the left reader never gets the ${late.item}.`],
+        ],
+        moral: "<b>The feed misses no late write</b>: a new number is never behind the cursor.",
+        draw: (progress, width) =>
+          readersOf(run).map(reader => drawReader(run, reader, progress, width)).join("") + drawNodes(run, progress, width),
+      };
+    },
+  });
+})();

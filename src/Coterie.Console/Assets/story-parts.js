@@ -13,6 +13,11 @@ globalThis.story = (() => {
   const fade = (opacity, picture) => (opacity > 0 ? `<g opacity="${opacity}">${picture}</g>` : "");
   const label = (kind, [x, y], words, wide, high = 20) => `<g class="story-label ${kind}" transform="translate(${x} ${y})">`
     + `<rect x="${-wide / 2}" y="${-high / 2}" width="${wide}" height="${high}" rx="${high / 2}"/><text dy=".35em">${words}</text></g>`;
+  const box = ([x, y], wide, high, kind = "story-box") =>
+    `<rect class="${kind}" x="${x - wide / 2}" y="${y}" width="${wide}" height="${high}" rx="10"/>`;
+  const tick = ([x, y], kind = "") =>
+    `<g class="story-tick ${kind}" transform="translate(${x} ${y})"><circle r="9"/><path d="M-4 0 -1 3 4 -3"/></g>`;
+  const minute = milliseconds => new Date(milliseconds).toISOString().slice(11, 16);
 
   /** A value on its way between two nodes. */
   const message = (value, place, kind = "") => label(`is-${value} ${kind}`, place, value, value === "tea" ? 36 : 50);
@@ -42,5 +47,5 @@ globalThis.story = (() => {
       : message(answer, along.at(1 - 0.24 * ease(part(t, 0.5, 1))), "story-answer");
   }
 
-  return { chapters: [], part, ease, number, count, text, fade, label, message, cup, way, ask };
+  return { chapters: [], part, ease, number, count, text, fade, label, box, tick, minute, message, cup, way, ask };
 })();

@@ -62,7 +62,23 @@ public sealed class ChapterTests
             run.Steps.SkipLast(1).SelectMany(static step => new[] { step.Laptop, step.Phone }),
             static (CartItems view) => Assert.Equal(view.AddWins, view.Ordinary));
         Assert.Equal(("sugar", "sugar"), (Words(run.Steps[^1].Laptop.Ordinary), Words(run.Steps[^1].Phone.Ordinary)));
-        Assert.Equal(("coffee", ""), (Words(run.Lost!.Ordinary), Words(run.Lost.AddWins)));
+        Assert.Equal(("coffee", ""), (Words(run.Lost.Ordinary), Words(run.Lost.AddWins)));
+
+        // The player explains the result by two rules. An add-wins row stays unless a deletion names its tag.
+        var added = run.Moments.SelectMany(static moment => moment.Laptop.Concat(moment.Phone)).Distinct().ToList();
+        var deleted = run.Moments.SkipLast(1).Zip(run.Moments.Skip(1).SkipLast(1))
+            .SelectMany(static pair => pair.First.Laptop.Except(pair.Second.Laptop).Concat(pair.First.Phone.Except(pair.Second.Phone)));
+        Assert.Equal(4, added.DistinctBy(static row => row.Tag).Count());
+        Assert.Equal(added.Except(deleted), run.Moments[^1].Laptop);
+        Assert.Equal(run.Moments[^1].Laptop, run.Moments[^1].Phone);
+
+        // An ordinary row stays if it is newer than the emptying. Each step has a minute of its own.
+        Assert.Equal(run.Steps.Count, run.Moments.DistinctBy(static moment => moment.At / 60_000).Count());
+        var timed = run.Steps.Zip(run.Moments, static (step, moment) => (step.Action, step.Items, moment.At)).ToList();
+        var emptiedAt = timed.Single(static step => step.Action == CartAction.Empty).At;
+        Assert.Equal(
+            timed.Where(step => step.Action == CartAction.Add && step.At > emptiedAt).SelectMany(static step => step.Items),
+            run.Steps[^1].Laptop.Ordinary);
     });
 
     [Fact]
