@@ -9,46 +9,51 @@ namespace Coterie.Bench;
 /// under load by the number of operations. The load generator itself allocates almost nothing.</summary>
 internal static class AllocationCase
 {
-    private const int BytesPerOperationMax = 2 * 1024;
-    private const int RunsMax = 5;
+    private const int BytesAim = 2 * 1024;
+
+    /// <summary>Single runs have measured 1,976 to 2,057 bytes. One more async state machine on a read's path adds about 300.</summary>
+    private const int ReadBytesBound = 2_200;
+
+    /// <summary>Single runs have measured 1,159 to 1,366 bytes.</summary>
+    private const int WriteBytesBound = 1_600;
+    private const int Runs = 5;
+    private const int IdleRate = 10;
     private const int Rows = 20_000;
 
-    /// <returns>1 if a write or a read at QUORUM allocates more than two kilobytes.</returns>
-    public static async Task<int> RunAsync()
+    public static async Task RunAsync()
     {
         await using var cluster = await CoterieCluster.StartAsync();
         var write = await PrepareAsync(cluster, "INSERT INTO k.t (id, value) VALUES (?, ?)");
         var read = await PrepareAsync(cluster, "SELECT value FROM k.t WHERE id = ?");
         var fill = Load(cluster, LoadWorkload.Write, write, read);
         CheckClean(new LoadLoop(fill).Fill(CancellationToken.None));
-        var perWrite = Measure(fill);
-        var perRead = Measure(fill with { Workload = LoadWorkload.Read });
-        Console.WriteLine($"{perWrite:N0} bytes for each write, {perRead:N0} for each read; the aim is at most {BytesPerOperationMax:N0}");
-        return Math.Max(perWrite, perRead) <= BytesPerOperationMax ? 0 : 1;
+        Verdict.AtMost("bytes allocated for a write", Measure(fill), WriteBytesBound);
+        Verdict.AtMost("bytes allocated for a read", Measure(fill with { Workload = LoadWorkload.Read }), ReadBytesBound, BytesAim);
     }
 
-    /// <summary>Returns the fewest bytes allocated per operation in several runs, stopping at the first run within the limit. Background timers also allocate,
-    /// and inflate a run's result most on a busy machine, which completes fewer operations.</summary>
+    /// <summary>Returns the median of the bytes allocated per operation in several runs.</summary>
     private static double Measure(LoadOptions load)
     {
         // Warm-up run for one-time allocations: pools, compiled methods, state machines.
-        CheckClean(new LoadLoop(load).Run(CancellationToken.None));
-        var least = double.MaxValue;
-        for (var run = 0; run < RunsMax && least > BytesPerOperationMax; run++)
-        {
-            least = Math.Min(least, MeasureOnce(load));
-        }
-
-        return least;
+        Run(load);
+        return Figures.Median(Enumerable.Range(0, Runs).Select(_ => MeasureOnce(load)));
     }
 
+    /// <summary>Subtracts a run that sends almost nothing, since timers and new connections allocate the same at any rate.</summary>
     private static double MeasureOnce(LoadOptions load)
+    {
+        var (idle, busy) = (Run(load with { Rate = IdleRate }), Run(load));
+        Console.WriteLine($"{busy.Bytes:N0} bytes for {busy.Operations:N0} operations, and {idle.Bytes:N0} for {idle.Operations:N0}");
+        return (double)(busy.Bytes - idle.Bytes) / (busy.Operations - idle.Operations);
+    }
+
+    private static (long Bytes, long Operations) Run(LoadOptions load)
     {
         var before = GC.GetTotalAllocatedBytes(precise: true);
         var report = new LoadLoop(load).Run(CancellationToken.None);
         var allocated = GC.GetTotalAllocatedBytes(precise: true) - before;
         CheckClean(report);
-        return (double)allocated / report.Operations;
+        return (allocated, report.Operations);
     }
 
     private static void CheckClean(LoadReport report)

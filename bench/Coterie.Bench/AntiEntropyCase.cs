@@ -14,41 +14,41 @@ internal static class AntiEntropyCase
     private const int SparseRate = 20;
     private const int Withheld = 10;
     private const int LoadedRows = 100_000;
-    private const int RowsPerWriteAim = 4;
-    private const int BytesSentAim = 8_000;
+
+    // These two are counts, which have measured 2.00 and 2,502 at both sizes.
+    private const int RowsPerWriteBound = 4;
+    private const int BytesSentBound = 8_000;
+
+    /// <summary>Measured: 19 s with 2 million rows, and 47 s with 20 million.</summary>
+    private const int RepairSecondsBound = 120;
 
     /// <summary>One leaf for each write of three seconds. Writes hit large leaves more often, so such a leaf has 512 rows.</summary>
-    private const int RowsAfterCrashAim = 3 * Rate * 512;
-
-    private static readonly TimeSpan ComparisonAim = TimeSpan.FromMinutes(2);
+    private const double RowsOfRecentLeaves = 3 * Rate * 512;
 
     /// <summary>A little more than the interval of background comparisons.</summary>
     private static readonly TimeSpan Round = TimeSpan.FromSeconds(65);
 
     private static readonly string[] OnRequestOnly = ["--Hints:Window=0s", "--Repair:Enabled=false"];
 
-    public static async Task<int> RunAsync(int rows)
+    public static async Task RunAsync(int rows)
     {
-        var isMet = true;
         await using (var cluster = await LargeTable.StartAsync(rows))
         {
             await cluster.CreateTableAsync(onePartition: false);
             var load = await cluster.LoadOfAsync(LargeTable.Name, rows) with { Duration = Round };
-            isMet &= await UpkeepAsync(cluster, load with { Rate = SparseRate });
-            isMet &= await UpkeepAsync(cluster, load with { Rate = Rate });
+            await UpkeepAsync(cluster, load with { Rate = SparseRate });
+            await UpkeepAsync(cluster, load with { Rate = Rate });
         }
 
         await using (var cluster = await LargeTable.StartAsync(rows, OnRequestOnly))
         {
-            isMet &= await WithheldAsync(cluster, rows);
-            isMet &= await JustLoadedAsync(cluster);
-            isMet &= await CrashAsync(cluster, rows);
+            await WithheldAsync(cluster, rows);
+            await JustLoadedAsync(cluster);
+            await CrashAsync(cluster, rows);
         }
-
-        return isMet ? 0 : 1;
     }
 
-    private static async Task<bool> UpkeepAsync(BenchCluster cluster, LoadOptions load)
+    private static async Task UpkeepAsync(BenchCluster cluster, LoadOptions load)
     {
         await cluster.WriteAsync(0, 1, onePartition: false, ConsistencyLevel.All);
         var (read, exchanges) = (await cluster.MetricAsync(RowsRead), await cluster.MetricAsync("coterie_repair_exchanges_total"));
@@ -56,11 +56,11 @@ internal static class AntiEntropyCase
         await cluster.SettleAsync();
         var perWrite = (await cluster.MetricAsync(RowsRead) - read) / cluster.Servers.Count / writes;
         exchanges = await cluster.MetricAsync("coterie_repair_exchanges_total") - exchanges;
-        Say($"{load.Rate} writes a second: a node reads {perWrite:F2} rows for each (aim {RowsPerWriteAim}); {exchanges} comparisons");
-        return perWrite <= RowsPerWriteAim;
+        Say($"{load.Rate} writes a second: {exchanges} comparisons");
+        Verdict.AtMost($"rows that a node reads for each of {load.Rate} writes a second", perWrite, RowsPerWriteBound);
     }
 
-    private static async Task<bool> WithheldAsync(BenchCluster cluster, int rows)
+    private static async Task WithheldAsync(BenchCluster cluster, int rows)
     {
         await cluster.StopAsync(2);
         await using (var client = await cluster.ConnectAsync(0))
@@ -87,20 +87,19 @@ internal static class AntiEntropyCase
         var (report, elapsed) = (await repairing, watch.Elapsed);
         await writing;
         var (sent, read) = (report.GetProperty("rows_sent").GetInt64(), report.GetProperty("rows_read").GetInt64());
-        Say($"a repair under {Rate} writes a second: {elapsed.TotalSeconds:F1} s, {read} rows read, {sent} sent of {Withheld} withheld");
-        return sent == Withheld && elapsed <= ComparisonAim;
+        Verdict.Require($"a repair sends exactly the {Withheld} withheld rows: {sent} sent, {read} read", sent == Withheld);
+        Verdict.AtMost($"seconds for a repair under {Rate} writes a second", elapsed.TotalSeconds, RepairSecondsBound);
     }
 
-    private static async Task<bool> JustLoadedAsync(BenchCluster cluster)
+    private static async Task JustLoadedAsync(BenchCluster cluster)
     {
         await cluster.CreateTableAsync(onePartition: false);
         await cluster.WriteAsync(0, LoadedRows, onePartition: false, ConsistencyLevel.All);
         var bytes = (await cluster.RepairAsync("k.t")).GetProperty("bytes_sent").GetInt64();
-        Say($"a repair just after loading {LoadedRows} rows: {bytes} bytes sent (aim {BytesSentAim})");
-        return bytes < BytesSentAim;
+        Verdict.AtMost($"bytes sent by a repair just after loading {LoadedRows} rows", bytes, BytesSentBound);
     }
 
-    private static async Task<bool> CrashAsync(BenchCluster cluster, int rows)
+    private static async Task CrashAsync(BenchCluster cluster, int rows)
     {
         await cluster.SettleAsync();
         await WriteAsync(await cluster.LoadOfAsync(LargeTable.Name, rows) with { Rate = Rate });
@@ -108,8 +107,10 @@ internal static class AntiEntropyCase
         await cluster.StartNodeAsync(2, OnRequestOnly);
         await cluster.SettleAsync();
         var read = await cluster.MetricAsync(RowsRead, node: 2);
-        Say($"after kill -9 under {Rate} writes a second: {read} rows read (aim: {RowsAfterCrashAim})");
-        return read <= RowsAfterCrashAim;
+
+        // Writes at random share leaves, so the bound stays below the table's size. Measured: 0.8 of 2 million rows, and 1.6 of 20 million.
+        var bound = rows * (1 - Math.Exp(-RowsOfRecentLeaves / rows));
+        Verdict.AtMost($"rows read after kill -9 under {Rate} writes a second", read, bound);
     }
 
     /// <returns>The number of writes.</returns>

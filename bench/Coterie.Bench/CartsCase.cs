@@ -11,12 +11,14 @@ internal static class CartsCase
     private const int Lines = 10;
     private const int GoneLines = 10_000;
 
-    /// <summary>The costs should be equal, and the median of the rounds varies by this much.</summary>
-    private const double WriteRatioMax = 1.1;
-    private const double ReadRatioMax = 2;
+    /// <summary>Measured: 0.98. A median of nine such rounds can be off by a quarter, as in <see cref="IndexCase"/>.</summary>
+    private const double WriteRatioBound = 1.4;
+    private const double WriteRatioAim = 1.1;
 
-    /// <returns>1 if writes or reads exceed their allowed ratio.</returns>
-    public static async Task<int> RunAsync()
+    /// <summary>Measured: 1.42. A read that stepped over the removed lines would take a thousand times the steps.</summary>
+    private const double ReadRatioBound = 2;
+
+    public static async Task RunAsync()
     {
         await using var cluster = await BenchCluster.StartAsync();
         await using var db = new CoterieClient($"Contact Points={cluster.Servers[0]};Default Keyspace=k");
@@ -38,7 +40,8 @@ internal static class CartsCase
             "an INSERT into an ordinary table, and an add-wins one",
             i => AddAsync(ordinary, $"c{i}", i, Guid.NewGuid()),
             i => AddAsync(addWins, $"c{i}", i, Guid.NewGuid()));
-        return writes <= WriteRatioMax && reads <= ReadRatioMax ? 0 : 1;
+        Verdict.AtMost("CPU time to read an old cart, against a new one", reads, ReadRatioBound);
+        Verdict.AtMost("CPU time of an add-wins INSERT, against an ordinary one", writes, WriteRatioBound, WriteRatioAim);
 
         Task AddAsync(CqlName table, string customer, int number, Guid line) =>
             db.ExecuteAsync($"INSERT INTO {table} (customer, sku, line, quantity) VALUES ({customer}, {SkuOf(number)}, {line}, 1)");

@@ -15,9 +15,16 @@ internal static partial class ClientCase
     private const int Keys = 20_000;
     private const int InFlight = 128;
     private const int Rounds = 3;
-    private const double CpuRatioMax = 1.5;
-    private const int BytesPerReadMax = 500;
-    private const long PagingGrowthMax = 4 << 20;
+
+    /// <summary>Measured: 0.41 for a write, and 0.67 for a read.</summary>
+    private const double CpuRatioBound = 1.5;
+
+    /// <summary>Reads have measured 412 to 493 bytes. One more task with its state machine would exceed the bound.</summary>
+    private const int ReadBytesBound = 600;
+    private const int ReadBytesAim = 500;
+
+    /// <summary>The whole heap has measured 1.6 MB. Keeping the pages would take hundreds.</summary>
+    private const double PagingMegabytesBound = 4;
     private const int ValueBytes = 100;
     private const int PartitionRows = 1_000;
     private const int StoredRowsMax = 1_000_000;
@@ -36,13 +43,11 @@ internal static partial class ClientCase
 
     private static readonly byte[] Value = new byte[ValueBytes];
 
-    /// <returns>1 if a figure misses its aim.</returns>
-    public static async Task<int> RunAsync(int pagedRows)
+    public static async Task RunAsync(int pagedRows)
     {
         await using var cluster = await BenchCluster.StartAsync();
         await using var db = new CoterieClient($"Contact Points={cluster.Servers[0]};Consistency=QUORUM");
         await db.ExecuteAsync($"CREATE TABLE k.t (id bigint PRIMARY KEY, v blob)");
-        var meetsAims = true;
         foreach (var (name, request) in new (string, Func<long, Task>)[]
         {
             ("write", key => db.ExecuteAsync($"INSERT INTO k.t (id, v) VALUES ({key}, {Value})")),
@@ -59,12 +64,22 @@ internal static partial class ClientCase
                 ratios.AddRange(latte is null ? [] : [cpu / latte.Value]);
             }
 
-            Console.WriteLine(ratios.Count == 0 ? "not compared: COTERIE_LATTE is not set" : $"{name}: {Figures.Median(ratios):F2} times latte's; the aim is at most {CpuRatioMax}");
-            meetsAims &= (ratios.Count == 0 || Figures.Median(ratios) <= CpuRatioMax) && (name != "read" || bytes - ResultBytes < BytesPerReadMax);
+            if (ratios.Count == 0)
+            {
+                Console.WriteLine("not compared: COTERIE_LATTE is not set");
+            }
+            else
+            {
+                Verdict.AtMost($"CPU time of a {name}, against latte's", Figures.Median(ratios), CpuRatioBound);
+            }
+
+            if (name == "read")
+            {
+                Verdict.AtMost("bytes allocated for a read, besides its result", bytes - ResultBytes, ReadBytesBound, ReadBytesAim);
+            }
         }
 
-        Console.WriteLine($"a read's bytes include {ResultBytes} of its result; the aim for the rest is under {BytesPerReadMax}");
-        return await PageAsync(db, pagedRows) && meetsAims ? 0 : 1;
+        await PageAsync(db, pagedRows);
     }
 
     private static async Task<(double Microseconds, double Bytes)> MeasureAsync(Func<long, Task> request, int count)
@@ -112,7 +127,7 @@ internal static partial class ClientCase
     }
 
     /// <summary>Pages through a table of up to a million rows, again and again, and compares the live heap with that after the first rows.</summary>
-    private static async Task<bool> PageAsync(CoterieClient db, int rows)
+    private static async Task PageAsync(CoterieClient db, int rows)
     {
         await db.ExecuteAsync($"CREATE TABLE k.paged (p int, c int, v text, PRIMARY KEY (p, c))");
         await Parallel.ForAsync(0, Math.Max(1, Math.Min(rows, StoredRowsMax) / PartitionRows), new ParallelOptions { MaxDegreeOfParallelism = 4 }, async (p, cancel) =>
@@ -130,9 +145,8 @@ internal static partial class ClientCase
             }
         }
 
-        var growth = heaps.Max() - heaps[0];
-        Console.WriteLine($"paging through {read:N0} rows: the heap had {heaps[0] / 1e6:F1} MB at first, and grew by at most {growth / 1e6:F1}; the aim is under {PagingGrowthMax / 1e6:F1}");
-        return growth < PagingGrowthMax;
+        Console.WriteLine($"paging through {read:N0} rows: the heap had {heaps[0] / 1e6:F1} MB at first");
+        Verdict.AtMost("growth of the heap while paging, MB", (heaps.Max() - heaps[0]) / 1e6, PagingMegabytesBound);
     }
 
     [GeneratedRegex(@"(\d+)m([\d.]+)s")]

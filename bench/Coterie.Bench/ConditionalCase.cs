@@ -16,6 +16,7 @@ internal static class ConditionalCase
     private const int InFlight = 8;
     private const int ValueBytes = 100;
     private const int Samples = 20;
+    private const double LeaderBasedRatioAim = 0.5;
     private static readonly TimeSpan Settling = TimeSpan.FromSeconds(10);
 
     /// <summary>The number of existing rows, which the load overwrites.</summary>
@@ -39,8 +40,7 @@ internal static class ConditionalCase
     private static Kind[] Kinds { get; set; } = All;
 
     /// <param name="names">The kinds of write to measure; empty for all.</param>
-    /// <returns>1 if a condition did not hold.</returns>
-    public static async Task<int> RunAsync(int seconds, string[] names)
+    public static async Task RunAsync(int seconds, string[] names)
     {
         Kinds = names.Length == 0 ? All : [.. All.Where(kind => names.Contains(kind.Name))];
         await using var cluster = await BenchCluster.StartAsync();
@@ -72,6 +72,8 @@ internal static class ConditionalCase
         {
             Say("/ l'less", Medians(rounds, static (all, i) => all[i] / all[0]), "F2");
             Say("/ l-based", Medians(rounds, static (all, i) => all[i] / all[1]), "F2");
+            var ratio = Figures.Median(rounds.Select(static rates => rates[1] / rates[0]));
+            Verdict.AtLeast("rate of plain leader-based writes, against leaderless ones", ratio, aim: LeaderBasedRatioAim);
         }
 
         // Measures latency at a load so low that no request waits for a CPU.
@@ -83,7 +85,7 @@ internal static class ConditionalCase
             Say("/ l'less", Medians(delays, static (all, i) => all[i] / all[0]), "F2");
         }
 
-        return await ConditionsHoldAsync(cluster) ? 0 : 1;
+        Verdict.Require("the conditions are true, so the measured requests were writes", await ConditionsHoldAsync(cluster));
     }
 
     private static async Task CreateAsync(BenchCluster cluster)
@@ -157,7 +159,6 @@ internal static class ConditionalCase
             var fresh = await client.AskAsync($"INSERT INTO {keyspace}.w (id, value) VALUES ({random.NextInt64(RowsNew)}, 0x00) IF NOT EXISTS");
             if (!Applied(there) || !Applied(fresh))
             {
-                Console.Error.WriteLine("A condition did not hold: what was measured were not writes.");
                 return false;
             }
         }

@@ -8,10 +8,11 @@ namespace Coterie.Bench;
 internal static class ConnectionsCase
 {
     private const int Idle = 10_000;
-    private const int BytesEachMax = 24 * 1024;
 
-    /// <returns>1 if a connection takes 24 KiB, or if the other client's p99 reaches three times its baseline plus 20 ms.</returns>
-    public static async Task<int> RunAsync()
+    /// <summary>An idle connection must hold no buffers. The number of connections averages out the noise of the heap.</summary>
+    private const int BytesEachBound = 24 * 1024;
+
+    public static async Task RunAsync()
     {
         using var directory = new TemporaryDirectory();
         var node = NodeConfiguration.Cluster(directory.Path, 1)[0];
@@ -34,8 +35,10 @@ internal static class ConnectionsCase
             await connection.DisposeAsync();
         }
 
-        Console.WriteLine($"{each:N0} bytes for each idle connection; p99 {before:0.0} ms before, {during:0.0} ms with {Idle:N0} of them");
-        return each < BytesEachMax && during < (before * 3) + 20 ? 0 : 1;
+        Verdict.AtMost("bytes for each idle connection", each, BytesEachBound);
+
+        // The 20 ms allow for a collection or a compilation during the measurement.
+        Verdict.AtMost($"another client's p99 in ms, which was {before:0.0} without them", during, bound: (before * 3) + 20);
     }
 
     /// <summary>The p99 latency of sequential reads, in milliseconds.</summary>

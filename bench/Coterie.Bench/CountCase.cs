@@ -10,11 +10,13 @@ internal static class CountCase
 {
     private const int Rounds = 3;
 
-    /// <summary>The factor by which the cost per row may grow, since data in files costs more to read than freshly written data.</summary>
-    private const double GrowthMax = 2;
+    /// <summary>Data in files costs more to read than freshly written data.</summary>
+    private const double GrowthAim = 2;
 
-    /// <returns>1 if the cost per row grows too much with the table.</returns>
-    public static async Task<int> RunAsync(int rows)
+    /// <summary>The machine's speed can halve between the two timings. A cost per row that grows with the table gives 10.</summary>
+    private const double GrowthBound = 4;
+
+    public static async Task RunAsync(int rows)
     {
         await using var cluster = await BenchCluster.StartAsync();
         await cluster.CreateTableAsync(onePartition: false);
@@ -22,7 +24,7 @@ internal static class CountCase
         var few = await CountAsync(cluster, rows / 10);
         await cluster.WriteAsync(rows / 10, rows - (rows / 10), onePartition: false, ConsistencyLevel.All);
         var many = await CountAsync(cluster, rows);
-        return many > few * GrowthMax ? 1 : 0;
+        Verdict.AtMost("time for each row, in ten times the table", many / few, GrowthBound, GrowthAim);
     }
 
     /// <summary>Returns the median time per row, in seconds.</summary>

@@ -16,16 +16,15 @@ internal static partial class DiskCase
     private const int InFlight = 64;
     private const int Reads = 2_000;
 
-    /// <summary>The factor by which the cost of a write may grow, since a larger store has more levels and compacts its data more often.</summary>
-    private const double GrowthMax = 3;
+    /// <summary>A larger store has more levels, and compacts its data more often. Measured: 1.7 to 2.1, with a million rows.</summary>
+    private const double GrowthBound = 3;
 
-    /// <summary>The most disk bytes allowed per read: two replicas each read one block (the row and the start of the next row) in whole 4 KB pages.</summary>
-    private const long BytesReadMax = 2 * 20 * 1024;
+    /// <summary>Two replicas each read one block (the row and the start of the next) in whole 4 KB pages. Measured: 30 KB.</summary>
+    private const long BytesReadBound = 2 * 20 * 1024;
 
     private const int DontNeed = 4;
 
-    /// <returns>1 if writes become more expensive, or if a read fetches more than its row.</returns>
-    public static async Task<int> RunAsync(int rows)
+    public static async Task RunAsync(int rows)
     {
         await using var cluster = await BenchCluster.StartAsync();
         await using var clients = await BenchClients.StartAsync(cluster.Servers);
@@ -47,7 +46,9 @@ internal static partial class DiskCase
             CultureInfo.InvariantCulture,
             $"from all disks for one: {read / 1024.0:F1} KB; memory of the largest node: {cluster.MemoryOfLargest() / 1e6:F0} MB, "
             + $"disk of each: {cluster.DiskBytes() / 3e6:F0} MB"));
-        return Figures.Median(written[^3..]) > Figures.Median(written[..3]) * GrowthMax || read > BytesReadMax ? 1 : 0;
+        var growth = Figures.Median(written[^3..]) / Figures.Median(written[..3]);
+        Verdict.AtMost("CPU time of the last writes, against the first", growth, GrowthBound);
+        Verdict.AtMost("bytes read from all disks for a row", read, BytesReadBound);
     }
 
     private static byte[] Value(int row)

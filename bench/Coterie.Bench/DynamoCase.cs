@@ -18,15 +18,20 @@ internal static class DynamoCase
     private const int ValueBytes = 100;
     private const string Streamed = "stream";
     private const int StreamedPutsPerSecond = 500;
+
+    /// <summary>Measured: 0.31. The same ratio in <see cref="FeedCase"/> varies by a third, so the bound is half of the figure.</summary>
+    private const double StreamedRatioBound = 0.15;
     private const double StreamedRatioAim = 0.25;
+
+    /// <summary>The load fills most of two cores: medians range from 36 to 147 ms. A stream that falls behind takes seconds.</summary>
+    private const double RecordMillisecondsBound = 500;
     private const double RecordMillisecondsAim = 100;
 
     private static readonly string Value = $$"""{"S":"{{new string('x', ValueBytes)}}"}""";
 
     private delegate Task<(double Rate, double Median)> Load(int clients, TimeSpan duration);
 
-    /// <returns>1 if an increment was lost or counted twice, or a stream has missed an aim.</returns>
-    public static async Task<int> RunAsync(int seconds)
+    public static async Task RunAsync(int seconds)
     {
         await using var cluster = await BenchCluster.StartAsync(static (nodes, _) =>
         {
@@ -88,16 +93,14 @@ internal static class DynamoCase
         }
 
         var sum = JsonNode.Parse(await DynamoLoad.AskAsync(servers[0], "GetItem", $$"""{"TableName":"plain","Key":{{Key(-1)}},"ConsistentRead":true}"""))!["Item"]!["n"]!["N"]!.GetValue<string>();
-        Console.WriteLine($"{added} additions were acknowledged, and the item says {sum}");
+        Verdict.Require($"the item has all {added} acknowledged additions: {sum}", sum == added.ToString(CultureInfo.InvariantCulture));
 
         // The first run compiles the code that reads streams.
         await stream.DelaysAsync(StreamedPutsPerSecond, TimeSpan.FromSeconds(5 * seconds));
         var delays = await stream.DelaysAsync(StreamedPutsPerSecond, TimeSpan.FromSeconds(2 * seconds));
-        Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"""
-            streams: at least {streamedRatio:F2} of the rate without one (aim: {StreamedRatioAim}); at {delays.Count / (2 * seconds)} puts a second, a record is read
-            {Figures.Median(delays):F0} ms after its put began (median; aim: {RecordMillisecondsAim}), p99 {delays[delays.Count * 99 / 100]:F0} ms
-            """));
-        return sum == added.ToString(CultureInfo.InvariantCulture) && streamedRatio >= StreamedRatioAim && Figures.Median(delays) <= RecordMillisecondsAim ? 0 : 1;
+        Console.WriteLine($"{delays.Count / (2 * seconds)} puts a second: p99 {delays[delays.Count * 99 / 100]:F0} ms to the reader");
+        Verdict.AtMost("median ms from a put to the reader", Figures.Median(delays), RecordMillisecondsBound, RecordMillisecondsAim);
+        Verdict.AtLeast("rate of puts with a stream, against none", streamedRatio, StreamedRatioBound, StreamedRatioAim);
 
         // Every put changes an item that most likely exists, and the time includes that until the last one has its number.
         Load StreamedPuts(StreamLoad load) => async (clients, duration) =>

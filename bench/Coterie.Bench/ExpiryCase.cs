@@ -15,13 +15,13 @@ namespace Coterie.Bench;
 /// </summary>
 internal static class ExpiryCase
 {
-    private const double RatioMax = 1.5;
+    /// <summary>Measured: 1.11. It is 1.8 if swept files are left to RocksDB's own compactions.</summary>
+    private const double RatioBound = 1.5;
     private const int Sweeps = 8;
     private const int TimeToLiveSeconds = 86_400;
 
     /// <param name="isText">Whether the values compress.</param>
-    /// <returns>1 if the files outgrow the aim.</returns>
-    public static async Task<int> RunAsync(int liveRows, bool isText)
+    public static async Task RunAsync(int liveRows, bool isText)
     {
         var options = new TableOptions { DefaultTimeToLiveSeconds = TimeToLiveSeconds, SweepExpired = ExpirySweep.Early };
         var table = new TableSchema("k", "t", Guid.Empty, new StorageId(1), [], options);
@@ -66,7 +66,7 @@ internal static class ExpiryCase
         var (median, most) = (Figures.Median(sizes.Skip(Sweeps)), sizes.Max());
         Console.WriteLine(FormattableString.Invariant($"live {live / 1e6:F0} MB; median x {median / live:F2}, most x {most / live:F2}"));
         Console.WriteLine(FormattableString.Invariant($"for each row: {cpu * 1e6 / rows:F1} µs of CPU, {written / rows} bytes written"));
-        return most > live * RatioMax ? 1 : 0;
+        Verdict.AtMost("size of the table files, against the live data", most / live, RatioBound);
 
         Task AppendAsync(BenchStore target)
         {

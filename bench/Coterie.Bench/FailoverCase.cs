@@ -9,27 +9,29 @@ namespace Coterie.Bench;
 /// </summary>
 internal static class FailoverCase
 {
-    private const double GapMillisecondsMax = 15_000;
+    /// <summary>Gaps have measured up to 0.6 s. A stream that does not resume by itself exceeds the bound.</summary>
+    private const double GapMillisecondsBound = 15_000;
 
     private static readonly string[] Streams = ["leaderless", "leader_based", "conditional"];
 
-    /// <returns>1 if a leaderless write fails or times out, or if any stream stops for more than 15 s.</returns>
-    public static async Task<int> RunAsync()
+    public static async Task RunAsync()
     {
         var lab = await CoterieCommand.RunAsync("lab", "failover", "--rounds", "2", "--calm", "1", "--down", "2", "--rate", "100", "--json");
+        Verdict.Require("the lab finds no lost write, and its histories are linearizable", lab.ExitCode == 0);
         if (lab.ExitCode != 0)
         {
             await Console.Error.WriteLineAsync(lab.ToString());
-            return 1;
+            return;
         }
 
         var report = JsonNode.Parse(lab.Output)!;
         foreach (var name in Streams)
         {
-            Console.WriteLine($"{name}: longest gap {report[name]!["longest_gap_ms"]} ms, {report[name]!["failed"]} failed, {report[name]!["unknown"]} unknown");
+            Console.WriteLine($"{name}: {report[name]!["failed"]} failed, {report[name]!["unknown"]} unknown");
+            Verdict.AtMost($"{name}: longest gap, ms", (double)report[name]!["longest_gap_ms"]!, GapMillisecondsBound);
         }
 
         var leaderless = report["leaderless"]!;
-        return (long)leaderless["failed"]! + (long)leaderless["unknown"]! == 0 && Streams.All(name => (double)report[name]!["longest_gap_ms"]! <= GapMillisecondsMax) ? 0 : 1;
+        Verdict.Require("no leaderless write fails or times out", (long)leaderless["failed"]! + (long)leaderless["unknown"]! == 0);
     }
 }

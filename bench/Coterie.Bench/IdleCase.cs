@@ -9,12 +9,13 @@ internal static class IdleCase
 {
     private const int Windows = 5;
     private const int RowsOfTable = 3;
-    private const double CostMax = 2;
+
+    /// <summary>Measured: 0.8. The cost of timers in each keyspace would grow with their number.</summary>
+    private const double CostBound = 2;
 
     private static readonly int[] Keyspaces = [0, 1, 100];
 
-    /// <returns>1 if a hundred keyspaces cost more than twice as much as one.</returns>
-    public static async Task<int> RunAsync(int seconds)
+    public static async Task RunAsync(int seconds)
     {
         var clusters = new List<BenchCluster>();
         try
@@ -29,7 +30,7 @@ internal static class IdleCase
 
             // Discard the first window, in which the clusters are still becoming idle.
             await MeasureAsync(clusters, seconds);
-            return await CompareAsync(clusters, seconds);
+            await CompareAsync(clusters, seconds);
         }
         finally
         {
@@ -54,7 +55,7 @@ internal static class IdleCase
         }
     }
 
-    private static async Task<int> CompareAsync(List<BenchCluster> clusters, int seconds)
+    private static async Task CompareAsync(List<BenchCluster> clusters, int seconds)
     {
         Console.WriteLine($"processor time of three nodes together, ms a second, idle, in {Windows} windows of {seconds} s");
         Console.WriteLine("window   none    one  hundred   one/none  hundred/one");
@@ -68,13 +69,7 @@ internal static class IdleCase
 
         var cost = Figures.Median(windows.Select(static used => used[2] / used[1]));
         Say("median", [.. Keyspaces.Select((_, i) => Figures.Median(windows.Select(used => used[i])))], Figures.Median(windows.Select(static used => used[1] / used[0])), cost);
-        if (cost > CostMax)
-        {
-            Console.Error.WriteLine(string.Create(CultureInfo.InvariantCulture, $"A hundred leader-based keyspaces cost {cost:F2} times of one; {CostMax} is the most."));
-            return 1;
-        }
-
-        return 0;
+        Verdict.AtMost("idle CPU time with a hundred leader-based keyspaces, against one", cost, CostBound);
     }
 
     private static async Task<double[]> MeasureAsync(List<BenchCluster> clusters, int seconds)

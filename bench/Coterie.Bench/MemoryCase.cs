@@ -11,8 +11,8 @@ internal static class MemoryCase
     private const int Rounds = 3;
     private const int RowBytes = 100;
 
-    /// <summary>The allowed growth, as a fraction of the table's size. A node that buffered the scanned rows would exceed 1.</summary>
-    private const double ShareMax = 0.5;
+    /// <summary>Measured: 0.07 and 0.19. A node that buffered the scanned rows would exceed 1.</summary>
+    private const double ShareBound = 0.5;
 
     private static readonly (string What, string Statement)[] Statements =
     [
@@ -20,8 +20,7 @@ internal static class MemoryCase
         ("an aggregate", "SELECT count(*), avg(id), min(v), max(v) FROM k.t"),
     ];
 
-    /// <returns>1 if memory grows with the table.</returns>
-    public static async Task<int> RunAsync(int rows)
+    public static async Task RunAsync(int rows)
     {
         await using var cluster = await BenchCluster.StartAsync();
         await cluster.CreateTableAsync(onePartition: false);
@@ -46,7 +45,7 @@ internal static class MemoryCase
                 $"{what} among {rows} rows: the largest node has {before / 1e6:F0} MB before it, and {during / 1e6:F0} MB at most during it"));
         }
 
-        return most > rows * (long)RowBytes * ShareMax ? 1 : 0;
+        Verdict.AtMost("growth of memory during a scan, against the table's size", (double)most / rows / RowBytes, ShareBound);
     }
 
     private static async Task<long> MostDuringAsync(BenchCluster cluster, Task<CqlResult> answer)

@@ -9,14 +9,14 @@ internal static class MessagesCase
 {
     private const int InFlight = 64;
     private const int Requests = 50_000;
-    private const int BytesPerRequestMax = 48;
 
-    /// <returns>1 if a request and its reply allocate more than the limit.</returns>
-    public static async Task<int> RunAsync()
+    /// <summary>Less than one task for each request. Allocations are counted, so the machine's speed does not matter.</summary>
+    private const int BytesBound = 48;
+
+    public static async Task RunAsync()
     {
-        var (local, remote) = (await BytesPerRequestAsync(target: 1), await BytesPerRequestAsync(target: 2));
-        Console.WriteLine($"a request and its answer allocate {local:F1} bytes within a node, and {remote:F1} between two; the aim is under {BytesPerRequestMax}");
-        return Math.Max(local, remote) < BytesPerRequestMax ? 0 : 1;
+        Verdict.AtMost("bytes allocated for a request and its answer, within a node", await BytesPerRequestAsync(target: 1), BytesBound);
+        Verdict.AtMost("bytes allocated for a request and its answer, between nodes", await BytesPerRequestAsync(target: 2), BytesBound);
     }
 
     private static async Task<double> BytesPerRequestAsync(int target)

@@ -29,7 +29,8 @@ switch (args.FirstOrDefault())
         await IngestCase.RunAsync(number ?? 3_000_000);
         break;
     case "upload":
-        return await UploadCase.RunAsync(number ?? 5_000_000);
+        await UploadCase.RunAsync(number ?? 5_000_000);
+        break;
     case "grow":
         await GrowCase.RunAsync(number ?? 100_000);
         break;
@@ -40,67 +41,92 @@ switch (args.FirstOrDefault())
         await HandoffCase.RunAsync(number ?? 100_000);
         break;
     case "idle":
-        return await IdleCase.RunAsync(number ?? 20);
+        await IdleCase.RunAsync(number ?? 20);
+        break;
     case "conditional":
-        return await ConditionalCase.RunAsync(number ?? 5, args[Math.Min(2, args.Length)..]);
+        await ConditionalCase.RunAsync(number ?? 2, args[Math.Min(2, args.Length)..]);
+        break;
     case "sweep":
-        return await SweepCase.RunAsync(number ?? 1_200_000);
+        await SweepCase.RunAsync(number ?? 1_200_000);
+        break;
     case "anti-entropy":
-        return await AntiEntropyCase.RunAsync(number ?? 2_000_000);
+        await AntiEntropyCase.RunAsync(number ?? 2_000_000);
+        break;
     case "keeper":
         await TreeUpkeepCase.RunAsync(number ?? 2_000_000);
         break;
     case "count":
-        return await CountCase.RunAsync(number ?? 1_000_000);
+        await CountCase.RunAsync(number ?? 1_000_000);
+        break;
     case "memory":
-        return await MemoryCase.RunAsync(number ?? 1_000_000);
+        await MemoryCase.RunAsync(number ?? 1_000_000);
+        break;
     case "scale":
-        return await ScaleCase.RunAsync(number ?? 20_000_000);
+        await ScaleCase.RunAsync(number ?? 20_000_000);
+        break;
     case "index":
-        return await IndexCase.RunAsync(number ?? 1_000_000);
+        await IndexCase.RunAsync(number ?? 1_000_000);
+        break;
     case "size":
-        return await SizeCase.RunAsync();
+        await SizeCase.RunAsync();
+        break;
     case "values":
-        return await ValuesCase.RunAsync();
+        await ValuesCase.RunAsync();
+        break;
     case "disk":
-        return await DiskCase.RunAsync(number ?? 400_000);
+        await DiskCase.RunAsync(number ?? 400_000);
+        break;
     case "events":
         await EventsCase.RunAsync(number ?? 60);
         break;
     case "expiry":
-        return await ExpiryCase.RunAsync(number ?? 600_000, isText: args.Contains("text"));
+        await ExpiryCase.RunAsync(number ?? 600_000, isText: args.Contains("text"));
+        break;
     case "day":
-        return await DayCase.RunAsync(number ?? 60);
+        await DayCase.RunAsync(number ?? 60);
+        break;
     case "tls":
         await TlsCase.RunAsync(number ?? 4);
         break;
     case "dynamodb":
-        return await DynamoCase.RunAsync(number ?? 4);
+        await DynamoCase.RunAsync(number ?? 4);
+        break;
     case "test-cluster":
-        return await TestClusterCase.RunAsync(Math.Max(1, number ?? 11));
+        await TestClusterCase.RunAsync(Math.Max(1, number ?? 11));
+        break;
     case "allocation":
-        return await AllocationCase.RunAsync();
+        await AllocationCase.RunAsync();
+        break;
     case "client":
-        return await ClientCase.RunAsync(number ?? 10_000_000);
+        await ClientCase.RunAsync(number ?? 10_000_000);
+        break;
     case "messages":
-        return await MessagesCase.RunAsync();
+        await MessagesCase.RunAsync();
+        break;
     case "connections":
-        return await ConnectionsCase.RunAsync();
+        await ConnectionsCase.RunAsync();
+        break;
     case "rest":
-        return await RestCase.RunAsync();
+        await RestCase.RunAsync();
+        break;
     case "stop":
-        return await StopCase.RunAsync();
+        await StopCase.RunAsync();
+        break;
     case "failover":
-        return await FailoverCase.RunAsync();
+        await FailoverCase.RunAsync();
+        break;
     case "carts":
-        return await CartsCase.RunAsync();
+        await CartsCase.RunAsync();
+        break;
     case "feed":
-        return await FeedCase.RunAsync(Math.Max(1, number ?? 2));
+        await FeedCase.RunAsync(Math.Max(1, number ?? 2));
+        break;
     case "serial":
         await SerialCase.RunAsync(number ?? 300_000);
         break;
     case "overload":
-        return await OverloadCase.RunAsync(number ?? 300);
+        await OverloadCase.RunAsync(number ?? 300);
+        break;
     default:
         Console.Error.WriteLine(
             "cases: marks [PAIRS], survey, drift [ROWS], drift-one-partition [ROWS], refill [ROWS], join [ROWS], grow [ROWS], "
@@ -112,4 +138,4 @@ switch (args.FirstOrDefault())
         return 64;
 }
 
-return 0;
+return Verdict.HasFailed ? 1 : 0;

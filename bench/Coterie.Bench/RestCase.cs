@@ -4,21 +4,21 @@ using Coterie.Processes.Fixtures;
 
 namespace Coterie.Bench;
 
-/// <summary>
-/// Checks that an idle cluster uses almost no CPU. The limits are two to three times the figures in <c>docs/performance.md</c>, to allow
-/// for busy machines.
-/// </summary>
+/// <summary>Checks that an idle cluster uses almost no CPU. It measures until the nodes have finished compiling their code.</summary>
 internal static class RestCase
 {
     private const int Tables = 20;
-    private const double SwitchesPerSecondMax = 200;
-    private const double CoreMax = 0.015;
+
+    // An idle node has measured 64 to 82 context switches a second, and 0.7 to 0.9 % of a core. One window within the bounds is enough,
+    // so a disturbed window does not fail the case.
+    private const double SwitchesBound = 200;
+    private const double CorePercentBound = 1.5;
+    private const double CorePercentAim = 0.5;
 
     private static readonly TimeSpan Window = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan MaxWait = TimeSpan.FromMinutes(3);
 
-    /// <returns>1 if the nodes do not become idle.</returns>
-    public static async Task<int> RunAsync()
+    public static async Task RunAsync()
     {
         // Repairing every second instead of every minute creates the repair load of sixty times as many tables.
         await using var cluster = await DevCluster.StartAsync(new Dictionary<string, string> { ["COTERIE__Repair__Interval"] = "1s" });
@@ -37,17 +37,17 @@ internal static class RestCase
         }
 
         var started = Stopwatch.GetTimestamp();
-        while (Stopwatch.GetElapsedTime(started) < MaxWait)
+        double switches, percent;
+        do
         {
             var usage = await UsageAsync(cluster);
             Console.WriteLine($"after {Stopwatch.GetElapsedTime(started).TotalSeconds:F0} s: {string.Join(", ", usage)}");
-            if (usage.TrueForAll(static node => node.SwitchesPerSecond <= SwitchesPerSecondMax && node.Core <= CoreMax))
-            {
-                return 0;
-            }
+            (switches, percent) = (usage.Max(static node => node.SwitchesPerSecond), 100 * usage.Max(static node => node.Core));
         }
+        while ((switches > SwitchesBound || percent > CorePercentBound) && Stopwatch.GetElapsedTime(started) < MaxWait);
 
-        return 1;
+        Verdict.AtMost("context switches a second of an idle node", switches, SwitchesBound);
+        Verdict.AtMost("CPU use of an idle node, % of a core", percent, CorePercentBound, CorePercentAim);
     }
 
     /// <summary>Measures each node's context switches and CPU use over one window.</summary>

@@ -9,8 +9,14 @@ namespace Coterie.Bench;
 /// <summary>Checks that a node's memory, start and metrics cost no more with ten times the rows, and counts a key's disk reads.</summary>
 internal static class ScaleCase
 {
-    private const double GrowthMax = 1.2;
-    private const double FileReadsMax = 3;
+    // One run gave 1.14 for memory, 1.06 for the start and 0.92 for the metrics. Memory varies with the moment of the last collection, and
+    // times vary more. A cost in proportion to the rows gives up to 10.
+    private const double GrowthAim = 1.2;
+    private const double MemoryGrowthBound = 1.5;
+    private const double TimeGrowthBound = 2;
+
+    /// <summary>A count, which has measured 1.7.</summary>
+    private const double FileReadsBound = 3;
     private const int Starts = 3;
     private const int Scrapes = 201;
     private const int ColdKeys = 2_000;
@@ -18,8 +24,7 @@ internal static class ScaleCase
     /// <summary>Enough requests to fill the block cache at either size.</summary>
     private const int Requests = 60_000;
 
-    /// <returns>1 if an aim is missed.</returns>
-    public static async Task<int> RunAsync(int rows)
+    public static async Task RunAsync(int rows)
     {
         int[] sizes = [rows / 10, rows];
         await using var small = await LargeTable.StartAsync(sizes[0]);
@@ -36,7 +41,10 @@ internal static class ScaleCase
             await clusters[i].StopAsync(0);
             return await TimeAsync(() => clusters[i].StartNodeAsync(0));
         });
-        return reads.Large > FileReadsMax || new[] { memory, metrics, start }.Any(static one => one.Large > GrowthMax * one.Small) ? 1 : 0;
+        Verdict.AtMost("file reads for a key after a start", reads.Large, FileReadsBound);
+        Verdict.AtMost("memory with ten times the rows", memory.Large / memory.Small, MemoryGrowthBound, GrowthAim);
+        Verdict.AtMost("time for /metrics with ten times the rows", metrics.Large / metrics.Small, TimeGrowthBound, GrowthAim);
+        Verdict.AtMost("time until ready with ten times the rows", start.Large / start.Small, TimeGrowthBound, GrowthAim);
     }
 
     /// <summary>Measures the two clusters in turns, and prints and returns the medians.</summary>

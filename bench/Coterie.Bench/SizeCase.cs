@@ -1,4 +1,3 @@
-using System.Globalization;
 using Coterie.Clients.Cql;
 using Coterie.Processes.Fixtures;
 using Coterie.Protocol;
@@ -11,10 +10,11 @@ namespace Coterie.Bench;
 internal static class SizeCase
 {
     private const int Times = 200;
+    private const int Rounds = 3;
     private const int ValueBytes = 800_000;
 
-    /// <summary>The allowed cost ratio for ten times the data. It leaves room for noise and for logarithmic searches.</summary>
-    private const double GrowthMax = 3;
+    /// <summary>Measured: 0.3 to 1.8. A cost in proportion to the data gives up to 10.</summary>
+    private const double GrowthBound = 3;
 
     private static readonly Kind[] Kinds =
     [
@@ -32,8 +32,7 @@ internal static class SizeCase
         new("the head of a queue after so many deletions one by one:", 10_000, FillQueueAsync, static (size, _) => $"SELECT c FROM k.q WHERE id = {size} LIMIT 1"),
     ];
 
-    /// <returns>1 if a request's cost grows too much with the data.</returns>
-    public static async Task<int> RunAsync()
+    public static async Task RunAsync()
     {
         await using var cluster = await BenchCluster.StartAsync();
         await using var client = await cluster.ConnectAsync(0);
@@ -52,18 +51,12 @@ internal static class SizeCase
             await client.AskAsync($"CREATE TABLE k.{table} (id int, c int, v text, PRIMARY KEY (id, c))");
         }
 
-        var failed = 0;
         foreach (var kind in Kinds)
         {
             var (small, large) = (await MeasureAsync(cluster, client, kind, kind.Size), await MeasureAsync(cluster, client, kind, kind.Size * 10));
-            var isTooMuch = large > small * GrowthMax;
-            failed |= isTooMuch ? 1 : 0;
-            Console.WriteLine(string.Create(
-                CultureInfo.InvariantCulture,
-                $"{kind.Name} {kind.Size}: {small:F2} ms, {kind.Size * 10}: {large:F2} ms, x {large / small:F1}{(isTooMuch ? ", TOO MUCH" : "")}"));
+            var what = FormattableString.Invariant($"{kind.Name} {kind.Size} takes {small:F2} ms; ten times as many, against that");
+            Verdict.AtMost(what, large / small, GrowthBound);
         }
-
-        return failed;
     }
 
     private static async Task<double> MeasureAsync(BenchCluster cluster, NodeClient client, Kind kind, int size)
@@ -81,13 +74,20 @@ internal static class SizeCase
             }
         }
 
-        var before = cluster.CpuSeconds();
-        for (var i = 0; i < Times; i++)
+        // A round takes about 100 ms of CPU time, and a compaction or a compilation beside it can take more. So the cheapest round counts.
+        var least = double.MaxValue;
+        for (var round = 0; round < Rounds; round++)
         {
-            await client.AskAsync(kind.Statement(size, i));
+            var before = cluster.CpuSeconds();
+            for (var i = round * Times; i < (round + 1) * Times; i++)
+            {
+                await client.AskAsync(kind.Statement(size, i));
+            }
+
+            least = Math.Min(least, cluster.CpuSeconds() - before);
         }
 
-        return (cluster.CpuSeconds() - before) * 1000 / Times;
+        return least * 1000 / Times;
     }
 
     private static Task FillMapAsync(NodeClient client, int size) => InBatchesAsync(size, (first, count) =>

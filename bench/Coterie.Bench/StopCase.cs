@@ -9,10 +9,10 @@ namespace Coterie.Bench;
 /// node must not wait that long.</summary>
 internal static class StopCase
 {
-    private const double SecondsMax = 8;
+    /// <summary>Below the 10 s that a wait for the collector would take.</summary>
+    private const double SecondsBound = 8;
 
-    /// <returns>1 if a stop takes more than 8 s.</returns>
-    public static async Task<int> RunAsync()
+    public static async Task RunAsync()
     {
         using var collector = new TcpListener(IPAddress.Loopback, 0);
         collector.Start();
@@ -23,13 +23,11 @@ internal static class StopCase
         };
         await using var waiting = await CoterieCluster.StartAsync(options);
         using var taken = await collector.AcceptTcpClientAsync();
-        var silent = await StopAsync(waiting);
+        Verdict.AtMost("seconds to stop if the collector never answers", await StopAsync(waiting), SecondsBound);
 
         collector.Stop();
         await using var refused = await CoterieCluster.StartAsync(options);
-        var away = await StopAsync(refused);
-        Console.WriteLine($"a node stops in {silent:F1} s if its collector never answers, and in {away:F1} s if that is away; the aim is at most {SecondsMax} s");
-        return Math.Max(silent, away) <= SecondsMax ? 0 : 1;
+        Verdict.AtMost("seconds to stop if the collector is down", await StopAsync(refused), SecondsBound);
     }
 
     private static async Task<double> StopAsync(CoterieCluster cluster)

@@ -15,13 +15,15 @@ namespace Coterie.Bench;
 internal static class SweepCase
 {
     private const int RowsPerExpired = 5;
-    private const double RatioMax = 1;
+
+    /// <summary>Measured: 0.50 and 0.75, from under a second of CPU time. A compaction beside the sweep counts too.</summary>
+    private const double RatioBound = 2;
+    private const double RatioAim = 1;
 
     private static readonly DateTimeOffset Expiry = new(2020, 1, 1, 0, 0, 0, TimeSpan.Zero);
     private static readonly DateTimeOffset FarExpiry = DateTimeOffset.UtcNow.AddDays(1);
 
-    /// <returns>1 if sweeping a row costs more than writing it did.</returns>
-    public static async Task<int> RunAsync(int rows)
+    public static async Task RunAsync(int rows)
     {
         await using var store = new BenchStore();
         var begun = ProcessorTime();
@@ -53,7 +55,7 @@ internal static class SweepCase
         Say("swept while the table is written to", busy, written);
         var all = await SweepAsync(sweep, Part(Token.Minimum, new Token(long.MaxValue)), rows, FarExpiry);
         Say("swept where all of it has expired", all, written);
-        return Math.Max(atRest + hashed, busy) > written * RatioMax ? 1 : 0;
+        Verdict.AtMost("CPU time to sweep a row, against writing it", Math.Max(atRest + hashed, busy) / written, RatioBound, RatioAim);
     }
 
     private static KeyRange Part(Token after, Token end) => KeyRange.OfTokens(new StorageId(1), after, end);

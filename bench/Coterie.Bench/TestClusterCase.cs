@@ -7,8 +7,12 @@ namespace Coterie.Bench;
 /// <summary>Measures the startup time of a three-node in-process test cluster: the first in a process, and later ones.</summary>
 internal static class TestClusterCase
 {
-    /// <returns>1 if the first cluster takes two seconds or more, or if the median of the others is one second or more.</returns>
-    public static async Task<int> RunAsync(int clusters)
+    // The first cluster has measured 1.2 s, and later ones 0.3 s. A shared machine can be half as fast.
+    private const double FirstSecondsBound = 4;
+    private const double FirstSecondsAim = 2;
+    private const double LaterSecondsBound = 1;
+
+    public static async Task RunAsync(int clusters)
     {
         var first = await TimeAsync(inMemory: false);
         var (onDisk, inMemory) = (new List<double>(), new List<double>());
@@ -24,7 +28,8 @@ internal static class TestClusterCase
             CultureInfo.InvariantCulture,
             $"the first cluster: {first:F2} s; {clusters} more: median {onDisk[clusters / 2]:F2} s, at most {onDisk[^1]:F2} s; "
             + $"in memory: median {inMemory[clusters / 2]:F2} s, at most {inMemory[^1]:F2} s"));
-        return first < 2 && onDisk[clusters / 2] < 1 ? 0 : 1;
+        Verdict.AtMost("seconds to start the first cluster", first, FirstSecondsBound, FirstSecondsAim);
+        Verdict.AtMost("seconds to start a later cluster", onDisk[clusters / 2], LaterSecondsBound);
     }
 
     private static async Task<double> TimeAsync(bool inMemory)

@@ -12,14 +12,13 @@ internal static class ValuesCase
     private const int Writes = 20;
     private const int Reads = 32;
 
-    /// <summary>An idle node's memory limit: the share of 1 GB that caches and memtables may use, plus a margin.</summary>
-    private const long MemoryAtRestMax = 400L << 20;
+    /// <summary>What caches and memtables may use of 1 GB, plus a margin. Measured: 150 to 300 MB, after a peak of 900.</summary>
+    private const long MemoryAtRestBound = 400L << 20;
 
     /// <summary>Twice the time that nodes need to detect that they are idle.</summary>
     private static readonly TimeSpan RestMax = TimeSpan.FromMinutes(5);
 
-    /// <returns>1 if a request was refused, or if the memory was not released.</returns>
-    public static async Task<int> RunAsync()
+    public static async Task RunAsync()
     {
         await using var cluster = await BenchCluster.StartAsync();
         await using var clients = await BenchClients.StartAsync(cluster.Servers);
@@ -30,14 +29,14 @@ internal static class ValuesCase
         refused += await AtOnceAsync("written again", Writes, id => clients.AskAsync("INSERT INTO k.v (id, small, large) VALUES (?, 1, ?)", WireValue.Int(id), value));
         refused += await AtOnceAsync("read", Reads, id => clients.AskAsync("SELECT large FROM k.v WHERE id = ?", WireValue.Int(id % Writes)));
         var (most, rests) = (cluster.MemoryOfLargest(), Stopwatch.StartNew());
-        while (cluster.MemoryOfLargest() > MemoryAtRestMax && rests.Elapsed < RestMax)
+        while (cluster.MemoryOfLargest() > MemoryAtRestBound && rests.Elapsed < RestMax)
         {
             await Task.Delay(TimeSpan.FromSeconds(1));
         }
 
-        var left = cluster.MemoryOfLargest();
-        Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"memory of the largest node: {most / 1e6:F0} MB, after {rests.Elapsed.TotalSeconds:F0} s {left / 1e6:F0} MB"));
-        return refused > 0 || left > MemoryAtRestMax ? 1 : 0;
+        Console.WriteLine($"the largest node had {most >> 20} MiB, {rests.Elapsed.TotalSeconds:F0} s ago");
+        Verdict.Require("no request is refused", refused == 0);
+        Verdict.AtMost("memory of the largest node at rest, MiB", cluster.MemoryOfLargest() >> 20, MemoryAtRestBound >> 20);
     }
 
     /// <returns>The number of requests that were refused.</returns>
