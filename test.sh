@@ -3,6 +3,7 @@
 #   ./test.sh                            every feature at least once; needs only the .NET SDK
 #   ./test.sh --integration [NAME...]    analyzers, linters, stock drivers, browser, packages, stored data, all planted mistakes; installs what it lacks, and first says what
 #   ./test.sh --long [HOURS] [NAME...]   all tests with all their seeds, fresh seeds for HOURS (1 by default), soak tests, and the benchmarks' bounds
+#   ./test.sh --long --again ...         also runs the suites that have passed on these sources, which --long otherwise leaves out
 #   ./test.sh NAME...                    the first two tiers, of the suites whose name contains a NAME
 # Ends with the slowest tests, the skipped and the failed ones, and one line: N passed, N failed, N skipped. Exit status 0 only if none failed.
 # If COTERIE_ALLOWED_SKIPS names a file, a skipped test fails the run unless its name contains one of the file's lines.
@@ -17,10 +18,11 @@ root="$(cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")" && pwd)"
 cd "$root" || exit
 source packaging/build.sh
 source tests/results.sh
+source tests/record.sh
 
-usage() { sed -n '2,6s/^# //p' "$root/test.sh"; }
+usage() { sed -n '2,7s/^# //p' "$root/test.sh"; }
 
-tier=quick
+tier=quick again=false hours=${COTERIE_HOURS:-1}
 case "${1:-}" in
     --integration) tier=integration; shift ;;
     --long) tier=long; shift ;;
@@ -28,18 +30,30 @@ case "${1:-}" in
     ?*) tier=both ;;
 esac
 
-if [[ $tier == long && "${1:-}" =~ ^[0-9]+(\.[0-9]+)?$ ]]; then export COTERIE_HOURS="$1"; shift; fi
+if [[ $tier == long && "${1:-}" == --again ]]; then again=true; shift; fi
+if [[ $tier == long && "${1:-}" =~ ^[0-9]+(\.[0-9]+)?$ ]]; then hours=$1; shift; fi
 export COTERIE_TIER=$tier DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1 NO_COLOR=1
+
+# An interrupted suite starts again, so the longest have parts. Fresh seeds run for at most half an hour in each, and these namespaces
+# of the simulator's tests are one part each.
+read -r seed_parts COTERIE_HOURS < <(LC_ALL=C awk -v hours="$hours" 'BEGIN { n = int(2 * hours - 1e-9) + 1; print n, hours / n }')
+export COTERIE_HOURS
+simulator_parts=(Members Items Feeds Registers Leaders Paxos Carts Counters Batches Deletes SickNodes Rows)
 
 # A suite is a test project, or tests/NAME/run.sh; NAME.PART passes it PART. The slowest come first, so that none of them is left over at the end.
 suites() {
     local project
-    for project in Coterie.Simulator.Tests Drivers.faults Coterie.Processes Packages Coterie.Browser Drivers.{python,dynamodb,node,go} Stored tests/*/*.csproj Lint Chart; do
+    if [[ $tier == long ]]; then printf 'Coterie.Simulator.Tests.%s\n' others "${simulator_parts[@]}"; else say Coterie.Simulator.Tests; fi
+    for project in Drivers.faults Coterie.Processes Packages Coterie.Browser Drivers.{python,dynamodb,node,go} Stored \
+        tests/*/*.csproj Lint Chart Resume; do
         grep -qs CoterieTestLibrary "$project" || basename "$project" .csproj
-    done | awk '!seen[$0]++'
+    done | awk '$0 != "Coterie.Simulator.Tests" && !seen[$0]++'
     if [[ $tier == long ]]; then
         printf '%s\n' Platforms.{wine,arm,musl,one-address,macos}
-        printf '%s\n' Packages.clone Soak.{seeds,day,crashes,lab} Bench.{allocation,client,messages,connections,rest,stop,failover,test-cluster,idle,conditional,dynamodb,sweep,expiry,count,memory,scale,anti-entropy,index,size,values,carts,feed,overload,disk,day}
+        seq -f Soak.seeds.%g "$seed_parts"
+        printf '%s\n' Packages.clone Soak.{day,crashes,lab}
+        printf '%s\n' Bench.{allocation,client,messages,connections,rest,stop,failover,test-cluster,idle,conditional,dynamodb}
+        printf '%s\n' Bench.{sweep,expiry,count,memory,scale,anti-entropy,index,size,values,carts,feed,overload,disk,day}
         printf '%s\n' Backups.{drill,faults} Bench.upload
         say Chart.kubernetes
     fi
@@ -62,6 +76,13 @@ for name in "$@"; do
     [[ "${wanted[*]}" == *"$name"* ]] || { say "test.sh: no suite of this tier has '$name' in its name" >&2; usage >&2; exit 64; }
 done
 
+results="$root/artifacts/results/$tier"
+if [[ $tier == long ]]; then
+    hash_sources || { say "test.sh: the long tier needs a git repository" >&2; exit 69; }
+    mapfile -t wanted < <(for suite in "${wanted[@]}"; do if $again || ! has_passed "$suite"; then say "$suite"; fi; done)
+    for suite in "${wanted[@]}"; do forget "$suite"; done
+fi
+
 # The whole integration tier builds everything, with the analyzers. Any other run builds what it needs, without.
 build_wanted() (
     lock_build
@@ -70,7 +91,9 @@ build_wanted() (
         exit
     fi
 
-    projects="$(printf '%s\n' "${wanted[@]}" | sed -nE 's|^Coterie\..*|"tests/&/&.csproj"|p; s|^Bench\..*|"bench/Coterie.Bench/Coterie.Bench.csproj"|p' | sort -u | paste -sd,)"
+    projects="$(printf '%s\n' "${wanted[@]/%.Tests.*/.Tests}" |
+        sed -nE 's|^Coterie\..*|"tests/&/&.csproj"|p; s|^Bench\..*|"bench/Coterie.Bench/Coterie.Bench.csproj"|p' |
+        sort -u | paste -sd,)"
     say "{\"solution\": {\"path\": \"../Coterie.slnx\", \"projects\": [$projects]}}" >artifacts/wanted.slnf
     [[ -z $projects ]] || build build artifacts/wanted.slnf
 )
@@ -95,8 +118,7 @@ if ! wait $installing || [[ $built -ne 0 ]]; then
 fi
 
 say "== built in $SECONDS s"
-results="$root/artifacts/results/$tier"
-rm -rf "$results"
+[[ $tier == long ]] || rm -rf "$results"
 mkdir -p "$results"
 
 # A suite that hangs fails by its name.
@@ -131,7 +153,7 @@ runs_in_background() { [[ $1 == Coterie.Simulator.Tests && $tier != quick ]]; }
 
 run_in_halves() {
     # They wait for the other suites, so they get more time.
-    [[ $tier == long ]] || limited=(timeout --foreground --kill-after=30 4800)
+    limited=(timeout --foreground --kill-after=30 4800)
     local first status=0
     run_project "$1" '(*.Member*)|(*.Items)' "$1.1" nice -n 19 >"$results/$1.1.out" 2>&1 &
     first=$!
@@ -141,12 +163,21 @@ run_in_halves() {
     return $status
 }
 
+# The part "others" has every namespace that is no part itself.
+run_simulator_part() {
+    local query="*.${1##*.}"
+    [[ $1 != *.others ]] || query="$(printf '(!*.%s)\n' "${simulator_parts[@]}" | paste -sd'&')"
+    run_project "${1%.*}" "$query" "$1" nice -n 19
+}
+
 # Runs a suite, and prints a line for each of its tests as results.sh describes.
 run() {
     case $1 in
         Bench.upload) "${limited[@]}" tests/Backups/seaweed.py tests/Backups/run.sh bench ;;
         Bench.*) check_aloud "bench ${1#*.}" "${limited[@]}" artifacts/bin/Coterie.Bench/release/Coterie.Bench "${1#*.}"; finish ;;
-        Soak.*) tests/Soak/run.sh "${1#*.}" ;;
+        Soak.seeds.*) "${limited[@]}" tests/Soak/run.sh seeds ;;
+        Soak.*) "${limited[@]}" tests/Soak/run.sh "${1#*.}" ;;
+        Coterie.Simulator.Tests.*) run_simulator_part "$1" ;;
         Coterie.*) if runs_in_background "$1"; then run_in_halves "$1"; else run_project "$1" '*' "$1"; fi ;;
         *.*) "${limited[@]}" "${brief[@]}" "tests/${1%.*}/run.sh" "${1#*.}" ;;
         *) "${limited[@]}" "${brief[@]}" "tests/$1/run.sh" ;;
@@ -166,6 +197,7 @@ run_logged() {
 
     say "== $1, $((SECONDS - begun)) s, $((cpu)) s of CPU: $(counts "$log")"
     if grep -qa '^\[failed\] ' "$log" || [[ $1 =~ ^(Backups|Bench|Soak) ]]; then grep -vaE "$result" "$log"; fi
+    [[ $tier != long ]] || remember "$1"
     return 0
 }
 
@@ -209,8 +241,24 @@ for suite in "${wanted[@]}"; do
 done
 
 wait_for 0
+
+# The long tier's summary also covers the suites that ran earlier on these sources.
+earlier=() not_run=()
+if [[ $tier == long ]]; then
+    for suite in $(suites); do
+        if [[ " ${wanted[*]} " == *" $suite "* ]]; then continue; fi
+        if has_run "$suite"; then earlier+=("$suite"); else not_run+=("$suite"); fi
+    done
+fi
+
+# Prints the lines of the suites' logs that match $1, each after its suite's name if $2 is given.
+logged() {
+    local suite
+    for suite in "${wanted[@]}" "${earlier[@]}"; do grep -aE "$1" "$results/$suite.log" | sed "s/^/${2:+$suite: }/"; done
+}
+
 all="$results/all"
-grep -haE "$result" "$results"/*.log >"$all"
+logged "$result" >"$all"
 if [[ -n "${COTERIE_ALLOWED_SKIPS:-}" ]]; then
     unexpected="$(sed -nE 's/^\[skipped\] [0-9.]+ (.*) -- .*/\1/p' "$all" | grep -vFf <(grep -vE '^(#|$)' "$COTERIE_ALLOWED_SKIPS"))"
     [[ -z $unexpected ]] || sed "s|.*|[failed] 0 & was skipped, and is not in $COTERIE_ALLOWED_SKIPS|" <<<"$unexpected" >>"$all"
@@ -218,6 +266,14 @@ fi
 
 say "== the slowest tests; all times and logs are in ${results#"$root/"}"
 sort -k2,2nr "$all" | sed -nE '1,10s/^[^ ]+ ([^ ]+) /   \1 s  /p'
+if [[ $tier == long ]]; then
+    say "== ${#wanted[@]} suites ran now, ${#earlier[@]} earlier on the same sources, and ${#not_run[@]} have not run on them"
+    [[ ${#earlier[@]} -eq 0 ]] || say "from an earlier run: ${earlier[*]}"
+    [[ ${#not_run[@]} -eq 0 ]] || say "not run yet: ${not_run[*]}"
+    say "== aims, which fail nothing: $(logged '^aim met: ' | wc -l) met, $(logged '^aim missed: ' | wc -l) missed"
+    logged '^(aim missed|bound broken|check failed): ' named
+fi
+
 sed -nE 's/^\[(skipped)\] [^ ]+ /\1: /p' "$all"
 sed -nE 's/^\[(failed)\] [^ ]+ /\1: /p' "$all"
 say "== $((SECONDS / 60)) min $((SECONDS % 60)) s"
