@@ -2,7 +2,7 @@
 """Compares running clusters on this Linux machine, and prints a Markdown table with a column for each.
 
 The clusters take turns, and the others are suspended meanwhile, so use clusters that nothing else needs.
-The load comes from latte 0.29, and goes to the keyspace "compare". docs/performance.md has an example.
+The load comes from latte 0.29, and goes to the keyspace "compare". bench/README.md has an example.
 """
 
 import argparse
