@@ -83,11 +83,11 @@
     const cups = Array.from({ length: n }, (_, i) => cup([xOf(i + 1), row], radius - 2, part(w, i, i + 1)));
     return text("is-title", [middle, 14], `The worst case of N = ${copies(n)}`)
       + (shared > 0 ? box([xOf(w - (shared - 1) / 2), 60], shared * gap, 144, "story-shared") : "")
-      + text("is-left is-writing", [xOf(0.5) + 4, 48], "the write has reached")
+      + text("is-left is-writing", [xOf(0.5) + 4, 48], "copies written")
       + bar("is-saved", xOf((w + 1) / 2), w, 78, `W = ${now.w}`)
       + cups.join("")
       + bar("is-asked", xOf(n - (r - 1) / 2), r, 186, `R = ${now.r}`)
-      + text("is-right is-leading", [xOf(n + 0.5) - 4, 216], "the read asks")
+      + text("is-right is-leading", [xOf(n + 0.5) - 4, 216], "copies read")
       + label(`story-client story-result ${meets ? "is-new" : "is-old"}`, [middle, 262],
         `${now.r} + ${now.w} ${meets ? "&gt;" : "≤"} ${n}: ${meets ? "always “coffee”" : "may get “tea”"}`, 290, 42);
   }
@@ -154,8 +154,8 @@
       const cases = worstCasesOf(run);
       return {
         steps: [...stepsOf(run), ...cases.map(({ name, caption }) => [name, caption])],
-        moral: run.r + run.w > run.n ? `This run has <b>R + W &gt; N</b> (${sum} &gt; ${run.n}): every read meets the latest saved write.`
-          : `This run has <b class="is-old">R + W ≤ N</b> (${sum} ≤ ${run.n}): a read can miss the latest saved write.`,
+        moral: "With <b>R + W &gt; N</b>, every read meets the latest saved write. "
+          + `The recording has ${sum} ${run.r + run.w > run.n ? "&gt;" : "≤"} ${run.n}.`,
         draw(progress, width) {
           const at = cases.findLastIndex(({ name }) => progress(name) > 0);
           return at < 0 ? drawRun(run, progress, width)

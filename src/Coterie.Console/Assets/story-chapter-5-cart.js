@@ -53,7 +53,7 @@
         reason: row => `${row.time < emptied ? "before" : "after"} ${emptied}`,
       },
       {
-        key: "addWins", title: "Add-wins", y: 171, mergedIn: "kept", rule: "deletions name tags",
+        key: "addWins", title: "Add-wins", y: 171, mergedIn: "kept", rule: "deleted by tag",
         deletions: `deleted tags: ${tagsOf(deletedTags)}`,
         row: row => `${row.item}, tag ${row.tag}`,
         deletion: step => `delete ${step.deleted.length > 1 ? "tags" : "tag"} ${tagsOf(step.deleted)}`,

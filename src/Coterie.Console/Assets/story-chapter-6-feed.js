@@ -75,7 +75,7 @@
       return {
         steps: [
           ["start", "Two readers poll for orders. Each has a cursor: the time, or number, of the last one it got."],
-          ["cut", `C is cut off, and takes an order of ${late.item} at ${time(late)}. It has a time, but no number yet.`],
+          ["cut", `Node C is cut off, and takes an order of ${late.item} at ${time(late)}. It has a time, but no number yet.`],
           ["later", `At ${time(later)}, A and B take ${later.item}. Once most nodes can see an order, it gets the next number.`],
           ["poll", `Each reader asks for what comes after its cursor, gets the ${later.item}, and moves its cursor there.`],
           ["heal", `The network heals, and the ${late.item} arrives. Its time is still ${time(late)}: behind the cursor.`],
@@ -84,7 +84,7 @@
           ["next", `An order is missed only if it lands behind the cursor. The ${last.item} lands ahead of both.`],
           ["last", `Both get the ${last.item}. A cursor never goes back, so the left reader never gets the ${late.item}.`],
         ],
-        moral: "<b>The feed misses no late write</b>: a new number is never behind the cursor.",
+        moral: "<b>The feed misses no late write</b>: a majority agrees on each new number, which is never behind the cursor.",
         draw: (progress, width) =>
           readersOf(run).map(reader => drawReader(run, reader, progress, width)).join("") + drawNodes(run, progress, width),
       };
