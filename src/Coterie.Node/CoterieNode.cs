@@ -15,7 +15,7 @@ using Coterie.Repair;
 using Coterie.Replica.Deletes;
 using Coterie.Replica.Feeds;
 using Coterie.Replica.Outliers;
-using Coterie.Replica.Paxos;
+using Coterie.Replica.Paxos.State;
 using Coterie.Replica.RaftGroups;
 using Coterie.Replica.Recovery;
 using Coterie.Server.Access;

@@ -11,6 +11,7 @@ using Coterie.Node;
 using Coterie.Server;
 using Coterie.Server.Cql.Connections;
 using Coterie.Server.Dynamo;
+using Coterie.Server.Dynamo.Execution;
 using Microsoft.AspNetCore.Http;
 
 namespace Coterie.Host.Dynamo;

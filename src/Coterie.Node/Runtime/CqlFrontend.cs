@@ -67,8 +67,8 @@ internal sealed class CqlFrontend : IAsyncDisposable
             dispatcher, new RequestPool(new RequestBudget()), node.Time, node.Counters.Server, node.CreateLogger<CqlListener>())
         {
             Shedder = new LoadShedder(node.Options.Timeouts.Write / 8, node.Time),
-            Slow = node.Options.SlowAfter > TimeSpan.Zero
-                ? new SlowRequests(node.Options.SlowAfter, node.Time, node.Counters.Server, node.CreateLogger<SlowRequests>())
+            OnAnswered = node.Options.SlowAfter > TimeSpan.Zero
+                ? new SlowRequests(node.Options.SlowAfter, node.Time, node.Counters.Server, node.CreateLogger<SlowRequests>()).Observe
                 : null,
         };
         _listener = new CqlListener(connections, node.Options.Listener);

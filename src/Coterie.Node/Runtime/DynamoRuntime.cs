@@ -1,12 +1,12 @@
 using Coterie.Model.Metadata;
 using Coterie.Model.Schema;
 using Coterie.Model.Threading;
-using Coterie.Server;
 using Coterie.Server.Cql.Execution;
 using Coterie.Server.Dynamo;
+using Coterie.Server.Dynamo.Background;
 using Coterie.Server.Dynamo.Backups;
-using Coterie.Server.Dynamo.Items;
-using Coterie.Server.Dynamo.Streams;
+using Coterie.Server.Dynamo.Execution;
+using Coterie.Server.Services;
 
 namespace Coterie.Node.Runtime;
 

@@ -2,7 +2,6 @@ using System.Buffers;
 using Coterie.Cluster.Ring;
 using Coterie.Model.Deletes;
 using Coterie.Model.Keys;
-using Coterie.Replica.Merkle;
 using Coterie.Storage;
 using Coterie.Storage.Merkle;
 using Coterie.Storage.Writer;

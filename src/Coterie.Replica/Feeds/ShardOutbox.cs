@@ -6,7 +6,6 @@ using Coterie.Model.Keys;
 using Coterie.Model.Messages;
 using Coterie.Model.Threading;
 using Coterie.Model.Wire;
-using Coterie.Replica.Merkle;
 using Coterie.Storage;
 
 namespace Coterie.Replica.Feeds;

@@ -4,6 +4,7 @@ using Coterie.Model.Pooling;
 using Coterie.Model.Rows;
 using Coterie.Model.Schema;
 using Coterie.Model.Types;
+using Coterie.Replica.Tables;
 using Coterie.Storage;
 
 namespace Coterie.Replica.Indexes;

@@ -1,4 +1,4 @@
-using Coterie.Replica.Merkle;
+using Coterie.Replica.Tables;
 using Coterie.Storage;
 using Coterie.Storage.Merkle;
 using Coterie.Storage.Writer;

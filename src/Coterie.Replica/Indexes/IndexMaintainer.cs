@@ -1,6 +1,7 @@
 using Coterie.Model.Keys;
 using Coterie.Model.Schema;
 using Coterie.Model.Time;
+using Coterie.Replica.Tables;
 using Coterie.Storage;
 using Coterie.Storage.Writer;
 using Microsoft.Extensions.Logging;

@@ -3,7 +3,7 @@ using Coterie.Cluster.Clocks;
 using Coterie.Model.Keys;
 using Coterie.Model.Pooling;
 using Coterie.Model.Wire;
-using Coterie.Replica.Merkle;
+using Coterie.Replica.Tables;
 using Coterie.Storage;
 using Coterie.Storage.Writer;
 

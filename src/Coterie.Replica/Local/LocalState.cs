@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using Coterie.Replica.Mutations;
 using Coterie.Storage;
 using Coterie.Storage.Writer;
 

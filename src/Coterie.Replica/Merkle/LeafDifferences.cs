@@ -1,6 +1,7 @@
 using Coterie.Model.Pooling;
 using Coterie.Model.Rows;
 using Coterie.Model.Time;
+using Coterie.Replica.Tables;
 using Coterie.Storage;
 using Coterie.Storage.Merkle;
 

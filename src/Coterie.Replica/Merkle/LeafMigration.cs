@@ -1,4 +1,5 @@
 using Coterie.Model.Rows;
+using Coterie.Replica.Tables;
 using Coterie.Storage.Merkle;
 
 namespace Coterie.Replica.Merkle;

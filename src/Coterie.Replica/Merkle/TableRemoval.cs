@@ -1,6 +1,6 @@
 using Coterie.Model.Formats;
 using Coterie.Model.Keys;
-using Coterie.Replica.Paxos;
+using Coterie.Replica.Paxos.State;
 using Coterie.Storage;
 using Coterie.Storage.Writer;
 

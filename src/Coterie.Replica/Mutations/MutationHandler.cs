@@ -4,8 +4,10 @@ using Coterie.Model.Mutations;
 using Coterie.Model.Pooling;
 using Coterie.Model.Reads;
 using Coterie.Model.Time;
+using Coterie.Replica.Context;
 using Coterie.Replica.Deletes;
 using Coterie.Replica.Outliers;
+using Coterie.Replica.Tables;
 using Coterie.Storage.Writer;
 using Microsoft.Extensions.Logging;
 

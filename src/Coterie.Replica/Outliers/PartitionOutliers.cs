@@ -1,3 +1,4 @@
+using Coterie.Replica.Tables;
 using Microsoft.Extensions.Logging;
 
 namespace Coterie.Replica.Outliers;

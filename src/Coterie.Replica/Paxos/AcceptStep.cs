@@ -4,6 +4,7 @@ using Coterie.Model.Mutations;
 using Coterie.Model.Reads;
 using Coterie.Model.Schema;
 using Coterie.Model.Wire;
+using Coterie.Replica.Paxos.State;
 using Coterie.Storage;
 
 namespace Coterie.Replica.Paxos;

@@ -1,5 +1,6 @@
 using Coterie.Cluster.Consensus.Partitions;
 using Coterie.Cluster.Transport;
+using Coterie.Replica.Paxos.State;
 using Coterie.Storage;
 
 namespace Coterie.Replica.Paxos;

@@ -6,6 +6,7 @@ using Coterie.Model.Mutations;
 using Coterie.Model.Reads;
 using Coterie.Replica.Deletes;
 using Coterie.Replica.Mutations;
+using Coterie.Replica.Paxos.State;
 using Coterie.Storage;
 using Coterie.Storage.Writer;
 

@@ -1,6 +1,7 @@
 using Coterie.Cluster.Transport;
 using Coterie.Model.Keys;
 using Coterie.Model.Wire;
+using Coterie.Replica.Paxos.State;
 using Coterie.Storage;
 
 namespace Coterie.Replica.Paxos;

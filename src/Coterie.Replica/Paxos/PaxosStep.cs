@@ -2,6 +2,7 @@ using Coterie.Cluster.Consensus.Partitions;
 using Coterie.Cluster.Transport;
 using Coterie.Model.Keys;
 using Coterie.Model.Messages;
+using Coterie.Replica.Paxos.State;
 using Coterie.Storage;
 using Coterie.Storage.Writer;
 

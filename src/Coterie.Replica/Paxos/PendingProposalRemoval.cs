@@ -1,3 +1,4 @@
+using Coterie.Replica.Paxos.State;
 using Coterie.Storage;
 using Coterie.Storage.Writer;
 

@@ -1,6 +1,7 @@
 using Coterie.Cluster.Consensus.Partitions;
 using Coterie.Cluster.Transport;
 using Coterie.Model.Wire;
+using Coterie.Replica.Paxos.State;
 
 namespace Coterie.Replica.Paxos;
 

@@ -1,4 +1,5 @@
 using Coterie.Cluster.Consensus.Partitions;
+using Coterie.Replica.Paxos.State;
 using Coterie.Storage;
 using Coterie.Storage.Writer;
 

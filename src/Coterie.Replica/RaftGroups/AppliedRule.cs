@@ -1,6 +1,8 @@
 using Coterie.Model.Deletes;
 using Coterie.Model.Time;
 using Coterie.Replica.Deletes;
+using Coterie.Replica.RaftGroups.StateMachine;
+using Coterie.Replica.RaftGroups.Store;
 
 namespace Coterie.Replica.RaftGroups;
 

@@ -2,7 +2,10 @@ using Coterie.Cluster.Ring;
 using Coterie.Cluster.Transport;
 using Coterie.Model.Messages;
 using Coterie.Raft;
+using Coterie.Replica.RaftGroups.Parts;
 using Coterie.Replica.RaftGroups.Restore;
+using Coterie.Replica.RaftGroups.StateMachine;
+using Coterie.Replica.RaftGroups.Store;
 using Coterie.Storage.Writer;
 
 namespace Coterie.Replica.RaftGroups;

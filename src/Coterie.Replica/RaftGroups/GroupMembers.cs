@@ -5,6 +5,8 @@ using Coterie.Cluster.Ring;
 using Coterie.Model.Formats;
 using Coterie.Model.Metadata;
 using Coterie.Model.Threading;
+using Coterie.Replica.RaftGroups.Parts;
+using Coterie.Replica.RaftGroups.Store;
 
 namespace Coterie.Replica.RaftGroups;
 

@@ -2,6 +2,8 @@ using Coterie.Cluster.Health;
 using Coterie.Model.Wire;
 using Coterie.Raft;
 using Coterie.Replica.RaftGroups.Restore;
+using Coterie.Replica.RaftGroups.StateMachine;
+using Coterie.Replica.RaftGroups.Store;
 using Coterie.Storage.Writer;
 
 namespace Coterie.Replica.RaftGroups;

@@ -1,5 +1,6 @@
 using Coterie.Cluster.Transport;
 using Coterie.Model.Wire;
+using Coterie.Replica.RaftGroups.Parts;
 using Microsoft.Extensions.Logging;
 
 namespace Coterie.Replica.RaftGroups;

@@ -3,7 +3,8 @@ using Coterie.Cluster.Ring;
 using Coterie.Model.Metadata;
 using Coterie.Model.Metadata.Ring;
 using Coterie.Model.Time;
-using Coterie.Replica.RaftGroups.Restore;
+using Coterie.Replica.RaftGroups.Parts;
+using Coterie.Replica.RaftGroups.Store;
 using Coterie.Replica.Ranges;
 using Coterie.Storage.Writer;
 

@@ -1,5 +1,7 @@
 using System.Numerics;
 using Coterie.Raft;
+using Coterie.Replica.RaftGroups.StateMachine;
+using Coterie.Replica.RaftGroups.Store;
 
 namespace Coterie.Replica.RaftGroups;
 

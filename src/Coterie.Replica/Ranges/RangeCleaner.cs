@@ -3,7 +3,7 @@ using Coterie.Model.Keys;
 using Coterie.Model.Metadata;
 using Coterie.Model.Time;
 using Coterie.Replica.Deletes;
-using Coterie.Replica.Paxos;
+using Coterie.Replica.Paxos.State;
 using Coterie.Storage;
 using Coterie.Storage.Writer;
 using Microsoft.Extensions.Logging;

@@ -1,5 +1,6 @@
 using Coterie.Model.Reads;
 using Coterie.Replica.Reads.Isolation;
+using Coterie.Replica.Reads.Tombstones;
 using Coterie.Storage;
 
 namespace Coterie.Replica.Reads;

@@ -4,6 +4,7 @@ using Coterie.Model.Reads;
 using Coterie.Model.Wire;
 using Coterie.Replica.Indexes;
 using Coterie.Replica.Reads.Isolation;
+using Coterie.Replica.Tables;
 
 namespace Coterie.Replica.Reads;
 

@@ -3,8 +3,8 @@ using Coterie.Model.Keys;
 using Coterie.Model.Pooling;
 using Coterie.Model.Reads;
 using Coterie.Model.Wire;
-using Coterie.Replica.Indexes;
 using Coterie.Replica.Reads.Isolation;
+using Coterie.Replica.Tables;
 using Coterie.Storage;
 
 namespace Coterie.Replica.Reads;

@@ -4,6 +4,7 @@ using Coterie.Model.Pooling;
 using Coterie.Model.Reads;
 using Coterie.Model.Rows;
 using Coterie.Model.Time;
+using Coterie.Replica.Reads.Tombstones;
 using Coterie.Storage.Cache;
 
 namespace Coterie.Replica.Reads;

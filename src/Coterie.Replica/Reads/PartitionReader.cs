@@ -3,6 +3,7 @@ using Coterie.Model.Pooling;
 using Coterie.Model.Reads;
 using Coterie.Model.Rows;
 using Coterie.Replica.Reads.Isolation;
+using Coterie.Replica.Reads.Tombstones;
 using Coterie.Storage;
 
 namespace Coterie.Replica.Reads;

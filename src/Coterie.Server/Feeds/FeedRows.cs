@@ -8,6 +8,7 @@ using Coterie.Model.Reads;
 using Coterie.Model.Rows;
 using Coterie.Model.Schema;
 using Coterie.Model.Time;
+using Coterie.Server.Services;
 
 namespace Coterie.Server.Feeds;
 

@@ -4,6 +4,7 @@ using Coterie.Model.Feeds;
 using Coterie.Model.Messages;
 using Coterie.Model.Metadata;
 using Coterie.Model.Threading;
+using Coterie.Server.Services;
 
 namespace Coterie.Server.Feeds;
 

@@ -9,6 +9,7 @@ using Coterie.Model.Rows;
 using Coterie.Model.Schema;
 using Coterie.Model.Time;
 using Coterie.Model.Types;
+using Coterie.Server.Services;
 
 namespace Coterie.Server.Feeds;
 

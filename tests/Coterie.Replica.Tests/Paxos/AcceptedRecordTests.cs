@@ -1,7 +1,7 @@
 using System.Text;
 using Coterie.Cluster.Consensus.Paxos;
 using Coterie.Model.Formats;
-using Coterie.Replica.Paxos;
+using Coterie.Replica.Paxos.State;
 using Coterie.Storage;
 
 namespace Coterie.Replica.Tests.Paxos;

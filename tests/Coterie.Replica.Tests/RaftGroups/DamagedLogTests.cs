@@ -2,7 +2,7 @@ using System.Collections.Frozen;
 using Coterie.Model.Ids;
 using Coterie.Model.Rows;
 using Coterie.Raft;
-using Coterie.Replica.RaftGroups;
+using Coterie.Replica.RaftGroups.Store;
 using Coterie.Storage;
 using Coterie.Storage.Rocks;
 using Microsoft.Extensions.Logging.Abstractions;

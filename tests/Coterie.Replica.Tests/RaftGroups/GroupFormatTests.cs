@@ -9,6 +9,7 @@ using Coterie.Model.Wire;
 using Coterie.Raft;
 using Coterie.Replica.RaftGroups;
 using Coterie.Replica.RaftGroups.Restore;
+using Coterie.Replica.RaftGroups.Store;
 using Coterie.Storage;
 using Coterie.Storage.Memory;
 using Microsoft.Extensions.Time.Testing;

@@ -4,7 +4,7 @@ using Coterie.Model;
 using Coterie.Model.Ids;
 using Coterie.Model.Rows;
 using Coterie.Raft;
-using Coterie.Replica.RaftGroups;
+using Coterie.Replica.RaftGroups.Store;
 using Coterie.Storage;
 using Coterie.Storage.Memory;
 using Microsoft.Extensions.Time.Testing;

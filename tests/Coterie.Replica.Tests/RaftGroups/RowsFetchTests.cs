@@ -4,8 +4,8 @@ using Coterie.Model.Ids;
 using Coterie.Model.Keys;
 using Coterie.Model.Messages;
 using Coterie.Model.Wire;
-using Coterie.Replica.RaftGroups;
 using Coterie.Replica.RaftGroups.Restore;
+using Coterie.Replica.RaftGroups.Store;
 
 namespace Coterie.Replica.Tests.RaftGroups;
 

@@ -1,6 +1,6 @@
 using Coterie.Model.Messages;
 using Coterie.Replica.RaftGroups;
-using Coterie.Replica.RaftGroups.Restore;
+using Coterie.Replica.RaftGroups.Store;
 
 namespace Coterie.Replica.Tests.RaftGroups;
 

@@ -1,5 +1,5 @@
 using Coterie.Model.Messages;
-using Coterie.Replica.RaftGroups;
+using Coterie.Replica.RaftGroups.StateMachine;
 
 namespace Coterie.Replica.Tests.RaftGroups;
 

@@ -70,7 +70,7 @@ public sealed class StreamTests : StreamNode
 
     [Fact]
     public async Task A_batch_whose_items_all_meet_transactions_reports_them_as_unprocessed() =>
-        Assert.False(Assert.Single(await Server.Dynamo.ItemBatch.RunAsync([1], static _ => throw DynamoException.Conflict())).IsProcessed);
+        Assert.False(Assert.Single(await Server.Dynamo.Execution.ItemBatch.RunAsync([1], static _ => throw DynamoException.Conflict())).IsProcessed);
 
     [Fact]
     public async Task Each_type_of_iterator_begins_at_its_place()

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Coterie.Protocol;
+using Coterie.Server.Dynamo.Background;
 using Coterie.Server.Dynamo.Items;
 using Coterie.Server.Tests.Fixtures;
 

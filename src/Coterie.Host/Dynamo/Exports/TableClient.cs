@@ -11,7 +11,7 @@ using Coterie.Host.Backups;
 using Coterie.Model.Metadata;
 using Coterie.Model.Schema;
 using Coterie.Node;
-using Coterie.Server.Dynamo;
+using Coterie.Server.Dynamo.Execution;
 
 namespace Coterie.Host.Dynamo.Exports;
 

@@ -1,5 +1,8 @@
 using System.Collections.Immutable;
 using Coterie.Raft;
+using Coterie.Replica.RaftGroups.Parts;
+using Coterie.Replica.RaftGroups.StateMachine;
+using Coterie.Replica.RaftGroups.Store;
 using Coterie.Storage.Writer;
 
 namespace Coterie.Replica.RaftGroups.Restore;

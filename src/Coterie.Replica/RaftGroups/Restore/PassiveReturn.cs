@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using Coterie.Cluster.Ring;
 using Coterie.Cluster.Transport;
+using Coterie.Replica.RaftGroups.Parts;
 
 namespace Coterie.Replica.RaftGroups.Restore;
 

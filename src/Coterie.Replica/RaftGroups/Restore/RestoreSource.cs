@@ -1,4 +1,5 @@
 using Coterie.Raft;
+using Coterie.Replica.RaftGroups.StateMachine;
 
 namespace Coterie.Replica.RaftGroups.Restore;
 

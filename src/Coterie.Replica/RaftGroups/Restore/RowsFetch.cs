@@ -5,6 +5,8 @@ using Coterie.Model.Messages;
 using Coterie.Model.Pooling;
 using Coterie.Model.Rows;
 using Coterie.Model.Wire;
+using Coterie.Replica.RaftGroups.Parts;
+using Coterie.Replica.RaftGroups.Store;
 using Coterie.Storage.Writer;
 
 namespace Coterie.Replica.RaftGroups.Restore;

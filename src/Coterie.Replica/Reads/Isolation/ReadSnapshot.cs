@@ -2,6 +2,7 @@ using System.Buffers;
 using Coterie.Model.Keys;
 using Coterie.Model.Reads;
 using Coterie.Model.Time;
+using Coterie.Replica.Reads.Tombstones;
 using Coterie.Storage;
 
 namespace Coterie.Replica.Reads.Isolation;

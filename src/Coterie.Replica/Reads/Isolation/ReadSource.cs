@@ -1,4 +1,5 @@
 using Coterie.Model.Pooling;
+using Coterie.Replica.Reads.Tombstones;
 using Coterie.Storage;
 using Coterie.Storage.Cache;
 

@@ -2,8 +2,8 @@ using System.Buffers;
 using Coterie.Cql.Plans;
 using Coterie.Model.Pooling;
 using Coterie.Protocol;
-using Coterie.Server.Cql.Execution;
 using Coterie.Server.Cql.Messages;
+using Coterie.Server.Cql.Prepared;
 using Coterie.Server.Cql.Tracing;
 
 namespace Coterie.Server.Cql.Connections;
@@ -114,6 +114,9 @@ public sealed class ClientRequest
             PooledArray.Return(compressed);
         }
     }
+
+    internal void BeginTrace(TraceLog log, bool isAskedFor) =>
+        Trace = log.Begin(Connection.RemoteEndPoint, ArrivedAt, Payload.TraceParent, isAskedFor);
 
     /// <summary>Dispatches the request, and calls <see cref="CqlConnection.Answered"/> when done, possibly synchronously.</summary>
     internal void Start(IRequestDispatcher dispatcher)

@@ -1,4 +1,3 @@
-using Coterie.Server.Cql.Execution;
 using Microsoft.Extensions.Logging;
 
 namespace Coterie.Server.Cql.Connections;
@@ -11,8 +10,8 @@ internal sealed record ConnectionServices(
     ServerCounters Counters,
     ILogger Log)
 {
-    /// <summary>Null if slow requests are not tracked.</summary>
-    public SlowRequests? Slow { get; init; }
+    /// <summary>Receives each answered request and its duration, to find the slow ones. Null if they are not tracked.</summary>
+    public Action<ClientRequest, TimeSpan>? OnAnswered { get; init; }
 
     public LoadShedder Shedder { get; init; } = new(TimeSpan.MaxValue, Time);
 

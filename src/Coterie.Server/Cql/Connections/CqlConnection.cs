@@ -131,7 +131,7 @@ internal sealed class CqlConnection
         var elapsed = _services.Time.GetElapsedTime(request.ArrivedAt);
         _services.Counters.Answered(request.Kind, elapsed);
         _services.Shedder.Answered(elapsed);
-        _services.Slow?.Observe(request, elapsed);
+        _services.OnAnswered?.Invoke(request, elapsed);
         _requests.FreeStream(request.Header.Stream);
 
         // The client may reuse the stream id from here on. The request counts as in flight until End, so the connection stays open.

@@ -106,7 +106,7 @@ internal sealed class BatchExecutor(CqlServices services, ModificationExecutor m
     private CompiledStatement Compile(ClientRequest request, in BatchStatement statement)
     {
         var compiled = statement.Text is { } text
-            ? services.Compiler.Compile(text, request.Keyspace, request)
+            ? services.Compile(text, request.Keyspace, request)
             : services.Prepared.Find(statement.PreparedId.Span)?.ForExecution(services.Compiler) ?? throw new UnpreparedException(statement.PreparedId);
         services.Access.Control.Check(request.Session.Login, compiled.Plan);
         return compiled;

@@ -1,8 +1,9 @@
 using Coterie.Coordinator.Batches;
+using Coterie.Server.Cql.Connections;
 using Coterie.Server.Cql.Messages;
 using Coterie.Server.Cql.Prepared;
 using Coterie.Server.Cql.SystemTables;
-using Coterie.Server.Cql.Tracing;
+using Coterie.Server.Services;
 
 namespace Coterie.Server.Cql.Execution;
 
@@ -15,4 +16,16 @@ internal sealed record CqlServices(
 
     /// <summary>The time, in seconds, against which this request evaluates TTLs. Null to use the node's clock.</summary>
     public int? NowSecondsOf(QueryParameters parameters) => parameters.NowInSeconds ?? (int?)ExpiryTime?.GetUtcNow().ToUnixTimeSeconds();
+
+    /// <summary>Compiles a statement. A large plan is charged to the request, first by an estimate, then by its actual size.</summary>
+    public CompiledStatement Compile(string text, string? keyspace, ClientRequest request)
+    {
+        const long ChargeMax = Limits.CqlRequestBytesMax / 2;
+        var estimate = Math.Min(StatementCompiler.EstimateBytes(text), ChargeMax);
+        request.Charge(estimate);
+        var compiled = Compiler.Compile(text, keyspace);
+        request.Refund(estimate);
+        request.Charge(Math.Min(compiled.ExtraBytes, ChargeMax));
+        return compiled;
+    }
 }

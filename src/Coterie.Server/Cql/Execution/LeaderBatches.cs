@@ -5,8 +5,9 @@ using Coterie.Dynamo;
 using Coterie.Dynamo.Tables;
 using Coterie.Model.Mutations;
 using Coterie.Protocol;
-using Coterie.Server.Dynamo.Items;
+using Coterie.Server.Dynamo.Execution;
 using Coterie.Server.Dynamo.Transactions;
+using Coterie.Server.Services;
 
 namespace Coterie.Server.Cql.Execution;
 

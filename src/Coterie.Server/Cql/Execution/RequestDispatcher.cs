@@ -8,6 +8,7 @@ using Coterie.Server.Cql.Connections;
 using Coterie.Server.Cql.Messages;
 using Coterie.Server.Cql.Prepared;
 using Coterie.Server.Cql.Tracing;
+using Coterie.Server.Services;
 
 namespace Coterie.Server.Cql.Execution;
 
@@ -117,15 +118,16 @@ internal sealed class RequestDispatcher : IRequestDispatcher
         if ((request.Header.Flags & FrameFlags.CustomPayload) != 0)
         {
             request.Payload = PayloadRequest.Read(ref body);
-            if (request.Payload.TraceParent is not null && opcode is Opcode.Query or Opcode.Execute or Opcode.Batch)
+            if (request.Payload.TraceParent is { } parent && opcode is Opcode.Query or Opcode.Execute or Opcode.Batch
+                && _services.Traces.Log.Joins(parent))
             {
-                request.Trace = _services.Traces.Log.Join(request) ?? request.Trace;
+                request.BeginTrace(_services.Traces.Log, isAskedFor: false);
             }
         }
 
         if ((request.Header.Flags & FrameFlags.Tracing) != 0 && opcode is Opcode.Query or Opcode.Prepare or Opcode.Execute or Opcode.Batch)
         {
-            request.Trace = _services.Traces.Log.Begin(request, isAskedFor: true);
+            request.BeginTrace(_services.Traces.Log, isAskedFor: true);
         }
 
         if (!request.Session.IsReady && opcode is not (Opcode.Startup or Opcode.Options) && !(request.Session.IsStarted && opcode == Opcode.AuthResponse))
@@ -186,7 +188,7 @@ internal sealed class RequestDispatcher : IRequestDispatcher
         request.Parameters.Read(ref body, request.Values, request.Header.Version);
         request.IsParsed = true;
         var keyspace = request.Keyspace;
-        var compiled = _services.Compiler.Compile(text, keyspace, request);
+        var compiled = _services.Compile(text, keyspace, request);
         return RunAsync(request, new StatementContext(compiled, null, text, keyspace, ValueBinding.InOrder(request, compiled.Plan.Markers)));
     }
 
@@ -199,7 +201,7 @@ internal sealed class RequestDispatcher : IRequestDispatcher
             "Execute batch of CQL3 queries",
             $"The batch has {request.Statements.Count} statements",
             new TraceSubject("BATCH", request.Keyspace, null, null),
-            TraceParameters.Of(request));
+            TraceParameters.Of(request.Parameters));
         RefuseIfSick(request, plan: null);
         return _services.Access.Shares.Of(request.Session.Login) is { } turns ? RunBatchLimitedAsync(turns, request, kind) : _batches.ExecuteMessageAsync(request, kind);
     }
@@ -210,7 +212,7 @@ internal sealed class RequestDispatcher : IRequestDispatcher
             statement.Prepared is null ? "Execute CQL3 query" : "Execute CQL3 prepared query",
             statement.Prepared is null ? "The statement is compiled" : "The prepared statement is known",
             TraceSubject.Of(statement),
-            TraceParameters.Of(request, statement));
+            TraceParameters.Of(request.Parameters, statement));
         request.Statement = statement;
         _services.Access.Control.Check(request.Session.Login, statement.Compiled.Plan);
         RefuseIfSick(request, statement.Compiled.Plan);
@@ -311,7 +313,7 @@ internal sealed class RequestDispatcher : IRequestDispatcher
         request.IsParsed = true;
         var keyspace = own ?? request.Session.Keyspace;
         var id = PreparedId.Of(keyspace, text);
-        var fresh = _services.Compiler.Compile(text, keyspace, request);
+        var fresh = _services.Compile(text, keyspace, request);
         if (keyspace is not null && !fresh.Plan.DependsOnUse)
         {
             id = _services.Prepared.Ids.Choose(request.Connection.RemoteEndPoint, id, PreparedId.Of(null, text), fresh.Metadata.FormatLevel);

@@ -8,7 +8,7 @@ using Coterie.Model.Reads;
 using Coterie.Protocol;
 using Coterie.Server.Cql.Connections;
 using Coterie.Server.Cql.Messages;
-using Coterie.Server.Feeds;
+using Coterie.Server.Cql.Prepared;
 
 namespace Coterie.Server.Cql.Execution;
 

@@ -1,16 +1,17 @@
 using Coterie.Protocol;
-using Coterie.Server.Cql.SystemTables;
 
 namespace Coterie.Server.Cql.Messages;
 
 /// <summary>SUPPORTED (native protocol v4 §4.2.4): a [string multimap]. Python's driver fails without COMPRESSION.</summary>
 internal static class SupportedMessage
 {
+    public const string CqlVersion = "3.4.6";
+
     public static void Write(FrameWriter frame)
     {
         frame.WriteShort(3);
         Write(frame, "COMPRESSION", [Lz4Body.Name]);
-        Write(frame, "CQL_VERSION", [SystemSource.CqlVersion]);
+        Write(frame, "CQL_VERSION", [CqlVersion]);
         Write(frame, "PROTOCOL_VERSIONS", ProtocolVersions.Names());
     }
 

@@ -4,7 +4,6 @@ using Coterie.Cql;
 using Coterie.Cql.Plans;
 using Coterie.Model.Metadata;
 using Coterie.Model.Schema;
-using Coterie.Server.Cql.Connections;
 using Coterie.Server.Cql.Messages;
 
 namespace Coterie.Server.Cql.Prepared;
@@ -23,16 +22,10 @@ internal sealed class StatementCompiler(IMetadataView view, ISystemSchema system
 
     private static readonly SearchValues<char> TermSeparators = SearchValues.Create(",+-*/%.([:");
 
-    /// <summary>Compiles a statement. A large plan is charged to the request, first by an estimate, then by its actual size.</summary>
-    public CompiledStatement Compile(string text, string? keyspace, ClientRequest request)
-    {
-        var estimate = text.Length < OrdinaryBytes ? 0 : Math.Min(TermBytes * TermsIn(text), Limits.CqlRequestBytesMax / 2);
-        request.Charge(estimate);
-        var compiled = Compile(text, keyspace, view.Current);
-        request.Refund(estimate);
-        request.Charge(Math.Min(compiled.ExtraBytes, Limits.CqlRequestBytesMax / 2));
-        return compiled;
-    }
+    /// <summary>Estimates the bytes that compiling the text allocates. 0 for an ordinary statement.</summary>
+    public static long EstimateBytes(string text) => text.Length < OrdinaryBytes ? 0 : TermBytes * TermsIn(text);
+
+    public CompiledStatement Compile(string text, string? keyspace) => Compile(text, keyspace, view.Current);
 
     /// <summary>Wraps one statement of a batch as a standalone compiled statement.</summary>
     public CompiledStatement Part(ModificationPlan plan, ClusterMetadata metadata) => Describe(plan, metadata, ColumnSpecs.Empty, null, extraBytes: 0);

@@ -1,6 +1,7 @@
 using System.Net;
 using Coterie.Model.Keys;
 using Coterie.Model.Metadata;
+using Coterie.Server.Cql.Messages;
 
 namespace Coterie.Server.Cql.SystemTables;
 
@@ -19,7 +20,7 @@ internal static class NodeRows
         row["broadcast_address"] = SystemValue.Inet(self.PeerAddress.Address);
         row["broadcast_port"] = SystemValue.Int(self.PeerAddress.Port);
         row["cluster_name"] = SystemValue.Text(source.Metadata.ClusterName);
-        row["cql_version"] = SystemValue.Text(SystemSource.CqlVersion);
+        row["cql_version"] = SystemValue.Text(SupportedMessage.CqlVersion);
         row["gossip_generation"] = SystemValue.Int((int)source.StartedAtSeconds);
         row["listen_address"] = SystemValue.Inet(self.PeerAddress.Address);
         row["listen_port"] = SystemValue.Int(self.PeerAddress.Port);

@@ -11,8 +11,6 @@ internal readonly record struct SystemSource(ClusterMetadata Metadata, NodeId Se
     /// <summary>The Cassandra version reported to drivers: 4.0 enables peers_v2 and virtual tables; 5.0 would promise vectors, SAI and masking.</summary>
     public const string ReleaseVersion = "4.1.4";
 
-    public const string CqlVersion = "3.4.6";
-
     /// <summary>Whether a peer has been announced to clients (<see cref="Server.Cql.Events.AnnouncedNodes"/>).</summary>
     public Func<NodeId, bool> IsAnnounced { get; init; } = static _ => true;
 

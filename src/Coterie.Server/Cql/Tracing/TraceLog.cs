@@ -1,8 +1,8 @@
 using System.Buffers.Binary;
 using System.Diagnostics;
+using System.Net;
 using Coterie.Model.Threading;
 using Coterie.Model.Types;
-using Coterie.Server.Cql.Connections;
 
 namespace Coterie.Server.Cql.Tracing;
 
@@ -34,14 +34,15 @@ internal sealed class TraceLog(NodeId self, TimeProvider time, IdSource ids, ITr
         return id.EndsWith(bytes[^NodeBytes..]);
     }
 
-    public Trace Begin(ClientRequest request, bool isAskedFor) =>
-        new(NextId(), self, request.Connection.RemoteEndPoint, request.ArrivedAt, time, Add) { IsAskedFor = isAskedFor, Parent = request.Payload.TraceParent };
+    /// <param name="parent">The client's span, as a W3C <c>traceparent</c> value. Null if the client sent none.</param>
+    public Trace Begin(IPEndPoint client, long arrivedAt, string? parent, bool isAskedFor) =>
+        new(NextId(), self, client, arrivedAt, time, Add) { IsAskedFor = isAskedFor, Parent = parent };
 
-    /// <summary>Starts a trace under the client's own span. Null if there is no listener or the span is not sampled.</summary>
-    public Trace? Join(ClientRequest request) =>
-        listener is not null && ActivityContext.TryParse(request.Payload.TraceParent, null, out var parent) && parent.TraceFlags.HasFlag(ActivityTraceFlags.Recorded)
-            ? Begin(request, isAskedFor: false)
-            : null;
+    /// <summary>Whether a request under this span of the client is traced: there is a listener, and the span is sampled.</summary>
+    public bool Joins(string parent) =>
+        listener is not null
+        && ActivityContext.TryParse(parent, null, out var span)
+        && span.TraceFlags.HasFlag(ActivityTraceFlags.Recorded);
 
     /// <summary>A time UUID, as in Cassandra. Its node field identifies this node, so any node can locate the trace.</summary>
     private Guid NextId()

@@ -3,21 +3,21 @@ using Coterie.Cql.Plans;
 using Coterie.Model.Consistency;
 using Coterie.Model.Types;
 using Coterie.Server.Access;
-using Coterie.Server.Cql.Connections;
-using Coterie.Server.Cql.Execution;
+using Coterie.Server.Cql.Messages;
+using Coterie.Server.Cql.Prepared;
 
 namespace Coterie.Server.Cql.Tracing;
 
 /// <summary>Builds a trace's parameters, with Cassandra's names. Long texts and long lists of values are truncated.</summary>
 internal static class TraceParameters
 {
-    public static SortedDictionary<string, string> Of(ClientRequest request, in StatementContext statement)
+    public static SortedDictionary<string, string> Of(QueryParameters asked, in StatementContext statement)
     {
-        var parameters = Of(request);
+        var parameters = Of(asked);
         parameters["query"] = Cut(PasswordText.Hide(statement.Text, statement.Compiled.Plan));
-        if (request.Parameters.PageSize > 0)
+        if (asked.PageSize > 0)
         {
-            parameters["page_size"] = request.Parameters.PageSize.ToString(CultureInfo.InvariantCulture);
+            parameters["page_size"] = asked.PageSize.ToString(CultureInfo.InvariantCulture);
         }
 
         var markers = statement.Compiled.Plan.Markers;
@@ -29,10 +29,10 @@ internal static class TraceParameters
         return parameters;
     }
 
-    public static SortedDictionary<string, string> Of(ClientRequest request) => new(StringComparer.Ordinal)
+    public static SortedDictionary<string, string> Of(QueryParameters asked) => new(StringComparer.Ordinal)
     {
-        ["consistency_level"] = ConsistencyLevelNames.Format(request.Parameters.Consistency),
-        ["serial_consistency_level"] = ConsistencyLevelNames.Format(request.Parameters.SerialConsistency ?? ConsistencyLevel.Serial),
+        ["consistency_level"] = ConsistencyLevelNames.Format(asked.Consistency),
+        ["serial_consistency_level"] = ConsistencyLevelNames.Format(asked.SerialConsistency ?? ConsistencyLevel.Serial),
     };
 
     /// <summary>Describes a statement for the log: its text and, of the bound values, only the partition key.</summary>

@@ -1,6 +1,6 @@
 using Coterie.Cql.Plans;
 using Coterie.Server.Access;
-using Coterie.Server.Cql.Execution;
+using Coterie.Server.Cql.Prepared;
 
 namespace Coterie.Server.Cql.Tracing;
 

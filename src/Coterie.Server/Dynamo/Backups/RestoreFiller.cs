@@ -1,5 +1,6 @@
 using Coterie.Dynamo.Backups;
 using Coterie.Dynamo.Tables;
+using Coterie.Server.Dynamo.Background;
 using Coterie.Server.Dynamo.Items;
 
 namespace Coterie.Server.Dynamo.Backups;

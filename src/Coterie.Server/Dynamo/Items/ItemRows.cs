@@ -9,6 +9,7 @@ using Coterie.Model.Deletes;
 using Coterie.Model.Reads;
 using Coterie.Model.Schema;
 using Coterie.Model.Time;
+using Coterie.Server.Services;
 
 namespace Coterie.Server.Dynamo.Items;
 

@@ -6,6 +6,7 @@ using Coterie.Model.Items;
 using Coterie.Model.Metadata;
 using Coterie.Model.Metadata.Access;
 using Coterie.Server.Access;
+using Coterie.Server.Services;
 
 namespace Coterie.Server.Dynamo.Items;
 

@@ -2,6 +2,7 @@ using Coterie.Dynamo;
 using Coterie.Dynamo.Tables;
 using Coterie.Model.Items;
 using Coterie.Model.Time;
+using Coterie.Server.Services;
 
 namespace Coterie.Server.Dynamo.Items;
 

@@ -3,6 +3,7 @@ using Coterie.Dynamo.Answers;
 using Coterie.Dynamo.Streams;
 using Coterie.Server.Dynamo.Items;
 using Coterie.Server.Feeds;
+using Coterie.Server.Services;
 
 namespace Coterie.Server.Dynamo.Streams;
 

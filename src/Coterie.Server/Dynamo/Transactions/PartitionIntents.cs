@@ -3,6 +3,7 @@ using Coterie.Model.Mutations;
 using Coterie.Model.Schema;
 using Coterie.Model.Time;
 using Coterie.Server.Dynamo.Items;
+using Coterie.Server.Services;
 
 namespace Coterie.Server.Dynamo.Transactions;
 

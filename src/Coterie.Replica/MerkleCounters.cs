@@ -1,0 +1,31 @@
+namespace Coterie.Replica;
+
+/// <summary>Counts a node's Merkle tree and repair work since it started. Thread-safe; read by the metrics.</summary>
+public sealed class MerkleCounters
+{
+    /// <summary>Leaves that were rehashed and became clean.</summary>
+    public Counter LeavesHashed { get; } = new();
+
+    /// <summary>Entries read to keep the Merkle trees current, and to reply to other replicas.</summary>
+    public Counter RowsRead { get; } = new();
+
+    /// <summary>Entries received from other replicas as repairs.</summary>
+    public Counter RowsRepaired { get; } = new();
+
+    /// <summary>Repairs refused because their source's horizon was older than the one this node has swept to.</summary>
+    public Counter RepairsRefused { get; } = new();
+
+    /// <summary>Entries that sweeps removed or shrank, because every replica has their tombstones.</summary>
+    public Counter EntriesSwept { get; } = new();
+
+    public Counter Malformed { get; } = new();
+
+    /// <summary>Merkle tree reads that met corrupt data on this node's disk.</summary>
+    public Counter Corrupt { get; } = new();
+
+    /// <summary>Clean leaves that were read again to verify their hash.</summary>
+    public Counter CleanLeavesRead { get; } = new();
+
+    /// <summary>Verified leaves whose hash was wrong although they were unmodified, which means a disk fault or a bug.</summary>
+    public Counter LeavesWrong { get; } = new();
+}

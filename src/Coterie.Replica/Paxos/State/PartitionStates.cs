@@ -1,0 +1,240 @@
+using System.Buffers;
+using System.IO.Hashing;
+using Coterie.Cluster.Consensus.Partitions;
+using Coterie.Model.Keys;
+using Coterie.Model.Pooling;
+using Coterie.Model.Threading;
+using Coterie.Storage;
+
+namespace Coterie.Replica.Paxos.State;
+
+/// <summary>
+/// This replica's Paxos state per partition, stored on disk. A state is held in memory while in use, because the next step must see changes
+/// that are not yet durable, and while it has a pending proposal. Idle states are cached for a while, because the steps of one Paxos round
+/// come close together.
+/// </summary>
+internal sealed class PartitionStates(IStorageEngine engine, PendingProposals pendingProposals)
+{
+    /// <summary>The memory limit for cached partitions that are not in use.</summary>
+    private const long IdleBytesMax = 16 << 20;
+
+    private static readonly byte[] Prefix = "s"u8.ToArray();
+
+    private readonly TrackedLock _lock = new();
+    private readonly Dictionary<UInt128, Partition> _loaded = [];
+    private readonly Queue<(Partition Partition, int Uses, int Bytes)> _idle = new();
+    private long _idleBytes;
+
+    private readonly PooledBuffer _value = new();
+
+    public static int PrefixBytes => Prefix.Length;
+
+    /// <summary>A scratch buffer for the writer loop.</summary>
+    public PooledBuffer KeyBuffer { get; } = new();
+
+    public AcceptedRecords Accepted { get; } = new();
+
+    public static byte[] KeyOf(StorageId table, Token token, ReadOnlySpan<byte> partitionKey)
+    {
+        var key = new ArrayBufferWriter<byte>(Prefix.Length + DataKey.TokenStartBytes + partitionKey.Length + sizeof(long));
+        key.Write(Prefix);
+        DataKey.WritePartition(table, token, partitionKey, key);
+        return key.WrittenSpan.ToArray();
+    }
+
+    /// <param name="partition">The partition's data key prefix.</param>
+    public static byte[] KeyOf(ReadOnlySpan<byte> partition) => [.. Prefix, .. partition];
+
+    /// <summary>Deletes a dropped or moved range's Paxos state, except pending proposals (<c>PendingProposalRemoval</c>).</summary>
+    public static void Remove(KeyRange range, StorageBatch batch) => batch.DeleteRange(StorageArea.Agreements, [.. Prefix, .. range.Lower], [.. Prefix, .. range.Upper]);
+
+    public static bool IsEmpty(IStorageEngine engine, KeyRange range)
+    {
+        using var states = engine.ScanOnce(StorageArea.Agreements, [.. Prefix, .. range.Lower], [.. Prefix, .. range.Upper]);
+        return !states.MoveNext();
+    }
+
+    /// <summary>Returns the partition's state object. All callers share that instance until <see cref="Return"/>.</summary>
+    public Partition Rent(byte[] key)
+    {
+        var name = XxHash128.HashToUInt128(key);
+        using (_lock.Enter())
+        {
+            if (!_loaded.TryGetValue(name, out var partition))
+            {
+                partition = new Partition(name, key);
+                _loaded.Add(name, partition);
+            }
+
+            partition.Users++;
+            partition.Uses++;
+            return partition;
+        }
+    }
+
+    public void Return(Partition partition)
+    {
+        using (_lock.Enter())
+        {
+            if (--partition.Users > 0 || partition is { IsLoaded: true, State.HasPending: true })
+            {
+                return;
+            }
+
+            if (!partition.IsLoaded)
+            {
+                _loaded.Remove(partition.Name);
+                return;
+            }
+
+            // A partition that is rented and returned again is queued twice. Only its newest queue entry can evict it.
+            _idle.Enqueue((partition, partition.Uses, partition.Bytes));
+            _idleBytes += partition.Bytes;
+            while (_idleBytes > IdleBytesMax && _idle.TryDequeue(out var oldest))
+            {
+                _idleBytes -= oldest.Bytes;
+                if (oldest.Partition.Uses == oldest.Uses)
+                {
+                    _loaded.Remove(oldest.Partition.Name);
+                }
+            }
+        }
+    }
+
+    /// <summary>Loads the partition's state. Returns false if that needs the disk but only cached data may be used.</summary>
+    /// <exception cref="MalformedDataException">The stored state is corrupt.</exception>
+    public bool TryLoad(Partition partition, bool cachedOnly) => partition.TryLoad(() => Load(partition.Key, cachedOnly), cachedOnly);
+
+    /// <summary>Sets the partition's state and adds the change to the batch. Runs on the writer loop.</summary>
+    public void Put(Partition partition, PartitionState state, StorageBatch batch)
+    {
+        var before = partition.State;
+        if (ReferenceEquals(state, before))
+        {
+            return;
+        }
+
+        // A commit needs no sync: if a crash loses the commit and its rows, a later Paxos round rediscovers the commit.
+        if (state.HasPending || ReferenceEquals(state.Committed, before.Committed))
+        {
+            batch.RequireSync();
+        }
+
+        if (state.HasPending && state.Next.Accepted != before.Next.Accepted)
+        {
+            Accepted.Add(partition.Key.AsSpan(Prefix.Length), state.Next);
+            pendingProposals.Add(partition.Key.AsMemory(Prefix.Length), state.Next.Value);
+        }
+
+        // Skip the state write if the only change is an accepted proposal, since the proposal's record also implies the promise of its ballot.
+        if (!state.HasPending || state.Next.Promised != state.Next.Accepted || !ReferenceEquals(state.Committed, before.Committed))
+        {
+            _value.Clear();
+            state.WithoutPending.Write(_value);
+            batch.Put(StorageArea.Agreements, partition.Key, _value.Span);
+        }
+
+        partition.State = state;
+    }
+
+    /// <summary>Discards the state and the pending proposal of a partition whose table was dropped. Runs on the writer loop.</summary>
+    public void Drop(Partition partition)
+    {
+        partition.State = PartitionState.Initial;
+        CompleteWrite(partition, PartitionState.Initial, isDurable: true);
+    }
+
+    /// <summary>Completes a <see cref="Put"/> that became durable or failed. Runs on the writer loop.</summary>
+    public void CompleteWrite(Partition partition, PartitionState state, bool isDurable)
+    {
+        var record = partition.Record;
+        partition.CompleteWrite(state, isDurable, Accepted.Last);
+        if (partition.Record != record)
+        {
+            Accepted.Move(record, partition.Record);
+        }
+
+        if (!partition.State.HasPending)
+        {
+            pendingProposals.Remove(partition.Key.AsMemory(Prefix.Length));
+        }
+        else if (!isDurable)
+        {
+            Note(partition);
+        }
+    }
+
+    /// <summary>Loads the pending proposals at startup, before any read is served.</summary>
+    /// <exception cref="MalformedDataException">The stored state is corrupt.</exception>
+    public void FindPendingProposals()
+    {
+        if (engine.Format < StorageAreas.PaxosSince)
+        {
+            return;
+        }
+
+        foreach (var (record, key, ballot, proposal) in Accepted.Load(engine))
+        {
+            var name = KeyOf(key);
+            var partition = Rent(name);
+            TryLoad(partition, cachedOnly: false);
+            if (Proposal.Read(proposal).After == partition.State.CommittedStamp)
+            {
+                Accepted.Move(partition.Record, record);
+                partition.Restore(partition.State.WithPending(ballot, proposal), record);
+                Note(partition);
+            }
+
+            Return(partition);
+        }
+    }
+
+    /// <summary>Lists a page of the partitions that have Paxos state, in storage order. Pending proposals are listed first, so that a proposal that finishes
+    /// during the listing is not missed.</summary>
+    /// <param name="after">The key to continue after; empty for the first page.</param>
+    /// <exception cref="MalformedDataException">The stored state is corrupt.</exception>
+    public PartitionNames NamesAfter(ReadOnlySpan<byte> after, Func<ReadOnlyMemory<byte>, bool> isWanted)
+    {
+        var found = new List<ReadOnlyMemory<byte>>();
+        if (engine.Format < StorageAreas.PaxosSince)
+        {
+            return new PartitionNames(found, default);
+        }
+
+        using var cursor = engine.ScanOnce(StorageArea.Agreements, after.IsEmpty ? AcceptedRecords.Prefix : [.. after, 0], [(byte)(Prefix[0] + 1)]);
+        var bytes = 0;
+        for (var scanned = 0; cursor.MoveNext(); scanned++)
+        {
+            var key = cursor.Key.ToArray();
+            var partitions = key[0] == Prefix[0] ? [key.AsMemory(Prefix.Length)]
+                : key[0] == AcceptedRecords.Prefix[0] ? AcceptedRecords.PartitionsIn(cursor.Value)
+                : [];
+            foreach (var partition in partitions.Where(isWanted))
+            {
+                found.Add(partition);
+                bytes += partition.Length;
+            }
+
+            if (scanned == PartitionNames.ScannedMax || bytes >= PartitionNames.EnoughBytes)
+            {
+                return new PartitionNames(found, key);
+            }
+        }
+
+        return new PartitionNames(found, default);
+    }
+
+    private void Note(Partition partition) => pendingProposals.Add(partition.Key.AsMemory(Prefix.Length), partition.State.Next.Value);
+
+    /// <summary>Reads the stored state. Returns null if that needs the disk but only cached data may be used.</summary>
+    private PartitionState? Load(byte[] key, bool cachedOnly)
+    {
+        var value = new ArrayBufferWriter<byte>();
+        return engine.Get(StorageArea.Agreements, key, value, cachedOnly) switch
+        {
+            GetResult.NotCached => null,
+            GetResult.Found => PartitionState.Read(value.WrittenSpan),
+            _ => PartitionState.Initial,
+        };
+    }
+}

@@ -1,0 +1,39 @@
+using Coterie.Cluster.Membership;
+using Coterie.Cluster.Transport;
+using Coterie.Replica.Tables;
+using Coterie.Storage;
+using Coterie.Storage.Writer;
+using Microsoft.Extensions.Logging;
+
+namespace Coterie.Replica.RaftGroups.Parts;
+
+/// <summary>The dependencies that all Raft group members of a node share.</summary>
+public sealed record GroupParts
+{
+    public required NodeId Self { get; init; }
+
+    public required IStorageEngine Engine { get; init; }
+
+    public required IStorageWriter Writer { get; init; }
+
+    public required LiveTables Tables { get; init; }
+
+    public required IMessenger Messenger { get; init; }
+
+    public required ILiveness Liveness { get; init; }
+
+    public required GroupTables GroupTables { get; init; }
+
+    public required ClosedGroups Closed { get; init; }
+
+    /// <summary>The incarnation that this node took when it last lost writes; 0 if it never has.</summary>
+    public required long LastLoss { get; init; }
+
+    public required ILogger Logger { get; init; }
+
+    public required TimeProvider Time { get; init; }
+
+    public required Random Random { get; init; }
+
+    public required GroupOptions Options { get; init; }
+}

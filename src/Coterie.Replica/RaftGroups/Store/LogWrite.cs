@@ -1,0 +1,60 @@
+using Coterie.Raft;
+using Coterie.Replica.RaftGroups.Parts;
+using Coterie.Storage;
+using Coterie.Storage.Writer;
+
+namespace Coterie.Replica.RaftGroups.Store;
+
+/// <summary>A synced write of a Raft member's term, vote and log entries. A member has at most one in flight.</summary>
+internal sealed class LogWrite(GroupStore store, RaftWrite write, IReadOnlyList<RaftMessage> sendAfterwards, Action<LogWrite, WriteResult> written) : IPendingWrite
+{
+    /// <summary>Messages that may be sent only when this write is durable.</summary>
+    public IReadOnlyList<RaftMessage> SendAfterwards => sendAfterwards;
+
+    public int Bytes => 64 + write.Entries.Sum(static entry => entry.Bytes);
+
+    public void AppendTo(StorageBatch batch)
+    {
+        batch.RequireSync();
+        store.Append(batch, write);
+    }
+
+    public void Completed(WriteResult result) => written(this, result);
+}
+
+/// <summary>Compacts the Raft log on disk by deleting its oldest entries. It is not awaited.</summary>
+/// <param name="applied">The applied index and timestamp, which cover all dropped entries.</param>
+internal sealed class LogShortening(GroupStore store, LogPosition before, Membership membership, long stamp, SweepPermit applied) : IPendingWrite
+{
+    public int Bytes => 64;
+
+    /// <summary>Compacts the log if it is too large. A small log is kept, so that a member can catch up after an absence.</summary>
+    public static void IfLong(RaftLog log, SweepPermit applied, long stamp, GroupStore store, GroupParts parts)
+    {
+        // Do not compact while applied entries are not yet in the log on disk, or while a split is pending: lagging members need its entry.
+        if (log.Bytes <= parts.Options.LogBytesMax || applied.Index > log.Stable || parts.GroupTables.DividedSince(store.Group) is not null)
+        {
+            return;
+        }
+
+        var index = Math.Min(applied.Index, log.Before.Index + ((log.LastIndex - log.Before.Index) / 2));
+        if (index > log.Before.Index)
+        {
+            log.DropUpTo(index);
+            parts.Writer.TryEnqueue(new LogShortening(store, log.Before, log.MembershipAt(log.Before.Index), stamp, applied));
+        }
+    }
+
+    public void AppendTo(StorageBatch batch)
+    {
+        // The sync also makes the dropped entries' writes to the tables durable.
+        batch.RequireSync();
+        store.Shorten(batch, before, membership, stamp);
+        store.MarkApplied(batch, applied.Index, applied.Stamp);
+    }
+
+    public void Completed(WriteResult result)
+    {
+        // If this write failed, the next compaction covers it.
+    }
+}
