@@ -1,0 +1,62 @@
+using Coterie.Dynamo;
+using Coterie.Dynamo.Tables;
+using Coterie.Model.Items;
+
+namespace Coterie.Server.Dynamo.Items;
+
+/// <summary>One request's change to an item. Its task completes when the compare-and-set that includes it has ended.</summary>
+internal sealed class ItemChange(Func<ItemRow, StoredItem?> change)
+    : TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously)
+{
+    /// <summary>Each change has its own record in a stream. At this size, the remaining changes wait for the next write.</summary>
+    private const int RecordBytesEnough = 1024 * 1024;
+
+    private DynamoException? _refusal;
+
+    /// <summary>Applies the changes in order, each to the result of the one before, and adds the outcome to the mutation.</summary>
+    /// <returns>How many of the changes it has applied.</returns>
+    public static int Combine(List<ItemChange> changes, ItemRow row, ItemMutation mutation)
+    {
+        (var taken, ItemRow? last) = (0, null);
+        for (; taken < changes.Count && mutation.RecordBytes < RecordBytesEnough; taken++)
+        {
+            var before = last ?? row;
+            if (changes[taken].Apply(before) is { } next)
+            {
+                last = mutation.Step(before, next);
+            }
+        }
+
+        mutation.AddLast(row, last?.Stored);
+        return taken;
+    }
+
+    /// <param name="failure">
+    /// The write's error, if any. It replaces the change's own error, which may be due to changes that were never written.
+    /// </param>
+    public void Finish(Exception? failure)
+    {
+        if ((failure ?? _refusal) is { } error)
+        {
+            SetException(error);
+        }
+        else
+        {
+            SetResult();
+        }
+    }
+
+    private StoredItem? Apply(ItemRow row)
+    {
+        try
+        {
+            _refusal = null;
+            return change(row);
+        }
+        catch (DynamoException refusal)
+        {
+            _refusal = refusal;
+            return null;
+        }
+    }
+}
