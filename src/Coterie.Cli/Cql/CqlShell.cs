@@ -23,7 +23,7 @@ internal sealed class CqlShell(CqlServer server, ConsistencyLevel level, ShellOu
     private const int HistoryShown = 50;
 
     private CqlServer _server = server;
-    private NodeClient? _connection;
+    private NodeLink _link = new(server);
     private ConsistencyLevel _level = level;
     private ConsistencyLevel _serialLevel = ConsistencyLevel.Serial;
     private bool _isPaging = true;
@@ -85,13 +85,13 @@ internal sealed class CqlShell(CqlServer server, ConsistencyLevel level, ShellOu
         }
         catch (IOException e)
         {
-            await ForgetConnectionAsync();
+            await _link.CloseAsync();
             output.Error(e.Message);
             return false;
         }
         catch (OperationCanceledException)
         {
-            await ForgetConnectionAsync();
+            await _link.CloseAsync();
             output.Error("interrupted; the statement may have run");
             return false;
         }
@@ -126,30 +126,18 @@ internal sealed class CqlShell(CqlServer server, ConsistencyLevel level, ShellOu
         return rows;
     }
 
-    public ValueTask DisposeAsync() => ForgetConnectionAsync();
+    public ValueTask DisposeAsync() => _link.DisposeAsync();
 
     private async Task<NodeClient> ConnectionAsync(CancellationToken cancellationToken)
     {
-        if (_connection is null || _connection.Closed.IsCompleted)
+        var before = _link.Current;
+        var connection = await _link.GetAsync(cancellationToken);
+        if (connection != before && Keyspace.Length > 0)
         {
-            await ForgetConnectionAsync();
-            _connection = await NodeClient.ConnectAsync(_server, cancellationToken);
-            if (Keyspace.Length > 0)
-            {
-                await _connection.QueryAsync($"USE {CqlText.QuotedName(Keyspace)}", _level, cancellationToken);
-            }
+            await connection.QueryAsync($"USE {CqlText.QuotedName(Keyspace)}", _level, cancellationToken);
         }
 
-        return _connection;
-    }
-
-    private async ValueTask ForgetConnectionAsync()
-    {
-        if (_connection is { } connection)
-        {
-            _connection = null;
-            await connection.DisposeAsync();
-        }
+        return connection;
     }
 
     private async Task RunStatementAsync(string statement, CancellationToken cancellationToken, bool describes = false)
@@ -304,8 +292,8 @@ internal sealed class CqlShell(CqlServer server, ConsistencyLevel level, ShellOu
     {
         var changed = _server with { Credentials = await LoginCommand.ReadAsync(argument, Keyboard, cancellationToken) };
         await using var accepted = await NodeClient.ConnectAsync(changed, cancellationToken);
-        _server = changed;
-        await ForgetConnectionAsync();
+        await _link.DisposeAsync();
+        (_server, _link) = (changed, new NodeLink(changed));
         return true;
     }
 

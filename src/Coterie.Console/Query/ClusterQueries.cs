@@ -36,7 +36,10 @@ internal sealed partial class ClusterQueries(ConsoleCluster cluster, FirstNode f
     /// <exception cref="IOException">The node is unreachable.</exception>
     /// <exception cref="CqlErrorException">The node rejected the login.</exception>
     public Task<NodeClient> ConnectAsync(IPEndPoint node, CancellationToken cancellationToken) =>
-        NodeClient.ConnectAsync(cluster.Secured(new CqlServer(node) { Credentials = visitor.Credentials }), cancellationToken);
+        NodeClient.ConnectAsync(ServerAt(node), cancellationToken);
+
+    /// <summary>The node with the console's TLS settings and the visitor's credentials.</summary>
+    public CqlServer ServerAt(IPEndPoint node) => cluster.Secured(new CqlServer(node) { Credentials = visitor.Credentials });
 
     public async Task<QueryOutcome> AskAsync(QueryRequest request, CancellationToken cancellationToken)
     {

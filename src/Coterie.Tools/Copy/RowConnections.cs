@@ -21,39 +21,15 @@ internal sealed class RowConnections(CqlServer server, ConsistencyLevel level) :
     /// <summary>How many rows go to one connection before moving on to the next, so that they are flushed together.</summary>
     private const int RowsBeforeSwitch = 64;
 
-    private readonly Lock _gate = new();
-    private readonly Task<NodeClient>?[] _connections = new Task<NodeClient>?[Connections];
+    private readonly NodeLink[] _links = [.. Enumerable.Range(0, Connections).Select(_ => new NodeLink(server))];
     private long _rows;
 
     public async Task WriteAsync(IReadOnlyList<OutgoingRow> rows, long timestamp)
     {
-        var connection = await NextAsync(rows.Count);
+        var sent = Interlocked.Add(ref _rows, rows.Count) - rows.Count;
+        var connection = await _links[sent / RowsBeforeSwitch % Connections].GetAsync(CancellationToken.None);
         await connection.ExecuteAsync([.. rows.Select(static row => (row.Statement, row.Values))], level, timestamp);
     }
 
-    public async ValueTask DisposeAsync()
-    {
-        foreach (var connection in _connections)
-        {
-            if (connection is { IsCompletedSuccessfully: true })
-            {
-                await connection.Result.DisposeAsync();
-            }
-        }
-    }
-
-    private Task<NodeClient> NextAsync(int rows)
-    {
-        lock (_gate)
-        {
-            ref var connection = ref _connections[_rows / RowsBeforeSwitch % Connections];
-            _rows += rows;
-            if (connection is null || connection.IsFaulted || (connection.IsCompletedSuccessfully && connection.Result.Closed.IsCompleted))
-            {
-                connection = NodeClient.ConnectAsync(server, CancellationToken.None);
-            }
-
-            return connection;
-        }
-    }
+    public ValueTask DisposeAsync() => new(Task.WhenAll(_links.Select(static link => link.CloseAsync())));
 }

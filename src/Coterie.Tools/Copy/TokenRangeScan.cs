@@ -71,34 +71,27 @@ internal sealed class TokenRangeScan(CqlServer server, ConsistencyLevel level, C
         var token = $"token({string.Join(", ", table.Columns.Where(static column => column.Kind == ColumnKind.PartitionKey).Select(static column => CqlText.QuotedName(column.Name)))})";
         var statement = $"SELECT {string.Join(", ", columns.Select(static column => CqlText.QuotedName(column.Name)))} FROM {table.QuotedName} WHERE {token} > {after} AND {token} <= {last}";
         ReadOnlyMemory<byte>? state = null;
-        NodeClient? connection = null;
-        try
+        await using var link = new NodeLink(server);
+        for (var attempt = 1; ;)
         {
-            for (var attempt = 1; ;)
+            try
             {
-                try
+                var connection = await link.GetAsync(cancellationToken);
+                var page = await connection.QueryAsync(statement, level, options.PageRowsAllowed, state, cancellationToken);
+                await pages.WriteAsync(page, cancellationToken);
+                attempt = 1;
+                state = page.PagingState;
+                if (state is null)
                 {
-                    connection ??= await NodeClient.ConnectAsync(server, cancellationToken);
-                    var page = await connection.QueryAsync(statement, level, options.PageRowsAllowed, state, cancellationToken);
-                    await pages.WriteAsync(page, cancellationToken);
-                    attempt = 1;
-                    state = page.PagingState;
-                    if (state is null)
-                    {
-                        return;
-                    }
-                }
-                catch (Exception e) when (attempt < options.AttemptsMax && (e is IOException || (e is CqlErrorException error && IsTransient(error))))
-                {
-                    await (connection?.DisposeAsync() ?? ValueTask.CompletedTask);
-                    connection = null;
-                    await Task.Delay(FirstPause * attempt++, cancellationToken);
+                    return;
                 }
             }
-        }
-        finally
-        {
-            await (connection?.DisposeAsync() ?? ValueTask.CompletedTask);
+            catch (Exception e) when (attempt < options.AttemptsMax
+                && (e is IOException || (e is CqlErrorException error && IsTransient(error))))
+            {
+                await link.CloseAsync();
+                await Task.Delay(FirstPause * attempt++, cancellationToken);
+            }
         }
     }
 

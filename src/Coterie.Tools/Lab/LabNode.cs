@@ -8,22 +8,20 @@ internal sealed class LabNode : IAsyncDisposable
     private static readonly TimeSpan ReconnectPause = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(2);
 
-    private readonly CqlServer _server;
-    private readonly NodeClient?[] _connections;
+    private readonly NodeLink[] _links;
     private readonly Task[] _keeping;
     private readonly CancellationTokenSource _stopping = new();
 
     public LabNode(CqlServer server, int connections)
     {
-        _server = server;
         Address = server.ToString();
-        _connections = new NodeClient?[connections];
-        _keeping = [.. Enumerable.Range(0, connections).Select(KeepConnectedAsync)];
+        _links = [.. Enumerable.Range(0, connections).Select(_ => new NodeLink(server))];
+        _keeping = [.. _links.Select(KeepConnectedAsync)];
     }
 
     public string Address { get; }
 
-    public int Connected => _connections.Count(static one => one is not null);
+    public int Connected => _links.Count(static link => link.Current is not null);
 
     /// <summary>The number of requests in flight on all open connections, or null if none is open.</summary>
     public int? InFlight
@@ -31,9 +29,9 @@ internal sealed class LabNode : IAsyncDisposable
         get
         {
             int? sum = null;
-            foreach (var connection in _connections)
+            foreach (var link in _links)
             {
-                if (connection is not null)
+                if (link.Current is { } connection)
                 {
                     sum = (sum ?? 0) + connection.InFlight;
                 }
@@ -49,9 +47,9 @@ internal sealed class LabNode : IAsyncDisposable
         get
         {
             NodeClient? best = null;
-            foreach (var connection in _connections)
+            foreach (var link in _links)
             {
-                if (connection is not null && (best is null || connection.InFlight < best.InFlight))
+                if (link.Current is { } connection && (best is null || connection.InFlight < best.InFlight))
                 {
                     best = connection;
                 }
@@ -68,7 +66,7 @@ internal sealed class LabNode : IAsyncDisposable
         _stopping.Dispose();
     }
 
-    private async Task KeepConnectedAsync(int index)
+    private async Task KeepConnectedAsync(NodeLink link)
     {
         while (!_stopping.IsCancellationRequested)
         {
@@ -76,8 +74,7 @@ internal sealed class LabNode : IAsyncDisposable
             {
                 using var maxWait = CancellationTokenSource.CreateLinkedTokenSource(_stopping.Token);
                 maxWait.CancelAfter(ConnectTimeout);
-                await using var connection = await NodeClient.ConnectAsync(_server, maxWait.Token);
-                Volatile.Write(ref _connections[index], connection);
+                var connection = await link.GetAsync(maxWait.Token);
                 await connection.Closed.WaitAsync(_stopping.Token);
             }
             catch (Exception e) when (e is IOException or CqlErrorException or OperationCanceledException)
@@ -85,7 +82,7 @@ internal sealed class LabNode : IAsyncDisposable
                 // The node is down or not up yet, or the lab is stopping.
             }
 
-            Volatile.Write(ref _connections[index], null);
+            await link.CloseAsync();
             await Task.WhenAny(Task.Delay(ReconnectPause, _stopping.Token));
         }
     }

@@ -11,7 +11,7 @@ internal sealed class CqlReader(CqlServer server, Retries retries) : IAsyncDispo
     /// <summary>The page size. It bounds memory to this many rows per cluster for each token range in progress.</summary>
     private const int PageRows = 500;
 
-    private NodeClient? _connection;
+    private readonly NodeLink _link = new(server);
     private int _pageRows = PageRows;
 
     public async IAsyncEnumerable<CqlResult> PagesAsync(string statement, [EnumeratorCancellation] CancellationToken cancellationToken)
@@ -38,25 +38,18 @@ internal sealed class CqlReader(CqlServer server, Retries retries) : IAsyncDispo
         return pages[0] with { Rows = [.. pages.SelectMany(static page => page.Rows)] };
     }
 
-    public async ValueTask DisposeAsync()
-    {
-        if (_connection is { } connection)
-        {
-            await connection.DisposeAsync();
-        }
-    }
+    public ValueTask DisposeAsync() => _link.DisposeAsync();
 
     private async Task<CqlResult> PageAsync(string statement, ReadOnlyMemory<byte>? state, int failures, CancellationToken cancellationToken)
     {
         if (failures > 0)
         {
             // Reconnect, so that a late response is not mistaken for the next one. Also halve the page size, since small pages return sooner.
-            await DisposeAsync();
-            _connection = null;
+            await _link.CloseAsync();
             _pageRows = Math.Max(1, _pageRows / 2);
         }
 
-        _connection ??= await NodeClient.ConnectAsync(server, cancellationToken);
-        return await _connection.QueryAsync(statement, ConsistencyLevel.Quorum, _pageRows, state, cancellationToken);
+        var connection = await _link.GetAsync(cancellationToken);
+        return await connection.QueryAsync(statement, ConsistencyLevel.Quorum, _pageRows, state, cancellationToken);
     }
 }

@@ -10,8 +10,7 @@ internal sealed class CqlWriter(CqlServer server, Retries retries) : IAsyncDispo
     private const int InFlightMax = 512;
 
     private readonly SemaphoreSlim _places = new(InFlightMax);
-    private readonly SemaphoreSlim _connecting = new(1);
-    private NodeClient? _connection;
+    private readonly NodeLink _link = new(server);
 
     /// <exception cref="CqlErrorException">The server rejected the statement with an error that is not retried.</exception>
     public async Task<CqlResult> ExecuteAsync(WireStatement statement, long timestamp, CancellationToken cancellationToken)
@@ -20,7 +19,9 @@ internal sealed class CqlWriter(CqlServer server, Retries retries) : IAsyncDispo
         try
         {
             return await retries.RunAsync(
-                async (_, end) => await (await ConnectionAsync(end)).ExecuteAsync(statement, ConsistencyLevel.Quorum, timestamp).WaitAsync(end), cancellationToken);
+                async (_, end) => await (await _link.GetAsync(end))
+                    .ExecuteAsync(statement, ConsistencyLevel.Quorum, timestamp).WaitAsync(end),
+                cancellationToken);
         }
         finally
         {
@@ -30,35 +31,7 @@ internal sealed class CqlWriter(CqlServer server, Retries retries) : IAsyncDispo
 
     public async ValueTask DisposeAsync()
     {
-        if (_connection is { } connection)
-        {
-            await connection.DisposeAsync();
-        }
-
+        await _link.DisposeAsync();
         _places.Dispose();
-        _connecting.Dispose();
-    }
-
-    private async ValueTask<NodeClient> ConnectionAsync(CancellationToken cancellationToken)
-    {
-        if (_connection is { Closed.IsCompleted: false } current)
-        {
-            return current;
-        }
-
-        await _connecting.WaitAsync(cancellationToken);
-        try
-        {
-            if (_connection is not { Closed.IsCompleted: false })
-            {
-                _connection = await NodeClient.ConnectAsync(server, cancellationToken);
-            }
-
-            return _connection;
-        }
-        finally
-        {
-            _connecting.Release();
-        }
     }
 }

@@ -14,7 +14,7 @@ internal readonly record struct TrialStep(TrialNode Writer, TrialNode Reader, st
 /// <param name="lost">Called with a node that does not reply, and the reason.</param>
 internal sealed class TrialLane(ClusterQueries queries, TimeProvider time, Action<TrialNode, string> lost) : IAsyncDisposable
 {
-    private readonly SortedDictionary<string, NodeClient> _connections = new(StringComparer.Ordinal);
+    private readonly SortedDictionary<string, NodeLink> _links = new(StringComparer.Ordinal);
 
     /// <exception cref="OperationCanceledException">The step was cancelled.</exception>
     public async Task<TrialOutcome> TryAsync(TrialStep step, CancellationToken cancellationToken)
@@ -41,23 +41,16 @@ internal sealed class TrialLane(ClusterQueries queries, TimeProvider time, Actio
             read.Problem);
     }
 
-    public async ValueTask DisposeAsync()
-    {
-        foreach (var connection in _connections.Values)
-        {
-            await connection.DisposeAsync();
-        }
-
-        _connections.Clear();
-    }
+    public ValueTask DisposeAsync() => new(Task.WhenAll(_links.Values.Select(static link => link.CloseAsync())));
 
     private async Task<Reply> AskAsync(TrialNode node, string statement, TrialSide side, CancellationToken cancellationToken)
     {
+        var link = _links[node.Name] = _links.GetValueOrDefault(node.Name) ?? new NodeLink(queries.ServerAt(node.Cql));
         using var maxWait = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         using var late = time.CreateTimer(static source => ((CancellationTokenSource)source!).Cancel(), maxWait, TrialLimits.AnswerTimeout, Timeout.InfiniteTimeSpan);
         try
         {
-            var connection = await ConnectionAsync(node, maxWait.Token);
+            var connection = await link.GetAsync(maxWait.Token);
             var asked = time.GetTimestamp();
             var result = await connection.QueryAsync(statement, new RequestParameters(side.Level) { Payload = new(side.Required, WantsReport: true) }, maxWait.Token);
             return new Reply(asked, time.GetTimestamp(), result, null);
@@ -68,30 +61,11 @@ internal sealed class TrialLane(ClusterQueries queries, TimeProvider time, Actio
         }
         catch (Exception e) when (e is IOException or OperationCanceledException)
         {
-            await DropAsync(node);
+            await link.CloseAsync();
             cancellationToken.ThrowIfCancellationRequested();
             var why = e is IOException ? e.Message : $"no answer within {TrialLimits.AnswerTimeout.TotalSeconds} s";
             lost(node, why);
             return new Reply(0, 0, null, $"{node.Name}: {why}");
-        }
-    }
-
-    private async Task<NodeClient> ConnectionAsync(TrialNode node, CancellationToken cancellationToken)
-    {
-        if (!_connections.TryGetValue(node.Name, out var connection))
-        {
-            connection = await queries.ConnectAsync(node.Cql, cancellationToken);
-            _connections.Add(node.Name, connection);
-        }
-
-        return connection;
-    }
-
-    private async Task DropAsync(TrialNode node)
-    {
-        if (_connections.Remove(node.Name, out var connection))
-        {
-            await connection.DisposeAsync();
         }
     }
 
