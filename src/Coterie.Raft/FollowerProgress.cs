@@ -24,9 +24,11 @@ internal sealed class FollowerProgress(long next)
     public ProgressState State { get; private set; }
 
     /// <summary>Raft's matchIndex: the follower's durable log matches the leader's up to this index.</summary>
+    /// <remarks>Invariant: it decreases only to 0, and only for a follower that has lost its disk.</remarks>
     public long Match { get; private set; }
 
     /// <summary>Raft's nextIndex: the first entry to send.</summary>
+    /// <remarks>Invariant: Match &lt; Next.</remarks>
     public long Next { get; private set; } = next;
 
     /// <summary>The number of append messages that have no reply yet.</summary>

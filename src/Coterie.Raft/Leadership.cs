@@ -12,8 +12,16 @@ internal sealed class Leadership
     private readonly RaftOptions _options;
     private readonly RaftRules _rules;
     private readonly Outbox _outbox;
+
+    /// <summary>Invariant: an element is not null exactly for the other members of the latest membership, learners included.</summary>
     private readonly FollowerProgress?[] _followers = new FollowerProgress?[Membership.MembersMax];
+
+    /// <summary>
+    /// Invariant: the entries from this index on have the leader's term, and those before it have earlier terms. The leader raises the
+    /// commit index only to this index or beyond.
+    /// </summary>
     private readonly long _firstIndex;
+
     private ImmutableArray<int> _others = [];
     private int _ticksSinceHeartbeat;
     private int _ticksSinceCount;

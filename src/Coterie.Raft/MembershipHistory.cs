@@ -3,7 +3,7 @@ namespace Coterie.Raft;
 /// <summary>The membership at each log index. The latest one in the log is in effect, committed or not (Ongaro's thesis §4.1).</summary>
 internal sealed class MembershipHistory(long before, Membership first)
 {
-    // The first element is the membership at the start of the log.
+    /// <summary>Invariant: the indexes rise. There is always a first element, with the membership at the start of the log.</summary>
     private readonly List<(long Index, Membership Membership)> _all = [(before, first)];
 
     public Membership Latest => _all[^1].Membership;

@@ -19,8 +19,13 @@ public sealed class RaftCore
     private readonly Following _following;
     private readonly DiskWriteTracker _disk;
     private readonly List<long> _refusedReads = [];
+
+    /// <summary>Invariant: not null exactly while the role is leader. It never outlasts its term.</summary>
     private Leadership? _leadership;
+
+    /// <summary>Invariant: not null exactly while the role is pre-candidate or candidate.</summary>
     private Candidacy? _candidacy;
+
     private int? _leader;
 
     /// <param name="self">This member's index.</param>
@@ -44,9 +49,12 @@ public sealed class RaftCore
 
     public RaftRole Role { get; private set; }
 
+    /// <summary>The latest term that this member has entered.</summary>
+    /// <remarks>Invariant: it never decreases. Another member's request for a pre-vote does not raise it.</remarks>
     public long Term { get; private set; }
 
     /// <summary>The member that this one voted for in the current term, or <see cref="HardState.Nobody"/>.</summary>
+    /// <remarks>Invariant: once cast, it stays until the term rises. The reply that grants it is sent only after it is durable.</remarks>
     public int Vote { get; private set; }
 
     /// <summary>The leader of the current term; null if this member knows of none.</summary>

@@ -4,13 +4,11 @@ namespace Coterie.Raft;
 /// A member's Raft log in memory: the entries since the last compaction, and the durable and committed indexes. The disk is updated
 /// afterwards, from <see cref="Unstable"/>.
 /// </summary>
-/// <remarks>
-/// Invariants: indexes are consecutive from <see cref="Before"/> on, and terms never decrease. <see cref="Committed"/> never decreases, and
-/// committed entries are never replaced. The latest membership entry is in effect.
-/// </remarks>
 public sealed class RaftLog
 {
+    /// <summary>Invariant: the indexes are consecutive from <c>Before.Index + 1</c> on, and the terms never decrease.</summary>
     private readonly List<RaftEntry> _entries = [];
+
     private readonly MembershipHistory _memberships;
 
     /// <param name="before">The position just before the first entry.</param>
@@ -38,6 +36,7 @@ public sealed class RaftLog
     }
 
     /// <summary>The position of the last compacted entry, just before the first entry in this log.</summary>
+    /// <remarks>Invariant: its index never decreases. Only entries that are applied and durable are compacted.</remarks>
     public LogPosition Before { get; private set; }
 
     public long FirstIndex => Before.Index + 1;
@@ -47,11 +46,18 @@ public sealed class RaftLog
     public long LastIndex => Before.Index + _entries.Count;
 
     /// <summary>The index of the last entry that is durable on this member's disk.</summary>
+    /// <remarks>Invariant: Before.Index ≤ Stable ≤ LastIndex. It decreases only when a leader's entries replace uncommitted ones.</remarks>
     public long Stable { get; private set; }
 
+    /// <summary>The highest index that this member knows to be committed.</summary>
+    /// <remarks>
+    /// Invariant: Applied ≤ Committed ≤ LastIndex. It never decreases, and no entry up to it is replaced. It may exceed Stable, since a
+    /// majority need not include this member. It is not stored: after a restart it begins at Before.Index.
+    /// </remarks>
     public long Committed { get; private set; }
 
     /// <summary>Committed entries up to this index have been handed to the owner to be applied.</summary>
+    /// <remarks>Invariant: Before.Index ≤ Applied ≤ Committed. It never decreases.</remarks>
     public long Applied { get; private set; }
 
     internal RaftRules Rules { get; init; } = RaftRules.All;

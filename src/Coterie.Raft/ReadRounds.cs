@@ -10,7 +10,10 @@ internal sealed class ReadRounds(int self, RaftLog log, RaftRules rules)
 {
     private List<long> _waiting = [];
     private List<long> _asked = [];
+
+    /// <summary>Invariant: it is at least the commit index at the arrival of each read in the running round.</summary>
     private long _index;
+
     private ulong _answered;
 
     /// <summary>The number of the latest round of heartbeats that confirms reads; 0 before the first round.</summary>

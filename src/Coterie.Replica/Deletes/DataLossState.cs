@@ -8,6 +8,7 @@ internal sealed class DataLossState(NodeId self, HorizonStore store)
     private Loss _loss = store.Loss();
 
     /// <summary>The incarnation number that this node took at its last data loss; 0 if it has never lost data.</summary>
+    /// <remarks>Invariant: each recorded loss raises it above every incarnation that this node has stored for itself.</remarks>
     public long Last => _loss.Incarnation;
 
     /// <summary>True if data was lost and a table that is new to this node may have existed before the loss.</summary>

@@ -9,7 +9,14 @@ namespace Coterie.Replica.Deletes;
 
 /// <summary>A node's durable tombstone-purging state for one table and replica group. Immutable; part of the disk format.</summary>
 /// <param name="Nodes">The group's replicas, ordered by id. <see cref="PairCuts"/> identifies replicas by their position in this array.</param>
-/// <param name="Floor">Mutations created before this time are refused. A table's floor is the highest floor of its groups.</param>
+/// <param name="Deletes">
+/// The cuts and horizons. Invariants: the cuts have one member for each of <paramref name="Nodes"/>. The horizon is at least the lowest
+/// cut, and at least the swept horizon. Only a reset lowers either horizon; a loss of writes or a change of replicas voids only the cuts.
+/// </param>
+/// <param name="Floor">
+/// Mutations created before this time are refused. A table's floor is the highest floor of its groups.
+/// Invariants: only a reset lowers it. The floor that an exchange sets is durable before that exchange can raise a cut.
+/// </param>
 /// <param name="Exchanged">The peers exchanged with since this node lost writes or a range move last advanced. Used only during recovery or a move.</param>
 public sealed record GroupState(ImmutableArray<NodeId> Nodes, GroupDeletes Deletes, CreationTime Floor, ImmutableArray<NodeId> Exchanged) : IWritable
 {
@@ -19,6 +26,9 @@ public sealed record GroupState(ImmutableArray<NodeId> Nodes, GroupDeletes Delet
     private const byte FormatWithReset = 2;
 
     /// <summary>The epoch of the last <see cref="FloorReset"/> that this state reflects; zero if none.</summary>
+    /// <remarks>
+    /// Invariant: it never decreases, so each reset is applied once. No state from before the latest known reset is published.
+    /// </remarks>
     public Epoch ResetAt { get; init; }
 
     public static GroupState Fresh(ImmutableArray<NodeId> nodes) => new(nodes, GroupDeletes.Of(nodes.Length), default, []);

@@ -7,7 +7,11 @@ namespace Coterie.Replica.Deletes;
 /// <summary>The state of one table's replica group. Requests read it without a lock; it changes under the lock of <see cref="HorizonIndex"/>.</summary>
 internal sealed class GroupEntry(StorageId table, ReplicaGroup group, GroupState state, bool isMember, bool isOpen = true)
 {
+    /// <summary>
+    /// Invariant: once requests can see the entry, only <c>HorizonIndex.Publish</c> changes this, and it also stores the new state.
+    /// </summary>
     private volatile GroupState _state = state;
+
     private volatile bool _isOpen = isOpen;
 
     public StorageId Table { get; } = table;
@@ -21,6 +25,7 @@ internal sealed class GroupEntry(StorageId table, ReplicaGroup group, GroupState
     /// False if this node is new to the group and may still have rows from an earlier tenure. It accepts no data until those are deleted
     /// (<see cref="Ranges.RangeCleaner"/>).
     /// </summary>
+    /// <remarks>Invariant: it changes only from false to true, and only after the group's state is durable.</remarks>
     public bool IsOpen
     {
         get => _isOpen;
@@ -33,6 +38,11 @@ internal sealed class GroupEntry(StorageId table, ReplicaGroup group, GroupState
         set => _state = value;
     }
 
+    /// <summary>The latest exchange with each peer, until it ends.</summary>
+    /// <remarks>
+    /// Invariant: only this exchange can end, and only if no replica's incarnation has changed since it began. It raises no cut if a
+    /// pending Paxos proposal held its floor back.
+    /// </remarks>
     public Dictionary<NodeId, BegunExchange> Begun { get; } = [];
 }
 
@@ -44,6 +54,9 @@ internal sealed class TableDeletes
 {
     private readonly long[] _ends;
     private readonly GroupEntry[] _groups;
+
+    /// <summary>The highest floor of the entries, in milliseconds.</summary>
+    /// <remarks>Invariant: it never decreases. A reset of floors builds a new instance.</remarks>
     private long _floor;
 
     public TableDeletes(DeletionRules rules, FloorReset reset, IReadOnlyList<GroupEntry> entries)

@@ -16,7 +16,13 @@ internal sealed class RaftDriver(
     MemberContext member, RaftMessageBatcher messages, GroupRequests requests, GroupStateMachine state, MemberRestore restore, TimestampProposer stamps, Action<LogWrite, WriteResult> written)
 {
     private readonly LeaderPlacement _placement = new(member.Store.Group, member.MemberId);
+
+    /// <summary>The log write that found the queue or the disk full. It is retried at each tick.</summary>
+    /// <remarks>
+    /// Invariant: a member has at most one unfinished log write: the core hands out the next only after this one is durable.
+    /// </remarks>
     private LogWrite? _unsentLog;
+
     private bool _isLogIdle = true;
 
     /// <summary>True if the last attempt to write the log found the disk full. Stays set during the retry.</summary>

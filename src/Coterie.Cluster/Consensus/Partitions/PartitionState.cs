@@ -17,7 +17,10 @@ namespace Coterie.Cluster.Consensus.Partitions;
 /// Invariant: a replica accepts a proposal only after applying the previous one. So a majority stores each decided write before the next is
 /// decided, and a majority read finds all of them except perhaps the last. Promises carry over between instances and only rise.
 /// </remarks>
-/// <param name="Next">The acceptor state for the next proposal. Its value is an encoded <see cref="Proposal"/>.</param>
+/// <param name="Next">
+/// The acceptor state for the next proposal. Its value is an encoded <see cref="Proposal"/>.
+/// Invariant: an accepted proposal directly follows <paramref name="Committed"/>. A newer commit clears it, and keeps the promise.
+/// </param>
 /// <param name="Committed">
 /// The last proposal known to be decided, already applied here; null if none. Its mutation is emptied if all replicas accepted it, since
 /// none will need it.
@@ -39,9 +42,11 @@ public sealed record PartitionState(AcceptorState Next, Proposal? Committed, Imm
     public static PartitionState Initial { get; } = new(AcceptorState.Initial, null, []);
 
     /// <summary>The newest write timestamp of any decided proposal, in microseconds. The next proposal writes above it.</summary>
+    /// <remarks>Invariant: no prepare, accept or commit lowers it.</remarks>
     public long Written { get; private init; }
 
     /// <summary>The sequence number of the last proposal known to be decided; 0 if there is none.</summary>
+    /// <remarks>Invariant: no prepare, accept or commit lowers it. It may skip proposals that this replica has missed.</remarks>
     public long CommittedStamp => Committed?.Stamp ?? 0;
 
     /// <summary>The pending proposal, which was accepted and may have been decided; null if there is none.</summary>

@@ -6,7 +6,9 @@ namespace Coterie.Cluster.Consensus.Paxos;
 
 /// <summary>The durable state of a Paxos acceptor for one instance.</summary>
 /// <param name="Promised">The acceptor rejects ballots below this one. It only rises. Invariant: ≥ <paramref name="Accepted"/>.</param>
-/// <param name="Accepted">The ballot of the last accepted value; <see cref="Ballot.None"/> if there is none.</param>
+/// <param name="Accepted">
+/// The ballot of the last accepted value; <see cref="Ballot.None"/> if there is none. Invariant: within one instance, it never decreases.
+/// </param>
 /// <param name="Value">The last accepted value; empty if there is none.</param>
 public readonly record struct AcceptorState(Ballot Promised, Ballot Accepted, ReadOnlyMemory<byte> Value) : IWritable
 {

@@ -48,9 +48,14 @@ public sealed class Proposer
     }
 
     /// <summary>The ballot of the current attempt.</summary>
+    /// <remarks>Invariant: each attempt has a higher round than every ballot that this proposer has used or seen.</remarks>
     public Ballot Ballot { get; private set; }
 
     /// <summary>The value proposed in phase 2, and finally the decided value.</summary>
+    /// <remarks>
+    /// Invariant: it is the value with the highest ballot among this attempt's promises, or the proposer's own if they report none. It does
+    /// not change in phase 2, so a ballot has one value.
+    /// </remarks>
     public ReadOnlyMemory<byte> Value { get; private set; }
 
     /// <summary>The highest round seen anywhere: the next attempt will be above it.</summary>

@@ -12,7 +12,13 @@ internal sealed class Partition(UInt128 name, byte[] key)
 
     private readonly TrackedLock _loading = new();
     private volatile PartitionState? _state;
+
+    /// <summary>The state after the last write that succeeded.</summary>
+    /// <remarks>
+    /// Invariant: a promise or an acceptance is confirmed to its proposer only after it is here, synced. A commit may be here unsynced.
+    /// </remarks>
     private PartitionState _durable = PartitionState.Initial;
+
     private long _applied;
 
     public UInt128 Name => name;
@@ -42,6 +48,7 @@ internal sealed class Partition(UInt128 name, byte[] key)
     public long Record { get; private set; }
 
     /// <summary>The stamp of the last committed proposal whose rows are readable.</summary>
+    /// <remarks>Invariant: it never decreases, and rises only after the write of a commit has succeeded.</remarks>
     public long AppliedStamp => Volatile.Read(ref _applied);
 
     /// <summary>Loads the state if necessary. Returns false if that needs the disk but only cached data may be used.</summary>

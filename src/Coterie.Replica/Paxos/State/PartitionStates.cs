@@ -21,7 +21,10 @@ internal sealed class PartitionStates(IStorageEngine engine, PendingProposals pe
     private static readonly byte[] Prefix = "s"u8.ToArray();
 
     private readonly TrackedLock _lock = new();
+
+    /// <summary>Invariant: a partition has at most one object, which stays here while it is rented or has a pending proposal.</summary>
     private readonly Dictionary<UInt128, Partition> _loaded = [];
+
     private readonly Queue<(Partition Partition, int Uses, int Bytes)> _idle = new();
     private long _idleBytes;
 

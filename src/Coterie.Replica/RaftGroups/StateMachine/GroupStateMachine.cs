@@ -12,6 +12,10 @@ namespace Coterie.Replica.RaftGroups.StateMachine;
 /// </summary>
 internal sealed class GroupStateMachine(MemberContext member, GroupRequests requests, in StoredGroup stored, Action<EntriesWrite, WriteResult> written)
 {
+    /// <summary>
+    /// Invariant: the writes are in log order. They may end in any order, but leave only from the front, so a write that waits holds back
+    /// the applied index.
+    /// </summary>
     private readonly Queue<EntriesWrite> _writes = [];
 
     /// <summary>Tracks how far tombstones may be swept from the group's rows.</summary>

@@ -7,6 +7,10 @@ namespace Coterie.Replica.RaftGroups.StateMachine;
 internal sealed class LogStamps(TimeProvider time, long greatest)
 {
     /// <summary>The highest timestamp seen, possibly of an uncommitted entry.</summary>
+    /// <remarks>
+    /// Invariant: it never decreases, and no entry in this member's log has a higher timestamp. A leader stamps each command above it, so
+    /// timestamps rise along the log.
+    /// </remarks>
     public long Greatest { get; private set; } = greatest;
 
     /// <summary>Returns a timestamp above all seen so far, whatever the clock says. It is recorded only by <see cref="Seen"/>.</summary>

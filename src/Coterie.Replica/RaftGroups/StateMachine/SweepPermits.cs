@@ -13,6 +13,7 @@ internal sealed class SweepPermits(MemberContext member, long index, long stamp)
     private volatile int _removals;
 
     /// <summary>All entries up to this index are applied to the tables, apart from rows that are still being fetched.</summary>
+    /// <remarks>Invariant: it never decreases, and never exceeds the log's applied index, which also counts entries on their way.</remarks>
     public long Index { get; private set; } = index;
 
     /// <summary>Records that more entries, and all before them, are applied to the tables.</summary>

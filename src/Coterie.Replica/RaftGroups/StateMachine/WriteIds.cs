@@ -26,6 +26,7 @@ internal sealed class WriteIds(RaftLog log, TimeProvider time)
     private LogPosition _last = log.Before;
 
     /// <summary>The highest index known to be committed. No other leader can replace the entries up to it.</summary>
+    /// <remarks>Invariant: it never decreases, and never exceeds the log's commit index.</remarks>
     private long _committed = log.Before.Index;
 
     /// <summary>The ids of entries appended up to this time may be missing, because they were evicted or a fetch restarted the log.</summary>
