@@ -28,7 +28,8 @@ internal sealed class SurveyPoll(AdminClient admin, TimeProvider time)
         {
             if (_placement?.ClusterId != status.ClusterId || _placement.Epoch < status.Epoch)
             {
-                _placement = await admin.TryGetAsync(best.Target, PlacementReport.Path, SurveyJson.Default.PlacementReport, stop) ?? _placement;
+                _placement = await admin.TryGetAsync(best.Target, PlacementReport.Path, SurveyJson.Default.PlacementReport, stop)
+                    ?? _placement;
             }
 
             if (_fetching is { IsCompleted: true } ended)

@@ -31,18 +31,22 @@ public sealed partial class FaultFindingsTests
         ["few failures"] = (static r => r with { Requests = Requests(100, "Failed", 4) }, null),
         ["rare failures"] = (static r => r with { Requests = Requests(10_000, "Failed", 99) }, null),
         ["overload"] = (
-            static r => r with { Requests = Requests(1_000, "Overloaded", 250) }, "^25 % of the recent requests through node1 .*overloaded"),
+            static r => r with { Requests = Requests(1_000, "Overloaded", 250) },
+            "^25 % of the recent requests through node1 .*overloaded"),
         ["compared"] = (static r => Compared(r, new PairReport("id2", 800, "node2 is ahead")), null),
         ["new table"] = (static r => Compared(r, new PairReport("id2", null, null) { SecondsSinceCreated = 5 }), null),
         ["never compared"] = (
-            static r => Compared(r, new PairReport("id2", null, null) { SecondsSinceCreated = 1_000 }), "^Replicas of shop.cart .* 16min 40s$"),
+            static r => Compared(r, new PairReport("id2", null, null) { SecondsSinceCreated = 1_000 }),
+            "^Replicas of shop.cart .* 16min 40s$"),
         ["comparison fails"] = (
             static r => Compared(r, new PairReport("id2", 1_000, "id2 refused")), @"node1 and node2 have not .* \(node2 refused\)$"),
         ["repair off"] = (
-            static r => Compared(r, new PairReport("id2", null, null)) with { RepairIntervalSeconds = 0 }, "Repair:Enabled is false on node1"),
+            static r => Compared(r, new PairReport("id2", null, null)) with { RepairIntervalSeconds = 0 },
+            "Repair:Enabled is false on node1"),
         ["busy feed"] = (static r => r with { Feeds = [new FeedReport("shop", "orders", 9_000, 5)] }, null),
         ["stalled feed"] = (
-            static r => r with { Feeds = [new FeedReport("shop", "orders", 1_200, 200)] }, "shop.orders get writes 3min 20s late: 1,200 writes"),
+            static r => r with { Feeds = [new FeedReport("shop", "orders", 1_200, 200)] },
+            "shop.orders get writes 3min 20s late: 1,200 writes"),
         ["moving"] = (static r => r with { Moving = new MovingReport("Filling", 9, 1) }, null),
         ["recent backup"] = (static r => r with { Backup = Hourly }, null),
         ["old backup"] = (static r => r with { Backup = Backup(10_000, null) }, "^A restore would lose the writes of the last 2h 46min"),
@@ -119,7 +123,8 @@ public sealed partial class FaultFindingsTests
     {
         var headings = File.ReadLines(InRepository("docs/guide/troubleshooting.md")).Where(static line => line.StartsWith('#'))
             .Select(static line => line.TrimStart('#', ' ').ToLowerInvariant().Replace(' ', '-')).ToHashSet();
-        var kinds = typeof(FindingKinds).GetFields(BindingFlags.Public | BindingFlags.Static).Select(static kind => $"{kind.GetValue(null)}");
+        var kinds = typeof(FindingKinds).GetFields(BindingFlags.Public | BindingFlags.Static)
+            .Select(static kind => $"{kind.GetValue(null)}");
         var alerts = File.ReadAllText(InRepository("packaging/monitoring/coterie-alerts.yml")).Split("- alert: ").Skip(1);
 
         Assert.All(kinds, kind => Assert.Contains(kind, headings));
@@ -132,7 +137,8 @@ public sealed partial class FaultFindingsTests
     private static BackupReport Backup(double age, string? problem) =>
         new() { To = "s3://b", EverySeconds = 3_600, Last = "b1", AgeSeconds = age, Problem = problem };
 
-    private static RequestsReport Requests(long count, string reason, long failed) => new(count, new Dictionary<string, long> { [reason] = failed });
+    private static RequestsReport Requests(long count, string reason, long failed) =>
+        new(count, new Dictionary<string, long> { [reason] = failed });
 
     private static StatusReport Compared(StatusReport report, PairReport pair) => report with { Tables = [new("shop", "cart", [pair])] };
 

@@ -92,11 +92,13 @@ public sealed class QuorumFindingsTests
         var finding = Assert.Single(new FakeCluster { Recovery = lost }.Survey.Findings());
 
         Assert.Equal(
-            "Writes and QUORUM reads of bank.accounts fail: 1 Raft group can elect no leader, since node2 and node3 started with an empty disk",
+            "Writes and QUORUM reads of bank.accounts fail: 1 Raft group can elect no leader, "
+                + "since node2 and node3 started with an empty disk",
             finding.Headline);
         Assert.EndsWith("surviving copies: `coterie take-over`.", finding.Next, StringComparison.Ordinal);
         Assert.Matches(
-            "^Start node3 again", new FakeCluster { Recovery = lost with { Emptied = ["id2"], Silent = ["id3"] } }.Survey.Findings()[0].Next);
+            "^Start node3 again",
+            new FakeCluster { Recovery = lost with { Emptied = ["id2"], Silent = ["id3"] } }.Survey.Findings()[0].Next);
         Assert.All(
             [lost with { Groups = 0 }, lost with { Starting = ["id1"] }, lost with { Emptied = [], Silent = ["id2", "id3"] }],
             static harmless => Assert.Empty(new FakeCluster { Recovery = harmless }.Headlines));

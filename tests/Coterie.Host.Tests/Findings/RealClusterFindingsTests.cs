@@ -1,7 +1,9 @@
 using Coterie.Clients;
+using Coterie.Clients.Cql;
 using Coterie.Clients.Feeds;
 using Coterie.Host.Admin;
 using Coterie.Host.Admin.Findings;
+using Coterie.Model.Consistency;
 using Coterie.Processes.Fixtures;
 using Coterie.Testing;
 
@@ -48,8 +50,10 @@ public sealed class RealClusterFindingsTests : IDisposable
             (await SurveyAsync(cluster)).Findings() is [{ Effect: "Writes and reads at QUORUM to bank and shop fail" } first, ..]
             && first.Cause.EndsWith("are down", StringComparison.Ordinal));
         await using var client = await Client.ConnectAsync(cluster.Nodes[0].ContactPoint);
-        await Assert.ThrowsAnyAsync<Exception>(() => client.QueryAsync("SELECT * FROM shop.cart", Model.Consistency.ConsistencyLevel.Quorum, Cancel));
-        await Assert.ThrowsAnyAsync<Exception>(() => client.QueryAsync("SELECT nonsense", Model.Consistency.ConsistencyLevel.Quorum, Cancel));
+        foreach (var statement in new[] { "SELECT * FROM shop.cart", "SELECT nonsense" })
+        {
+            await Assert.ThrowsAsync<CqlErrorException>(() => client.QueryAsync(statement, ConsistencyLevel.Quorum, Cancel));
+        }
 
         var metrics = await _admin.GetTextAsync(cluster.Nodes[0].AdminAddress, "/metrics", Cancel);
         Assert.Contains("coterie_cql_failures_total{reason=\"Unavailable\"} 1\n", metrics, StringComparison.Ordinal);

@@ -25,7 +25,7 @@ internal sealed class ClusterSurvey
         Members =
         [
             .. (Newest?.Nodes ?? [])
-                .Select(peer => new Member(peer, nameOf(peer), own.GetValueOrDefault(peer.Id), (seen.GetValueOrDefault(peer.Id) ?? peer).Up))
+                .Select(peer => new Member(peer, nameOf(peer), own.GetValueOrDefault(peer.Id), seen.GetValueOrDefault(peer.Id, peer).Up))
                 .OrderBy(static member => member.Name, StringComparer.Ordinal),
         ];
         ById = Members.ToDictionary(static member => member.Peer.Id, StringComparer.Ordinal);

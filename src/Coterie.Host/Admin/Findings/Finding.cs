@@ -5,7 +5,7 @@ namespace Coterie.Host.Admin.Findings;
 /// <summary>Something that is wrong with a cluster, and what to do about it.</summary>
 public sealed record Finding
 {
-    /// <summary>A stable name for scripts, such as "quorum-lost". It is also the anchor of a heading in the troubleshooting guide.</summary>
+    /// <summary>A stable name for scripts, such as "quorum-lost". The troubleshooting guide has a heading for each.</summary>
     public required string Kind { get; init; }
 
     /// <summary>True if requests fail now. Otherwise the finding is a warning.</summary>

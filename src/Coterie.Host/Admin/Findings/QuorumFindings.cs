@@ -78,7 +78,8 @@ internal static class QuorumFindings
             cause,
             culprits);
 
-        Trouble? TroubleOf(Member member) => (writes.Count > 0 ? member.WriteTrouble : null) ?? (reads.Count > 0 ? member.ReadTrouble : null);
+        Trouble? TroubleOf(Member member) =>
+            (writes.Count > 0 ? member.WriteTrouble : null) ?? (reads.Count > 0 ? member.ReadTrouble : null);
     }
 
     /// <returns>The absent voters, if they are too many.</returns>
@@ -146,7 +147,9 @@ internal static class QuorumFindings
         }
 
         var tables = List(lost.StoppedTables.DefaultIfEmpty("new leader-based tables"));
-        var emptied = lost.Emptied.Count > 0 ? $"{List(survey.MembersOf(lost.Emptied))} started with an empty disk" : "most copies are lost";
+        var emptied = lost.Emptied.Count > 0
+            ? $"{List(survey.MembersOf(lost.Emptied))} started with an empty disk"
+            : "most copies are lost";
         return new Finding
         {
             Kind = FindingKinds.MajorityLost,

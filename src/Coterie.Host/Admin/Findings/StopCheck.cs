@@ -43,8 +43,8 @@ internal static class StopCheck
             && QuorumFindings.Spare(survey, quorum, other => other == member ? Trouble.Down : TroubleOf(other)) < 0;
 
         (string Cause, string Next) Explain(List<QuorumReport> quorums) =>
-            survey.MembersOf(quorums.SelectMany(static quorum => quorum.Nodes)).FindAll(other => other != member && TroubleOf(other) is not null)
-                is [_, ..] troubled
+            survey.MembersOf(quorums.SelectMany(static quorum => quorum.Nodes))
+                .FindAll(other => other != member && TroubleOf(other) is not null) is [_, ..] troubled
                 ? (Describe(troubled, TroubleOf), $"First mend or wait for {List(troubled)}.")
                 : ($"a quorum needs {quorums[0].Needed} of {Count(quorums[0].Nodes.Count, "node")}",
                     "Keep three copies on at least three nodes, or accept the outage.");
