@@ -79,6 +79,7 @@ done
 results="$root/artifacts/results/$tier"
 if [[ $tier == long ]]; then
     hash_sources || { say "test.sh: the long tier needs a git repository" >&2; exit 69; }
+    built_times="$(code_times)"
     mapfile -t wanted < <(for suite in "${wanted[@]}"; do if $again || ! has_passed "$suite"; then say "$suite"; fi; done)
     for suite in "${wanted[@]}"; do forget "$suite"; done
 fi

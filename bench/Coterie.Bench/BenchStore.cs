@@ -10,7 +10,6 @@ using Coterie.Processes.Fixtures;
 using Coterie.Replica;
 using Coterie.Replica.Deletes;
 using Coterie.Replica.Merkle;
-using Coterie.Replica.Tables;
 using Coterie.Replica.Trees;
 using Coterie.Storage.Merkle;
 using Coterie.Storage.Rocks;

@@ -4,8 +4,8 @@ using Coterie.Model.Keys;
 using Coterie.Model.Schema;
 using Coterie.Model.Time;
 using Coterie.Processes.Fixtures;
-using Coterie.Replica;
 using Coterie.Replica.Deletes;
+using Coterie.Replica.Merkle;
 
 namespace Coterie.Bench;
 

@@ -18,8 +18,8 @@ internal static class OverloadCase
     private const double P999MillisecondsBound = 5_000;
     private const double P999MillisecondsAim = 2_000;
 
-    /// <summary>Requests can time out until a node has lowered its limit. One run had 2,196 timeouts among millions of writes.</summary>
-    private const double TimeoutsPercentBound = 1;
+    /// <summary>Requests can time out until a node has lowered its limit. The most in one run was 2,196, or about 0.03 %.</summary>
+    private const double TimeoutsPercentBound = 0.2;
 
     /// <summary>Measured: 0.92 and 0.99.</summary>
     private const double MemoryGrowthBound = 1.2;

@@ -3,8 +3,8 @@ using System.Globalization;
 using Coterie.Model.Ids;
 using Coterie.Model.Keys;
 using Coterie.Model.Time;
-using Coterie.Replica;
 using Coterie.Replica.Deletes;
+using Coterie.Replica.Merkle;
 using Coterie.Storage.Writer;
 
 namespace Coterie.Bench;

@@ -1,6 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
-using Coterie.Replica;
+using Coterie.Replica.Merkle;
 using Coterie.Replica.Trees;
 
 namespace Coterie.Bench;

@@ -15,7 +15,7 @@ using Coterie.Repair;
 using Coterie.Replica.Deletes;
 using Coterie.Replica.Feeds;
 using Coterie.Replica.Outliers;
-using Coterie.Replica.Paxos.State;
+using Coterie.Replica.Paxos;
 using Coterie.Replica.RaftGroups;
 using Coterie.Replica.Recovery;
 using Coterie.Server.Access;
@@ -103,6 +103,9 @@ public sealed class CoterieNode : IAsyncDisposable
 
     /// <summary>Whether the node knows from which epoch it may vote on metadata. False for a while after it has lost its store.</summary>
     public bool HasRecoveredVotes => _cluster?.Metadata.HasRecoveredVotes ?? false;
+
+    /// <summary>Whether the node has lost its votes on metadata or on conditional writes, and still needs its peers for them.</summary>
+    public bool RecoversVotes => IsServing && (!HasRecoveredVotes || _replica is { RecoversPaxosState: true });
 
     /// <summary>Finds lost majorities, and takes over from them. Null unless the node is serving.</summary>
     public MajorityRecovery? Recovery => IsServing && _cluster is { } cluster ? new(cluster.Context, cluster.Metadata) : null;

@@ -2,6 +2,7 @@ using Coterie.Coordinator;
 using Coterie.Coordinator.Hints;
 using Coterie.Repair;
 using Coterie.Replica;
+using Coterie.Replica.Merkle;
 using Coterie.Server;
 
 namespace Coterie.Node;

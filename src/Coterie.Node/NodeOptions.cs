@@ -14,7 +14,7 @@ using Coterie.Model.Metadata;
 using Coterie.Repair;
 using Coterie.Replica.Indexes;
 using Coterie.Replica.Outliers;
-using Coterie.Replica.RaftGroups.Parts;
+using Coterie.Replica.RaftGroups;
 using Coterie.Replica.Trees;
 using Coterie.Server;
 using Coterie.Server.Cql.Connections;

@@ -24,7 +24,7 @@ internal sealed class FollowerProgress(long next)
     public ProgressState State { get; private set; }
 
     /// <summary>Raft's matchIndex: the follower's durable log matches the leader's up to this index.</summary>
-    /// <remarks>Invariant: it decreases only to 0, and only for a follower that has lost its disk.</remarks>
+    /// <remarks>Invariant: it decreases only to 0, and only for a passive follower, which may have lost acknowledged entries.</remarks>
     public long Match { get; private set; }
 
     /// <summary>Raft's nextIndex: the first entry to send.</summary>

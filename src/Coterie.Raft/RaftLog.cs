@@ -46,13 +46,13 @@ public sealed class RaftLog
     public long LastIndex => Before.Index + _entries.Count;
 
     /// <summary>The index of the last entry that is durable on this member's disk.</summary>
-    /// <remarks>Invariant: Before.Index ≤ Stable ≤ LastIndex. It decreases only when a leader's entries replace uncommitted ones.</remarks>
+    /// <remarks>Invariant: Before.Index ≤ Stable ≤ LastIndex. Only a leader's entries or snapshot can lower it.</remarks>
     public long Stable { get; private set; }
 
     /// <summary>The highest index that this member knows to be committed.</summary>
     /// <remarks>
     /// Invariant: Applied ≤ Committed ≤ LastIndex. It never decreases, and no entry up to it is replaced. It may exceed Stable, since a
-    /// majority need not include this member. It is not stored: after a restart it begins at Before.Index.
+    /// majority need not include this member. After a restart it begins at the stored applied index, or at Before.Index.
     /// </remarks>
     public long Committed { get; private set; }
 

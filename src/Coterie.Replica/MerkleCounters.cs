@@ -1,4 +1,4 @@
-namespace Coterie.Replica;
+namespace Coterie.Replica.Merkle;
 
 /// <summary>Counts a node's Merkle tree and repair work since it started. Thread-safe; read by the metrics.</summary>
 public sealed class MerkleCounters

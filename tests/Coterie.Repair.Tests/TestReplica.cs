@@ -6,7 +6,6 @@ using Coterie.Model.Rows;
 using Coterie.Replica;
 using Coterie.Replica.Deletes;
 using Coterie.Replica.Merkle;
-using Coterie.Replica.Tables;
 using Coterie.Replica.Trees;
 using Coterie.Storage;
 using Coterie.Storage.Memory;

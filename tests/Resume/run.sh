@@ -9,12 +9,13 @@ unset COTERIE_ALLOWED_SKIPS COTERIE_HOURS "${!GIT_@}"
 work="$(mktemp -d)"
 trap 'rm -rf "$work"' EXIT
 export STAND_INS="$work" PATH="$work/bin:$PATH"
-mkdir -p "$work"/{bin,first/{packaging,tests}}
+mkdir -p "$work"/{bin,first/{.ci,packaging,tests}}
 cd "$work/first" || exit
 cp "$root/test.sh" .
 cp "$root"/tests/{results,record}.sh tests
 say 'need_sdk() { :; }; lock_build() { mkdir -p artifacts; }; build() { :; }' >packaging/build.sh
 say artifacts/ >.gitignore
+say Drivers.node >.ci/allowed-skips
 touch code.cs page.md
 for program in coterie tests/install.sh; do install /dev/stdin "$program" <<<'#!/bin/sh'; done
 scripts=("$root"/tests/*/run.sh)
@@ -53,7 +54,11 @@ repeats_failures() {
         told Soak.lab pass && runs 0 Soak.lab Soak.lab && runs 0 '' Soak.lab
 }
 
-repeats_skips() { told Chart.kubernetes skip && runs 0 Chart.kubernetes kubernetes && runs 0 Chart.kubernetes kubernetes; }
+repeats_skips() {
+    told Chart.kubernetes skip && runs 0 Chart.kubernetes kubernetes && runs 0 Chart.kubernetes kubernetes &&
+        told Drivers.go skip-one && told Drivers.node skip-one && runs 0 'Drivers.go Drivers.node' Drivers.go Drivers.node &&
+        told Drivers.go pass && runs 0 Drivers.go Drivers.go Drivers.node
+}
 
 # The stand-in has printed a passed test when it is interrupted.
 repeats_interrupted() {
@@ -78,7 +83,8 @@ follows_sources() {
 }
 
 distrusts_edits() {
-    told Stored edit && runs 0 Stored Stored && git checkout --quiet code.cs && told Stored pass && runs 0 Stored Stored
+    told Stored edit && runs 0 Stored Stored && git checkout --quiet code.cs &&
+        told Stored undo && runs 0 Stored Stored && told Stored pass && COTERIE_REWRITE=1 runs 0 Stored Stored && runs 0 Stored Stored
 }
 
 counts_hours() { runs 0 Soak.seeds 0.1 seeds && runs 0 'Soak.seeds Soak.seeds' seeds && runs 0 Soak.seeds 1.5 seeds; }
@@ -97,11 +103,11 @@ resumes_elsewhere() {
 check "suites that run by name add up, and one that has passed is not run again" adds_up
 check "--again runs a suite that has passed" runs 0 Lint --again Lint
 check "a failed suite stays in the summary, and runs again" repeats_failures
-check "a suite that only skipped runs again" repeats_skips
+check "a suite that skipped a test runs again, unless CI may skip that test" repeats_skips
 check "an interrupted suite runs again, although it had passed before" repeats_interrupted
 check "a suite that crashes does not get its earlier report" ignores_old_report
 check "changed code repeats all suites, a changed page only those that may read it, and a commit only the clone" follows_sources
-check "a suite during which the sources changed runs again" distrusts_edits
+check "a suite during which the sources changed, or that rewrote its expectations, runs again" distrusts_edits
 check "fresh seeds run until they have had their hours" counts_hours
 check "a missed aim is in the summary, and is no failure" reports_aims
 check "a whole run leaves nothing to do, also in another clone with a copy of the record" resumes_elsewhere

@@ -14,6 +14,8 @@ case $does in
     crash) exit 134 ;;
     fail) echo "[passed] 0 another test"; echo "[failed] 0 $name"; exit 1 ;;
     skip) echo "[skipped] 0 $name -- it was told to"; exit ;;
+    skip-one) echo "[skipped] 0 $name -- it was told to" ;;
+    undo) echo more >>code.cs; git checkout --quiet code.cs ;;
     miss) echo "aim missed: a figure" ;;
     edit) echo more >>code.cs ;;
 esac

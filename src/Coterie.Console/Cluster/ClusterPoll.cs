@@ -13,19 +13,18 @@ internal sealed class ClusterPoll(ConsoleCluster cluster, TimeProvider time) : I
 
     // A short timeout: a slower node is unhealthy, and the next poll follows soon.
     private readonly AdminClient _admin = new(TimeSpan.FromSeconds(2));
+    private readonly SurveyPoll _survey = new(time);
     private readonly long _began = time.GetTimestamp();
     private IReadOnlyList<(PeerReport Peer, AdminTarget Target)> _others = [];
     private ClusterSnapshot _last = new(0, [], null, 0);
     private int _notAsked;
 
-    private SurveyPoll Survey => field ??= new SurveyPoll(_admin, time);
-
     public async Task<ClusterSnapshot> AskAsync(CancellationToken cancellationToken)
     {
         var beside = await Task.WhenAll(cluster.Nodes.Select(node => AskAsync(node.Name, $"{node.Admin}", node.Admin, cancellationToken)));
-        if (beside is [{ Status: { } own } only] && own.Nodes.FirstOrDefault(node => node.Id == own.Node)?.ShortName is { } name)
+        if (beside is [{ Status: { } own } only] && own.Nodes.FirstOrDefault(node => node.Id == own.Node) is { } self)
         {
-            beside = [only with { Name = name }];
+            beside = [only with { Name = cluster.IsDeployed ? self.Label : self.ShortName ?? only.Name }];
         }
 
         UpdatePeers(beside);
@@ -40,10 +39,14 @@ internal sealed class ClusterPoll(ConsoleCluster cluster, TimeProvider time) : I
             [.. answers.Select(answer => answer with { Before = Earlier(answer, before) })],
             ring,
             _notAsked);
-        return _last = await Survey.CompleteAsync(moment, beside, cancellationToken);
+        return _last = await _survey.CompleteAsync(moment, beside, cancellationToken);
     }
 
-    public void Dispose() => _admin.Dispose();
+    public void Dispose()
+    {
+        _admin.Dispose();
+        _survey.Dispose();
+    }
 
     private static NodeAnswer? Earlier(NodeAnswer answer, Dictionary<string, NodeAnswer> before) =>
         answer.Status is { } now && before.TryGetValue(now.Node, out var earlier) && answer.At - earlier.At <= Fresh

@@ -96,7 +96,7 @@ public sealed record ClusterNode(
     /// <summary>The rate of requests that the node answered with an error.</summary>
     public double? ErrorsPerSecond { get; init; }
 
-    /// <summary>The reasons not to stop the node now: empty if that is safe, and null if the node is not a member.</summary>
+    /// <summary>The reasons not to stop the node now: empty if that is safe, null if it is no member or some nodes were not polled.</summary>
     public IReadOnlyList<Finding>? StopFindings { get; init; }
 }
 

@@ -139,7 +139,7 @@ internal static class ClusterView
                 Disk = report?.Disk,
                 Sickness = report?.Sickness ?? (known is { Up: true } ? known.Sickness : null) ?? [],
                 ErrorsPerSecond = Rate(answer, Errors),
-                StopFindings = id is not null && survey.ById.TryGetValue(id, out var member) ? StopCheck.Of(survey, member) : null,
+                StopFindings = moment.NotAsked == 0 && survey.ById.TryGetValue(id ?? "", out var member) ? StopCheck.Of(survey, member) : null,
             };
         })];
     }

@@ -8,13 +8,14 @@ namespace Coterie.WebConsole.Cluster;
 /// Fetches the reports that findings need besides the nodes' status. Those of lost majorities and of processors make a node ask its peers,
 /// so they are fetched less often, and no poll waits for them.
 /// </summary>
-internal sealed class SurveyPoll(AdminClient admin, TimeProvider time)
+internal sealed class SurveyPoll(TimeProvider time) : IDisposable
 {
     private static readonly TimeSpan Pace = TimeSpan.FromSeconds(4);
 
     /// <summary>An older result is from before a pause in polling.</summary>
     private static readonly TimeSpan AgeMax = TimeSpan.FromSeconds(15);
 
+    private readonly AdminClient _admin = new();
     private PlacementReport? _placement;
     private Task<Fetched>? _fetching;
     private Fetched? _fetched;
@@ -28,7 +29,7 @@ internal sealed class SurveyPoll(AdminClient admin, TimeProvider time)
         {
             if (_placement?.ClusterId != status.ClusterId || _placement.Epoch < status.Epoch)
             {
-                _placement = await admin.TryGetAsync(best.Target, PlacementReport.Path, SurveyJson.Default.PlacementReport, stop)
+                _placement = await _admin.TryGetAsync(best.Target, PlacementReport.Path, SurveyJson.Default.PlacementReport, stop)
                     ?? _placement;
             }
 
@@ -45,10 +46,12 @@ internal sealed class SurveyPoll(AdminClient admin, TimeProvider time)
         return moment with { Placement = _placement, Recovery = recent?.Recovery, Processors = recent?.Processors, Now = time.GetUtcNow() };
     }
 
+    public void Dispose() => _admin.Dispose();
+
     private async Task<Fetched> FetchAsync(AdminTarget target, CancellationToken stop)
     {
-        var recovery = admin.TryGetAsync(target, "/api/recovery", SurveyJson.Default.RecoveryReport, stop);
-        var processors = admin.TryGetAsync(target, ProcessorsReport.Path, SurveyJson.Default.ProcessorsReport, stop);
+        var recovery = _admin.TryGetAsync(target, "/api/recovery", SurveyJson.Default.RecoveryReport, stop);
+        var processors = _admin.TryGetAsync(target, ProcessorsReport.Path, SurveyJson.Default.ProcessorsReport, stop);
         return new Fetched(await recovery, await processors, time.GetTimestamp());
     }
 

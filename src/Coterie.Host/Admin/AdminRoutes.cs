@@ -24,6 +24,9 @@ internal static class AdminRoutes
 {
     private static readonly TimeSpan ProgressTimeout = TimeSpan.FromSeconds(1);
 
+    /// <summary>Less than <see cref="AdminClient.UsualPatience"/>, so that callers learn what could not be read.</summary>
+    private static readonly TimeSpan ProcessorsTimeout = TimeSpan.FromSeconds(4);
+
     public static SortedDictionary<string, AdminRoute> Create(
         CoterieNode node, HostOptions options, IStorageEngine engine, NodeMeter meter, NodeCertificates? certificates, KnownBackups backups,
         NodeHistory history, TimeProvider time)
@@ -53,7 +56,7 @@ internal static class AdminRoutes
                 JsonSerializer.Serialize(ClusterReports.Ring(node.Metadata, LivenessOf(node)), AdminJson.Default.RingReport))),
             ["/api/replicas"] = (query, _) => new(Replicas(node, query, options.Datacenter)),
             [PlacementReport.Path] = (_, _) => new(Placement(node, options.Datacenter)),
-            [ProcessorsReport.Path] = (_, gone) => ProcessorsAsync(node, gone),
+            [ProcessorsReport.Path] = (_, _) => ProcessorsAsync(node),
         };
         history.AddTo(routes);
         new TreeRoutes(node, options.Datacenter).AddTo(routes);
@@ -92,6 +95,7 @@ internal static class AdminRoutes
         {
             Ready = report.Ready && !node.RefusesClients,
             Serving = node.IsServing,
+            RecoversVotes = node.RecoversVotes,
             Tables = ClusterReports.Tables(node.Metadata, node.Repair?.Pairs() ?? [], time.GetUtcNow()),
             Groups = ClusterReports.Groups(node.Groups),
             Feeds = [.. node.FeedBacklogs.Select(static feed => new FeedReport(feed.Keyspace, feed.Table, feed.Writes, feed.Age.TotalSeconds))],
@@ -149,14 +153,14 @@ internal static class AdminRoutes
         return Json(JsonSerializer.Serialize(report, SurveyJson.Default.PlacementReport));
     }
 
-    private static async ValueTask<AdminAnswer> ProcessorsAsync(CoterieNode node, CancellationToken gone)
+    private static async ValueTask<AdminAnswer> ProcessorsAsync(CoterieNode node)
     {
         if (node.Processors is not { } survey)
         {
             return AdminAnswer.NotReady;
         }
 
-        var (processors, unreadable) = await survey.RunAsync(gone);
+        var (processors, unreadable) = await survey.RunAsync(ProcessorsTimeout);
         return Json(JsonSerializer.Serialize(ProcessorsReport.Of(processors, unreadable), SurveyJson.Default.ProcessorsReport));
     }
 

@@ -11,7 +11,6 @@ using Coterie.Node;
 using Coterie.Server;
 using Coterie.Server.Cql.Connections;
 using Coterie.Server.Dynamo;
-using Coterie.Server.Dynamo.Execution;
 using Microsoft.AspNetCore.Http;
 
 namespace Coterie.Host.Dynamo;

@@ -1,9 +1,9 @@
 using Coterie.Cluster.Transport;
 using Coterie.Repair;
+using Coterie.Replica;
 using Coterie.Replica.Deletes;
 using Coterie.Replica.Merkle;
 using Coterie.Replica.RaftGroups;
-using Coterie.Replica.Tables;
 
 namespace Coterie.Node.Runtime;
 

@@ -2,7 +2,7 @@ using Coterie.Cluster.Clocks;
 using Coterie.Model.Rows;
 using Coterie.Replica.Local;
 using Coterie.Replica.Mutations;
-using Coterie.Replica.Reads.Tombstones;
+using Coterie.Replica.Reads;
 using Coterie.Storage;
 using Coterie.Storage.Cache;
 using Coterie.Storage.Delays;

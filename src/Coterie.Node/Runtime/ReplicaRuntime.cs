@@ -1,22 +1,20 @@
 using Coterie.Cluster.Transport;
 using Coterie.Coordinator.Contention;
 using Coterie.Replica;
-using Coterie.Replica.Context;
 using Coterie.Replica.Deletes;
 using Coterie.Replica.Feeds;
 using Coterie.Replica.Hints;
 using Coterie.Replica.Indexes;
+using Coterie.Replica.Local;
 using Coterie.Replica.Mutations;
 using Coterie.Replica.Outliers;
 using Coterie.Replica.Paxos;
-using Coterie.Replica.Paxos.State;
 using Coterie.Replica.RaftGroups;
-using Coterie.Replica.RaftGroups.Parts;
+using Coterie.Replica.RaftGroups.Restore;
 using Coterie.Replica.Ranges;
 using Coterie.Replica.Reads;
 using Coterie.Replica.Reads.Isolation;
 using Coterie.Replica.Recovery;
-using Coterie.Replica.Tables;
 using Coterie.Server.Cql.SystemTables;
 using Coterie.Server.Cql.Tracing;
 using Coterie.Storage.Writer;
@@ -114,6 +112,9 @@ internal sealed class ReplicaRuntime : IAsyncDisposable
 
     /// <summary>The partitions in which this replica has accepted a Paxos proposal without knowing its outcome.</summary>
     public PendingProposals PendingProposals { get; }
+
+    /// <summary>Whether this replica has lost its Paxos state, and has not fetched all of it again.</summary>
+    public bool RecoversPaxosState => _recall.IsPending;
 
     /// <summary>Reports this node's progress in taking over its incoming ranges.</summary>
     public RingProgressHandler Progress { get; }

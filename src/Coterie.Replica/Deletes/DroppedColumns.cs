@@ -6,7 +6,6 @@ using Coterie.Model.Keys;
 using Coterie.Model.Schema;
 using Coterie.Model.Time;
 using Coterie.Replica.Local;
-using Coterie.Replica.Tables;
 using Coterie.Storage;
 using Coterie.Storage.Writer;
 using Microsoft.Extensions.Logging;

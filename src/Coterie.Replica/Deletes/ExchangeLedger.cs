@@ -29,7 +29,7 @@ public sealed class ExchangeLedger
     /// that count as recovering lost writes. Ranges new to this node are exempt, since it acknowledged no writes in them.</summary>
     public bool WriteTimeoutElapsed => _time.GetElapsedTime(_started) >= _writesWaitedFor;
 
-    /// <summary>Returns the creation time of the table's oldest pending Paxos proposal (<see cref="Paxos.State.PendingProposals"/>), or null.</summary>
+    /// <summary>Returns the creation time of the table's oldest pending Paxos proposal (<see cref="Paxos.PendingProposals"/>), or null.</summary>
     public Func<StorageId, CreationTime?> OldestPendingProposal { get; set; } = static _ => null;
 
     /// <summary>Begins an exchange, timed by the initiator's clock: raises the floor, and merges the peer's <see cref="PairCuts"/> and horizon. Completes once

@@ -2,6 +2,7 @@ using Coterie.Cluster.Ring;
 using Coterie.Model.Deletes;
 using Coterie.Model.Keys;
 using Coterie.Model.Time;
+using Coterie.Replica.Merkle;
 using Coterie.Storage.Merkle;
 using Coterie.Storage.Writer;
 

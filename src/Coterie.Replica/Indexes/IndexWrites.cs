@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
-using Coterie.Replica.Tables;
 using Coterie.Storage;
 using Coterie.Storage.Merkle;
 using Coterie.Storage.Writer;

@@ -1,5 +1,4 @@
 using System.Buffers.Binary;
-using Coterie.Replica.Mutations;
 using Coterie.Storage;
 using Coterie.Storage.Writer;
 

@@ -7,7 +7,6 @@ using Coterie.Model.Rows;
 using Coterie.Model.Time;
 using Coterie.Model.Wire;
 using Coterie.Replica.Deletes;
-using Coterie.Replica.Tables;
 using Coterie.Storage;
 using Coterie.Storage.Writer;
 using Microsoft.Extensions.Logging;

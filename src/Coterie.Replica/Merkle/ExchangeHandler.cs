@@ -3,7 +3,6 @@ using Coterie.Cluster.Transport;
 using Coterie.Model.Messages;
 using Coterie.Model.Wire;
 using Coterie.Replica.Deletes;
-using Coterie.Replica.Tables;
 using Microsoft.Extensions.Logging;
 
 namespace Coterie.Replica.Merkle;

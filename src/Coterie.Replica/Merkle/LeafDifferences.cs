@@ -1,7 +1,6 @@
 using Coterie.Model.Pooling;
 using Coterie.Model.Rows;
 using Coterie.Model.Time;
-using Coterie.Replica.Tables;
 using Coterie.Storage;
 using Coterie.Storage.Merkle;
 

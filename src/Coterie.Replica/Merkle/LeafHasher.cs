@@ -1,6 +1,5 @@
 using Coterie.Model.Rows;
 using Coterie.Model.Time;
-using Coterie.Replica.Tables;
 using Coterie.Storage;
 using Coterie.Storage.Merkle;
 using Coterie.Storage.Writer;

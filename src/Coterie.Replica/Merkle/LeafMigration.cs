@@ -1,5 +1,4 @@
 using Coterie.Model.Rows;
-using Coterie.Replica.Tables;
 using Coterie.Storage.Merkle;
 
 namespace Coterie.Replica.Merkle;

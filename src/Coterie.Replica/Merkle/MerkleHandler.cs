@@ -4,7 +4,6 @@ using Coterie.Model.Keys;
 using Coterie.Model.Messages;
 using Coterie.Model.Pooling;
 using Coterie.Model.Wire;
-using Coterie.Replica.Tables;
 using Coterie.Storage;
 using Coterie.Storage.Merkle;
 using Microsoft.Extensions.Logging;

@@ -1,6 +1,5 @@
 using Coterie.Model.Time;
 using Coterie.Replica.Deletes;
-using Coterie.Replica.Tables;
 using Coterie.Replica.Trees;
 using Coterie.Storage;
 using Coterie.Storage.Merkle;

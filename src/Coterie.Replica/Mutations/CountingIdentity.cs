@@ -1,9 +1,8 @@
 using System.Buffers.Binary;
 using System.IO.Hashing;
 using Coterie.Replica.Deletes;
-using Coterie.Replica.Local;
 
-namespace Coterie.Replica.Mutations;
+namespace Coterie.Replica.Local;
 
 /// <summary>
 /// The identity under which this node sums counter increments. A sum may continue only if the store has all of its acknowledged increments,

@@ -4,10 +4,8 @@ using Coterie.Model.Mutations;
 using Coterie.Model.Pooling;
 using Coterie.Model.Reads;
 using Coterie.Model.Time;
-using Coterie.Replica.Context;
 using Coterie.Replica.Deletes;
 using Coterie.Replica.Outliers;
-using Coterie.Replica.Tables;
 using Coterie.Storage.Writer;
 using Microsoft.Extensions.Logging;
 

@@ -1,4 +1,3 @@
-using Coterie.Replica.Tables;
 using Microsoft.Extensions.Logging;
 
 namespace Coterie.Replica.Outliers;

@@ -1,6 +1,5 @@
 using System.Buffers;
 using Coterie.Model.Keys;
-using Coterie.Replica.Tables;
 using Coterie.Storage;
 using Coterie.Storage.Merkle;
 using Microsoft.Extensions.Logging;

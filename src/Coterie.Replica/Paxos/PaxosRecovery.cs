@@ -15,6 +15,9 @@ public sealed class PaxosRecovery(PaxosHandler handler, PaxosParts parts, Func<I
     private static readonly TimeSpan ShortestPause = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan LongestPause = TimeSpan.FromMinutes(1);
 
+    /// <summary>Whether conditional writes through this replica still need all other replicas.</summary>
+    public bool IsPending => parts.Memory.IsLost && parts.Engine.Format >= StorageAreas.PaxosSince;
+
     protected override async Task RunAsync()
     {
         for (var pause = ShortestPause; parts.Memory.IsLost;)

@@ -2,7 +2,6 @@ using Coterie.Cluster.Ring;
 using Coterie.Cluster.Transport;
 using Coterie.Model.Messages;
 using Coterie.Raft;
-using Coterie.Replica.RaftGroups.Parts;
 using Coterie.Replica.RaftGroups.Restore;
 using Coterie.Replica.RaftGroups.StateMachine;
 using Coterie.Replica.RaftGroups.Store;

@@ -7,7 +7,6 @@ using Coterie.Model.Time;
 using Coterie.Model.Wire;
 using Coterie.Replica.Outliers;
 using Coterie.Replica.RaftGroups.StateMachine;
-using Coterie.Replica.Tables;
 using Microsoft.Extensions.Logging;
 
 namespace Coterie.Replica.RaftGroups;

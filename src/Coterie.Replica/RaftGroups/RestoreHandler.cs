@@ -4,11 +4,10 @@ using Coterie.Cluster.Transport;
 using Coterie.Model.Messages;
 using Coterie.Model.Wire;
 using Coterie.Replica.RaftGroups.Parts;
-using Coterie.Replica.RaftGroups.Restore;
 using Coterie.Storage;
 using Microsoft.Extensions.Logging;
 
-namespace Coterie.Replica.RaftGroups;
+namespace Coterie.Replica.RaftGroups.Restore;
 
 /// <summary>Serves Raft members that are behind the compacted log or lost their disks: pages of rows, and this member's term.</summary>
 public sealed class RestoreHandler(GroupMembers members, GroupTables tables, ClosedGroups closed, IStorageEngine engine, ReplicaCounters counters, ILogger<RestoreHandler> logger) : IRequestHandler

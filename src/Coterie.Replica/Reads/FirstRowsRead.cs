@@ -1,7 +1,6 @@
 using Coterie.Model.Pooling;
 using Coterie.Model.Reads;
 using Coterie.Replica.Reads.Isolation;
-using Coterie.Replica.Reads.Tombstones;
 using Coterie.Storage.Cache;
 
 namespace Coterie.Replica.Reads;

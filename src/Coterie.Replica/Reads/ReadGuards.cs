@@ -1,6 +1,6 @@
 using Coterie.Replica.Indexes;
-using Coterie.Replica.Paxos.State;
-using Coterie.Replica.RaftGroups.Parts;
+using Coterie.Replica.Paxos;
+using Coterie.Replica.RaftGroups;
 
 namespace Coterie.Replica.Reads;
 

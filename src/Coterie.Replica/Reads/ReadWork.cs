@@ -4,9 +4,8 @@ using Coterie.Model.Reads;
 using Coterie.Model.Rows;
 using Coterie.Model.Time;
 using Coterie.Replica.Indexes;
-using Coterie.Replica.Paxos.State;
+using Coterie.Replica.Paxos;
 using Coterie.Replica.Reads.Isolation;
-using Coterie.Replica.Tables;
 using Coterie.Storage;
 
 namespace Coterie.Replica.Reads;

@@ -2,7 +2,6 @@ using Coterie.Model.Reads;
 using Coterie.Model.Time;
 using Coterie.Replica.Indexes;
 using Coterie.Replica.Reads.Isolation;
-using Coterie.Replica.Tables;
 using Coterie.Storage;
 
 namespace Coterie.Replica.Reads;

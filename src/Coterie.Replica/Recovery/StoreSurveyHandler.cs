@@ -2,7 +2,6 @@ using Coterie.Cluster.Metadata;
 using Coterie.Cluster.Transport;
 using Coterie.Model.Wire;
 using Coterie.Replica.RaftGroups;
-using Coterie.Replica.RaftGroups.Parts;
 
 namespace Coterie.Replica.Recovery;
 

@@ -3,8 +3,9 @@ using Coterie.Cluster.Metadata;
 using Coterie.Model.Metadata;
 using Coterie.Model.Rows;
 using Coterie.Model.Schema;
+using Coterie.Replica.Tables;
 
-namespace Coterie.Replica.Tables;
+namespace Coterie.Replica;
 
 /// <summary>
 /// Maps storage ids to the current tables. Any other id was dropped or truncated, so writes to it are discarded and reads get no data.

@@ -22,6 +22,8 @@ public sealed class ProcessorSurvey
     /// <summary>The most rows that are read of one lease table. A processor has one for each shard.</summary>
     private const int LeasesMax = 10_000;
 
+    private const int ProcessorsAtOnce = 16;
+
     /// <summary>The checkpoint of a processor that must read the whole table first.</summary>
     private const long NeedsRebuild = -1;
 
@@ -31,9 +33,10 @@ public sealed class ProcessorSurvey
 
     private long NowSeconds => _services.Time.GetUtcNow().ToUnixTimeSeconds();
 
-    /// <returns>The processors, and the lease tables whose rows or feeds could not be read at QUORUM.</returns>
-    public async Task<(List<ProcessorLag> Processors, List<string> Unreadable)> RunAsync(CancellationToken cancellationToken)
+    /// <returns>The processors, and the lease tables whose rows or feeds could not be read at QUORUM in time.</returns>
+    public async Task<(List<ProcessorLag> Processors, List<string> Unreadable)> RunAsync(TimeSpan maxWait)
     {
+        using var timeout = new CancellationTokenSource(maxWait, _services.Time);
         var keyspaces = _services.Cluster.Metadata.Current.Keyspaces;
         var tables = keyspaces.Values.SelectMany(static keyspace => keyspace.Tables.Values).ToList();
         var feeds = tables.Where(static table => table.Feed is not null).ToLookup(static table => table.Id);
@@ -42,24 +45,26 @@ public sealed class ProcessorSurvey
         {
             try
             {
-                foreach (var partition in await ReadAsync(keyspaces[leases.Keyspace], leases))
+                timeout.Token.ThrowIfCancellationRequested();
+                foreach (var some in (await ReadAsync(keyspaces[leases.Keyspace], leases).WaitAsync(timeout.Token)).Chunk(ProcessorsAtOnce))
                 {
-                    cancellationToken.ThrowIfCancellationRequested();
-                    var id = CompositeKey.PartAt(partition.PartitionKey.Span, 2, 1).ToArray();
-                    if (id.Length == 16 && feeds[new Guid(id, bigEndian: true)].FirstOrDefault() is { Feed: { } feed }
-                        && await LagAsync(new FeedRows(_services, keyspaces[feed.Table.Keyspace], feed), leases, partition) is { } lag)
-                    {
-                        processors.Add(lag);
-                    }
+                    var lags = await Task.WhenAll(some.Select(partition => LagOfAsync(leases, partition))).WaitAsync(timeout.Token);
+                    processors.AddRange(lags.OfType<ProcessorLag>());
                 }
             }
-            catch (FeedUnavailableException)
+            catch (Exception e) when (e is FeedUnavailableException or OperationCanceledException)
             {
                 unreadable.Add(CqlText.Name(leases.Keyspace, leases.Name));
             }
         }
 
         return (processors, unreadable);
+
+        async Task<ProcessorLag?> LagOfAsync(TableSchema leases, PartitionRows partition) =>
+            CompositeKey.PartAt(partition.PartitionKey.Span, 2, 1).ToArray() is { Length: 16 } id
+            && feeds[new Guid(id, bigEndian: true)].FirstOrDefault() is { Feed: { } feed }
+                ? await LagAsync(new FeedRows(_services, keyspaces[feed.Table.Keyspace], feed), leases, partition)
+                : null;
     }
 
     /// <summary>Applications choose the table's name, so it is known by its columns.</summary>

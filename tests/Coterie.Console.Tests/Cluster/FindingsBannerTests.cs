@@ -44,7 +44,8 @@ public sealed class FindingsBannerTests : BunitContext
         var report = ClusterView.Of(Outage);
 
         Assert.Equal(["quorum-lost", "voters-down"], report.Findings.Select(static finding => finding.Kind));
-        Assert.Equal([false, true, true], report.Nodes.Select(static node => node.StopFindings is []));
+        Assert.All(report.Nodes, static node => Assert.NotEmpty(node.StopFindings!));
+        Assert.Empty(ClusterView.Of(FakeSnapshots.Calm() with { Placement = Outage.Placement }).Nodes[0].StopFindings!);
     }
 
     [Theory]

@@ -9,7 +9,7 @@ using Coterie.Model.Metadata;
 using Coterie.Node;
 using Coterie.Processes.Fixtures;
 using Coterie.Server.Access;
-using Coterie.Server.Dynamo.Execution;
+using Coterie.Server.Dynamo;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Coterie.Host.Tests.Dynamo;

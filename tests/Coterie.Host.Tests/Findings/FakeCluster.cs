@@ -37,11 +37,13 @@ internal sealed class FakeCluster
 
     public ProcessorReport? Processor { get; set; }
 
+    public string[] UnreadableLeases { get; set; } = [];
+
     public ClusterSurvey Survey => new([.. _reports.Values], static peer => peer.Id.Replace("id", "node", StringComparison.Ordinal))
     {
         Placement = Placement,
         Recovery = Recovery,
-        Processors = Processor is null ? null : new ProcessorsReport([Processor], []),
+        Processors = new ProcessorsReport(Processor is null ? [] : [Processor], UnreadableLeases),
         Now = Now,
     };
 

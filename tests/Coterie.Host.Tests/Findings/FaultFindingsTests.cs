@@ -22,6 +22,7 @@ public sealed partial class FaultFindingsTests
         ["full"] = (static r => r with { Disk = "full" }, "^Writes that need node1 fail.*has a disk that is full$"),
         ["nearly full"] = (static r => r with { Disk = "nearly full" }, "soon be refused: node1 has a disk that is nearly full$"),
         ["incomplete"] = (static r => r with { Incomplete = 4 }, "node1 has not recovered all the data it lost"),
+        ["lost votes"] = (static r => r with { RecoversVotes = true }, "^Conditional writes .*its Paxos state remains"),
         ["starting"] = (static r => r with { Serving = false }, "^Clients cannot connect to node1: it is starting"),
         ["alone"] = (static r => r with { IsConfiguredAlone = true }, "names only itself in InitialNodes"),
         ["new certificate"] = (static r => r with { CertificateEnds = FakeCluster.Now.AddDays(31) }, null),
@@ -32,7 +33,7 @@ public sealed partial class FaultFindingsTests
         ["rare failures"] = (static r => r with { Requests = Requests(10_000, "Failed", 99) }, null),
         ["overload"] = (
             static r => r with { Requests = Requests(1_000, "Overloaded", 250) },
-            "^25 % of the recent requests through node1 .*overloaded"),
+            "25 % of the requests through node1 .*overloaded"),
         ["compared"] = (static r => Compared(r, new PairReport("id2", 800, "node2 is ahead")), null),
         ["new table"] = (static r => Compared(r, new PairReport("id2", null, null) { SecondsSinceCreated = 5 }), null),
         ["never compared"] = (
@@ -40,16 +41,14 @@ public sealed partial class FaultFindingsTests
             "^Replicas of shop.cart .* 16min 40s$"),
         ["comparison fails"] = (
             static r => Compared(r, new PairReport("id2", 1_000, "id2 refused")), @"node1 and node2 have not .* \(node2 refused\)$"),
-        ["repair off"] = (
-            static r => Compared(r, new PairReport("id2", null, null)) with { RepairIntervalSeconds = 0 },
-            "Repair:Enabled is false on node1"),
+        ["repair off"] = (static r => r with { RepairIntervalSeconds = 0 }, "Repair:Enabled is false on node1"),
         ["busy feed"] = (static r => r with { Feeds = [new FeedReport("shop", "orders", 9_000, 5)] }, null),
         ["stalled feed"] = (
             static r => r with { Feeds = [new FeedReport("shop", "orders", 1_200, 200)] },
             "shop.orders get writes 3min 20s late: 1,200 writes"),
         ["moving"] = (static r => r with { Moving = new MovingReport("Filling", 9, 1) }, null),
         ["recent backup"] = (static r => r with { Backup = Hourly }, null),
-        ["old backup"] = (static r => r with { Backup = Backup(10_000, null) }, "^A restore would lose the writes of the last 2h 46min"),
+        ["old backup"] = (static r => r with { Backup = Backup(10_000, null) }, "^Backups fail, .* the last 2h 46min"),
         ["failed backup"] = (static r => r with { Backup = Backup(60, "access denied") }, @"access denied \(seen by node1\)$"),
     };
 
@@ -110,7 +109,23 @@ public sealed partial class FaultFindingsTests
         Assert.Equal(
             ["The processor 'invoices' is 1min 30s behind shop.orders, by 1,500 records: no instance of it is running"],
             new FakeCluster { Processor = behind }.Headlines);
-        Assert.Matches("its handler fails", Assert.Single(new FakeCluster { Processor = behind with { Instances = 2 } }.Headlines));
+        Assert.Matches("has not caught up", Assert.Single(new FakeCluster { Processor = behind with { Instances = 2 } }.Headlines));
+    }
+
+    [Fact]
+    public void A_long_rebuild_is_a_finding_only_if_it_cannot_end()
+    {
+        var rebuild = Invoices with { Rebuilding = true, LagSeconds = 900, Instances = 1 };
+
+        Assert.Empty(new FakeCluster { Processor = rebuild }.Headlines);
+        Assert.Matches("which needs all replicas$", new FakeCluster { Processor = rebuild }.Kill(2).Headlines[^1]);
+    }
+
+    [Fact]
+    public void Processors_that_cannot_be_checked_are_a_finding_unless_a_dead_node_explains_it()
+    {
+        Assert.Matches("shop.l could not be checked", Assert.Single(new FakeCluster { UnreadableLeases = ["shop.l"] }.Headlines));
+        Assert.Matches("node2 is down$", Assert.Single(new FakeCluster { UnreadableLeases = ["shop.l"] }.Kill(2).Headlines));
     }
 
     [Fact]

@@ -44,6 +44,16 @@ public sealed class QuorumFindingsTests
         new FakeCluster(5).Kill(1, 2).Headlines);
 
     [Fact]
+    public void Keys_without_a_live_replica_fail_at_every_level()
+    {
+        var cluster = new FakeCluster().Kill(2);
+        LayoutReport oneCopy = new(["logs"], "QUORUM", [FakeCluster.Quorum(1, 0.75, 1), FakeCluster.Quorum(1, 0.25, 2)]);
+        cluster.Placement = cluster.Placement! with { Layouts = [oneCopy] };
+
+        Assert.Equal(["Writes and reads at every level to logs fail for 25 % of the keys: node2 is down"], cluster.Headlines);
+    }
+
+    [Fact]
     public void A_full_disk_costs_the_quorum_of_writes_and_lost_data_that_of_reads()
     {
         Assert.Equal(
@@ -73,7 +83,8 @@ public sealed class QuorumFindingsTests
     {
         Assert.Equal(
             ["Requests at ALL fail, and those at QUORUM may: node2 is down"], new FakeCluster { Placement = null }.Kill(2).Headlines);
-        Assert.Contains($"{NoChanges}: node2 and node3 are down", new FakeCluster { Placement = null }.Kill(2, 3).Headlines);
+        var outage = Assert.Single(new FakeCluster { Placement = null }.Kill(2, 3).Survey.Findings());
+        Assert.Equal((true, "Requests at QUORUM probably fail: node2 and node3 are down"), (outage.Outage, outage.Headline));
     }
 
     [Fact]

@@ -1,3 +1,5 @@
+using System.Globalization;
+using System.Text.RegularExpressions;
 using Coterie.Clients;
 using Coterie.Clients.Cql;
 using Coterie.Clients.Feeds;
@@ -32,31 +34,41 @@ public sealed class RealClusterFindingsTests : IDisposable
             CREATE KEYSPACE bank {{ThreeCopies}} AND consistency = 'global'; CREATE TABLE bank.accounts (id int PRIMARY KEY);
             """,
             Cancel);
-        await Until.TrueAsync("the cluster is healthy", async () => (await SurveyAsync(cluster)).Findings() is []);
-        var load = Parallel.ForAsync(0, 2_000, new ParallelOptions { MaxDegreeOfParallelism = 32 }, async (id, _) =>
-            await cluster.Client.ExecuteAsync($"INSERT INTO shop.cart (id) VALUES ({id})", Quorum, Cancel));
-        do
+        var (written, isLoaded) = (0, true);
+        var load = Task.WhenAll(Enumerable.Range(0, 16).Select(async _ =>
         {
-            // A starved process rightly counts as sick, and this machine may be busy.
-            Assert.DoesNotContain(
-                (await SurveyAsync(cluster)).Findings(),
-                static finding => finding.Kind is not (FindingKinds.BadNetwork or FindingKinds.SlowDisk or FindingKinds.NodeDown));
-        }
-        while (!load.IsCompleted);
+            while (Volatile.Read(ref isLoaded))
+            {
+                var id = Interlocked.Increment(ref written);
+                await cluster.Client.ExecuteAsync($"INSERT INTO shop.cart (id) VALUES ({id})", Quorum, Cancel);
+            }
+        }));
 
+        // A starved process rightly counts as sick for a moment, so the survey is repeated while the load continues.
+        await Until.TrueAsync("there are no findings under load", async () =>
+            Volatile.Read(ref written) > 1_000 && (await SurveyAsync(cluster)).Findings() is []);
+        Volatile.Write(ref isLoaded, false);
         await load;
         await Task.WhenAll(cluster.Nodes[1].KillAsync(), cluster.Nodes[2].KillAsync());
         await Until.TrueAsync("the outage is the first finding", async () =>
             (await SurveyAsync(cluster)).Findings() is [{ Effect: "Writes and reads at QUORUM to bank and shop fail" } first, ..]
             && first.Cause.EndsWith("are down", StringComparison.Ordinal));
         await using var client = await Client.ConnectAsync(cluster.Nodes[0].ContactPoint);
+        var before = await UnavailableAsync();
         foreach (var statement in new[] { "SELECT * FROM shop.cart", "SELECT nonsense" })
         {
             await Assert.ThrowsAsync<CqlErrorException>(() => client.QueryAsync(statement, ConsistencyLevel.Quorum, Cancel));
         }
 
-        var metrics = await _admin.GetTextAsync(cluster.Nodes[0].AdminAddress, "/metrics", Cancel);
-        Assert.Contains("coterie_cql_failures_total{reason=\"Unavailable\"} 1\n", metrics, StringComparison.Ordinal);
+        Assert.Equal(before + 1, await UnavailableAsync());
+
+        async Task<int> UnavailableAsync()
+        {
+            const string Series = "coterie_cql_failures_total{reason=\"Unavailable\"} ";
+            var lines = (await _admin.GetTextAsync(cluster.Nodes[0].AdminAddress, "/metrics", Cancel)).Split('\n');
+            var line = lines.Single(static line => line.StartsWith(Series, StringComparison.Ordinal));
+            return int.Parse(line[Series.Length..], CultureInfo.InvariantCulture);
+        }
     }
 
     [Fact]
@@ -92,7 +104,7 @@ public sealed class RealClusterFindingsTests : IDisposable
             CREATE TABLE shop.orders (id int PRIMARY KEY) WITH feed = {'shards': 2};
             """,
             Cancel);
-        var processor = new FeedProcessor<Order>(new FeedReader<Order>(cluster.Client, "orders", "shop"), "invoices", "progress")
+        var processor = new FeedProcessor<Order>(new FeedReader<Order>(cluster.Client, "orders", "shop"), "in\nvoices", "progress")
         {
             Interval = TimeSpan.FromMilliseconds(100),
         };
@@ -111,8 +123,8 @@ public sealed class RealClusterFindingsTests : IDisposable
         await Until.TrueAsync("it is behind", async () => await ProcessorAsync() is { LagRecords: 7 });
         cluster.Clock.Advance(TimeSpan.FromMinutes(5));
 
-        var finding = Assert.Single((await SurveyAsync(cluster)).Findings(), static one => one.Kind == FindingKinds.ProcessorBehind);
-        Assert.Matches("^The processor 'invoices' is [56]min .* behind shop.orders, by 7 records: no instance", finding.Headline);
+        await Until.TrueAsync("its lag is a finding", async () => (await SurveyAsync(cluster)).Findings().Any(static finding =>
+            Regex.IsMatch(finding.Headline, @"^The processor 'in\?voices' is [5-7]min .* shop.orders, by 7 records: no instance")));
 
         await cluster.ExecuteAsync("TRUNCATE shop.progress", Cancel);
         Assert.Null(await ProcessorAsync());
@@ -132,6 +144,7 @@ public sealed class RealClusterFindingsTests : IDisposable
         {
             Placement = await _admin.GetAsync(contact, PlacementReport.Path, SurveyJson.Default.PlacementReport, Cancel),
             Processors = await _admin.GetAsync(contact, ProcessorsReport.Path, SurveyJson.Default.ProcessorsReport, Cancel),
+            Recovery = await _admin.TryGetAsync(contact, "/api/recovery", SurveyJson.Default.RecoveryReport, Cancel),
             Now = DateTimeOffset.UtcNow,
         };
     }

@@ -10,9 +10,14 @@ public sealed class StopCheckTests
     public void Any_node_of_a_healthy_cluster_can_be_stopped_and_so_can_one_that_is_down_or_is_the_sick_one()
     {
         Assert.Empty(new FakeCluster().ReasonsNotToStop(1));
-        Assert.Empty(new FakeCluster().Kill(2, 3).ReasonsNotToStop(2));
+        Assert.Empty(new FakeCluster().Kill(2).ReasonsNotToStop(2));
         Assert.Empty(new FakeCluster().Change(1, static report => report with { Sickness = ["slow disk"] }).ReasonsNotToStop(1));
     }
+
+    [Fact]
+    public void A_minority_cannot_know_that_a_node_is_down() => Assert.Equal(
+        ["The effect is not known: most nodes cannot be reached, and may still be serving"],
+        new FakeCluster().Kill(2, 3).ReasonsNotToStop(2));
 
     [Fact]
     public void No_node_can_be_stopped_while_another_replica_cannot_be_relied_on()
@@ -25,6 +30,8 @@ public sealed class StopCheckTests
         Assert.Equal($"{ShopFails}: node2 is sick", With(static report => report with { Sickness = ["bad network"] }));
         Assert.Equal($"{ShopFails}: node2 is starting", With(static report => report with { Serving = false }));
         Assert.Equal($"{ShopFails}: node2 is recovering lost data", With(static report => report with { Incomplete = 1 }));
+        Assert.Equal($"{ShopFails}: node2 is recovering lost data", With(static report => report with { RecoversVotes = true }));
+        Assert.Equal($"{ShopFails}: node2 refuses writes", With(static report => report with { FloorsAhead = 1 }));
 
         static string With(Func<StatusReport, StatusReport> change) => new FakeCluster().Change(2, change).ReasonsNotToStop(1)[0];
     }

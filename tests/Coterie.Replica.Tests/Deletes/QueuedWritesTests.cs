@@ -8,7 +8,6 @@ using Coterie.Model.Time;
 using Coterie.Model.Wire;
 using Coterie.Replica.Deletes;
 using Coterie.Replica.Merkle;
-using Coterie.Replica.Tables;
 using Coterie.Replica.Tests.Indexes;
 using Microsoft.Extensions.Logging.Abstractions;
 using static Coterie.Replica.Tests.ReplicaFixture;

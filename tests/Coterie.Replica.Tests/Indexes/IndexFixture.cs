@@ -15,8 +15,6 @@ using Coterie.Model.Types;
 using Coterie.Replica.Indexes;
 using Coterie.Replica.Reads;
 using Coterie.Replica.Reads.Isolation;
-using Coterie.Replica.Reads.Tombstones;
-using Coterie.Replica.Tables;
 using Coterie.Storage;
 using Coterie.Storage.Cache;
 using Coterie.Storage.Memory;

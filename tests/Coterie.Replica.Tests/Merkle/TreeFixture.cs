@@ -15,7 +15,6 @@ using Coterie.Model.Types;
 using Coterie.Model.Wire;
 using Coterie.Replica.Deletes;
 using Coterie.Replica.Merkle;
-using Coterie.Replica.Tables;
 using Coterie.Replica.Trees;
 using Coterie.Storage;
 using Coterie.Storage.Memory;

@@ -2,7 +2,6 @@ using System.Buffers.Binary;
 using Coterie.Cluster.Transport;
 using Coterie.Model.Keys;
 using Coterie.Replica.Outliers;
-using Coterie.Replica.Tables;
 using Coterie.Replica.Tests.Merkle;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;

@@ -1,5 +1,5 @@
 using System.Text;
-using Coterie.Server.Dynamo.Execution;
+using Coterie.Server.Dynamo;
 using Coterie.Simulator.Cluster;
 using Coterie.Simulator.Tests.Runs;
 

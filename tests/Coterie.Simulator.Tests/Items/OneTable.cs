@@ -1,7 +1,7 @@
 using System.Text;
 using System.Text.Json.Nodes;
 using Coterie.Dynamo.Tables;
-using Coterie.Server.Dynamo.Execution;
+using Coterie.Server.Dynamo;
 using Coterie.Simulator.Client;
 using Coterie.Simulator.Cluster;
 

@@ -3,7 +3,7 @@ using System.Text;
 using Coterie.Cluster.Metadata;
 using Coterie.Dynamo.Tables;
 using Coterie.Model.Metadata.Access;
-using Coterie.Server.Dynamo.Execution;
+using Coterie.Server.Dynamo;
 using Coterie.Simulator.Client;
 using Coterie.Simulator.Kernel;
 using Coterie.Simulator.Mistakes;

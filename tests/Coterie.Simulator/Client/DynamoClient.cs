@@ -2,7 +2,6 @@ using System.Net;
 using System.Text;
 using System.Text.Json.Nodes;
 using Coterie.Server.Dynamo;
-using Coterie.Server.Dynamo.Execution;
 using Coterie.Simulator.Cluster;
 using Coterie.Simulator.Kernel;
 

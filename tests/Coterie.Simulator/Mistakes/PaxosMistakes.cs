@@ -2,7 +2,7 @@ using Coterie.Cluster.Consensus.Partitions;
 using Coterie.Cluster.Consensus.Paxos;
 using Coterie.Cluster.Transport;
 using Coterie.Model.Wire;
-using Coterie.Replica.Paxos.State;
+using Coterie.Replica.Paxos;
 using Coterie.Storage;
 
 namespace Coterie.Simulator.Mistakes;

@@ -76,6 +76,9 @@ internal sealed record Member(PeerReport Peer, string Name, StatusReport? Report
     /// <summary>A node that is too sick to report its status may still answer heartbeats.</summary>
     public IReadOnlyList<string> Sickness => Report?.Sickness ?? (IsUp ? Peer.Sickness : null) ?? [];
 
+    /// <summary>Whether the member has lost its store, and needs all its peers to get it back.</summary>
+    public bool IsRecovering => Report is { Incomplete: > 0 } or { RecoversVotes: true };
+
     /// <summary>Why the member takes no part in quorums; null if it does.</summary>
     public Trouble? Absence => IsUp ? null
         : Peer.Removed ? Trouble.Removed
@@ -104,6 +107,8 @@ internal sealed record Trouble(string OfOne, string OfSeveral)
     public static Trouble Full { get; } = new("has a full disk", "have full disks");
 
     public static Trouble Incomplete { get; } = new("is recovering lost data", "are recovering lost data");
+
+    public static Trouble Refusing { get; } = new("refuses writes", "refuse writes");
 
     public static Trouble Sick { get; } = new("is sick", "are sick");
 

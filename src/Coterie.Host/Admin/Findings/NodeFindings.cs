@@ -46,7 +46,7 @@ internal static class NodeFindings
                 Kind = FindingKinds.SlowDisk,
                 Effect = $"Requests that need {member.Name} are slow, and its clients must use other nodes",
                 Cause = $"{member.Name} is sick: slow disk",
-                Next = "Check its disk with `iostat -x 1` and `dmesg`. Stop other work on that disk, or replace it.",
+                Next = "If that lasts, check its disk with `iostat -x 1` and `dmesg`. Stop other work on that disk, or replace it.",
             };
         }
 
@@ -71,7 +71,7 @@ internal static class NodeFindings
             yield return new Finding
             {
                 Kind = FindingKinds.WrongClock,
-                Effect = "Clients notice nothing yet, but data expires at the wrong time if most clocks go wrong",
+                Effect = "Data will expire at the wrong time if most clocks go wrong",
                 Cause = $"{member.Name} is sick: wrong clock"
                     + (offset == 0 ? "" : $", {size} {(offset > 0 ? "ahead of" : "behind")} the other nodes' clocks"),
                 Next = $"Correct the clock of {member.Name}: `timedatectl set-ntp true`. The node needs no restart.",
@@ -94,13 +94,16 @@ internal static class NodeFindings
             };
         }
 
-        if (report.Incomplete > 0)
+        if (member.IsRecovering)
         {
+            var remains = report.Incomplete > 0 ? $"{report.Incomplete} tables and groups of replicas remain" : "its Paxos state remains";
             yield return new Finding
             {
                 Kind = FindingKinds.NodeIncomplete,
-                Effect = $"Some rows have one copy fewer, and reads that need {member.Name} fail",
-                Cause = $"{member.Name} has not recovered all the data it lost ({report.Incomplete} tables and groups of replicas remain)",
+                Effect = report.Incomplete > 0
+                    ? $"Some rows have one copy fewer, and reads that need {member.Name} fail"
+                    : "Conditional writes and schema changes can fail while any other node is down",
+                Cause = $"{member.Name} has not recovered all the data it lost ({remains})",
                 Next = "Keep all other nodes running and their data intact: it recovers by itself. "
                     + "Only if another replica is gone for good: `coterie repair --accept-loss NODE`.",
             };
@@ -142,7 +145,8 @@ internal static class NodeFindings
                 Outage = hasExpired,
                 Effect = $"New connections to {member.Name} {(hasExpired ? "fail" : $"will fail in {Age((end - now).TotalSeconds)}")}",
                 Cause = $"it has a certificate that {(hasExpired ? "expired" : "expires")} on {day} (its own or an issuer's)",
-                Next = "Create a new one with `coterie cert node HOST`, and replace the node's files. It needs no restart.",
+                Next = "Replace its `Tls:Certificate` and `Tls:Key` with the files of `coterie cert node HOST`; no restart is needed. "
+                    + "If the authority expires, all nodes need a new one first.",
             };
         }
 

@@ -8,9 +8,9 @@ internal static class QuorumFindings
     public static IEnumerable<Finding> Of(ClusterSurvey survey)
     {
         var lost = (survey.Placement?.Layouts ?? []).Select(layout => LossOf(survey, layout)).OfType<Loss>().ToList();
-        foreach (var same in lost.GroupBy(static loss => (loss.Requests, loss.Layout.Level, loss.Extent, loss.Cause)))
+        foreach (var same in lost.GroupBy(static loss => (loss.Requests, loss.Level, loss.Extent, loss.Cause)))
         {
-            var keyspaces = List(same.SelectMany(static loss => loss.Layout.Keyspaces).Order(StringComparer.Ordinal));
+            var keyspaces = List(same.SelectMany(static loss => loss.Keyspaces).Order(StringComparer.Ordinal));
             yield return new Finding
             {
                 Kind = FindingKinds.QuorumLost,
@@ -24,13 +24,16 @@ internal static class QuorumFindings
         var named = lost.SelectMany(static loss => loss.Culprits).ToHashSet();
         if (VotersDown(survey) is { } voters)
         {
+            var next = named.IsSupersetOf(voters) ? "This ends with the outage." : Remedy(survey, voters);
             named.UnionWith(voters);
+            var isPlacementKnown = survey.Placement is not null;
             yield return new Finding
             {
-                Kind = FindingKinds.VotersDown,
-                Effect = "Changes of the schema, the roles and the members fail",
+                Kind = isPlacementKnown ? FindingKinds.VotersDown : FindingKinds.QuorumLost,
+                Outage = !isPlacementKnown,
+                Effect = isPlacementKnown ? "Changes of the schema, the roles and the members fail" : "Requests at QUORUM probably fail",
                 Cause = Describe(voters, static member => member.Absence),
-                Next = Remedy(survey, voters),
+                Next = next,
             };
         }
 
@@ -71,8 +74,10 @@ internal static class QuorumFindings
         var cause = failing.Find(static quorum => quorum.Nodes.Count < quorum.Needed) is { } scarce && culprits.Count == 0
             ? $"a quorum needs {scarce.Needed} replicas, and there {(scarce.Nodes.Count == 1 ? "is" : "are")} only {scarce.Nodes.Count}"
             : Describe(culprits, TroubleOf);
+        var hasNoReplica = failing.TrueForAll(quorum => Spare(survey, quorum, static member => member.Absence) == -quorum.Needed);
         return new Loss(
-            layout,
+            layout.Keyspaces,
+            hasNoReplica && layout.Level == "QUORUM" ? "every level" : layout.Level,
             reads.Count == 0 ? "Writes" : writes.Count == 0 ? "Reads" : "Writes and reads",
             failing.Count < layout.Quorums.Count ? $" for {Percent(share)} of the keys" : "",
             cause,
@@ -129,11 +134,13 @@ internal static class QuorumFindings
             ? $" Another member has the last address of {one.Name}."
             : "";
         var start = $"Start {List(down)} again: `systemctl start coterie`, or check the pods.{displaced}";
-        return VotersDown(survey) is { } voters
-            ? $"{start} If they are running, the network has cut off {List(survey.Members.Where(static member => member.IsUp))}. "
+        var allDown = survey.Members.Where(static member => member.Absence == Trouble.Down).Select(static member => member.Peer.Label);
+        return VotersDown(survey) is not null
+            ? $"{start} The network may instead have cut off {List(survey.Members.Where(static member => member.IsUp))}, "
+                + "so first ask one of the others for its status. "
                 + "Only for nodes that are gone for good, because it can lose data: "
-                + $"`coterie take-over {string.Join(' ', voters.Union(down).Select(static member => member.Peer.Label))}`."
-            : $"{start} A node that is running is hung or cut off. "
+                + $"`coterie take-over {string.Join(' ', allDown)}`."
+            : $"{start} If it is running, it is frozen or cut off. "
                 + $"Only for a node that is gone for good: `coterie remove {(labels is [var only] ? only : "NODE")}`.";
     }
 
@@ -166,5 +173,6 @@ internal static class QuorumFindings
 
     /// <param name="Requests">The kinds of request that fail.</param>
     /// <param name="Extent">The share of the keys, as the end of a sentence. Empty for all keys.</param>
-    private sealed record Loss(LayoutReport Layout, string Requests, string Extent, string Cause, List<Member> Culprits);
+    private sealed record Loss(
+        IReadOnlyList<string> Keyspaces, string Level, string Requests, string Extent, string Cause, List<Member> Culprits);
 }

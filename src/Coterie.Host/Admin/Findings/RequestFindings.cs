@@ -24,14 +24,15 @@ internal static class RequestFindings
 
             var failures = failing.Sum(one => FailuresOf(one.Requests));
             var share = Math.Min(1, (double)failures / Math.Max(1, failing.Sum(static one => one.Requests.Count)));
+            var nodes = List(failing.Select(static one => one.Member));
             var (cause, next) = Explain(reason);
             yield return new Finding
             {
                 Kind = FindingKinds.RequestsFail,
                 Outage = true,
-                Effect = $"{Percent(share)} of the recent requests through {List(failing.Select(static one => one.Member))} failed",
+                Effect = $"A few seconds ago, {Percent(share)} of the requests through {nodes} failed",
                 Cause = cause,
-                Next = next,
+                Next = $"This ends within 20 seconds after its cause. If it lasts and nothing else is listed, {next}",
             };
 
             long FailuresOf(RequestsReport requests) => requests.Failures.GetValueOrDefault(reason.ToString());
@@ -42,12 +43,12 @@ internal static class RequestFindings
     {
         FailureReason.Unavailable => (
             "too few replicas were alive for their consistency level",
-            "Mend the other findings. If there are none, clients ask for more replicas than the keyspace has: `DESCRIBE KEYSPACE`."),
+            "compare the clients' level with `DESCRIBE KEYSPACE`."),
         FailureReason.Overloaded => (
             "the nodes were overloaded, or a role was over its limits",
-            "Reduce the load or add nodes. The metric `coterie_cql_role_refused_total` names a role that is over its limits."),
+            "reduce the load or add nodes. The metric `coterie_cql_role_refused_total` names a role that is over its limits."),
         _ => (
             "replicas timed out or failed",
-            "Mend the other findings. If there are none, look for slow requests and hot partitions in the log: `journalctl -u coterie`."),
+            "look for slow requests and hot partitions in the log: `journalctl -u coterie`."),
     };
 }

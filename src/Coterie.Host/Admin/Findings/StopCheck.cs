@@ -9,9 +9,18 @@ internal static class StopCheck
     /// <returns>The reasons not to stop the member; none if it is safe.</returns>
     public static IReadOnlyList<Finding> Of(ClusterSurvey survey, Member member)
     {
-        if (member.Absence == Trouble.Down || member.Peer.Removed)
+        if (member.Peer.Removed)
         {
             return [];
+        }
+
+        if (member.Absence == Trouble.Down)
+        {
+            // A minority cannot tell dead nodes from the other side of a partition, which clients may still use.
+            var owners = survey.Members.Where(static other => !other.Peer.Removed).ToList();
+            return 2 * owners.Count(static other => other.IsUp) > owners.Count
+                ? []
+                : [Reason("The effect is not known", "most nodes cannot be reached, and may still be serving", "Ask one of them.")];
         }
 
         return survey.Placement is { } placement
@@ -54,7 +63,7 @@ internal static class StopCheck
     private static IEnumerable<Finding> Work(ClusterSurvey survey, Member member)
     {
         var others = survey.Members.Where(other => other != member && other.IsUp).ToList();
-        if (others.FindAll(static other => other.Report?.Incomplete > 0) is [_, ..] incomplete)
+        if (others.FindAll(static other => other.IsRecovering) is [_, ..] incomplete)
         {
             var cause = Describe(incomplete, static _ => Trouble.Incomplete);
             yield return Reason("A recovery would pause, because it needs every other replica", cause, "Wait until it has ended.");
@@ -79,6 +88,8 @@ internal static class StopCheck
     private static Trouble? TroubleOf(Member member) => member.WriteTrouble ?? member.ReadTrouble ?? member switch
     {
         { Report: null } => Trouble.Silent,
+        { IsRecovering: true } => Trouble.Incomplete,
+        { Report.FloorsAhead: > 0 } => Trouble.Refusing,
         { Report.Serving: false, Peer.Membership: not Membership.Joining } => Trouble.Starting,
         _ when NodeFindings.Has(member, Sickness.SlowDisk) || NodeFindings.Has(member, Sickness.BadNetwork) => Trouble.Sick,
         _ => null,

@@ -9,7 +9,7 @@ internal static class UpkeepFindings
     public const double LagSecondsMax = 60;
 
     public static IEnumerable<Finding> Of(ClusterSurvey survey) =>
-        [.. Move(survey), .. Comparisons(survey), .. Feeds(survey), .. Processors(survey), .. Backups(survey)];
+        [.. Move(survey), .. Comparisons(survey), .. Feeds(survey), .. Processors(survey), .. UnreadLeases(survey), .. Backups(survey)];
 
     /// <summary>The report of the latest complete backup or, if none is known, of the node that has waited longest for one.</summary>
     public static BackupReport? LatestBackup(IEnumerable<StatusReport> reports)
@@ -35,18 +35,15 @@ internal static class UpkeepFindings
             Kind = FindingKinds.MoveStuck,
             Effect = $"Data cannot finish moving for {List(changing.DefaultIfEmpty("a change of replication or racks"))}",
             Cause = Describe(blocking, static member => member.WriteTrouble),
-            Next = $"Mend {List(blocking)}, and the move continues by itself. To give up a join, run `coterie leave` at the new node; "
-                + "to give up a leave, `coterie leave --cancel NODE`.",
+            Next = $"Mend {List(blocking)}, and the move continues by itself.",
         };
     }
 
     private static IEnumerable<Finding> Comparisons(ClusterSurvey survey)
     {
         const string Risk = "can stay different, so reads at ONE can be stale, and deleted data stays on disk";
-        var idle = survey.Answering
-            .Where(static one => one.Report.RepairIntervalSeconds == 0 && one.Report.Tables.Any(static table => table.Pairs.Count > 0))
-            .Select(static one => one.Member).ToList();
-        if (idle.Count > 0)
+        var idle = survey.Members.Where(static member => member.Report?.RepairIntervalSeconds == 0).ToList();
+        if (idle.Count > 0 && survey.Members.Count > 1)
         {
             yield return new Finding
             {
@@ -64,10 +61,10 @@ internal static class UpkeepFindings
             yield return new Finding
             {
                 Kind = FindingKinds.NotCompared,
-                Effect = $"Replicas of {List(overdue.Select(static pair => pair.Table))} {Risk}",
+                Effect = $"Replicas of {List(overdue.Select(static pair => $"{pair.Keyspace}.{pair.Table}"))} {Risk}",
                 Cause = $"{worst.Nodes} have not been found equal for {Age(worst.Seconds)}"
                     + (worst.Failure is { } failure ? $" ({TablePairs.Named(failure, names)})" : ""),
-                Next = $"Compare them now: `coterie repair {worst.Table}`. If that works, raise `Repair:RowsPerSecond`.",
+                Next = $"Compare them now: `coterie repair {worst.Keyspace} {worst.Table}`. If that works, raise `Repair:RowsPerSecond`.",
             };
         }
     }
@@ -80,7 +77,7 @@ internal static class UpkeepFindings
         where report.RepairIntervalSeconds > 0 && member.IsUp && peer is { IsUp: true, Report: not null }
         let seconds = Math.Min(pair.SecondsSinceEqual ?? pair.SecondsSinceCreated ?? 0, peer.Report!.UptimeSeconds)
         where seconds > 600 + (5 * report.RepairIntervalSeconds) && (report.Moving is null || pair.Failure is not null)
-        select new OverduePair($"{table.Keyspace}.{table.Table}", $"{member.Name} and {peer.Name}", seconds, pair.Failure);
+        select new OverduePair(table.Keyspace, table.Table, $"{member.Name} and {peer.Name}", seconds, pair.Failure);
 
     private static IEnumerable<Finding> Feeds(ClusterSurvey survey) =>
         from one in survey.Answering
@@ -96,9 +93,10 @@ internal static class UpkeepFindings
             Next = "Mend the other findings. If there are none, reduce the rate of writes or add nodes. No record is lost.",
         };
 
+    /// <summary>A rebuild can rightly take hours, so it is behind only if it has an obstacle.</summary>
     private static IEnumerable<Finding> Processors(ClusterSurvey survey) =>
         from processor in survey.Processors?.Processors ?? []
-        where processor.LagSeconds > LagSecondsMax
+        where processor.LagSeconds > LagSecondsMax && !(processor is { Rebuilding: true, Instances: > 0 } && AreAllUp(survey))
         select new Finding
         {
             Kind = FindingKinds.ProcessorBehind,
@@ -106,11 +104,27 @@ internal static class UpkeepFindings
                 + (processor.Rebuilding ? "" : $", by {Count(processor.LagRecords, "record")}"),
             Cause = processor.Instances == 0 ? "no instance of it is running"
                 : processor.Rebuilding ? "it is rebuilding from the table, which needs all replicas"
-                : "it is running, but its handler fails or is too slow",
+                : "it is running, but has not caught up",
             Next = processor.Instances == 0
                 ? $"Start the application that runs it. If the processor is retired, delete its rows from `{processor.Leases}`."
-                : "Read the application's log. Records that expire before they are handled are lost to it.",
+                : "If the lag has not fallen within a minute, the application's log says whether its handler fails.",
         };
+
+    private static IEnumerable<Finding> UnreadLeases(ClusterSurvey survey)
+    {
+        if (survey.Processors?.Unreadable is [_, ..] tables && AreAllUp(survey))
+        {
+            yield return new Finding
+            {
+                Kind = FindingKinds.ProcessorBehind,
+                Effect = "A feed processor could be behind unnoticed",
+                Cause = $"the processors of {List(tables)} could not be checked in time",
+                Next = "If that lasts, delete the rows of retired processors, and watch the metric `coterie.client.feed.lag.seconds`.",
+            };
+        }
+    }
+
+    private static bool AreAllUp(ClusterSurvey survey) => survey.Members.All(static member => member.IsUp || member.Peer.Removed);
 
     private static IEnumerable<Finding> Backups(ClusterSurvey survey)
     {
@@ -124,19 +138,21 @@ internal static class UpkeepFindings
         var problems = survey.Answering.Where(static one => one.Report.Backup?.Problem is not null)
             .GroupBy(static one => one.Report.Backup!.Problem, static one => one.Member)
             .Select(static same => $"{same.Key} (seen by {List(same)})").ToList();
-        if (isOld || problems.Count > 0)
+
+        // While a member is down, backups are incomplete for that reason, which has its own finding.
+        if (isOld || (problems.Count > 0 && AreAllUp(survey)))
         {
             yield return new Finding
             {
                 Kind = FindingKinds.BackupsFail,
                 Effect = latest.Last is null
-                    ? $"No complete backup in {latest.To} could be restored"
-                    : $"A restore would lose the writes of the last {Age(latest.AgeSeconds)}",
+                    ? $"Backups fail, and {latest.To} has no complete one"
+                    : $"Backups fail, so the writes of at least the last {Age(latest.AgeSeconds)} could not be restored",
                 Cause = problems.Count > 0 ? string.Join("; ", problems.Take(3)) : "scheduled backups have not been completed",
-                Next = "Mend that cause, and start all nodes. Then check with `coterie backup`.",
+                Next = "Mend that cause. Then make a backup with `coterie backup`, and check the others with `coterie backup --list`.",
             };
         }
     }
 
-    private sealed record OverduePair(string Table, string Nodes, double Seconds, string? Failure);
+    private sealed record OverduePair(string Keyspace, string Table, string Nodes, double Seconds, string? Failure);
 }

@@ -4,7 +4,7 @@ using Coterie.Server.Feeds;
 namespace Coterie.Host.Admin;
 
 /// <summary>The response of <c>/api/processors</c>: the feed processors of the .NET client, as their lease tables show them.</summary>
-/// <param name="Unreadable">The lease tables whose processors are missing or incomplete, because too few replicas answered.</param>
+/// <param name="Unreadable">The lease tables whose processors are missing or incomplete, because too few replicas answered in time.</param>
 public sealed record ProcessorsReport(IReadOnlyList<ProcessorReport> Processors, IReadOnlyList<string> Unreadable)
 {
     internal const string Path = "/api/processors";
@@ -12,13 +12,16 @@ public sealed record ProcessorsReport(IReadOnlyList<ProcessorReport> Processors,
     /// <summary>An instance counts as running for this long after it has renewed its leases.</summary>
     private const int RenewalSecondsMax = 30;
 
+    /// <summary>Names come from applications' rows, and end up in operators' terminals.</summary>
+    private const int NameLengthMax = 100;
+
     internal static ProcessorsReport Of(IEnumerable<ProcessorLag> processors, IReadOnlyList<string> unreadable) => new(
         [
             .. from lag in processors
                orderby lag.Table.Keyspace, lag.Table.Name, lag.Name
                select new ProcessorReport
                {
-                   Name = lag.Name,
+                   Name = string.Concat(lag.Name.Take(NameLengthMax).Select(static one => char.IsControl(one) ? '?' : one)),
                    Keyspace = lag.Table.Keyspace,
                    Table = lag.Table.Name,
                    Leases = CqlText.Name(lag.Leases.Keyspace, lag.Leases.Name),

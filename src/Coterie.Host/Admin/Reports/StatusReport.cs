@@ -53,6 +53,9 @@ public sealed record StatusReport(
     /// <summary>Whether the node has finished starting, and has not begun to stop. Null from versions before 0.11.0.</summary>
     public bool? Serving { get; init; }
 
+    /// <summary>True while the node recovers its Paxos state after a loss. That can outlast <see cref="Incomplete"/>.</summary>
+    public bool RecoversVotes { get; init; }
+
     /// <summary>The interval of background comparisons, or 0 if they are off. Null from versions before 0.11.0.</summary>
     public double? RepairIntervalSeconds { get; init; }
 

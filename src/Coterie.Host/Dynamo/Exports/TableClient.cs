@@ -11,7 +11,7 @@ using Coterie.Host.Backups;
 using Coterie.Model.Metadata;
 using Coterie.Model.Schema;
 using Coterie.Node;
-using Coterie.Server.Dynamo.Execution;
+using Coterie.Server.Dynamo;
 
 namespace Coterie.Host.Dynamo.Exports;
 

@@ -6,7 +6,7 @@ using Coterie.Model.Reads;
 using Coterie.Model.Threading;
 using Coterie.Model.Time;
 
-namespace Coterie.Replica.Paxos.State;
+namespace Coterie.Replica.Paxos;
 
 /// <summary>Tracks partitions with a pending Paxos proposal: one that this replica accepted without learning the outcome. Such a proposal may already be
 /// committed and acknowledged to a client, so reads of the partition wait for the outcome. The wait is brief, unless the proposer is gone and another node must

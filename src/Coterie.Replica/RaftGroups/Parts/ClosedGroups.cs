@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using Coterie.Model.Threading;
 
-namespace Coterie.Replica.RaftGroups.Parts;
+namespace Coterie.Replica.RaftGroups;
 
 /// <summary>
 /// The Raft groups with rows missing on this node. Their reads are refused, so the coordinator tries another replica. Checked by every

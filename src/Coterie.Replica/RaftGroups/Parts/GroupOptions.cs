@@ -1,7 +1,7 @@
 using System.IO.Hashing;
 using Coterie.Raft;
 
-namespace Coterie.Replica.RaftGroups.Parts;
+namespace Coterie.Replica.RaftGroups;
 
 public sealed record GroupOptions
 {

@@ -1,11 +1,10 @@
 using Coterie.Cluster.Membership;
 using Coterie.Cluster.Transport;
-using Coterie.Replica.Tables;
 using Coterie.Storage;
 using Coterie.Storage.Writer;
 using Microsoft.Extensions.Logging;
 
-namespace Coterie.Replica.RaftGroups.Parts;
+namespace Coterie.Replica.RaftGroups;
 
 /// <summary>The dependencies that all Raft group members of a node share.</summary>
 public sealed record GroupParts

@@ -5,7 +5,7 @@ using Coterie.Model.Keys;
 using Coterie.Model.Metadata.Ring;
 using Coterie.Model.Schema;
 
-namespace Coterie.Replica.RaftGroups.Parts;
+namespace Coterie.Replica.RaftGroups;
 
 /// <summary>Maps rows to Raft groups by the current metadata: a group owns the rows of all leader-based tables in its token ranges. Unless noted otherwise, the
 /// methods are too slow to call for every request.</summary>

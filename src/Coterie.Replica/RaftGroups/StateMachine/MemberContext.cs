@@ -1,7 +1,6 @@
 using Coterie.Cluster.Ring;
 using Coterie.Model.Threading;
 using Coterie.Raft;
-using Coterie.Replica.RaftGroups.Parts;
 using Coterie.Replica.RaftGroups.Store;
 
 namespace Coterie.Replica.RaftGroups.StateMachine;

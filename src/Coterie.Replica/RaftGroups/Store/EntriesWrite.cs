@@ -3,7 +3,6 @@ using Coterie.Model.Pooling;
 using Coterie.Model.Schema;
 using Coterie.Raft;
 using Coterie.Replica.Mutations;
-using Coterie.Replica.Tables;
 using Coterie.Storage;
 using Coterie.Storage.Writer;
 

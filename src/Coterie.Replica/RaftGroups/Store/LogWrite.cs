@@ -1,5 +1,4 @@
 using Coterie.Raft;
-using Coterie.Replica.RaftGroups.Parts;
 using Coterie.Storage;
 using Coterie.Storage.Writer;
 

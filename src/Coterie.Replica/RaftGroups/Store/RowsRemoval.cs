@@ -1,4 +1,3 @@
-using Coterie.Replica.RaftGroups.Parts;
 using Coterie.Storage;
 using Coterie.Storage.Writer;
 

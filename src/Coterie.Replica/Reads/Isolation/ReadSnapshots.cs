@@ -2,7 +2,6 @@ using Coterie.Cluster.Transport;
 using Coterie.Model.Reads;
 using Coterie.Model.Threading;
 using Coterie.Model.Time;
-using Coterie.Replica.Reads.Tombstones;
 using Coterie.Storage;
 
 namespace Coterie.Replica.Reads.Isolation;

@@ -3,10 +3,11 @@ using Coterie.Model.Keys;
 using Coterie.Model.Reads;
 using Coterie.Model.Rows;
 using Coterie.Model.Threading;
+using Coterie.Replica.Reads.Tombstones;
 using Coterie.Storage;
 using Coterie.Storage.Writer;
 
-namespace Coterie.Replica.Reads.Tombstones;
+namespace Coterie.Replica.Reads;
 
 /// <summary>A cache of each partition's ranges of dead rows and, if there are many, its range tombstones. Without the cache, every read of a queue's head, or
 /// of a row among many deletions, would scan all the tombstones until they are swept.</summary>

@@ -45,6 +45,7 @@ internal static class CqlErrors
             ErrorCode.Unavailable => FailureReason.Unavailable,
             ErrorCode.Overloaded => FailureReason.Overloaded,
             ErrorCode.WriteTimeout or ErrorCode.ReadTimeout or ErrorCode.WriteFailure or ErrorCode.ReadFailure => FailureReason.Failed,
+            ErrorCode.Server => FailureReason.Failed,
             _ => null,
         };
 

@@ -3,7 +3,6 @@ using Coterie.Dynamo.Answers;
 using Coterie.Dynamo.Backups;
 using Coterie.Model.Metadata.Access;
 using Coterie.Server.Access;
-using Coterie.Server.Dynamo.Execution;
 using Coterie.Server.Dynamo.Items;
 using Coterie.Server.Services;
 

@@ -2,7 +2,7 @@ using System.Net;
 using Coterie.Dynamo;
 using Coterie.Server.Access;
 
-namespace Coterie.Server.Dynamo.Execution;
+namespace Coterie.Server.Dynamo;
 
 /// <summary>A DynamoDB API request, independent of its HTTP transport.</summary>
 /// <param name="Operation">The operation name without the API version prefix, such as <c>PutItem</c>.</param>
