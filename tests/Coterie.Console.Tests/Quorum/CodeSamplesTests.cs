@@ -29,7 +29,8 @@ public sealed class CodeSamplesTests
     {
         var code = Sample(language, new QuorumWords { Replicas = "5", Read = "4", Write = "2" });
         Assert.Contains(part, code, StringComparison.Ordinal);
-        Assert.Single(code.Split('\n'), static line => line.Contains("coterie.required", StringComparison.Ordinal));
+        var marker = language == "C#" ? "Replicas =" : "coterie.required";
+        Assert.Single(code.Split('\n'), line => line.Contains(marker, StringComparison.Ordinal));
     }
 
     private static string Sample(string language, QuorumWords words)
