@@ -12,7 +12,7 @@ internal static class ValuesCase
     private const int Writes = 20;
     private const int Reads = 32;
 
-    /// <summary>What caches and memtables may use of 1 GB, plus a margin. Measured: 150 to 300 MB, after a peak of 900.</summary>
+    /// <summary>The share of 1 GB for caches and memtables, plus a margin. Measured: 150 to 300 MB, after a peak of 900.</summary>
     private const long MemoryAtRestBound = 400L << 20;
 
     /// <summary>Twice the time that nodes need to detect that they are idle.</summary>

@@ -200,6 +200,5 @@ internal sealed record NodeView(PeerReport Node, StatusReport? Report)
 [JsonSourceGenerationOptions(JsonSerializerDefaults.Web, WriteIndented = true)]
 [JsonSerializable(typeof(ClusterStatus))]
 [JsonSerializable(typeof(RingReport))]
-[JsonSerializable(typeof(RecoveryReport))]
 [JsonSerializable(typeof(StopAnswer))]
 internal sealed partial class StatusJson : JsonSerializerContext;

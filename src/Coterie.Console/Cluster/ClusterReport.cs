@@ -35,7 +35,7 @@ public sealed record ClusterReport(
     /// <summary>The progress of range movement between nodes, for display; null if no range is moving.</summary>
     public string? Moving { get; init; }
 
-    /// <summary>What is wrong, outages first. Empty for a healthy cluster.</summary>
+    /// <summary>The findings, with outages first. Empty for a healthy cluster.</summary>
     public IReadOnlyList<Finding> Findings { get; init; } = [];
 
     /// <summary>The requests to all nodes together; null until two polls are known.</summary>

@@ -18,12 +18,12 @@ internal static class ClusterView
 
     public static ClusterReport Of(ClusterSnapshot moment)
     {
-        var reports = moment.Answers.Select(static answer => answer.Status).OfType<StatusReport>().ToList();
+        var survey = SurveyOf(moment);
+        var reports = survey.Reports;
         var newest = reports.MaxBy(static report => report.Epoch);
         var names = Names(moment, newest);
         var leaders = new GroupLeaders(reports);
         var rings = moment.Ring is { } ring ? RingLayout.Of(ring) : [];
-        var survey = SurveyOf(moment);
         var nodes = Nodes(moment, survey, newest, rings, leaders);
         var views = nodes.Select(by => new NodeView(by.Name, [.. nodes.Select(of => OpinionOf(moment, by, of))])).ToList();
         var tables = Tables(moment, names);
@@ -74,7 +74,7 @@ internal static class ClusterView
             LatencyOf(answers, Reads),
             LatencyOf(answers, Writes));
 
-    private static List<FeedLine> Feeds(List<StatusReport> reports, ProcessorsReport? found)
+    private static List<FeedLine> Feeds(IReadOnlyList<StatusReport> reports, ProcessorsReport? found)
     {
         var processors = (found?.Processors ?? []).ToLookup(static processor => (processor.Keyspace, processor.Table));
         return

@@ -6,7 +6,7 @@ namespace Coterie.Cli.Tests.Manual;
 /// <summary>Checks that <c>docs/notices.md</c> covers what is shipped. <c>COTERIE_REWRITE=1</c> regenerates it.</summary>
 public sealed partial class NoticesPageTests
 {
-    /// <summary>What a build of RocksDB can include, each with a text that it leaves in the binary.</summary>
+    /// <summary>The libraries that RocksDB may link statically, each with a string that identifies it in the binary.</summary>
     private static readonly Dictionary<string, string> Traces = new()
     {
         ["librocksdb"] = "rocksdb_open",

@@ -5,8 +5,8 @@ using Coterie.Model.Metadata.Ring;
 namespace Coterie.Host.Admin.Findings;
 
 /// <summary>
-/// What the nodes that answer report about a cluster. <c>coterie status</c> and the console both collect it, and compute the findings from
-/// it alone. It needs no quorum: one node's answers suffice.
+/// The status reports of the reachable nodes. <c>coterie status</c> and the console both collect them, and compute the findings from them
+/// alone. That needs no quorum: one node's reports suffice.
 /// </summary>
 internal sealed class ClusterSurvey
 {
@@ -45,7 +45,7 @@ internal sealed class ClusterSurvey
     public IEnumerable<(Member Member, StatusReport Report)> Answering =>
         Members.Where(static member => member.Report is not null).Select(static member => (member, member.Report!));
 
-    /// <summary>Null if the contact node runs a version before 0.11.0. The same holds for the next two.</summary>
+    /// <summary>Null if the contact node did not supply it, as before version 0.11.0. The same holds for the next two.</summary>
     public PlacementReport? Placement { get; init; }
 
     public RecoveryReport? Recovery { get; init; }
@@ -67,52 +67,6 @@ internal sealed class ClusterSurvey
             .Concat(UpkeepFindings.Of(this))
             .OrderByDescending(static finding => finding.Outage),
     ];
-}
-
-/// <param name="Report">The member's own status; null if it has not answered.</param>
-/// <param name="IsUp">Whether the largest side of the cluster sees the member alive.</param>
-internal sealed record Member(PeerReport Peer, string Name, StatusReport? Report, bool IsUp)
-{
-    /// <summary>A node that is too sick to report its status may still answer heartbeats.</summary>
-    public IReadOnlyList<string> Sickness => Report?.Sickness ?? (IsUp ? Peer.Sickness : null) ?? [];
-
-    /// <summary>Whether the member has lost its store, and needs all its peers to get it back.</summary>
-    public bool IsRecovering => Report is { Incomplete: > 0 } or { RecoversVotes: true };
-
-    /// <summary>Why the member takes no part in quorums; null if it does.</summary>
-    public Trouble? Absence => IsUp ? null
-        : Peer.Removed ? Trouble.Removed
-        : Report is null ? Trouble.Down
-        : Report.Serving == false ? Trouble.Starting
-        : Trouble.CutOff;
-
-    /// <summary>Why the member acknowledges no writes; null if it does.</summary>
-    public Trouble? WriteTrouble => Absence ?? (Report?.Disk == "full" ? Trouble.Full : null);
-
-    /// <summary>Why the member refuses some or all reads; null if it answers them.</summary>
-    public Trouble? ReadTrouble => Absence ?? (Report?.Incomplete > 0 ? Trouble.Incomplete : null);
-}
-
-/// <summary>A state of members, as the end of a sentence about one or several of them.</summary>
-internal sealed record Trouble(string OfOne, string OfSeveral)
-{
-    public static Trouble Down { get; } = new("is down", "are down");
-
-    public static Trouble Removed { get; } = new("was removed", "were removed");
-
-    public static Trouble Starting { get; } = new("is starting", "are starting");
-
-    public static Trouble CutOff { get; } = new("is cut off from the other nodes", "are cut off from the other nodes");
-
-    public static Trouble Full { get; } = new("has a full disk", "have full disks");
-
-    public static Trouble Incomplete { get; } = new("is recovering lost data", "are recovering lost data");
-
-    public static Trouble Refusing { get; } = new("refuses writes", "refuse writes");
-
-    public static Trouble Sick { get; } = new("is sick", "are sick");
-
-    public static Trouble Silent { get; } = new("does not answer", "do not answer");
 }
 
 /// <summary>The JSON context of the reports that only findings need.</summary>

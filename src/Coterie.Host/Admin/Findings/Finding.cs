@@ -11,10 +11,10 @@ public sealed record Finding
     /// <summary>True if requests fail now. Otherwise the finding is a warning.</summary>
     public bool Outage { get; init; }
 
-    /// <summary>What users of the database notice, or will notice.</summary>
+    /// <summary>The effect on clients, now or in the future.</summary>
     public required string Effect { get; init; }
 
-    /// <summary>Why that happens.</summary>
+    /// <summary>The cause of the effect.</summary>
     public required string Cause { get; init; }
 
     /// <summary>The next step, with its command between backquotes.</summary>

@@ -1,3 +1,4 @@
+using Coterie.Model.Consistency;
 using static Coterie.Host.Admin.Findings.FindingText;
 
 namespace Coterie.Host.Admin.Findings;
@@ -92,7 +93,8 @@ internal static class QuorumFindings
     {
         // Without a placement, all members are taken for voters. That is exact up to five.
         var all = survey.Members.Where(static member => member.Peer is { Removed: false, Membership: not Membership.Joining }).ToList();
-        var voters = survey.Placement?.Voters ?? new QuorumReport(all.ConvertAll(static member => member.Peer.Id), (all.Count / 2) + 1, 1);
+        var voters = survey.Placement?.Voters
+            ?? new QuorumReport(all.ConvertAll(static member => member.Peer.Id), ReplicaCounts.Majority(all.Count), Share: 1);
         var absent = survey.MembersOf(voters.Nodes).FindAll(static member => !member.IsUp);
         return absent.Count > 0 && Spare(survey, voters, static member => member.Absence) < 0 ? absent : null;
     }

@@ -1,4 +1,5 @@
 using Coterie.Cluster.Health;
+using Coterie.Model.Consistency;
 using static Coterie.Host.Admin.Findings.FindingText;
 
 namespace Coterie.Host.Admin.Findings;
@@ -18,7 +19,7 @@ internal static class StopCheck
         {
             // A minority cannot tell dead nodes from the other side of a partition, which clients may still use.
             var owners = survey.Members.Where(static other => !other.Peer.Removed).ToList();
-            return 2 * owners.Count(static other => other.IsUp) > owners.Count
+            return owners.Count(static other => other.IsUp) >= ReplicaCounts.Majority(owners.Count)
                 ? []
                 : [Reason("The effect is not known", "most nodes cannot be reached, and may still be serving", "Ask one of them.")];
         }
