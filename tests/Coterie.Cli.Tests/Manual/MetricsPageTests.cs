@@ -39,7 +39,17 @@ public sealed partial class MetricsPageTests : IDisposable
             INSERT INTO led.t (id) VALUES (1); INSERT INTO k.t (id) VALUES (1);
             """, Cancel);
         await cluster.WaitUntilReplicasAreEqualAsync(Cancel);
-        await ReadAsync(cluster.Nodes[1]);
+
+        // Replicas can be equal before background repair has compared them, which it cannot do once a node is dead.
+        var comparisonDeadline = TimeProvider.System.GetUtcNow().AddMinutes(3);
+        while (!labels.ContainsKey("coterie_repair_since_equal_seconds"))
+        {
+            Assert.True(TimeProvider.System.GetUtcNow() < comparisonDeadline, "The replicas were not compared");
+            await ReadAsync(cluster.Nodes[0]);
+            await ReadAsync(cluster.Nodes[1]);
+            await Task.Delay(50, Cancel);
+        }
+
         await cluster.Nodes[1].KillAsync();
         await using var db = new CoterieClient($"Contact Points={cluster.Nodes[0].ContactPoint};Consistency=ONE;Timeout=60");
         await db.ExecuteAsync($"INSERT INTO k.t (id) VALUES ({2})", Cancel);
