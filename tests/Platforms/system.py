@@ -86,8 +86,8 @@ class Terminal:
         os.write(self.screen, keys.encode())
 
     def expect(self, *texts):
-        """Reads until the texts have appeared in this order."""
-        shown = b""
+        """Reads until the texts have appeared in this order. Returns what preceded the last one."""
+        shown = before = b""
         for text in texts:
             while text.encode() not in shown:
                 assert select.select([self.screen], [], [], PATIENCE_SECONDS)[0], f"no {text} in {shown}"
@@ -95,4 +95,5 @@ class Terminal:
                     shown += os.read(self.screen, 4096)
                 except OSError as error:
                     raise AssertionError(f"the program ended without {text}: {shown}") from error
-            shown = shown.partition(text.encode())[2]
+            before, _, shown = shown.partition(text.encode())
+        return before

@@ -12,6 +12,7 @@ public sealed class CqlTerminalTests(SharedCluster shared) : IDisposable
     private const string ControlC = "\u0003";
     private const string ControlD = "\u0004";
     private const string ControlR = "\u0012";
+    private const string ControlU = "\u0015";
 
     private readonly TemporaryDirectory _directory = new();
 
@@ -81,6 +82,34 @@ public sealed class CqlTerminalTests(SharedCluster shared) : IDisposable
         await terminal.TypeAsync(ControlC, "interrupted; the statement may have run");
         await terminal.TypeAsync("EXIT\r", "EXIT");
         Assert.Equal(0, await terminal.ExitAsync());
+    }
+
+    [Fact]
+    public async Task Names_are_completed_once_a_slow_node_answers_again()
+    {
+        Assert.SkipUnless(Terminal.IsAvailable, "needs 'script' of util-linux to make a terminal");
+        var token = TestContext.Current.CancellationToken;
+        using var listener = new TcpListener(Addresses.First(), 0);
+        listener.Start();
+        await using var terminal = new Terminal(100, _directory["history"], ["cql", "--contact", $"{listener.LocalEndpoint}"]);
+        using var shell = await listener.AcceptTcpClientAsync(token);
+        using var node = new TcpClient();
+        await node.ConnectAsync(shared.Cluster.Cql(1), token);
+        _ = node.GetStream().CopyToAsync(shell.GetStream(), token);
+
+        // Relay the shell's requests, except during its first completion.
+        using var pause = new CancellationTokenSource();
+        var requests = shell.GetStream().CopyToAsync(node.GetStream(), pause.Token);
+        await terminal.ExpectAsync("cql> ");
+        await pause.CancelAsync();
+        await requests.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+        Assert.False(await CompletesTableAsync());
+
+        _ = shell.GetStream().CopyToAsync(node.GetStream(), token);
+        await Until.TrueAsync("the table's name is completed", CompletesTableAsync);
+
+        async Task<bool> CompletesTableAsync() =>
+            (await terminal.TypeAsync($"{ControlU}SELECT * FROM shared.rea\t#", "#")).Contains("shared.ready", StringComparison.Ordinal);
     }
 
     [Fact]

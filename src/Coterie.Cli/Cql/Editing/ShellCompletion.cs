@@ -21,7 +21,6 @@ internal sealed class ShellCompletion(CqlShell shell)
         // The first word is never a name, so it does not wait for the node.
         if (_isStale && !text.AsSpan(0, Completion.WordStart(text, cursor)).IsWhiteSpace())
         {
-            _isStale = false;
             await ReadNamesAsync();
         }
 
@@ -37,10 +36,11 @@ internal sealed class ShellCompletion(CqlShell shell)
                 "SELECT keyspace_name FROM system_schema.keyspaces", SchemaNames.RowsMax, timeout.Token);
             var columns = await shell.ReadTextsAsync(SchemaNames.ColumnsQuery, SchemaNames.RowsMax, timeout.Token);
             _names = SchemaNames.Of(columns, keyspaces.Select(static row => row[0]));
+            _isStale = false;
         }
         catch (Exception e) when (e is IOException or CqlErrorException or OperationCanceledException)
         {
-            // The next statement reports the problem.
+            // The next completion tries again, and the next statement reports the problem.
         }
     }
 }
