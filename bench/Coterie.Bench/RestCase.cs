@@ -16,6 +16,7 @@ internal static class RestCase
     private const double CorePercentAim = 0.5;
 
     private static readonly TimeSpan Window = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan WarmUp = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan MaxWait = TimeSpan.FromMinutes(3);
 
     public static async Task RunAsync()
@@ -37,6 +38,7 @@ internal static class RestCase
         }
 
         var started = Stopwatch.GetTimestamp();
+        await Task.Delay(WarmUp);
         double switches, percent;
         do
         {
