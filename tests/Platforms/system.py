@@ -14,6 +14,7 @@ import urllib.request
 from pathlib import Path
 
 PATIENCE_SECONDS = 900
+RETYPE_SECONDS = 30
 HTTP = urllib.request.build_opener(urllib.request.ProxyHandler({}))
 
 
@@ -85,15 +86,16 @@ class Terminal:
     def type(self, keys):
         os.write(self.screen, keys.encode())
 
-    def expect(self, *texts):
-        """Reads until the texts have appeared in this order. Returns what preceded the last one."""
-        shown = before = b""
+    def expect(self, *texts, retype=""):
+        """Reads until the texts have appeared in this order. Types `retype` whenever the screen stays unchanged for a while."""
+        shown, deadline = b"", time.monotonic() + PATIENCE_SECONDS
         for text in texts:
             while text.encode() not in shown:
-                assert select.select([self.screen], [], [], PATIENCE_SECONDS)[0], f"no {text} in {shown}"
+                while not select.select([self.screen], [], [], RETYPE_SECONDS)[0]:
+                    assert time.monotonic() < deadline, f"no {text} in {shown}"
+                    self.type(retype)
                 try:
                     shown += os.read(self.screen, 4096)
                 except OSError as error:
                     raise AssertionError(f"the program ended without {text}: {shown}") from error
-            before, _, shown = shown.partition(text.encode())
-        return before
+            shown = shown.partition(text.encode())[2]

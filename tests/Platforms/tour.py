@@ -82,16 +82,10 @@ class Tour:
     def the_shell_completes_and_edits_on_a_terminal(self):
         terminal = Terminal([*self.system.command, "cql", "--consistency", "QUORUM"])
         terminal.expect("cql>")
-        terminal.type("SELECT v, textAsBlob('Ł') FROM shop.ca")
+        terminal.type("SELECT v, textAsBlob('Ł') FROM shop.ca\t")
 
         # Tab waits only two seconds for the names, and an emulated node can take longer.
-        def completes():
-            terminal.type("\t#")
-            shown = terminal.expect("#")
-            terminal.type("\x7f")
-            return b"rt" in shown
-
-        until("the table's name is completed", completes)
+        terminal.expect("rt", retype="\t")
         terminal.type(" WHERE id = 1;\r")
         terminal.expect("tea", "0xc581", "cql>")
         terminal.type("\x1b[A\x7f\x7f2;\r")
