@@ -104,8 +104,11 @@ public sealed class CoterieNode : IAsyncDisposable
     /// <summary>Whether the node knows from which epoch it may vote on metadata. False for a while after it has lost its store.</summary>
     public bool HasRecoveredVotes => _cluster?.Metadata.HasRecoveredVotes ?? false;
 
+    /// <summary>Whether the node has lost the Paxos state of conditional writes, and needs all other members to get it back.</summary>
+    public bool RecoversPaxosState => _replica is { RecoversPaxosState: true };
+
     /// <summary>Whether the node has lost its votes on metadata or on conditional writes, and still needs its peers for them.</summary>
-    public bool RecoversVotes => IsServing && (!HasRecoveredVotes || _replica is { RecoversPaxosState: true });
+    public bool RecoversVotes => IsServing && (!HasRecoveredVotes || RecoversPaxosState);
 
     /// <summary>Finds lost majorities, and takes over from them. Null unless the node is serving.</summary>
     public MajorityRecovery? Recovery => IsServing && _cluster is { } cluster ? new(cluster.Context, cluster.Metadata) : null;

@@ -70,7 +70,7 @@ internal static class ShrinkCommand
         {
             var first = await client.GetAsync(contact, "/api/status", AdminJson.Default.StatusReport, cancellationToken);
             var views = await NodeView.AllAsync(client, contact, first, cancellationToken);
-            if (Array.Find(views, static view => view.Report?.Incomplete > 0) is not { Node: var node })
+            if (Array.Find(views, static view => view.Report is { IsRecovering: true }) is not { Node: var node })
             {
                 return;
             }

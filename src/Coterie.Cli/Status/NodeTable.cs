@@ -78,7 +78,7 @@ internal static class NodeTable
         null => "no answer",
         { Sickness: [_, ..] causes } => string.Join(", ", causes),
         { Ready: false } => "not ready",
-        { Incomplete: > 0 } => "incomplete",
+        { IsRecovering: true } => "incomplete",
         { FloorsAhead: > 0 } => "refuses writes",
         _ => "ready",
     };

@@ -131,7 +131,7 @@ internal static class StatusCommand
 
     private static void Show(StatusReport first, NodeView[] views, ClusterSurvey survey)
     {
-        var ready = views.Count(static view => view.Report is { Ready: true, Incomplete: 0, FloorsAhead: 0 });
+        var ready = views.Count(static view => view.Report is { Ready: true, IsRecovering: false, FloorsAhead: 0 });
         Console.WriteLine($"Cluster {first.Cluster} ({first.ClusterId}): {ready} of {views.Length} nodes ready");
         NodeTable.Write(ResultTable.CreateConsole(!Console.IsOutputRedirected), views);
         if (MovingRanges.Describe(survey.Reports) is { } moving)

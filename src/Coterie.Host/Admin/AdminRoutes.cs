@@ -195,6 +195,13 @@ internal static class AdminRoutes
             return AdminAnswer.Text(503, $"not ready: this node has not recovered all the data it lost, and refuses reads of {incomplete} tables and groups of replicas");
         }
 
+        // A rolling restart must not stop the next node yet. If a member is down already, the recovery cannot end, and clients need
+        // this node all the more.
+        if (node.RecoversPaxosState && ClusterReports.SeesAll(node.Metadata, LivenessOf(node)))
+        {
+            return AdminAnswer.Text(503, "not ready: this node has not recovered the Paxos state it lost");
+        }
+
         return !needsMajority || ClusterReports.SeesMajority(node.Metadata, LivenessOf(node))
             ? AdminAnswer.Text(200, "ready")
             : AdminAnswer.Text(503, "not ready: fewer than a majority of the nodes are seen alive");

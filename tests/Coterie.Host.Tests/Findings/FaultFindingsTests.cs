@@ -66,6 +66,16 @@ public sealed partial class FaultFindingsTests
         Assert.All(headlines, headline => Assert.Matches(expected!, headline));
     }
 
+    [Theory]
+    [InlineData(4, "`coterie repair --accept-loss NODE`.")]
+    [InlineData(0, "`coterie remove NODE`.")]
+    public void A_recovery_names_the_command_that_ends_its_wait_for_a_lost_node(int incomplete, string command)
+    {
+        var cluster = new FakeCluster().Change(1, report => report with { Incomplete = incomplete, RecoversVotes = true });
+
+        Assert.EndsWith(command, Assert.Single(cluster.Survey.Findings()).Next, StringComparison.Ordinal);
+    }
+
     [Fact]
     public void Heartbeats_give_a_sickness_only_if_the_node_does_not_answer()
     {

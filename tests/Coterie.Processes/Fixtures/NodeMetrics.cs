@@ -35,6 +35,14 @@ internal static class NodeMetrics
         }
     }
 
+    /// <summary>Waits until a running node passes its readiness probe.</summary>
+    public static Task ReadyAsync(NodeConfiguration node) => Until.TrueAsync($"{node.Admin} is ready", async () =>
+    {
+        using var http = new HttpClient { Timeout = TimeSpan.FromSeconds(30) };
+        using var answer = await http.GetAsync($"http://{node.Admin}/readyz");
+        return answer.IsSuccessStatusCode;
+    });
+
     /// <summary>Waits until no range movement is running or pending.</summary>
     public static Task AtRestAsync(NodeConfiguration node) => Until.TrueAsync("ranges are at rest", async () =>
     {

@@ -48,6 +48,9 @@ public sealed class AcceptLossTests : IDisposable
         Assert.Contains($"{nodes[0].Cql} was not waiting for {nodes[2].Cql}: it has nothing to give up", accepted.Output, StringComparison.Ordinal);
         Assert.Contains($"{nodes[1].Cql} gives up what only {nodes[2].Cql} had: shop.cart (1 group of replicas)", accepted.Output, StringComparison.Ordinal);
         await Until.TrueAsync("node 2 is complete", async () => await NodeMetrics.OfAsync(nodes[1], NodeMetrics.IncompleteGroups) == 0);
+
+        // Its Paxos state still waits for the dead node, which must not keep it out of service.
+        await NodeMetrics.ReadyAsync(nodes[1]);
         first.Signal(PosixSignalNumber.Kill);
         await first.ExitAsync();
         await using var through = await Client.ConnectAsync(nodes[1].Cql);

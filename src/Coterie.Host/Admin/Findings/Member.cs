@@ -8,8 +8,7 @@ internal sealed record Member(PeerReport Peer, string Name, StatusReport? Report
     /// <summary>A node that is too sick to report its status may still answer heartbeats.</summary>
     public IReadOnlyList<string> Sickness => Report?.Sickness ?? (IsUp ? Peer.Sickness : null) ?? [];
 
-    /// <summary>Whether the member has lost its store, and needs all its peers to get it back.</summary>
-    public bool IsRecovering => Report is { Incomplete: > 0 } or { RecoversVotes: true };
+    public bool IsRecovering => Report is { IsRecovering: true };
 
     /// <summary>Why the member takes no part in quorums; null if it does.</summary>
     public Trouble? Absence => IsUp ? null

@@ -105,7 +105,9 @@ internal static class NodeFindings
                     : "Conditional writes and schema changes can fail while any other node is down",
                 Cause = $"{member.Name} has not recovered all the data it lost ({remains})",
                 Next = "Keep all other nodes running and their data intact: it recovers by itself. "
-                    + "Only if another replica is gone for good: `coterie repair --accept-loss NODE`.",
+                    + (report.Incomplete > 0
+                        ? "Only if another replica is gone for good: `coterie repair --accept-loss NODE`."
+                        : "Only if another member is gone for good: `coterie remove NODE`."),
             };
         }
 

@@ -134,6 +134,9 @@ internal static class ClusterReports
         return metadata.IsBootstrapped && members.Count(node => liveness.IsAlive(node.Id)) > members.Count / 2;
     }
 
+    public static bool SeesAll(ClusterMetadata metadata, ILiveness liveness) =>
+        metadata.Nodes.Keys.Except(metadata.Ring.Gone).All(liveness.IsAlive);
+
     /// <summary>Returns each node's share of the ring. A token owns the range from the previous token (exclusive) to itself.</summary>
     internal static SortedDictionary<NodeId, double> Ownership(ClusterMetadata metadata)
     {

@@ -56,6 +56,9 @@ public sealed record StatusReport(
     /// <summary>True while the node recovers its Paxos state after a loss. That can outlast <see cref="Incomplete"/>.</summary>
     public bool RecoversVotes { get; init; }
 
+    /// <summary>Whether the node has lost rows or Paxos state, and needs all its peers to get them back.</summary>
+    internal bool IsRecovering => Incomplete > 0 || RecoversVotes;
+
     /// <summary>The interval of background comparisons, or 0 if they are off. Null from versions before 0.11.0.</summary>
     public double? RepairIntervalSeconds { get; init; }
 
