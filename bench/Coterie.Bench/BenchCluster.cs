@@ -251,9 +251,6 @@ internal sealed class BenchCluster : IAsyncDisposable
     /// <summary>Returns the private memory of the node process that uses the most, in bytes.</summary>
     public long MemoryOfLargest() => _processes.Where(static process => process is not null).Max(static process => ProcessFigures.Memory(process!.Id));
 
-    /// <summary>The bytes that the nodes have read from disk, excluding page cache hits.</summary>
-    public long BytesRead() => _processes.Where(static process => process is not null).Sum(static process => ProcessFigures.BytesRead(process!.Id));
-
     /// <summary>Bytes of all nodes' files.</summary>
     public long DiskBytes() => _nodes.Sum(static node => BytesIn(node.DataDirectory));
 

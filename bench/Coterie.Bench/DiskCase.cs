@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Globalization;
 using System.Runtime.InteropServices;
+using Coterie.Processes.Fixtures;
 using Coterie.Tools.Workloads;
 
 namespace Coterie.Bench;
@@ -15,6 +16,9 @@ internal static partial class DiskCase
     private const int Parts = 8;
     private const int InFlight = 64;
     private const int Reads = 2_000;
+
+    /// <summary>The median counts, because the first round also loads indexes and code, and is slow enough for speculative reads.</summary>
+    private const int ReadRounds = 5;
 
     /// <summary>A larger store has more levels, and compacts its data more often. Measured: 1.7 to 2.1, with a million rows.</summary>
     private const double GrowthBound = 3;
@@ -37,11 +41,15 @@ internal static partial class DiskCase
         }
 
         await cluster.SettleAsync();
-        DropPageCache(cluster);
-        var before = cluster.BytesRead();
         var random = new Random(1);
-        await MeasureAsync(cluster, "read at random", Reads, _ => clients.AskAsync("SELECT v FROM k.t WHERE id = ?", WireValue.Int(random.Next(rows / Parts * Parts))));
-        var read = (cluster.BytesRead() - before) / Reads;
+        var rounds = new List<double>();
+        for (var round = 0; round < ReadRounds; round++)
+        {
+            var ids = Enumerable.Range(0, Reads).Select(_ => random.Next(rows / Parts * Parts)).ToList();
+            rounds.Add(await BytesPerReadAsync(cluster, clients, ids));
+        }
+
+        var read = Figures.Median(rounds);
         Console.WriteLine(string.Create(
             CultureInfo.InvariantCulture,
             $"from all disks for one: {read / 1024.0:F1} KB; memory of the largest node: {cluster.MemoryOfLargest() / 1e6:F0} MB, "
@@ -49,6 +57,18 @@ internal static partial class DiskCase
         var growth = Figures.Median(written[^3..]) / Figures.Median(written[..3]);
         Verdict.AtMost("CPU time of the last writes, against the first", growth, GrowthBound);
         Verdict.AtMost("bytes read from all disks for a row", read, BytesReadBound);
+    }
+
+    private static async Task<double> BytesPerReadAsync(BenchCluster cluster, BenchClients clients, List<int> ids)
+    {
+        DropPageCache(cluster);
+        var before = BytesRead();
+        await MeasureAsync(
+            cluster, "read at random", ids.Count, i => clients.AskAsync("SELECT v FROM k.t WHERE id = ?", WireValue.Int(ids[i])));
+        return (double)(BytesRead() - before) / ids.Count;
+
+        // Compactions continue after the last write, on RocksDB's own threads, and can read more than the requests do.
+        long BytesRead() => Enumerable.Range(0, 3).Sum(node => ProcessFigures.BytesReadExcept(cluster.ProcessId(node), "rocksdb:"));
     }
 
     private static byte[] Value(int row)

@@ -12,8 +12,9 @@ internal static class ProcessFigures
         return long.Parse(line.Split(' ', StringSplitOptions.RemoveEmptyEntries)[1], CultureInfo.InvariantCulture) * 1024;
     }
 
-    /// <summary>Bytes the process has read from disk.</summary>
-    public static long BytesRead(int process) => Io($"/proc/{process}", "read_bytes:");
+    /// <summary>Bytes the process has read from disk, except on the threads whose names begin with this one.</summary>
+    public static long BytesReadExcept(int process, string name) =>
+        Io($"/proc/{process}", "read_bytes:") - IoOfThreads(process, name, "read_bytes:");
 
     /// <summary>Bytes the process has caused to be written to disk.</summary>
     public static long BytesWritten(int process) => Io($"/proc/{process}", "write_bytes:");
@@ -30,8 +31,7 @@ internal static class ProcessFigures
         : 0).Values.Sum() / 1e9;
 
     /// <summary>The read system calls of the threads whose names begin with this one.</summary>
-    public static long ReadCallsOf(int process, string name) => PerThread(process, thread =>
-        File.ReadAllText($"{thread}/comm").StartsWith(name, StringComparison.Ordinal) ? Io(thread, "syscr:") : 0).Values.Sum();
+    public static long ReadCallsOf(int process, string name) => IoOfThreads(process, name, "syscr:");
 
     /// <summary>Context switches per thread, voluntary and involuntary.</summary>
     public static Dictionary<string, long> Switches(int process) => PerThread(process, static thread => File.ReadLines($"{thread}/status")
@@ -58,6 +58,9 @@ internal static class ProcessFigures
 
         return figures;
     }
+
+    private static long IoOfThreads(int process, string name, string figure) => PerThread(process, thread =>
+        File.ReadAllText($"{thread}/comm").StartsWith(name, StringComparison.Ordinal) ? Io(thread, figure) : 0).Values.Sum();
 
     private static long Io(string directory, string name) => long.Parse(
         File.ReadLines($"{directory}/io").First(line => line.StartsWith(name, StringComparison.Ordinal)).Split(' ')[1], CultureInfo.InvariantCulture);
