@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Builds the C# examples of README.md and docs/guide/dotnet.md from the packages, and runs them against the cluster at 127.0.91.1.
+# Builds the C# examples of README.md, docs/guide/dotnet.md and the console from the packages, and runs them against 127.0.91.1.
 # In the long tier, the guide's program is also published with native AOT.
 # usage: dotnet-guide.sh ROOT FOLDER VERSION      FOLDER has a package cache in cache/, and the command in tool/
 set -euo pipefail
@@ -36,12 +36,15 @@ guide="$root/docs/guide/dotnet.md"
 tool/coterie cql --contact 127.0.91.1 -e "CREATE KEYSPACE shop WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 3}; CREATE TABLE shop.cart (id int PRIMARY KEY, v text)"
 examples="$(for block in 1 2 3 4 5 6; do code "$guide" csharp "$block"; done)"
 readme="$(code "$root/README.md" csharp 1)"
+tool/coterie cql --contact 127.0.91.1 -e "CREATE KEYSPACE app WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 3};
+    CREATE TABLE app.cart (id int PRIMARY KEY, v text)"
+console="$(<"$root/tests/Packages/console-sample.cs")"' Console.WriteLine($"the sample found {found.Single()}");'
 
-# The README's program comes first, in a scope of its own. Types must follow all statements.
+# Each program has a scope of its own. Types must follow all statements.
 usings='^using [A-Z]' types='^(readonly )?record '
 {
     grep -E "$usings" <<<"$readme"$'\n'"$examples" | sort -u
-    for program in "$readme" "$examples"; do
+    for program in "$readme" "$console" "$examples"; do
         echo '{'
         grep -vE "$usings|$types" <<<"$program"
         echo '}'
@@ -49,7 +52,7 @@ usings='^using [A-Z]' types='^(readonly )?record '
     grep -E "$types" <<<"$readme"$'\n'"$examples"
 } | project guide Microsoft.NET.Sdk Coterie.Clients
 expected=$'Item { Id = 3, V = cocoa }\n2 tea for 7.00 to High Street\nexists, with a total of 7.00\n3 replicas answered; next page: none'
-expected+=$'\nOrderId { Value = \nopened at '
+expected+=$'\nOrderId { Value = \nopened at \nthe sample found tea'
 prints "$expected" dotnet run --project guide
 
 echo "the program also runs on the data of its first run:"

@@ -33,6 +33,14 @@ public sealed class CodeSamplesTests
         Assert.Single(code.Split('\n'), line => line.Contains(marker, StringComparison.Ordinal));
     }
 
+    [Fact]
+    public void The_CSharp_sample_is_the_program_that_the_package_tests_run()
+    {
+        using var program = new StreamReader(typeof(CodeSamplesTests).Assembly.GetManifestResourceStream("console-sample.cs")!);
+
+        Assert.Equal(program.ReadToEnd().TrimEnd(), Sample("C#", new QuorumWords { Replicas = "3", Read = "QUORUM", Write = "QUORUM" }));
+    }
+
     private static string Sample(string language, QuorumWords words)
     {
         Assert.True(QuorumQuestion.TryParse(words, out var question, out _));
