@@ -9,7 +9,7 @@ internal static class RestCase
 {
     private const int Tables = 20;
 
-    // An idle node has measured 64 to 82 context switches a second, and 0.7 to 0.9 % of a core. One window within the bounds is enough,
+    // An idle node has measured 64 to 112 context switches a second, and 0.6 to 0.9 % of a core. One window within the bounds is enough,
     // so a disturbed window does not fail the case.
     private const double SwitchesBound = 200;
     private const double CorePercentBound = 1.5;

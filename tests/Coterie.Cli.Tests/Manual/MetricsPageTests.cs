@@ -41,29 +41,34 @@ public sealed partial class MetricsPageTests : IDisposable
         await cluster.WaitUntilReplicasAreEqualAsync(Cancel);
 
         // Replicas can be equal before background repair has compared them, which it cannot do once a node is dead.
-        var comparisonDeadline = TimeProvider.System.GetUtcNow().AddMinutes(3);
-        while (!labels.ContainsKey("coterie_repair_since_equal_seconds"))
-        {
-            Assert.True(TimeProvider.System.GetUtcNow() < comparisonDeadline, "The replicas were not compared");
-            await ReadAsync(cluster.Nodes[0]);
-            await ReadAsync(cluster.Nodes[1]);
-            await Task.Delay(50, Cancel);
-        }
-
+        await ReadUntilSeriesOfAsync(["coterie_repair_since_equal_seconds"]);
         await cluster.Nodes[1].KillAsync();
         await using var db = new CoterieClient($"Contact Points={cluster.Nodes[0].ContactPoint};Consistency=ONE;Timeout=60");
         await db.ExecuteAsync($"INSERT INTO k.t (id) VALUES ({2})", Cancel);
-        var deadline = TimeProvider.System.GetUtcNow().AddMinutes(1);
-        while (await ReadAsync(cluster.Nodes[0]) is [_, ..] empty)
-        {
-            Assert.True(TimeProvider.System.GetUtcNow() < deadline, $"These metrics got no series: {string.Join(", ", empty)}");
-            await Task.Delay(50, Cancel);
-        }
+        await ReadUntilSeriesOfAsync(types.Keys);
 
         AssertSame(types.Keys.Select(name => name + labels[name]), _documented.Where(static name => !IsOfClient(name)));
         Assert.All(types, static metric => Assert.Equal(TypeByName(metric.Key), metric.Value));
 
-        async Task<List<string>> ReadAsync(CoterieClusterNode node)
+        async Task ReadUntilSeriesOfAsync(IEnumerable<string> names)
+        {
+            for (var deadline = TimeProvider.System.GetUtcNow().AddMinutes(3); ; await Task.Delay(50, Cancel))
+            {
+                foreach (var node in cluster.Nodes.Where(static node => node.IsRunning))
+                {
+                    await ReadAsync(node);
+                }
+
+                if (names.Except(labels.Keys).ToList() is not [_, ..] empty)
+                {
+                    return;
+                }
+
+                Assert.True(TimeProvider.System.GetUtcNow() < deadline, $"These metrics got no series: {string.Join(", ", empty)}");
+            }
+        }
+
+        async Task ReadAsync(CoterieClusterNode node)
         {
             var text = await http.GetStringAsync(new Uri($"http://{node.AdminAddress}/metrics"), Cancel);
             foreach (Match metric in Metric().Matches(text))
@@ -76,8 +81,6 @@ public sealed partial class MetricsPageTests : IDisposable
                     labels[name] = names.Count == 0 ? "" : $"{{{string.Join(',', names)}}}";
                 }
             }
-
-            return [.. types.Keys.Except(labels.Keys)];
         }
     }
 
