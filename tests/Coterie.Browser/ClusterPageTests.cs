@@ -67,6 +67,20 @@ public sealed class ClusterPageTests(ConsoleInBrowser console)
     }
 
     [Fact]
+    public async Task A_page_that_has_lost_its_console_shows_no_stale_findings()
+    {
+        await using var page = await console.OpenAsync("cluster");
+        await Expect(page.Page.Locator(".findings")).ToBeVisibleAsync();
+
+        await page.Page.Context.SetOfflineAsync(true);
+        await page.Page.EvaluateAsync("() => { Blazor._internal.forceCloseConnection(); }");
+
+        await Expect(page.Page.Locator(".reconnect code")).ToBeVisibleAsync();
+        await Expect(page.Page.Locator(".findings")).ToBeHiddenAsync();
+        await page.PictureAsync("cluster-offline-laptop-light");
+    }
+
+    [Fact]
     public async Task Metrics_are_filtered_by_keyboard_and_the_link_restores_it()
     {
         await using var page = await console.OpenAsync("metrics");
