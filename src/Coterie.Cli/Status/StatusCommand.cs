@@ -118,8 +118,9 @@ internal static class StatusCommand
         var processors = client.TryGetAsync(contact, ProcessorsReport.Path, SurveyJson.Default.ProcessorsReport, cancellationToken);
         var recovery = client.TryGetAsync(contact, "/api/recovery", SurveyJson.Default.RecoveryReport, cancellationToken);
         var views = await NodeView.AllAsync(client, contact, first, cancellationToken);
-        var others = views.Select(static view => view.Report).OfType<StatusReport>().Where(report => report.Node != first.Node);
-        var survey = new ClusterSurvey([first, .. others], static node => node.Label)
+        var reports = views.Select(static view => view.Report).OfType<StatusReport>().ToList();
+        var own = reports.Find(report => report.Node == first.Node) ?? first;
+        var survey = new ClusterSurvey([own, .. reports.Where(report => report.Node != own.Node)], static node => node.Label)
         {
             Placement = await placement,
             Processors = await processors,
@@ -175,27 +176,6 @@ internal sealed record ClusterStatus(
 /// <summary>The report that <c>coterie status --can-stop --json</c> prints.</summary>
 /// <param name="Findings">The reasons not to stop the node.</param>
 internal sealed record StopAnswer(string Node, bool CanStop, IReadOnlyList<Finding> Findings);
-
-/// <summary>A node and its own status report, which is null if the node does not respond.</summary>
-internal sealed record NodeView(PeerReport Node, StatusReport? Report)
-{
-    /// <summary>Fetches the status of every node that the contact node knows.</summary>
-    /// <param name="first">The contact node's status report.</param>
-    public static Task<NodeView[]> AllAsync(AdminClient client, IPEndPoint contact, StatusReport first, CancellationToken cancellationToken) =>
-        Task.WhenAll(first.Nodes.Select(async node =>
-        {
-            try
-            {
-                return new NodeView(node, node.Id == first.Node
-                    ? first
-                    : await client.GetAsync(new AdminTarget(contact, node), "/api/status", AdminJson.Default.StatusReport, cancellationToken));
-            }
-            catch (IOException)
-            {
-                return new NodeView(node, null);
-            }
-        }));
-}
 
 [JsonSourceGenerationOptions(JsonSerializerDefaults.Web, WriteIndented = true)]
 [JsonSerializable(typeof(ClusterStatus))]
