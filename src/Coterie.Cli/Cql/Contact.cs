@@ -8,7 +8,7 @@ namespace Coterie.Cli.Cql;
 internal static class Contact
 {
     /// <summary>The advice to print when the contact node does not respond.</summary>
-    public const string Hint = "start a cluster with 'coterie dev', or name a node of a running cluster with --contact HOST[:PORT]";
+    public const string Hint = "name a node that is running with --contact HOST[:PORT], or start a local cluster with 'coterie dev'";
 
     /// <exception cref="FormatException">The text is not a valid address, or the host name does not resolve.</exception>
     public static async Task<IPEndPoint> ResolveAsync(string text, int defaultPort, CancellationToken cancellationToken)

@@ -103,6 +103,7 @@ internal static class AdminRoutes
             Moving = ClusterReports.Moving(node.Metadata, await ProgressAsync(node, gone)),
             JoinObstacle = node.JoinObstacle,
             Sickness = node.Sickness.Names(),
+            IsDiskTooSlow = node.IsDiskTooSlow,
             FloorsAhead = node.Deletes?.Index.FloorsAhead ?? 0,
             ClockIsOff = node.Sickness.HasFlag(Sickness.WrongClock),
             ClockOffsetSeconds = Math.Round(node.Time.WallClockError.TotalSeconds, 3),

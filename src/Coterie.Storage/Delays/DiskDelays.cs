@@ -16,7 +16,10 @@ public sealed class DiskDelays(IStorageEngine engine, TimeProvider time) : IStor
 
     public DelayMeter Commits { get; } = new(time);
 
-    /// <summary>Returns the longer of the two delays, and starts the next probe if it is due. Calls must not overlap.</summary>
+    /// <summary>The longer of the delays of syncs and reads.</summary>
+    public DiskDelay Delay => DiskDelay.Max(Commits.Delay, _reads.Delay);
+
+    /// <summary>Returns <see cref="Delay"/>, and starts the next probe if it is due. Calls must not overlap.</summary>
     public DiskDelay Measure()
     {
         if (!_isProbing && time.GetElapsedTime(_probedAt) >= ProbePause)
@@ -29,7 +32,7 @@ public sealed class DiskDelays(IStorageEngine engine, TimeProvider time) : IStor
             }
         }
 
-        return DiskDelay.Max(Commits.Delay, _reads.Delay);
+        return Delay;
     }
 
     void IStorageWork.Run() => EndProbe(reachedDisk: true);

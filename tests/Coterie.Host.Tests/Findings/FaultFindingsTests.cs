@@ -16,6 +16,7 @@ public sealed partial class FaultFindingsTests
     private static readonly Dictionary<string, (Func<StatusReport, StatusReport> Change, string? Headline)> Cases = new()
     {
         ["slow disk"] = (static r => r with { Sickness = ["slow disk"] }, "node1 is sick: slow disk$"),
+        ["slow disk like its peers'"] = (static r => r with { IsDiskTooSlow = true }, "can time out: node1 has a slow disk$"),
         ["wrong clock"] = (
             static r => r with { Sickness = ["wrong clock"], ClockOffsetSeconds = -7_200 }, "node1 is sick: wrong clock, 2h 0min behind"),
         ["floors"] = (static r => r with { FloorsAhead = 3 }, "^Writes to 3 tables are refused by node1: a wrong clock"),
@@ -30,6 +31,8 @@ public sealed partial class FaultFindingsTests
             static r => r with { CertificateEnds = FakeCluster.Now.AddDays(9) }, "will fail in 9d 0h: .* expires on 2030-01-10"),
         ["expired certificate"] = (static r => r with { CertificateEnds = FakeCluster.Now }, "^New connections to node1 fail: .* expired"),
         ["few failures"] = (static r => r with { Requests = Requests(100, "Failed", 4) }, null),
+        ["one failure"] = (static r => r with { Requests = Requests(1, "Failed", 1) }, null),
+        ["one client times out"] = (static r => r with { Requests = Requests(4, "Failed", 4) }, "100 % of the requests through node1"),
         ["rare failures"] = (static r => r with { Requests = Requests(10_000, "Failed", 99) }, null),
         ["overload"] = (
             static r => r with { Requests = Requests(1_000, "Overloaded", 250) },
@@ -68,7 +71,7 @@ public sealed partial class FaultFindingsTests
 
     [Theory]
     [InlineData(4, "`coterie repair --accept-loss NODE`.")]
-    [InlineData(0, "`coterie remove NODE`.")]
+    [InlineData(0, "`coterie replace` or `coterie remove`.")]
     public void A_recovery_names_the_command_that_ends_its_wait_for_a_lost_node(int incomplete, string command)
     {
         var cluster = new FakeCluster().Change(1, report => report with { Incomplete = incomplete, RecoversVotes = true });
@@ -111,6 +114,11 @@ public sealed partial class FaultFindingsTests
         .Change(2, static report => report with { Backup = Hourly }).Headlines);
 
     [Fact]
+    public void A_dead_node_does_not_hide_failing_backups() => Assert.Matches(
+        "^Backups fail, .*access denied",
+        new FakeCluster().Kill(2).Change(1, static report => report with { Backup = Backup(60, "access denied") }).Headlines[^1]);
+
+    [Fact]
     public void A_processor_is_behind_after_a_minute_whether_it_runs_or_not()
     {
         var behind = Invoices with { LagRecords = 1_500, LagSeconds = 90 };
@@ -132,10 +140,11 @@ public sealed partial class FaultFindingsTests
     }
 
     [Fact]
-    public void Processors_that_cannot_be_checked_are_a_finding_unless_a_dead_node_explains_it()
+    public void Processors_that_cannot_be_checked_are_a_finding_unless_a_dead_node_or_a_lost_quorum_explains_it()
     {
         Assert.Matches("shop.l could not be checked", Assert.Single(new FakeCluster { UnreadableLeases = ["shop.l"] }.Headlines));
         Assert.Matches("node2 is down$", Assert.Single(new FakeCluster { UnreadableLeases = ["shop.l"] }.Kill(2).Headlines));
+        Assert.Matches("there is only 1$", Assert.Single(new FakeCluster(1) { UnreadableLeases = ["shop.l"] }.Headlines));
     }
 
     [Fact]

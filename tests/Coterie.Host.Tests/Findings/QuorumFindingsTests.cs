@@ -21,7 +21,7 @@ public sealed class QuorumFindingsTests
 
         Assert.Equal("Requests at ALL fail, and one more failure would stop QUORUM for shop: node2 is down", finding.Headline);
         Assert.Equal((false, "docs/guide/troubleshooting.md#node-down"), (finding.Outage, finding.Guide));
-        Assert.Matches("^Start node2 again.*`coterie remove 10.0.0.2:9042`.$", finding.Next);
+        Assert.Matches("^Start node2 again.*`coterie replace 10.0.0.2:9042 .*`coterie remove 10.0.0.2:9042`.$", finding.Next);
     }
 
     [Fact]

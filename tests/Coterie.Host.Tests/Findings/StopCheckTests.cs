@@ -28,6 +28,7 @@ public sealed class StopCheckTests
         Assert.Equal($"{ShopFails}: node2 does not answer", new FakeCluster().Silence(2).ReasonsNotToStop(1)[0]);
         Assert.Equal($"{ShopFails}: node2 has a full disk", With(static report => report with { Disk = "full" }));
         Assert.Equal($"{ShopFails}: node2 is sick", With(static report => report with { Sickness = ["bad network"] }));
+        Assert.Equal($"{ShopFails}: node2 has a slow disk", With(static report => report with { IsDiskTooSlow = true }));
         Assert.Equal($"{ShopFails}: node2 is starting", With(static report => report with { Serving = false }));
         Assert.Equal($"{ShopFails}: node2 is recovering lost data", With(static report => report with { Incomplete = 1 }));
         Assert.Equal($"{ShopFails}: node2 is recovering lost data", With(static report => report with { RecoversVotes = true }));

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Net.Http.Json;
 using System.Text.Json.Nodes;
 using Coterie.Processes.Fixtures;
 using Coterie.Testing;
@@ -85,6 +86,26 @@ public sealed class ReportTests(SharedCluster shared)
     }
 
     [Fact]
+    public async Task Two_slow_disks_of_three_are_findings_although_neither_node_is_sick()
+    {
+        await using var cluster = await DevCluster.StartAsync(new Dictionary<string, string> { ["COTERIE__Timeouts__Write"] = "10s" });
+        using var http = new HttpClient();
+        int[] slow = [2, 3];
+        foreach (var node in slow)
+        {
+            using var answer = await http.PostAsJsonAsync($"http://{cluster.Admin(node)}/lab/disk", new { seconds = 7 });
+            answer.EnsureSuccessStatusCode();
+        }
+
+        string[] status = ["status", "--contact", $"{cluster.Admin(1)}"];
+        await Until.TrueAsync("both disks are findings", async () => await CoterieCommand.RunAsync(status) is var shown
+            && slow.All(node => shown.Output.Contains($"{cluster.Cql(node)} has a slow disk", StringComparison.Ordinal)));
+        await Until.TrueAsync("the healthy node must not be stopped", async () =>
+            await CoterieCommand.RunAsync([.. status, "--can-stop"]) is { ExitCode: 1 } refused
+            && refused.Output.Contains("have slow disks", StringComparison.Ordinal));
+    }
+
+    [Fact]
     public async Task Status_shows_the_leader_of_a_leader_based_keyspace()
     {
         var cluster = shared.Cluster;
@@ -152,7 +173,7 @@ public sealed class ReportTests(SharedCluster shared)
         var refused = await CoterieCommand.RunAsync(command, "--contact", nobody.ToString());
         Assert.Equal(69, refused.ExitCode);
         Assert.Equal($"coterie: no node answers at the admin address {nobody}:{Addresses.AdminPort}: Connection refused", refused.ErrorLines[0]);
-        Assert.Equal("coterie: start a cluster with 'coterie dev', or name a node of a running cluster with --contact HOST[:PORT]; a node on another machine requires TLS: --authority FILE", refused.ErrorLines[1]);
+        Assert.Equal("coterie: name a node that is running with --contact HOST[:PORT], or start a local cluster with 'coterie dev'; a node on another machine requires TLS: --authority FILE", refused.ErrorLines[1]);
     }
 
     [Fact]

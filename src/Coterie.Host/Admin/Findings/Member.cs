@@ -37,6 +37,8 @@ internal sealed record Trouble(string OfOne, string OfSeveral)
 
     public static Trouble Full { get; } = new("has a full disk", "have full disks");
 
+    public static Trouble SlowDisk { get; } = new("has a slow disk", "have slow disks");
+
     public static Trouble Incomplete { get; } = new("is recovering lost data", "are recovering lost data");
 
     public static Trouble Refusing { get; } = new("refuses writes", "refuse writes");

@@ -39,13 +39,15 @@ internal static class NodeFindings
 
     private static IEnumerable<Finding> Sicknesses(ClusterSurvey survey, Member member)
     {
-        if (Has(member, Sickness.SlowDisk))
+        // A node is sick only if most of its peers have faster disks.
+        var isSick = Has(member, Sickness.SlowDisk);
+        if (isSick || member.Report is { IsDiskTooSlow: true })
         {
             yield return new Finding
             {
                 Kind = FindingKinds.SlowDisk,
-                Effect = $"Requests that need {member.Name} are slow, and its clients must use other nodes",
-                Cause = $"{member.Name} is sick: slow disk",
+                Effect = $"Requests that need {member.Name} {(isSick ? "are slow, and its clients must use other nodes" : "can time out")}",
+                Cause = $"{member.Name} {(isSick ? "is sick: slow disk" : Trouble.SlowDisk.OfOne)}",
                 Next = "If that lasts, check its disk with `iostat -x 1` and `dmesg`. Stop other work on that disk, or replace it.",
             };
         }
@@ -107,7 +109,7 @@ internal static class NodeFindings
                 Next = "Keep all other nodes running and their data intact: it recovers by itself. "
                     + (report.Incomplete > 0
                         ? "Only if another replica is gone for good: `coterie repair --accept-loss NODE`."
-                        : "Only if another member is gone for good: `coterie remove NODE`."),
+                        : "Only if another member is gone for good: `coterie replace` or `coterie remove`."),
             };
         }
 
@@ -147,7 +149,8 @@ internal static class NodeFindings
                 Outage = hasExpired,
                 Effect = $"New connections to {member.Name} {(hasExpired ? "fail" : $"will fail in {Age((end - now).TotalSeconds)}")}",
                 Cause = $"it has a certificate that {(hasExpired ? "expired" : "expires")} on {day} (its own or an issuer's)",
-                Next = "Replace its `Tls:Certificate` and `Tls:Key` with the files of `coterie cert node HOST`; no restart is needed. "
+                Next = "Run `coterie cert node HOST --out NEW` where `authority.key` is. "
+                    + "Copy the two files over the node's `Tls:Certificate` and `Tls:Key`; no restart is needed. "
                     + "If the authority expires, all nodes need a new one first.",
             };
         }

@@ -6,9 +6,11 @@ namespace Coterie.Host.Admin.Findings;
 /// <summary>Finds the members that are down, and the quorums that cannot be reached.</summary>
 internal static class QuorumFindings
 {
+    private const string MoreNodes = "Add nodes with `coterie start --join PEER`, or lower the replication factor with `ALTER KEYSPACE`.";
+
     public static IEnumerable<Finding> Of(ClusterSurvey survey)
     {
-        var lost = (survey.Placement?.Layouts ?? []).Select(layout => LossOf(survey, layout)).OfType<Loss>().ToList();
+        var lost = Losses(survey).ToList();
         foreach (var same in lost.GroupBy(static loss => (loss.Requests, loss.Level, loss.Extent, loss.Cause)))
         {
             var keyspaces = List(same.SelectMany(static loss => loss.Keyspaces).Order(StringComparer.Ordinal));
@@ -59,6 +61,11 @@ internal static class QuorumFindings
     /// <summary>How many more members the quorum could lose. Negative if it has lost too many.</summary>
     public static int Spare(ClusterSurvey survey, QuorumReport quorum, Func<Member, Trouble?> troubleOf) =>
         quorum.Nodes.Count(id => survey.ById.TryGetValue(id, out var member) && troubleOf(member) is null) - quorum.Needed;
+
+    public static bool IsAnyLost(ClusterSurvey survey) => Losses(survey).Any();
+
+    private static IEnumerable<Loss> Losses(ClusterSurvey survey) =>
+        (survey.Placement?.Layouts ?? []).Select(layout => LossOf(survey, layout)).OfType<Loss>();
 
     private static Loss? LossOf(ClusterSurvey survey, LayoutReport layout)
     {
@@ -123,15 +130,14 @@ internal static class QuorumFindings
             same.Key == Trouble.Down ? Restart(survey, [.. same])
             : same.Key == Trouble.CutOff ? $"Check the network between {List(same)} and the other nodes: firewall, routes and certificates."
             : same.Key == Trouble.Full ? $"Free disk space on {List(same)}. {NodeFindings.WaysToFreeSpace}"
-            : same.Key == Trouble.Removed ? $"Wait until the copies of {List(same)} are rebuilt, or add nodes: `coterie start --join PEER`."
+            : same.Key == Trouble.Removed ? $"{MoreNodes} If enough nodes remain, wait until the copies of {List(same)} are rebuilt."
             : $"Keep all nodes running, and wait for {List(same)}.");
-        return string.Join(' ', steps.DefaultIfEmpty(
-            "Add nodes with `coterie start --join PEER`, or lower the replication factor with `ALTER KEYSPACE`."));
+        return string.Join(' ', steps.DefaultIfEmpty(MoreNodes));
     }
 
     private static string Restart(ClusterSurvey survey, List<Member> down)
     {
-        var labels = down.ConvertAll(static member => member.Peer.Label);
+        var label = down is [var only] ? only.Peer.Label : "NODE";
         var displaced = down.Find(static member => !member.Peer.HasAddress) is { } one
             ? $" Another member has the last address of {one.Name}."
             : "";
@@ -143,7 +149,8 @@ internal static class QuorumFindings
                 + "Only for nodes that are gone for good, because it can lose data: "
                 + $"`coterie take-over {string.Join(' ', allDown)}`."
             : $"{start} If it is running, it is frozen or cut off. "
-                + $"Only for a node that is gone for good: `coterie remove {(labels is [var only] ? only : "NODE")}`.";
+                + $"Only for a node that is gone for good: `coterie replace {label} --config FILE --join PEER` on a new machine or, "
+                + $"if the other nodes are enough for all copies, `coterie remove {label}`.";
     }
 
     private static Finding? MajorityLost(ClusterSurvey survey)

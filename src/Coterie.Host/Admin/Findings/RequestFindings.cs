@@ -10,13 +10,16 @@ internal static class RequestFindings
     private const int FailuresMin = 5;
     private const double ShareMin = 0.01;
 
+    /// <summary>Fewer failures count if most requests fail, since a client that waits for each timeout sends few requests.</summary>
+    private const int FailuresMinIfMostFail = 2;
+
     public static IEnumerable<Finding> Of(ClusterSurvey survey)
     {
         var counted = survey.Answering.Where(static one => one.Report.Requests is not null)
             .Select(static one => (one.Member, Requests: one.Report.Requests!)).ToList();
         foreach (var reason in Enum.GetValues<FailureReason>())
         {
-            var failing = counted.FindAll(one => FailuresOf(one.Requests) >= Math.Max(FailuresMin, ShareMin * one.Requests.Count));
+            var failing = counted.FindAll(one => AreTooMany(FailuresOf(one.Requests), one.Requests.Count));
             if (failing.Count == 0)
             {
                 continue;
@@ -38,6 +41,9 @@ internal static class RequestFindings
             long FailuresOf(RequestsReport requests) => requests.Failures.GetValueOrDefault(reason.ToString());
         }
     }
+
+    private static bool AreTooMany(long failures, long requests) =>
+        failures >= (2 * failures > requests ? FailuresMinIfMostFail : Math.Max(FailuresMin, ShareMin * requests));
 
     private static (string Cause, string Next) Explain(FailureReason reason) => reason switch
     {

@@ -93,6 +93,7 @@ internal static class StopCheck
         { Report.FloorsAhead: > 0 } => Trouble.Refusing,
         { Report.Serving: false, Peer.Membership: not Membership.Joining } => Trouble.Starting,
         _ when NodeFindings.Has(member, Sickness.SlowDisk) || NodeFindings.Has(member, Sickness.BadNetwork) => Trouble.Sick,
+        { Report.IsDiskTooSlow: true } => Trouble.SlowDisk,
         _ => null,
     };
 

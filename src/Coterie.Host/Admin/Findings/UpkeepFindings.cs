@@ -33,7 +33,7 @@ internal static class UpkeepFindings
         yield return new Finding
         {
             Kind = FindingKinds.MoveStuck,
-            Effect = $"Data cannot finish moving for {List(changing.DefaultIfEmpty("a change of replication or racks"))}",
+            Effect = $"Data cannot finish moving for {List(changing.DefaultIfEmpty("the last change of members, replication or racks"))}",
             Cause = Describe(blocking, static member => member.WriteTrouble),
             Next = $"Mend {List(blocking)}, and the move continues by itself.",
         };
@@ -112,7 +112,7 @@ internal static class UpkeepFindings
 
     private static IEnumerable<Finding> UnreadLeases(ClusterSurvey survey)
     {
-        if (survey.Processors?.Unreadable is [_, ..] tables && AreAllUp(survey))
+        if (survey.Processors?.Unreadable is [_, ..] tables && AreAllUp(survey) && !QuorumFindings.IsAnyLost(survey))
         {
             yield return new Finding
             {
@@ -138,9 +138,7 @@ internal static class UpkeepFindings
         var problems = survey.Answering.Where(static one => one.Report.Backup?.Problem is not null)
             .GroupBy(static one => one.Report.Backup!.Problem, static one => one.Member)
             .Select(static same => $"{same.Key} (seen by {List(same)})").ToList();
-
-        // While a member is down, backups are incomplete for that reason, which has its own finding.
-        if (isOld || (problems.Count > 0 && AreAllUp(survey)))
+        if (isOld || problems.Count > 0)
         {
             yield return new Finding
             {
