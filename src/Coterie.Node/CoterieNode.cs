@@ -73,10 +73,10 @@ public sealed class CoterieNode : IAsyncDisposable
     public Sickness Sickness => Liveness?.Health.Sickness ?? Sickness.None;
 
     /// <summary>
-    /// Whether the disk is so slow that writes time out: each waits for the running sync, and then for its own. Unlike
+    /// Whether the disk is so slow that conditional writes can time out, since each waits for several syncs in turn. Unlike
     /// <see cref="Sickness"/>, this does not depend on the peers' disks.
     /// </summary>
-    public bool IsDiskTooSlow => _context.Disk.Delay.Sustained > _context.Options.Timeouts.Write / 2;
+    public bool IsDiskTooSlow => _context.Disk.Delay.Sustained > _context.Options.Timeouts.Write / 4;
 
     /// <summary>Whether the node is so sick that it sends clients to other nodes.</summary>
     public bool RefusesClients => Liveness?.Health.Refusal is not null;

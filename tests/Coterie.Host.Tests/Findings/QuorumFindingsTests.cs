@@ -60,7 +60,7 @@ public sealed class QuorumFindingsTests
             "Writes at QUORUM to shop fail: node2 is down, and node3 has a full disk",
             new FakeCluster().Kill(2).Change(3, static report => report with { Disk = "full" }).Headlines[0]);
         Assert.Equal(
-            "Reads at QUORUM to shop fail: node2 is down, and node3 is recovering lost data",
+            "Reads at QUORUM to shop can fail: node2 is down, and node3 is recovering lost data",
             new FakeCluster().Kill(2).Change(3, static report => report with { Incomplete = 2 }).Headlines[0]);
     }
 
@@ -113,6 +113,32 @@ public sealed class QuorumFindingsTests
         Assert.All(
             [lost with { Groups = 0 }, lost with { Starting = ["id1"] }, lost with { Emptied = [], Silent = ["id2", "id3"] }],
             static harmless => Assert.Empty(new FakeCluster { Recovery = harmless }.Headlines));
+    }
+
+    [Fact]
+    public void Lost_Raft_groups_come_first_and_no_finding_advises_waiting()
+    {
+        var findings = new FakeCluster { Recovery = RecoveryReport.None with { Groups = 1, Emptied = ["id2", "id3"] } }
+            .ChangeAll(static report => report with { Incomplete = report.Node == "id1" ? 0 : 1 }).Survey.Findings();
+
+        Assert.Equal(["majority-lost", "quorum-lost", "node-incomplete", "node-incomplete"], findings.Select(static one => one.Kind));
+        Assert.All(findings.Skip(1), static finding => Assert.Matches("^First mend the Raft groups", finding.Next));
+    }
+
+    [Fact]
+    public void Lost_votes_alone_need_no_command() => Assert.Matches(
+        "^This ends a minute after",
+        new FakeCluster { Recovery = RecoveryReport.None with { LacksVoters = true, Emptied = ["id2", "id3"] } }.Survey.Findings()[0].Next);
+
+    [Fact]
+    public void A_dead_node_names_the_level_that_is_at_risk()
+    {
+        var cluster = new FakeCluster(6).Kill(4);
+        LayoutReport everywhere = new(["shop"], "QUORUM", [FakeCluster.Quorum(4, 1, 1, 2, 3, 4, 5, 6)]);
+        LayoutReport local = new(["shop"], "LOCAL_QUORUM in dc2", [FakeCluster.Quorum(2, 1, 4, 5, 6)]);
+        cluster.Placement = cluster.Placement! with { Layouts = [everywhere, local] };
+
+        Assert.Matches("would stop LOCAL_QUORUM in dc2 for shop: node4 is down$", Assert.Single(cluster.Headlines));
     }
 
     [Fact]

@@ -50,8 +50,9 @@ public sealed class RealClusterFindingsTests : IDisposable
         Volatile.Write(ref isLoaded, false);
         await load;
         await Task.WhenAll(cluster.Nodes[1].KillAsync(), cluster.Nodes[2].KillAsync());
+        const string Effect = "Writes and reads at QUORUM to bank and shop fail, as do writes to bank at every level";
         await Until.TrueAsync("the outage is the first finding", async () =>
-            (await SurveyAsync(cluster)).Findings() is [{ Effect: "Writes and reads at QUORUM to bank and shop fail" } first, ..]
+            (await SurveyAsync(cluster)).Findings() is [{ Effect: Effect } first, ..]
             && first.Cause.EndsWith("are down", StringComparison.Ordinal));
         await using var client = await Client.ConnectAsync(cluster.Nodes[0].ContactPoint);
         var before = await UnavailableAsync();

@@ -93,7 +93,7 @@ public sealed class ReportTests(SharedCluster shared)
         int[] slow = [2, 3];
         foreach (var node in slow)
         {
-            using var answer = await http.PostAsJsonAsync($"http://{cluster.Admin(node)}/lab/disk", new { seconds = 7 });
+            using var answer = await http.PostAsJsonAsync($"http://{cluster.Admin(node)}/lab/disk", new { seconds = 4 });
             answer.EnsureSuccessStatusCode();
         }
 

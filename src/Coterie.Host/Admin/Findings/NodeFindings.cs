@@ -9,11 +9,12 @@ namespace Coterie.Host.Admin.Findings;
 internal static class NodeFindings
 {
     public const string WaysToFreeSpace =
-        "Delete other files, clear a snapshot (`coterie snapshot --list`), drop a table, or add a node. Writes resume by themselves.";
+        "Delete other files, enlarge the volume, or clear a snapshot (`coterie snapshot --list`). "
+        + "If some space is left, you can also drop a table or add a node. Writes resume by themselves.";
 
     public static IEnumerable<Finding> Of(ClusterSurvey survey) =>
         survey.Members.SelectMany(member => Sicknesses(survey, member))
-            .Concat(survey.Answering.SelectMany(static one => Storage(one.Member, one.Report)))
+            .Concat(survey.Answering.SelectMany(one => Storage(survey, one.Member, one.Report)))
             .Concat(survey.Answering.SelectMany(one => Setup(one.Member, one.Report, survey.Now)));
 
     /// <summary>The only finding if no node answers, or none that answers is a member.</summary>
@@ -81,7 +82,7 @@ internal static class NodeFindings
         }
     }
 
-    private static IEnumerable<Finding> Storage(Member member, StatusReport report)
+    private static IEnumerable<Finding> Storage(ClusterSurvey survey, Member member, StatusReport report)
     {
         if (report.Disk is { } disk)
         {
@@ -99,6 +100,7 @@ internal static class NodeFindings
         if (member.IsRecovering)
         {
             var remains = report.Incomplete > 0 ? $"{report.Incomplete} tables and groups of replicas remain" : "its Paxos state remains";
+            var giveUp = report.Incomplete > 0 ? "`coterie repair --accept-loss NODE`" : "`coterie replace` or `coterie remove`";
             yield return new Finding
             {
                 Kind = FindingKinds.NodeIncomplete,
@@ -106,10 +108,10 @@ internal static class NodeFindings
                     ? $"Some rows have one copy fewer, and reads that need {member.Name} fail"
                     : "Conditional writes and schema changes can fail while any other node is down",
                 Cause = $"{member.Name} has not recovered all the data it lost ({remains})",
-                Next = "Keep all other nodes running and their data intact: it recovers by itself. "
-                    + (report.Incomplete > 0
-                        ? "Only if another replica is gone for good: `coterie repair --accept-loss NODE`."
-                        : "Only if another member is gone for good: `coterie replace` or `coterie remove`."),
+                Next = QuorumFindings.NeedsTakeOver(survey)
+                    ? QuorumFindings.AfterTakeOver
+                    : "Keep all other nodes running and their data intact: it recovers by itself. "
+                        + $"Only if one of them is gone for good: {giveUp}.",
             };
         }
 

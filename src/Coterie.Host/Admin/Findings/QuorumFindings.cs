@@ -6,19 +6,31 @@ namespace Coterie.Host.Admin.Findings;
 /// <summary>Finds the members that are down, and the quorums that cannot be reached.</summary>
 internal static class QuorumFindings
 {
+    public const string AfterTakeOver = "First mend the Raft groups that can elect no leader.";
+
     private const string MoreNodes = "Add nodes with `coterie start --join PEER`, or lower the replication factor with `ALTER KEYSPACE`.";
 
     public static IEnumerable<Finding> Of(ClusterSurvey survey)
     {
-        var lost = Losses(survey).ToList();
-        foreach (var same in lost.GroupBy(static loss => (loss.Requests, loss.Level, loss.Extent, loss.Cause)))
+        // This comes first, because the recoveries and moves that other findings wait for cannot end before it.
+        if (MajorityLost(survey) is { } majority)
         {
-            var keyspaces = List(same.SelectMany(static loss => loss.Keyspaces).Order(StringComparer.Ordinal));
+            yield return majority;
+        }
+
+        var lost = Losses(survey).ToList();
+        foreach (var same in lost.GroupBy(static loss => (loss.Requests, loss.Level, loss.Outcome, loss.Cause)))
+        {
+            var keyspaces = same.SelectMany(static loss => loss.Keyspaces).Order(StringComparer.Ordinal).ToList();
+            var leaderBased = keyspaces.Intersect(survey.Placement!.LeaderBased).ToList();
+            var otherLevels = leaderBased.Count > 0 && same.Key is { Requests: not "Reads", Level: "QUORUM" }
+                ? $", as do writes to {List(leaderBased)} at every level"
+                : "";
             yield return new Finding
             {
                 Kind = FindingKinds.QuorumLost,
                 Outage = true,
-                Effect = $"{same.Key.Requests} at {same.Key.Level} to {keyspaces} fail{same.Key.Extent}",
+                Effect = $"{same.Key.Requests} at {same.Key.Level} to {List(keyspaces)} {same.Key.Outcome}{otherLevels}",
                 Cause = same.Key.Cause,
                 Next = Remedy(survey, same.First().Culprits),
             };
@@ -51,11 +63,6 @@ internal static class QuorumFindings
                 Next = Remedy(survey, absent),
             };
         }
-
-        if (MajorityLost(survey) is { } majority)
-        {
-            yield return majority;
-        }
     }
 
     /// <summary>How many more members the quorum could lose. Negative if it has lost too many.</summary>
@@ -63,6 +70,9 @@ internal static class QuorumFindings
         quorum.Nodes.Count(id => survey.ById.TryGetValue(id, out var member) && troubleOf(member) is null) - quorum.Needed;
 
     public static bool IsAnyLost(ClusterSurvey survey) => Losses(survey).Any();
+
+    /// <summary>Whether Raft groups have lost most of their copies, so that waiting cannot help.</summary>
+    public static bool NeedsTakeOver(ClusterSurvey survey) => MajorityLost(survey) is { Outage: true };
 
     private static IEnumerable<Loss> Losses(ClusterSurvey survey) =>
         (survey.Placement?.Layouts ?? []).Select(layout => LossOf(survey, layout)).OfType<Loss>();
@@ -83,11 +93,14 @@ internal static class QuorumFindings
             ? $"a quorum needs {scarce.Needed} replicas, and there {(scarce.Nodes.Count == 1 ? "is" : "are")} only {scarce.Nodes.Count}"
             : Describe(culprits, TroubleOf);
         var hasNoReplica = failing.TrueForAll(quorum => Spare(survey, quorum, static member => member.Absence) == -quorum.Needed);
+
+        // A recovering node refuses reads only of the tables that it still lacks, and its report does not name them.
+        var verb = writes.Count == 0 ? "can fail" : "fail";
         return new Loss(
             layout.Keyspaces,
             hasNoReplica && layout.Level == "QUORUM" ? "every level" : layout.Level,
             reads.Count == 0 ? "Writes" : writes.Count == 0 ? "Reads" : "Writes and reads",
-            failing.Count < layout.Quorums.Count ? $" for {Percent(share)} of the keys" : "",
+            failing.Count < layout.Quorums.Count ? $"{verb} for {Percent(share)} of the keys" : verb,
             cause,
             culprits);
 
@@ -118,9 +131,14 @@ internal static class QuorumFindings
                    from quorum in layout.Quorums
                    where quorum.Nodes.Any(ids.Contains)
                    select (layout, Spare: Spare(survey, quorum, static member => member.Absence))).ToList();
-        var atRisk = hit.Where(static one => one.Spare == 0).SelectMany(static one => one.layout.Keyspaces).Order(StringComparer.Ordinal);
+        var atRisk =
+            from one in hit
+            where one.Spare == 0
+            from keyspace in one.layout.Keyspaces
+            group keyspace by one.layout.Level into level
+            select $"{level.Key} for {List(level.Order(StringComparer.Ordinal))}";
         return hit.Count == 0 ? "Clients have fewer nodes to use"
-            : List(atRisk) is { Length: > 0 } keyspaces ? $"Requests at ALL fail, and one more failure would stop QUORUM for {keyspaces}"
+            : string.Join(", or ", atRisk) is { Length: > 0 } levels ? $"Requests at ALL fail, and one more failure would stop {levels}"
             : "Requests at ALL fail, but QUORUM still works";
     }
 
@@ -130,9 +148,10 @@ internal static class QuorumFindings
             same.Key == Trouble.Down ? Restart(survey, [.. same])
             : same.Key == Trouble.CutOff ? $"Check the network between {List(same)} and the other nodes: firewall, routes and certificates."
             : same.Key == Trouble.Full ? $"Free disk space on {List(same)}. {NodeFindings.WaysToFreeSpace}"
+            : NeedsTakeOver(survey) ? AfterTakeOver
             : same.Key == Trouble.Removed ? $"{MoreNodes} If enough nodes remain, wait until the copies of {List(same)} are rebuilt."
             : $"Keep all nodes running, and wait for {List(same)}.");
-        return string.Join(' ', steps.DefaultIfEmpty(MoreNodes));
+        return string.Join(' ', steps.Distinct().DefaultIfEmpty(MoreNodes));
     }
 
     private static string Restart(ClusterSurvey survey, List<Member> down)
@@ -176,12 +195,13 @@ internal static class QuorumFindings
                 : $"{Count(lost.Groups, "Raft group")} can elect no leader, since {emptied}",
             Next = lost.Silent.Count > 0
                 ? $"Start {List(survey.MembersOf(lost.Silent))} again. Only for disks that are lost for good: `coterie take-over`."
+                : lost.Groups == 0 ? "This ends a minute after all members are up. Only if it does not: `coterie take-over`."
                 : "If no lost disk can be brought back, continue from the surviving copies: `coterie take-over`.",
         };
     }
 
     /// <param name="Requests">The kinds of request that fail.</param>
-    /// <param name="Extent">The share of the keys, as the end of a sentence. Empty for all keys.</param>
+    /// <param name="Outcome">The verb of the effect, with the share of the keys unless all are affected.</param>
     private sealed record Loss(
-        IReadOnlyList<string> Keyspaces, string Level, string Requests, string Extent, string Cause, List<Member> Culprits);
+        IReadOnlyList<string> Keyspaces, string Level, string Requests, string Outcome, string Cause, List<Member> Culprits);
 }

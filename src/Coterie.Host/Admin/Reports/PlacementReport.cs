@@ -17,6 +17,9 @@ internal sealed record PlacementReport(string ClusterId, long Epoch, QuorumRepor
 
     private static readonly ReplicaRequirement Majority = new(RequirementScope.Anywhere, 1) { Share = ReplicaShare.Majority };
 
+    /// <summary>The keyspaces whose writes need a quorum at every consistency level.</summary>
+    public IReadOnlyList<string> LeaderBased { get; init; } = [];
+
     public static PlacementReport Of(ClusterMetadata metadata, Func<KeyspaceSchema, ReplicaMap> mapOf)
     {
         var layouts =
@@ -31,7 +34,10 @@ internal sealed record PlacementReport(string ClusterId, long Epoch, QuorumRepor
             metadata.ClusterId.ToString(),
             metadata.Epoch.Value,
             new QuorumReport([.. voters], ReplicaCounts.Majority(metadata.Voters.Length), Share: 1),
-            [.. layouts]);
+            [.. layouts])
+        {
+            LeaderBased = [.. from keyspace in metadata.Keyspaces.Values where keyspace.IsLeaderBased select keyspace.Name],
+        };
     }
 
     private static IEnumerable<(string Key, List<QuorumReport> Quorums)> QuorumsOf(KeyspaceSchema keyspace, ReplicaMap map) =>

@@ -59,7 +59,7 @@ public sealed record StatusReport(
     /// <summary>Whether the node has lost rows or Paxos state, and needs all its peers to get them back.</summary>
     internal bool IsRecovering => Incomplete > 0 || RecoversVotes;
 
-    /// <summary>True while syncs or reads take over half the write timeout, even if the peers' disks are no faster.</summary>
+    /// <summary>True while syncs or reads take over a quarter of the write timeout, even if the peers' disks are no faster.</summary>
     public bool IsDiskTooSlow { get; init; }
 
     /// <summary>The interval of background comparisons, or 0 if they are off. Null from versions before 0.11.0.</summary>
