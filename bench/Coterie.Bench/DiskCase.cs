@@ -23,7 +23,7 @@ internal static partial class DiskCase
     /// <summary>A larger store has more levels, and compacts its data more often. Measured: 1.7 to 2.1, with a million rows.</summary>
     private const double GrowthBound = 3;
 
-    /// <summary>Two replicas each read one block (the row and the start of the next) in whole 4 KB pages. Measured: 30 KB.</summary>
+    /// <summary>Two replicas each read one block (the row and the start of the next) in whole 4 KB pages. Measured: 30 to 33 KB.</summary>
     private const long BytesReadBound = 2 * 20 * 1024;
 
     private const int DontNeed = 4;
