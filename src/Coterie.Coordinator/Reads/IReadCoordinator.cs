@@ -35,7 +35,10 @@ public readonly record struct ReadRequest(
     /// <summary>Whether this is a leaderless, single-partition read at (LOCAL_)SERIAL. It sees all decided conditional writes.</summary>
     public bool IsSerial { get; init; }
 
-    /// <summary>Whether the result must include deletions and their timestamps. Otherwise replicas may send only live data.</summary>
+    /// <summary>
+    /// Whether the result of a partition's read must include deletions and their timestamps. Otherwise it may have only live data.
+    /// Dead rows do not count toward the limits; <see cref="ReadCommand.EndsAfterOnePage"/> bounds them.
+    /// </summary>
     public bool WithDeletions { get; init; }
 
     public ReadRequest In(TableSchema table) => this with { Table = table, Command = Command.In(table.StorageId) };

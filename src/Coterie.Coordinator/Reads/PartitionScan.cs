@@ -9,12 +9,12 @@ internal sealed class PartitionScan(RangeReader reader, CoordinatorCounters coun
 {
     public async Task<ReadOutcome> ContinueAsync(ReplicaSet replicas, RangeResult result)
     {
-        var progress = new ScanProgress(command, counters, logger);
+        var progress = new ScanProgress(command, counters, logger, context.WithDeletions);
         while (true)
         {
             var stop = result.StoppedAfter;
             progress.Add(result, hasMore: stop is not null);
-            if (stop is null || progress.IsFull || (command.EndsAfterOnePage && progress.Live > 0))
+            if (stop is null || progress.IsFull || (command.EndsAfterOnePage && progress.HasRows))
             {
                 var partitions = progress.Finish();
                 return new ReadOutcome(result.Outcome, partitions, stop is null && !progress.WasCut, context.Report?.Build(result.Outcome.Required));

@@ -7,7 +7,8 @@ namespace Coterie.Coordinator.Reads;
 /// the command's limits. Pure.
 /// </summary>
 /// <param name="command">The client's read. Its resume point identifies the partition that the previous page began.</param>
-internal sealed class RowAccumulator(ReadCommand command)
+/// <param name="withDeletions">Whether to keep dead rows and deletions instead; see <see cref="ReadRequest.WithDeletions"/>.</param>
+internal sealed class RowAccumulator(ReadCommand command, bool withDeletions = false)
 {
     private readonly List<PartitionRows> _partitions = [];
     private PartitionRows? _open;
@@ -15,7 +16,9 @@ internal sealed class RowAccumulator(ReadCommand command)
     /// <summary>The current partition's rows: either one step's list, uncopied, or <see cref="_gathered"/>.</summary>
     private IReadOnlyList<RowEntry> _rows = [];
     private List<RowEntry>? _gathered;
+    private IReadOnlyList<RangeDeletion> _ranges = [];
     private int _live;
+    private int _liveBeforePartition;
 
     /// <summary>True if a row was left out because of <see cref="ReadCommand.Limit"/>.</summary>
     public bool WasCut { get; private set; }
@@ -23,7 +26,12 @@ internal sealed class RowAccumulator(ReadCommand command)
     /// <summary>The live rows so far. A static row counts only once its partition has ended without other rows.</summary>
     public int Live => _live;
 
+    /// <summary>Whether the current partition has a row in the result, after which another read could resume.</summary>
+    public bool HasRows => _rows.Count > 0;
+
     public bool IsFull => _live >= command.Limit;
+
+    private bool IsPartitionFull => _live - _liveBeforePartition >= command.PartitionLimit;
 
     public void Add(IReadOnlyList<PartitionRows> partitions)
     {
@@ -49,13 +57,19 @@ internal sealed class RowAccumulator(ReadCommand command)
 
         // Each later step repeats the partition's static row and deletions, so this step's copy of them replaces the earlier copy.
         _open = partition;
+        if (withDeletions)
+        {
+            // A later step may leave out the range tombstones that end before it.
+            _ranges = [.. _ranges, .. partition.Ranges];
+        }
+
         var live = LiveRows.OfRows(partition, command);
         if (_rows.Count == 0 && live == partition.Rows.Count && live <= command.PartitionLimit && live <= command.Limit - _live)
         {
             _rows = partition.Rows;
             _live += live;
         }
-        else if (live > 0)
+        else if (live > 0 || withDeletions)
         {
             AddSome(partition.Rows);
         }
@@ -70,7 +84,8 @@ internal sealed class RowAccumulator(ReadCommand command)
 
         for (var i = 0; i < more.Count; i++)
         {
-            if (!LiveRows.IsLive(more[i].Row.Span, command) || _rows.Count >= command.PartitionLimit)
+            var isLive = LiveRows.IsLive(more[i].Row.Span, command);
+            if (!(isLive || withDeletions) || IsPartitionFull)
             {
                 continue;
             }
@@ -82,7 +97,7 @@ internal sealed class RowAccumulator(ReadCommand command)
             }
 
             _gathered.Add(more[i]);
-            _live++;
+            _live += isLive ? 1 : 0;
         }
     }
 
@@ -91,7 +106,7 @@ internal sealed class RowAccumulator(ReadCommand command)
         if (_open is { } partition)
         {
             var resumed = command.ResumeAfter is { EntryKey.IsEmpty: false } point && IsAt(partition, point);
-            if (_rows.Count > 0)
+            if (HasRows || withDeletions)
             {
                 Keep(partition);
             }
@@ -100,14 +115,16 @@ internal sealed class RowAccumulator(ReadCommand command)
                 WasCut |= IsFull;
                 if (!IsFull)
                 {
-                    _live++;
                     Keep(partition);
+                    _live++;
                 }
             }
         }
 
         _open = null;
         _rows = [];
+        _ranges = [];
+        _liveBeforePartition = _live;
     }
 
     private static bool IsAt(PartitionRows partition, ResumePoint point) =>
@@ -116,12 +133,14 @@ internal sealed class RowAccumulator(ReadCommand command)
     private void Keep(PartitionRows partition)
     {
         // The partition is complete if the last step hit the per-partition limit, unless the overall limit has dropped some of that step's rows.
-        var isLimited = (partition.Limited && !WasCut) || _rows.Count >= command.PartitionLimit;
-        _partitions.Add(ReferenceEquals(_rows, partition.Rows) && isLimited == partition.Limited ? partition : new PartitionRows
+        var isLimited = (partition.Limited && !WasCut) || IsPartitionFull;
+        var isUnchanged = ReferenceEquals(_rows, partition.Rows) && isLimited == partition.Limited && _ranges.Count == 0;
+        _partitions.Add(isUnchanged ? partition : new PartitionRows
         {
             Token = partition.Token,
             PartitionKey = partition.PartitionKey,
             PartitionDeletion = partition.PartitionDeletion,
+            Ranges = _ranges,
             Static = partition.Static,
             Rows = _rows,
             Limited = isLimited,

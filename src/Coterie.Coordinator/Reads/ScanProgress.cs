@@ -8,15 +8,17 @@ namespace Coterie.Coordinator.Reads;
 /// The limit grows while steps return too few rows. Otherwise, if one replica has a thousand rows that another has deleted, requesting one
 /// live row at a time would take a thousand steps.
 /// </remarks>
-internal sealed class ScanProgress(ReadCommand command, CoordinatorCounters counters, ILogger logger)
+internal sealed class ScanProgress(ReadCommand command, CoordinatorCounters counters, ILogger logger, bool withDeletions = false)
 {
     private const int GrowthPerStep = 4;
 
-    private readonly RowAccumulator _rows = new(command);
+    private readonly RowAccumulator _rows = new(command, withDeletions);
     private int _extra;
     private int _fruitless;
 
     public int Live => _rows.Live;
+
+    public bool HasRows => _rows.HasRows;
 
     public bool IsFull => _rows.IsFull;
 

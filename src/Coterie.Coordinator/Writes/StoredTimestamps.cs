@@ -80,6 +80,7 @@ public sealed class StoredTimestamps(IReadCoordinator reads, TimeProvider time)
             Slices = slices.Count <= Limits.ReadSlicesMax ? slices : [new RowSlice(slices[0].Start, slices[^1].End)],
             WithStatic = withStatic,
             Limit = Limits.PageRowsMax,
+            EndsAfterOnePage = true,
         };
     }
 }
