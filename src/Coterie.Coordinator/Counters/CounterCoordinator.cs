@@ -40,6 +40,7 @@ public sealed class CounterCoordinator(ClusterContext cluster) : IWriteCoordinat
         {
             asking.Request.Clear();
             new CountRequest(request.Requirement, request.IncrementId).Write(request.Mutation.Span, asking.Request);
+            WriteOutcome? unavailable = null;
             foreach (var slot in ranked)
             {
                 var left = request.Timeout - cluster.Time.GetElapsedTime(began);
@@ -55,20 +56,27 @@ public sealed class CounterCoordinator(ClusterContext cluster) : IWriteCoordinat
                 node.Answered(cluster.Time.GetElapsedTime(asked), cluster.Time.GetTimestamp(), status is not (ReplyStatus.Ok or ReplyStatus.Moved));
                 if (status is not (ReplyStatus.Overloaded or ReplyStatus.Unreachable))
                 {
-                    return status switch
+                    var written = status switch
                     {
                         ReplyStatus.Ok => new WriteOutcome(CountReply.Read(asking.Reply.Body.Span), null),
                         ReplyStatus.Moved => Outcome(RequestResult.Moved),
                         ReplyStatus.Timeout or ReplyStatus.Lost => Outcome(RequestResult.Timeout),
                         _ => Outcome(RequestResult.Failure, failed: 1),
                     };
+                    if (written.Outcome.Result != RequestResult.Unavailable || written.Outcome.Required > ranked.Length)
+                    {
+                        return written;
+                    }
+
+                    // The replica applied nothing. It sees too few live peers, as just after a partition, but this node sees enough.
+                    unavailable = written;
                 }
             }
 
             // A replica also refuses if it no longer holds the row, or if ranges move while it reads its sum.
             await cluster.CatchUpAsync();
-            return Outcome(cluster.Maps.Metadata.HasMovedSince(placed) ? RequestResult.Moved
-                : ranked.Length == 0 ? RequestResult.Unavailable : RequestResult.Overloaded);
+            return cluster.Maps.Metadata.HasMovedSince(placed) ? Outcome(RequestResult.Moved)
+                : unavailable ?? Outcome(ranked.Length == 0 ? RequestResult.Unavailable : RequestResult.Overloaded);
         }
         finally
         {
