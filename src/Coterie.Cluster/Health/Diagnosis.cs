@@ -7,7 +7,7 @@ namespace Coterie.Cluster.Health;
 /// Decides whether this node is sick, by comparing it with its peers. A common cause, such as overload, makes none of the nodes
 /// sick, because no other node would do their work better. Pure.
 /// </summary>
-/// <param name="slowAfter">The delay from which a disk counts as slow.</param>
+/// <param name="slowAfter">The delay from which a disk is too slow to serve clients.</param>
 internal sealed class Diagnosis(TimeSpan slowAfter)
 {
     /// <summary>How many times slower than its peers' disks a sick node's disk is.</summary>
@@ -23,6 +23,10 @@ internal sealed class Diagnosis(TimeSpan slowAfter)
     private readonly Symptom _slowDisk = new(onset: TimeSpan.FromMilliseconds(950));
     private readonly Symptom _badNetwork = new(onset: TimeSpan.FromMilliseconds(1_200));
 
+    // Half of slowAfter adds up to seconds in a request that waits for the disk many times, so other nodes should lead. A busy disk
+    // also takes that long at times. So this refuses no client, and must outlast the two seconds between an idle node's syncs.
+    private readonly Symptom _laggingDisk = new(onset: TimeSpan.FromMilliseconds(2_450));
+
     // The number of bad links that the peers' reports last explained, and when.
     private (int Links, TimeSpan At) _explained;
 
@@ -36,13 +40,15 @@ internal sealed class Diagnosis(TimeSpan slowAfter)
     {
         List<HealthReport> reports = [.. peers.Select(static peer => peer.Report).OfType<HealthReport>()];
         var fasterDisks = reports.Count(report => report.DiskDelay * SlowerBy < disk.Sustained);
-        var hasSlowDisk = _slowDisk.Update(now, disk.Sustained > slowAfter && fasterDisks > reports.Count / 2);
+        var isSlowerThanMost = fasterDisks > reports.Count / 2;
+        var hasSlowDisk = _slowDisk.Update(now, isSlowerThanMost && disk.Sustained > slowAfter);
+        var hasLaggingDisk = _laggingDisk.Update(now, isSlowerThanMost && disk.Sustained > slowAfter / 2);
 
         var badLinks = peers.Count(static peer => peer.Link != LinkState.Good);
         var hasBadNetwork = _badNetwork.Update(now, HasWorstLinks(now, badLinks, peers) && (watchesAll || badLinks > peers.Count / 2));
 
         var sickness = (_wrongClock.Update(now, isClockWrong) ? Sickness.WrongClock : Sickness.None)
-            | (hasSlowDisk ? Sickness.SlowDisk : Sickness.None)
+            | (hasSlowDisk || hasLaggingDisk ? Sickness.SlowDisk : Sickness.None)
             | (hasBadNetwork ? Sickness.BadNetwork : Sickness.None);
         Report = new HealthReport(sickness, disk.Peak, badLinks);
 

@@ -29,6 +29,30 @@ public sealed class NodeHealthTests : ILogger
         Assert.Equal((isSick ? Sickness.SlowDisk : Sickness.None, isSick), Verdict);
     }
 
+    [Theory]
+    [InlineData(101, 5, true)]
+    [InlineData(200, 5, true)]
+    [InlineData(100, 5, false)]
+    [InlineData(150, 40, false)]
+    public void A_disk_that_stays_over_half_the_threshold_is_sick_but_refuses_no_client(int own, int others, bool isSick)
+    {
+        _disk = TimeSpan.FromMilliseconds(own);
+        Run(seconds: 3, Peer(disk: others), Peer(disk: others));
+        Assert.Equal((isSick ? Sickness.SlowDisk : Sickness.None, false), Verdict);
+    }
+
+    [Fact]
+    public void A_busy_disk_that_is_often_over_half_the_threshold_is_never_sick()
+    {
+        for (var second = 0; second < 30; second++)
+        {
+            _disk = TimeSpan.FromMilliseconds(second % 3 == 0 ? 20 : 190);
+            Run(seconds: 1, Peer(), Peer());
+        }
+
+        Assert.Empty(_log);
+    }
+
     [Fact]
     public void A_short_symptom_does_not_count_and_a_short_relief_does_not_either()
     {
