@@ -5,6 +5,9 @@ internal enum ReplicaReplayResult : byte
 {
     Applied,
 
+    /// <summary>A joining or leaving replica applied the mutation. It may drop the range before repair has spread the mutation.</summary>
+    AppliedWhileMoving,
+
     /// <summary>The mutation is obsolete: its table is gone, or it is so old that it could resurrect deleted data.</summary>
     Gone,
 

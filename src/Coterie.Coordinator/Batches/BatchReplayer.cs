@@ -202,6 +202,14 @@ public sealed class BatchReplayer(ClusterContext cluster, HintStore hints, TimeS
             ends[slot] = await under[slot];
         }
 
+        for (var slot = 0; slot < ends.Length; slot++)
+        {
+            if (ends[slot] == ReplicaReplayResult.Applied && !Stays(replicas.Nodes[slot], keyspace, token))
+            {
+                ends[slot] = ReplicaReplayResult.AppliedWhileMoving;
+            }
+        }
+
         if (mayBeDeferred && ends.Contains(ReplicaReplayResult.Applied))
         {
             var lacking = replicas.Nodes.Where((_, slot) => ends[slot] is ReplicaReplayResult.Missed or ReplicaReplayResult.Refused);
@@ -213,6 +221,11 @@ public sealed class BatchReplayer(ClusterContext cluster, HintStore hints, TimeS
 
         return BatchReplayCore.EndOf(ends, cluster.Time.GetConfirmedNow().ToUnixTimeMilliseconds() - formed > (long)GiveUpAge.TotalMilliseconds);
     }
+
+    /// <summary>Whether the node is a replica of the token, however a move of its range ends.</summary>
+    private bool Stays(NodeId node, string keyspace, Token token) =>
+        cluster.Maps.For(keyspace)?.GroupOf(token) is { } group
+        && group.Contains(node) && !group.Joining.Contains(node) && !group.Leaving.Contains(node);
 
     /// <summary>Whether replicas may defer the table's hints until they expire. Hints alone then cannot replace the batch.</summary>
     private bool MayBeDeferred(StorageId table) =>

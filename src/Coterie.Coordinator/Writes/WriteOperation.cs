@@ -64,18 +64,20 @@ internal sealed class WriteOperation : IReplySink, IHintSink, IValueTaskSource<W
             : request.IsStampedByClock ? (Verb.MutateStamped, request.Mutation)
             : (Verb.Mutate, request.Mutation);
         var answer = new ValueTask<WriteOutcome>(this, _completion.Version);
+        var ordered = CurrentReplicasFirst.IsNeeded(replicas, request) ? new CurrentReplicasFirst(_owner, replicas, placed, this) : null;
         for (var slot = 0; slot < alive.Length; slot++)
         {
-            if (alive[slot])
-            {
-                _owner.Messenger.Send(replicas.Nodes[slot], verb, body.Span, request.Timeout, this, slot, placed);
-            }
-            else
+            if (!alive[slot])
             {
                 OnDead(slot, request.Mutation.Span);
             }
+            else if (ordered is null)
+            {
+                _owner.Messenger.Send(replicas.Nodes[slot], verb, body.Span, request.Timeout, this, slot, placed);
+            }
         }
 
+        ordered?.Send(verb, body.Span, request.Timeout, _alive);
         EndSending();
         ReleaseReference();
         return answer;
@@ -219,8 +221,10 @@ internal sealed class WriteOperation : IReplySink, IHintSink, IValueTaskSource<W
 
     private void LeaveHint(int slot, ReadOnlySpan<byte> mutation)
     {
+        // A hint for a future replica is no acknowledgement, since that replica drops the write if the move is cancelled.
+        var sink = _core.WantsHints && slot < _replicas.Present ? this : null;
+
         // Another thread may store the hint at once, but its callback waits for the lock.
-        var sink = _core.WantsHints ? this : null;
         if (_owner.Hints.Queue(_replicas.Nodes[slot], mutation, sink) && sink is not null)
         {
             _core.HintSent();
