@@ -41,18 +41,18 @@ public sealed partial class MetricsPageTests : IDisposable
         await cluster.WaitUntilReplicasAreEqualAsync(Cancel);
 
         // Replicas can be equal before background repair has compared them, which it cannot do once a node is dead.
-        await ReadUntilSeriesOfAsync(["coterie_repair_since_equal_seconds"]);
+        await ReadUntilSeriesOfAsync(["coterie_repair_since_equal_seconds"], minutes: 3);
         await cluster.Nodes[1].KillAsync();
         await using var db = new CoterieClient($"Contact Points={cluster.Nodes[0].ContactPoint};Consistency=ONE;Timeout=60");
         await db.ExecuteAsync($"INSERT INTO k.t (id) VALUES ({2})", Cancel);
-        await ReadUntilSeriesOfAsync(types.Keys);
+        await ReadUntilSeriesOfAsync(types.Keys, minutes: 1);
 
         AssertSame(types.Keys.Select(name => name + labels[name]), _documented.Where(static name => !IsOfClient(name)));
         Assert.All(types, static metric => Assert.Equal(TypeByName(metric.Key), metric.Value));
 
-        async Task ReadUntilSeriesOfAsync(IEnumerable<string> names)
+        async Task ReadUntilSeriesOfAsync(IEnumerable<string> names, int minutes)
         {
-            for (var deadline = TimeProvider.System.GetUtcNow().AddMinutes(3); ; await Task.Delay(50, Cancel))
+            for (var deadline = TimeProvider.System.GetUtcNow().AddMinutes(minutes); ; await Task.Delay(50, Cancel))
             {
                 foreach (var node in cluster.Nodes.Where(static node => node.IsRunning))
                 {
