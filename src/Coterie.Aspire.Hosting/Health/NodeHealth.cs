@@ -9,7 +9,7 @@ internal sealed record NodeHealth(string Name, string? Problem, bool SeesAll = f
 {
     public static NodeHealth Of(string name, StatusReport report) => report switch
     {
-        { Incomplete: > 0 } => new(name, "is recovering lost data"),
+        { Incomplete: > 0 } or { Ready: false, RecoversVotes: true } => new(name, "is recovering lost data"),
         { Ready: false } => new(name, "is starting, or sees no majority of the nodes"),
         _ => new(name, null, report.Nodes.All(static peer => peer.Up)),
     };
