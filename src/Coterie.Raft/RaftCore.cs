@@ -74,8 +74,11 @@ public sealed class RaftCore
         }
     }
 
-    /// <summary>Whether this member waits longer than any other before it campaigns, so that it leads only if they cannot.</summary>
-    public bool CampaignsLate { get; set; }
+    /// <summary>
+    /// Whether this member should lead only if no other can. It then campaigns last, and steps down if a transfer times out, because its
+    /// heartbeats would keep the others from electing a leader.
+    /// </summary>
+    public bool AvoidsLeading { get; set; }
 
     internal RaftRules Rules
     {
@@ -96,7 +99,8 @@ public sealed class RaftCore
         _disk.Tick();
         if (_leadership is { } leadership)
         {
-            if (!leadership.Tick(_disk.WriteTicks))
+            var wasTransferring = leadership.TransferTarget is not null;
+            if (!leadership.Tick(_disk.WriteTicks) || (AvoidsLeading && wasTransferring && leadership.TransferTarget is null))
             {
                 Follow(Term, null);
             }
@@ -104,7 +108,7 @@ public sealed class RaftCore
             return;
         }
 
-        if (_timer.Tick(CampaignsLate) && MayCampaign)
+        if (_timer.Tick(AvoidsLeading) && MayCampaign)
         {
             Campaign(isTransfer: false);
         }
@@ -196,7 +200,8 @@ public sealed class RaftCore
     /// </summary>
     public bool IsCaughtUp(int member) => _leadership?.IsCaughtUp(member) ?? false;
 
-    /// <summary>Transfers leadership to a member once it has the whole log. If that fails, this member keeps leading.</summary>
+    /// <summary>Transfers leadership to a member once it has the whole log.</summary>
+    /// <remarks>If that fails, this member keeps leading, unless it <see cref="AvoidsLeading"/>.</remarks>
     public void TransferLeadership(int member)
     {
         if (_leadership is { TransferTarget: null } leadership && member != _self && Log.Membership.IsVoter(member))

@@ -10,7 +10,7 @@ namespace Coterie.Cluster.Health;
 /// <param name="slowAfter">The delay from which a disk is too slow to serve clients.</param>
 internal sealed class Diagnosis(TimeSpan slowAfter)
 {
-    /// <summary>How many times slower than its peers' disks a sick node's disk is.</summary>
+    /// <summary>How many times slower than those of its peers a sick node's disk or process is.</summary>
     private const int SlowerBy = 4;
 
     private static readonly TimeSpan Recovery = TimeSpan.FromSeconds(2);
@@ -27,13 +27,24 @@ internal sealed class Diagnosis(TimeSpan slowAfter)
     // also takes that long at times. So this refuses no client, and must outlast the two seconds between an idle node's syncs.
     private readonly Symptom _laggingDisk = new(onset: TimeSpan.FromMilliseconds(2_450));
 
+    // Pauses that are too short to stall a link, as under a CPU quota, add up in the same way. They refuse no client either.
+    private readonly Symptom _starvation = new(onset: TimeSpan.FromMilliseconds(3_950));
+
+    // A lossy link looks good at times. That must not interrupt the refusal of clients.
+    private readonly Symptom _noGoodLink = new(onset: TimeSpan.Zero);
+
     // The number of bad links that the peers' reports last explained, and when.
     private (int Links, TimeSpan At) _explained;
+    private TimeSpan _timerDelay;
 
     public HealthReport Report { get; private set; }
 
     /// <summary>Whether this node cannot answer in time, while a healthy majority with a node in the same data centre can.</summary>
     public bool RefusesClients { get; private set; }
+
+    /// <summary>Adds a sample to the moving average. It is capped, so that one long pause does not count as starvation.</summary>
+    public void RecordTimerDelay(TimeSpan delay) =>
+        _timerDelay += (TimeSpan.FromTicks(Math.Clamp(delay.Ticks, 0, slowAfter.Ticks / 2)) - _timerDelay) / 4;
 
     /// <param name="watchesAll">Whether all nodes watch the same members, so that their numbers of bad links can be compared.</param>
     public void Update(TimeSpan now, bool isClockWrong, DiskDelay disk, IReadOnlyList<PeerSigns> peers, bool watchesAll)
@@ -44,19 +55,23 @@ internal sealed class Diagnosis(TimeSpan slowAfter)
         var hasSlowDisk = _slowDisk.Update(now, isSlowerThanMost && disk.Sustained > slowAfter);
         var hasLaggingDisk = _laggingDisk.Update(now, isSlowerThanMost && disk.Sustained > slowAfter / 2);
 
+        var fasterProcesses = reports.Count(report => report.TimerDelay * SlowerBy < _timerDelay);
+        var isStarved = _starvation.Update(now, fasterProcesses > reports.Count / 2 && _timerDelay > slowAfter / 10);
+
         var badLinks = peers.Count(static peer => peer.Link != LinkState.Good);
         var hasBadNetwork = _badNetwork.Update(now, HasWorstLinks(now, badLinks, peers) && (watchesAll || badLinks > peers.Count / 2));
+        var hasNoGoodLink = _noGoodLink.Update(now, badLinks == peers.Count);
 
         var sickness = (_wrongClock.Update(now, isClockWrong) ? Sickness.WrongClock : Sickness.None)
             | (hasSlowDisk || hasLaggingDisk ? Sickness.SlowDisk : Sickness.None)
-            | (hasBadNetwork ? Sickness.BadNetwork : Sickness.None);
-        Report = new HealthReport(sickness, disk.Peak, badLinks);
+            | (hasBadNetwork || isStarved ? Sickness.BadNetwork : Sickness.None);
+        Report = new HealthReport(sickness, disk.Peak, badLinks, _timerDelay);
 
         // Clients need a node in this data centre that reaches a majority.
         var majority = ReplicaCounts.Majority(peers.Count + 1);
         var able = peers.Where(peer => peer.Report is { } report
             && !report.Sickness.HasFlag(Sickness.SlowDisk) && peers.Count + 1 - report.BadLinks >= majority);
-        var isUnable = (hasSlowDisk && able.Count() >= majority) || (hasBadNetwork && badLinks == peers.Count);
+        var isUnable = (hasSlowDisk && able.Count() >= majority) || (hasBadNetwork && hasNoGoodLink);
         RefusesClients = isUnable && able.Any(static peer => peer.IsLocal);
     }
 

@@ -3,7 +3,8 @@ namespace Coterie.Cluster.Health;
 /// <summary>A node's health as its heartbeats carry it: its own verdict, and the figures with which its peers compare theirs.</summary>
 /// <param name="DiskDelay">The longest of its latest syncs and reads.</param>
 /// <param name="BadLinks">The number of watched members whose replies stall or do not arrive.</param>
-internal readonly record struct HealthReport(Sickness Sickness, TimeSpan DiskDelay, int BadLinks);
+/// <param name="TimerDelay">How late its timers fire on average, which shows how long the process waits for a processor.</param>
+internal readonly record struct HealthReport(Sickness Sickness, TimeSpan DiskDelay, int BadLinks, TimeSpan TimerDelay = default);
 
 /// <summary>The health of a watched member, as this node sees it.</summary>
 /// <param name="Report">Null if the link is cut, or if the member's version reports no health.</param>

@@ -36,11 +36,13 @@ public sealed partial class NodeHealth(TimeSpan slowAfter, Func<DiskDelay> diskD
     }
 
     /// <summary>Calls must not overlap.</summary>
-    internal void Update(TimeSpan now, TimeSpan clockError, IReadOnlyList<PeerSigns> peers, bool watchesAll)
+    /// <param name="timerDelay">How late the timer of this round has fired.</param>
+    internal void Update(TimeSpan now, TimeSpan clockError, TimeSpan timerDelay, IReadOnlyList<PeerSigns> peers, bool watchesAll)
     {
         var (before, delay) = (_sickness, diskDelay());
         using (_lock.Enter())
         {
+            _diagnosis.RecordTimerDelay(timerDelay);
             _diagnosis.Update(now, clockError.Duration() > ClockErrorMax, delay, peers, watchesAll);
         }
 
@@ -67,7 +69,7 @@ public sealed partial class NodeHealth(TimeSpan slowAfter, Func<DiskDelay> diskD
 
         if (began.HasFlag(Sickness.BadNetwork))
         {
-            LogBadNetwork(_diagnosis.Report.BadLinks, links);
+            LogBadNetwork(_diagnosis.Report.BadLinks, links, _diagnosis.Report.TimerDelay.TotalMilliseconds);
         }
 
         foreach (var cause in ended.Names())
@@ -84,8 +86,9 @@ public sealed partial class NodeHealth(TimeSpan slowAfter, Func<DiskDelay> diskD
 
     [LoggerMessage(
         LogLevel.Warning,
-        "This node is sick: bad network. Replies from {Bad} of {Links} peers are late or missing. Check its links and its CPU time.")]
-    private partial void LogBadNetwork(int bad, int links);
+        "This node is sick: bad network. Replies from {Bad} of {Links} peers are late or missing, and its timers are {Delay:0} ms late. "
+        + "Check its links and its CPU time.")]
+    private partial void LogBadNetwork(int bad, int links, double delay);
 
     [LoggerMessage(LogLevel.Information, "This node no longer has a {Cause}.")]
     private partial void LogRecovered(string cause);

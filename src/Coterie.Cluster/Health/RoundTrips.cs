@@ -4,13 +4,15 @@ namespace Coterie.Cluster.Health;
 /// Judges the link to one peer by the round trips of its heartbeats. TCP turns packet loss into stalls of 200 ms and more, so a link is bad
 /// if it stalls repeatedly. One pause, however long, is one stall. Pure.
 /// </summary>
-/// <remarks>Under heavy loss, stalls are too long to be counted in time. So a link is bad from a long stall until a prompt reply.</remarks>
+/// <remarks>
+/// Under heavy loss, stalls are too long to be counted in time. So a link is also bad if no reply has been prompt for long.
+/// </remarks>
 /// <param name="slowAfter">A reply that this much delay has held back counts as a stall.</param>
 internal sealed class RoundTrips(TimeSpan slowAfter)
 {
     private const int StallsOfBadLink = 3;
 
-    /// <summary>A stall is long from this multiple of the threshold.</summary>
+    /// <summary>A stall is long if no reply has been prompt for this multiple of the threshold.</summary>
     private const int LongStall = 5;
 
     /// <summary>Stalls that are further apart than this are unrelated, and a link without one for so long is good again.</summary>
@@ -27,6 +29,7 @@ internal sealed class RoundTrips(TimeSpan slowAfter)
     private TimeSpan? _lastLate;
     private TimeSpan? _lastStall;
     private TimeSpan _lastReply;
+    private TimeSpan _lastPrompt;
     private bool _peerSeesStalls;
     private bool _isInLongStall;
     private int _stalls;
@@ -42,11 +45,14 @@ internal sealed class RoundTrips(TimeSpan slowAfter)
         _shortest = new[] { roundTrip, _shortest + ((now - _lastReply) / 1_000), DistanceMax }.Min();
 
         // The margin lets a delay of just the threshold count in spite of jitter.
-        var sentAt = now - roundTrip;
         var isLate = roundTrip - _shortest > slowAfter * 0.9;
-        var isNewStall = isLate && !isBusy && !(sentAt < _lastStall);
+
+        // A heartbeat that was sent during a stall shows neither a new one nor, however short its wait, that the link has recovered.
+        var wasSentInStall = now - roundTrip < _lastStall;
+        var isNewStall = isLate && !isBusy && !wasSentInStall;
         _lastLate = isLate ? now : _lastLate;
-        _isInLongStall = isLate && !isBusy && (_isInLongStall || roundTrip - _shortest > slowAfter * LongStall);
+        _lastPrompt = isBusy || !(isLate || wasSentInStall) ? now : _lastPrompt;
+        _isInLongStall = now - _lastPrompt > slowAfter * LongStall;
         var endsBackoff = SeesStalls(now) && now - _lastReply > Memory / 2;
         if (isNewStall || endsBackoff)
         {

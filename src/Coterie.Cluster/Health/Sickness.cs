@@ -12,7 +12,7 @@ public enum Sickness : byte
     /// <summary>The node's disk is slow or hung, and those of most of its peers are not.</summary>
     SlowDisk = 2,
 
-    /// <summary>More of the node's links are cut or stall than those of its peers. A starved process looks the same.</summary>
+    /// <summary>More of the node's links are cut or stall than those of its peers, or its process is starved.</summary>
     BadNetwork = 4,
 }
 

@@ -12,7 +12,7 @@ namespace Coterie.Cluster.Membership;
 /// <param name="Health">Null if the sender's version omits it.</param>
 internal readonly record struct HeartbeatBody(WriteTimestamp Latest, ClockReading? Clocks, WriteTimestamp StampCeiling, HealthReport? Health)
 {
-    public const int Bytes = 40;
+    public const int Bytes = 42;
 
     /// <summary>The size of the oldest format, which has only the first field.</summary>
     public const int LeastBytes = sizeof(long);
@@ -41,6 +41,7 @@ internal readonly record struct HeartbeatBody(WriteTimestamp Latest, ClockReadin
         destination[33] = (byte)health.Sickness;
         BinaryPrimitives.WriteUInt16BigEndian(destination[34..], ushort.CreateSaturating(health.BadLinks));
         BinaryPrimitives.WriteUInt32BigEndian(destination[36..], uint.CreateSaturating(health.DiskDelay.TotalMilliseconds));
+        BinaryPrimitives.WriteUInt16BigEndian(destination[40..], ushort.CreateSaturating(health.TimerDelay.TotalMilliseconds));
     }
 
     /// <exception cref="MalformedDataException">Shorter than a heartbeat.</exception>
@@ -66,7 +67,8 @@ internal readonly record struct HeartbeatBody(WriteTimestamp Latest, ClockReadin
 
         var clocks = new ClockReading(time, BinaryPrimitives.ReadInt64BigEndian(body[24..]), (body[32] & WasConfirmedFlag) != 0);
         var diskDelay = TimeSpan.FromMilliseconds(BinaryPrimitives.ReadUInt32BigEndian(body[36..]));
-        var health = new HealthReport((Sickness)body[33], diskDelay, BinaryPrimitives.ReadUInt16BigEndian(body[34..]));
+        var timerDelay = TimeSpan.FromMilliseconds(BinaryPrimitives.ReadUInt16BigEndian(body[40..]));
+        var health = new HealthReport((Sickness)body[33], diskDelay, BinaryPrimitives.ReadUInt16BigEndian(body[34..]), timerDelay);
         return new HeartbeatBody(latest, clocks, ceiling, health)
         {
             SeesStalls = (body[32] & SeesStallsFlag) != 0,

@@ -304,7 +304,7 @@ public sealed class LivenessMonitor : ILiveness, IRequestHandler, IAsyncDisposab
         _parts.Time.Update();
 
         // Both ends of a stalling link count as sick. Only their other links can show which of them is the cause.
-        var suspectsAllLinks = Health.Sickness.HasFlag(Sickness.BadNetwork);
+        var suspectsAllLinks = Health.Sickness.HasFlag(Sickness.BadNetwork) || Array.Exists(peers, peer => peer.HasStalledLately(now));
         var isTimeInDoubt = _parts.Time.IsInDoubt;
         foreach (var peer in peers)
         {
@@ -321,7 +321,7 @@ public sealed class LivenessMonitor : ILiveness, IRequestHandler, IAsyncDisposab
             }
 
             // Send a nearly due heartbeat at once, to save a separate pass. A suspect link or clock needs more samples.
-            var needsSamples = peer.HasStalledLately(now) || (suspectsAllLinks && peer.IsAlive) || isTimeInDoubt;
+            var needsSamples = (suspectsAllLinks && peer.IsAlive) || isTimeInDoubt;
             if (now >= peer.NextHeartbeat - _parts.Options.CheckInterval || needsSamples)
             {
                 peer.NextHeartbeat = now + _parts.Time.UntilNext(_parts.Options.HeartbeatInterval);
@@ -339,7 +339,7 @@ public sealed class LivenessMonitor : ILiveness, IRequestHandler, IAsyncDisposab
         _lastPass = now;
         Traffic.Update(now, _peers.Count, hasPromptPeer: Array.Exists(peers, peer => peer.IsPrompt(now)));
         List<PeerSigns> signs = [.. peers.Where(static peer => peer.IsWatched).Select(peer => peer.Signs(now))];
-        Health.Update(now, _parts.Time.WallClockError, signs, _watchesAll);
+        Health.Update(now, _parts.Time.WallClockError, Traffic.IsBusy ? TimeSpan.Zero : late, signs, _watchesAll);
     }
 
     /// <summary>Keeps a heartbeat reply that is delayed behind a large transfer from counting as silence. A dead or unreachable peer is still detected, because

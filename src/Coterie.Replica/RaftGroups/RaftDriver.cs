@@ -70,7 +70,7 @@ internal sealed class RaftDriver(
 
     public void Tick()
     {
-        member.Core.CampaignsLate = IsSick;
+        member.Core.AvoidsLeading = IsSick;
         member.Core.Tick();
         if (_unsentLog is { } log)
         {

@@ -12,6 +12,7 @@ public sealed class NodeHealthTests : ILogger
     private TimeSpan _now;
     private TimeSpan _disk;
     private TimeSpan _clockError;
+    private TimeSpan _timerDelay;
 
     public NodeHealthTests() => _health = new NodeHealth(TimeSpan.FromMilliseconds(200), () => new(_disk, _disk), this);
 
@@ -98,6 +99,40 @@ public sealed class NodeHealthTests : ILogger
     }
 
     [Fact]
+    public void A_lossy_link_that_briefly_looks_good_does_not_end_the_refusal()
+    {
+        Run(seconds: 3, Stalling(badLinks: 1), Stalling(badLinks: 1));
+        Run(seconds: 1, Peer(), Stalling(badLinks: 1));
+        Assert.Equal((Sickness.BadNetwork, true), Verdict);
+        Run(seconds: 2, Peer(), Stalling(badLinks: 1));
+        Assert.Equal((Sickness.BadNetwork, false), Verdict);
+    }
+
+    [Theory]
+    [InlineData(40, 1, true)]
+    [InlineData(16, 1, false)]
+    [InlineData(60, 20, false)]
+    [InlineData(900, 100, false)]
+    public void A_node_whose_timers_stay_much_later_than_most_is_sick_but_refuses_no_client(int own, int others, bool isSick)
+    {
+        _timerDelay = TimeSpan.FromMilliseconds(own);
+        Run(seconds: 6, Peer(timers: others), Peer(timers: others));
+        Assert.Equal((isSick ? Sickness.BadNetwork : Sickness.None, false), Verdict);
+    }
+
+    [Fact]
+    public void Occasional_long_pauses_are_not_starvation()
+    {
+        for (var second = 0; second < 30; second++)
+        {
+            _timerDelay = TimeSpan.FromSeconds(second % 4 == 0 ? 5 : 0);
+            Run(seconds: 1, Peer(), Peer());
+        }
+
+        Assert.Empty(_log);
+    }
+
+    [Fact]
     public void An_old_report_from_the_far_end_of_a_bad_link_does_not_make_this_node_sick()
     {
         Run(seconds: 10, Peer(badLinks: 1), Stalling(badLinks: 0));
@@ -125,8 +160,10 @@ public sealed class NodeHealthTests : ILogger
     void ILogger.Log<TState>(LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter) =>
         _log.Add(formatter(state, exception));
 
-    private static PeerSigns Peer(int disk = 1, int badLinks = 0) =>
-        new(LinkState.Good, new HealthReport(Sickness.None, TimeSpan.FromMilliseconds(disk), badLinks), IsLocal: true);
+    private static PeerSigns Peer(int disk = 1, int badLinks = 0, int timers = 1) => new(
+        LinkState.Good,
+        new HealthReport(Sickness.None, TimeSpan.FromMilliseconds(disk), badLinks, TimeSpan.FromMilliseconds(timers)),
+        IsLocal: true);
 
     private static PeerSigns Stalling(int badLinks) => Peer(badLinks: badLinks) with { Link = LinkState.Stalling };
 
@@ -134,7 +171,7 @@ public sealed class NodeHealthTests : ILogger
     {
         for (var beat = 0; beat < 2 * seconds; beat++)
         {
-            _health.Update(_now += TimeSpan.FromMilliseconds(500), _clockError, peers, watchesAll: true);
+            _health.Update(_now += TimeSpan.FromMilliseconds(500), _clockError, _timerDelay, peers, watchesAll: true);
         }
     }
 }

@@ -152,10 +152,10 @@ public sealed class MetadataFormatTests
     public void Heartbeat()
     {
         var body = new byte[HeartbeatBody.Bytes];
-        var health = new HealthReport(Sickness.SlowDisk, TimeSpan.FromMilliseconds(262), BadLinks: 3);
+        var health = new HealthReport(Sickness.SlowDisk, TimeSpan.FromMilliseconds(262), BadLinks: 3, TimeSpan.FromMilliseconds(263));
         var heartbeat = new HeartbeatBody(new WriteTimestamp(258), new ClockReading(259, 261, WasConfirmed: true), new WriteTimestamp(260), health);
         heartbeat.Write(body);
-        Assert.Equal(heartbeat, HeartbeatBody.Read(Golden("00000000000001020000000000000103000000000000010400000000000001050102000300000106", body)));
+        Assert.Equal(heartbeat, HeartbeatBody.Read(Golden("000000000000010200000000000001030000000000000104000000000000010501020003000001060107", body)));
         Assert.Equal(heartbeat with { Clocks = new(259, 259, WasConfirmed: false), Health = null }, HeartbeatBody.Read(body.AsSpan(0, 24)));
         Assert.Equal(new HeartbeatBody(new WriteTimestamp(258), null, default, null), HeartbeatBody.Read(body.AsSpan(0, HeartbeatBody.LeastBytes)));
     }

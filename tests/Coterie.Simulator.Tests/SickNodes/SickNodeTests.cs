@@ -18,6 +18,11 @@ public sealed class SickNodeTests
     [InlineData(SicknessKind.PartialCut)]
     public void A_sick_node_does_no_more_harm_than_a_dead_one(SicknessKind kind) => new SickNodeRun { Kind = kind }.MustHold(4);
 
+    /// <summary>The pauses are too short to stall a link, but a transaction waits for many of them.</summary>
+    [Fact]
+    public void A_leader_with_short_pauses_hands_over() =>
+        new SickNodeRun { Kind = SicknessKind.SlowProcessor, Size = TimeSpan.FromMilliseconds(150) }.MustHold(4);
+
     /// <summary>In the cheaper tiers, <see cref="SickNodeMistakeTests"/> runs clock steps and slow syncs without its mistakes.</summary>
     [Theory]
     [Long]
