@@ -124,6 +124,9 @@ internal sealed class Scenario(RaftRules rules, HarnessRules ownerRules)
             case "heal":
                 _group.Heal();
                 break;
+            case "sicken":
+                Member(words[1]).Core!.AvoidsLeading = true;
+                break;
             case "crash":
                 _group.Crash(Member(words[1]), isWriteDurable: false);
                 break;
