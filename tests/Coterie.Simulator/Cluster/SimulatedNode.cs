@@ -262,6 +262,12 @@ public sealed class SimulatedNode
             // The node was removed while its disk was empty, so it does not know that it was a member.
             Leave();
         }
+        catch (BootstrapException exception) when (WasToldToLeave && !MayBeRefused && LastMetadata.MemberAt(Peer) is null
+            && exception.Message.Contains($"no node {Replaces} that could be replaced", StringComparison.Ordinal))
+        {
+            // The node replaced another and was removed before it had learned of its admission. Its second request is rightly refused.
+            Leave();
+        }
         catch (Exception exception) when (exception is IOException or StorageFailedException or StorageFullException or OperationCanceledException)
         {
             // The disk refused writes, or the node stopped itself during startup. It stays down until it is restarted.
