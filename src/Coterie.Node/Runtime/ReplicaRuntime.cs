@@ -66,12 +66,14 @@ internal sealed class ReplicaRuntime : IAsyncDisposable
         cluster.Messenger.Register(reads, Verb.Read, Verb.ReadMany);
         _snapshots = reads.Snapshots;
         cluster.Messenger.Register(_snapshots, Verb.ReadRelease);
-        node.Writer.Followers = [writes, RegisterPaxos(reads, out _recall)];
+        var paxos = RegisterPaxos(reads, out _recall);
+        node.Writer.Followers = [writes, paxos.Accepted];
         Feeds = new FeedOutboxes(cluster.Context, node.Engine, node.Start, node.Options.FeedOutboxBytes);
         node.Writer.Listeners = [node.Rows, node.Notes, reads.Writes, Feeds, new ConsensusWrites(node.Counters.Replica)];
         cluster.Messenger.Register(FeedOffers, Verb.FeedOffer);
         Groups = RegisterGroups(groupTables, closed, out _raftMembership);
-        _ranges = new RangeCleaner(cluster.Metadata, deletes, node.Engine, node.Writer, node.Time, node.CreateLogger<RangeCleaner>());
+        _ranges = new RangeCleaner(
+            cluster.Metadata, deletes, paxos.Evict, node.Engine, node.Writer, node.Time, node.CreateLogger<RangeCleaner>());
         _floors = new FloorWatch(node, deletes.Index);
         Progress = new RingProgressHandler(cluster.Metadata, deletes.Index);
         cluster.Messenger.Register(Progress, Verb.RingProgress);
@@ -186,7 +188,7 @@ internal sealed class ReplicaRuntime : IAsyncDisposable
         _cluster.Messenger.Register(new LastLossHandler(Deletes), Verb.LastLoss);
     }
 
-    private IBatchFollower RegisterPaxos(ReadHandler reads, out PaxosRecovery recall)
+    private PaxosHandler RegisterPaxos(ReadHandler reads, out PaxosRecovery recall)
     {
         var parts = new PaxosParts
         {
@@ -213,7 +215,7 @@ internal sealed class ReplicaRuntime : IAsyncDisposable
         recall = new PaxosRecovery(
             paxos, parts, () => _cluster.Metadata.Current.Nodes.Keys.Except([_cluster.Self, .. _cluster.Metadata.Current.Ring.Gone]),
             Deletes.LastLoss);
-        return paxos.Accepted;
+        return paxos;
     }
 
     private void RegisterHints()

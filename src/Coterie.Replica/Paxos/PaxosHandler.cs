@@ -58,6 +58,9 @@ public sealed class PaxosHandler : IRequestHandler
         }
     }
 
+    /// <inheritdoc cref="PartitionStates.Evict"/>
+    public void Evict(KeyRange range) => States.Evict(range);
+
     /// <summary>Whether this replica has lost the partition's Paxos state and must fetch it from the other replicas.</summary>
     internal bool MustRecall(Partition partition) => partition.IsUnknown && Parts.Memory.IsLost;
 

@@ -14,8 +14,10 @@ namespace Coterie.Replica.Ranges;
 /// Cleans up when ranges of leaderless tables move: deletes the ranges that this node has given up, and clears a new range before the node
 /// accepts writes for it. Rows left from an earlier tenure would resurrect data that was deleted meanwhile.
 /// </summary>
+/// <param name="evict">Evicts the cached Paxos state of a removed range.</param>
 public sealed class RangeCleaner(
-    IMetadataView metadata, Horizons horizons, IStorageEngine engine, IStorageWriter writer, TimeProvider time, ILogger<RangeCleaner> logger) : BackgroundLoop
+    IMetadataView metadata, Horizons horizons, Action<KeyRange> evict, IStorageEngine engine, IStorageWriter writer, TimeProvider time,
+    ILogger<RangeCleaner> logger) : BackgroundLoop
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(500);
 
@@ -76,7 +78,7 @@ public sealed class RangeCleaner(
             return;
         }
 
-        var removal = new RangeRemoval(range, engine.Format);
+        var removal = new RangeRemoval(range, engine.Format, evict);
         if (!writer.TryEnqueue(removal) || await removal.Done != WriteResult.Durable)
         {
             throw new IOException("Rows of a range that this node no longer owns could not be removed.");
@@ -86,21 +88,4 @@ public sealed class RangeCleaner(
     }
 
     private bool IsEmpty(KeyRange range) => engine.HasNoRows(range) && (engine.Format < StorageAreas.PaxosSince || PartitionStates.IsEmpty(engine, range));
-
-    /// <summary>Deletes a range's rows and Paxos state. The writer updates the Merkle trees; index entries are swept later.</summary>
-    private sealed class RangeRemoval(KeyRange range, Model.Formats.FormatLevel format) : AwaitedWrite
-    {
-        public override int Bytes => range.Lower.Length + range.Upper.Length;
-
-        public override bool MayUseReserve => true;
-
-        public override void AppendTo(StorageBatch batch)
-        {
-            batch.DeleteRange(StorageArea.Data, range.Lower, range.Upper);
-            if (format >= StorageAreas.PaxosSince)
-            {
-                PartitionStates.Remove(range, batch);
-            }
-        }
-    }
 }

@@ -12,6 +12,8 @@ using Coterie.Model.Time;
 using Coterie.Model.Wire;
 using Coterie.Replica.Merkle;
 using Coterie.Replica.Paxos;
+using Coterie.Replica.Paxos.State;
+using Coterie.Replica.Ranges;
 using Coterie.Replica.Reads;
 using Coterie.Storage;
 using Coterie.Storage.Writer;
@@ -153,6 +155,30 @@ public sealed class PaxosHandlerTests : IReplyChannel, IMessenger, ILiveness, ID
         _replica.Complete(new TableRemoval(ReplicaFixture.Table.Value, _replica.Engine.Format));
         new PendingProposalsHandler(_paxos, _parts).Handle(new Request(ReplicaFixture.Self, Verb.PartitionReview, [], long.MaxValue, new ReplyTo(this, ++_requests)));
         Assert.Empty(Remembered());
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_range_that_is_given_up_and_comes_back_starts_without_state(bool hasPending)
+    {
+        var settled = Proposal(1, "new");
+        Accept(settled);
+        Settle(settled);
+        if (hasPending)
+        {
+            Accept(Proposal(2, "next", after: 1));
+        }
+
+        _replica.Complete(new RangeRemoval(KeyRange.Of(ReplicaFixture.Table), _replica.Engine.Format, _paxos.Evict));
+        var pending = _pendingProposals.Forget(static (_, _) => false).Select(static name => PartitionStates.KeyOf(name.Span));
+        _replica.Complete(new PendingProposalRemoval(_paxos.States, [.. pending.Select(_paxos.States.Rent)]));
+
+        var read = new ArrayBufferWriter<byte>();
+        Rows.Encode(read);
+        var prepare = new PartitionPrepare(new Ballot(100, ReplicaFixture.Second), null, read.WrittenMemory);
+        var promise = PartitionReply.Read(Answer(Ask(Verb.PartitionPrepare, prepare.ToBytes()))!.Value.Body);
+        Assert.Equal((true, 0L), (promise.IsGranted, promise.State.CommittedStamp));
     }
 
     /// <summary>A cluster may be down for longer than the table keeps tombstones, and the write was already acknowledged to the client.</summary>

@@ -30,6 +30,9 @@ internal sealed class Partition(UInt128 name, byte[] key)
 
     public int Uses { get; set; }
 
+    /// <summary>Whether the state was discarded or deleted from the store. This object is then not cached after its last use.</summary>
+    public bool IsObsolete { get; set; }
+
     public int Bytes => ObjectBytes + key.Length + State.ValueBytes;
 
     public bool IsLoaded => _state is not null;

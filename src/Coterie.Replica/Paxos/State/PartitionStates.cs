@@ -84,7 +84,7 @@ internal sealed class PartitionStates(IStorageEngine engine, PendingProposals pe
                 return;
             }
 
-            if (!partition.IsLoaded)
+            if (!partition.IsLoaded || partition.IsObsolete)
             {
                 _loaded.Remove(partition.Name);
                 return;
@@ -102,6 +102,25 @@ internal sealed class PartitionStates(IStorageEngine engine, PendingProposals pe
                 }
             }
         }
+    }
+
+    /// <summary>Evicts a removed range's states from the cache, since the range may come back to this node.</summary>
+    public void Evict(KeyRange range)
+    {
+        List<byte[]> keys;
+        using (_lock.Enter())
+        {
+            keys = [.. _loaded.Values.Select(static partition => partition.Key)];
+        }
+
+        foreach (var partition in keys.Where(IsInRange).Select(Rent))
+        {
+            partition.IsObsolete = true;
+            Return(partition);
+        }
+
+        bool IsInRange(byte[] key) =>
+            key.AsSpan(Prefix.Length).SequenceCompareTo(range.Lower) >= 0 && key.AsSpan(Prefix.Length).SequenceCompareTo(range.Upper) < 0;
     }
 
     /// <summary>Loads the partition's state. Returns false if that needs the disk but only cached data may be used.</summary>
@@ -140,9 +159,10 @@ internal sealed class PartitionStates(IStorageEngine engine, PendingProposals pe
         partition.State = state;
     }
 
-    /// <summary>Discards the state and the pending proposal of a partition whose table was dropped. Runs on the writer loop.</summary>
+    /// <summary>Discards the state and the pending proposal of a partition that was dropped or has moved. Runs on the writer loop.</summary>
     public void Drop(Partition partition)
     {
+        partition.IsObsolete = true;
         partition.State = PartitionState.Initial;
         CompleteWrite(partition, PartitionState.Initial, isDurable: true);
     }
