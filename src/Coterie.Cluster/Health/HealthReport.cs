@@ -6,6 +6,10 @@ namespace Coterie.Cluster.Health;
 /// <param name="TimerDelay">How late its timers fire on average, which shows how long the process waits for a processor.</param>
 internal readonly record struct HealthReport(Sickness Sickness, TimeSpan DiskDelay, int BadLinks, TimeSpan TimerDelay = default);
 
+/// <summary>How late the timer of a round of heartbeats has fired.</summary>
+/// <param name="IsBusy">Whether this node's traffic explains a delay. The peers still compare their own delays with it.</param>
+internal readonly record struct TimerSample(TimeSpan Delay, bool IsBusy);
+
 /// <summary>The health of a watched member, as this node sees it.</summary>
 /// <param name="Report">Null if the link is cut, or if the member's version reports no health.</param>
 /// <param name="IsLocal">Whether the member is in this node's data centre.</param>

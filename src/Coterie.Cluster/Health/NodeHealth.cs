@@ -36,13 +36,12 @@ public sealed partial class NodeHealth(TimeSpan slowAfter, Func<DiskDelay> diskD
     }
 
     /// <summary>Calls must not overlap.</summary>
-    /// <param name="timerDelay">How late the timer of this round has fired.</param>
-    internal void Update(TimeSpan now, TimeSpan clockError, TimeSpan timerDelay, IReadOnlyList<PeerSigns> peers, bool watchesAll)
+    internal void Update(TimeSpan now, TimeSpan clockError, TimerSample timer, IReadOnlyList<PeerSigns> peers, bool watchesAll)
     {
         var (before, delay) = (_sickness, diskDelay());
         using (_lock.Enter())
         {
-            _diagnosis.RecordTimerDelay(timerDelay);
+            _diagnosis.RecordTimerDelay(timer);
             _diagnosis.Update(now, clockError.Duration() > ClockErrorMax, delay, peers, watchesAll);
         }
 
@@ -67,9 +66,13 @@ public sealed partial class NodeHealth(TimeSpan slowAfter, Func<DiskDelay> diskD
             LogSlowDisk(_diagnosis.Report.DiskDelay.TotalSeconds);
         }
 
-        if (began.HasFlag(Sickness.BadNetwork))
+        if (began.HasFlag(Sickness.BadNetwork) && _diagnosis.Report.BadLinks > 0)
         {
-            LogBadNetwork(_diagnosis.Report.BadLinks, links, _diagnosis.Report.TimerDelay.TotalMilliseconds);
+            LogBadNetwork(_diagnosis.Report.BadLinks, links);
+        }
+        else if (began.HasFlag(Sickness.BadNetwork))
+        {
+            LogStarved(_diagnosis.Report.TimerDelay.TotalMilliseconds);
         }
 
         foreach (var cause in ended.Names())
@@ -86,9 +89,13 @@ public sealed partial class NodeHealth(TimeSpan slowAfter, Func<DiskDelay> diskD
 
     [LoggerMessage(
         LogLevel.Warning,
-        "This node is sick: bad network. Replies from {Bad} of {Links} peers are late or missing, and its timers are {Delay:0} ms late. "
-        + "Check its links and its CPU time.")]
-    private partial void LogBadNetwork(int bad, int links, double delay);
+        "This node is sick: bad network. Replies from {Bad} of {Links} peers are late or missing. Check its links and its CPU time.")]
+    private partial void LogBadNetwork(int bad, int links);
+
+    [LoggerMessage(
+        LogLevel.Warning,
+        "This node is sick: bad network. The cause is too little CPU time: its timers fire {Milliseconds:0} ms late. Check its CPU limit.")]
+    private partial void LogStarved(double milliseconds);
 
     [LoggerMessage(LogLevel.Information, "This node no longer has a {Cause}.")]
     private partial void LogRecovered(string cause);

@@ -339,7 +339,7 @@ public sealed class LivenessMonitor : ILiveness, IRequestHandler, IAsyncDisposab
         _lastPass = now;
         Traffic.Update(now, _peers.Count, hasPromptPeer: Array.Exists(peers, peer => peer.IsPrompt(now)));
         List<PeerSigns> signs = [.. peers.Where(static peer => peer.IsWatched).Select(peer => peer.Signs(now))];
-        Health.Update(now, _parts.Time.WallClockError, Traffic.IsBusy ? TimeSpan.Zero : late, signs, _watchesAll);
+        Health.Update(now, _parts.Time.WallClockError, new TimerSample(late, Traffic.IsBusy), signs, _watchesAll);
     }
 
     /// <summary>Keeps a heartbeat reply that is delayed behind a large transfer from counting as silence. A dead or unreachable peer is still detected, because

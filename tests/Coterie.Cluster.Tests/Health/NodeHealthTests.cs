@@ -13,6 +13,7 @@ public sealed class NodeHealthTests : ILogger
     private TimeSpan _disk;
     private TimeSpan _clockError;
     private TimeSpan _timerDelay;
+    private bool _isBusy;
 
     public NodeHealthTests() => _health = new NodeHealth(TimeSpan.FromMilliseconds(200), () => new(_disk, _disk), this);
 
@@ -120,6 +121,16 @@ public sealed class NodeHealthTests : ILogger
         Assert.Equal((isSick ? Sickness.BadNetwork : Sickness.None, false), Verdict);
     }
 
+    /// <summary>Otherwise an idle node that shares a CPU quota with busy ones would count as the only starved one.</summary>
+    [Fact]
+    public void A_busy_node_is_not_sick_for_late_timers_but_reports_their_delay()
+    {
+        (_timerDelay, _isBusy) = (TimeSpan.FromMilliseconds(60), true);
+        Run(seconds: 10, Peer(), Peer());
+        Assert.Empty(_log);
+        Assert.InRange(_health.Report.TimerDelay.TotalMilliseconds, 59, 60);
+    }
+
     [Fact]
     public void Occasional_long_pauses_are_not_starvation()
     {
@@ -171,7 +182,7 @@ public sealed class NodeHealthTests : ILogger
     {
         for (var beat = 0; beat < 2 * seconds; beat++)
         {
-            _health.Update(_now += TimeSpan.FromMilliseconds(500), _clockError, _timerDelay, peers, watchesAll: true);
+            _health.Update(_now += TimeSpan.FromMilliseconds(500), _clockError, new(_timerDelay, _isBusy), peers, watchesAll: true);
         }
     }
 }

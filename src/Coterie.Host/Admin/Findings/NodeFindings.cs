@@ -49,7 +49,8 @@ internal static class NodeFindings
                 Kind = FindingKinds.SlowDisk,
                 Effect = $"Requests that need {member.Name} {(isSick ? "are slow, and it may refuse its own clients" : "can time out")}",
                 Cause = $"{member.Name} {(isSick ? "is sick: slow disk" : Trouble.SlowDisk.OfOne)}",
-                Next = "If that lasts, check its disk with `iostat -x 1` and `dmesg`. Stop other work on that disk, or replace it.",
+                Next = "If that lasts, check its disk with `iostat -x 1` and `dmesg`, and its CPU limit. "
+                    + "Stop other work on that disk, or replace it.",
             };
         }
 
