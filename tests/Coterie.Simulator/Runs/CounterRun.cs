@@ -9,6 +9,9 @@ namespace Coterie.Simulator.Runs;
 /// <summary>Clients update and read counters under faults. Each read, and a last one at ALL, needs acknowledged ≤ value ≤ acknowledged + unknown.</summary>
 public sealed record CounterRun : ClusterRun
 {
+    /// <summary>An increment can outlive its client's timeout. Between the two final reads, it would make the replicas differ.</summary>
+    private static readonly TimeSpan AbandonedIncrementsEnd = TimeSpan.FromSeconds(3);
+
     /// <summary>One of three nodes occasionally loses its store, and then counts under a new counting identity.</summary>
     public static CounterRun LostStores { get; } = new()
     {
@@ -65,6 +68,7 @@ public sealed record CounterRun : ClusterRun
         faults.HealAll();
         workload.Clients.Stop(TimeSpan.FromSeconds(30));
         cluster.AwaitServing(HealLimit);
+        cluster.Simulation.RunFor(AbandonedIncrementsEnd);
         workload.ReadBack(HealLimit);
         (report.Succeeded, report.Failed) = (workload.Clients.Succeeded, workload.Clients.Failed);
         report.Wrong = workload.Check();
