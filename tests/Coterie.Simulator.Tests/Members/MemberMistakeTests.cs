@@ -1,3 +1,4 @@
+using Coterie.Simulator.Faults;
 using Coterie.Simulator.Mistakes;
 using Coterie.Simulator.Runs;
 using Coterie.Simulator.Tests.Runs;
@@ -19,6 +20,12 @@ public sealed class MemberMistakeTests
 
     // Replication factor 1. Network stalls make nodes learn of each step at different times; there are no other faults.
     private static readonly RegisterRun Stalled = Steady with { Replication = new(1), Faults = Steady.Faults with { Alter = 0, StallChance = 0.05 } };
+
+    // No node is down, so many moves finish. Resets and slow links make the new replicas miss writes, and delay their comparisons.
+    private static readonly RegisterRun Lagging = SingleCopies with
+    {
+        Faults = FaultOptions.None with { Join = 4, Leave = 4, SlowLink = 8, Reset = 8, Repair = 4, StallChance = 0.05 },
+    };
 
     [Fact]
     public void A_write_acknowledged_by_a_non_replica_is_found() =>
@@ -50,13 +57,15 @@ public sealed class MemberMistakeTests
         Mistaken(DeletedRows, HorizonMistakes.SlowPairsAreIgnored).MustBeFound(DeletedRows, 5, "brings back", "misses insert");
 
     [Fact]
-    public void Replicas_that_leave_before_the_new_ones_have_all_data_are_found() => MustBeFound(MemberMistakes.EveryoneIsReady, 5);
+    public void Replicas_that_leave_before_the_new_ones_have_all_data_are_found() =>
+        MustBeFound(Lagging, MemberMistakes.EveryoneIsReady, 5);
 
     [Fact]
-    public void A_last_comparison_that_is_left_out_is_found() => MustBeFound(MemberMistakes.OnceReadyIsReady, 10);
+    public void A_last_comparison_that_is_left_out_is_found() => MustBeFound(Lagging, MemberMistakes.OnceReadyIsReady, 10);
 
     [Fact]
-    public void A_new_replica_that_does_not_report_missing_rows_is_found() => MustBeFound(MemberMistakes.MissingRowsAreNotReported, 5);
+    public void A_new_replica_that_does_not_report_missing_rows_is_found() =>
+        MustBeFound(SingleCopies, MemberMistakes.MissingRowsAreNotReported, 5);
 
     [Fact]
     public void An_increment_acknowledged_but_not_applied_by_a_non_replica_is_found()
@@ -86,7 +95,8 @@ public sealed class MemberMistakeTests
         (restless with { Cluster = restless.Cluster with { Engine = static engine => new LeftoverRows(engine) } }).MustBeFound(restless, 40, "brings back", "misses insert");
     }
 
-    private static void MustBeFound(Func<FrameTampering> mistake, int seedsMax) => Mistaken(SingleCopies, mistake).MustBeFound(SingleCopies, seedsMax, Gone, Older);
+    private static void MustBeFound(RegisterRun run, Func<FrameTampering> mistake, int seedsMax) =>
+        Mistaken(run, mistake).MustBeFound(run, seedsMax, Gone, Older);
 
     private static T WithoutCancelledLeaves<T>(T run)
         where T : ClusterRun => (T)(run with { Faults = run.Faults with { Keep = 0 } });
