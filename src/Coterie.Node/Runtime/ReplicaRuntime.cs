@@ -17,7 +17,6 @@ using Coterie.Replica.Reads.Isolation;
 using Coterie.Replica.Recovery;
 using Coterie.Server.Cql.SystemTables;
 using Coterie.Server.Cql.Tracing;
-using Coterie.Storage.Writer;
 
 namespace Coterie.Node.Runtime;
 
