@@ -159,7 +159,7 @@ internal sealed class PartitionStates(IStorageEngine engine, PendingProposals pe
         partition.State = state;
     }
 
-    /// <summary>Discards the state and the pending proposal of a partition that was dropped or has moved. Runs on the writer loop.</summary>
+    /// <summary>Discards the state and the pending proposal of a dropped or moved partition. Runs on the writer loop.</summary>
     public void Drop(Partition partition)
     {
         partition.IsObsolete = true;
