@@ -356,7 +356,7 @@ public sealed class LivenessMonitor : ILiveness, IRequestHandler, IAsyncDisposab
     }
 
     private HeartbeatBody OwnBody() =>
-        new(_parts.Clock.Latest, _parts.Time.Read(), _parts.StampCeiling(), Health.Report) { IsOverloaded = Traffic.IsOverloaded };
+        new(_parts.Clock.Announced, _parts.Time.Read(), _parts.StampCeiling(), Health.Report) { IsOverloaded = Traffic.IsOverloaded };
 
     private void SendHeartbeat(Peer peer)
     {

@@ -12,6 +12,7 @@ namespace Coterie.Model.Time;
 public sealed class HybridClock
 {
     private readonly TimeProvider _time;
+    private readonly long _start;
     private long _latest;
     private long _ceiling;
 
@@ -20,6 +21,7 @@ public sealed class HybridClock
     public HybridClock(TimeProvider time, long persistedCeiling)
     {
         _time = time;
+        _start = persistedCeiling;
         _latest = persistedCeiling;
         _ceiling = persistedCeiling;
     }
@@ -32,8 +34,14 @@ public sealed class HybridClock
     /// </summary>
     public static TimeSpan CeilingStep => TimeSpan.FromSeconds(3);
 
-    /// <summary>The latest timestamp issued or adopted, which heartbeats carry.</summary>
+    /// <summary>The latest timestamp issued or adopted. At first it is the persisted ceiling.</summary>
     public WriteTimestamp Latest => new(Volatile.Read(ref _latest));
+
+    /// <summary>
+    /// The timestamp that heartbeats carry; 0 until one is issued or adopted. After a crash the persisted ceiling is in the future, and the
+    /// timestamps of peers that adopted it would stop following real time.
+    /// </summary>
+    public WriteTimestamp Announced => Latest is var latest && latest.Microseconds != _start ? latest : new(0);
 
     /// <summary>How far this clock is ahead of the wall clock; zero or less if it is not. If the lead exceeds <see cref="MaximumAdoption"/>, other nodes do not
     /// adopt this node's time, so this node's writes win over writes that they make later.</summary>

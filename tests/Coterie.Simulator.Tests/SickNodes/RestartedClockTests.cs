@@ -1,0 +1,29 @@
+using Coterie.Simulator.Client;
+using Coterie.Simulator.Tests.Runs;
+using Coterie.Simulator.Workloads;
+
+namespace Coterie.Simulator.Tests.SickNodes;
+
+public sealed class RestartedClockTests
+{
+    /// <summary>
+    /// After a crash, a hybrid clock starts at its ceiling. Peers that adopted that time would only count up from it until it arrives,
+    /// and the one with more writes would win.
+    /// </summary>
+    [Fact]
+    public void While_a_crashed_node_restarts_the_last_write_through_the_others_wins() => Script.Run(new(), static script =>
+    {
+        script.Must($"CREATE KEYSPACE k WITH replication = {Replication.Three}", "CREATE TABLE k.t (p int PRIMARY KEY, v bigint)");
+        script.Cluster.Nodes[2].Crash(silent: false);
+        script.Cluster.Nodes[2].Start();
+        for (var value = 1; value <= 40; value++)
+        {
+            var update = new CqlRequest($"UPDATE k.t SET v = {value} WHERE p = 0", RegisterWorkloadOptions.Quorum);
+            script.Must(update, node: value % 3 == 0 ? 1 : 0);
+            Assert.Equal([value], script.Longs("SELECT v FROM k.t WHERE p = 0"));
+            var written = DateTimeOffset.UnixEpoch.AddMicroseconds(script.Longs("SELECT writetime(v) FROM k.t")[0]);
+            Assert.InRange((written - script.Now).TotalMilliseconds, -100, 100);
+            script.Wait(0.1);
+        }
+    });
+}
