@@ -30,11 +30,12 @@ public sealed class SeedCampaignTests
     {
         var (status, summary) = Run("--workload", RunCatalog.Canary, "--seeds", "1-10", "--json", "--parallel", "2");
         Assert.Equal(1, status);
-        var failure = summary.GetProperty("failures").EnumerateArray().First();
 
-        // The canary's disk acknowledges too early, so a read or a replica misses a write. Which is detected first may change with the product code.
+        // The canary's disk acknowledges too early, so a read or a replica must miss a write. Some seeds only spoil a Merkle leaf.
+        string[] missedWrite = ["which had taken effect before", "replicas differ"];
+        var failure = summary.GetProperty("failures").EnumerateArray()
+            .First(one => missedWrite.Any(text => one.GetProperty("what").GetString()!.Contains(text, StringComparison.Ordinal)));
         var what = failure.GetProperty("what").GetString()!;
-        Assert.True(what.Contains("which had taken effect before", StringComparison.Ordinal) || what.Contains("replicas differ", StringComparison.Ordinal), what);
         var again = failure.GetProperty("again").GetString()!.Split(' ');
         Assert.Equal("./coterie-sim", again[0]);
         var (statusAgain, summaryAgain) = Run([.. again[1..], "--json"]);
