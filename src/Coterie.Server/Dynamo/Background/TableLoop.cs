@@ -69,5 +69,9 @@ internal abstract class TableLoop(LoopParts parts, TimeSpan period) : Background
         {
             // Replicas are down, or the table is gone.
         }
+        catch (OperationCanceledException) when (!Stopping.IsCancellationRequested)
+        {
+            // A node that stops cancels its schema changes before it stops this loop.
+        }
     }
 }
