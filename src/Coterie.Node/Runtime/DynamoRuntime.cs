@@ -29,7 +29,10 @@ internal sealed class DynamoRuntime : IAsyncDisposable
     {
         (_node, _cluster) = (node, cluster);
         var items = new ItemParts(services with { Coordinators = node.Parts.ItemCoordinators(services.Coordinators) });
-        var parts = new LoopParts(items, cluster.Metadata, cluster.Liveness, cluster.Self, cluster.EpochOf, node.Time);
+        var parts = new LoopParts(items, cluster.Metadata, cluster.Liveness, cluster.Self, cluster.EpochOf, node.Time)
+        {
+            NodeStopping = services.Stopping,
+        };
         var backups = node.Parts.Backups();
         Frontend = new DynamoFrontend(services, items, node.Options.DynamoMode, SizeOf)
         {

@@ -14,6 +14,9 @@ namespace Coterie.Server.Dynamo.Background;
 /// <param name="EpochOf">Returns a member's last reported epoch, or null if it has not reported one.</param>
 internal sealed record LoopParts(ItemParts Items, IMetadataView Metadata, ILiveness Liveness, NodeId Self, Func<NodeId, Epoch?> EpochOf, TimeProvider Time)
 {
+    /// <summary>Cancels the node's schema changes when it stops, shortly before its loops are stopped.</summary>
+    public required CancellationToken NodeStopping { get; init; }
+
     /// <summary>The members that share the work, in order. If nodes disagree, some work is harmlessly done twice.</summary>
     public List<NodeId> Workers() => Liveness.Preferred(Metadata.Current.Nodes.Keys);
 
@@ -50,6 +53,10 @@ internal abstract class TableLoop(LoopParts parts, TimeSpan period) : Background
                 await (tables.Count == 0 ? changed.NextAsync(Stopping) : Task.Delay(parts.Time.UntilNext(period), parts.Time, Stopping));
             }
         }
+        catch (OperationCanceledException) when (parts.NodeStopping.IsCancellationRequested)
+        {
+            // The next worker repeats the visit.
+        }
         finally
         {
             parts.Metadata.Changed -= Wake;
@@ -68,10 +75,6 @@ internal abstract class TableLoop(LoopParts parts, TimeSpan period) : Background
         catch (Exception e) when (e is DynamoException or MetadataUnavailableException)
         {
             // Replicas are down, or the table is gone.
-        }
-        catch (OperationCanceledException) when (!Stopping.IsCancellationRequested)
-        {
-            // A node that stops cancels its schema changes before it stops this loop.
         }
     }
 }
