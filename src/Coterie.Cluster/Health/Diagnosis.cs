@@ -36,22 +36,14 @@ internal sealed class Diagnosis(TimeSpan slowAfter)
     // The number of bad links that the peers' reports last explained, and when.
     private (int Links, TimeSpan At) _explained;
     private TimeSpan _timerDelay;
-    private bool _isBusy;
 
     public HealthReport Report { get; private set; }
 
     /// <summary>Whether this node cannot answer in time, while a healthy majority with a node in the same data centre can.</summary>
     public bool RefusesClients { get; private set; }
 
-    /// <summary>Adds a sample to the moving average. It is capped, so that one long pause does not count as starvation.</summary>
-    public void RecordTimerDelay(TimerSample sample)
-    {
-        _timerDelay += (TimeSpan.FromTicks(Math.Clamp(sample.Delay.Ticks, 0, slowAfter.Ticks / 2)) - _timerDelay) / 4;
-        _isBusy = sample.IsBusy;
-    }
-
     /// <param name="watchesAll">Whether all nodes watch the same members, so that their numbers of bad links can be compared.</param>
-    public void Update(TimeSpan now, bool isClockWrong, DiskDelay disk, IReadOnlyList<PeerSigns> peers, bool watchesAll)
+    public void Update(TimeSpan now, bool isClockWrong, DiskDelay disk, TimerSample timer, IReadOnlyList<PeerSigns> peers, bool watchesAll)
     {
         List<HealthReport> reports = [.. peers.Select(static peer => peer.Report).OfType<HealthReport>()];
         var fasterDisks = reports.Count(report => report.DiskDelay * SlowerBy < disk.Sustained);
@@ -59,8 +51,10 @@ internal sealed class Diagnosis(TimeSpan slowAfter)
         var hasSlowDisk = _slowDisk.Update(now, isSlowerThanMost && disk.Sustained > slowAfter);
         var hasLaggingDisk = _laggingDisk.Update(now, isSlowerThanMost && disk.Sustained > slowAfter / 2);
 
+        // The moving average caps each sample, so that one long pause does not count as starvation.
+        _timerDelay += (TimeSpan.FromTicks(Math.Clamp(timer.Delay.Ticks, 0, slowAfter.Ticks / 2)) - _timerDelay) / 4;
         var fasterProcesses = reports.Count(report => report.TimerDelay * SlowerBy < _timerDelay);
-        var isStarved = _starvation.Update(now, !_isBusy && fasterProcesses > reports.Count / 2 && _timerDelay > slowAfter / 10);
+        var isStarved = _starvation.Update(now, !timer.IsBusy && fasterProcesses > reports.Count / 2 && _timerDelay > slowAfter / 10);
 
         var badLinks = peers.Count(static peer => peer.Link != LinkState.Good);
         var hasBadNetwork = _badNetwork.Update(now, HasWorstLinks(now, badLinks, peers) && (watchesAll || badLinks > peers.Count / 2));

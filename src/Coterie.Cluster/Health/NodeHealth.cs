@@ -41,8 +41,7 @@ public sealed partial class NodeHealth(TimeSpan slowAfter, Func<DiskDelay> diskD
         var (before, delay) = (_sickness, diskDelay());
         using (_lock.Enter())
         {
-            _diagnosis.RecordTimerDelay(timer);
-            _diagnosis.Update(now, clockError.Duration() > ClockErrorMax, delay, peers, watchesAll);
+            _diagnosis.Update(now, clockError.Duration() > ClockErrorMax, delay, timer, peers, watchesAll);
         }
 
         var after = _sickness = _diagnosis.Report.Sickness;

@@ -31,11 +31,12 @@ internal sealed class RoundTrips(TimeSpan slowAfter)
     private TimeSpan _lastReply;
     private TimeSpan _lastPrompt;
     private bool _peerSeesStalls;
-    private bool _isInLongStall;
     private int _stalls;
 
     /// <summary>The moving average; zero before the first reply.</summary>
     public TimeSpan Smoothed { get; private set; }
+
+    private bool IsInLongStall => _lastReply - _lastPrompt > slowAfter * LongStall;
 
     /// <param name="isBusy">Whether the traffic of either node explains a delay.</param>
     /// <param name="peerSeesStalls">Whether the peer reports that its own heartbeats on this link stall.</param>
@@ -52,7 +53,6 @@ internal sealed class RoundTrips(TimeSpan slowAfter)
         var isNewStall = isLate && !isBusy && !wasSentInStall;
         _lastLate = isLate ? now : _lastLate;
         _lastPrompt = isBusy || !(isLate || wasSentInStall) ? now : _lastPrompt;
-        _isInLongStall = now - _lastPrompt > slowAfter * LongStall;
         var endsBackoff = SeesStalls(now) && now - _lastReply > Memory / 2;
         if (isNewStall || endsBackoff)
         {
@@ -71,5 +71,5 @@ internal sealed class RoundTrips(TimeSpan slowAfter)
     public bool SeesStalls(TimeSpan now) => _stalls == StallsOfBadLink && HasStalledLately(now);
 
     /// <summary>Whether either end sees repeated stalls, or a long one has not ended.</summary>
-    public bool IsStalling(TimeSpan now) => SeesStalls(now) || ((_peerSeesStalls || _isInLongStall) && now - _lastReply < SilenceMax);
+    public bool IsStalling(TimeSpan now) => SeesStalls(now) || ((_peerSeesStalls || IsInLongStall) && now - _lastReply < SilenceMax);
 }
