@@ -89,7 +89,7 @@ public sealed class FeedOutageTests
     /// <remarks>It misses several rows of the log, because a read of the newest one may repair that.</remarks>
     [Fact]
     public void A_stale_replica_shows_no_record_behind_a_gap() =>
-        Script.Run(new() { Configure = static options => options with { Hints = options.Hints with { Window = TimeSpan.Zero } } }, static script =>
+        Script.Run(new() { HintWindow = TimeSpan.Zero }, static script =>
         {
             var stale = script.Cluster.Nodes[2];
             script.Must(Keyspace, $"{Table} {Feed}");

@@ -1,4 +1,3 @@
-using Coterie.Coordinator.Hints;
 using Coterie.Simulator.Tests.Runs;
 using Coterie.Simulator.Mistakes;
 using Coterie.Simulator.Runs;
@@ -27,7 +26,7 @@ public sealed class HintTests
 
     [Fact]
     public void Hints_that_are_switched_off_are_found() =>
-        (OneDown with { Cluster = new() { Configure = static options => options with { Hints = HintOptions.Default with { Window = TimeSpan.Zero } } } })
+        (OneDown with { Cluster = new() { HintWindow = TimeSpan.Zero } })
             .MustBeFound(OneDown, 5, "replicas differ");
 
     [Fact]

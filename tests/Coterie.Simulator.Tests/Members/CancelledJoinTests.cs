@@ -72,8 +72,7 @@ public sealed class CancelledJoinTests
         Assert.NotEqual(CqlOutcome.Ok, script.AskOnce(insert, node: 0, Any).Outcome);
     });
 
-    private static SimulatedClusterOptions WithHintWindow(int seconds) =>
-        new() { Configure = options => options with { Hints = options.Hints with { Window = TimeSpan.FromSeconds(seconds) } } };
+    private static SimulatedClusterOptions WithHintWindow(int seconds) => new() { HintWindow = TimeSpan.FromSeconds(seconds) };
 
     /// <summary>Creates the table, and returns a new node as soon as ranges are moving to it.</summary>
     private static SimulatedNode BeginJoin(Script script, Replication replication, string tableOptions = "")

@@ -18,7 +18,7 @@ public sealed class LeavingHolderTests
     [Fact]
     public void A_batch_outlives_the_nodes_that_hold_its_log() => Seeds.Run(2, seed =>
     {
-        var cluster = new SimulatedCluster(seed, new() { Nodes = 5, Configure = static options => options with { Hints = options.Hints with { Window = TimeSpan.Zero } } });
+        var cluster = new SimulatedCluster(seed, new() { Nodes = 5, HintWindow = TimeSpan.Zero });
         var simulation = cluster.Simulation;
         var client = new SimulatedMachine(simulation, "client", 100, new IPAddress([10, 0, 1, 1]), new SimulatedClock()).Start();
         cluster.Start(MaxWait);

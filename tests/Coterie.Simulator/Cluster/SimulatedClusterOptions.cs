@@ -1,4 +1,5 @@
 using Coterie.Coordinator;
+using Coterie.Coordinator.Hints;
 using Coterie.Model.Formats;
 using Coterie.Model.Rows;
 using Coterie.Node;
@@ -64,6 +65,9 @@ public sealed record SimulatedClusterOptions
 
     /// <summary>Whether clients must log in and have their permissions checked.</summary>
     public bool NeedsLogin { get; init; }
+
+    /// <summary>How long hints are stored for a node that is down. Zero turns hints off.</summary>
+    public TimeSpan HintWindow { get; init; } = HintOptions.Default.Window;
 
     /// <summary>Changes every node's options, to plant a mistake or to shorten intervals.</summary>
     public Func<NodeOptions, NodeOptions> Configure { get; init; } = static options => options;

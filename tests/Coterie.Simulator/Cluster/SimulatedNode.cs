@@ -1,5 +1,6 @@
 using System.Net;
 using Coterie.Cluster.Metadata;
+using Coterie.Coordinator.Hints;
 using Coterie.Model;
 using Coterie.Model.Formats;
 using Coterie.Model.Metadata;
@@ -321,6 +322,7 @@ public sealed class SimulatedNode
         Datacenter = Datacenter,
         Rack = Rack,
         NeedsLogin = _options.NeedsLogin,
+        Hints = HintOptions.Default with { Window = _options.HintWindow },
         InitialNodes = Name is not null
             ? [.. Enumerable.Range(1, _options.Nodes).Select(NameOf)]
             : [.. _initialNodes ?? Enumerable.Range(1, _options.Nodes).Select(PeerOf)],
