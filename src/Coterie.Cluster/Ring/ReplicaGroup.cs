@@ -45,6 +45,9 @@ public sealed record ReplicaGroup(ImmutableArray<NodeId> Nodes, ImmutableArray<T
 
     public bool Contains(NodeId node) => Nodes.Contains(node);
 
+    /// <summary>Whether the node is a replica, however a move of the ranges ends.</summary>
+    public bool Stays(NodeId node) => Contains(node) && !Joining.Contains(node) && !Leaving.Contains(node);
+
     /// <summary>The Raft group id.</summary>
     public GroupId Id { get; init; } = GroupId.Of(Nodes);
 

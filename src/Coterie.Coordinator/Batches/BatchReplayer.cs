@@ -202,9 +202,10 @@ public sealed class BatchReplayer(ClusterContext cluster, HintStore hints, TimeS
             ends[slot] = await under[slot];
         }
 
+        var group = cluster.Maps.For(keyspace)?.GroupOf(token);
         for (var slot = 0; slot < ends.Length; slot++)
         {
-            if (ends[slot] == ReplicaReplayResult.Applied && !Stays(replicas.Nodes[slot], keyspace, token))
+            if (ends[slot] == ReplicaReplayResult.Applied && group?.Stays(replicas.Nodes[slot]) != true)
             {
                 ends[slot] = ReplicaReplayResult.AppliedWhileMoving;
             }
@@ -221,11 +222,6 @@ public sealed class BatchReplayer(ClusterContext cluster, HintStore hints, TimeS
 
         return BatchReplayCore.EndOf(ends, cluster.Time.GetConfirmedNow().ToUnixTimeMilliseconds() - formed > (long)GiveUpAge.TotalMilliseconds);
     }
-
-    /// <summary>Whether the node is a replica of the token, however a move of its range ends.</summary>
-    private bool Stays(NodeId node, string keyspace, Token token) =>
-        cluster.Maps.For(keyspace)?.GroupOf(token) is { } group
-        && group.Contains(node) && !group.Joining.Contains(node) && !group.Leaving.Contains(node);
 
     /// <summary>Whether replicas may defer the table's hints until they expire. Hints alone then cannot replace the batch.</summary>
     private bool MayBeDeferred(StorageId table) =>

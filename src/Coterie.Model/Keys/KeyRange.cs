@@ -37,6 +37,8 @@ public readonly record struct KeyRange(byte[] Lower, byte[] Upper)
         return new KeyRange(lower, destination.WrittenSpan.ToArray());
     }
 
+    public bool Contains(ReadOnlySpan<byte> key) => key.SequenceCompareTo(Lower) >= 0 && key.SequenceCompareTo(Upper) < 0;
+
     /// <summary>Splits the range at the given bounds, which must be sorted and lie inside it.</summary>
     public List<KeyRange> CutAt(IReadOnlyList<byte[]> bounds)
     {

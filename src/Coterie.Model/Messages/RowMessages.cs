@@ -29,7 +29,7 @@ public readonly record struct RowSummary(byte[] Key, ulong Digest, long Newest, 
     public static RowSummary Read(ref ByteReader reader, KeyRange range)
     {
         var key = reader.ReadBlock(Limits.DataKeyBytesMax, "key");
-        if (key.SequenceCompareTo(range.Lower) < 0 || key.SequenceCompareTo(range.Upper) >= 0)
+        if (!range.Contains(key))
         {
             throw new MalformedDataException("a row outside of the range asked for");
         }

@@ -55,7 +55,7 @@ internal readonly record struct FetchedRows(ReadOnlyMemory<byte> Entries, int Ro
         scoped ReadOnlySpan<byte> last = [];
         while (EntryList.TryRead(ref reader, out var key, out _))
         {
-            if (key.SequenceCompareTo(range.Lower) < 0 || key.SequenceCompareTo(range.Upper) >= 0 || (rows > 0 && key.SequenceCompareTo(last) <= 0))
+            if (!range.Contains(key) || (rows > 0 && key.SequenceCompareTo(last) <= 0))
             {
                 throw new MalformedDataException("rows out of order, or outside of the range asked for");
             }

@@ -110,17 +110,14 @@ internal sealed class PartitionStates(IStorageEngine engine, PendingProposals pe
         List<byte[]> keys;
         using (_lock.Enter())
         {
-            keys = [.. _loaded.Values.Select(static partition => partition.Key)];
+            keys = [.. _loaded.Values.Select(static partition => partition.Key).Where(key => range.Contains(key.AsSpan(Prefix.Length)))];
         }
 
-        foreach (var partition in keys.Where(IsInRange).Select(Rent))
+        foreach (var partition in keys.Select(Rent))
         {
             partition.IsObsolete = true;
             Return(partition);
         }
-
-        bool IsInRange(byte[] key) =>
-            key.AsSpan(Prefix.Length).SequenceCompareTo(range.Lower) >= 0 && key.AsSpan(Prefix.Length).SequenceCompareTo(range.Upper) < 0;
     }
 
     /// <summary>Loads the partition's state. Returns false if that needs the disk but only cached data may be used.</summary>
