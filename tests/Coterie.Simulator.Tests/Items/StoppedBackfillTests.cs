@@ -12,8 +12,9 @@ public sealed class StoppedBackfillTests
         Must("CreateTable", "{'TableName':'items','BillingMode':'PAY_PER_REQUEST','Tags':[{'Key':'coterie:consistency','Value':'global'}],"
             + "'KeySchema':[{'AttributeName':'p','KeyType':'HASH'}],'AttributeDefinitions':[{'AttributeName':'p','AttributeType':'S'}]}");
         script.Wait(10);
-        nodes.ForEach(static node => node.SlowDisk.SyncDelay = TimeSpan.FromMilliseconds(300));
         Must("UpdateTimeToLive", "{'TableName':'items','TimeToLiveSpecification':{'Enabled':true,'AttributeName':'expires'}}");
+        nodes.ForEach(static node => node.SlowDisk.SyncDelay = TimeSpan.FromSeconds(1));
+        script.Wait(2);
 
         var stops = nodes.ConvertAll(node =>
             script.Cluster.Simulation.Run(node.Machine.Process!, () => Task.FromResult(node.Node!.StopAsync()), Script.Limit));
