@@ -202,6 +202,7 @@ public sealed class CoterieNode : IAsyncDisposable
         {
             LastReset = () => Metadata.FloorReset.Epoch,
             IsTimeConfirmed = () => _context.Time.IsConfirmed,
+            Tolerance = _context.Options.FailureDetection.ClockTolerance,
         };
         var (cluster, replica) = await JoinAsync(clock, linked.Token);
         _context.Parts.Joined?.Invoke(cluster.Metadata.Current.ClusterId);

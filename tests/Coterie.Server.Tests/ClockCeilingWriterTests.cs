@@ -139,20 +139,46 @@ public sealed class ClockCeilingWriterTests
         Assert.Equal(2, await RunAsync(store, hour: 1));
     }
 
+    [Fact]
+    public async Task Only_a_reset_of_floors_rewinds_the_clock_below_a_ceiling_from_a_confirmed_time()
+    {
+        await using var store = new Store();
+        await RunAsync(store, hour: 2, reset: 7);
+        await RunAsync(store, hour: 3, reset: 7, isConfirmed: false);
+        await RunAsync(store, hour: 4, reset: 7, isConfirmed: false);
+        Assert.Equal(2, await RunAsync(store, hour: 1, reset: 7));
+
+        await RunAsync(store, hour: 3, reset: 7, isConfirmed: false);
+        Assert.Equal(1, await RunAsync(store, hour: 1, reset: 8));
+    }
+
     /// <summary>Starts and stops a clock at the given hour of the day. Returns the hour of the ceiling that it leaves.</summary>
     private async Task<long> RunAsync(Store store, int hour, long reset = 0, bool isConfirmed = true)
     {
-        var time = new FakeTimeProvider(_time.GetUtcNow().AddHours(hour));
+        var time = new WatchedTime(_time.GetUtcNow().AddHours(hour));
         var keeper = new ClockCeilingWriter(new HybridClock(time, store.State.ClockCeiling()), store.State, time, NullLogger.Instance)
         {
             LastReset = () => new Epoch(reset),
             IsTimeConfirmed = () => isConfirmed,
         };
         var starting = keeper.StartAsync(TestContext.Current.CancellationToken);
+        await Task.WhenAny(starting, time.FirstTimer.Task);
         time.Advance(HybridClock.CeilingStep);
         await starting;
         await keeper.DisposeAsync();
         return (store.State.ClockCeiling() - _time.Microseconds()) / TimeSpan.MicrosecondsPerHour;
+    }
+
+    private sealed class WatchedTime(DateTimeOffset start) : FakeTimeProvider(start)
+    {
+        public TaskCompletionSource FirstTimer { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
+        {
+            var timer = base.CreateTimer(callback, state, dueTime, period);
+            FirstTimer.TrySetResult();
+            return timer;
+        }
     }
 
     private sealed class Store : IAsyncDisposable

@@ -111,8 +111,8 @@ public sealed class HybridClock
     /// <summary>Gives up the unused part of the ceiling. The owner may then persist <see cref="NextCeiling"/> in its place.</summary>
     public void LowerCeiling() => Interlocked.Exchange(ref _ceiling, Math.Min(Volatile.Read(ref _ceiling), NextCeiling));
 
-    /// <summary>Returns to the present from a time that was wrong. This is the only way for timestamps to go back.</summary>
-    public void Rewind() => Interlocked.Exchange(ref _latest, _time.Microseconds());
+    /// <summary>Returns from a time that was wrong. This is the only way for timestamps to go back.</summary>
+    public void RewindTo(long microseconds) => Interlocked.Exchange(ref _latest, microseconds);
 
     private static long Microseconds(TimeSpan span) => span.Ticks / TimeSpan.TicksPerMicrosecond;
 

@@ -9,13 +9,10 @@ namespace Coterie.Node.Runtime;
 /// soon as there is space.</summary>
 /// <remarks>
 /// A clock that is far ahead of the confirmed time is rewound once after each reset of floors, and after a start with an unconfirmed
-/// time. Otherwise it keeps its lead, since the time may have gone back wrongly.
+/// time. The latter gives up only the lead that it gained since that start. Any other lead stays: the time may have gone back wrongly.
 /// </remarks>
 internal sealed class ClockCeilingWriter(HybridClock clock, LocalState state, TimeProvider time, ILogger log) : IAsyncDisposable
 {
-    /// <summary>Lower than any epoch, so that the clock is checked as soon as the time is confirmed.</summary>
-    private const long Unconfirmed = -1;
-
     /// <summary>A lead that neither a crash nor another node's timestamp explains.</summary>
     private static readonly TimeSpan FarAhead = 2 * HybridClock.CeilingStep;
 
@@ -38,6 +35,7 @@ internal sealed class ClockCeilingWriter(HybridClock clock, LocalState state, Ti
     private bool _hasStarted;
     private bool _isFailing;
     private long _reset = state.ClockReset();
+    private long? _confirmedCeiling = state.ConfirmedCeiling();
 
     /// <summary>Returns the epoch of the cluster's last reset of floors.</summary>
     public Func<Epoch> LastReset { get; init; } = static () => Epoch.Zero;
@@ -45,7 +43,10 @@ internal sealed class ClockCeilingWriter(HybridClock clock, LocalState state, Ti
     /// <summary>Whether a majority has confirmed the node's time.</summary>
     public Func<bool> IsTimeConfirmed { get; init; } = static () => true;
 
-    private bool IsRewindDue => _reset < LastReset().Value && IsTimeConfirmed();
+    /// <summary>How far a confirmed time may be from the majority's. That much of a lead is no evidence of a wrong clock.</summary>
+    public TimeSpan Tolerance { get; init; }
+
+    private bool IsRewindDue => (_reset < LastReset().Value || _confirmedCeiling is not null) && IsTimeConfirmed();
 
     /// <summary>
     /// Completes when the clock may issue timestamps. After a crash, the clock restarts at its old ceiling, ahead of the wall clock. This
@@ -58,9 +59,9 @@ internal sealed class ClockCeilingWriter(HybridClock clock, LocalState state, Ti
         {
             await RewindAsync();
         }
-        else if (!IsTimeConfirmed() && clock.Lead <= FarAhead)
+        else if (!IsTimeConfirmed() && _confirmedCeiling is null)
         {
-            await state.SetClockResetAsync(_reset = Unconfirmed);
+            await state.SetConfirmedCeilingAsync(_confirmedCeiling = state.ClockCeiling());
         }
 
         if (clock.Lead > FarAhead)
@@ -144,15 +145,23 @@ internal sealed class ClockCeilingWriter(HybridClock clock, LocalState state, Ti
     private async Task RewindAsync()
     {
         var reset = LastReset().Value;
-        if (clock.Lead > FarAhead)
+        var isReset = _reset < reset;
+        var target = Math.Max(time.Microseconds(), isReset ? 0 : _confirmedCeiling ?? 0);
+        var lead = TimeSpan.FromMicroseconds(clock.Latest.Microseconds - target);
+        if (lead > FarAhead && (isReset || lead > Tolerance))
         {
-            log.ClockRewound(clock.Lead);
-            clock.Rewind();
+            log.ClockRewound(lead);
+            clock.RewindTo(target);
         }
 
         await PersistAsync();
-        await state.SetClockResetAsync(reset);
-        _reset = reset;
+        await state.SetConfirmedCeilingAsync(null);
+        _confirmedCeiling = null;
+        if (isReset)
+        {
+            await state.SetClockResetAsync(reset);
+            _reset = reset;
+        }
     }
 
     /// <summary>Moves the durable ceiling to one step ahead of the clock. That lowers it if the time has gone back.</summary>

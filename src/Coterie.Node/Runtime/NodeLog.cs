@@ -25,7 +25,7 @@ internal static partial class NodeLog
     public static partial void ClockAhead(this ILogger log, TimeSpan lead);
 
     [LoggerMessage(70, LogLevel.Warning,
-        "This node's timestamps were {Lead} ahead because a clock was wrong, and have returned to the present. "
+        "This node's timestamps were {Lead} ahead because a clock was wrong, and have been set back. "
         + "Rows that were written meanwhile keep their timestamps.")]
     public static partial void ClockRewound(this ILogger log, TimeSpan lead);
 

@@ -42,12 +42,20 @@ public sealed class LocalState(IStorageEngine engine, IStorageWriter writer)
     /// <exception cref="IOException">The ceiling could not be made durable.</exception>
     public Task SetClockCeilingAsync(long ceiling) => PutAsync("clock-ceiling", ceiling);
 
-    /// <summary>The epoch of the last reset of floors that the hybrid clock reflects; -1 if it has run on an unconfirmed time.</summary>
+    /// <summary>The epoch of the last reset of floors that the hybrid clock reflects.</summary>
     /// <exception cref="MalformedDataException">The stored epoch is corrupt.</exception>
     public long ClockReset() => Number("clock-reset", "epoch of the clock's reset") ?? 0;
 
     /// <exception cref="IOException">The epoch could not be made durable.</exception>
     public Task SetClockResetAsync(long epoch) => PutAsync("clock-reset", epoch);
+
+    /// <summary>The clock's ceiling from before the node started with an unconfirmed time; null once the time is confirmed.</summary>
+    /// <exception cref="MalformedDataException">The stored ceiling is corrupt.</exception>
+    public long? ConfirmedCeiling() => Number("confirmed-ceiling", "confirmed ceiling");
+
+    /// <exception cref="IOException">The change could not be made durable.</exception>
+    public Task SetConfirmedCeilingAsync(long? ceiling) =>
+        ceiling is { } value ? PutAsync("confirmed-ceiling", value) : _area.DeleteAsync("confirmed-ceiling");
 
     /// <summary>An upper bound, in microseconds, on the node-assigned timestamps acknowledged here; null if none is stored.</summary>
     /// <exception cref="MalformedDataException">The stored ceiling is corrupt.</exception>
