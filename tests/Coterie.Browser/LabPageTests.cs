@@ -105,6 +105,7 @@ public sealed class LabPageTests : IAsyncLifetime
     }
 
     [Fact]
+    [Long]
     public async Task The_page_looks_right_when_idle_and_while_a_node_is_down_or_sick()
     {
         foreach (var width in PageChecks.Widths)

@@ -13,6 +13,7 @@ public sealed class TrialFaultTests : IAsyncLifetime
     public ValueTask DisposeAsync() => _console.DisposeAsync();
 
     [Fact]
+    [Long]
     public async Task A_trial_continues_when_a_node_dies_and_reports_the_impact()
     {
         await using var page = await _console.OpenAsync();

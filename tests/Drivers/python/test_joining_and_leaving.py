@@ -8,6 +8,7 @@ from coterie_cluster import Cluster, wait_until
 from load import Load
 
 
+@pytest.mark.long
 def test_three_nodes_join_and_the_first_three_leave_and_no_request_fails(connect):
     with Cluster() as cluster:
         first = list(cluster.nodes)
@@ -38,7 +39,8 @@ def test_a_leader_based_keyspace_is_spread_over_the_nodes_that_join_and_no_reque
         load.check_everything_acknowledged_is_there(connect(joined[0].address).connect())
 
 
-@pytest.mark.parametrize("consistency", [pytest.param("eventual", marks=pytest.mark.long), "global"])
+@pytest.mark.long
+@pytest.mark.parametrize("consistency", ["eventual", "global"])
 def test_a_keyspace_gets_fewer_copies_and_more_and_no_request_fails(connect, consistency):
     with Cluster() as cluster, Load([node.address for node in cluster.nodes], consistency=consistency) as load:
         for copies in (1, 3):
