@@ -3,6 +3,7 @@ using Coterie.Model.Rows;
 using Coterie.Model.Time;
 using Coterie.Node.Runtime;
 using Coterie.Replica.Local;
+using Coterie.Server.Tests.Fixtures;
 using Coterie.Storage.Memory;
 using Coterie.Storage.Writer;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -150,6 +151,33 @@ public sealed class ClockCeilingWriterTests
 
         await RunAsync(store, hour: 3, reset: 7, isConfirmed: false);
         Assert.Equal(1, await RunAsync(store, hour: 1, reset: 8));
+    }
+
+    [Theory]
+    [InlineData(0, 2)]
+    [InlineData(5, 3)]
+    public async Task A_running_node_gives_up_an_unconfirmed_lead_beyond_the_tolerance_and_reports_the_rest(int toleranceHours, int hour)
+    {
+        await using var store = new Store();
+        await RunAsync(store, hour: 2);
+        using var warnings = new HeardWarnings();
+        var (time, isConfirmed) = (new FakeTimeProvider(_time.GetUtcNow().AddHours(3)), false);
+        var clock = new HybridClock(time, store.State.ClockCeiling());
+        var writer = new ClockCeilingWriter(clock, store.State, time, warnings)
+        {
+            IsTimeConfirmed = () => isConfirmed,
+            Tolerance = TimeSpan.FromHours(toleranceHours),
+        };
+        await writer.StartAsync(TestContext.Current.CancellationToken);
+        clock.Next();
+
+        time.AdjustTime(_time.GetUtcNow().AddHours(1));
+        isConfirmed = true;
+        time.Advance(TimeSpan.FromSeconds(2));
+        await writer.DisposeAsync();
+
+        Assert.Equal(hour, (clock.Latest.Microseconds - _time.Microseconds()) / TimeSpan.MicrosecondsPerHour);
+        Assert.Contains(warnings.All, static line => line.Contains("coterie reset-floors", StringComparison.Ordinal));
     }
 
     /// <summary>Starts and stops a clock at the given hour of the day. Returns the hour of the ceiling that it leaves.</summary>

@@ -59,14 +59,14 @@ internal sealed class ClockCeilingWriter(HybridClock clock, LocalState state, Ti
         {
             await RewindAsync();
         }
-        else if (!IsTimeConfirmed() && _confirmedCeiling is null)
+        else
         {
-            await state.SetConfirmedCeilingAsync(_confirmedCeiling = state.ClockCeiling());
+            WarnIfFarAhead();
         }
 
-        if (clock.Lead > FarAhead)
+        if (!IsTimeConfirmed() && _confirmedCeiling is null)
         {
-            log.ClockFarAhead(clock.Lead);
+            await state.SetConfirmedCeilingAsync(_confirmedCeiling = state.ClockCeiling());
         }
 
         var lead = clock.Lead;
@@ -161,6 +161,16 @@ internal sealed class ClockCeilingWriter(HybridClock clock, LocalState state, Ti
         {
             await state.SetClockResetAsync(reset);
             _reset = reset;
+        }
+
+        WarnIfFarAhead();
+    }
+
+    private void WarnIfFarAhead()
+    {
+        if (clock.Lead > FarAhead)
+        {
+            log.ClockFarAhead(clock.Lead);
         }
     }
 
