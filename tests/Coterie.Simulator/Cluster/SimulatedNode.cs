@@ -237,6 +237,8 @@ public sealed class SimulatedNode
             }
             else if (failure is LeftClusterException)
             {
+                // Like the host, wait for the stop, which hands the last hints and batches over.
+                await node.StopAsync();
                 Leave();
             }
             else if (failure is not StorageFailedException)
