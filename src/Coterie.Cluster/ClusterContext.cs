@@ -23,6 +23,9 @@ public sealed record ClusterContext
 
     public Distances Distances => new(Metadata, Liveness);
 
+    /// <summary>Whether this node is leaving the cluster, or has left it.</summary>
+    public bool IsLeaving => Metadata.Current is var current && (current.Ring.Leaving.Contains(Self) || !current.Nodes.ContainsKey(Self));
+
     public required TimeProvider Time { get; init; }
 
     public required IdSource Ids { get; init; }

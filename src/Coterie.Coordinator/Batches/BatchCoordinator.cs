@@ -64,7 +64,7 @@ public sealed class BatchCoordinator(ClusterContext cluster, IWriteCoordinator w
             }
 
             tally.Begin(replicas, request.Requirement, alive);
-            var hintsDo = request.Requirement.HintSuffices && hints.Options.Window > TimeSpan.Zero;
+            var hintsDo = request.Requirement.HintSuffices && hints.Options.Window > TimeSpan.Zero && !cluster.IsLeaving;
             if (tally.IsUnavailable(out var required, out var aliveCount) && !hintsDo)
             {
                 return cluster.Metadata.Current.HasMovedSince(placed)

@@ -12,11 +12,8 @@ internal static class BatchHolders
     /// <returns>The candidates, best first.</returns>
     public static List<NodeId> Candidates(ClusterMetadata metadata, NodeId self, Func<NodeId, bool> isAlive, int seed)
     {
-        if (!metadata.Nodes.TryGetValue(self, out var own))
-        {
-            return [];
-        }
-
+        // A node that has left still serves clients for some seconds, and needs the second copy most.
+        var own = metadata.Nodes.GetValueOrDefault(self);
         var others = metadata.Nodes.Values.Where(node => node.Id != self && isAlive(node.Id)).ToList();
         var turn = others.Count == 0 ? 0 : (int)((uint)seed % (uint)others.Count);
         return [.. others.Select((node, i) => (Node: node, Turn: (i + others.Count - turn) % others.Count))
@@ -30,7 +27,7 @@ internal static class BatchHolders
             .Select(static node => node.Id).OrderBy(node => node.CompareTo(self) < 0).ThenBy(static node => node),
     ];
 
-    private static int Distance(NodeInfo own, NodeInfo other) =>
-        !string.Equals(own.Datacenter, other.Datacenter, StringComparison.Ordinal) ? 2
+    private static int Distance(NodeInfo? own, NodeInfo other) =>
+        own is null || !string.Equals(own.Datacenter, other.Datacenter, StringComparison.Ordinal) ? 2
         : string.Equals(own.Rack, other.Rack, StringComparison.Ordinal) ? 1 : 0;
 }

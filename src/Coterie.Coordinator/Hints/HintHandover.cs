@@ -23,9 +23,7 @@ public sealed class HintHandover(ClusterContext cluster, HintStore hints) : Back
     private static readonly TimeSpan Recent = TimeSpan.FromSeconds(10);
 
     /// <summary>Whether this node is leaving and holds hints that must be delivered or handed over first.</summary>
-    public bool BlocksLeaving => IsLeaving && hints.Waiting().Exists(waiting => waiting.AgeAt(cluster.Time.GetUtcNow()) > Recent);
-
-    private bool IsLeaving => cluster.Metadata.Current is var current && (current.Ring.Leaving.Contains(cluster.Self) || !current.Nodes.ContainsKey(cluster.Self));
+    public bool BlocksLeaving => cluster.IsLeaving && hints.Waiting().Exists(waiting => waiting.AgeAt(cluster.Time.GetUtcNow()) > Recent);
 
     /// <summary>Waits, for a few seconds at most, until no hints are left. Clients are no longer served, so no new ones arrive.</summary>
     public async Task DrainAsync()
@@ -42,7 +40,7 @@ public sealed class HintHandover(ClusterContext cluster, HintStore hints) : Back
         while (true)
         {
             await Task.Delay(cluster.Time.UntilNext(Interval), cluster.Time, Stopping);
-            foreach (var waiting in IsLeaving ? hints.Waiting() : [])
+            foreach (var waiting in cluster.IsLeaving ? hints.Waiting() : [])
             {
                 while (!cluster.Liveness.IsAlive(waiting.Target) && await TryHandOverChunkAsync(waiting.Target))
                 {

@@ -66,6 +66,12 @@ public sealed class WriteCoordinator : IWriteCoordinator, IDisposable
 
     private ValueTask<WriteOutcome> StartAsync(WriteRequest request)
     {
+        if (request.Requirement.HintSuffices && _cluster.IsLeaving)
+        {
+            // A node that has left never starts again, so a crash would lose its last hints.
+            request = request with { Requirement = request.Requirement with { HintSuffices = false } };
+        }
+
         var placed = _cluster.Maps.Metadata.Epoch;
         var replicas = _cluster.Maps.For(request.Keyspace.Name)?.LookupForWrite(request.Token) ?? ReplicaSet.Empty;
         if (!TryEnter())
