@@ -26,9 +26,11 @@ internal sealed class IncomingConnection(
 
     public async Task RunAsync()
     {
+        var isRefused = false;
         try
         {
-            if (await ShakeHandsAsync())
+            isRefused = !await ShakeHandsAsync();
+            if (!isRefused)
             {
                 Greeted?.Invoke(Peer);
                 await ServeAsync();
@@ -50,7 +52,13 @@ internal sealed class IncomingConnection(
         finally
         {
             _writer.Close();
-            connection.Abort();
+
+            // A reset could discard the refusal, from which a peer with a wrong clock learns the time.
+            if (!isRefused)
+            {
+                connection.Abort();
+            }
+
             await connection.DisposeAsync();
         }
     }

@@ -26,4 +26,21 @@ public sealed class RestartedClockTests
             script.Wait(0.1);
         }
     });
+
+    /// <summary>The peers refuse the node's first handshakes, and their refusals carry the time. A reset could overtake them.</summary>
+    [Fact]
+    public void A_node_with_a_wrong_clock_learns_the_time_before_it_serves() => Script.Run(new(), static script =>
+    {
+        var node = script.Cluster.Nodes[0];
+        script.Wait(2);
+        node.Machine.Clock.Offset += TimeSpan.FromHours(2);
+        for (var restart = 0; restart < 20; restart++)
+        {
+            node.Crash(silent: false);
+            script.Wait(5);
+            node.Start();
+            script.Await(() => node.IsServing);
+            Assert.Equal(script.Now, node.Node!.Time.GetUtcNow(), TimeSpan.FromSeconds(1));
+        }
+    });
 }
