@@ -180,6 +180,21 @@ public sealed class ClockCeilingWriterTests
         Assert.Contains(warnings.All, static line => line.Contains("coterie reset-floors", StringComparison.Ordinal));
     }
 
+    [Fact]
+    public async Task A_rewind_does_not_keep_the_lead_of_a_crash()
+    {
+        await using var store = new Store();
+        await store.State.SetClockCeilingAsync(new HybridClock(_time, 0).NextCeiling);
+        await RunAsync(store, hour: 3, isConfirmed: false);
+        var (time, clock) = (new WatchedTime(_time.GetUtcNow()), new HybridClock(_time, store.State.ClockCeiling()));
+        await using var writer = new ClockCeilingWriter(clock, store.State, time, NullLogger.Instance);
+
+        var starting = writer.StartAsync(TestContext.Current.CancellationToken);
+        await time.FirstTimer.Task;
+        Assert.Equal(TimeSpan.Zero, clock.Lead);
+        await starting;
+    }
+
     /// <summary>Starts and stops a clock at the given hour of the day. Returns the hour of the ceiling that it leaves.</summary>
     private async Task<long> RunAsync(Store store, int hour, long reset = 0, bool isConfirmed = true)
     {

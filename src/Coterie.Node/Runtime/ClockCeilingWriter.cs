@@ -146,7 +146,7 @@ internal sealed class ClockCeilingWriter(HybridClock clock, LocalState state, Ti
     {
         var reset = LastReset().Value;
         var isReset = _reset < reset;
-        var target = Math.Max(time.Microseconds(), isReset ? 0 : _confirmedCeiling ?? 0);
+        var target = RewindTarget(isReset ? null : _confirmedCeiling);
         var lead = TimeSpan.FromMicroseconds(clock.Latest.Microseconds - target);
         if (lead > FarAhead && (isReset || lead > Tolerance))
         {
@@ -164,6 +164,13 @@ internal sealed class ClockCeilingWriter(HybridClock clock, LocalState state, Ti
         }
 
         WarnIfFarAhead();
+    }
+
+    /// <summary>The present, unless the ceiling is far ahead. A crash leaves a ceiling some seconds above the last timestamp.</summary>
+    private long RewindTarget(long? ceiling)
+    {
+        var now = time.Microseconds();
+        return ceiling is { } kept && TimeSpan.FromMicroseconds(kept - now) > FarAhead ? kept : now;
     }
 
     private void WarnIfFarAhead()
