@@ -44,7 +44,14 @@ public sealed class RunningTests : IDisposable
 
             console = Assert.Single((await application.ReadyAsync("db")).Urls, static url => url.DisplayProperties.DisplayName == "Console").Url;
             Assert.Contains("Coterie", await http.GetStringAsync(console), StringComparison.Ordinal);
-            Assert.Contains($"{nodes[2]}", await http.GetStringAsync($"{console}/api/cluster"), StringComparison.Ordinal);
+
+            // On a busy machine, no node may answer the console's first poll in time.
+            using var deadline = new CancellationTokenSource(TimeSpan.FromMinutes(1));
+            while (await http.GetStringAsync($"{console}/api/cluster") is var seen
+                && !seen.Contains($"{nodes[2]}", StringComparison.Ordinal))
+            {
+                Assert.False(deadline.IsCancellationRequested, seen);
+            }
 
             var second = await application.ReadyAsync("db-node2");
             Assert.Contains(second.Relationships, static relation => relation is { Type: "Parent", ResourceName: "db" });
