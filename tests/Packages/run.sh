@@ -36,6 +36,9 @@ if [[ "${1:-}" != --inside ]]; then
         skip "Prometheus takes the alerts" "promtool could not be fetched"
     fi
 
+    check "./coterie compiles the libraries for any processor, since the packages reuse them" prints AnyCPU \
+        dotnet msbuild "$root/src/Coterie.Model" -p:UseCurrentRuntimeIdentifier=true -getProperty:PlatformTarget
+
     # Those of an earlier version would match the same patterns.
     rm -rf "$root/artifacts/packages"
     check "the packages are built" "$root/package" linux-x64 image tool libraries
