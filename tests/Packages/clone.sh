@@ -11,6 +11,9 @@ does() { bash -c "$(told "$1")"; }
 answers() { does "$1" | grep -w "$2"; }
 has_ended() { ! kill -0 "$1" 2>/dev/null; }
 
+# The build servers that other builds left running are outside this mount namespace, and cannot see the clone.
+export SharedCompilationId="coterie-${work##*/}" MSBUILDDISABLENODEREUSE=1
+
 cd "$work" || exit 1
 check "it is cloned" git clone --quiet "file://$root" coterie
 cd coterie || exit 1
