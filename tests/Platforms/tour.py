@@ -73,7 +73,7 @@ class Tour:
     def the_node_returns_and_reads_the_missed_row(self):
         self._start_node2()
         assert "coffee" in self._cql("SELECT v FROM shop.cart WHERE id = 2", "--contact", address_of_node2("Cql"))
-        assert "3 of 3 nodes ready" in self.run("status")
+        until("status shows all nodes as ready", lambda: "3 of 3 nodes ready" in self.run("status"))
 
     def the_shell_reads_and_writes_utf8_in_pipes(self):
         assert "0xc581" in self.run("cql", given="SELECT textAsBlob('Ł') FROM shop.cart;")
