@@ -24,6 +24,7 @@ commit_of() {
         0.8.0) echo 77875823 ;;
         0.9.0) echo f899c14e ;;
         0.10.0) echo fce7f1ba ;;
+        0.11.0) echo 83396e5f ;;
         *) echo "$1" ;;
     esac
 }

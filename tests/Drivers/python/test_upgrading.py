@@ -12,10 +12,10 @@ from load import Load
 
 REPLICATION = "{'class': 'SimpleStrategy', 'replication_factor': 3}"
 
-NEWEST_LEVEL = 10
+NEWEST_LEVEL = 11
 
 
-@pytest.mark.parametrize("version, level", [("0.10.0", 9)])
+@pytest.mark.parametrize("version, level", [("0.11.0", 10)])
 def test_nodes_are_replaced_one_by_one_and_back_and_no_request_fails(connect, version, level):
     released = subprocess.run([str(ROOT / "tests/released.sh"), version], check=True, stdout=subprocess.PIPE, text=True).stdout.strip()
     with Cluster(program=released) as cluster:
