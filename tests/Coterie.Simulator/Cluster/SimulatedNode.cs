@@ -184,6 +184,19 @@ public sealed class SimulatedNode
         StoresLost++;
     }
 
+    /// <summary>Copies the durable state, as a snapshot of the volume does. The node may be running.</summary>
+    public DiskCopy CopyDisk() => new(Number, Disk.Copy(), _mark);
+
+    /// <summary>Puts an earlier copy of the disk back while the node is down. The machine reboots, and the copy can be used again.</summary>
+    public void RestoreDisk(DiskCopy copy)
+    {
+        Check.That(Node is null && copy.Node == Number, "a node gets its own disk back, while it is down");
+        var restored = copy.Store.Copy();
+        restored.IsCold = Disk.IsCold;
+        (Disk, _mark) = (restored, copy.Mark);
+        _boot++;
+    }
+
     /// <summary>Crashes the machine and swaps in another disk, to simulate an operator's mistake or to undo one.</summary>
     /// <returns>The previous disk.</returns>
     public MemoryDisk ChangeDisk(MemoryDisk other)
