@@ -29,4 +29,9 @@ public sealed record ClusterContext
     public required TimeProvider Time { get; init; }
 
     public required IdSource Ids { get; init; }
+
+    /// <summary>Whether the node is a member in this node's data centre.</summary>
+    public bool IsNear(NodeId node) =>
+        Metadata.Current.Nodes is var nodes && nodes.TryGetValue(node, out var other) && nodes.TryGetValue(Self, out var own)
+        && other.Datacenter == own.Datacenter;
 }

@@ -4,6 +4,7 @@ using Coterie.Cluster.Consensus.Partitions;
 using Coterie.Cluster.Consensus.Paxos;
 using Coterie.Cluster.Transport;
 using Coterie.Model.Messages;
+using Coterie.Model.Mutations;
 using Coterie.Model.Reads;
 using Coterie.Model.Threading;
 using Coterie.Model.Time;
@@ -170,6 +171,15 @@ internal sealed class PartitionProposer(ClusterContext cluster, Random random)
         if (!await AcceptAsync(voters, ballot, null, proposal, timeout))
         {
             return false;
+        }
+
+        if (new MutationReader(proposal.Mutation.Span).MoveNext())
+        {
+            // The proposal's coordinator may be gone. Like a voter that misses the commit, a replica that misses this is repaired later.
+            foreach (var other in voters.Others)
+            {
+                cluster.Messenger.Send(other, Verb.Mutate, proposal.Mutation.Span, timeout, NoReply.Instance, slot: 0, voters.Placed);
+            }
         }
 
         await CommitAsync(voters, proposal, timeout);

@@ -1,6 +1,7 @@
 using Coterie.Cluster;
 using Coterie.Cluster.Consensus.Partitions;
 using Coterie.Cluster.Ring;
+using Coterie.Cluster.Transport;
 using Coterie.Model.Keys;
 using Coterie.Model.Metadata.Ring;
 using Coterie.Model.Time;
@@ -47,7 +48,8 @@ public sealed class PaxosHandover(
             var heard = new List<NodeId>();
             foreach (var node in groups.SelectMany(static group => group.Nodes.Except(group.Joining)).Distinct().Order())
             {
-                if (await RememberedPartitions.TryVisitAsync(cluster.Messenger, node, partition => IsMoving(partition.Span, groups), FinishAsync, Stopping))
+                if (await RememberedPartitions.TryVisitAsync(
+                    cluster.Messenger, node, partition => IsMoving(partition.Span, groups), one => FinishAsync(node, one), Stopping))
                 {
                     heard.Add(node);
                 }
@@ -68,5 +70,17 @@ public sealed class PaxosHandover(
         return groups.Exists(group => group.Ranges.Any(range => range.Contains(token)));
     }
 
-    private Task<bool> FinishAsync(ReadOnlyMemory<byte> partition) => paxos.Serial.TryFinishAsync(partition, isLocal: false, MaxWait);
+    /// <summary>Finishes the proposals that the node knows, among their own voters. Other data centres hand their own over.</summary>
+    private async Task<bool> FinishAsync(NodeId node, ReadOnlyMemory<byte> partition)
+    {
+        var reply = await cluster.Messenger.AskAsync(node, Verb.PartitionRecall, partition.Span, MaxWait, Stopping);
+        if (reply.Status != ReplyStatus.Ok)
+        {
+            return false;
+        }
+
+        var isLocal = PartitionState.Read(reply.Body).IsLocal;
+        return isLocal is null || (isLocal.Value && !cluster.IsNear(node))
+            || await paxos.Serial.TryFinishAsync(partition, isLocal.Value, MaxWait);
+    }
 }

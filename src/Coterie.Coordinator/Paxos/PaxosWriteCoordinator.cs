@@ -320,7 +320,7 @@ public sealed class PaxosWriteCoordinator : IConditionalWriteCoordinator
         /// commit arrives. Returns null if some replicas are not Paxos participants, and so need the full write.</summary>
         private ConditionalOutcome? TryCommitAccepted(Proposal proposal)
         {
-            if (_voters.Count < _replicas.Count)
+            if (_voters.Others.Length > 0)
             {
                 return null;
             }
@@ -347,6 +347,7 @@ public sealed class PaxosWriteCoordinator : IConditionalWriteCoordinator
                 Left > TimeSpan.Zero ? Left : TimeSpan.FromMilliseconds(1), WantReport: false)
             {
                 Proposal = proposal.ToBytes(),
+                IsStampedByClock = _request.Table.Timestamps == TimestampSource.Server,
             });
             return new ConditionalOutcome(written.AsPossiblyApplied.Outcome, IsApplied: written.Outcome.IsSuccess, []);
         }

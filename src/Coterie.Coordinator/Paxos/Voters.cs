@@ -12,15 +12,23 @@ internal sealed record Voters(NodeId[] Nodes, int Majority, int Present, Epoch P
 {
     public int Count => Nodes.Length;
 
+    /// <summary>The partition's other replicas. They get decided proposals as plain writes, because they may have their own order.</summary>
+    public NodeId[] Others { get; private init; } = [];
+
     /// <summary>Returns all of the partition's replicas, and its current Paxos participants.</summary>
     /// <param name="isLocal">Whether only this data centre's replicas take part (LOCAL_SERIAL).</param>
     public static (ReplicaSet Replicas, Voters Voters) Find(ReplicaMaps maps, string keyspace, Token token, bool isLocal)
     {
         var placed = maps.Metadata.Epoch;
         var replicas = maps.For(keyspace)?.Lookup(token) ?? ReplicaSet.Empty;
-        return (replicas, isLocal
-            ? new([.. replicas.LocalIndexes.Select(i => replicas.Nodes[i])], replicas.LocalMajority, replicas.LocalIndexes.Count(i => i < replicas.Present), placed)
-            : new([.. replicas.Nodes], replicas.Majority, replicas.Present, placed));
+        if (!isLocal)
+        {
+            return (replicas, new Voters([.. replicas.Nodes], replicas.Majority, replicas.Present, placed));
+        }
+
+        NodeId[] near = [.. replicas.LocalIndexes.Select(i => replicas.Nodes[i])];
+        var present = replicas.LocalIndexes.Count(i => i < replicas.Present);
+        return (replicas, new Voters(near, replicas.LocalMajority, present, placed) { Others = [.. replicas.Nodes.Except(near)] });
     }
 
     /// <summary>Encodes the read command that identifies the partition and rows in Paxos messages.</summary>

@@ -31,7 +31,7 @@ public readonly record struct WriteRequest(
     /// <summary>Whether a node's clock assigned all the mutation's timestamps. If so, replicas report any greater node-assigned timestamp.</summary>
     public bool IsStampedByClock { get; init; }
 
-    /// <summary>For a Paxos commit, the encoded proposal, which replicas record as decided. Empty for other writes.</summary>
+    /// <summary>For a Paxos commit, the encoded proposal, which its voters record as decided. Empty for other writes.</summary>
     public ReadOnlyMemory<byte> Proposal { get; init; }
 
     /// <summary>Whether the mutation holds <see cref="Model.Counters.CounterIncrements"/>, which one replica turns into a write.</summary>

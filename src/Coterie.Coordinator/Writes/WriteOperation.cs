@@ -1,4 +1,5 @@
 using System.Threading.Tasks.Sources;
+using Coterie.Cluster.Consensus.Partitions;
 using Coterie.Cluster.Ring;
 using Coterie.Cluster.Transport;
 using Coterie.Coordinator.Hints;
@@ -60,9 +61,7 @@ internal sealed class WriteOperation : IReplySink, IHintSink, IValueTaskSource<W
         _mutation = request.Mutation;
         _newerStamp = null;
         _isFloorAhead = false;
-        var (verb, body) = !request.Proposal.IsEmpty ? (Verb.PartitionCommit, request.Proposal)
-            : request.IsStampedByClock ? (Verb.MutateStamped, request.Mutation)
-            : (Verb.Mutate, request.Mutation);
+        var verb = request.IsStampedByClock ? Verb.MutateStamped : Verb.Mutate;
         var answer = new ValueTask<WriteOutcome>(this, _completion.Version);
         var ordered = CurrentReplicasFirst.IsNeeded(replicas, request) ? new CurrentReplicasFirst(_owner, replicas, placed, this) : null;
         for (var slot = 0; slot < alive.Length; slot++)
@@ -71,13 +70,18 @@ internal sealed class WriteOperation : IReplySink, IHintSink, IValueTaskSource<W
             {
                 OnDead(slot, request.Mutation.Span);
             }
+            else if (IsVoter(slot, request.Proposal.Span))
+            {
+                var proposal = request.Proposal.Span;
+                _owner.Messenger.Send(replicas.Nodes[slot], Verb.PartitionCommit, proposal, request.Timeout, this, slot, placed);
+            }
             else if (ordered is null)
             {
-                _owner.Messenger.Send(replicas.Nodes[slot], verb, body.Span, request.Timeout, this, slot, placed);
+                _owner.Messenger.Send(replicas.Nodes[slot], verb, request.Mutation.Span, request.Timeout, this, slot, placed);
             }
         }
 
-        ordered?.Send(verb, body.Span, request.Timeout, _alive);
+        ordered?.Send(verb, request.Mutation.Span, request.Timeout, _alive);
         EndSending();
         ReleaseReference();
         return answer;
@@ -173,6 +177,13 @@ internal sealed class WriteOperation : IReplySink, IHintSink, IValueTaskSource<W
 
     public void OnCompleted(Action<object?> continuation, object? state, short token, ValueTaskSourceOnCompletedFlags flags) =>
         _completion.OnCompleted(continuation, state, token, flags);
+
+    /// <summary>
+    /// Whether the write is a Paxos commit, and the replica takes part in that order. The commit of another data centre's proposal would
+    /// replace the pending proposal of the replica's own data centre, which may be decided.
+    /// </summary>
+    private bool IsVoter(int slot, ReadOnlySpan<byte> proposal) =>
+        !proposal.IsEmpty && (!Proposal.IsLocalOf(proposal) || _replicas.LocalIndexes.Contains(slot));
 
     private void EndSending()
     {

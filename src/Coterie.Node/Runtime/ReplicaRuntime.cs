@@ -199,6 +199,7 @@ internal sealed class ReplicaRuntime : IAsyncDisposable
             PendingProposals = PendingProposals,
             Messenger = _cluster.Messenger,
             Liveness = _cluster.Liveness,
+            IsNear = _cluster.Context.IsNear,
             Tables = _tables,
             Horizons = Deletes.Index,
             Memory = new PaxosAmnesia(_node.Engine, _node.Writer, Deletes.LastLoss),

@@ -103,10 +103,10 @@ public sealed class PaxosHandler : IRequestHandler
         }
     }
 
-    private bool HasMajority(ReadOnlyMemory<byte> partition)
+    private bool HasMajority(ReadOnlyMemory<byte> partition, bool isLocal)
     {
-        var replicas = Parts.Horizons.ReplicasOf(partition.Span);
-        return replicas.Count(Parts.Liveness.IsAlive) >= ReplicaCounts.Majority(replicas.Count);
+        var voters = Parts.Horizons.ReplicasOf(partition.Span).Where(node => !isLocal || Parts.IsNear(node)).ToList();
+        return voters.Count(Parts.Liveness.IsAlive) >= ReplicaCounts.Majority(voters.Count);
     }
 
     /// <summary>Recovers the partition's Paxos state. Returns false unless all other replicas replied. Removed nodes are not asked, so any state that only they
@@ -119,15 +119,15 @@ public sealed class PaxosHandler : IRequestHandler
             return false;
         }
 
-        var others = group.Nodes.Remove(Parts.Self).Except(group.Gone).OrderBy(group.Joining.Contains).ToList();
+        var others = group.Nodes.Remove(Parts.Self).Except(group.Gone).ToList();
         var asked = others.ConvertAll(node => Parts.Messenger.AskAsync(node, Verb.PartitionRecall, body.Span, RecallTimeout, CancellationToken.None));
-        var states = new List<PartitionState>();
-        foreach (var one in asked)
+        var states = new List<RecalledState>();
+        foreach (var (node, one) in others.Zip(asked))
         {
             var reply = await one;
             if (reply.Status == ReplyStatus.Ok)
             {
-                states.Add(PartitionState.Read(reply.Body));
+                states.Add(new RecalledState(PartitionState.Read(reply.Body), Parts.IsNear(node), group.Joining.Contains(node)));
             }
         }
 
@@ -136,7 +136,7 @@ public sealed class PaxosHandler : IRequestHandler
             return false;
         }
 
-        var write = new RecallWrite(this, partition, PartitionState.Recovered(states, present: others.Count(node => !group.Joining.Contains(node))));
+        var write = new RecallWrite(this, partition, RecalledState.Combine(states));
         return Parts.Writer.TryEnqueue(write) && await write.Done == WriteResult.Durable;
     }
 

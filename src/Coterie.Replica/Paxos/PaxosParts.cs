@@ -28,6 +28,9 @@ public sealed record PaxosParts
 
     public required ILiveness Liveness { get; init; }
 
+    /// <summary>Whether a member is in this node's data centre.</summary>
+    public required Func<NodeId, bool> IsNear { get; init; }
+
     public required LiveTables Tables { get; init; }
 
     public required HorizonIndex Horizons { get; init; }

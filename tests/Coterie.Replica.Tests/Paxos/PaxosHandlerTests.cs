@@ -325,6 +325,7 @@ public sealed class PaxosHandlerTests : IReplyChannel, IMessenger, ILiveness, ID
             PendingProposals = _pendingProposals,
             Messenger = this,
             Liveness = this,
+            IsNear = static _ => true,
             Tables = tables,
             Horizons = _replica.Horizons.Index,
             Memory = new PaxosAmnesia(_replica.Engine, _replica, lastLoss: 0),

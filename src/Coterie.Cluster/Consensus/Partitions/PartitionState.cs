@@ -16,6 +16,7 @@ namespace Coterie.Cluster.Consensus.Partitions;
 /// Each proposal is decided by its own single-decree Paxos instance (<see cref="Paxos.Acceptor"/>), identified by its predecessor.
 /// Invariant: a replica accepts a proposal only after applying the previous one. So a majority stores each decided write before the next is
 /// decided, and a majority read finds all of them except perhaps the last. Promises carry over between instances and only rise.
+/// Invariant: at LOCAL_SERIAL, each data centre has its own chain, and no proposal of another data centre enters the state.
 /// </remarks>
 /// <param name="Next">
 /// The acceptor state for the next proposal. Its value is an encoded <see cref="Proposal"/>.
@@ -53,6 +54,12 @@ public sealed record PartitionState(AcceptorState Next, Proposal? Committed, Imm
     public Proposal? Pending => HasPending ? Proposal.Read(Next.Value) : null;
 
     public bool HasPending => Next.Accepted != Ballot.None;
+
+    /// <summary>Whether the latest proposal, pending or decided, belongs to the order of one data centre; null if there is none.</summary>
+    public bool? IsLocal => HasPending ? Proposal.IsLocalOf(Next.Value.Span) : Committed?.IsLocal;
+
+    /// <summary>A copy that has only the promise.</summary>
+    public PartitionState OnlyPromise => Initial with { Next = WithoutPending.Next };
 
     /// <summary>A copy that retains the promise but has no accepted proposal.</summary>
     public PartitionState WithoutPending => HasPending ? this with { Next = new AcceptorState(Next.Promised, Ballot.None, default) } : this;
@@ -110,7 +117,7 @@ public sealed record PartitionState(AcceptorState Next, Proposal? Committed, Imm
     /// <summary>Rebuilds lost Paxos state from the other replicas: the latest commit, the highest promise, and any pending proposal that this replica may also
     /// have accepted. Without that proposal, this replica could make an acknowledged fast-path write appear undecided.</summary>
     /// <param name="others">The states of the other replicas; empty if none is left.</param>
-    /// <param name="present">How many of the first states are from current replicas. The rest are future replicas, which get no fast ballots.</param>
+    /// <param name="present">How many of the first states are from replicas that get fast ballots, which future replicas do not.</param>
     public static PartitionState Recovered(IReadOnlyList<PartitionState> others, int present = int.MaxValue)
     {
         if (others.MaxBy(static state => state.CommittedStamp) is not { } newest)

@@ -36,7 +36,8 @@ public sealed class PendingProposals : IDisposable
 
     /// <summary>Whether enough of a partition's replicas are up to resolve a pending proposal. If not, reads return the local data without waiting. That is
     /// safe, since a read that must see every write would fail for lack of replicas anyway.</summary>
-    public Func<ReadOnlyMemory<byte>, bool> HasMajority { get; set; } = static _ => true;
+    /// <remarks>The arguments are the partition, and whether the proposal is local to this data centre.</remarks>
+    public Func<ReadOnlyMemory<byte>, bool, bool> HasMajority { get; set; } = static (_, _) => true;
 
     /// <summary>The distance to the proposers; null if there is no network.</summary>
     public Distances? Distances { get; init; }
@@ -185,9 +186,12 @@ public sealed class PendingProposals : IDisposable
         }
     }
 
+    private bool CanEnd(PendingProposal pending) =>
+        pending.Partitions.TrueForAll(one => HasMajority(one.Key, Proposal.IsLocalOf(one.Proposal.Span)));
+
     private bool IsStuck(PendingProposal pending)
     {
-        if (!pending.Partitions.TrueForAll(one => HasMajority(one.Key)))
+        if (!CanEnd(pending))
         {
             pending.CanEndSince = null;
             return false;
@@ -242,7 +246,7 @@ public sealed class PendingProposals : IDisposable
             foreach (var pending in _pendingProposals.Values.Where(static pending => pending.Waiting.Count > 0))
             {
                 var late = pending.Waiting.FindAll(held => !held.HasEnded && _time.GetElapsedTime(held.Since) >= maxWait);
-                var canEnd = late.Count > 0 && pending.Partitions.TrueForAll(one => HasMajority(one.Key));
+                var canEnd = late.Count > 0 && CanEnd(pending);
                 free.AddRange(late.Where(held => (held.Work.ResumesOnTimeout || !canEnd) && End(held)));
                 hopeless.AddRange(late.Where(held => _time.GetElapsedTime(held.Since) >= HeldFor && End(held)));
                 pending.Waiting.RemoveAll(static held => held.HasEnded);
