@@ -82,6 +82,49 @@ public sealed class SchemaMigratorTests(Database database)
         Assert.Equal(["count"], await ApplyAsync(Create, Count));
     }
 
+    [Theory]
+    [InlineData("000001_users.up.cql", "000001_users.down.cql")]
+    [InlineData("1_users.cql", "1_users.DOWN.cql")]
+    [InlineData("V1_1__users.cql", "U1.1__drop_users.cql")]
+    [InlineData("App.Schema.V1__users.cql", "App.Schema.U1__users.cql")]
+    public async Task An_undo_script_is_left_out_if_the_script_that_it_undoes_is_there(string forward, string undo)
+    {
+        await Db.ExecuteAsync(CqlStatement.FromText(Create.Text));
+        await Db.ExecuteAsync($"UPDATE {new CqlName(_table)} SET n = n + 1 WHERE id = 1");
+        var create = new SchemaScript(forward, Create.Text.Replace("TABLE", "TABLE IF NOT EXISTS"));
+
+        Assert.Equal([forward], await ApplyAsync(new(undo, $"DROP TABLE {_table}"), create));
+        Assert.Equal(1, await Db.QueryFirstOrDefaultAsync<long>($"SELECT n FROM {new CqlName(_table)}"));
+    }
+
+    /// <summary>Without their partners, the undo scripts are recorded as the client of 0.11.0 did.</summary>
+    [Fact]
+    public async Task A_history_that_has_recorded_undo_scripts_continues_after_them()
+    {
+        SchemaScript[] undos = [new("U1__a.cql", $"DROP TABLE IF EXISTS {_table}"), new("U2__b.cql", $"DROP TABLE IF EXISTS {_table}")];
+        SchemaScript[] forward = [Create with { Name = "V1__a.cql" }, Count with { Name = "V2__b.cql" }];
+        Assert.Equal(["U1__a.cql", "U2__b.cql"], await ApplyAsync(undos));
+
+        Assert.Equal(["V1__a.cql", "V2__b.cql"], await ApplyAsync([.. undos, .. forward]));
+        Assert.Empty(await ApplyAsync(forward));
+        Assert.Contains("V2__b.cql is number 3, but V1__a.cql", await ErrorAsync(forward[1], forward[0]));
+    }
+
+    [Theory]
+    [InlineData("V2__b.cql", "V10__c.cql", null)]
+    [InlineData("1.cql", "1.1_download.cql", null)]
+    [InlineData("events", "texts", null)]
+    [InlineData("R__views.cql", "V1__a.cql", "by the alphabet, not by a number")]
+    [InlineData("V2__b.cql", "v1__a.cql", "by the alphabet, not by a number")]
+    [InlineData("01_b.cql", "1_c.cql", "the same number")]
+    [InlineData(null, "1_a.down.cql", "undoes another")]
+    [InlineData("1_a.cql", "2_a_rollback.cql", "undoes another")]
+    public void A_file_whose_place_may_surprise_has_a_warning(string? previous, string name, string? warning)
+    {
+        var surprise = ScriptNames.Surprise(name, previous);
+        Assert.True(warning is null ? surprise is null : surprise?.Contains(warning) == true, surprise);
+    }
+
     [Fact]
     public void Files_are_read_in_numeric_order_and_never_in_a_guessed_encoding()
     {
@@ -92,6 +135,7 @@ public sealed class SchemaMigratorTests(Database database)
             File.WriteAllText(Path.Combine(folder, "10.cql"), "é", Encoding.Unicode);
             File.WriteAllText(Path.Combine(folder, "2.CQL"), "ü", Encoding.UTF8);
             File.WriteAllText(Path.Combine(folder, "2.1__more.cql"), "");
+            File.WriteAllText(Path.Combine(folder, "10.down.cql"), "é;", Encoding.Latin1);
             Assert.Equal([new("2.CQL", "ü"), new("2.1__more.cql", ""), new("10.cql", "é")], SchemaScript.FromDirectory(folder));
             File.WriteAllText(Path.Combine(folder, "3.cql"), "é;", Encoding.Latin1);
             Assert.Contains("3.cql", Assert.Throws<IOException>(() => SchemaScript.FromDirectory(folder)).Message);

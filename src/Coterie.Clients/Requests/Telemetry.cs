@@ -131,6 +131,9 @@ internal static partial class Telemetry
     [LoggerMessage(12, LogLevel.Warning, "A cache entry was read, but its expiry was not extended: {Reason}")]
     public static partial void NotRefreshed(this ILogger log, string reason);
 
+    [LoggerMessage(13, LogLevel.Warning, "The schema script {Script} is being applied, but {Surprise}")]
+    public static partial void SurprisingScript(this ILogger log, string script, string surprise);
+
     [LoggerMessage(5, LogLevel.Warning, "The server warns: {Warning}")]
     private static partial void ServerWarned(this ILogger log, string warning);
 

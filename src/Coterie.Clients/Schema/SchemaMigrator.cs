@@ -14,6 +14,7 @@ public sealed class SchemaMigrator(CoterieClient db, string table = "schema_scri
     public TimeSpan StallTimeout { get; init; } = TimeSpan.FromMinutes(1);
 
     /// <summary>Returns when all these scripts have been applied, by this instance or by another.</summary>
+    /// <remarks>It leaves out <c>NAME.down.cql</c> and Flyway's <c>U1__NAME.cql</c> if the script that they undo is among them.</remarks>
     /// <param name="scripts">The whole history. Add new scripts only at its end; an older version of the application may lack them.</param>
     /// <param name="cancellationToken">Cancels the call between scripts, and while it waits for another instance.</param>
     /// <returns>The names of the scripts that this call has applied.</returns>
@@ -29,13 +30,23 @@ public sealed class SchemaMigrator(CoterieClient db, string table = "schema_scri
         }
 
         await Scheduling.LeaveContext();
+        var names = new ScriptNames(all.ConvertAll(static script => script.Name));
+        all.RemoveAll(script => names.IsUndo(script.Name));
         var applied = new List<string>();
-        foreach (var (index, script) in all.Index())
+        for (var (index, position) = (0, 1); index < all.Count; position++)
         {
-            if (await new ScriptRun(db, new CqlName(keyspace, table), index + 1, script, StallTimeout).EnsureAsync(cancellationToken))
+            var run = new ScriptRun(db, new CqlName(keyspace, table), position, all[index], StallTimeout)
             {
-                applied.Add(script.Name);
+                Names = names,
+                Warning = ScriptNames.Surprise(all[index].Name, index > 0 ? all[index - 1].Name : null),
+            };
+            var outcome = await run.EnsureAsync(cancellationToken);
+            if (outcome == ScriptOutcome.Applied)
+            {
+                applied.Add(all[index].Name);
             }
+
+            index += outcome == ScriptOutcome.PositionOfUndo ? 0 : 1;
         }
 
         return applied;

@@ -2,6 +2,15 @@ using Coterie.Clients.Requests;
 
 namespace Coterie.Clients.Schema;
 
+internal enum ScriptOutcome
+{
+    Applied,
+    AppliedEarlier,
+
+    /// <summary>The position has an undo script, which the client of 0.11.0 has run. This script belongs to a later position.</summary>
+    PositionOfUndo,
+}
+
 /// <summary>Applies one script, or waits for the instance that does. That is the one that inserts the row for its position.</summary>
 /// <remarks>A row never passes to another instance, which could not know whether the last statement took effect, or still will.</remarks>
 internal sealed class ScriptRun(CoterieClient db, CqlName table, int position, SchemaScript script, TimeSpan stallTimeout)
@@ -14,12 +23,16 @@ internal sealed class ScriptRun(CoterieClient db, CqlName table, int position, S
     private readonly Guid _owner = Guid.NewGuid();
     private readonly ParsedScript _parsed = new(script.Text, db.Runner.Topology.Keyspace!);
 
+    public required ScriptNames Names { get; init; }
+
+    /// <summary>Logged before the script is applied; null for none.</summary>
+    public string? Warning { get; init; }
+
     private CqlStatement Select => $"SELECT * FROM {table} WHERE position = {position}";
 
     private string Checksum => _parsed.Checksum;
 
-    /// <returns>Whether this call has applied the script.</returns>
-    public async Task<bool> EnsureAsync(CancellationToken cancellationToken)
+    public async Task<ScriptOutcome> EnsureAsync(CancellationToken cancellationToken)
     {
         var (last, since) = (default(Entry), 0L);
         while (true)
@@ -28,13 +41,13 @@ internal sealed class ScriptRun(CoterieClient db, CqlName table, int position, S
             if (entry?.Owner == _owner)
             {
                 await ApplyAsync();
-                return true;
+                return ScriptOutcome.Applied;
             }
 
             (last, since) = entry == last ? (last, since) : (entry, _time.GetTimestamp());
             if (entry is not null && IsFinished(entry, hasStalled: _time.GetElapsedTime(since) > stallTimeout))
             {
-                return false;
+                return entry.Name == script.Name ? ScriptOutcome.AppliedEarlier : ScriptOutcome.PositionOfUndo;
             }
 
             await Task.Delay(Pause, _time, cancellationToken);
@@ -44,6 +57,7 @@ internal sealed class ScriptRun(CoterieClient db, CqlName table, int position, S
     /// <summary>Judges another instance's row. Returns false while that instance is working.</summary>
     private bool IsFinished(Entry entry, bool hasStalled) => entry switch
     {
+        _ when Names.IsUndo(entry.Name) => entry.Finished || entry.Error is not null || hasStalled,
         _ when entry.Name != script.Name =>
             throw Problem($"is number {position}, but {entry.Name} was applied there. Keep the names, and add scripts only at the end"),
         { Finished: true } when entry.Checksum != Checksum =>
@@ -56,6 +70,11 @@ internal sealed class ScriptRun(CoterieClient db, CqlName table, int position, S
 
     private async Task ApplyAsync()
     {
+        if (Warning is not null)
+        {
+            db.Runner.Topology.Log.SurprisingScript(script.Name, Warning);
+        }
+
         foreach (var (done, statement) in _parsed.Statements.Index())
         {
             await UpdateAsync($"done = {done}");
