@@ -47,6 +47,7 @@ public sealed class CoterieNode : IAsyncDisposable
     private CoordinatorRuntime? _coordinator;
     private CqlFrontend? _frontend;
     private LossWatch? _lossWatch;
+    private RollbackBreak? _rollback;
 
     public CoterieNode(NodeParts parts)
     {
@@ -223,6 +224,12 @@ public sealed class CoterieNode : IAsyncDisposable
         _context.Start(cluster.Ring);
         _context.Start(cluster.Drops);
         await cluster.WaitForTokensAsync(linked.Token);
+        if (_rollback is { } rollback)
+        {
+            _context.Start(rollback);
+            await rollback.MayServe.WaitAsync(linked.Token);
+        }
+
         _frontend = new CqlFrontend(_context, cluster, _coordinator, replica, clock, _stopping.Token);
         await _frontend.StartAsync(linked.Token);
         IsServing = true;
@@ -254,6 +261,7 @@ public sealed class CoterieNode : IAsyncDisposable
         while (true)
         {
             var cluster = _cluster = new ClusterRuntime(_context, Id, clock);
+            _rollback = _context.Parts.IsFromSnapshot ? new RollbackBreak(_context, cluster.Metadata) : null;
             var deletes = ReplicaRuntime.LoadDeletes(_context, cluster);
             await _losses.RecordLostWritesAsync(deletes);
             var replica = _replica = new ReplicaRuntime(_context, cluster, deletes);
@@ -286,6 +294,7 @@ public sealed class CoterieNode : IAsyncDisposable
         await StopAsync(_frontend);
         if (_coordinator is { } coordinator && _failed.Task is { IsCompletedSuccessfully: true, Result: LeftClusterException })
         {
+            await _replica!.SavePendingAsync();
             await coordinator.HandOverAsync();
         }
 
@@ -293,6 +302,7 @@ public sealed class CoterieNode : IAsyncDisposable
         await StopAsync(_frontend?.Dynamo);
         await StopAsync(_frontend?.Sequencers);
         await StopAsync(_lossWatch);
+        await StopAsync(_rollback);
         await StopAsync(_replica);
         await StopAsync(_coordinator);
         await StopAsync(_cluster);

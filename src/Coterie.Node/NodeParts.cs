@@ -38,6 +38,12 @@ public sealed record NodeParts
     /// <summary>Whether the machine crashed with unsynced writes, so acknowledged ones may be lost. See <see cref="SyncMark"/>.</summary>
     public bool MayHaveLostWrites { get; init; }
 
+    /// <summary>Whether the store was a snapshot, and <see cref="RollbackRecorded"/> has not been called for it yet.</summary>
+    public bool IsFromSnapshot { get; init; }
+
+    /// <summary>Called once the feeds of a store that was a snapshot have their break.</summary>
+    public Action? RollbackRecorded { get; init; }
+
     /// <summary>Called once per start, as soon as the node is a cluster member. It returns before clients are served.</summary>
     public Action<ClusterId>? Joined { get; init; }
 

@@ -26,6 +26,9 @@ public sealed class StorageBatch
     private const int HeaderBytes = 1 + 1 + 4 + 4;
     private const int InitialBytes = 64 * 1024;
 
+    // Set in the kind of an operation that was added by MergeDerived.
+    private const byte DerivedFlag = 0x80;
+
     private byte[] _buffer;
     private long? _oldestCreated;
 
@@ -75,6 +78,14 @@ public sealed class StorageBatch
     {
         Check.Request(area == StorageArea.Data);
         Append(BatchOperation.MergeSettled, area, key, value);
+    }
+
+    /// <summary>Like <see cref="Merge"/>, for a row that is derived from others in this batch. Only listeners see a difference.</summary>
+    public void MergeDerived(StorageArea area, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
+    {
+        var kindAt = Bytes;
+        Merge(area, key, value);
+        _buffer[kindAt] |= DerivedFlag;
     }
 
     public void Delete(StorageArea area, ReadOnlySpan<byte> key) => Append(BatchOperation.Delete, area, key, []);
@@ -151,7 +162,11 @@ public sealed class StorageBatch
             var keyLength = BinaryPrimitives.ReadInt32LittleEndian(_rest[2..]);
             var valueLength = BinaryPrimitives.ReadInt32LittleEndian(_rest[6..]);
             var valueStart = HeaderBytes + keyLength;
-            Current = new Item((BatchOperation)_rest[0], (StorageArea)_rest[1], _rest[HeaderBytes..valueStart], _rest.Slice(valueStart, valueLength));
+            var operation = (BatchOperation)(_rest[0] & ~DerivedFlag);
+            Current = new Item(operation, (StorageArea)_rest[1], _rest[HeaderBytes..valueStart], _rest.Slice(valueStart, valueLength))
+            {
+                IsDerived = (_rest[0] & DerivedFlag) != 0,
+            };
             _rest = _rest[(valueStart + valueLength)..];
             return true;
         }
@@ -166,5 +181,8 @@ public sealed class StorageBatch
         public ReadOnlySpan<byte> Key { get; } = key;
 
         public ReadOnlySpan<byte> Value { get; } = value;
+
+        /// <summary>Whether the operation was added by <see cref="MergeDerived"/>.</summary>
+        public bool IsDerived { get; init; }
     }
 }

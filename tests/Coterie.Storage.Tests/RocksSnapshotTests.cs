@@ -27,6 +27,15 @@ public sealed class RocksSnapshotTests : IAsyncDisposable
         Assert.Equal(["a", "b", "c"], Keys(_engine));
     }
 
+    [Fact]
+    public async Task Only_a_named_snapshot_has_the_mark_of_a_rollback()
+    {
+        await _engine.SnapshotAsync("monday");
+        using var temporary = await _engine.TemporarySnapshotAsync();
+        string[] stores = [Path.Combine(Root, "monday"), temporary.Path, _store.Path];
+        Assert.Equal([true, false, false], stores.Select(SnapshotMark.IsIn));
+    }
+
     [Theory]
     [InlineData("")]
     [InlineData(".")]

@@ -29,8 +29,9 @@ public sealed class FeedReader<[DynamicallyAccessedMembers(TypeShape.Members)] T
     private readonly ResultLayouts _heads = new();
 
     /// <summary>
-    /// The level at which the table is read before its feed is followed. The default is <see cref="Consistency.All"/> in a leaderless
-    /// keyspace, where a write can have its record while only one replica has its row. A lower level can miss such a write.
+    /// The level at which the table is read before its feed is followed. The default is <see cref="Consistency.Quorum"/>, and a lower
+    /// level can miss writes. In a leaderless keyspace below format level 11 it is <see cref="Consistency.All"/>, because a write can have
+    /// its record there while only one replica has its row.
     /// </summary>
     public Consistency? TableConsistency { get; init; }
 
@@ -113,7 +114,7 @@ public sealed class FeedReader<[DynamicallyAccessedMembers(TypeShape.Members)] T
     internal async Task<IReadOnlyList<FeedShard>> LoadAsync(Func<IAsyncEnumerable<T>, CancellationToken, Task> load, CancellationToken stop)
     {
         var shards = await ShardsAsync(stop);
-        var level = TableConsistency ?? (await db.IsLeaderBasedAsync(Keyspace, stop) ? Consistency.Quorum : Consistency.All);
+        var level = TableConsistency ?? (await AreRowsOnMajorityAsync(stop) ? Consistency.Quorum : Consistency.All);
         await load(ScanAsync(new() { Consistency = level, PageSize = _options.PageSize, Timeout = _options.Timeout }, stop), stop);
         return shards;
     }
@@ -209,6 +210,10 @@ public sealed class FeedReader<[DynamicallyAccessedMembers(TypeShape.Members)] T
             }
         }
     }
+
+    /// <summary>Whether a write gets its record only once a majority has its row.</summary>
+    private async Task<bool> AreRowsOnMajorityAsync(CancellationToken stop) =>
+        await db.IsLeaderBasedAsync(Keyspace, stop) || await db.FormatLevelAsync(stop) >= FeedOptions.MajoritySince.Number;
 
     /// <summary>Moves to the next record. Returns false if the feed cannot be followed any further.</summary>
     private async ValueTask<bool> ContinuesAsync(IAsyncEnumerator<FeedRecord<T>> records)

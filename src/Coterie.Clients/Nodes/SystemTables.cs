@@ -48,6 +48,20 @@ internal static class SystemTables
         return row?.IsLeaderBased ?? throw new NotAppliedException($"The node does not know the keyspace {keyspace}");
     }
 
+    /// <summary>Returns the cluster's format level; 0 from a node before 0.12.0, which does not tell it.</summary>
+    public static async Task<int> FormatLevelAsync(this CoterieClient db, CancellationToken cancellationToken)
+    {
+        try
+        {
+            CqlStatement select = $"SELECT level FROM system.format_level";
+            return await db.QueryFirstOrDefaultAsync<int>(select, RequestOptions.LocalOne, cancellationToken);
+        }
+        catch (InvalidRequestException)
+        {
+            return 0;
+        }
+    }
+
     /// <summary>Returns the members' host names. Cassandra has none, nor has Coterie before 0.11.0.</summary>
     public static async Task<NameRow[]> ReadNamesAsync(this Connection connection, CancellationToken cancellationToken)
     {

@@ -213,4 +213,8 @@ public enum Verb : byte
 
     /// <summary>Names a replica's pending rows to the sequencer of a feed's shard. Since format level 9.</summary>
     FeedOffer = 110,
+
+    /// <summary>Asks a replica whether its table has the writes of some pending rows. Since format level 11.</summary>
+    [Message(IsPlaced = true)]
+    FeedCheck = 111,
 }

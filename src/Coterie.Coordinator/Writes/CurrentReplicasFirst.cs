@@ -7,7 +7,7 @@ namespace Coterie.Coordinator.Writes;
 /// <summary>Sends one write to a moving range's future replicas only after a current replica has stored it.</summary>
 /// <remarks>
 /// A write to a table with a feed stores rows in two tables, which repair copies separately. If a future replica had the only copy, and
-/// its move were cancelled between the two repairs, the table and the feed would differ forever. Availability is unchanged, since future
+/// were removed between the two repairs, the table and the feed would differ forever. Availability is unchanged, since future
 /// replicas alone satisfy no consistency level.
 /// </remarks>
 /// <param name="sink">Gets one reply for each live replica. If all current ones fail, the future ones repeat the last failure.</param>

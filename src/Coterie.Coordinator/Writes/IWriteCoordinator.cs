@@ -43,6 +43,9 @@ public readonly record struct WriteRequest(
     /// <summary>Whether the local replica must acknowledge, whatever the others do. Ignored if this node has given up the range.</summary>
     public bool NeedsOwn { get; init; }
 
+    /// <summary>Whether replicas that miss the write get no hints, because its sender repeats it until it succeeds.</summary>
+    public bool LeavesNoHints { get; init; }
+
     public WriteRequest In(TableSchema table) => this with { Table = table, Mutation = MutationWriter.In(table.StorageId, Mutation.Span) };
 }
 

@@ -37,6 +37,7 @@ internal sealed class WriteOperation : IReplySink, IHintSink, IValueTaskSource<W
     private long _awaitsOwnSince;
     private WriteTimestamp? _newerStamp;
     private bool _isFloorAhead;
+    private bool _leavesNoHints;
 
     public WriteOperation(WriteCoordinator owner) => _owner = owner;
 
@@ -61,6 +62,7 @@ internal sealed class WriteOperation : IReplySink, IHintSink, IValueTaskSource<W
         _mutation = request.Mutation;
         _newerStamp = null;
         _isFloorAhead = false;
+        _leavesNoHints = request.LeavesNoHints;
         var verb = request.IsStampedByClock ? Verb.MutateStamped : Verb.Mutate;
         var answer = new ValueTask<WriteOutcome>(this, _completion.Version);
         var ordered = CurrentReplicasFirst.IsNeeded(replicas, request) ? new CurrentReplicasFirst(_owner, replicas, placed, this) : null;
@@ -204,6 +206,11 @@ internal sealed class WriteOperation : IReplySink, IHintSink, IValueTaskSource<W
     private void OnDead(int slot, ReadOnlySpan<byte> mutation)
     {
         _owner.Missed();
+        if (_leavesNoHints)
+        {
+            return;
+        }
+
         using (_lock.Enter())
         {
             LeaveHint(slot, mutation);
@@ -215,7 +222,7 @@ internal sealed class WriteOperation : IReplySink, IHintSink, IValueTaskSource<W
     /// <summary>Queues a hint after any failed reply, unless the table was dropped. Called under the lock.</summary>
     private void LeaveHint(int slot, ReplyStatus status)
     {
-        if (status == ReplyStatus.Stale)
+        if (status == ReplyStatus.Stale || _leavesNoHints)
         {
             return;
         }

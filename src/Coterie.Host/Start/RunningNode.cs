@@ -126,6 +126,8 @@ internal sealed partial class RunningNode : IAsyncDisposable
             Logging = logging,
             MayHaveLostWrites = mayHaveLostWrites,
             RaiseFormat = files is null ? null : (level, from) => files.RaiseFormatAfterSnapshotAsync(level, from).AsTask(),
+            IsFromSnapshot = SnapshotMark.IsIn(directory.StorePath),
+            RollbackRecorded = () => SnapshotMark.Remove(directory.StorePath),
             Questions = _questions,
             Backups = () => _backups?.Tables,
             Passwords = _hasher,

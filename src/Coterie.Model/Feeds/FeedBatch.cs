@@ -78,7 +78,8 @@ public sealed record FeedBatch(long First, long Last, long AppendedAt, long Expi
     /// A late write of an earlier period may have been deleted or truncated while the feed was off. A reader that has started after the
     /// last break would keep it, so another break follows.
     /// </remarks>
-    public FeedBatch Next(IReadOnlyList<ReadOnlyMemory<byte>> writes, long nowSeconds, int keepSeconds)
+    /// <param name="offset">The feed's <see cref="FeedOptions.Offset"/>.</param>
+    public FeedBatch Next(IReadOnlyList<ReadOnlyMemory<byte>> writes, long nowSeconds, int keepSeconds, long offset = 0)
     {
         var taken = writes.TakeWhile(write => PeriodOf(write) <= Period).ToList();
         var next = Next(taken) with
@@ -86,14 +87,15 @@ public sealed record FeedBatch(long First, long Last, long AppendedAt, long Expi
             AppendedAt = Math.Max(AppendedAt, nowSeconds),
             ExpiresAt = Math.Max(ExpiresAt, nowSeconds + keepSeconds),
         };
-        return taken.Count == 0 && writes.Count > 0 ? next.WithBreak(PeriodOf(writes[0]))
-            : taken.Exists(write => PeriodOf(write) < Period) ? next.WithBreak(Period)
+        return taken.Count == 0 && writes.Count > 0 ? next.WithBreak(PeriodOf(writes[0]), offset)
+            : taken.Exists(write => PeriodOf(write) < Period) ? next.WithBreak(Period, offset)
             : next;
     }
 
     /// <summary>Adds a break, after which the shard is in the given period.</summary>
-    public FeedBatch WithBreak(int period) =>
-        this with { Last = Math.Max(Last + 1, FeedOptions.TakeOverBreakOf(period)), Period = period, EndsWithBreak = true };
+    /// <param name="offset">The feed's <see cref="FeedOptions.Offset"/>.</param>
+    public FeedBatch WithBreak(int period, long offset = 0) =>
+        this with { Last = Math.Max(Last + 1, offset + FeedOptions.TakeOverBreakOf(period)), Period = period, EndsWithBreak = true };
 
     /// <summary>Divides the batch into rows of the log. Every node that finishes the batch must get the same rows.</summary>
     public IEnumerable<FeedBatch> Rows()

@@ -15,10 +15,14 @@ public sealed record FeedOptions(bool IsOn, int Shards, int KeepSeconds)
 
     private const byte OnFlag = 1;
     private const byte PeriodFlag = 2;
+    private const byte OffsetFlag = 4;
 
     // A period's high bits count the takeovers, and each takeover begins a range of numbers above any that can have been given.
     private const int PeriodsPerTakeOver = 1 << 20;
     private const long NumbersPerTakeOver = 1L << 40;
+
+    /// <summary>The time from which <see cref="Offset"/> counts. It keeps numbers exact in languages that have only doubles.</summary>
+    private static readonly DateTimeOffset OffsetOrigin = new(2020, 1, 1, 0, 0, 0, TimeSpan.Zero);
 
     /// <summary>The format level that introduced feeds.</summary>
     public static FormatLevel Since { get; } = new(9);
@@ -26,8 +30,17 @@ public sealed record FeedOptions(bool IsOn, int Shards, int KeepSeconds)
     /// <summary>The format level from which a feed that is turned on again has a break.</summary>
     public static FormatLevel BreaksSince { get; } = new(10);
 
-    /// <summary>Rises when the feed is turned on again or taken over. In each shard, a break separates different periods.</summary>
+    /// <summary>The format level from which a write gets its number only once a majority has it.</summary>
+    public static FormatLevel MajoritySince { get; } = new(11);
+
+    /// <summary>Rises when the feed is turned on again, taken over or rolled back. In each shard, a break separates periods.</summary>
     public int Period { get; init; }
+
+    /// <summary>How far rollbacks have moved the numbers ahead; 0 if there was none.</summary>
+    public long Offset { get; init; }
+
+    /// <summary>The break of the last takeover or rollback; 0 if there was none. Earlier numbers may have been given twice.</summary>
+    public long LossBreak => Offset + TakeOverBreakOf(Period);
 
     /// <summary>Identifies the feed. It is the storage id of the pending rows, and the log has the next one. Zero in a statement.</summary>
     public StorageId Id { get; init; }
@@ -35,12 +48,22 @@ public sealed record FeedOptions(bool IsOn, int Shards, int KeepSeconds)
     /// <summary>The option's value in CQL.</summary>
     public string Text => IsOn ? $"{{'keep_seconds': {KeepSeconds}, 'shards': {Shards}}}" : "{}";
 
-    private byte Flags => (byte)((IsOn ? OnFlag : 0) | (Period > 0 ? PeriodFlag : 0));
+    private byte Flags => (byte)((IsOn ? OnFlag : 0) | (Period > 0 ? PeriodFlag : 0) | (Offset > 0 ? OffsetFlag : 0));
 
     /// <summary>The number of the break of the last takeover up to this period; 0 if there was none.</summary>
     public static long TakeOverBreakOf(int period) => period / PeriodsPerTakeOver * NumbersPerTakeOver;
 
     internal FeedOptions AfterTakeOver() => this with { Period = ((Period / PeriodsPerTakeOver) + 1) * PeriodsPerTakeOver };
+
+    /// <summary>
+    /// The new offset is the time in microseconds, which rises faster than a shard's numbers. One that followed from the snapshot alone
+    /// would be the same each time that snapshot is used.
+    /// </summary>
+    internal FeedOptions AfterRollback(DateTimeOffset now)
+    {
+        var microseconds = (now - OffsetOrigin).Ticks / TimeSpan.TicksPerMicrosecond;
+        return this with { Period = Period + 1, Offset = microseconds > Offset ? microseconds : Offset + NumbersPerTakeOver };
+    }
 
     internal static FeedOptions Read(ref ByteReader reader)
     {
@@ -49,6 +72,7 @@ public sealed record FeedOptions(bool IsOn, int Shards, int KeepSeconds)
         {
             Id = new(reader.ReadUInt32()),
             Period = (flags & PeriodFlag) != 0 ? reader.ReadInt32() : 0,
+            Offset = (flags & OffsetFlag) != 0 ? reader.ReadInt64() : 0,
         };
         return feed is { Shards: <= Limits.FeedShardsMax, KeepSeconds: >= 0 } && flags == feed.Flags
             ? feed
@@ -64,6 +88,11 @@ public sealed record FeedOptions(bool IsOn, int Shards, int KeepSeconds)
         if (Period > 0)
         {
             destination.WriteInt32(Period);
+        }
+
+        if (Offset > 0)
+        {
+            destination.WriteInt64(Offset);
         }
     }
 

@@ -62,7 +62,7 @@ public static class Companions
             return null;
         }
 
-        var feed = original.Feeds[^1].Options with { Id = default, Period = 0 };
+        var feed = original.Feeds[^1].Options with { Id = default, Period = 0, Offset = 0 };
         if ((original.Options.Items, copy.Options.Items) is (ItemTable { OpenStream: { } stream }, ItemTable items))
         {
             // The time is the stream's name, which must be new.

@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Collections.Immutable;
 using System.Net;
 using Coterie.Model.Deletes;
+using Coterie.Model.Feeds;
 using Coterie.Model.Formats;
 using Coterie.Model.Items;
 using Coterie.Model.Metadata.Access;
@@ -79,6 +80,9 @@ public static class MetadataCodec
 
         // Since level 10.
         ResetFloors = 23,
+
+        // Since level 11.
+        BreakFeeds = 24,
     }
 
     public static byte[] Encode(MetadataChange change)
@@ -103,6 +107,10 @@ public static class MetadataCodec
             case ResetFloors reset:
                 writer.WriteByte((byte)ChangeKind.ResetFloors);
                 writer.WriteInt64(reset.Floor.Milliseconds);
+                break;
+            case BreakFeeds rollback:
+                writer.WriteByte((byte)ChangeKind.BreakFeeds);
+                rollback.Write(writer);
                 break;
             case ChangeAddresses moved:
                 writer.WriteByte((byte)ChangeKind.ChangeAddresses);
@@ -221,6 +229,7 @@ public static class MetadataCodec
         ChangeKind.FormClusterAtLevel => ReadFormClusterAtLevel(ref reader),
         ChangeKind.RaiseFormatLevel => new RaiseFormatLevel(ReadLevel(ref reader)),
         ChangeKind.ResetFloors => new ResetFloors(ReadFloor(ref reader)),
+        ChangeKind.BreakFeeds => BreakFeeds.Read(ref reader),
         ChangeKind.ChangeAddresses => new ChangeAddresses(
             new NodeId(reader.ReadGuid()), reader.ReadEndPoint("peer address"), reader.ReadEndPoint("CQL address"), reader.ReadEndPoint("admin address"))
         {

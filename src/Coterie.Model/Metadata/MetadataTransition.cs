@@ -74,6 +74,7 @@ public static class MetadataTransition
         FormCluster form => Form(next, form),
         RaiseFormatLevel raise => Raise(next, raise),
         ResetFloors reset => Reset(next, reset),
+        BreakFeeds rollback => Done(RollbackTransition.Apply(next, rollback)),
         ChangeAddresses moved => AddressTransition.Apply(next, moved),
         CreateKeyspace create => Create(next, create),
         AlterKeyspace alter => Alter(next, alter),

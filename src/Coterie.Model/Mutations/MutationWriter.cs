@@ -58,6 +58,21 @@ public readonly ref struct MutationWriter
         return moved;
     }
 
+    /// <summary>Copies the mutation without its <see cref="FeedMark"/>, so that replicas write no pending row for it.</summary>
+    public static ReadOnlyMemory<byte> Unmarked(ReadOnlySpan<byte> mutation)
+    {
+        var reader = new MutationReader(mutation);
+        var copy = new ArrayBufferWriter<byte>(mutation.Length);
+        var writer = new MutationWriter(copy, reader.Table, reader.Token, reader.Created, reader.PartitionKey);
+        while (reader.MoveNext())
+        {
+            writer.Entry(reader.EntryKey, reader.Row);
+        }
+
+        writer.Finish();
+        return copy.WrittenMemory;
+    }
+
     public void Entry(ReadOnlySpan<byte> entryKey, ReadOnlySpan<byte> row)
     {
         Check.Request(entryKey.Length is > 0 and <= Limits.EntryKeyBytesMax);

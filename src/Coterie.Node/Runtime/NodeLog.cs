@@ -60,6 +60,11 @@ internal static partial class NodeLog
         + "Do not remove any other node's data until this node reports that it is whole.")]
     public static partial void Incomplete(this ILogger log, int count);
 
+    [LoggerMessage(111, LogLevel.Warning,
+        "This node has started on a snapshot. Every feed now has a break, and every DynamoDB stream is closed and followed by a new one. "
+        + "Rebuild what their readers have derived.")]
+    public static partial void FeedsBroken(this ILogger log);
+
     [LoggerMessage(50, LogLevel.Information, "{Reason}")]
     public static partial void Left(this ILogger log, string reason);
 

@@ -70,9 +70,11 @@ internal sealed class ReplicaRuntime : IAsyncDisposable
         Feeds = new FeedOutboxes(cluster.Context, node.Engine, node.Start, node.Options.FeedOutboxBytes);
         node.Writer.Listeners = [node.Rows, node.Notes, reads.Writes, Feeds, new ConsensusWrites(node.Counters.Replica)];
         cluster.Messenger.Register(FeedOffers, Verb.FeedOffer);
+        cluster.Messenger.Register(new FeedCheckHandler(Feeds, deletes.Index), Verb.FeedCheck);
         Groups = RegisterGroups(groupTables, closed, out _raftMembership);
         _ranges = new RangeCleaner(
-            cluster.Metadata, deletes, paxos.Evict, node.Engine, node.Writer, node.Time, node.CreateLogger<RangeCleaner>());
+            cluster.Metadata, deletes, paxos.Evict, node.Engine, node.Writer, node.Time, new PendingHandover(cluster.Context, node.Engine),
+            node.CreateLogger<RangeCleaner>());
         _floors = new FloorWatch(node, deletes.Index);
         Progress = new RingProgressHandler(cluster.Metadata, deletes.Index);
         cluster.Messenger.Register(Progress, Verb.RingProgress);
@@ -153,6 +155,9 @@ internal sealed class ReplicaRuntime : IAsyncDisposable
         _node.Start(_raftMembership);
         _node.Start(Feeds);
     }
+
+    /// <inheritdoc cref="RangeCleaner.SavePendingAsync"/>
+    public Task SavePendingAsync() => _ranges.SavePendingAsync();
 
     public async ValueTask DisposeAsync()
     {

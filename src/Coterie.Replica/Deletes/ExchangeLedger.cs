@@ -116,7 +116,9 @@ public sealed class ExchangeLedger
                 return false;
             }
 
-            var cut = (isEarly ? deletes.Rules.Early : deletes.Rules).CutOf(begun);
+            var rules = isEarly ? deletes.Rules.Early : deletes.Rules;
+            entry.ComparedBefore[peer] = rules.FloorOf(begun);
+            var cut = rules.CutOf(begun);
             var raised = state.Deletes.Exchanged(state.IndexOf(_self), state.IndexOf(peer), cut, incarnations);
             state = state with { Deletes = raised };
             durable = _index.Publish(entry, state.WithExchanged(group, _self, peer));

@@ -99,6 +99,25 @@ public sealed class HorizonIndex
         && (created.CompareTo(deletes.Floor) < 0 || deletes.IsBehindHorizon(token, created))
         && (created.CompareTo(deletes.Reset.Floor) < 0 || deletes.Rules.MayBeSwept(created, HorizonOf(table, token)));
 
+    /// <summary>
+    /// The time before which this replica has every mutation that any replica of the partition has. Those mutations were refused from the
+    /// start of its last exchange with each peer. Unlike the horizon, it follows the floor without a lag.
+    /// </summary>
+    public CreationTime CompleteBefore(StorageId table, Token token)
+    {
+        if (Of(table) is not { } deletes || deletes.Of(token) is not { IsMember: true } entry)
+        {
+            return default;
+        }
+
+        using (Gate.Enter())
+        {
+            return entry.Group.Nodes.Length == 1
+                ? new CreationTime(Math.Max(deletes.Floor.Milliseconds, deletes.Rules.FloorOf(new CreationTime(Now)).Milliseconds))
+                : entry.Group.Nodes.Where(node => node != _self).Min(peer => entry.ComparedBefore.GetValueOrDefault(peer));
+        }
+    }
+
     /// <summary>Whether the table's floor is in the future, so that every write is refused until the floors are reset.</summary>
     public bool IsFloorAhead(StorageId table) =>
         Of(table) is { } deletes && deletes.Floor.Milliseconds > Now + (long)ResetFloors.Delay.TotalMilliseconds;

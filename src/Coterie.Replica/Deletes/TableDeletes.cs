@@ -44,6 +44,9 @@ internal sealed class GroupEntry(StorageId table, ReplicaGroup group, GroupState
     /// pending Paxos proposal held its floor back.
     /// </remarks>
     public Dictionary<NodeId, BegunExchange> Begun { get; } = [];
+
+    /// <summary>The floor of the last exchange that has ended with each peer. It is not stored, so it is empty after a start.</summary>
+    public Dictionary<NodeId, CreationTime> ComparedBefore { get; } = [];
 }
 
 /// <summary>A running exchange. <c>Counts</c>: it can recover lost writes. <c>IsHeld</c>: a pending Paxos proposal kept the floor from rising.</summary>

@@ -20,6 +20,10 @@ public sealed class FeedOutboxes(ClusterContext cluster, IStorageEngine engine, 
     /// <summary>The backlog of each feed on this node.</summary>
     public IReadOnlyList<FeedBacklog> Backlogs() => [.. _feeds.Values.Select(BacklogOf)];
 
+    /// <summary>A shard's outbox, and the storage id of its feed's table. Null if this node does not know the shard.</summary>
+    internal (ShardOutbox Outbox, StorageId Table)? Find(StorageId feed, int shard) =>
+        _feeds.GetValueOrDefault(feed) is { } of && shard < of.Shards.Length ? (of.Shards[shard], of.Feed.Table.StorageId) : null;
+
     public void BeginWrite(StorageBatch batch)
     {
     }
@@ -37,7 +41,7 @@ public sealed class FeedOutboxes(ClusterContext cluster, IStorageEngine engine, 
             if (item is { Area: StorageArea.Data, Operation: not (BatchOperation.Delete or BatchOperation.DeleteRange) }
                 && feeds.TryGetValue(DataKey.TableOf(item.Key), out var of))
             {
-                of.Shards[of.Feed.ShardOf(DataKey.TokenOf(item.Key))].Stored(item.Key, item.Value);
+                of.Shards[of.Feed.ShardOf(DataKey.TokenOf(item.Key))].Stored(item.Key, item.Value, item.IsDerived);
             }
         }
     }

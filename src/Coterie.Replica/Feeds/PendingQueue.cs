@@ -37,12 +37,15 @@ internal sealed class PendingQueue(long repeatAfter)
     public static int BytesOf(ReadOnlySpan<byte> key) => EntryBytes + key.Length;
 
     /// <param name="bytes">The size of the row.</param>
+    /// <param name="isApplied">Whether the row was stored together with its write. Repair copies a pending row alone.</param>
     /// <returns>False if the key is there already.</returns>
-    public bool Add(ReadOnlySpan<byte> key, int bytes, long arrivedAt)
+    public bool Add(ReadOnlySpan<byte> key, int bytes, long arrivedAt, bool isApplied = false)
     {
-        var node = new LinkedListNode<Entry>(new Entry(key.ToArray(), bytes, arrivedAt, 0));
-        if (!_entries.TryAdd(XxHash128.HashToUInt128(key), node))
+        var hash = XxHash128.HashToUInt128(key);
+        var node = new LinkedListNode<Entry>(new Entry(key.ToArray(), bytes, arrivedAt, 0, isApplied));
+        if (!_entries.TryAdd(hash, node))
         {
+            _entries[hash].ValueRef.IsApplied |= isApplied;
             return false;
         }
 
@@ -50,6 +53,9 @@ internal sealed class PendingQueue(long repeatAfter)
         Bytes += BytesOf(key);
         return true;
     }
+
+    /// <summary>Whether the row's write is known to be in this replica's table.</summary>
+    public bool IsApplied(byte[] key) => Find(key) is { Value.IsApplied: true };
 
     public void Remove(ReadOnlySpan<byte> key)
     {
@@ -99,5 +105,5 @@ internal sealed class PendingQueue(long repeatAfter)
 
     private LinkedListNode<Entry>? Find(byte[] key) => _entries.GetValueOrDefault(XxHash128.HashToUInt128(key));
 
-    private record struct Entry(byte[] Key, int Bytes, long ArrivedAt, long OfferedAt);
+    private record struct Entry(byte[] Key, int Bytes, long ArrivedAt, long OfferedAt, bool IsApplied);
 }

@@ -46,8 +46,18 @@ internal sealed class ShardOutbox(Feed feed, int shard, ClusterContext cluster, 
         }
     }
 
+    /// <inheritdoc cref="PendingQueue.IsApplied"/>
+    public bool IsApplied(byte[] key)
+    {
+        using (_lock.Enter())
+        {
+            return _queue.IsApplied(key);
+        }
+    }
+
     /// <summary>Notes that a pending row or its deletion has been stored. Called on the writer loop.</summary>
-    public void Stored(ReadOnlySpan<byte> key, ReadOnlySpan<byte> row)
+    /// <param name="isApplied">Whether the row's write was stored in the same batch.</param>
+    public void Stored(ReadOnlySpan<byte> key, ReadOnlySpan<byte> row, bool isApplied)
     {
         bool wakes;
         using (_lock.Enter())
@@ -61,7 +71,7 @@ internal sealed class ShardOutbox(Feed feed, int shard, ClusterContext cluster, 
             else if (_queue.Bytes < bytesMax() / 2)
             {
                 // The other half is for the rows that a scan finds, which have waited longer.
-                _queue.Add(key, row.Length, cluster.Time.GetTimestamp());
+                _queue.Add(key, row.Length, cluster.Time.GetTimestamp(), isApplied);
             }
             else
             {

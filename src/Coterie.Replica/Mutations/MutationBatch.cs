@@ -22,7 +22,7 @@ internal static class MutationBatch
             PendingRow.WriteKey(reader, mark, key);
             var rowAt = key.Length;
             PendingRow.WriteRow(reader, key);
-            batch.Merge(StorageArea.Data, key.Span[..rowAt], key.Span[rowAt..]);
+            batch.MergeDerived(StorageArea.Data, key.Span[..rowAt], key.Span[rowAt..]);
         }
 
         key.Clear();

@@ -3,6 +3,7 @@ using Coterie.Model.Keys;
 using Coterie.Model.Metadata;
 using Coterie.Model.Time;
 using Coterie.Replica.Deletes;
+using Coterie.Replica.Feeds;
 using Coterie.Replica.Paxos.State;
 using Coterie.Storage;
 using Coterie.Storage.Writer;
@@ -15,11 +16,36 @@ namespace Coterie.Replica.Ranges;
 /// accepts writes for it. Rows left from an earlier tenure would resurrect data that was deleted meanwhile.
 /// </summary>
 /// <param name="evict">Evicts the cached Paxos state of a removed range.</param>
+/// <param name="pending">Saves the pending writes of feeds before their rows are removed.</param>
 public sealed class RangeCleaner(
     IMetadataView metadata, Horizons horizons, Action<KeyRange> evict, IStorageEngine engine, IStorageWriter writer, TimeProvider time,
-    ILogger<RangeCleaner> logger) : BackgroundLoop
+    PendingHandover pending, ILogger<RangeCleaner> logger) : BackgroundLoop
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(500);
+
+    /// <summary>How long a node that has left tries to save the pending writes of feeds.</summary>
+    private static readonly TimeSpan SavingTimeMax = TimeSpan.FromSeconds(5);
+
+    /// <summary>Saves the pending writes of all feeds after this node has left, since it stops before the next cleanup.</summary>
+    public async Task SavePendingAsync()
+    {
+        using var limit = new CancellationTokenSource(SavingTimeMax, time);
+        var tables = pending.Tables();
+        try
+        {
+            foreach (var entry in horizons.Index.All().Where(entry => !entry.IsMember && tables.Contains(entry.Table)))
+            {
+                foreach (var span in entry.Group.Ranges)
+                {
+                    await pending.SaveAsync(KeyRange.OfTokens(entry.Table, span.Start, span.End), limit.Token);
+                }
+            }
+        }
+        catch (Exception e) when (e is IOException or StorageCorruptException or StorageFailedException or OperationCanceledException)
+        {
+            ReplicaLog.RangesNotFollowed(logger, e);
+        }
+    }
 
     protected override async Task RunAsync()
     {
@@ -43,14 +69,17 @@ public sealed class RangeCleaner(
     {
         try
         {
-            foreach (var entry in horizons.Index.All())
+            // Pending rows come last: saving them needs room, which a full disk has only after the other rows are gone.
+            var entries = horizons.Index.All();
+            var ofFeeds = pending.Tables();
+            foreach (var entry in entries.OrderBy(entry => ofFeeds.Contains(entry.Table)))
             {
                 Stopping.ThrowIfCancellationRequested();
                 if (!entry.IsMember || !entry.IsOpen)
                 {
                     foreach (var span in entry.Group.Ranges)
                     {
-                        await ClearAsync(entry, KeyRange.OfTokens(entry.Table, span.Start, span.End));
+                        await ClearAsync(entry, KeyRange.OfTokens(entry.Table, span.Start, span.End), ofFeeds.Contains(entry.Table));
                     }
                 }
 
@@ -71,11 +100,16 @@ public sealed class RangeCleaner(
         }
     }
 
-    private async Task ClearAsync(GroupEntry entry, KeyRange range)
+    private async Task ClearAsync(GroupEntry entry, KeyRange range, bool hasPendingRows)
     {
         if (IsEmpty(range))
         {
             return;
+        }
+
+        if (hasPendingRows)
+        {
+            await pending.SaveAsync(range, Stopping);
         }
 
         var removal = new RangeRemoval(range, engine.Format, evict);

@@ -11,7 +11,7 @@ namespace Coterie.Server.Access;
 internal sealed class AccessControl(IMetadataView metadata)
 {
     /// <summary>The system tables that drivers query when they connect.</summary>
-    private static readonly string[] DriverTables = ["local", "peers", "peers_v2", "member_names"];
+    private static readonly string[] DriverTables = ["local", "peers", "peers_v2", "member_names", "format_level"];
 
     /// <exception cref="ClientErrorException">The role is not authorized.</exception>
     public void Check(Login? login, Plan plan)

@@ -1,9 +1,11 @@
+using Coterie.Cluster;
 using Coterie.Coordinator;
 using Coterie.Coordinator.Reads;
 using Coterie.Coordinator.Writes;
 using Coterie.Model.Consistency;
 using Coterie.Model.Feeds;
 using Coterie.Model.Keys;
+using Coterie.Model.Mutations;
 using Coterie.Model.Reads;
 using Coterie.Model.Rows;
 using Coterie.Model.Schema;
@@ -20,6 +22,10 @@ internal sealed class FeedRows(ExecutionServices services, KeyspaceSchema keyspa
     public Feed Feed => feed;
 
     public bool IsLeaderBased => keyspace.IsLeaderBased;
+
+    public ClusterContext Cluster => services.Cluster;
+
+    public ReplicaRequirement Quorum => _quorum;
 
     public TimeProvider Time => services.Time;
 
@@ -69,6 +75,16 @@ internal sealed class FeedRows(ExecutionServices services, KeyspaceSchema keyspa
     {
         var request = new WriteRequest(keyspace, table, token, mutation, _quorum, services.Timeouts.WriteOf(mutation.Length), WantReport: false);
         FeedUnavailableException.ThrowUnlessSuccess((await services.Coordinators.Writes.WriteAsync(request)).Outcome);
+    }
+
+    /// <summary>Sends a pending write to its table again. Returns whether a majority has it now.</summary>
+    /// <remarks>It keeps its creation time. With a new one, it could bring back a row whose tombstone has been swept.</remarks>
+    public async Task<bool> ResendAsync(ReadOnlyMemory<byte> write)
+    {
+        var (token, timeout) = (new MutationReader(write.Span).Token, services.Timeouts.WriteOf(write.Length));
+        var mutation = MutationWriter.Unmarked(write.Span);
+        var request = new WriteRequest(keyspace, feed.Table, token, mutation, _quorum, timeout, WantReport: false) { LeavesNoHints = true };
+        return (await services.Coordinators.Writes.WriteAsync(request)).Outcome.IsSuccess;
     }
 
     /// <summary>Writes to the log if the rows that are read are as expected.</summary>

@@ -21,8 +21,8 @@ internal sealed class ShardReader(FeedRows rows, int shard, IRecordSink records,
     /// <summary>Whether the last read ended because it found a break at <see cref="Next"/>.</summary>
     public bool IsAtBreak { get; private set; }
 
-    /// <summary>No number up to this one may be read: it may have been given twice. 0 unless the keyspace was taken over.</summary>
-    private long TakeOverBreak => FeedOptions.TakeOverBreakOf(rows.Feed.Options.Period);
+    /// <summary>No number up to this one may be read: it may have been given twice. 0 without a takeover or a rollback.</summary>
+    private long LossBreak => rows.Feed.Options.LossBreak;
 
     /// <summary>Adds the records from one number on, as far as they follow each other, until there are <paramref name="limit"/> in all.</summary>
     /// <param name="first">Null to begin at the oldest record that is kept.</param>
@@ -30,10 +30,10 @@ internal sealed class ShardReader(FeedRows rows, int shard, IRecordSink records,
     /// <exception cref="InvalidCursorException">The first number has expired or is a break, or the one before is not given.</exception>
     public async Task<bool> ReadAsync(long? first, long last, int limit)
     {
-        if (TakeOverBreak > 0 && first <= TakeOverBreak)
+        if (LossBreak > 0 && first <= LossBreak)
         {
-            throw Refusal(
-                first.Value, $"is at a break: a takeover may have lost changes. The later records follow the cursor {TakeOverBreak}");
+            var cause = rows.Feed.Options.Offset > 0 ? "a rollback or a takeover" : "a takeover";
+            throw Refusal(first.Value, $"is at a break: {cause} may have lost changes. The later records follow the cursor {LossBreak}");
         }
 
         if (first is { } given)
@@ -59,7 +59,7 @@ internal sealed class ShardReader(FeedRows rows, int shard, IRecordSink records,
         // A binary search, since records expire in their order. All before the head's batch are published.
         var head = await HeadAsync();
         var (low, high) = _log.IsKept(head) ? (1L, head.First) : (head.Last + 1, head.Last + 1);
-        (low, high) = (Math.Max(low, TakeOverBreak + 1), Math.Max(high, TakeOverBreak + 1));
+        (low, high) = (Math.Max(low, LossBreak + 1), Math.Max(high, LossBreak + 1));
         for (var number = low; low < high; number = low + ((high - low) / 2))
         {
             (low, high) = (await _log.RowsFromAsync(number, 1)).Rows switch

@@ -42,7 +42,7 @@ internal sealed class ShardSequencer(int shard, TimeProvider time)
         }
     }
 
-    /// <summary>Appends the pending rows with these keys, as far as they can be read and fit into a batch.</summary>
+    /// <summary>Appends the pending rows with these keys, as far as they can be read, are on a majority and fit into a batch.</summary>
     /// <returns>False if other sequencers kept taking the numbers.</returns>
     /// <exception cref="FeedUnavailableException">A request failed.</exception>
     public async Task<bool> AppendAsync(FeedRows rows, IReadOnlyCollection<byte[]> keys)
@@ -55,7 +55,9 @@ internal sealed class ShardSequencer(int shard, TimeProvider time)
                 continue;
             }
 
+            var majority = MajorityCheck.Begin(rows, shard, keys);
             var (writes, deleted) = await pending.ReadAsync(keys);
+            writes = majority is null ? writes : await majority.ConfirmAsync(writes);
             if (writes.Count == 0)
             {
                 await pending.DeleteAsync(deleted);
@@ -63,7 +65,7 @@ internal sealed class ShardSequencer(int shard, TimeProvider time)
             }
 
             _finished = null;
-            var batch = head.Next(Fitting(writes), rows.NowSeconds, rows.Feed.Options.KeepSeconds);
+            var batch = head.Next(Fitting(writes), rows.NowSeconds, rows.Feed.Options.KeepSeconds, rows.Feed.Options.Offset);
             if (await log.TryAppendAsync(batch))
             {
                 await FinishAsync(log, pending, batch, deleted);
@@ -99,7 +101,7 @@ internal sealed class ShardSequencer(int shard, TimeProvider time)
             _finished = null;
             if (await FinishedHeadAsync(log, pending) is { } head && head.Period < feed.Period)
             {
-                await log.TryAppendAsync(head.Next([], rows.NowSeconds, feed.KeepSeconds).WithBreak(feed.Period));
+                await log.TryAppendAsync(head.Next([], rows.NowSeconds, feed.KeepSeconds).WithBreak(feed.Period, feed.Offset));
             }
         }
     }

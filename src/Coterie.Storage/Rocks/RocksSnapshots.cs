@@ -132,6 +132,11 @@ internal sealed class RocksSnapshots(nint db, string store, SpaceGuard space)
                 throw RocksErrors.OfCommit(status);
             }
 
+            if (name != Temporary)
+            {
+                SnapshotMark.Write(PathOf(Coming));
+            }
+
             Directory.Move(PathOf(Coming), PathOf(name));
             DurableFile.Sync(_root);
         }

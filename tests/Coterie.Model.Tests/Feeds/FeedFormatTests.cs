@@ -48,6 +48,29 @@ public sealed class FeedFormatTests
     }
 
     [Fact]
+    public void A_rollback_and_its_offset_match_their_golden_bytes()
+    {
+        var bytes = MetadataCodec.Encode(new BreakFeeds([(new StorageId(8), 6)], DateTimeOffset.FromUnixTimeMilliseconds(9)));
+        Assert.Equal(Bytes("01 18 0000000000000009 01 00000008 0000000000000006"), bytes);
+        Assert.Equal(bytes, MetadataCodec.Encode(MetadataCodec.DecodeChange(bytes)));
+
+        var option = new ArrayBufferWriter<byte>();
+        new FeedOptions(IsOn: true, 2, 3) { Id = new(4), Period = 5, Offset = 6 }.Write(option);
+        Assert.Equal(Bytes("07 0002 00000003 00000004 00000005 0000000000000006"), option.WrittenSpan);
+        var reader = new ByteReader(option.WrittenSpan);
+        Assert.Equal(6, FeedOptions.Read(ref reader).Offset);
+    }
+
+    [Fact]
+    public void An_answer_about_pending_writes_matches_its_golden_bytes()
+    {
+        var bytes = new FeedCheckReply([FeedCheckReply.Applied, new CreationTime(2)]).ToBytes();
+        Assert.Equal(Bytes("7FFFFFFFFFFFFFFF 0000000000000002"), bytes);
+        Assert.Equal(bytes, FeedCheckReply.Read(bytes, rows: 2).ToBytes());
+        Assert.Throws<MalformedDataException>(() => FeedCheckReply.Read(bytes, rows: 1));
+    }
+
+    [Fact]
     public void A_break_and_the_periods_match_their_golden_bytes()
     {
         var bytes = new FeedBatch(1, 2, 9, 10, []).Next([], nowSeconds: 4, keepSeconds: 7).WithBreak(5).ToBytes();

@@ -47,6 +47,14 @@ public sealed class FeedMistakeTests
     public void A_hint_that_loses_its_mark_is_found() =>
         (SingleCopies with { Cluster = Short.Cluster with { Tampering = static _ => FeedMistakes.HintsAreUnmarked() } }).MustBeFound(SingleCopies, 10, Missing);
 
+    [Fact]
+    public void A_record_whose_row_only_a_minority_has_is_found()
+    {
+        var run = Short with { Cluster = FeedRun.WithoutHints.Cluster };
+        var mistaken = run with { Cluster = run.Cluster with { FeedCoordinators = RecordsBeforeRows.Plant } };
+        mistaken.MustBeFound(run, 40, "has no row at QUORUM");
+    }
+
     /// <summary>Format level 9 has this mistake.</summary>
     [Fact]
     public void Numbers_that_just_continue_after_the_feed_was_off_are_found()

@@ -10,7 +10,8 @@ public sealed class FeedTests
 
     [Fact]
     [Quick]
-    public void A_feed_keeps_its_guarantees_under_faults() => new FeedRun().MustHold(20, Compared, "fault: cut", "hint replayed", "batch replayed");
+    public void A_feed_keeps_its_guarantees_under_faults() =>
+        new FeedRun().MustHold(20, Compared, "row of a record read at QUORUM", "fault: cut", "hint replayed", "batch replayed");
 
     [Fact]
     public void A_leader_based_feed_has_each_write_once_and_in_order() => FeedRun.Leaders.MustHold(12, Compared, "fault: cut");

@@ -96,6 +96,9 @@ public sealed class SimulatedNode
     /// <summary>The format level of the software version that the next process runs.</summary>
     public FormatLevel Program { get; set; }
 
+    /// <summary>Whether the store has the mark of <c>coterie snapshot</c>. The node clears it once its feeds have their break.</summary>
+    public bool IsFromSnapshot { get; set; }
+
     /// <summary>The running node, or null while the machine is down.</summary>
     public CoterieNode? Node { get; private set; }
 
@@ -321,6 +324,8 @@ public sealed class SimulatedNode
         Random = _random,
         Logging = new SimulatedLogging(_simulation, _log, _probes, Machine.Name),
         MayHaveLostWrites = _options.NoticesLoss && _mark is { HasLost: true },
+        IsFromSnapshot = IsFromSnapshot,
+        RollbackRecorded = () => IsFromSnapshot = false,
         Passwords = new SimulatedRole(),
         ItemCoordinators = own => _options.ItemCoordinators(this, own),
         FeedCoordinators = own => _options.FeedCoordinators(this, own),

@@ -57,6 +57,11 @@ public sealed class MistakenSequencer(SimulatedNode node, Coordinators inner, Se
 
     public override async ValueTask<WriteOutcome> WriteAsync(WriteRequest request)
     {
+        if (request.Table.PartOf is null)
+        {
+            return await base.WriteAsync(request);
+        }
+
         var written = ++_writes % LostEvery == 0 ? new WriteOutcome(new(RequestResult.Timeout, 2, 0, 0, false), null) : await base.WriteAsync(request);
         return mistake == (IsPending(request.Table) ? SequencerMistake.IgnoresFailedDeletion : SequencerMistake.IgnoresFailedPublication)
             ? written with { Outcome = written.Outcome with { Result = RequestResult.Success } }
@@ -127,23 +132,9 @@ public static class FeedMistakes
 {
     /// <summary>Planted mistake: a hint loses its mark.</summary>
     public static FrameTampering HintsAreUnmarked() => new(static (verb, header, body) =>
-        verb == Verb.Replay && header.Kind == PeerFrameKind.Request ? (header, Unmarked(body)) : (header, body));
+        verb == Verb.Replay && header.Kind == PeerFrameKind.Request ? (header, MutationWriter.Unmarked(body).ToArray()) : (header, body));
 
     /// <summary>Among the feed workload's tables, only that of the pending rows has entry keys of this length and kind.</summary>
     internal static bool IsPendingKey(ReadOnlySpan<byte> key) =>
         key[DataKey.PartitionLengthOf(key)..] is { Length: PendingRow.EntryKeyBytes } and [(byte)EntryKind.Row, ..];
-
-    private static byte[] Unmarked(byte[] body)
-    {
-        var mutation = new MutationReader(body);
-        var changed = new ArrayBufferWriter<byte>();
-        var writer = new MutationWriter(changed, mutation.Table, mutation.Token, mutation.Created, mutation.PartitionKey);
-        while (mutation.MoveNext())
-        {
-            writer.Entry(mutation.EntryKey, mutation.Row);
-        }
-
-        writer.Finish();
-        return changed.WrittenSpan.ToArray();
-    }
 }

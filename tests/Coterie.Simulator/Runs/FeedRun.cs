@@ -32,6 +32,9 @@ public sealed record FeedRun : ClusterRun
     /// <summary>With one replica, a write at ANY often exists only as a hint.</summary>
     public static FeedRun SingleCopies { get; } = new() { Replication = new(1) };
 
+    /// <summary>Without hints, and with anti-entropy at its usual pace, a write at ONE can stay on one replica for long.</summary>
+    public static FeedRun WithoutHints { get; } = new() { Cluster = new() { HintWindow = TimeSpan.Zero } };
+
     public static FeedRun TwoDatacenters { get; } = new()
     {
         Cluster = new FeedRun().Cluster with { Nodes = 6, Datacenters = 2 },

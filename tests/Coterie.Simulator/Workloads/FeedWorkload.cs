@@ -1,3 +1,4 @@
+using Coterie.Model.Feeds;
 using Coterie.Simulator.Checkers;
 using Coterie.Simulator.Client;
 using Coterie.Simulator.Cluster;
@@ -14,7 +15,12 @@ public sealed class FeedWorkload
 {
     private const int Shards = 2;
     private const int ClientCount = 4;
+
+    /// <summary>The rows that writes share. A later row is written once, and never deleted.</summary>
     private const int Rows = 4;
+
+    /// <summary>How many rows a client looks up after one read of the feed.</summary>
+    private const int RowsCheckedMax = 4;
 
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(3);
 
@@ -29,6 +35,7 @@ public sealed class FeedWorkload
     private readonly FeedProcessors? _processors;
     private readonly long[,] _cursors = new long[ClientCount, Shards];
     private readonly List<Write> _writes = [];
+    private string? _missingRow;
 
     public FeedWorkload(SimulatedCluster cluster, FeedWorkloadOptions options)
     {
@@ -53,7 +60,7 @@ public sealed class FeedWorkload
     public ClientPool Clients { get; }
 
     /// <summary>The first violation that waiting cannot mend; null if there is none.</summary>
-    public string? Wrong => _history.Wrong ?? _processors?.Wrong ?? Clients.Wrong;
+    public string? Wrong => _history.Wrong ?? _missingRow ?? _processors?.Wrong ?? Clients.Wrong;
 
     private bool LosesTombstones => _options is { IsSwept: true, IsLeaderBased: false };
 
@@ -142,7 +149,26 @@ public sealed class FeedWorkload
         var cursor = _cursors[client, shard];
         var select = $"{Select(shard, cursor)} LIMIT {_random.Next(1, 60)}";
         var answer = await Clients.QueryAsync(connection, new CqlRequest(select, _random.Chance(0.7) ? One : Quorum), RequestTimeout);
+        var known = _history.NewestOf(shard);
         _cursors[client, shard] = Observe(shard, cursor, answer);
+        var fresh = (answer?.Rows ?? []).Select(static row => FeedRecord.Parse(row[0]!)).Where(record => record.FeedSeq > known);
+        foreach (var record in fresh.Where(static record => record.C >= Rows).TakeLast(RowsCheckedMax))
+        {
+            await CheckRowAsync(connection, record);
+        }
+    }
+
+    /// <summary>Reads the row of a record at QUORUM, as a projection does that starts after the record. Nothing deletes the row.</summary>
+    private async Task CheckRowAsync(CqlClient connection, FeedRecord record)
+    {
+        var select = new CqlRequest($"SELECT v FROM sim.t WHERE p = {record.P} AND c = {record.C}", Quorum);
+        var answer = await Clients.QueryAsync(connection, select, RequestTimeout);
+        var write = _writes[record.Write!.Value - 1];
+        if (answer.Outcome == CqlOutcome.Ok && write.HasMajorityRule && !_options.HasBreaks && !MayBeLost(write))
+        {
+            _cluster.Probes.Hit("row of a record read at QUORUM");
+            _missingRow ??= answer.Rows.Count == 0 ? $"a record has no row at QUORUM: {record}" : null;
+        }
     }
 
     private bool IsBreak(CqlAnswer? answer) =>
@@ -183,7 +209,10 @@ public sealed class FeedWorkload
 
     private Write NewWrite(int partition)
     {
-        _writes.Add(new Write(_writes.Count + 1, partition, DisksLost, _switch.Period));
+        _writes.Add(new Write(_writes.Count + 1, partition, DisksLost, _switch.Period)
+        {
+            HasMajorityRule = _options.IsLeaderBased || _cluster.Newest.FormatLevel >= FeedOptions.MajoritySince,
+        });
         return _writes[^1];
     }
 
@@ -192,6 +221,7 @@ public sealed class FeedWorkload
         var (number, partition, row) = (write.Number, $"WHERE p = {write.Partition}", _random.Next(Rows));
         return _random.Next(LosesTombstones ? 6 : 10) switch
         {
+            < 1 => $"UPDATE sim.t SET v = {number} {partition} AND c = {Rows + number}",
             < 3 => $"UPDATE sim.t SET v = {number} {partition} AND c = {row}",
             < 6 => $"UPDATE sim.t SET s = s + {{{number}}} {partition} AND c = {row}",
             < 8 => $"UPDATE sim.t SET s = s - {{-{number}, {string.Join(", ", Enumerable.Range(Math.Max(1, number - 20), 20))}}} {partition} AND c = {row}",
@@ -205,5 +235,8 @@ public sealed class FeedWorkload
     private sealed record Write(int Number, int Partition, long DisksLost, int? Period)
     {
         public Fate Fate { get; set; }
+
+        /// <summary>Whether it may get its record only once a majority has its row.</summary>
+        public bool HasMajorityRule { get; init; }
     }
 }

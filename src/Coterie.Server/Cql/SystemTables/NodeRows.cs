@@ -55,6 +55,10 @@ internal static class NodeRows
         where node.Name is not null
         select new SystemRow { ["host_id"] = SystemValue.Uuid(node.Id.Value), ["host"] = SystemValue.Text(node.Name!.Host) };
 
+    /// <summary>The row of <c>system.format_level</c>, by which a client knows what a feed guarantees.</summary>
+    public static IEnumerable<SystemRow> Format(SystemSource source) =>
+        [new SystemRow { ["level"] = SystemValue.Int(source.Metadata.FormatLevel.Number) }];
+
     public static IEnumerable<SystemRow> PeersV2(SystemSource source)
     {
         foreach (var peer in Others(source))
