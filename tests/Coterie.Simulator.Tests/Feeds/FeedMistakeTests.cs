@@ -50,7 +50,7 @@ public sealed class FeedMistakeTests
     [Fact]
     public void A_record_whose_row_only_a_minority_has_is_found()
     {
-        var run = Short with { Cluster = FeedRun.WithoutHints.Cluster };
+        var run = FeedRun.WithoutHints with { HealLimit = Short.HealLimit };
         var mistaken = run with { Cluster = run.Cluster with { FeedCoordinators = RecordsBeforeRows.Plant } };
         mistaken.MustBeFound(run, 40, "has no row at QUORUM");
     }

@@ -20,7 +20,7 @@ public sealed class FeedWorkload
     private const int Rows = 4;
 
     /// <summary>How many rows a client looks up after one read of the feed.</summary>
-    private const int RowsCheckedMax = 4;
+    private const int RowsCheckedMax = 8;
 
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(3);
 
@@ -152,7 +152,8 @@ public sealed class FeedWorkload
         var known = _history.NewestOf(shard);
         _cursors[client, shard] = Observe(shard, cursor, answer);
         var fresh = (answer?.Rows ?? []).Select(static row => FeedRecord.Parse(row[0]!)).Where(record => record.FeedSeq > known);
-        foreach (var record in fresh.Where(static record => record.C >= Rows).TakeLast(RowsCheckedMax))
+        var doubtful = fresh.Where(record => record.C >= Rows && _writes[record.Write!.Value - 1].Fate != Fate.OnMajority);
+        foreach (var record in doubtful.Take(RowsCheckedMax))
         {
             await CheckRowAsync(connection, record);
         }
@@ -221,8 +222,8 @@ public sealed class FeedWorkload
         var (number, partition, row) = (write.Number, $"WHERE p = {write.Partition}", _random.Next(Rows));
         return _random.Next(LosesTombstones ? 6 : 10) switch
         {
-            < 1 => $"UPDATE sim.t SET v = {number} {partition} AND c = {Rows + number}",
-            < 3 => $"UPDATE sim.t SET v = {number} {partition} AND c = {row}",
+            < 2 => $"UPDATE sim.t SET v = {number} {partition} AND c = {Rows + number}",
+            < 4 => $"UPDATE sim.t SET v = {number} {partition} AND c = {row}",
             < 6 => $"UPDATE sim.t SET s = s + {{{number}}} {partition} AND c = {row}",
             < 8 => $"UPDATE sim.t SET s = s - {{-{number}, {string.Join(", ", Enumerable.Range(Math.Max(1, number - 20), 20))}}} {partition} AND c = {row}",
             < 9 => $"DELETE FROM sim.t {partition} AND c IN (-{number}, {row})",
