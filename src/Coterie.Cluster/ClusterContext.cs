@@ -26,6 +26,8 @@ public sealed record ClusterContext
     /// <summary>Whether this node is leaving the cluster, or has left it.</summary>
     public bool IsLeaving => Metadata.Current is var current && (current.Ring.Leaving.Contains(Self) || !current.Nodes.ContainsKey(Self));
 
+    public DepartureGate Gate { get; init; } = new();
+
     public required TimeProvider Time { get; init; }
 
     public required IdSource Ids { get; init; }

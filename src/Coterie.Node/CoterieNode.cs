@@ -79,8 +79,11 @@ public sealed class CoterieNode : IAsyncDisposable
     /// </summary>
     public bool IsDiskTooSlow => _context.Disk.Delay.Sustained > _context.Options.Timeouts.Write / 4;
 
-    /// <summary>Whether the node is so sick that it sends clients to other nodes.</summary>
-    public bool RefusesClients => Liveness?.Health.Refusal is not null;
+    /// <summary>Whether the node sends clients to other nodes, because it is very sick or about to leave.</summary>
+    public bool RefusesClients => Liveness?.Health.Refusal is not null || IsDeparting;
+
+    /// <summary>Whether the node has given up its ranges, and has stopped serving to hand over its hints and batches.</summary>
+    public bool IsDeparting => _cluster?.Context.Gate.IsClosed == true;
 
     public Watchdog Watchdog { get; }
 

@@ -72,8 +72,9 @@ public sealed class RangeMover(ClusterContext cluster, string rack, RingProposal
             _step = (ring.Epoch, cluster.Time.GetTimestamp());
         }
 
-        // Leaving nodes are asked too, because they may still hold hints.
-        var asked = moving.SelectMany(static group => group.Receiving).Concat(ring.Leaving.Except(ring.Gone)).Except(silent);
+        // Leaving nodes are asked too, because below format level 11 the move must wait for their hints.
+        var leaving = ring.Leaving.Except(ring.Gone).Except(ring.Departing);
+        var asked = moving.SelectMany(static group => group.Receiving).Concat(leaving).Except(silent);
         return cluster.Time.GetElapsedTime(_step.Since) >= options.StepMin && await AreReadyAsync([.. asked], ring.Epoch)
             ? new StepRingChange(ring.Epoch, change.Step == RingStep.Filling ? RingMove.Join : RingMove.Finish)
             : null;
@@ -127,7 +128,7 @@ public sealed class RangeMover(ClusterContext cluster, string rack, RingProposal
     /// <summary>Whether a leaving node must wait because an unreachable joining node is needed to take over its replicas.</summary>
     /// <param name="members">The members, excluding joining nodes that are unreachable.</param>
     private static bool NeedsUnreachableJoiner(ClusterMetadata current, List<NodeInfo> members) =>
-        members.Count < current.Nodes.Count && !current.Ring.Leaving.Except(current.Ring.Gone).IsEmpty
+        members.Count < current.Nodes.Count && !current.Ring.Leaving.Except(current.Ring.Gone).Except(current.Ring.Departing).IsEmpty
         && current.Keyspaces.Values.SelectMany(static keyspace => CopyPlace.Of(keyspace.RequestedReplication))
             .Any(place => place.CopiesOn(Staying(current, members)) < place.CopiesOn(Staying(current, current.Nodes.Values)));
 

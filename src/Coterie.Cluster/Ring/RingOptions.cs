@@ -12,6 +12,7 @@ public sealed record RingOptions
     public TimeSpan StepMin { get; init; } = TimeSpan.FromSeconds(3);
 
     /// <summary>How long a replica may be unreachable in the joint state before the move goes back one step.</summary>
+    /// <remarks>Also the time that drivers, and then peers, get to notice that a node has left.</remarks>
     public TimeSpan MaxWait { get; init; } = TimeSpan.FromSeconds(5);
 
     /// <summary>How long a range move waits for an unreachable member before the other ranges proceed. Longer than a restart takes.</summary>

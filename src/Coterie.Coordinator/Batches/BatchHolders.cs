@@ -12,9 +12,10 @@ internal static class BatchHolders
     /// <returns>The candidates, best first.</returns>
     public static List<NodeId> Candidates(ClusterMetadata metadata, NodeId self, Func<NodeId, bool> isAlive, int seed)
     {
-        // A node that has left still serves clients for some seconds, and needs the second copy most.
+        // Below format level 11, a node that has left still serves clients for some seconds, and needs the second copy most.
         var own = metadata.Nodes.GetValueOrDefault(self);
-        var others = metadata.Nodes.Values.Where(node => node.Id != self && isAlive(node.Id)).ToList();
+        var others = metadata.Nodes.Values.Where(node => node.Id != self && !metadata.Ring.Departing.Contains(node.Id) && isAlive(node.Id))
+            .ToList();
         var turn = others.Count == 0 ? 0 : (int)((uint)seed % (uint)others.Count);
         return [.. others.Select((node, i) => (Node: node, Turn: (i + others.Count - turn) % others.Count))
             .OrderBy(one => metadata.Ring.Leaving.Contains(one.Node.Id)).ThenBy(one => Distance(own, one.Node)).ThenBy(one => one.Turn).Select(one => one.Node.Id)];

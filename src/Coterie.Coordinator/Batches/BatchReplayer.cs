@@ -18,14 +18,15 @@ namespace Coterie.Coordinator.Batches;
 /// </summary>
 /// <remarks>
 /// Mutations are idempotent, so two nodes may replay a batch at once, or replay a finished one. A leaving node hands another member the
-/// batches that it cannot finish, and before it exits, all that remain.
+/// batches that it cannot finish, and before it is removed, all that remain.
 /// </remarks>
 /// <param name="writeTimeout">A batch that has been stored for twice this long counts as interrupted.</param>
-public sealed class BatchReplayer(ClusterContext cluster, HintStore hints, TimeSpan writeTimeout, ILogger<BatchReplayer> logger) : BackgroundLoop
+/// <param name="held">Returns the number of batches that this node stores.</param>
+public sealed class BatchReplayer(
+    ClusterContext cluster, HintStore hints, TimeSpan writeTimeout, Func<int> held, ILogger<BatchReplayer> logger) : BackgroundLoop
 {
     private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan ReplyTimeout = TimeSpan.FromSeconds(5);
-    private static readonly TimeSpan HandOverPause = TimeSpan.FromMilliseconds(200);
 
     /// <summary>The age at which a batch that all replicas refuse is dropped. By default no tombstone is kept longer than this, so replicas may refuse such old
     /// mutations permanently. Temporary causes of refusal, such as a full disk, end sooner.</summary>
@@ -37,36 +38,35 @@ public sealed class BatchReplayer(ClusterContext cluster, HintStore hints, TimeS
     private readonly TimeSpan _age = writeTimeout * 2;
     private readonly TableIndex _tables = new TableIndex(cluster.Metadata, alsoDropped: true);
 
-    /// <summary>Hands all batches to other members after this node has left. Gives up after some seconds without progress.</summary>
-    public async Task HandOverAsync()
+    /// <summary>Hands a chunk of batches to other members, whatever their age.</summary>
+    internal async Task<HandoverStep> HandOverNextAsync()
     {
-        var progressed = cluster.Time.GetTimestamp();
-        while (cluster.Time.GetElapsedTime(progressed) < ReplyTimeout && await ReadAsync(TimeSpan.Zero) is var kept and not { Count: 0 })
+        if (await ReadAsync(TimeSpan.Zero) is not { } kept)
         {
-            var given = 0;
-            foreach (var batch in kept ?? [])
-            {
-                if (!await TryHandOverAsync(batch))
-                {
-                    break;
-                }
+            return HandoverStep.Failed;
+        }
 
-                given++;
-                progressed = cluster.Time.GetTimestamp();
-            }
-
-            if (given != kept?.Count)
+        foreach (var batch in kept)
+        {
+            if (!await TryHandOverAsync(batch))
             {
-                await Task.Delay(HandOverPause, cluster.Time);
+                return HandoverStep.Failed;
             }
         }
+
+        // A chunk is also empty if all its batches were unreadable.
+        return held() == 0 ? HandoverStep.NoneLeft : kept.Count > 0 ? HandoverStep.Advanced : HandoverStep.Failed;
     }
 
     protected override async Task RunAsync()
     {
         while (!Stopping.IsCancellationRequested)
         {
-            await FinishDueAsync();
+            if (!cluster.Gate.IsClosed)
+            {
+                await FinishDueAsync();
+            }
+
             await WaitAsync(cluster.Time.UntilNext(CheckInterval));
         }
     }
@@ -113,12 +113,18 @@ public sealed class BatchReplayer(ClusterContext cluster, HintStore hints, TimeS
     private async Task FinishAsync(BatchRecord batch)
     {
         var end = await ReplayAllAsync(batch);
+        if (cluster.Gate.IsClosed)
+        {
+            // The replay's hints may be too late for the handover, so the batch must not be deleted. It is handed over itself.
+            return;
+        }
+
         if (end.IsOver)
         {
             Count(batch, end);
             Forget(batch.Id, batch.Holders.Contains(cluster.Self) ? batch.Holders : [.. batch.Holders, cluster.Self]);
         }
-        else if (cluster.Metadata.Current.Ring.Leaving.Contains(cluster.Self))
+        else if (cluster.IsLeaving)
         {
             await TryHandOverAsync(batch);
         }

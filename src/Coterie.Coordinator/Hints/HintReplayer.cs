@@ -58,10 +58,10 @@ public sealed class HintReplayer : BackgroundLoop
 
     private void OnLiveness(NodeId node, bool alive) => Signal();
 
-    /// <summary>Wakes the loop when a member is removed: its hints can then be replayed, but no liveness event would signal that.</summary>
+    /// <summary>Wakes the loop when a member departs or is removed: its hints can then be replayed, but no liveness event would signal that.</summary>
     private void OnMetadata(ClusterMetadata before, ClusterMetadata after)
     {
-        if (!ReferenceEquals(before.Nodes, after.Nodes) && !before.Nodes.Keys.All(after.Nodes.ContainsKey))
+        if (!after.Ring.Departing.IsEmpty || (!ReferenceEquals(before.Nodes, after.Nodes) && !before.Nodes.Keys.All(after.Nodes.ContainsKey)))
         {
             Signal();
         }
@@ -88,11 +88,12 @@ public sealed class HintReplayer : BackgroundLoop
     /// <summary>The targets ready for replay, in round-robin order after the last one served, since all share one rate limit.</summary>
     private List<NodeId> TargetsRoundRobin()
     {
-        var targets = new List<NodeId>();
+        var (targets, metadata) = (new List<NodeId>(), _cluster.Maps.Metadata);
         foreach (var waiting in _hints.Waiting())
         {
-            // Hints for a node that has left go to the current replicas of its ranges.
-            if (_cluster.Liveness.IsAlive(waiting.Target) || !_cluster.Maps.Metadata.Nodes.ContainsKey(waiting.Target))
+            // Hints for a node that has given up its ranges go to their current replicas.
+            var hasLeft = !metadata.Nodes.ContainsKey(waiting.Target) || metadata.Ring.Departing.Contains(waiting.Target);
+            if (hasLeft || _cluster.Liveness.IsAlive(waiting.Target))
             {
                 targets.Add(waiting.Target);
             }

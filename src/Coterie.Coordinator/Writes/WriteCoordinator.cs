@@ -68,7 +68,7 @@ public sealed class WriteCoordinator : IWriteCoordinator, IDisposable
     {
         if (request.Requirement.HintSuffices && _cluster.IsLeaving)
         {
-            // A node that has left never starts again, so a crash would lose its last hints.
+            // Below format level 11, a node is removed with its last hints, and a crash would then lose them.
             request = request with { Requirement = request.Requirement with { HintSuffices = false } };
         }
 

@@ -188,7 +188,7 @@ internal static class AdminRoutes
 
         if (node.RefusesClients)
         {
-            return AdminAnswer.Text(503, $"not ready: this node is sick ({node.Sickness.Describe()})");
+            return AdminAnswer.Text(503, $"not ready: this node is {(node.IsDeparting ? "leaving" : $"sick ({node.Sickness.Describe()})")}");
         }
 
         if (node.Incomplete is > 0 and var incomplete)

@@ -177,9 +177,9 @@ internal sealed class DynamoRequests(CoterieNode node, SignatureGate? gate, Dyna
         if (request.Path == "/")
         {
             response.ContentType = "text/plain; charset=utf-8";
-            var isSick = node.RefusesClients;
-            response.StatusCode = isSick ? StatusCodes.Status503ServiceUnavailable : StatusCodes.Status200OK;
-            return response.WriteAsync($"{(isSick ? "sick" : "healthy")}: {request.Host}");
+            var trouble = node.IsDeparting ? "leaving" : node.RefusesClients ? "sick" : null;
+            response.StatusCode = trouble is null ? StatusCodes.Status200OK : StatusCodes.Status503ServiceUnavailable;
+            return response.WriteAsync($"{trouble ?? "healthy"}: {request.Host}");
         }
 
         var (datacenter, rack) = (request.Query["dc"].FirstOrDefault() ?? metadata.Nodes[node.Id].Datacenter, request.Query["rack"].FirstOrDefault());

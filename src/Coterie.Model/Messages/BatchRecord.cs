@@ -15,6 +15,9 @@ public sealed record BatchRecord(Guid Id, IReadOnlyList<NodeId> Holders, IReadOn
     /// <summary>The maximum number of nodes that store one batch.</summary>
     private const int HoldersMax = 8;
 
+    /// <summary>The limit for a client's batch, with room for the largest hint that a leaving node hands over.</summary>
+    private const int BytesMax = Limits.BatchRecordBytesMax + 256;
+
     /// <summary>An upper bound on the size of the encoded record.</summary>
     public static int SizeOf(int holders, IReadOnlyList<ReadOnlyMemory<byte>> mutations)
     {
@@ -59,9 +62,9 @@ public sealed record BatchRecord(Guid Id, IReadOnlyList<NodeId> Holders, IReadOn
             throw new MalformedDataException($"batch format {format}; this node reads {Format}");
         }
 
-        if (record.Length > Limits.BatchRecordBytesMax)
+        if (record.Length > BytesMax)
         {
-            throw new MalformedDataException($"batch of {record.Length} bytes; the limit is {Limits.BatchRecordBytesMax}");
+            throw new MalformedDataException($"batch of {record.Length} bytes; the limit is {BytesMax}");
         }
 
         var id = new Guid(reader.ReadBytes(16), bigEndian: true);

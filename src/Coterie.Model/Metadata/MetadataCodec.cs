@@ -37,6 +37,9 @@ public static class MetadataCodec
 
     /// <summary>The encoding version from format level 10: adds the retired table ids, the last reset of floors and the names.</summary>
     private const byte VersionWithReset = 6;
+
+    /// <summary>The encoding version from format level 11: adds the departing members.</summary>
+    private const byte VersionWithDeparting = 7;
     private const int NameBytesMax = 65_536;
     private const int LeastNodeBytes = 45;
     private const int LeastKeyspaceBytes = 14;
@@ -310,6 +313,11 @@ public static class MetadataCodec
             DropCodec.WriteKeyspaces(writer, metadata.DroppedKeyspaces);
         }
 
+        if (version >= VersionWithDeparting)
+        {
+            MembershipCodec.WriteNodes(writer, metadata.Ring.Departing);
+        }
+
         if (version >= VersionWithReset)
         {
             DropCodec.WriteRetiredIds(writer, metadata.RetiredTableIds);
@@ -324,7 +332,7 @@ public static class MetadataCodec
     /// <exception cref="MalformedDataException">The bytes are not valid cluster metadata, or have an unknown version.</exception>
     public static ClusterMetadata DecodeMetadata(ReadOnlySpan<byte> source)
     {
-        var reader = Open(source, Limits.MetadataBytesMax, "cluster metadata", VersionWithReset);
+        var reader = Open(source, Limits.MetadataBytesMax, "cluster metadata", VersionWithDeparting);
         var metadata = new ClusterMetadata
         {
             FormatLevel = source[0] == Version ? FormatLevel.Zero : ReadLevel(ref reader),
@@ -344,6 +352,11 @@ public static class MetadataCodec
         if (source[0] >= VersionWithRing)
         {
             metadata = metadata with { Ring = MembershipCodec.ReadRing(ref reader), DroppedKeyspaces = DropCodec.ReadKeyspaces(ref reader) };
+        }
+
+        if (source[0] >= VersionWithDeparting)
+        {
+            metadata = metadata with { Ring = metadata.Ring with { Departing = MembershipCodec.ReadNodes(ref reader) } };
         }
 
         if (source[0] >= VersionWithReset)
@@ -394,7 +407,8 @@ public static class MetadataCodec
     }
 
     private static byte VersionAt(FormatLevel level) =>
-        level >= ResetFloors.Since ? VersionWithReset
+        level >= FinishLeaving.Level ? VersionWithDeparting
+            : level >= ResetFloors.Since ? VersionWithReset
             : level >= MembershipChange.Since ? VersionWithRing
             : level >= RoleChange.Since ? VersionWithRoles
             : level >= AlterTable.Since ? VersionWithAlterations

@@ -63,6 +63,9 @@ internal sealed class ClusterRuntime : IAsyncDisposable
             CatchUpAsync = CatchUpAsync,
             Maps = Maps,
             Liveness = Liveness,
+
+            // The node may have proposed its removal before it stopped, and others may still decide that.
+            Gate = new DepartureGate { IsClosed = Metadata.Current.Ring.Departing.Contains(self) },
             Time = node.Time,
             Ids = node.Parts.Ids,
         };

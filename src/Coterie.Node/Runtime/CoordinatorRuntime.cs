@@ -3,6 +3,7 @@ using Coterie.Coordinator.Batches;
 using Coterie.Coordinator.Contention;
 using Coterie.Coordinator.Counters;
 using Coterie.Coordinator.Hints;
+using Coterie.Coordinator.Leaving;
 using Coterie.Coordinator.Paxos;
 using Coterie.Coordinator.RaftGroups;
 using Coterie.Coordinator.Reads;
@@ -18,7 +19,7 @@ namespace Coterie.Node.Runtime;
 internal sealed class CoordinatorRuntime : IAsyncDisposable
 {
     private readonly HintReplayer _hintReplayer;
-    private readonly HintHandover _hintHandover;
+    private readonly Departure _departure;
     private readonly BatchReplayer _batchReplayer;
     private readonly ProposalFinisher _paxos;
     private readonly PaxosHandover _handover;
@@ -30,12 +31,14 @@ internal sealed class CoordinatorRuntime : IAsyncDisposable
         var (context, options, counters) = (cluster.Context, node.Options, node.Counters.Coordinator);
         Hints = hints;
         _hintReplayer = new HintReplayer(context, hints, node.CreateLogger<HintReplayer>());
-        _hintHandover = new HintHandover(context, hints);
-        replica.Progress.KeepsForOthers = () => _hintHandover.BlocksLeaving;
         replica.Backlog.Set(new BacklogHandler(replica.Batches.OldestCreated, replica.PendingProposals.OldestCreated, hints));
-        _batchReplayer = new BatchReplayer(context, hints, options.Timeouts.Write, node.CreateLogger<BatchReplayer>());
+        _batchReplayer = new BatchReplayer(
+            context, hints, options.Timeouts.Write, () => replica.Batches.Held, node.CreateLogger<BatchReplayer>());
         _reads = new ReadCoordinator(context, counters, options.Coordinator, node.CreateLogger<ReadCoordinator>());
         _writes = new WriteCoordinator(context, hints, counters, options.Coordinator);
+        _departure = new Departure(
+            context, hints, _batchReplayer, () => _writes.Unanswered > 0 || replica.Batches.IsStoring, cluster.Proposals, options.Ring);
+        replica.Progress.KeepsForOthers = () => _departure.BlocksMove;
         var queues = new WaitQueues(context, options.Coordinator);
         var paxos = new PaxosCoordinators(context, node.NextRandom(), counters, _reads, _writes, queues);
         _paxos = new ProposalFinisher(context, paxos);
@@ -72,22 +75,22 @@ internal sealed class CoordinatorRuntime : IAsyncDisposable
         cancellationToken.ThrowIfCancellationRequested();
         var runtime = new CoordinatorRuntime(node, cluster, replica, clock, hints);
         node.Start(runtime._hintReplayer);
-        node.Start(runtime._hintHandover);
+        node.Start(runtime._departure);
         node.Start(runtime._batchReplayer);
         node.Start(runtime._paxos);
         node.Start(runtime._handover);
         return runtime;
     }
 
-    /// <summary>After this node has left the cluster, hands its hints and batches to other members. Gives up after a few seconds.</summary>
-    public Task HandOverAsync() => Task.WhenAll(_hintHandover.DrainAsync(), _batchReplayer.HandOverAsync());
+    /// <inheritdoc cref="Departure.HandOverRestAsync"/>
+    public Task HandOverAsync() => _departure.HandOverRestAsync();
 
     public async ValueTask DisposeAsync()
     {
         await _handover.DisposeAsync();
         await _paxos.DisposeAsync();
+        await _departure.DisposeAsync();
         await _batchReplayer.DisposeAsync();
-        await _hintHandover.DisposeAsync();
         await _hintReplayer.DisposeAsync();
         Hints.Dispose();
         await _reads.DisposeAsync();

@@ -232,7 +232,10 @@ internal sealed class ReplicaRuntime : IAsyncDisposable
     private BatchHandler RegisterBatches()
     {
         var batches = new BatchHandler(
-            _node.Engine, _node.Writer, _cluster.Self, _node.Time, _node.Counters.Replica, _node.CreateLogger<BatchHandler>());
+            _node.Engine, _node.Writer, _cluster.Self, _node.Time, _node.Counters.Replica, _node.CreateLogger<BatchHandler>())
+        {
+            Gate = _cluster.Context.Gate,
+        };
         _cluster.Messenger.Register(batches, Verb.BatchStore, Verb.BatchRead, Verb.BatchForget);
         return batches;
     }

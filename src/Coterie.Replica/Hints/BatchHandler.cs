@@ -1,3 +1,4 @@
+using Coterie.Cluster.Ring;
 using Coterie.Cluster.Transport;
 using Coterie.Model.Keys;
 using Coterie.Model.Messages;
@@ -29,6 +30,7 @@ public sealed class BatchHandler : IRequestHandler
     // In order of arrival, so that the batches that are due come first.
     private readonly OrderedDictionary<Guid, (long Since, int Bytes, long Created)> _held = [];
     private long _bytes;
+    private int _storing;
 
     public BatchHandler(
         IStorageEngine engine, IStorageWriter writer, NodeId self, TimeProvider time, ReplicaCounters counters, ILogger<BatchHandler> logger)
@@ -41,6 +43,21 @@ public sealed class BatchHandler : IRequestHandler
         _logger = logger;
         _pool = new BoundedPool<HintWrite>(Limits.ReplicaPooledMax, () => new HintWrite(_pool!.Return));
         LoadHeld();
+    }
+
+    /// <summary>No batch is accepted while this gate is closed.</summary>
+    public DepartureGate Gate { get; init; } = new();
+
+    /// <summary>Whether a batch has been accepted and is not on disk yet.</summary>
+    public bool IsStoring
+    {
+        get
+        {
+            using (_lock.Enter())
+            {
+                return _storing > 0;
+            }
+        }
     }
 
     public int Held
@@ -132,6 +149,8 @@ public sealed class BatchHandler : IRequestHandler
             {
                 HoldAgain(id, bytes, created);
             }
+
+            Interlocked.Decrement(ref _storing);
         });
     }
 
@@ -216,17 +235,18 @@ public sealed class BatchHandler : IRequestHandler
     {
         using (_lock.Enter())
         {
-            if (_held.ContainsKey(id))
-            {
-                return true;
-            }
-
-            if (_held.Count >= Limits.BatchesHeldMax || _bytes + bytes > Limits.BatchesHeldBytesMax)
+            var isNew = !_held.ContainsKey(id);
+            if (Gate.IsClosed || (isNew && (_held.Count >= Limits.BatchesHeldMax || _bytes + bytes > Limits.BatchesHeldBytesMax)))
             {
                 return false;
             }
 
-            Hold(id, bytes, created);
+            if (isNew)
+            {
+                Hold(id, bytes, created);
+            }
+
+            Interlocked.Increment(ref _storing);
             return true;
         }
     }

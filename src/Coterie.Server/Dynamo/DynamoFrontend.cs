@@ -38,7 +38,7 @@ public sealed class DynamoFrontend
         try
         {
             await _services.Heartbeats.SettleTimeAsync();
-            if (_services.Heartbeats.Health.Refusal is { } refusal)
+            if (_services.Refusal is { } refusal)
             {
                 throw DynamoException.Unavailable(refusal);
             }

@@ -18,6 +18,9 @@ internal record ExecutionServices
     /// <summary>Knows whether this node is too sick to run requests, or unsure of the time.</summary>
     public required LivenessMonitor Heartbeats { get; init; }
 
+    /// <summary>The message with which new requests are refused, because this node is sick or leaving; null while they are served.</summary>
+    public string? Refusal => Heartbeats.Health.Refusal ?? Cluster.Gate.Refusal;
+
     public required Coordinators Coordinators { get; init; }
 
     public required AccessServices Access { get; init; }

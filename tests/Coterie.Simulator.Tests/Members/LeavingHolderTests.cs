@@ -13,11 +13,12 @@ public sealed class LeavingHolderTests
     private const int Keys = 30;
 
     private static readonly TimeSpan MaxWait = TimeSpan.FromMinutes(3);
+    private static readonly SimulatedClusterOptions AtLevel10 = new() { Nodes = 4, Program = new(10) };
     private static readonly string Batch = $"BEGIN BATCH {string.Join("; ", Enumerable.Range(0, Keys).Select(Update))}; APPLY BATCH";
 
-    /// <summary>A node serves clients for some seconds after it has left. If it dies meanwhile, it never delivers its hints.</summary>
+    /// <summary>Below format level 11, a node serves clients for some seconds after it has left, and may die with its hints.</summary>
     [Fact]
-    public void No_acknowledged_write_at_ANY_depends_on_a_node_that_has_left() => Script.Run(new() { Nodes = 4 }, static script =>
+    public void No_acknowledged_write_at_ANY_depends_on_a_node_that_has_left() => Script.Run(AtLevel10, static script =>
     {
         var (down, departed) = (script.Cluster.Nodes[1], LetLastNodeLeave(script));
         down.Crash(silent: false);
@@ -36,7 +37,7 @@ public sealed class LeavingHolderTests
     });
 
     [Fact]
-    public void A_batch_outlives_a_coordinator_that_has_left() => Script.Run(new() { Nodes = 4, HintWindow = TimeSpan.Zero }, script =>
+    public void A_batch_outlives_a_coordinator_that_has_left() => Script.Run(AtLevel10 with { HintWindow = TimeSpan.Zero }, script =>
     {
         var (full, departed) = (script.Cluster.Nodes[1], LetLastNodeLeave(script));
         full.Disk.NoSpace = true;

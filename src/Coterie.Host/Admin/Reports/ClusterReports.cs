@@ -51,10 +51,16 @@ internal static class ClusterReports
     public static MovingReport? Moving(ClusterMetadata metadata, RingProgress? progress) =>
         Membership.IsChanging(metadata)
             ? new MovingReport(
-                metadata.Ring.Change?.Step.ToString() ?? (Membership.AreRaftMembersMoving(metadata) ? MovingReport.Seats : "None"),
+                StepOf(metadata),
                 progress?.All ?? 0,
                 progress is null ? 0 : Math.Max(0, progress.All - progress.Unready))
             : null;
+
+    private static string StepOf(ClusterMetadata metadata) =>
+        metadata.Ring.Change is { } change ? change.Step.ToString()
+        : Membership.AreRaftMembersMoving(metadata) ? MovingReport.Seats
+        : metadata.Ring.Departing.IsEmpty ? "None"
+        : MovingReport.Handover;
 
     private static HintsReport? HintsFor(NodeId node, IReadOnlyList<HintsWaiting> hints, DateTimeOffset now)
     {

@@ -22,7 +22,8 @@ public static class MovingRanges
             "Filling" => $"step 1 of 2, copying data to the new replicas{progress}",
             "Joint" => $"step 2 of 2, old and new replicas answer together{progress}",
             MovingReport.Seats => "other nodes are joining the groups of leader-based keyspaces",
-            _ => Waiting(newest),
+            MovingReport.Handover => Waiting(newest) ?? "its data has moved, and it hands its hints and batches to other nodes",
+            _ => Waiting(newest) ?? "ranges will start moving in a moment",
         };
     }
 
@@ -32,9 +33,9 @@ public static class MovingRanges
             ? $", the rest is up to {own.Label}"
             : "";
 
-    private static string Waiting(StatusReport report) => report.Nodes.Where(static node => !node.Up && !node.Removed).Select(static node => node.Label).ToList() is { Count: > 0 } down
+    private static string? Waiting(StatusReport report) => report.Nodes.Where(static node => !node.Up && !node.Removed).Select(static node => node.Label).ToList() is { Count: > 0 } down
         ? $"work that needs {string.Join(" and ", down)} is waiting until it is back or removed"
-        : "ranges will start moving in a moment";
+        : null;
 
     private static string? Count(StatusReport report, string membership, string one, string more) => report.Nodes.Count(node => node.Membership == membership) switch
     {

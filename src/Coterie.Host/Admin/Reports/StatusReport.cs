@@ -109,6 +109,9 @@ public sealed record MovingReport(string Step, int All, int Ready)
 {
     /// <summary>The step in which leaderless ranges are in place and Raft groups are still replacing members.</summary>
     public const string Seats = "Seats";
+
+    /// <summary>The step in which all ranges are in place, and leaving nodes hand over their hints and batches.</summary>
+    internal const string Handover = "Handover";
 }
 
 /// <summary>The hints that the reporting node stores for one other node.</summary>

@@ -20,9 +20,18 @@ public sealed record AddNode(NodeInfo Node, NodeId? Replaces = null) : Membershi
     public override FormatLevel LeastLevel => Node.Name is null ? Since : MemberName.Since;
 }
 
-/// <summary>Removes a member once its data has moved to other nodes, or at once if it has none.</summary>
+/// <summary>Has a member's data moved to other nodes. The member is then removed, by <see cref="FinishLeaving"/> unless it is gone.</summary>
 /// <param name="IsGone">Whether the node is permanently dead, so that the cluster does not wait for data that only it may have.</param>
 public sealed record RemoveNode(NodeId Node, bool IsGone) : MembershipChange;
+
+/// <summary>Removes a member of <see cref="RingState.Departing"/>. It proposes this itself, once others hold its hints and batches.</summary>
+public sealed record FinishLeaving(NodeId Node) : MembershipChange
+{
+    /// <summary>The format level from which a live node is removed only by this change.</summary>
+    public static FormatLevel Level { get; } = new(11);
+
+    public override FormatLevel LeastLevel => Level;
+}
 
 /// <summary>Cancels a member's removal. Refused if it has already left or was declared permanently dead.</summary>
 public sealed record KeepNode(NodeId Node) : MembershipChange;

@@ -24,6 +24,7 @@ internal static class MembershipCodec
         HoldRangesBack = 11,
         TakeOver = 12,
         RestartGroups = 13,
+        FinishLeaving = 14,
     }
 
     public static void Write(IBufferWriter<byte> writer, MembershipChange change)
@@ -49,6 +50,10 @@ internal static class MembershipCodec
             case KeepNode keep:
                 writer.WriteByte((byte)Kind.KeepNode);
                 writer.WriteNode(keep.Node);
+                break;
+            case FinishLeaving finish:
+                writer.WriteByte((byte)Kind.FinishLeaving);
+                writer.WriteNode(finish.Node);
                 break;
             case BeginRingChange begin:
                 writer.WriteByte((byte)Kind.BeginRingChange);
@@ -152,6 +157,8 @@ internal static class MembershipCodec
                 return new RemoveNode(node, reader.ReadBoolean("whether it is gone"));
             case Kind.KeepNode:
                 return new KeepNode(reader.ReadNode());
+            case Kind.FinishLeaving:
+                return new FinishLeaving(reader.ReadNode());
             case Kind.BeginRingChange:
                 var ring = new Epoch(reader.ReadInt64());
                 return new BeginRingChange(ring, ReadTokens(ref reader));
@@ -347,7 +354,7 @@ internal static class MembershipCodec
         return racks.ToImmutable();
     }
 
-    private static void WriteNodes(IBufferWriter<byte> writer, ImmutableSortedSet<NodeId> nodes)
+    public static void WriteNodes(IBufferWriter<byte> writer, ImmutableSortedSet<NodeId> nodes)
     {
         writer.WriteInt32(nodes.Count);
         foreach (var node in nodes)
@@ -356,7 +363,7 @@ internal static class MembershipCodec
         }
     }
 
-    private static ImmutableSortedSet<NodeId> ReadNodes(ref ByteReader reader)
+    public static ImmutableSortedSet<NodeId> ReadNodes(ref ByteReader reader)
     {
         var nodes = new NodeId[reader.ReadCount(Limits.NodesMax, 16, "nodes")];
         for (var i = 0; i < nodes.Length; i++)

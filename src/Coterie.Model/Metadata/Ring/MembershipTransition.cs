@@ -12,6 +12,7 @@ internal static class MembershipTransition
     {
         AddNode add => Add(metadata, add),
         RemoveNode remove => Remove(metadata, remove),
+        FinishLeaving finish => Finish(metadata, finish),
         KeepNode keep => Keep(metadata, keep),
         BeginRingChange begin => Begin(metadata, begin),
         StepRingChange step => Step(metadata, step),
@@ -106,6 +107,11 @@ internal static class MembershipTransition
         return Done(WithVoters(WithoutIdle(Joined(taken))));
     }
 
+    private static ChangeOutcome Finish(ClusterMetadata metadata, FinishLeaving finish) =>
+        metadata.Ring.Departing.Contains(finish.Node)
+            ? Done(WithVoters(Without(metadata, [finish.Node])))
+            : Refused(metadata, $"{finish.Node} is not leaving, or still has ranges");
+
     private static ChangeOutcome Restart(ClusterMetadata metadata, RestartGroups restart) =>
         RestartTransition.Apply(metadata, restart) is var outcome && outcome.Changed ? Done(WithoutIdle(outcome.Metadata)) : outcome;
 
@@ -128,7 +134,8 @@ internal static class MembershipTransition
         }
 
         // Cancel any move of ranges away from the node. If its ranges have already moved, the node later gets ranges as a new member would.
-        var kept = metadata with { Ring = ring with { Leaving = ring.Leaving.Remove(node.Id) } };
+        ring = ring with { Leaving = ring.Leaving.Remove(node.Id), Departing = ring.Departing.Remove(node.Id) };
+        var kept = metadata with { Ring = ring };
         return Done(WithVoters(!node.Tokens.IsEmpty && ring.Change?.Tokens.ContainsKey(node.Id) == false ? Cancelled(kept) : kept));
     }
 
@@ -272,23 +279,38 @@ internal static class MembershipTransition
         metadata.Stored.Values.Where(static keyspace => keyspace is { IsLeaderBased: false, PendingReplication: not null })
             .Select(static keyspace => keyspace.Name).ToImmutableSortedSet(StringComparer.Ordinal);
 
-    /// <summary>Removes the leaving nodes that own no data any more.</summary>
+    /// <summary>Removes the leaving nodes that own no data any more if they are gone, and otherwise marks them as departing.</summary>
     private static ClusterMetadata WithoutIdle(ClusterMetadata metadata)
     {
         var ring = metadata.Ring;
         if (ring.Change is not null)
         {
-            return metadata;
+            return Without(metadata, ring.Departing.Intersect(ring.Gone));
         }
 
         var leaders = ring.Leaders?.After(metadata);
         var heldBack = ring.Tenures.Values.SelectMany(static tenures => tenures.HeldBack).SelectMany(static tenure => tenure.HeldBack!.All).ToHashSet();
         var idle = ring.Leaving.Where(node => metadata.Nodes[node].Tokens.IsEmpty && !heldBack.Contains(node) && leaders?.Groups.Values.Any(roster => roster.Has(node)) != true).ToList();
-        return WithVoters(metadata with
+        var marked = metadata with { Ring = ring with { Departing = [.. idle], Leaders = leaders } };
+        return WithVoters(Without(marked, metadata.FormatLevel < FinishLeaving.Level ? [.. idle] : ring.Gone.Intersect(idle)));
+    }
+
+    /// <summary>Removes members that own no data.</summary>
+    private static ClusterMetadata Without(ClusterMetadata metadata, ImmutableSortedSet<NodeId> nodes)
+    {
+        var (ring, change) = (metadata.Ring, metadata.Ring.Change);
+        return nodes.IsEmpty ? metadata : metadata with
         {
-            Nodes = metadata.Nodes.RemoveRange(idle),
-            Ring = ring with { Leaving = ring.Leaving.Except(idle), Gone = ring.Gone.Except(idle), Racks = ring.Racks.RemoveRange(idle), Leaders = leaders },
-        });
+            Nodes = metadata.Nodes.RemoveRange(nodes),
+            Ring = ring with
+            {
+                Leaving = ring.Leaving.Except(nodes),
+                Gone = ring.Gone.Except(nodes),
+                Departing = ring.Departing.Except(nodes),
+                Racks = ring.Racks.RemoveRange(nodes),
+                Change = change is null ? null : change with { Absent = change.Absent.Except(nodes) },
+            },
+        };
     }
 
     /// <summary>Updates the metadata voters: keeps those that are not gone, and adds more up to the limit, spread over racks. Only token owners are added, so

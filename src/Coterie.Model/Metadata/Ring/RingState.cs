@@ -24,6 +24,9 @@ public sealed record RingState
     /// <summary>The <see cref="Leaving"/> members that are permanently dead. Data that only they have is given up.</summary>
     public ImmutableSortedSet<NodeId> Gone { get; init; } = [];
 
+    /// <summary>The <see cref="Leaving"/> members that have no ranges any more, but may hold hints and batches. None is gone.</summary>
+    public ImmutableSortedSet<NodeId> Departing { get; init; } = [];
+
     /// <summary>The new racks of members that were started in another rack. Each takes effect once the data has moved.</summary>
     public ImmutableSortedDictionary<NodeId, string> Racks { get; init; } = ImmutableSortedDictionary<NodeId, string>.Empty;
 

@@ -72,7 +72,7 @@ internal sealed class RequestDispatcher : IRequestDispatcher
         {
             if (refusal is CqlInvalidException)
             {
-                RefuseIfSick(request, plan: null);
+                RefuseIfUnable(request, plan: null);
             }
 
             await _services.Metadata.ConfirmAsync(refusal.Message);
@@ -202,7 +202,7 @@ internal sealed class RequestDispatcher : IRequestDispatcher
             $"The batch has {request.Statements.Count} statements",
             new TraceSubject("BATCH", request.Keyspace, null, null),
             TraceParameters.Of(request.Parameters));
-        RefuseIfSick(request, plan: null);
+        RefuseIfUnable(request, plan: null);
         return _services.Access.Shares.Of(request.Session.Login) is { } turns ? RunBatchLimitedAsync(turns, request, kind) : _batches.ExecuteMessageAsync(request, kind);
     }
 
@@ -215,7 +215,7 @@ internal sealed class RequestDispatcher : IRequestDispatcher
             TraceParameters.Of(request.Parameters, statement));
         request.Statement = statement;
         _services.Access.Control.Check(request.Session.Login, statement.Compiled.Plan);
-        RefuseIfSick(request, statement.Compiled.Plan);
+        RefuseIfUnable(request, statement.Compiled.Plan);
         return _services.Access.Shares.Of(request.Session.Login) is { } turns && RoleLimiters.IsLimited(statement.Compiled.Plan)
             ? RunLimitedAsync(turns, request, statement)
             : RunPlanAsync(request, statement);
@@ -225,9 +225,9 @@ internal sealed class RequestDispatcher : IRequestDispatcher
     /// Refuses a request that needs the disk or other nodes, with the error after which the driver sends any statement to the next node.
     /// </summary>
     /// <param name="plan">Null for a BATCH message, or a statement that needs newer metadata.</param>
-    private void RefuseIfSick(ClientRequest request, Plan? plan)
+    private void RefuseIfUnable(ClientRequest request, Plan? plan)
     {
-        if (_services.Heartbeats.Health.Refusal is { } refusal && (plan is null or SchemaPlan or AccessPlan || RoleLimiters.IsLimited(plan)))
+        if (_services.Refusal is { } refusal && (plan is null or SchemaPlan or AccessPlan || RoleLimiters.IsLimited(plan)))
         {
             // The Node.js driver repeats only idempotent statements after IsBootstrapping. Some other drivers give up after Unavailable.
             var isNodeJs = request.Session.StartupOptions.GetValueOrDefault("DRIVER_NAME", "").Contains("Node.js", StringComparison.Ordinal);

@@ -1,0 +1,124 @@
+using Coterie.Cluster;
+using Coterie.Cluster.Ring;
+using Coterie.Coordinator.Batches;
+using Coterie.Coordinator.Hints;
+using Coterie.Model.Metadata.Ring;
+using Coterie.Model.Time;
+
+namespace Coterie.Coordinator.Leaving;
+
+/// <summary>
+/// The last part of a leave. Once this node has no ranges, it stops serving, hands its hints and batches to other members, and only then
+/// proposes its own removal. See docs/decisions/0022-moving-ranges.md.
+/// </summary>
+/// <param name="isBusy">Whether a client waits for a write, or a batch is being stored. Either can still add to what this node holds.</param>
+public sealed class Departure(
+    ClusterContext cluster, HintStore hints, BatchReplayer batches, Func<bool> isBusy, RingProposals proposals, RingOptions options)
+    : BackgroundLoop
+{
+    private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(200);
+
+    /// <summary>Hints younger than this do not delay a move, since under load there are always some.</summary>
+    private static readonly TimeSpan Recent = TimeSpan.FromSeconds(10);
+
+    private readonly HintHandover _hints = new(cluster, hints);
+
+    /// <summary>When this node first saw that it has no ranges left; null unless it is departing.</summary>
+    private long? _departingSince;
+
+    /// <summary>Whether the move must wait for this node's hints. Below format level 11, the end of the move removes the node.</summary>
+    public bool BlocksMove => cluster.Metadata.Current.FormatLevel < FinishLeaving.Level && cluster.IsLeaving
+        && hints.Waiting().Exists(waiting => waiting.AgeAt(cluster.Time.GetUtcNow()) > Recent);
+
+    /// <summary>
+    /// Hands over what is left when a removed node stops, and gives up after some seconds. It matters only if the node was removed by
+    /// others: below format level 11, or with <c>coterie remove</c>.
+    /// </summary>
+    public async Task HandOverRestAsync()
+    {
+        cluster.Gate.IsClosed = true;
+        var began = cluster.Time.GetTimestamp();
+        while (!await TryHandOverAllAsync(CancellationToken.None) && cluster.Time.GetElapsedTime(began) < options.MaxWait)
+        {
+            await Task.Delay(Interval, cluster.Time);
+        }
+    }
+
+    protected override async Task RunAsync()
+    {
+        while (true)
+        {
+            await Task.Delay(cluster.Time.UntilNext(Interval), cluster.Time, Stopping);
+            UpdateGate();
+            if (!cluster.Gate.IsClosed)
+            {
+                await HandOverUndeliverableAsync();
+            }
+            else if (_departingSince is not null && await TryHandOverAllAsync(Stopping))
+            {
+                await proposals.TryAsync(new FinishLeaving(cluster.Self), Stopping);
+            }
+        }
+    }
+
+    /// <summary>
+    /// Closes the gate some seconds after drivers were told that this node is gone, and opens it if the leave is cancelled. Only this loop
+    /// opens it, so the node accepts nothing between the handover and the outcome of its proposal.
+    /// </summary>
+    private void UpdateGate()
+    {
+        var current = cluster.Metadata.Current;
+        _departingSince = current.Ring.Departing.Contains(cluster.Self) ? _departingSince ?? cluster.Time.GetTimestamp() : null;
+        if (_departingSince is { } since)
+        {
+            cluster.Gate.IsClosed |= cluster.Time.GetElapsedTime(since) >= options.MaxWait;
+        }
+        else if (current.Nodes.ContainsKey(cluster.Self))
+        {
+            cluster.Gate.IsClosed = false;
+        }
+    }
+
+    /// <summary>While the node leaves, hands over the hints for replicas that are down. <see cref="HintReplayer"/> delivers the rest.</summary>
+    private async Task HandOverUndeliverableAsync()
+    {
+        foreach (var waiting in cluster.IsLeaving ? hints.Waiting() : [])
+        {
+            if (!cluster.Liveness.IsAlive(waiting.Target))
+            {
+                await TryAllAsync(() => _hints.NextAsync(waiting.Target), Stopping);
+            }
+        }
+    }
+
+    /// <summary>Returns true once every readable batch and hint is durable on another member. The gate must be closed.</summary>
+    private async Task<bool> TryHandOverAllAsync(CancellationToken cancellationToken)
+    {
+        if (isBusy() || hints.Storing > 0 || !await TryAllAsync(batches.HandOverNextAsync, cancellationToken)
+            || await _hints.TargetsAsync() is not { } targets)
+        {
+            return false;
+        }
+
+        foreach (var target in targets)
+        {
+            if (!await TryAllAsync(() => _hints.NextAsync(target), cancellationToken))
+            {
+                return false;
+            }
+        }
+
+        return true;
+    }
+
+    private static async Task<bool> TryAllAsync(Func<Task<HandoverStep>> next, CancellationToken cancellationToken)
+    {
+        HandoverStep step;
+        while ((step = await next()) == HandoverStep.Advanced)
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+        }
+
+        return step == HandoverStep.NoneLeft;
+    }
+}
