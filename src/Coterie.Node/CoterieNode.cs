@@ -14,6 +14,7 @@ using Coterie.Node.Runtime;
 using Coterie.Repair;
 using Coterie.Replica.Deletes;
 using Coterie.Replica.Feeds;
+using Coterie.Replica.Mutations;
 using Coterie.Replica.Outliers;
 using Coterie.Replica.Paxos;
 using Coterie.Replica.RaftGroups;
@@ -170,6 +171,9 @@ public sealed class CoterieNode : IAsyncDisposable
 
     public StorageWriterCounts WriterCounts => _context.Writer.Counts;
 
+    /// <summary>The highest node-assigned timestamps of this replica's rows.</summary>
+    public ClockStamps Stamps => _context.Stamps;
+
     /// <summary>The cache of recently read rows.</summary>
     public RowCache Rows => _context.Rows;
 
@@ -216,6 +220,11 @@ public sealed class CoterieNode : IAsyncDisposable
         if (Metadata.Nodes.ContainsKey(Id) && !Failed.IsCompleted)
         {
             _context.Parts.Confirmed?.Invoke();
+        }
+
+        if (!_context.Stamps.AreKnown && replica.Deletes.LastLoss > 0)
+        {
+            await LostCeilings.FetchAsync(cluster.Context, linked.Token);
         }
 
         _context.Stamps.Learn(cluster.Liveness.StampCeiling);

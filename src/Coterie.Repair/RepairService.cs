@@ -330,7 +330,12 @@ public sealed class RepairService : BackgroundLoop
             var begun = StartOfExchange();
             var rules = _parts.Backlog.RulesOf(target.Table, begun);
             var clock = ExchangeClock.Of(_parts.Cluster.Time, Stopping);
-            var session = new ExchangeSession(target.Table.StorageId, rules, target.Group, _parts.Cluster.Self, target.Peer, replicas, _parts.Cluster.Metadata.Current.DigestForm, clock);
+            var metadata = _parts.Cluster.Metadata.Current;
+            var session = new ExchangeSession(
+                target.Table.StorageId, rules, target.Group, _parts.Cluster.Self, target.Peer, replicas, metadata.DigestForm, clock)
+            {
+                HasTableCeilings = metadata.FormatLevel >= StampCeilings.Since,
+            };
             var ring = _parts.Cluster.Metadata.Current.Ring;
             var pace = new Pace(_parts.Cluster.Time, figures, rowsPerSecond, () => ReferenceEquals(ring, _parts.Cluster.Metadata.Current.Ring) || IsCurrent(target), Stopping);
             var salt = (ulong)_parts.Random.NextInt64();

@@ -63,7 +63,7 @@ public sealed class ClockStampsTests
         Assert.Equal(1, _batch.Count);
         _replica.Stamps.Take(ReplicaFixture.Mutation("a", (RowKey(1), Value(101, "x"))), _batch, out var ceiling);
         Assert.Equal(2, _batch.Count);
-        _replica.Stamps.MadeDurable(ceiling);
+        ceiling.MadeDurable();
         _replica.Stamps.Take(ReplicaFixture.Mutation("a", (RowKey(1), Value(102, "x"))), _batch, out _);
         Assert.Equal(2, _batch.Count);
     }
@@ -106,7 +106,7 @@ public sealed class ClockStampsTests
         var newer = stamps.Take(ReplicaFixture.Mutation(key, entries), _batch, out var ceiling);
         var commit = _replica.Engine.CommitAsync(_batch);
         Assert.True(commit.IsCompletedSuccessfully);
-        stamps.MadeDurable(ceiling);
+        ceiling.MadeDurable();
         return newer?.Microseconds;
     }
 }

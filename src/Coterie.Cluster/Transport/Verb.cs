@@ -141,6 +141,9 @@ public enum Verb : byte
     /// <summary>Asks for the incarnation that a member took when it last lost writes. Since format level 10.</summary>
     LastLoss = 55,
 
+    /// <summary>Raises tables' timestamp ceilings, and asks for them. Since format level 11.</summary>
+    StampCeilings = 56,
+
     /// <summary>Carries Raft messages. Acknowledged at once; Raft's own responses are sent as separate messages of this verb.</summary>
     Raft = 60,
 

@@ -1,4 +1,7 @@
+using Coterie.Model.Messages;
+using Coterie.Model.Metadata;
 using Coterie.Model.Rows;
+using Coterie.Model.Schema;
 using Coterie.Node;
 using Coterie.Storage.Rocks;
 using Microsoft.Extensions.Logging;
@@ -26,7 +29,10 @@ internal sealed class PartWriter(CoterieNode node, RocksEngine engine, LackingRa
             using (var checkpoint = await engine.TemporarySnapshotAsync())
             {
                 var metadata = node.Metadata;
-                var description = PartDescription.Of(upload.Backup, node.Id, before, metadata, node.Time.GetUtcNow(), lacks);
+                var description = PartDescription.Of(upload.Backup, node.Id, before, metadata, node.Time.GetUtcNow(), lacks) with
+                {
+                    StampCeilings = StampCeilingsOf(metadata),
+                };
                 if (node.Sweeps is not { IsHeld: true } sweeps)
                 {
                     throw new BackupException("it took too long to flush memory to disk: "
@@ -53,4 +59,11 @@ internal sealed class PartWriter(CoterieNode node, RocksEngine engine, LackingRa
             _result = new PartProgress(true, exception.Message, 0, 0, []);
         }
     }
+
+    /// <summary>Must be called after the checkpoint, so that the ceilings cover its rows.</summary>
+    private Dictionary<uint, long>? StampCeilingsOf(ClusterMetadata metadata) => metadata.FormatLevel < StampCeilings.Since
+        ? null
+        : metadata.Stored.Values.Where(static keyspace => !keyspace.IsLeaderBased).SelectMany(static keyspace => keyspace.Tables.Values)
+            .Where(static table => table.Timestamps == TimestampSource.Server)
+            .ToDictionary(static table => table.StorageId.Value, table => node.Stamps.GreatestOf(table.StorageId).Microseconds);
 }

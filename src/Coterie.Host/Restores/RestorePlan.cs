@@ -1,6 +1,7 @@
 using Coterie.Host.Backups;
 using Coterie.Model.Metadata;
 using Coterie.Model.Schema;
+using Coterie.Model.Time;
 
 namespace Coterie.Host.Restores;
 
@@ -44,6 +45,13 @@ internal sealed class RestorePlan(RestoreRequest request, IReadOnlyList<BackupPa
         let isChosen = Tables.Any(chosen => chosen.Schema == table)
         where (isChosen || request.Tables.Count == 0) && IsPartlyRestored(parts, table)
         select $"{WasHalf(table)}: {(isChosen ? "rows may be missing" : "it is left out")}";
+
+    /// <summary>The highest of the parts' timestamp ceilings for the table; null if a part has none, as before format level 11.</summary>
+    public WriteTimestamp? StampCeilingOf(TableSchema table)
+    {
+        var (id, ceilings) = (table.StorageId.Value, parts.Select(static part => part.Description.StampCeilings).ToList());
+        return ceilings.TrueForAll(one => one?.ContainsKey(id) == true) ? new WriteTimestamp(ceilings.Max(one => one![id])) : null;
+    }
 
     /// <summary>Rejects a table that was backed up while it was only partly restored, unless the request allows incomplete data and replaces nothing.</summary>
     /// <exception cref="BackupException">The check failed; the message says what to do.</exception>

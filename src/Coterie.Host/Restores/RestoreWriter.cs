@@ -43,6 +43,8 @@ internal sealed class RestoreWriter(
     private readonly bool _isFenced = node.Metadata.FormatLevel >= RestoreTeam.Since;
     private volatile int _wantedBytes;
 
+    public required RestoredCeiling Ceiling { private get; init; }
+
     private ReplicaMap Map => node.Maps?.For(keyspace.Name) ?? throw new BackupException($"{keyspace.Name} was dropped in the meantime");
 
     /// <summary>Completes when all rows are written.</summary>
@@ -97,6 +99,11 @@ internal sealed class RestoreWriter(
 
     private async Task<RestorePage> WriteAsync(RestorePage page, CancellationToken cancellationToken)
     {
+        for (var began = time.GetTimestamp(); !await Ceiling.TryRaiseAsync(page, cancellationToken);)
+        {
+            await PauseAsync(began, RequestResult.Unavailable, cancellationToken);
+        }
+
         if (!await TrySendAsync(page, cancellationToken))
         {
             _wantedBytes = 0;
@@ -165,15 +172,19 @@ internal sealed class RestoreWriter(
                 return;
             }
 
-            CheckUnfinished();
-            if (time.GetElapsedTime(began) > TimeoutMax)
-            {
-                throw new BackupException($"{table.Keyspace}.{table.Name} is not accepting rows: {Describe(result)}. Once it is, run the same command to resume");
-            }
-
-            await Task.Delay(Pause, time, cancellationToken);
+            await PauseAsync(began, result, cancellationToken);
             mutation = CreatedNow(mutation);
         }
+    }
+
+    /// <summary>Waits before a failed write is retried, or throws if it must not be.</summary>
+    private Task PauseAsync(long began, RequestResult result, CancellationToken cancellationToken)
+    {
+        CheckUnfinished();
+        return time.GetElapsedTime(began) <= TimeoutMax
+            ? Task.Delay(Pause, time, cancellationToken)
+            : throw new BackupException(
+                $"{table.Keyspace}.{table.Name} is not accepting rows: {Describe(result)}. Once it is, run the same command to resume");
     }
 
     private void CheckUnfinished()

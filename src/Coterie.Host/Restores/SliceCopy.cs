@@ -43,7 +43,10 @@ internal sealed class SliceCopy(Slice slice, CoterieNode node, Func<CreationTime
         var target = Find(cluster, slice.Target) ?? throw new IOException("the table was dropped or truncated in the meantime");
         var keyspace = cluster.Keyspaces[target.Keyspace];
         var counted = new CountingId(new Guid(SHA256.HashData(Encoding.UTF8.GetBytes($"{backup.Plan.Backup} {table.Id}")).AsSpan(0, 16)));
-        var writer = new RestoreWriter(node, keyspace, target, ordered, time);
+        var writer = new RestoreWriter(node, keyspace, target, ordered, time)
+        {
+            Ceiling = new RestoredCeiling(node, keyspace, target, backup.Plan.StampCeilingOf(table)),
+        };
         while (Reached.Value < slice.End)
         {
             var (limit, releases) = intents.MayHaveIntents(table)

@@ -188,6 +188,8 @@ internal sealed class ReplicaRuntime : IAsyncDisposable
     {
         var mutations = new MutationHandler(replica, _node.Writer, _node.Stamps, _node.CreateLogger<MutationHandler>());
         _cluster.Messenger.Register(mutations, Verb.Mutate, Verb.MutateStamped, Verb.Replay, Verb.ReadRepair);
+        _node.Stamps.IsKept = _tables.Keeps;
+        _cluster.Messenger.Register(new StampCeilingHandler(_node.Stamps, _tables, _node.Writer), Verb.StampCeilings);
         _cluster.Messenger.Register(new HorizonHandler(Deletes.Exchanges), Verb.HorizonLearn);
         _cluster.Messenger.Register(new LastLossHandler(Deletes), Verb.LastLoss);
     }

@@ -16,6 +16,9 @@ internal sealed class ExchangeSession(
     /// <summary>The number of parts that an unthrottled exchange runs in parallel.</summary>
     private const int LanesMax = 2;
 
+    /// <summary>Whether the cluster's format level has a timestamp ceiling for each table.</summary>
+    public bool HasTableCeilings { get; init; }
+
     /// <summary>Runs the exchange and returns its outcome.</summary>
     /// <param name="begun">The start time, by this node's clock.</param>
     /// <param name="figures">The statistics to update.</param>
@@ -44,6 +47,11 @@ internal sealed class ExchangeSession(
         }
 
         await CompareAsync(topic, figures, salt, pace);
+        if (HasTableCeilings && (agreed.IsIncomplete || group.IsMoving))
+        {
+            await ShareCeilingAsync();
+        }
+
         if (!agreed.IsTooSoon)
         {
             await EndAsync(begun);
@@ -72,6 +80,16 @@ internal sealed class ExchangeSession(
         foreach (var part in parts)
         {
             await part;
+        }
+    }
+
+    /// <summary>Gives both replicas the higher of their timestamp ceilings, so that later writes win over the rows that were copied.</summary>
+    private async Task ShareCeilingAsync()
+    {
+        var ceiling = StampCeilings.Query(table).ToBytes();
+        foreach (var node in new[] { driver, peer, driver })
+        {
+            ceiling = await replicas.AskAsync(node, Verb.StampCeilings, ceiling, epoch: null);
         }
     }
 

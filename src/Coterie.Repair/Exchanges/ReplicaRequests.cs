@@ -23,12 +23,16 @@ internal sealed class ReplicaRequests(IMessenger messenger, NodeId self, TimeSpa
     }
 
     /// <exception cref="ExchangeFailedException">The replica did not reply, or refused.</exception>
-    public async Task<byte[]> AskAsync(NodeId node, Verb verb, ReadOnlyMemory<byte> body)
+    public Task<byte[]> AskAsync(NodeId node, Verb verb, ReadOnlyMemory<byte> body) => AskAsync(node, verb, body, Began);
+
+    /// <param name="epoch">The epoch that the request carries; null for the current one.</param>
+    /// <exception cref="ExchangeFailedException">The replica did not reply, or refused.</exception>
+    public async Task<byte[]> AskAsync(NodeId node, Verb verb, ReadOnlyMemory<byte> body, Epoch? epoch)
     {
         for (var attempt = 1; ; attempt++)
         {
-            var reply = Began is { } began
-                ? await messenger.AskAsync(node, verb, body.Span, timeout, began, cancellationToken)
+            var reply = epoch is { } placed
+                ? await messenger.AskAsync(node, verb, body.Span, timeout, placed, cancellationToken)
                 : await messenger.AskAsync(node, verb, body.Span, timeout, cancellationToken);
             if (node != self)
             {

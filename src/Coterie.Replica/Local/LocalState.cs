@@ -1,4 +1,7 @@
 using System.Buffers.Binary;
+using System.Globalization;
+using System.Text;
+using Coterie.Model.Formats;
 using Coterie.Storage;
 using Coterie.Storage.Writer;
 
@@ -7,7 +10,11 @@ namespace Coterie.Replica.Local;
 /// <summary>A node's own persistent state: its identity and its hybrid clock's ceiling. Each write completes when durable.</summary>
 public sealed class LocalState(IStorageEngine engine, IStorageWriter writer)
 {
+    private const string TableCeilingPrefix = "stamp-ceilings/";
+
     private readonly LocalArea _area = new(engine, writer, "node/");
+
+    public FormatLevel Format => engine.Format;
 
     /// <summary>The identity chosen at the first start; null before it.</summary>
     /// <exception cref="MalformedDataException">The stored id is corrupt.</exception>
@@ -57,16 +64,37 @@ public sealed class LocalState(IStorageEngine engine, IStorageWriter writer)
     public Task SetConfirmedCeilingAsync(long? ceiling) =>
         ceiling is { } value ? PutAsync("confirmed-ceiling", value) : _area.DeleteAsync("confirmed-ceiling");
 
-    /// <summary>An upper bound, in microseconds, on the node-assigned timestamps acknowledged here; null if none is stored.</summary>
+    /// <summary>The timestamp ceiling that all tables share, in microseconds; null if none is stored.</summary>
     /// <exception cref="MalformedDataException">The stored ceiling is corrupt.</exception>
     public long? StampCeiling() => Number("stamp-ceiling", "stamp ceiling");
 
     /// <summary>Adds the timestamp ceiling to a batch, with which it becomes durable.</summary>
-    public static void PutStampCeiling(StorageBatch batch, long ceiling)
+    public static void PutStampCeiling(StorageBatch batch, long ceiling) => Put(batch, "node/stamp-ceiling"u8, ceiling);
+
+    /// <summary>The tables' own timestamp ceilings, in microseconds.</summary>
+    /// <exception cref="MalformedDataException">A stored ceiling is corrupt.</exception>
+    public List<(StorageId Table, long Ceiling)> TableStampCeilings()
+    {
+        var found = new List<(StorageId, long)>();
+        new LocalArea(engine, writer, TableCeilingPrefix).Scan((key, value) => found.Add(
+            value.Length == 8 && uint.TryParse(key, CultureInfo.InvariantCulture, out var table)
+                ? (new StorageId(table), BinaryPrimitives.ReadInt64BigEndian(value))
+                : throw new MalformedDataException($"stamp ceiling of table '{key}', of {value.Length} bytes")));
+        return found;
+    }
+
+    public static void PutStampCeiling(StorageBatch batch, StorageId table, long ceiling) => Put(batch, CeilingKeyOf(table), ceiling);
+
+    public static void DeleteStampCeiling(StorageBatch batch, StorageId table) => batch.Delete(StorageArea.Local, CeilingKeyOf(table));
+
+    private static byte[] CeilingKeyOf(StorageId table) =>
+        Encoding.UTF8.GetBytes(TableCeilingPrefix + table.Value.ToString(CultureInfo.InvariantCulture));
+
+    private static void Put(StorageBatch batch, ReadOnlySpan<byte> key, long number)
     {
         Span<byte> value = stackalloc byte[8];
-        BinaryPrimitives.WriteInt64BigEndian(value, ceiling);
-        batch.Put(StorageArea.Local, "node/stamp-ceiling"u8, value);
+        BinaryPrimitives.WriteInt64BigEndian(value, number);
+        batch.Put(StorageArea.Local, key, value);
     }
 
     private Task PutAsync(string key, long number)

@@ -1,5 +1,7 @@
+using System.Collections.Concurrent;
 using System.IO.Hashing;
 using Coterie.Model.Keys;
+using Coterie.Model.Messages;
 using Coterie.Model.Mutations;
 using Coterie.Model.Reads;
 using Coterie.Model.Time;
@@ -11,78 +13,129 @@ namespace Coterie.Replica.Mutations;
 /// <summary>Tracks the highest node-assigned timestamps written to this replica. If a later write comes from a node whose clock is behind, the reply reports
 /// the higher timestamp, and the coordinator restamps the write before acknowledging it. So of two QUORUM writes the later wins.</summary>
 /// <remarks>Rows share the slots of a fixed-size hash table; a partition or range deletion counts for its whole partition. A slot is never too low, and one
-/// that is too high only causes a write to be sent twice. After a restart, every slot starts from a ceiling that was durable before any timestamp below it was
+/// that is too high only causes a write to be sent twice. After a restart, a table's slots start from its ceiling, which was durable before any timestamp below it was
 /// acknowledged. Client timestamps, hints and repairs are not recorded. But a conditional write can inherit a client's timestamp, so coordinators check a reply
 /// that is far ahead against the stored rows (<c>StoredTimestamps</c>). Used only by the writer loop, unless noted.</remarks>
 public sealed class ClockStamps(LocalState state)
 {
     private const int Places = 1 << 16;
 
-    /// <summary>The margin by which the ceiling is set above a timestamp, so that the ceiling need not be written to disk for every write.</summary>
-    private static readonly long Step = (long)TimeSpan.FromSeconds(3).TotalMicroseconds;
+    private readonly ConcurrentDictionary<StorageId, StampCeiling> _tables = [];
+
+    /// <summary>The ceiling of all tables below format level 11. After that it stays, and applies beside each table's own.</summary>
+    private StampCeiling _shared = new(0);
 
     private long[] _greatest = [];
-    private long _floor;
-    private long _ceiling;
-    private long _durable;
+    private int _pruneAt = 64;
     private volatile bool _isKnown;
 
     /// <summary>False for a new or lost store, until <see cref="Learn"/> supplies the other nodes' ceiling. Thread-safe.</summary>
     public bool AreKnown => _isKnown;
 
-    /// <summary>An upper bound on all timestamps acknowledged here. Thread-safe.</summary>
-    public WriteTimestamp Ceiling => new(Volatile.Read(ref _ceiling));
+    /// <summary>The ceiling that all tables share, which heartbeats carry. Thread-safe.</summary>
+    public WriteTimestamp Ceiling => new(_shared.Ceiling);
 
-    /// <summary>Loads the stored ceiling. Must be called before the first write.</summary>
-    /// <exception cref="Model.MalformedDataException">The stored ceiling is corrupt.</exception>
+    /// <summary>Whether a table still exists, so that its ceiling must be kept.</summary>
+    public Func<StorageId, bool> IsKept { private get; set; } = static _ => true;
+
+    /// <summary>Loads the stored ceilings. Must be called before the first write.</summary>
+    /// <exception cref="Model.MalformedDataException">A stored ceiling is corrupt.</exception>
     public void Load()
     {
         if (state.StampCeiling() is { } ceiling)
         {
-            _floor = _ceiling = _durable = ceiling;
-            _isKnown = true;
+            (_shared, _isKnown) = (new StampCeiling(ceiling), true);
+        }
+
+        foreach (var (table, own) in state.TableStampCeilings())
+        {
+            _tables[table] = new StampCeiling(own);
         }
     }
 
-    /// <summary>Adopts the other nodes' ceiling, which is above any timestamp in this node's lost store. Called once, before the first write.</summary>
+    /// <summary>Adopts the ceiling that the other nodes' tables share. Called once, before the first write with a node's timestamp.</summary>
     public void Learn(WriteTimestamp ceiling)
     {
         if (!_isKnown)
         {
-            _floor = ceiling.Microseconds;
-            Volatile.Write(ref _ceiling, ceiling.Microseconds);
+            _shared.Adopt(ceiling.Microseconds);
             _isKnown = true;
         }
     }
 
+    /// <summary>An upper bound on the node-assigned timestamps of the table's rows here. Thread-safe.</summary>
+    public WriteTimestamp GreatestOf(StorageId table) => new(Math.Max(_shared.Greatest, _tables.GetValueOrDefault(table)?.Greatest ?? 0));
+
     /// <summary>Records a mutation's timestamp, and adds a higher ceiling to the batch if necessary.</summary>
     /// <param name="mutation">A validated mutation, timestamped by a node's clock.</param>
-    /// <param name="ceiling">The value to pass to <see cref="MadeDurable"/>.</param>
     /// <returns>The highest earlier timestamp for its rows, if that is not below the mutation's; otherwise null.</returns>
-    public WriteTimestamp? Take(ReadOnlySpan<byte> mutation, StorageBatch batch, out long ceiling)
+    public WriteTimestamp? Take(ReadOnlySpan<byte> mutation, StorageBatch batch, out PendingCeiling pending)
     {
-        var stamp = NewestTimestamp.OfMutation(mutation).Microseconds;
+        var (table, stamp) = (new MutationReader(mutation).Table, NewestTimestamp.OfMutation(mutation).Microseconds);
         if (_greatest.Length == 0)
         {
             _greatest = new long[Places];
         }
 
         // Read all slots before raising any, so that the mutation's own rows do not count as earlier writes.
-        var before = Math.Max(_floor, Visit(mutation, stamp: null));
+        var bounds = BoundsOf(table, batch);
+        var before = Math.Max(Math.Max(_shared.Floor, bounds.Floor), Visit(mutation, stamp: null));
         Visit(mutation, stamp);
-        ceiling = _durable;
-        if (stamp > _durable)
-        {
-            Volatile.Write(ref _ceiling, Math.Max(_ceiling, new WriteTimestamp(stamp).Plus(Step).Microseconds));
-            LocalState.PutStampCeiling(batch, _ceiling);
-            ceiling = _ceiling;
-        }
-
+        pending = bounds.Take(stamp) ? Store(table, bounds, batch) : default;
         return before >= stamp ? new WriteTimestamp(before) : null;
     }
 
-    /// <summary>Reports that the batch with this ceiling is durable.</summary>
-    public void MadeDurable(long ceiling) => _durable = Math.Max(_durable, ceiling);
+    /// <summary>Raises a table's ceiling to that of the source of copied rows.</summary>
+    internal PendingCeiling Adopt(StorageId table, WriteTimestamp ceiling, StorageBatch batch) =>
+        BoundsOf(table, batch) is var bounds && bounds.Adopt(ceiling.Microseconds) ? Store(table, bounds, batch) : default;
+
+    private StampCeiling BoundsOf(StorageId table, StorageBatch batch)
+    {
+        if (_tables.TryGetValue(table, out var own))
+        {
+            return own;
+        }
+
+        if (state.Format < StampCeilings.Since)
+        {
+            return _shared;
+        }
+
+        if (_tables.Count >= _pruneAt)
+        {
+            Prune(batch);
+        }
+
+        return _tables[table] = new StampCeiling(0);
+    }
+
+    private PendingCeiling Store(StorageId table, StampCeiling bounds, StorageBatch batch)
+    {
+        if (bounds != _shared)
+        {
+            LocalState.PutStampCeiling(batch, table, bounds.Ceiling);
+        }
+
+        // The shared ceiling also records that the others' are known.
+        if (_isKnown || bounds == _shared)
+        {
+            LocalState.PutStampCeiling(batch, _shared.Ceiling);
+        }
+
+        return new PendingCeiling(bounds);
+    }
+
+    /// <summary>Removes the ceilings of dropped and truncated tables. Called each time that the number of tables has doubled.</summary>
+    private void Prune(StorageBatch batch)
+    {
+        foreach (var table in _tables.Keys.Where(table => !IsKept(table)).OrderBy(static table => table.Value))
+        {
+            _tables.TryRemove(table, out _);
+            LocalState.DeleteStampCeiling(batch, table);
+        }
+
+        _pruneAt = Math.Max(_pruneAt, 2 * _tables.Count);
+    }
 
     /// <param name="stamp">The timestamp to raise the mutation's slots to; null to leave them unchanged.</param>
     /// <returns>The highest timestamp of any write that the mutation may overwrite, or that may have deleted its rows.</returns>

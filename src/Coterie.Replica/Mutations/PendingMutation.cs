@@ -17,7 +17,7 @@ internal sealed class PendingMutation(MutationHandler owner) : IPendingWrite
     private ReplyStatus? _refusal;
     private ClockStamps? _stamps;
     private WriteTimestamp? _newerStamp;
-    private long _stampCeiling;
+    private PendingCeiling _stampCeiling;
     private Epoch _placed;
 
     public int Bytes => _body.Length;
@@ -53,9 +53,9 @@ internal sealed class PendingMutation(MutationHandler owner) : IPendingWrite
     public void Completed(WriteResult result)
     {
         // Copy the reply first: once back in the pool, the object may belong to another request.
-        if (_stamps is not null && _refusal is null && result == WriteResult.Durable)
+        if (result == WriteResult.Durable)
         {
-            _stamps.MadeDurable(_stampCeiling);
+            _stampCeiling.MadeDurable();
         }
 
         var (reply, refusal, newerStamp) = (_reply, _refusal, _newerStamp);
@@ -71,6 +71,7 @@ internal sealed class PendingMutation(MutationHandler owner) : IPendingWrite
         _repairedFrom = null;
         _refusal = null;
         _stamps = null;
+        _stampCeiling = default;
         _newerStamp = null;
     }
 }

@@ -4,6 +4,7 @@ using Coterie.Model.Mutations;
 using Coterie.Model.Reads;
 using Coterie.Model.Schema;
 using Coterie.Model.Wire;
+using Coterie.Replica.Mutations;
 using Coterie.Replica.Paxos.State;
 using Coterie.Storage;
 
@@ -12,7 +13,7 @@ namespace Coterie.Replica.Paxos;
 /// <summary>The Paxos accept phase on a replica: accepts a proposal, or replies with the state that prevents it.</summary>
 internal sealed class AcceptStep(PaxosHandler owner, byte[] key, PartitionAccept accept, ReplyTo reply, Epoch placed) : PaxosStep(owner, key, reply)
 {
-    private long _stampCeiling;
+    private PendingCeiling _stampCeiling;
 
     public override int Bytes => accept.Proposal.Mutation.Length + Partition.Key.Length;
 
@@ -80,7 +81,7 @@ internal sealed class AcceptStep(PaxosHandler owner, byte[] key, PartitionAccept
             return Refusal();
         }
 
-        Owner.Parts.Stamps.MadeDurable(_stampCeiling);
+        _stampCeiling.MadeDurable();
         return new PartitionReply(true, PartitionState.Initial, default).ToBytes();
     }
 

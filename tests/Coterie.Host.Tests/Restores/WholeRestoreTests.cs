@@ -97,6 +97,34 @@ public sealed class WholeRestoreTests : IAsyncLifetime
         }
     }
 
+    /// <summary>A conditional write inherits the timestamp in the year 9999, which then counts as assigned by a node.</summary>
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_later_write_wins_over_a_restored_row_whose_timestamp_is_ahead(bool backupHasCeilings)
+    {
+        await _cluster.ExecuteScriptAsync(
+            $"""
+            CREATE KEYSPACE s WITH {Replication};
+            CREATE TABLE s.t (k int PRIMARY KEY, v text) WITH timestamps = 'server';
+            UPDATE s.t USING TIMESTAMP 253370764800000000 SET v = 'first' WHERE k = 0;
+            UPDATE s.t SET v = 'ahead' WHERE k = 0 IF v = 'first';
+            """,
+            Cancel);
+        var description = (await BackUpAsync()).Description;
+        Assert.NotNull(description.StampCeilings);
+        if (!backupHasCeilings)
+        {
+            var path = Path.Combine(Backups, "one", description.Node, "backup.json");
+            await File.WriteAllBytesAsync(path, (description with { StampCeilings = null }).Encode(), Cancel);
+        }
+
+        await RestoreAsync(await StartAsync("new"));
+        await _cluster.ExecuteAsync("UPDATE s.t SET v = 'later' WHERE k = 0", Cancel);
+
+        Assert.Equal(["later"], await TextsAsync("SELECT v FROM s.t"));
+    }
+
     [Fact]
     public async Task A_start_removes_the_files_that_a_restore_has_left()
     {

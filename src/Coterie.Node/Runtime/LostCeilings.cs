@@ -1,0 +1,59 @@
+using Coterie.Cluster;
+using Coterie.Cluster.Transport;
+using Coterie.Model.Messages;
+using Coterie.Model.Reads;
+using Coterie.Model.Wire;
+
+namespace Coterie.Node.Runtime;
+
+/// <summary>
+/// Fetches the tables' timestamp ceilings for a node that has lost its store. Exchanges bring them too, but the node acknowledges writes
+/// long before that.
+/// </summary>
+internal static class LostCeilings
+{
+    private const int PeersAtOnce = 32;
+
+    private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(2);
+
+    /// <summary>Adopts the highest ceilings of the live members. One that does not answer is left out.</summary>
+    /// <exception cref="IOException">They could not be stored.</exception>
+    public static async Task FetchAsync(ClusterContext cluster, CancellationToken cancellationToken)
+    {
+        var metadata = cluster.Metadata.Current;
+        var tables = metadata.Stored.Values.SelectMany(static keyspace => keyspace.Tables.Values).Select(static table => table.StorageId);
+        var query = StampCeilings.Query(tables);
+        var highest = query.Tables.ToDictionary();
+        if (metadata.FormatLevel < StampCeilings.Since || highest.Count == 0)
+        {
+            return;
+        }
+
+        foreach (var peers in metadata.Nodes.Keys.Where(node => node != cluster.Self && cluster.Liveness.IsAlive(node)).Chunk(PeersAtOnce))
+        {
+            foreach (var asked in Array.ConvertAll(peers, peer => AskAsync(peer, query)))
+            {
+                var reply = await asked;
+                foreach (var (table, ceiling) in reply.Status == ReplyStatus.Ok ? StampCeilings.Read(reply.Body).Tables : [])
+                {
+                    highest[table] = NewestTimestamp.Later(highest.GetValueOrDefault(table), ceiling);
+                }
+            }
+        }
+
+        var raise = new StampCeilings([.. highest.Select(static one => (one.Key, one.Value))]);
+        ReplyStatus status;
+        while ((status = (await AskAsync(cluster.Self, raise)).Status) is ReplyStatus.Moved or ReplyStatus.Timeout)
+        {
+            // A range has moved meanwhile, or the disk is slow.
+        }
+
+        if (status != ReplyStatus.Ok)
+        {
+            throw new IOException($"The timestamp ceilings could not be stored: {status}");
+        }
+
+        Task<ReplyQueue.Reply> AskAsync(NodeId node, StampCeilings body) =>
+            cluster.Messenger.AskAsync(node, Verb.StampCeilings, body.ToBytes(), MaxWait, cancellationToken);
+    }
+}
