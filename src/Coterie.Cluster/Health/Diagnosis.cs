@@ -30,8 +30,13 @@ internal sealed class Diagnosis(TimeSpan slowAfter)
     // Pauses that are too short to stall a link, as under a CPU quota, add up in the same way. They refuse no client either.
     private readonly Symptom _starvation = new(onset: TimeSpan.FromMilliseconds(3_950));
 
+    // Longer pauses stall the links. The cause is then not the network.
+    private readonly Symptom _lateTimers = new(onset: TimeSpan.FromMilliseconds(450));
+
     // A lossy link looks good at times. That must not interrupt the refusal of clients.
     private readonly Symptom _noGoodLink = new(onset: TimeSpan.Zero);
+
+    private readonly RefusalConsent _consent = new();
 
     // The number of bad links that the peers' reports last explained, and when.
     private (int Links, TimeSpan At) _explained;
@@ -48,29 +53,37 @@ internal sealed class Diagnosis(TimeSpan slowAfter)
         List<HealthReport> reports = [.. peers.Select(static peer => peer.Report).OfType<HealthReport>()];
         var fasterDisks = reports.Count(report => report.DiskDelay * SlowerBy < disk.Sustained);
         var isSlowerThanMost = fasterDisks > reports.Count / 2;
-        var hasSlowDisk = _slowDisk.Update(now, isSlowerThanMost && disk.Sustained > slowAfter);
+        var isDiskSlowNow = isSlowerThanMost && disk.Sustained > slowAfter;
+        var hasSlowDisk = _slowDisk.Update(now, isDiskSlowNow);
         var hasLaggingDisk = _laggingDisk.Update(now, isSlowerThanMost && disk.Sustained > slowAfter / 2);
 
         // The moving average caps each sample, so that one long pause does not count as starvation.
         _timerDelay += (TimeSpan.FromTicks(Math.Clamp(timer.Delay.Ticks, 0, slowAfter.Ticks / 2)) - _timerDelay) / 4;
         var fasterProcesses = reports.Count(report => report.TimerDelay * SlowerBy < _timerDelay);
-        var isStarved = _starvation.Update(now, !timer.IsBusy && fasterProcesses > reports.Count / 2 && _timerDelay > slowAfter / 10);
+        var areTimersLate = !timer.IsBusy && _timerDelay > slowAfter / 10;
+        var isStarved = _starvation.Update(now, areTimersLate && fasterProcesses > reports.Count / 2);
+        var pausesExplainLinks = _lateTimers.Update(now, areTimersLate) && peers.All(static peer => peer.Link != LinkState.Cut);
 
         var badLinks = peers.Count(static peer => peer.Link != LinkState.Good);
-        var hasBadNetwork = _badNetwork.Update(now, HasWorstLinks(now, badLinks, peers) && (watchesAll || badLinks > peers.Count / 2));
+        var hasBadLinks = _badNetwork.Update(now, HasWorstLinks(now, badLinks, peers) && (watchesAll || badLinks > peers.Count / 2));
         var hasNoGoodLink = _noGoodLink.Update(now, badLinks == peers.Count);
 
         var sickness = (_wrongClock.Update(now, isClockWrong) ? Sickness.WrongClock : Sickness.None)
             | (hasSlowDisk || hasLaggingDisk ? Sickness.SlowDisk : Sickness.None)
-            | (hasBadNetwork || isStarved ? Sickness.BadNetwork : Sickness.None);
-        Report = new HealthReport(sickness, disk.Peak, badLinks, _timerDelay);
+            | (hasBadLinks && !pausesExplainLinks ? Sickness.BadNetwork : Sickness.None)
+            | (isStarved || (hasBadLinks && pausesExplainLinks) ? Sickness.Starved : Sickness.None);
+
+        // The announcement comes with the first symptom, so that the peers have consented by the time that it counts.
+        var mayRefuse = isDiskSlowNow || hasSlowDisk || hasNoGoodLink;
+        var hasConsent = _consent.Update(now, mayRefuse, peers);
+        Report = new HealthReport(sickness, disk.Peak, badLinks, _timerDelay) { MayRefuse = mayRefuse };
 
         // Clients need a node in this data centre that reaches a majority.
         var majority = ReplicaCounts.Majority(peers.Count + 1);
         var able = peers.Where(peer => peer.Report is { } report
             && !report.Sickness.HasFlag(Sickness.SlowDisk) && peers.Count + 1 - report.BadLinks >= majority);
-        var isUnable = (hasSlowDisk && able.Count() >= majority) || (hasBadNetwork && hasNoGoodLink);
-        RefusesClients = isUnable && able.Any(static peer => peer.IsLocal);
+        var isUnable = (hasSlowDisk && able.Count() >= majority) || (hasBadLinks && hasNoGoodLink);
+        RefusesClients = isUnable && hasConsent && able.Any(static peer => peer.IsLocal);
     }
 
     /// <summary>

@@ -4,7 +4,11 @@ namespace Coterie.Cluster.Health;
 /// <param name="DiskDelay">The longest of its latest syncs and reads.</param>
 /// <param name="BadLinks">The number of watched members whose replies stall or do not arrive.</param>
 /// <param name="TimerDelay">How late its timers fire on average, which shows how long the process waits for a processor.</param>
-internal readonly record struct HealthReport(Sickness Sickness, TimeSpan DiskDelay, int BadLinks, TimeSpan TimerDelay = default);
+internal readonly record struct HealthReport(Sickness Sickness, TimeSpan DiskDelay, int BadLinks, TimeSpan TimerDelay = default)
+{
+    /// <summary>Whether the node refuses clients, or may soon (<see cref="RefusalConsent"/>).</summary>
+    public bool MayRefuse { get; init; }
+}
 
 /// <summary>How late the timer of a round of heartbeats has fired.</summary>
 /// <param name="IsBusy">Whether this node's traffic explains a delay. The peers still compare their own delays with it.</param>
@@ -13,7 +17,8 @@ internal readonly record struct TimerSample(TimeSpan Delay, bool IsBusy);
 /// <summary>The health of a watched member, as this node sees it.</summary>
 /// <param name="Report">Null if the link is cut, or if the member's version reports no health.</param>
 /// <param name="IsLocal">Whether the member is in this node's data centre.</param>
-internal readonly record struct PeerSigns(LinkState Link, HealthReport? Report, bool IsLocal);
+/// <param name="ReportAge">The time since this node sent the heartbeat that the report answered.</param>
+internal readonly record struct PeerSigns(LinkState Link, HealthReport? Report, bool IsLocal, TimeSpan ReportAge = default);
 
 internal enum LinkState : byte
 {

@@ -65,18 +65,24 @@ public sealed partial class NodeHealth(TimeSpan slowAfter, Func<DiskDelay> diskD
             LogSlowDisk(_diagnosis.Report.DiskDelay.TotalSeconds);
         }
 
-        if (began.HasFlag(Sickness.BadNetwork) && _diagnosis.Report.BadLinks > 0)
+        if (began.HasFlag(Sickness.BadNetwork))
         {
             LogBadNetwork(_diagnosis.Report.BadLinks, links);
         }
-        else if (began.HasFlag(Sickness.BadNetwork))
+
+        if (began.HasFlag(Sickness.Starved))
         {
             LogStarved(_diagnosis.Report.TimerDelay.TotalMilliseconds);
         }
 
-        foreach (var cause in ended.Names())
+        foreach (var cause in (ended & ~Sickness.Starved).Names())
         {
             LogRecovered(cause);
+        }
+
+        if (ended.HasFlag(Sickness.Starved))
+        {
+            LogNoLongerStarved();
         }
     }
 
@@ -88,14 +94,17 @@ public sealed partial class NodeHealth(TimeSpan slowAfter, Func<DiskDelay> diskD
 
     [LoggerMessage(
         LogLevel.Warning,
-        "This node is sick: bad network. Replies from {Bad} of {Links} peers are late or missing. Check its links and its CPU time.")]
+        "This node is sick: bad network. Replies from {Bad} of {Links} peers are late or missing. Check its links.")]
     private partial void LogBadNetwork(int bad, int links);
 
     [LoggerMessage(
         LogLevel.Warning,
-        "This node is sick: bad network. The cause is too little CPU time: its timers fire {Milliseconds:0} ms late. Check its CPU limit.")]
+        "This node is sick: too little CPU time. Its timers fire {Milliseconds:0} ms late. Check its CPU limit.")]
     private partial void LogStarved(double milliseconds);
 
     [LoggerMessage(LogLevel.Information, "This node no longer has a {Cause}.")]
     private partial void LogRecovered(string cause);
+
+    [LoggerMessage(LogLevel.Information, "This node has enough CPU time again.")]
+    private partial void LogNoLongerStarved();
 }

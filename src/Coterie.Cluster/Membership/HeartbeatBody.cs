@@ -21,6 +21,7 @@ internal readonly record struct HeartbeatBody(WriteTimestamp Latest, ClockReadin
     private const byte WasConfirmedFlag = 1;
     private const byte SeesStallsFlag = 2;
     private const byte IsOverloadedFlag = 4;
+    private const byte MayRefuseFlag = 8;
 
     /// <summary>Whether the sender is busy and all its links are late, so that a delay is not the receiver's fault.</summary>
     public bool IsOverloaded { get; init; }
@@ -36,6 +37,7 @@ internal readonly record struct HeartbeatBody(WriteTimestamp Latest, ClockReadin
         BinaryPrimitives.WriteInt64BigEndian(destination[16..], StampCeiling.Microseconds);
         BinaryPrimitives.WriteInt64BigEndian(destination[24..], clocks.WallClock);
         destination[32] = (byte)((clocks.WasConfirmed ? WasConfirmedFlag : 0)
+            | (health.MayRefuse ? MayRefuseFlag : 0)
             | (SeesStalls ? SeesStallsFlag : 0)
             | (IsOverloaded ? IsOverloadedFlag : 0));
         destination[33] = (byte)health.Sickness;
@@ -68,7 +70,10 @@ internal readonly record struct HeartbeatBody(WriteTimestamp Latest, ClockReadin
         var clocks = new ClockReading(time, BinaryPrimitives.ReadInt64BigEndian(body[24..]), (body[32] & WasConfirmedFlag) != 0);
         var diskDelay = TimeSpan.FromMilliseconds(BinaryPrimitives.ReadUInt32BigEndian(body[36..]));
         var timerDelay = TimeSpan.FromMilliseconds(BinaryPrimitives.ReadUInt16BigEndian(body[40..]));
-        var health = new HealthReport((Sickness)body[33], diskDelay, BinaryPrimitives.ReadUInt16BigEndian(body[34..]), timerDelay);
+        var health = new HealthReport((Sickness)body[33], diskDelay, BinaryPrimitives.ReadUInt16BigEndian(body[34..]), timerDelay)
+        {
+            MayRefuse = (body[32] & MayRefuseFlag) != 0,
+        };
         return new HeartbeatBody(latest, clocks, ceiling, health)
         {
             SeesStalls = (body[32] & SeesStallsFlag) != 0,

@@ -304,7 +304,8 @@ public sealed class LivenessMonitor : ILiveness, IRequestHandler, IAsyncDisposab
         _parts.Time.Update();
 
         // Both ends of a stalling link count as sick. Only their other links can show which of them is the cause.
-        var suspectsAllLinks = Health.Sickness.HasFlag(Sickness.BadNetwork) || Array.Exists(peers, peer => peer.HasStalledLately(now));
+        var suspectsAllLinks = (Health.Sickness & (Sickness.BadNetwork | Sickness.Starved)) != Sickness.None
+            || Array.Exists(peers, peer => peer.HasStalledLately(now));
         var isTimeInDoubt = _parts.Time.IsInDoubt;
         foreach (var peer in peers)
         {

@@ -25,6 +25,7 @@ internal sealed class Peer(LivenessMonitor owner, NodeId id, FailureDetectionOpt
     private TimeSpan? _deadSince;
     private TimeSpan? _roundTrip;
     private HealthReport? _report;
+    private TimeSpan _reportAskedAt;
     private bool _heardOfOnce;
     private int _latestSlot;
 
@@ -178,6 +179,7 @@ internal sealed class Peer(LivenessMonitor owner, NodeId id, FailureDetectionOpt
                 _roundTrips.Record(now, roundTrip, owner.Traffic.IsBusy || heard.IsOverloaded, heard.SeesStalls);
                 isSicknessNew = sickness != _sickness;
                 (_roundTrip, _report, _sickness) = (roundTrip, heard.Health, sickness);
+                _reportAskedAt = now - roundTrip;
                 again = !_opinion.IsAlive;
             }
             else if (status is ReplyStatus.Unreachable or ReplyStatus.Lost)
@@ -252,7 +254,7 @@ internal sealed class Peer(LivenessMonitor owner, NodeId id, FailureDetectionOpt
         using (_lock.Enter())
         {
             var link = LinkAt(now);
-            return new PeerSigns(link, link == LinkState.Cut ? null : _report, IsLocal);
+            return new PeerSigns(link, link == LinkState.Cut ? null : _report, IsLocal, now - _reportAskedAt);
         }
     }
 

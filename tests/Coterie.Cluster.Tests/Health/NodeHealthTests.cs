@@ -109,6 +109,23 @@ public sealed class NodeHealthTests : ILogger
         Assert.Equal((Sickness.BadNetwork, false), Verdict);
     }
 
+    [Fact]
+    public void A_node_does_not_refuse_clients_on_reports_from_before_its_announcement()
+    {
+        var outdated = Stalling(badLinks: 1) with { ReportAge = TimeSpan.FromSeconds(4) };
+        Run(seconds: 3, outdated, outdated);
+        Assert.Equal((Sickness.BadNetwork, false), Verdict);
+        Assert.True(_health.Report.MayRefuse);
+    }
+
+    [Fact]
+    public void A_node_does_not_refuse_clients_if_a_peer_may_refuse_too()
+    {
+        var peer = Stalling(badLinks: 1);
+        Run(seconds: 3, peer, peer with { Report = peer.Report!.Value with { MayRefuse = true } });
+        Assert.Equal((Sickness.BadNetwork, false), Verdict);
+    }
+
     [Theory]
     [InlineData(40, 1, true)]
     [InlineData(16, 1, false)]
@@ -118,7 +135,7 @@ public sealed class NodeHealthTests : ILogger
     {
         _timerDelay = TimeSpan.FromMilliseconds(own);
         Run(seconds: 6, Peer(timers: others), Peer(timers: others));
-        Assert.Equal((isSick ? Sickness.BadNetwork : Sickness.None, false), Verdict);
+        Assert.Equal((isSick ? Sickness.Starved : Sickness.None, false), Verdict);
     }
 
     /// <summary>Otherwise an idle node that shares a CPU quota with busy ones would count as the only starved one.</summary>

@@ -89,6 +89,11 @@ public sealed partial class FaultFindingsTests
     }
 
     [Fact]
+    public void A_lack_of_CPU_time_is_not_called_a_bad_network() => Assert.Equal(
+        ["Requests through node1 are slow, and can time out: node1 is sick: too little CPU time"],
+        new FakeCluster().Change(1, static report => report with { Sickness = ["too little CPU time"] }).Headlines);
+
+    [Fact]
     public void A_cut_link_is_named_by_its_other_end() => Assert.Equal(
         ["Requests through node1 can time out: node1 is sick: bad network, and it cannot reach node3"],
         new FakeCluster().Cut(1, 3).Change(1, static report => report with { Sickness = ["bad network"] }).Headlines);

@@ -20,7 +20,6 @@ internal sealed class NodeSickness(SimulatedCluster cluster, SimulatedNode victi
     private static readonly TimeSpan[] Pauses = [TimeSpan.FromMilliseconds(100), TimeSpan.FromMilliseconds(500)];
     private static readonly int[] LossPercentages = [5, 20, 20, 40];
     private static readonly TimeSpan MildDelayMax = TimeSpan.FromMilliseconds(500);
-    private static readonly TimeSpan TimeSlice = TimeSpan.FromMilliseconds(10);
 
     private readonly SeededRandom _random = cluster.Simulation.RandomStream("sickness");
     private readonly TimeSpan _healthyOffset = victim.Machine.Clock.Offset;
@@ -113,24 +112,8 @@ internal sealed class NodeSickness(SimulatedCluster cluster, SimulatedNode victi
 
     private string Throttle(TimeSpan pauseMax)
     {
-        var process = victim.Machine.Process!;
-        Pause();
-        return $"runs for {TimeSlice} between pauses of up to {pauseMax}";
-
-        void Pause()
-        {
-            if (!_hasEnded)
-            {
-                process.Pause();
-                Network.After(_random.Between(pauseMax / 2, pauseMax), Resume);
-            }
-        }
-
-        void Resume()
-        {
-            process.Resume();
-            Network.After(TimeSlice, Pause);
-        }
+        Starvation.Begin(victim.Machine.Process!, _random, pauseMax, () => _hasEnded);
+        return $"runs for {Starvation.TimeSlice} between pauses of up to {pauseMax}";
     }
 
     private string LosePackets(SimulatedNode[] peers, int percentage)

@@ -40,6 +40,7 @@ internal static class FindingKinds
     public const string RequestsFail = "requests-fail";
     public const string SlowDisk = "slow-disk";
     public const string BadNetwork = "bad-network";
+    public const string Starved = "too-little-cpu-time";
     public const string WrongClock = "wrong-clock";
     public const string FloorsAhead = "floors-ahead";
     public const string DiskFull = "disk-full";

@@ -64,7 +64,18 @@ internal static class NodeFindings
                 Kind = FindingKinds.BadNetwork,
                 Effect = $"Requests through {member.Name} can time out",
                 Cause = $"{member.Name} is sick: bad network{(cut.Count > 0 ? $", and it cannot reach {List(cut)}" : "")}",
-                Next = "Check its links to the other nodes with `ping` or `mtr`. A process that gets too little CPU time looks the same.",
+                Next = "Check its links to the other nodes with `ping` or `mtr`.",
+            };
+        }
+
+        if (member.IsUp && Has(member, Sickness.Starved))
+        {
+            yield return new Finding
+            {
+                Kind = FindingKinds.Starved,
+                Effect = $"Requests through {member.Name} are slow, and can time out",
+                Cause = $"{member.Name} is sick: too little CPU time",
+                Next = "Check its CPU limit, other work on its machine with `top`, and swapping with `vmstat 1`.",
             };
         }
 

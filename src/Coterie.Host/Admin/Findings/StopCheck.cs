@@ -92,7 +92,7 @@ internal static class StopCheck
         { IsRecovering: true } => Trouble.Incomplete,
         { Report.FloorsAhead: > 0 } => Trouble.Refusing,
         { Report.Serving: false, Peer.Membership: not Membership.Joining } => Trouble.Starting,
-        _ when NodeFindings.Has(member, Sickness.SlowDisk) || NodeFindings.Has(member, Sickness.BadNetwork) => Trouble.Sick,
+        _ when Sicknesses.Causes.Any(one => one.Cause.DelaysRequests() && NodeFindings.Has(member, one.Cause)) => Trouble.Sick,
         { Report.IsDiskTooSlow: true } => Trouble.SlowDisk,
         _ => null,
     };

@@ -23,7 +23,8 @@ public sealed record StatusReport(
     /// <summary>Why the reporting node cannot join its cluster yet. Null if the node is already a member, or if nothing has blocked its join.</summary>
     public string? JoinObstacle { get; init; }
 
-    /// <summary>The reporting node's faults: "wrong clock", "slow disk", "bad network". Null from versions before 0.11.0.</summary>
+    /// <summary>The reporting node's faults: "wrong clock", "slow disk", "bad network", "too little CPU time".</summary>
+    /// <remarks>Null from versions before 0.11.0.</remarks>
     public IReadOnlyList<string>? Sickness { get; init; }
 
     /// <summary>How far the reporting node's clock is ahead of the other nodes' clocks; negative if it is behind.</summary>

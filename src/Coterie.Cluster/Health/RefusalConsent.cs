@@ -1,0 +1,31 @@
+using Coterie.Model.Consistency;
+
+namespace Coterie.Cluster.Health;
+
+/// <summary>
+/// Keeps the nodes that refuse clients a minority. A node first announces that it may refuse. It may then do so once a majority of the
+/// members, one of them in its data centre, have answered later heartbeats without such an announcement of their own. Pure.
+/// </summary>
+/// <remarks>
+/// Of the nodes that refuse, the one that announced last has seen the announcements of all others, so a majority is not among them. That
+/// holds however late messages are, which a comparison of reports does not: on a starved host, each node's reports are out of date.
+/// </remarks>
+internal sealed class RefusalConsent
+{
+    private bool _wasAnnounced;
+
+    /// <summary>A time at which the announcement was certainly published; null if there is none yet.</summary>
+    private TimeSpan? _publishedAt;
+    private bool _isGiven;
+
+    /// <param name="announces">Whether the report that results from this update has the announcement.</param>
+    /// <returns>Whether this node may refuse clients. Consent lasts as long as the announcement.</returns>
+    public bool Update(TimeSpan now, bool announces, IReadOnlyList<PeerSigns> peers)
+    {
+        _publishedAt = announces && _wasAnnounced ? _publishedAt ?? now : null;
+        _wasAnnounced = announces;
+        var consenting = peers.Where(peer => peer.Report is { MayRefuse: false } && now - peer.ReportAge >= _publishedAt).ToList();
+        var isEnough = consenting.Count >= ReplicaCounts.Majority(peers.Count + 1) && consenting.Exists(static peer => peer.IsLocal);
+        return _isGiven = announces && (_isGiven || isEnough);
+    }
+}
