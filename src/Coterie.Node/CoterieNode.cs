@@ -19,6 +19,7 @@ using Coterie.Replica.Outliers;
 using Coterie.Replica.Paxos;
 using Coterie.Replica.RaftGroups;
 using Coterie.Replica.Recovery;
+using Coterie.Replica.Stores;
 using Coterie.Server.Access;
 using Coterie.Server.Dynamo;
 using Coterie.Server.Feeds;
@@ -63,8 +64,11 @@ public sealed class CoterieNode : IAsyncDisposable
     /// <summary>This node's id, set once startup has loaded or generated it.</summary>
     public NodeId Id { get; private set; }
 
-    /// <summary>Whether the node is serving clients. It becomes false when shutdown begins.</summary>
-    public bool IsServing { get; private set; }
+    /// <summary>Whether the node is serving clients. It becomes false when shutdown begins, or its store is found to be old.</summary>
+    public bool IsServing { get => field && _cluster is { StoreWatch.IsOld: false }; private set; }
+
+    /// <summary>Describes why the node's store is old and what it waits for; null unless it is known to be old.</summary>
+    public string? OldStore => _cluster?.StoreWatch.OldStore;
 
     /// <summary>Completes with the error if the node hits a fatal one. The node then shuts itself down.</summary>
     public Task<Exception> Failed => _failed.Task;
@@ -211,12 +215,14 @@ public sealed class CoterieNode : IAsyncDisposable
             LastReset = () => Metadata.FloorReset.Epoch,
             IsTimeConfirmed = () => _context.Time.IsConfirmed,
             Tolerance = _context.Options.FailureDetection.ClockTolerance,
+            Store = _context.Store,
         };
         var (cluster, replica) = await JoinAsync(clock, linked.Token);
         _context.Parts.Joined?.Invoke(cluster.Metadata.Current.ClusterId);
         await cluster.FirstRoundAsync(linked.Token);
         await cluster.WaitForVotersAsync(_context.State.ClockCeiling(), linked.Token);
         await cluster.ConfirmAddressesAsync(linked.Token);
+        await cluster.StoreWatch.RecordStartAsync(linked.Token);
         if (Metadata.Nodes.ContainsKey(Id) && !Failed.IsCompleted)
         {
             _context.Parts.Confirmed?.Invoke();
@@ -272,7 +278,7 @@ public sealed class CoterieNode : IAsyncDisposable
     {
         while (true)
         {
-            var cluster = _cluster = new ClusterRuntime(_context, Id, clock);
+            var cluster = _cluster = new ClusterRuntime(_context, Id, clock, HasItsData);
             _rollback = _context.Parts.IsFromSnapshot ? new RollbackBreak(_context, cluster.Metadata) : null;
             var deletes = ReplicaRuntime.LoadDeletes(_context, cluster);
             await _losses.RecordLostWritesAsync(deletes);
@@ -295,6 +301,10 @@ public sealed class CoterieNode : IAsyncDisposable
     /// <returns>False on timeout, or if the Raft group has no leader.</returns>
     public async Task<bool> CatchUpAsync(ReplicaSet members, TimeSpan maxWait) =>
         _coordinator is { } coordinator && await coordinator.Members.ConfirmAsync(members, Id, maxWait);
+
+    /// <summary>Whether the node is serving, and is not refilling a lost store. The loss of its latest writes does not count.</summary>
+    private bool HasItsData() =>
+        IsServing && _cluster!.Metadata.VotesLostAt is { } lostAt && (lostAt == Epoch.Zero || CountIncomplete() == 0);
 
     private int CountIncomplete() => _replica is { } replica ? replica.Incomplete + replica.Groups.Status().Count(static group => group.IsClosed) : 0;
 
@@ -331,7 +341,7 @@ public sealed class CoterieNode : IAsyncDisposable
     {
         if (_failed.TrySetResult(error))
         {
-            if (error is LeftClusterException or SecondClusterException or ReplacedStoreException)
+            if (error is LeftClusterException or SecondClusterException or ReplacedStoreException or OldStoreException)
             {
                 _context.Log.Left(error.Message);
             }

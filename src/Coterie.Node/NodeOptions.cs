@@ -63,6 +63,9 @@ public sealed record NodeOptions
     /// <summary>Whether to serve clients after a long downtime even if no other member is reachable.</summary>
     public bool ServesAlone { get; init; }
 
+    /// <summary>Whether to use a store that an earlier start has found to be old. It then counts as having lost writes.</summary>
+    public bool AcceptsOldDisk { get; init; }
+
     /// <summary>Whether clients must authenticate, and are limited to their roles' permissions.</summary>
     public bool NeedsLogin { get; init; }
 

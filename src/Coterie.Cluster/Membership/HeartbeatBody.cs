@@ -12,12 +12,13 @@ namespace Coterie.Cluster.Membership;
 /// <param name="Health">Null if the sender's version omits it.</param>
 internal readonly record struct HeartbeatBody(WriteTimestamp Latest, ClockReading? Clocks, WriteTimestamp StampCeiling, HealthReport? Health)
 {
-    public const int Bytes = 42;
+    public const int Bytes = 58;
 
     /// <summary>The size of the oldest format, which has only the first field.</summary>
     public const int LeastBytes = sizeof(long);
 
     private const int BytesWithoutHealth = 3 * sizeof(long);
+    private const int BytesWithoutStore = 42;
     private const byte WasConfirmedFlag = 1;
     private const byte SeesStallsFlag = 2;
     private const byte IsOverloadedFlag = 4;
@@ -28,6 +29,9 @@ internal readonly record struct HeartbeatBody(WriteTimestamp Latest, ClockReadin
 
     /// <summary>In a reply: whether the sender's own heartbeats to the receiver stall. A starved process cannot see its delays itself.</summary>
     public bool SeesStalls { get; init; }
+
+    /// <summary>How far the sender's store has come; the default if its version omits that.</summary>
+    public StoreProgress Store { get; init; }
 
     public void Write(Span<byte> destination)
     {
@@ -44,6 +48,8 @@ internal readonly record struct HeartbeatBody(WriteTimestamp Latest, ClockReadin
         BinaryPrimitives.WriteUInt16BigEndian(destination[34..], ushort.CreateSaturating(health.BadLinks));
         BinaryPrimitives.WriteUInt32BigEndian(destination[36..], uint.CreateSaturating(health.DiskDelay.TotalMilliseconds));
         BinaryPrimitives.WriteUInt16BigEndian(destination[40..], ushort.CreateSaturating(health.TimerDelay.TotalMilliseconds));
+        BinaryPrimitives.WriteInt64BigEndian(destination[42..], Store.Start);
+        BinaryPrimitives.WriteInt64BigEndian(destination[50..], Store.Count);
     }
 
     /// <exception cref="MalformedDataException">Shorter than a heartbeat.</exception>
@@ -62,7 +68,7 @@ internal readonly record struct HeartbeatBody(WriteTimestamp Latest, ClockReadin
 
         var time = BinaryPrimitives.ReadInt64BigEndian(body[8..]);
         var ceiling = new WriteTimestamp(BinaryPrimitives.ReadInt64BigEndian(body[16..]));
-        if (body.Length < Bytes)
+        if (body.Length < BytesWithoutStore)
         {
             return new HeartbeatBody(latest, new ClockReading(time, WallClock: time, WasConfirmed: false), ceiling, null);
         }
@@ -78,6 +84,9 @@ internal readonly record struct HeartbeatBody(WriteTimestamp Latest, ClockReadin
         {
             SeesStalls = (body[32] & SeesStallsFlag) != 0,
             IsOverloaded = (body[32] & IsOverloadedFlag) != 0,
+            Store = body.Length < Bytes
+                ? default
+                : new StoreProgress(BinaryPrimitives.ReadInt64BigEndian(body[42..]), BinaryPrimitives.ReadInt64BigEndian(body[50..])),
         };
     }
 }

@@ -34,6 +34,7 @@ public sealed class LivenessMonitor : ILiveness, IRequestHandler, IAsyncDisposab
     // Peers considered dead, which are not probed until gossip reports a reply from them.
     private Peer[] _gone = [];
     private volatile bool _watchesAll = true;
+    private volatile HashSet<NodeId> _watched = [];
     private TimeSpan _nextExchange;
     private TimeSpan _nextPass;
     private TimeSpan _lastPass;
@@ -60,6 +61,9 @@ public sealed class LivenessMonitor : ILiveness, IRequestHandler, IAsyncDisposab
     public WriteTimestamp StampCeiling => new(Volatile.Read(ref _stampCeiling));
 
     public NodeHealth Health { get; }
+
+    /// <summary>The members to which this node always sends heartbeats.</summary>
+    public IReadOnlySet<NodeId> Watched => _watched;
 
     /// <summary>The handler for <see cref="Verb.Hearsay"/>.</summary>
     public IRequestHandler Hearsay => _gossip;
@@ -126,7 +130,9 @@ public sealed class LivenessMonitor : ILiveness, IRequestHandler, IAsyncDisposab
     /// <summary>Replies to a peer's heartbeat with this node's clock. An incoming heartbeat does not mark the peer as alive.</summary>
     public void Handle(in Request request)
     {
-        Observe(HeartbeatBody.Read(request.Body));
+        var heard = HeartbeatBody.Read(request.Body);
+        Observe(heard);
+        _parts.StoreHeard(request.From, heard.Store);
         Span<byte> body = stackalloc byte[HeartbeatBody.Bytes];
         (OwnBody() with { SeesStalls = Find(request.From)?.SeesStalls(Now) ?? false }).Write(body);
         request.Reply.Send(ReplyStatus.Ok, body);
@@ -357,7 +363,11 @@ public sealed class LivenessMonitor : ILiveness, IRequestHandler, IAsyncDisposab
     }
 
     private HeartbeatBody OwnBody() =>
-        new(_parts.Clock.Announced, _parts.Time.Read(), _parts.StampCeiling(), Health.Report) { IsOverloaded = Traffic.IsOverloaded };
+        new(_parts.Clock.Announced, _parts.Time.Read(), _parts.StampCeiling(), Health.Report)
+        {
+            IsOverloaded = Traffic.IsOverloaded,
+            Store = _parts.OwnStore(),
+        };
 
     private void SendHeartbeat(Peer peer)
     {
@@ -515,7 +525,7 @@ public sealed class LivenessMonitor : ILiveness, IRequestHandler, IAsyncDisposab
             var now = Now;
             _watchesAll = WatchPlan.IsFullMesh(metadata);
             _gossip.State.Follow(metadata);
-            var watched = WatchPlan.Of(metadata, _parts.Self);
+            var watched = _watched = WatchPlan.Of(metadata, _parts.Self);
             var peers = new Dictionary<NodeId, Peer>(metadata.Nodes.Count);
             var hasNew = false;
             foreach (var node in metadata.Nodes.Keys)

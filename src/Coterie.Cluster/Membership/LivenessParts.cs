@@ -27,6 +27,12 @@ public sealed record LivenessParts
     /// <summary>Returns how long this node's disk currently takes to sync or read.</summary>
     public Func<DiskDelay> DiskDelay { get; init; } = static () => default;
 
+    /// <summary>Returns how far this node's store has come.</summary>
+    public Func<StoreProgress> OwnStore { get; init; } = static () => default;
+
+    /// <summary>Receives how far a peer's store has come, from each of its heartbeats.</summary>
+    public Action<NodeId, StoreProgress> StoreHeard { get; init; } = static (_, _) => { };
+
     public TransportCounters Traffic { get; init; } = new();
 
     /// <inheritdoc cref="FailureDetectionOptions.SlowAfter"/>

@@ -34,6 +34,8 @@ internal sealed class TransportContext(MessengerParts parts)
 
     public AnnouncedAddresses Announced { get; } = new();
 
+    public StoreGate StoreGate { get; } = new();
+
     /// <summary>See <see cref="Messenger.AnswersMembers"/>.</summary>
     public bool AnswersMembers
     {

@@ -26,6 +26,10 @@ public enum Verb : byte
     [Message(PassesEpochGate = true)]
     Hearsay = 5,
 
+    /// <summary>Asks how far the sender's store had come, to detect an earlier copy. Recorded since format level 11.</summary>
+    [Message(PassesEpochGate = true)]
+    StorePosition = 6,
+
     /// <summary>Paxos phase 1, for one epoch of the metadata log.</summary>
     [Message(PassesEpochGate = true)]
     MetadataPrepare = 10,

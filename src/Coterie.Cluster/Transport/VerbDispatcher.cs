@@ -19,6 +19,12 @@ internal sealed class VerbDispatcher(TransportContext context)
             return;
         }
 
+        if (!context.StoreGate.Allows(request.From, request.Verb))
+        {
+            request.Reply.Send(ReplyStatus.Overloaded, []);
+            return;
+        }
+
         if (request.Epoch < context.Gate.LeastPlaced && VerbTable.IsPlaced(request.Verb))
         {
             request.Reply.Send(ReplyStatus.Moved, []);

@@ -102,6 +102,7 @@ internal static class AdminRoutes
             Incomplete = node.Incomplete ?? 0,
             Moving = ClusterReports.Moving(node.Metadata, await ProgressAsync(node, gone)),
             JoinObstacle = node.JoinObstacle,
+            OldDisk = node.OldStore is not null,
             Sickness = node.Sickness.Names(),
             IsDiskTooSlow = node.IsDiskTooSlow,
             FloorsAhead = node.Deletes?.Index.FloorsAhead ?? 0,

@@ -92,6 +92,9 @@ public sealed record HostOptions
     /// <summary>Lets the node serve clients even if it was down for a long time and can reach no other member.</summary>
     public bool ServesAlone { get; init; }
 
+    /// <summary>Lets the node use a disk that an earlier start has found to be an old copy.</summary>
+    public bool AcceptsOldDisk { get; init; }
+
     /// <summary>True if clients must authenticate.</summary>
     public bool NeedsLogin { get; init; }
 

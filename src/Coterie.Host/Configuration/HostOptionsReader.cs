@@ -80,6 +80,7 @@ public static class HostOptionsReader
         var rejoinToken = settings.Text("RejoinToken", "");
         var formNewCluster = settings.Boolean("FormNewCluster", false);
         var servesAlone = settings.Boolean("ServeAlone", false);
+        var acceptsOldDisk = settings.Boolean("AcceptOldDisk", false);
         var needsLogin = settings.Boolean("Authentication:Enabled", false);
         var firstRole = settings.Text("Authentication:FirstRoleFile", "");
         var firstRoleName = FirstRoleName(settings, hasFile: firstRole.Length > 0);
@@ -173,6 +174,7 @@ public static class HostOptionsReader
             Replaces = replaces,
             FormNewCluster = formNewCluster,
             ServesAlone = servesAlone,
+            AcceptsOldDisk = acceptsOldDisk,
             NeedsLogin = needsLogin,
             MetricsAddress = addresses.Metrics,
             Backups = backups,

@@ -25,6 +25,7 @@ internal sealed class DataDirectory : IDisposable
     private const string ScrubName = "coterie.scrubbed";
     private const string AsideInfix = ".corrupt-";
     private const string SecondClusterInfix = ".second-cluster-";
+    private const string OldInfix = ".old-";
     private const string LeftInfix = ".left-";
     private const string AsideTime = "yyyyMMdd'T'HHmmss'Z'";
 
@@ -117,7 +118,7 @@ internal sealed class DataDirectory : IDisposable
     public static bool IsOutOfSpace(IOException e) => e.HResult is 28 or 122;
 
     /// <summary>True if a node with this directory has ever been a cluster member, even if its store is gone.</summary>
-    public bool HasBeenMember => File.Exists(Path.Combine(_path, MemberName)) || Directory.EnumerateDirectories(_path, StoreName + AsideInfix + "*").Any();
+    public bool HasBeenMember => File.Exists(Path.Combine(_path, MemberName)) || HasSetAside(AsideInfix) || HasSetAside(OldInfix);
 
     /// <summary>Records that this node is a member of the cluster. The record is kept outside the store, so that it survives the store's loss.</summary>
     /// <exception cref="IOException">The file could not be written.</exception>
@@ -201,11 +202,17 @@ internal sealed class DataDirectory : IDisposable
     /// <exception cref="IOException">The store cannot be moved.</exception>
     public string SetSecondClusterAside(DateTimeOffset now) => SetStoreAside(SecondClusterInfix, now);
 
+    /// <summary>Moves aside a store that is an earlier copy. Returns the new path.</summary>
+    /// <exception cref="IOException">The store cannot be moved.</exception>
+    public string SetOldStoreAside(DateTimeOffset now) => SetStoreAside(OldInfix, now);
+
     public void Dispose()
     {
         File.Delete(PidPath);
         _lock.Dispose();
     }
+
+    private bool HasSetAside(string infix) => Directory.EnumerateDirectories(_path, StoreName + infix + "*").Any();
 
     private string SetStoreAside(string infix, DateTimeOffset now)
     {

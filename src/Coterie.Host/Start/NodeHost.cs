@@ -2,6 +2,7 @@ using System.Runtime.InteropServices;
 using Coterie.Cluster.Metadata;
 using Coterie.Host.Configuration;
 using Coterie.Model.Pooling;
+using Coterie.Replica.Stores;
 using Coterie.Storage;
 using Coterie.Storage.Rocks;
 using Microsoft.Extensions.Logging;
@@ -132,7 +133,9 @@ public static partial class NodeHost
                 continue;
             }
 
-            if (failure is not SecondClusterException && (!isReplaceable || DamageIn(failure) is not { } damage || !TrySetAside(directory, damage, log)))
+            // After these two failures, the node has set its store aside itself.
+            if (failure is not (SecondClusterException or OldStoreException)
+                && (!isReplaceable || DamageIn(failure) is not { } damage || !TrySetAside(directory, damage, log)))
             {
                 return Describe(failure);
             }
@@ -176,7 +179,7 @@ public static partial class NodeHost
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or StorageFailedException or StorageCorruptException or StorageFullException
             or StorageTooNewException or UnreadableFormatException or BootstrapException or SecondClusterException or ReplacedStoreException
-            or MalformedDataException or BrokenInvariantException)
+            or OldStoreException or MalformedDataException or BrokenInvariantException)
         {
             // The node did not start, so replacing its store interrupts nothing. The store is unavailable, so ask KnownPeers if other nodes exist.
             return (e, new KnownPeers(directory.PeersPath, options, log).Options().HasOthers);

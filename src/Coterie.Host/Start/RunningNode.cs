@@ -19,6 +19,7 @@ using Coterie.Model.Metadata;
 using Coterie.Model.Rows;
 using Coterie.Node;
 using Coterie.Node.Runtime;
+using Coterie.Replica.Stores;
 using Coterie.Server;
 using Coterie.Server.Access;
 using Coterie.Server.Cql.Connections;
@@ -243,7 +244,12 @@ internal sealed partial class RunningNode : IAsyncDisposable
         catch (Exception)
         {
             await running.DisposeAsync();
-            if (running._node.Failed is { IsCompletedSuccessfully: true, Result: UnreadableFormatException or LeftClusterException or SecondClusterException or ReplacedStoreException })
+            if (running._node.Failed is
+                {
+                    IsCompletedSuccessfully: true,
+                    Result: UnreadableFormatException or LeftClusterException or SecondClusterException or ReplacedStoreException
+                        or OldStoreException,
+                })
             {
                 // The node stopped itself during startup. Throw that cause instead of the cancellation or timeout that followed.
                 throw await running._node.Failed;
@@ -337,6 +343,10 @@ internal sealed partial class RunningNode : IAsyncDisposable
             _peers.Write([second.Member]);
             LogSecondCluster(aside, second.Member);
         }
+        else if (_node.Failed is { IsCompletedSuccessfully: true, Result: OldStoreException })
+        {
+            LogOldStore(_directory.SetOldStoreAside(_time.GetUtcNow()));
+        }
     }
 
     private IEnumerable<string> PeerNames(NodeOptions options) => _node.Metadata.Nodes.Values.Select(static node => node.PeerEndPoint)
@@ -390,6 +400,12 @@ internal sealed partial class RunningNode : IAsyncDisposable
 
     [LoggerMessage(
         Level = LogLevel.Warning,
+        Message = "The store is an earlier copy, as after a restore from a snapshot. It was set aside as {Aside}; "
+            + "this node starts with an empty one, and recovers its data from the other replicas")]
+    private partial void LogOldStore(string aside);
+
+    [LoggerMessage(
+        Level = LogLevel.Warning,
         Message = "DynamoDb:AcceptUnsupportedSettings is true: tables accept and report encryption and point-in-time recovery, "
             + "but neither has any effect. Use this only for development")]
     private partial void LogAcceptsUnsupported();
@@ -416,6 +432,7 @@ internal sealed partial class RunningNode : IAsyncDisposable
         Replaces = options.Replaces,
         FormsNewCluster = options.FormNewCluster,
         ServesAlone = options.ServesAlone,
+        AcceptsOldDisk = options.AcceptsOldDisk,
         NeedsLogin = options.NeedsLogin,
         Datacenter = options.Datacenter,
         Rack = options.Rack,

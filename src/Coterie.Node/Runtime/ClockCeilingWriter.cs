@@ -1,5 +1,6 @@
 using Coterie.Model.Time;
 using Coterie.Replica.Local;
+using Coterie.Replica.Stores;
 using Microsoft.Extensions.Logging;
 
 namespace Coterie.Node.Runtime;
@@ -30,6 +31,9 @@ internal sealed class ClockCeilingWriter(HybridClock clock, LocalState state, Ti
     /// <summary>The longest wait at startup for the wall clock to catch up. This suffices after a crash, but not if the clock was set back.</summary>
     private static readonly TimeSpan StartupWaitMax = HybridClock.CeilingStep;
 
+    /// <summary>The longest that the store's count stands still, if a clock that is ahead needs no new ceiling.</summary>
+    private static readonly TimeSpan CountIntervalMax = TimeSpan.FromSeconds(2.5);
+
     private readonly CancellationTokenSource _stopping = new();
     private Task _keeping = Task.CompletedTask;
     private bool _hasStarted;
@@ -45,6 +49,11 @@ internal sealed class ClockCeilingWriter(HybridClock clock, LocalState state, Ti
 
     /// <summary>How far a confirmed time may be from the majority's. That much of a lead is no evidence of a wrong clock.</summary>
     public TimeSpan Tolerance { get; init; }
+
+    /// <summary>The store whose count is persisted with each ceiling, which saves a sync of its own.</summary>
+    public OwnStore? Store { get; init; }
+
+    private bool IsCountDue => Store is { } store && store.NextCount - store.Position.Progress.Count > CountIntervalMax.TotalMilliseconds;
 
     private bool IsRewindDue => (_reset < LastReset().Value || _confirmedCeiling is not null) && IsTimeConfirmed();
 
@@ -110,7 +119,7 @@ internal sealed class ClockCeilingWriter(HybridClock clock, LocalState state, Ti
             while (true)
             {
                 await Task.Delay(_isFailing ? RetryPause : time.UntilNext(Period), time, _stopping.Token);
-                if (_isFailing || IsRewindDue || IsRaiseDue(clock, latest) || clock.CeilingNeededIn > FarAhead)
+                if (_isFailing || IsRewindDue || IsCountDue || IsRaiseDue(clock, latest) || clock.CeilingNeededIn > FarAhead)
                 {
                     await TryPersistAsync();
                 }
@@ -186,7 +195,9 @@ internal sealed class ClockCeilingWriter(HybridClock clock, LocalState state, Ti
     {
         clock.LowerCeiling();
         var ceiling = clock.NextCeiling;
-        await state.SetClockCeilingAsync(ceiling);
+        var count = Store?.NextCount ?? 0;
+        await state.SetClockCeilingAsync(ceiling, count);
+        Store?.Reached(count);
         clock.RaiseCeiling(ceiling);
     }
 }

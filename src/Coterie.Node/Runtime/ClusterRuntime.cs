@@ -10,6 +10,7 @@ using Coterie.Model.Formats;
 using Coterie.Model.Metadata;
 using Coterie.Model.Time;
 using Coterie.Replica.Local;
+using Coterie.Replica.Stores;
 using Coterie.Storage;
 
 namespace Coterie.Node.Runtime;
@@ -29,13 +30,15 @@ internal sealed class ClusterRuntime : IAsyncDisposable
     private readonly Bootstrap _bootstrap;
     private readonly AddressUpdater _addresses;
     private readonly SecondClusterWatch _secondCluster;
+    private readonly StoreWitness _witness;
     private readonly Lazy<Task> _stop;
     private readonly CancellationTokenSource _stopping = new();
     private Task _leaving = Task.CompletedTask;
     private volatile string? _isolationReason;
 
+    /// <param name="hasItsData">See <see cref="StoreWatchParts.HasItsData"/>.</param>
     /// <exception cref="Model.MalformedDataException">The stored metadata is damaged.</exception>
-    public ClusterRuntime(NodeContext node, NodeId self, HybridClock clock)
+    public ClusterRuntime(NodeContext node, NodeId self, HybridClock clock, Func<bool> hasItsData)
     {
         _node = node;
         _clock = clock;
@@ -72,6 +75,9 @@ internal sealed class ClusterRuntime : IAsyncDisposable
         Proposals = new RingProposals(self, Metadata, Metadata, Liveness, node.CreateLogger<RingProposals>());
         Ring = new RangeMover(Context, node.Options.Rack, Proposals, node.Options.Ring);
         Drops = new DroppedDataReaper(Context, Metadata, () => node.Engine.IsRunningFull, node.Options.Drops, node.CreateLogger<DroppedDataReaper>());
+        StoreWatch = CreateStoreWatch(hasItsData);
+        _witness = new StoreWitness(node.State, Metadata, StoreWatch);
+        Messenger.Register(_witness, Verb.StorePosition);
         Messenger.Register(Liveness, Verb.Heartbeat);
         Messenger.Register(Liveness.Hearsay, Verb.Hearsay);
         Messenger.Register(hellos, Verb.Hello);
@@ -108,11 +114,14 @@ internal sealed class ClusterRuntime : IAsyncDisposable
 
     public LivenessMonitor Liveness { get; }
 
+    public OldStoreWatch StoreWatch { get; }
+
     /// <summary>This node as configured, without tokens. It is available even if the cluster has removed the node.</summary>
     public NodeInfo Own => Settings().Self;
 
     /// <summary>Why the node has not joined yet, or is waiting for other members. Null if there is no obstacle so far.</summary>
-    public string? JoinObstacle => Metadata.Current.IsBootstrapped ? _isolationReason ?? _addresses.Obstacle : _bootstrap.Obstacle;
+    public string? JoinObstacle =>
+        StoreWatch.OldStore ?? (Metadata.Current.IsBootstrapped ? _isolationReason ?? _addresses.Obstacle : _bootstrap.Obstacle);
 
     /// <summary>Completes when the node is a member. All message handlers must be registered first.</summary>
     /// <exception cref="LostIdentityException">The cluster knows the node at this address by another identity.</exception>
@@ -132,8 +141,11 @@ internal sealed class ClusterRuntime : IAsyncDisposable
         // A node that has resumed an identity needs the metadata to tell whether it has bound that member's address.
         var mayHaveMoved = _node.Options is not { Name: null, PeerListening: null } && !Metadata.HasRecoveredVotes;
         Messenger.AnswersMembers = _addresses.IsUpToDate && !mayHaveMoved;
+        StoreWatch.CloseGate();
         await Messenger.StartAsync(Metadata, new MetadataAddressBook(Metadata, _names), cancellationToken);
         Liveness.Start();
+        _node.Start(StoreWatch);
+        _node.Start(_witness);
         var formsAlone = !Metadata.Current.IsBootstrapped
             && _node.Options is { Joins: false, InitialNodes.Length: 1, FurtherNodes: [], FormsNewCluster: false };
         await _bootstrap.RunAsync(cancellationToken);
@@ -183,7 +195,7 @@ internal sealed class ClusterRuntime : IAsyncDisposable
         var down = ceiling == 0 || _node.Options.ServesAlone ? TimeSpan.Zero : TimeSpan.FromMicroseconds(_node.Time.Microseconds() - ceiling);
         while (down > DownAloneMax && !ReachesMostVoters(Metadata.Current))
         {
-            if (_isolationReason is null)
+            if (_isolationReason is null && !StoreWatch.IsOld)
             {
                 _isolationReason = $"it was down for {(int)down.TotalHours} hours and cannot reach a majority of the voters that it knew, "
                     + "so it cannot tell whether it was removed in the meantime. "
@@ -239,6 +251,8 @@ internal sealed class ClusterRuntime : IAsyncDisposable
         await Drops.DisposeAsync();
         await Ring.DisposeAsync();
         await Formats.DisposeAsync();
+        await StoreWatch.DisposeAsync();
+        await _witness.DisposeAsync();
         await Liveness.DisposeAsync();
         await Metadata.DisposeAsync();
         await Messenger.DisposeAsync();
@@ -344,6 +358,20 @@ internal sealed class ClusterRuntime : IAsyncDisposable
         };
     }
 
+    private OldStoreWatch CreateStoreWatch(Func<bool> hasItsData) => new(new StoreWatchParts
+    {
+        Cluster = Context,
+        Links = Messenger,
+        Gate = Messenger.StoreGate,
+        Store = _node.Store,
+        Watched = () => Liveness.Watched,
+        HasItsData = hasItsData,
+        MayRunElsewhere = _addresses.MayRunElsewhereAsync,
+        Stop = _node.Fail,
+        Timeout = _node.Options.FirstRoundTimeout,
+        Logger = _node.CreateLogger<OldStoreWatch>(),
+    });
+
     private LivenessMonitor CreateLiveness() => new(new LivenessParts
     {
         Self = Self,
@@ -352,6 +380,8 @@ internal sealed class ClusterRuntime : IAsyncDisposable
         Metadata = Metadata,
         Clock = _clock,
         StampCeiling = () => _node.Stamps.Ceiling,
+        OwnStore = () => _node.Store.Position.Progress,
+        StoreHeard = (peer, progress) => _witness.Hear(peer, progress),
         DiskDelay = _node.Disk.Measure,
         Traffic = Messenger.Counters,
         SlowAfter = _node.Options.FailureDetection.SlowAfter ?? (_node.Options.Timeouts.Write / 10),

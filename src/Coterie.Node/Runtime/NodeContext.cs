@@ -3,6 +3,7 @@ using Coterie.Model.Rows;
 using Coterie.Replica.Local;
 using Coterie.Replica.Mutations;
 using Coterie.Replica.Reads;
+using Coterie.Replica.Stores;
 using Coterie.Storage;
 using Coterie.Storage.Cache;
 using Coterie.Storage.Delays;
@@ -34,6 +35,7 @@ internal sealed class NodeContext
             Delays = Disk.Commits,
         };
         State = new LocalState(parts.Engine, Writer);
+        Store = new OwnStore(State, Time);
         Stamps = new ClockStamps(State);
     }
 
@@ -65,6 +67,8 @@ internal sealed class NodeContext
     public StorageWriter Writer { get; }
 
     public LocalState State { get; }
+
+    public OwnStore Store { get; }
 
     public ClockStamps Stamps { get; }
 

@@ -55,6 +55,11 @@ internal static partial class NodeLog
         + "and answers no reads of a range until it has synced with all other replicas of that range.")]
     public static partial void StoreLost(this ILogger log, Model.Ids.NodeId node);
 
+    [LoggerMessage(76, LogLevel.Warning,
+        "This node uses its old disk, because AcceptOldDisk is set. Deleted rows may return, and it has forgotten its later votes. "
+        + "It answers no reads of a range until it has synced with all other replicas of that range. Remove the setting now.")]
+    public static partial void OldStoreAccepted(this ILogger log);
+
     [LoggerMessage(48, LogLevel.Warning,
         "This node lacks data that others have: it answers no reads of {Count} tables and replica groups until it has everything back. "
         + "Do not remove any other node's data until this node reports that it is whole.")]

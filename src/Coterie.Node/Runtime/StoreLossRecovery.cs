@@ -15,25 +15,31 @@ internal sealed class StoreLossRecovery(NodeContext node)
 
     private long Now => node.Time.GetUtcNow().ToUnixTimeMilliseconds();
 
-    /// <summary>Returns the stored node id, or generates and stores a new one.</summary>
+    /// <summary>Records this start. Returns the stored node id, or generates and stores a new one.</summary>
     /// <exception cref="IOException">The new id could not be made durable.</exception>
     public async Task<NodeId> IdentityAsync()
     {
         if (node.State.NodeId() is { } known)
         {
             _mayHaveLostWrites = node.Parts.MayHaveLostWrites;
+            await node.Store.StartAsync(node.Parts.Ids, isNew: false);
             return known;
         }
 
         var chosen = new NodeId(node.Parts.Ids.NextGuid());
+        await node.Store.StartAsync(node.Parts.Ids, isNew: true);
         await node.State.SetNodeIdAsync(chosen);
         return chosen;
     }
 
-    /// <summary>After a machine crash with unsynced writes, durably records the loss before any request can read the data.</summary>
+    /// <summary>
+    /// After a machine crash with unsynced writes, or if the operator accepts an old store, durably records the loss before any request can
+    /// read the data.
+    /// </summary>
     public async Task RecordLostWritesAsync(Horizons deletes)
     {
-        if (!_mayHaveLostWrites)
+        var acceptsOldStore = node.Options.AcceptsOldDisk && node.Store.History.FoundOldBy is not null;
+        if (!_mayHaveLostWrites && !acceptsOldStore)
         {
             return;
         }
@@ -46,7 +52,12 @@ internal sealed class StoreLossRecovery(NodeContext node)
         }
 
         _mayHaveLostWrites = false;
-        if (node.Options.Joins || node.Options.InitialNodes.Length + node.Options.FurtherNodes.Length > 1)
+        if (acceptsOldStore)
+        {
+            await node.Store.AcceptAsync();
+            node.Log.OldStoreAccepted();
+        }
+        else if (node.Options.Joins || node.Options.InitialNodes.Length + node.Options.FurtherNodes.Length > 1)
         {
             node.Log.WritesLost();
         }

@@ -26,20 +26,24 @@ internal sealed class LocalArea(IStorageEngine engine, IStorageWriter writer, st
     }
 
     /// <exception cref="IOException">The write could not be made durable.</exception>
-    public Task PutAsync(string key, ReadOnlyMemory<byte> value) => WriteAsync(Key(key), value.ToArray(), []);
+    public Task PutAsync(string key, ReadOnlyMemory<byte> value) => WriteAsync([(Key(key), value.ToArray())], []);
+
+    /// <summary>Puts several values, atomically.</summary>
+    /// <exception cref="IOException">The write could not be made durable.</exception>
+    public Task PutAllAsync(params (string Key, byte[] Value)[] values) =>
+        WriteAsync([.. values.Select(one => (Key(one.Key), one.Value))], []);
 
     /// <summary>Puts a value and deletes other keys, atomically.</summary>
     /// <exception cref="IOException">The write could not be made durable.</exception>
     public Task ReplaceAsync(string key, ReadOnlyMemory<byte> value, IReadOnlyList<string> deleted) =>
-        WriteAsync(Key(key), value.ToArray(), [.. deleted.Select(Key)]);
+        WriteAsync([(Key(key), value.ToArray())], [.. deleted.Select(Key)]);
 
     /// <exception cref="IOException">The write could not be made durable.</exception>
-    public Task DeleteAsync(string key) => WriteAsync([], [], [Key(key)]);
+    public Task DeleteAsync(string key) => WriteAsync([], [Key(key)]);
 
-    /// <param name="key">The key to put; empty to only delete.</param>
-    private async Task WriteAsync(byte[] key, byte[] value, byte[][] deleted)
+    private async Task WriteAsync((byte[] Key, byte[] Value)[] put, byte[][] deleted)
     {
-        var write = new Change(key, value, deleted);
+        var write = new Change(put, deleted);
         if (!writer.TryEnqueue(write))
         {
             throw new IOException("The writer's queue is full, or it has stopped.");
@@ -55,9 +59,9 @@ internal sealed class LocalArea(IStorageEngine engine, IStorageWriter writer, st
 
     private byte[] Key(string key) => Encoding.UTF8.GetBytes(prefix + key);
 
-    private sealed class Change(byte[] key, byte[] value, byte[][] deleted) : AwaitedWrite
+    private sealed class Change((byte[] Key, byte[] Value)[] put, byte[][] deleted) : AwaitedWrite
     {
-        public override int Bytes => key.Length + value.Length + deleted.Sum(static one => one.Length);
+        public override int Bytes => put.Sum(static one => one.Key.Length + one.Value.Length) + deleted.Sum(static one => one.Length);
 
         public override bool MayUseReserve => true;
 
@@ -68,7 +72,7 @@ internal sealed class LocalArea(IStorageEngine engine, IStorageWriter writer, st
                 batch.Delete(StorageArea.Local, one);
             }
 
-            if (key.Length > 0)
+            foreach (var (key, value) in put)
             {
                 batch.Put(StorageArea.Local, key, value);
             }

@@ -49,6 +49,25 @@ public sealed class LocalState(IStorageEngine engine, IStorageWriter writer)
     /// <exception cref="IOException">The ceiling could not be made durable.</exception>
     public Task SetClockCeilingAsync(long ceiling) => PutAsync("clock-ceiling", ceiling);
 
+    /// <summary>Stores the ceiling and, in the same sync, the store's count.</summary>
+    /// <exception cref="IOException">The values could not be made durable.</exception>
+    public Task SetClockCeilingAsync(long ceiling, long storeCount) =>
+        _area.PutAllAsync(("clock-ceiling", Encode(ceiling)), ("store-count", Encode(storeCount)));
+
+    /// <summary>The last durable count of the store's running time, in milliseconds; 0 before the first.</summary>
+    /// <exception cref="MalformedDataException">The stored count is corrupt.</exception>
+    public long StoreCount() => Number("store-count", "count of the store") ?? 0;
+
+    /// <summary>The encoded list of this store's starts; null before the first.</summary>
+    internal byte[]? StoreHistory() => _area.Get("store-history");
+
+    internal Task SetStoreHistoryAsync(byte[] history) => _area.PutAsync("store-history", history);
+
+    /// <summary>The encoded positions of other members' stores; null before the first.</summary>
+    internal byte[]? RememberedStores() => _area.Get("remembered-stores");
+
+    internal Task SetRememberedStoresAsync(byte[] stores) => _area.PutAsync("remembered-stores", stores);
+
     /// <summary>The epoch of the last reset of floors that the hybrid clock reflects.</summary>
     /// <exception cref="MalformedDataException">The stored epoch is corrupt.</exception>
     public long ClockReset() => Number("clock-reset", "epoch of the clock's reset") ?? 0;
@@ -97,11 +116,13 @@ public sealed class LocalState(IStorageEngine engine, IStorageWriter writer)
         batch.Put(StorageArea.Local, key, value);
     }
 
-    private Task PutAsync(string key, long number)
+    private Task PutAsync(string key, long number) => _area.PutAsync(key, Encode(number));
+
+    private static byte[] Encode(long number)
     {
         var value = new byte[8];
         BinaryPrimitives.WriteInt64BigEndian(value, number);
-        return _area.PutAsync(key, value);
+        return value;
     }
 
     private long? Number(string key, string what)

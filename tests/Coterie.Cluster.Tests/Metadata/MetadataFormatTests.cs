@@ -154,8 +154,11 @@ public sealed class MetadataFormatTests
         var body = new byte[HeartbeatBody.Bytes];
         var health = new HealthReport(Sickness.SlowDisk, TimeSpan.FromMilliseconds(262), BadLinks: 3, TimeSpan.FromMilliseconds(263));
         var heartbeat = new HeartbeatBody(new WriteTimestamp(258), new ClockReading(259, 261, WasConfirmed: true), new WriteTimestamp(260), health);
-        heartbeat.Write(body);
-        Assert.Equal(heartbeat, HeartbeatBody.Read(Golden("000000000000010200000000000001030000000000000104000000000000010501020003000001060107", body)));
+        var withStore = heartbeat with { Store = new StoreProgress(264, 265) };
+        withStore.Write(body);
+        const string UpToHealth = "000000000000010200000000000001030000000000000104000000000000010501020003000001060107";
+        Assert.Equal(withStore, HeartbeatBody.Read(Golden($"{UpToHealth} 0000000000000108 0000000000000109", body)));
+        Assert.Equal(heartbeat, HeartbeatBody.Read(body.AsSpan(0, 42)));
         Assert.Equal(heartbeat with { Clocks = new(259, 259, WasConfirmed: false), Health = null }, HeartbeatBody.Read(body.AsSpan(0, 24)));
         Assert.Equal(new HeartbeatBody(new WriteTimestamp(258), null, default, null), HeartbeatBody.Read(body.AsSpan(0, HeartbeatBody.LeastBytes)));
     }

@@ -25,6 +25,9 @@ public sealed partial class FaultFindingsTests
         ["incomplete"] = (static r => r with { Incomplete = 4 }, "node1 has not recovered all the data it lost"),
         ["lost votes"] = (static r => r with { RecoversVotes = true }, "^Conditional writes .*its Paxos state remains"),
         ["starting"] = (static r => r with { Serving = false }, "^Clients cannot connect to node1: it is starting"),
+        ["old disk"] = (
+            static r => r with { Serving = false, OldDisk = true, JoinObstacle = "its disk is an earlier copy" },
+            "^node1 serves no clients .*: its disk is an earlier copy$"),
         ["alone"] = (static r => r with { IsConfiguredAlone = true }, "names only itself in InitialNodes"),
         ["new certificate"] = (static r => r with { CertificateEnds = FakeCluster.Now.AddDays(31) }, null),
         ["old certificate"] = (

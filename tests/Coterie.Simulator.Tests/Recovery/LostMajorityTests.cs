@@ -41,14 +41,32 @@ public sealed class LostMajorityTests
 
     [Fact]
     [Long]
-    public void Without_the_command_only_the_metadata_recovers_and_an_old_disk_still_helps() => Run(static script =>
+    public void Without_the_command_only_the_metadata_recovers() => Run(static script =>
     {
-        var disks = script.Empty(1, 2);
+        script.Empty(1, 2);
         script.Wait(120);
         script.Must("CREATE TABLE g.u (k int PRIMARY KEY)");
         Assert.Equal(CqlOutcome.Unavailable, script.AskOnce("INSERT INTO g.t (k) VALUES (-1)", 0).Outcome);
-        script.Cluster.Nodes[1].StartWith(disks[0]);
-        script.ExpectRebuilt(Below(Initial));
+    });
+
+    [Fact]
+    [Long]
+    public void A_disk_that_is_found_again_and_accepted_gives_a_takeover_its_writes() => Run(static script =>
+    {
+        var node = script.Cluster.Nodes[1];
+        script.CutOff(script.Cluster.Nodes[0]);
+        script.Insert(Initial, 2 * Initial, via: 1);
+        script.Wait(1);
+        node.StartWith(script.Empty(1, 2)[0]);
+        script.Await(() => node.Node?.OldStore is not null);
+        script.Wait(5);
+
+        node.Crash(silent: false);
+        node.AcceptsOldDisk = true;
+        node.Start();
+        script.AwaitLinks();
+        script.TakeOver();
+        script.ExpectRebuilt(Below(2 * Initial));
     });
 
     [Fact]

@@ -1,4 +1,6 @@
 using Coterie.Model.Ids;
+using Coterie.Simulator.Cluster;
+using Coterie.Simulator.Runs;
 using static Coterie.Simulator.Tests.Recovery.LossSteps;
 
 namespace Coterie.Simulator.Tests.Recovery;
@@ -6,10 +8,13 @@ namespace Coterie.Simulator.Tests.Recovery;
 /// <summary>Disks that a takeover has given up come back.</summary>
 public sealed class OldDiskTests
 {
+    /// <summary>Witnesses would notice the old disk too, and so hide whether the takeover has shut it out.</summary>
+    private static readonly SimulatedClusterOptions WithoutWitnesses = new() { Configure = Hurried.Members, NoticesOldDisks = false };
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void An_old_disk_serves_again_only_if_reports_hide_the_loss(bool isPlanted) => Run(script =>
+    public void An_old_disk_serves_again_only_if_reports_hide_the_loss(bool isPlanted) => Run(WithoutWitnesses, 3, script =>
     {
         var (disks, node) = (script.Empty(1, 2), script.Cluster.Nodes[1]);
         script.Falsify(report => isPlanted && report.LostAt is not null ? report with { LostAt = Epoch.Zero } : report);

@@ -63,6 +63,9 @@ public sealed record SimulatedClusterOptions
     /// <summary>Whether a starting node learns that its machine went down with unsynced writes. False is a planted mistake.</summary>
     public bool NoticesLoss { get; init; } = true;
 
+    /// <summary>Whether a node can find out that its disk is an earlier copy. False plants <see cref="Mistakes.EverNewStore"/>.</summary>
+    public bool NoticesOldDisks { get; init; } = true;
+
     /// <summary>Whether clients must log in and have their permissions checked.</summary>
     public bool NeedsLogin { get; init; }
 

@@ -5,7 +5,9 @@ using Coterie.Model;
 using Coterie.Model.Formats;
 using Coterie.Model.Metadata;
 using Coterie.Node;
+using Coterie.Replica.Stores;
 using Coterie.Simulator.Kernel;
+using Coterie.Simulator.Mistakes;
 using Coterie.Storage;
 using Coterie.Storage.Memory;
 
@@ -25,11 +27,13 @@ public sealed class SimulatedNode
     private readonly SeededRandom _random;
     private readonly Action<SimulatedNode> _left;
     private readonly SimulatedIdSource _ids;
+    private readonly List<MemoryDisk> _storesSetAside = [];
 
     // The sync marker stored next to the data, and the machine's boot counter.
     private SyncMark? _mark;
     private int _boot;
     private bool _hasForeignDisk;
+    private bool _hasHadOtherDisk;
     private ClusterMetadata _lastMetadata = ClusterMetadata.Empty;
 
     // The configured initial nodes. Null means all nodes at their original addresses.
@@ -72,6 +76,12 @@ public sealed class SimulatedNode
 
     /// <summary>The number of times that the node has lost its whole disk.</summary>
     public int StoresLost { get; private set; }
+
+    /// <summary>The old stores that the node has set aside. Each also counts in <see cref="StoresLost"/>.</summary>
+    public IReadOnlyList<MemoryDisk> StoresSetAside => _storesSetAside;
+
+    /// <summary>Whether the next process is configured to use a store that was found to be old.</summary>
+    public bool AcceptsOldDisk { get; set; }
 
     public string Datacenter => _options.DatacenterOf(Number);
 
@@ -197,6 +207,7 @@ public sealed class SimulatedNode
         var restored = copy.Store.Copy();
         restored.IsCold = Disk.IsCold;
         (Disk, _mark) = (restored, copy.Mark);
+        _hasHadOtherDisk = true;
         _boot++;
     }
 
@@ -208,6 +219,7 @@ public sealed class SimulatedNode
         var own = Disk;
         Disk = other;
         _hasForeignDisk = !_hasForeignDisk;
+        _hasHadOtherDisk = true;
         return own;
     }
 
@@ -257,10 +269,20 @@ public sealed class SimulatedNode
                 await node.StopAsync();
                 Leave();
             }
+            else if (failure is OldStoreException)
+            {
+                SetStoreAside();
+                return;
+            }
             else if (failure is not StorageFailedException)
             {
                 _simulation.Fail($"n{Number} stopped itself: {failure}");
             }
+        }
+        catch (Exception) when (Node is { Failed: { IsCompletedSuccessfully: true, Result: OldStoreException } })
+        {
+            SetStoreAside();
+            return;
         }
         catch (Exception) when (Node is { Failed: { IsCompletedSuccessfully: true, Result: UnreadableFormatException unreadable } })
         {
@@ -304,6 +326,22 @@ public sealed class SimulatedNode
         HasStopped = true;
     }
 
+    /// <summary>Restarts the node with an empty store, as the host does after it has found an old one.</summary>
+    private void SetStoreAside()
+    {
+        if (!_hasHadOtherDisk)
+        {
+            _simulation.Fail($"n{Number} took its store for an old one, but its disk never went back: {Node!.OldStore}");
+        }
+
+        _probes.Hit("old store set aside");
+        Crash(silent: false);
+        _storesSetAside.Add(Disk);
+        Disk = new MemoryDisk { IsCold = Disk.IsCold };
+        StoresLost++;
+        Start();
+    }
+
     /// <summary>Stops the node and removes it from the simulated cluster permanently.</summary>
     private void Leave()
     {
@@ -319,7 +357,7 @@ public sealed class SimulatedNode
         Time = process.Time,
         Network = process.Network,
         LookUp = name => _simulation.Network.Dns.LookUpAsync(name, Number, process.Time),
-        Engine = engine,
+        Engine = _options.NoticesOldDisks ? engine : new EverNewStore(engine, _simulation.Now),
         Ids = _ids,
         Random = _random,
         Logging = new SimulatedLogging(_simulation, _log, _probes, Machine.Name),
@@ -346,6 +384,7 @@ public sealed class SimulatedNode
         InitialNodes = Name is not null
             ? [.. Enumerable.Range(1, _options.Nodes).Select(NameOf)]
             : [.. _initialNodes ?? Enumerable.Range(1, _options.Nodes).Select(PeerOf)],
+        AcceptsOldDisk = AcceptsOldDisk,
         Joins = Number > _options.Nodes,
         Replaces = Replaces?.ToString() ?? "",
     };

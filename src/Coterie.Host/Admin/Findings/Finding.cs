@@ -45,6 +45,7 @@ internal static class FindingKinds
     public const string FloorsAhead = "floors-ahead";
     public const string DiskFull = "disk-full";
     public const string NodeIncomplete = "node-incomplete";
+    public const string OldDisk = "old-disk";
     public const string ConfiguredAlone = "node-configured-alone";
     public const string CertificateExpires = "certificate-expires";
     public const string MoveStuck = "move-stuck";

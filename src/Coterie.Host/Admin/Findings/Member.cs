@@ -14,6 +14,7 @@ internal sealed record Member(PeerReport Peer, string Name, StatusReport? Report
     public Trouble? Absence => IsUp ? null
         : Peer.Removed ? Trouble.Removed
         : Report is null ? Trouble.Down
+        : Report.OldDisk ? Trouble.OldDisk
         : Report.Serving == false ? Trouble.Starting
         : Trouble.CutOff;
 
@@ -32,6 +33,8 @@ internal sealed record Trouble(string OfOne, string OfSeveral)
     public static Trouble Removed { get; } = new("was removed", "were removed");
 
     public static Trouble Starting { get; } = new("is starting", "are starting");
+
+    public static Trouble OldDisk { get; } = new("has an old disk", "have old disks");
 
     public static Trouble CutOff { get; } = new("is cut off from the other nodes", "are cut off from the other nodes");
 

@@ -143,7 +143,19 @@ internal static class NodeFindings
     private static IEnumerable<Finding> Setup(Member member, StatusReport report, DateTimeOffset now)
     {
         var isStarting = member is { IsUp: true, Peer.Membership: not Membership.Joining } && report.Serving == false;
-        if (isStarting || report.JoinObstacle is not null)
+        if (report.OldDisk)
+        {
+            yield return new Finding
+            {
+                Kind = FindingKinds.OldDisk,
+                Effect = $"{member.Name} serves no clients and takes no part in quorums",
+                Cause = report.JoinObstacle ?? "its disk is an earlier copy",
+                Next = "Start the nodes that are down. "
+                    + "If that does not help, stop it and move its `store` away, so that the others refill it. "
+                    + "To keep its rows instead, although deleted ones may return, start it once with `--AcceptOldDisk=true`.",
+            };
+        }
+        else if (isStarting || report.JoinObstacle is not null)
         {
             yield return new Finding
             {

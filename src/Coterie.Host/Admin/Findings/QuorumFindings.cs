@@ -148,6 +148,7 @@ internal static class QuorumFindings
             same.Key == Trouble.Down ? Restart(survey, [.. same])
             : same.Key == Trouble.CutOff ? $"Check the network between {List(same)} and the other nodes: firewall, routes and certificates."
             : same.Key == Trouble.Full ? $"Free disk space on {List(same)}. {NodeFindings.WaysToFreeSpace}"
+            : same.Key == Trouble.OldDisk ? $"Follow the advice on the old disk of {List(same)}."
             : NeedsTakeOver(survey) ? AfterTakeOver
             : same.Key == Trouble.Removed ? $"{MoreNodes} If enough nodes remain, wait until the copies of {List(same)} are rebuilt."
             : $"Keep all nodes running, and wait for {List(same)}.");

@@ -23,6 +23,9 @@ public sealed record StatusReport(
     /// <summary>Why the reporting node cannot join its cluster yet. Null if the node is already a member, or if nothing has blocked its join.</summary>
     public string? JoinObstacle { get; init; }
 
+    /// <summary>True if the node serves nobody because its disk is an earlier copy. <see cref="JoinObstacle"/> says more.</summary>
+    public bool OldDisk { get; init; }
+
     /// <summary>The reporting node's faults: "wrong clock", "slow disk", "bad network", "too little CPU time".</summary>
     /// <remarks>Null from versions before 0.11.0.</remarks>
     public IReadOnlyList<string>? Sickness { get; init; }

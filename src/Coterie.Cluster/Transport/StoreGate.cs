@@ -1,0 +1,36 @@
+namespace Coterie.Cluster.Transport;
+
+/// <summary>
+/// Holds back data and votes, in both directions, while this node's store may be an earlier copy. It is open unless it is told otherwise.
+/// See docs/decisions/0046-old-disks.md.
+/// </summary>
+public sealed class StoreGate
+{
+    private static readonly Rule Open = new(IsClosedToAll: false, IsOld: false, new HashSet<NodeId>());
+
+    private volatile Rule _rule = Open;
+
+    /// <summary>Closes the gate to all nodes, including this one.</summary>
+    public void Close() => _rule = Open with { IsClosedToAll = true };
+
+    /// <summary>Like <see cref="Close"/>, and also stops heartbeats, so that the other nodes treat this one as down.</summary>
+    public void CloseForOldStore() => _rule = Open with { IsClosedToAll = true, IsOld = true };
+
+    public void OpenExceptTo(IReadOnlySet<NodeId> peers) => _rule = peers.Count == 0 ? Open : Open with { ClosedTo = peers };
+
+    internal bool Allows(NodeId peer, Verb verb)
+    {
+        var rule = _rule;
+        return ReferenceEquals(rule, Open) || verb switch
+        {
+            Verb.StorePosition or Verb.Hello or Verb.FindMember or Verb.Question or Verb.MetadataCommit or Verb.MetadataPull => true,
+
+            // A node only sends this to itself, and cannot start without an answer.
+            Verb.HintRead => true,
+            Verb.Heartbeat or Verb.Hearsay or Verb.Join => !rule.IsOld,
+            _ => !rule.IsClosedToAll && !rule.ClosedTo.Contains(peer),
+        };
+    }
+
+    private sealed record Rule(bool IsClosedToAll, bool IsOld, IReadOnlySet<NodeId> ClosedTo);
+}

@@ -1,0 +1,86 @@
+using Coterie.Cluster.Transport;
+using Coterie.Model.Wire;
+using Microsoft.Extensions.Logging;
+
+namespace Coterie.Replica.Stores;
+
+/// <summary>Keeps a node with an old store waiting until <see cref="SetAsideRule"/> lets it go, and then stops the node.</summary>
+/// <param name="witness">The member that remembers a later state of the store.</param>
+internal sealed partial class OldStoreHold(StoreWatchParts parts, NodeId witness)
+{
+    private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
+
+    private volatile string? _obstacle;
+
+    public NodeId Witness => witness;
+
+    /// <summary>The state in words, for operators.</summary>
+    public string Description => $"its disk is an earlier copy, since {WitnessLabel} has seen a later state of it"
+        + (_obstacle is { } obstacle ? $". It is not refilled, because {obstacle}" : "");
+
+    private string WitnessLabel => parts.Cluster.Metadata.Current.Nodes.GetValueOrDefault(witness)?.Label ?? witness.ToString();
+
+    public async Task RunAsync(CancellationToken cancellationToken)
+    {
+        LogHeld(parts.Logger, Description);
+        string? before = null;
+        while (await ObstacleAsync(cancellationToken) is { } obstacle)
+        {
+            // One round can fail just because a connection was reopened, so only an obstacle that lasts is reported.
+            if (obstacle == before && obstacle != _obstacle)
+            {
+                _obstacle = obstacle;
+                LogHeld(parts.Logger, Description);
+            }
+
+            before = obstacle;
+            await Task.Delay(Pause, parts.Cluster.Time, cancellationToken);
+        }
+
+        parts.Stop(new OldStoreException(WitnessLabel));
+    }
+
+    private async Task<string?> ObstacleAsync(CancellationToken cancellationToken)
+    {
+        var cluster = parts.Cluster;
+        var sound = await SoundMembersAsync(cancellationToken);
+
+        // The store's own metadata is old too. The latest may also say that this node was removed or replaced, which stops it.
+        await cluster.CatchUpAsync();
+        var metadata = cluster.Metadata.Current;
+        if (!metadata.Nodes.ContainsKey(cluster.Self) || metadata.Ring.Gone.Contains(cluster.Self))
+        {
+            return "it was removed from the cluster";
+        }
+
+        return SetAsideRule.Obstacle(metadata, cluster.Self, sound)
+            ?? (await parts.MayRunElsewhere(cancellationToken) ? "another process may be running as this member" : null);
+    }
+
+    private async Task<HashSet<NodeId>> SoundMembersAsync(CancellationToken cancellationToken)
+    {
+        var cluster = parts.Cluster;
+        var others = cluster.Metadata.Current.Nodes.Keys.Where(node => node != cluster.Self).ToList();
+        var request = new PositionRequest(StorePosition.None, 0, witness).ToBytes();
+        var replies = new ReplyQueue(Math.Max(1, others.Count));
+        foreach (var (slot, other) in others.Index())
+        {
+            cluster.Messenger.Send(other, Verb.StorePosition, request, parts.Timeout, replies, slot);
+        }
+
+        var sound = new HashSet<NodeId>();
+        for (var awaited = others.Count; awaited > 0; awaited--)
+        {
+            var reply = await replies.NextAsync(cancellationToken);
+            if (PositionAnswer.In(reply.Status, reply.Body) is { IsSound: true })
+            {
+                sound.Add(others[reply.Slot]);
+            }
+        }
+
+        return sound;
+    }
+
+    [LoggerMessage(Level = LogLevel.Error, Message = "This node serves nobody: {Reason}. See docs/guide/troubleshooting.md#old-disk")]
+    private static partial void LogHeld(ILogger log, string reason);
+}

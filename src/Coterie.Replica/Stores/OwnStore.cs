@@ -1,0 +1,63 @@
+using System.Buffers.Binary;
+using Coterie.Cluster.Membership;
+using Coterie.Model.Wire;
+using Coterie.Replica.Local;
+
+namespace Coterie.Replica.Stores;
+
+/// <summary>The history and the count of this node's store.</summary>
+/// <remarks>Invariant: <see cref="Position"/> is durable, so no witness hears of anything that a crash could take back.</remarks>
+public sealed class OwnStore(LocalState state, TimeProvider time)
+{
+    private volatile StoreHistory _history = new(0, []);
+    private long _count;
+    private long _startedAt;
+
+    public StoreHistory History => _history;
+
+    /// <summary>Whether the store was created or accepted in this start. No witness can then know a later state of it.</summary>
+    public bool IsNew { get; private set; }
+
+    public StorePosition Position => new(_history.Created, new StoreProgress(_history.Starts[^1].Start, Volatile.Read(ref _count)));
+
+    /// <summary>The count to store next.</summary>
+    public long NextCount => _history.Starts[^1].Count + (long)time.GetElapsedTime(_startedAt).TotalMilliseconds;
+
+    /// <summary>Records this start. It must complete before anything else is used.</summary>
+    /// <param name="isNew">Whether the store is empty.</param>
+    /// <exception cref="IOException">The start could not be made durable.</exception>
+    /// <exception cref="MalformedDataException">The stored history is corrupt.</exception>
+    public async Task StartAsync(IdSource ids, bool isNew)
+    {
+        var history = isNew ? new StoreHistory(Now, []) : state.StoreHistory() is { } stored ? StoreHistory.Read(stored) : _history;
+        var id = BinaryPrimitives.ReadInt64BigEndian(ids.NextGuid().ToByteArray(bigEndian: true));
+        await SaveAsync(history.Started(id == 0 ? 1 : id, state.StoreCount()));
+        (IsNew, _count, _startedAt) = (isNew, _history.Starts[^1].Count, time.GetTimestamp());
+    }
+
+    /// <summary>Notes that a value of <see cref="NextCount"/> is durable.</summary>
+    public void Reached(long count) => Volatile.Write(ref _count, count);
+
+    /// <summary>Turns an old store into the member's latest one, so that what its witnesses remember no longer counts.</summary>
+    /// <exception cref="IOException">The change could not be made durable.</exception>
+    public async Task AcceptAsync()
+    {
+        await SaveAsync(new StoreHistory(Math.Max(Now, _history.Created + 1), [_history.Starts[^1]]));
+        IsNew = true;
+    }
+
+    /// <summary>Orders a new store after an earlier one, even if that was created under a clock that was ahead.</summary>
+    internal Task FollowAsync(StorePosition earlier) => earlier.Created < _history.Created || _history.Lists(earlier.Progress.Start)
+        ? Task.CompletedTask
+        : SaveAsync(_history with { Created = earlier.Created + 1 });
+
+    internal Task MarkOldAsync(NodeId witness) => SaveAsync(_history with { FoundOldBy = witness });
+
+    private long Now => time.GetUtcNow().ToUnixTimeMilliseconds();
+
+    private async Task SaveAsync(StoreHistory history)
+    {
+        await state.SetStoreHistoryAsync(history.ToBytes());
+        _history = history;
+    }
+}

@@ -1,0 +1,53 @@
+using System.Buffers;
+using Coterie.Cluster.Transport;
+using Coterie.Model.Wire;
+
+namespace Coterie.Replica.Stores;
+
+/// <summary>The answer to a <see cref="PositionRequest"/>.</summary>
+/// <param name="Remembered">The last known position of the asking node's store; none if there is no such memory.</param>
+/// <param name="HasRunSince">Whether the witness has heard that position in its current start.</param>
+internal readonly record struct PositionAnswer(StorePosition Remembered, bool HasRunSince) : IWritable
+{
+    private const byte HasRunSinceFlag = 1;
+    private const byte IsCheckingFlag = 2;
+    private const byte IsSoundFlag = 4;
+
+    /// <summary>Whether the witness has not finished checking its own store with the asking node.</summary>
+    public bool IsChecking { get; init; }
+
+    /// <summary>Whether an old store may be refilled from the witness. Set only for a request that comes from one.</summary>
+    public bool IsSound { get; init; }
+
+    public void Write(IBufferWriter<byte> destination)
+    {
+        Remembered.Write(destination);
+        var flags = (HasRunSince ? HasRunSinceFlag : 0) | (IsChecking ? IsCheckingFlag : 0) | (IsSound ? IsSoundFlag : 0);
+        destination.WriteByte((byte)flags);
+    }
+
+    /// <summary>Returns the answer in a reply; null if the request failed or the answer is invalid.</summary>
+    public static PositionAnswer? In(ReplyStatus status, ReadOnlySpan<byte> body)
+    {
+        try
+        {
+            return status == ReplyStatus.Ok ? Read(body) : null;
+        }
+        catch (MalformedDataException)
+        {
+            return null;
+        }
+    }
+
+    private static PositionAnswer Read(ReadOnlySpan<byte> body)
+    {
+        var reader = new ByteReader(body);
+        var (remembered, flags) = (StorePosition.Read(ref reader), reader.ReadByte());
+        reader.ExpectEnd("the answer with a store's position");
+        return new PositionAnswer(remembered, (flags & HasRunSinceFlag) != 0)
+        {
+            IsChecking = (flags & IsCheckingFlag) != 0,
+            IsSound = (flags & IsSoundFlag) != 0,
+        };
+    }
+}

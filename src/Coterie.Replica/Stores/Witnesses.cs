@@ -1,0 +1,138 @@
+using Coterie.Cluster.Membership;
+
+namespace Coterie.Replica.Stores;
+
+/// <summary>
+/// Tracks which witnesses this node has asked about its store, and which have recorded its start. Pure, and not thread-safe.
+/// </summary>
+/// <param name="isStoreNew">If true, the witnesses are asked too, but nothing waits for their answers.</param>
+internal sealed class Witnesses(bool isStoreNew)
+{
+    private readonly Dictionary<NodeId, Witness> _all = [];
+
+    /// <summary>True until each of the first witnesses has answered or failed to.</summary>
+    public bool IsInFirstRound { get; private set; } = !isStoreNew;
+
+    /// <summary>Whether witnesses are to record this start.</summary>
+    public bool Records { get; set; }
+
+    /// <summary>The witnesses with which no data and no votes may be exchanged yet.</summary>
+    public HashSet<NodeId> Closed => [.. _all.Where(static pair => pair.Value.IsClosed).Select(static pair => pair.Key)];
+
+    /// <summary>Whether this node and each witness that answers have finished checking each other.</summary>
+    public bool AreAllSettled =>
+        !IsInFirstRound && _all.Values.All(witness => witness.HasFailed || (IsSettled(witness) && !witness.IsChecking));
+
+    /// <summary>Sets the witnesses.</summary>
+    /// <param name="hasWorkedWith">Whether a member was already known. It need not wait if it becomes a witness only now.</param>
+    public void Follow(IReadOnlySet<NodeId> watched, Func<NodeId, bool> hasWorkedWith)
+    {
+        foreach (var former in _all.Keys.Where(node => !watched.Contains(node)).ToList())
+        {
+            _all.Remove(former);
+        }
+
+        foreach (var node in watched)
+        {
+            _all.TryAdd(node, new Witness { IsClosed = !isStoreNew && !hasWorkedWith(node) });
+        }
+
+        EndFirstRound();
+    }
+
+    public bool HasAnswered(NodeId node) => _all.GetValueOrDefault(node) is { HasAnswered: true };
+
+    public bool IsClosedTo(NodeId node) => IsInFirstRound || _all.GetValueOrDefault(node) is { IsClosed: true };
+
+    /// <summary>Whether this node still has something to ask of the given one.</summary>
+    public bool IsChecking(NodeId node) => IsInFirstRound || (_all.GetValueOrDefault(node) is { } witness && !IsSettled(witness));
+
+    /// <summary>Makes the next request to a witness due at once, because it is known to be up.</summary>
+    /// <param name="mayHaveForgotten">Whether it may have restarted, and so have lost its store.</param>
+    public void Hurry(NodeId node, bool mayHaveForgotten)
+    {
+        if (_all.GetValueOrDefault(node) is { } witness)
+        {
+            witness.RetryAt = TimeSpan.Zero;
+            witness.HasRecorded &= !mayHaveForgotten;
+        }
+    }
+
+    /// <summary>Returns the requests that are due, and counts them as sent.</summary>
+    /// <param name="isStarting">Whether to ask again while a witness is still checking its own store.</param>
+    public List<(NodeId Witness, PositionRequest Request)> TakeDue(TimeSpan now, StorePosition own, bool isStarting)
+    {
+        var due = new List<(NodeId, PositionRequest)>();
+        foreach (var (node, witness) in _all.Where(pair => IsToBeAsked(pair.Value, isStarting) && DueAt(pair.Value) <= now))
+        {
+            var mayRecord = MayRecord(witness);
+            due.Add((node, new PositionRequest(mayRecord ? own : StorePosition.None, witness.CheckedStart, default)));
+            (witness.IsAwaited, witness.WasToRecord, witness.RetryAt) = (true, mayRecord, TimeSpan.MaxValue);
+        }
+
+        return due;
+    }
+
+    /// <summary>When the next request is due; null if none is needed.</summary>
+    public TimeSpan? NextDue(bool isStarting) =>
+        _all.Values.Where(witness => IsToBeAsked(witness, isStarting)).Min(witness => (TimeSpan?)DueAt(witness));
+
+    /// <summary>Takes the outcome of a request.</summary>
+    /// <param name="answer">An answer that does not show the store to be old; null if the request failed.</param>
+    /// <param name="retryAt">When to repeat the request, if it has not settled everything.</param>
+    public void Complete(NodeId node, PositionAnswer? answer, StoreProgress own, TimeSpan retryAt)
+    {
+        if (_all.GetValueOrDefault(node) is not { } witness)
+        {
+            return;
+        }
+
+        (witness.IsAwaited, witness.HasFailed) = (false, answer is null);
+        witness.RetryAt = retryAt < witness.RetryAt ? retryAt : witness.RetryAt;
+        if (answer is { } given)
+        {
+            (witness.HasAnswered, witness.IsClosed, witness.IsChecking) = (true, false, given.IsChecking);
+            witness.CheckedStart = given.Remembered.Progress.Start;
+            witness.HasRecorded = witness.CheckedStart == own.Start;
+        }
+
+        EndFirstRound();
+    }
+
+    private bool IsSettled(Witness witness) => witness.HasAnswered && (witness.HasRecorded || !Records);
+
+    private bool IsToBeAsked(Witness witness, bool isStarting) =>
+        !witness.IsAwaited && !(IsInFirstRound && witness.HasAnswered) && (!IsSettled(witness) || (isStarting && witness.IsChecking));
+
+    private bool MayRecord(Witness witness) => Records && !IsInFirstRound && witness.HasAnswered;
+
+    /// <summary>The first request to record the start is no repetition, so it does not wait.</summary>
+    private TimeSpan DueAt(Witness witness) => MayRecord(witness) && !witness.WasToRecord ? TimeSpan.Zero : witness.RetryAt;
+
+    private void EndFirstRound() => IsInFirstRound &= !_all.Values.All(static witness => witness.HasAnswered || witness.HasFailed);
+
+    private sealed class Witness
+    {
+        public bool IsClosed { get; set; }
+
+        /// <summary>Whether a request is on its way.</summary>
+        public bool IsAwaited { get; set; }
+
+        /// <summary>Whether the last request had a position to record.</summary>
+        public bool WasToRecord { get; set; }
+
+        /// <summary>Whether the last request got no answer.</summary>
+        public bool HasFailed { get; set; }
+
+        public bool HasAnswered { get; set; }
+
+        public bool HasRecorded { get; set; }
+
+        /// <inheritdoc cref="PositionAnswer.IsChecking"/>
+        public bool IsChecking { get; set; }
+
+        public long CheckedStart { get; set; }
+
+        public TimeSpan RetryAt { get; set; }
+    }
+}
