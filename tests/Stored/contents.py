@@ -33,6 +33,9 @@ QUESTIONS = (
     "SELECT * FROM stored.claimed",
     "SELECT * FROM stored.lines",
     "SELECT * FROM stored.orders_feed WHERE feed_shard = 0 AND feed_seq > 0",
+    "SELECT * FROM stored.grown",
+    "SELECT * FROM stored.early",
+    "SELECT * FROM stored.again_feed WHERE feed_shard = 0 AND feed_seq > 0",
     "SELECT * FROM agreed.account",
     "SELECT * FROM agreed.log WHERE k = 'a'",
     "SELECT * FROM system_auth.roles",
@@ -76,6 +79,10 @@ SCHEMA = (
     "CREATE TABLE stored.claimed (name text PRIMARY KEY, owner text, version int)",
     "CREATE TABLE stored.lines (customer text, line uuid, quantity int, PRIMARY KEY (customer, line)) WITH conflicts = 'add_wins'",
     "CREATE TABLE stored.orders (k int PRIMARY KEY, v text) WITH feed = {'shards': 1, 'keep_seconds': 315360000}",
+    "CREATE TYPE stored.label (name text)",
+    "CREATE TABLE stored.grown (k int PRIMARY KEY, labels set<frozen<label>>)",
+    "CREATE TABLE stored.early (k int PRIMARY KEY, v text) WITH default_time_to_live = 315360000 AND sweep_expired = 'early'",
+    "CREATE TABLE stored.again (k int PRIMARY KEY, v text) WITH feed = {'shards': 1, 'keep_seconds': 315360000}",
     "CREATE TABLE agreed.account (id text PRIMARY KEY, balance bigint, owner text)",
     "CREATE TABLE agreed.log (k text, n int, v text, PRIMARY KEY (k, n))",
 )
@@ -93,7 +100,7 @@ ONE_OF_EACH_TYPE = {
 def fill(session):
     for statement in SCHEMA:
         session.execute(statement)
-    for write in (fill_feed, fill_add_wins, fill_types, fill_composed, fill_collections, fill_rows, fill_indexed, fill_roles,
+    for write in (fill_feed, fill_changed_schemas, fill_add_wins, fill_types, fill_composed, fill_collections, fill_rows, fill_indexed, fill_roles,
                   fill_what_goes, fill_counters, fill_conditional, fill_leader_based):
         write(session, lambda text, *values: session.execute(session.prepare(text), values))
 
@@ -102,6 +109,16 @@ def fill_feed(session, run):
     for k in range(3):
         run("INSERT INTO stored.orders (k, v) VALUES (?, ?)", k, f"order {k}")
     session.execute("DELETE FROM stored.orders WHERE k = 1")
+
+
+def fill_changed_schemas(session, run):
+    session.execute("INSERT INTO stored.grown (k, labels) VALUES (1, {{name: 'old'}})")
+    session.execute("ALTER TYPE stored.label ADD colour text")
+    session.execute("UPDATE stored.grown SET labels = labels + {{name: 'old'}, {name: 'new', colour: 'red'}} WHERE k = 1")
+    session.execute("INSERT INTO stored.early (k, v) VALUES (1, 'lives ten years')")
+    session.execute("DROP TABLE stored.again")
+    session.execute("CREATE TABLE stored.again (k int PRIMARY KEY, v text) WITH feed = {'shards': 1, 'keep_seconds': 315360000}")
+    session.execute("INSERT INTO stored.again (k, v) VALUES (1, 'in the second table of this name')")
 
 
 def fill_add_wins(session, run):
