@@ -28,6 +28,15 @@ public sealed class MessageFormatTests
     private static readonly RowSummary Summary = new(Key, 0xBB, 10, IsRecent: true, HasOldTombstone: true);
 
     [Fact]
+    public void Timestamp_ceilings_match_their_golden_bytes()
+    {
+        var ceilings = new StampCeilings([(Table, new WriteTimestamp(900)), (new StorageId(9), default)]);
+        var bytes = Golden("00000007 0000000000000384 00000009 0000000000000000", ceilings.ToBytes());
+        Assert.Equal(ceilings.Tables, StampCeilings.Read(bytes).Tables);
+        Assert.Throws<MalformedDataException>(() => StampCeilings.Read(bytes.AsSpan(..^1)));
+    }
+
+    [Fact]
     public void Table_marks_match_their_golden_bytes()
     {
         var marks = new TableMarks(2, new Dictionary<uint, long> { [7] = 20, [9] = 30 });
