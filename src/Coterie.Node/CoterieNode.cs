@@ -149,6 +149,9 @@ public sealed class CoterieNode : IAsyncDisposable
     /// <summary>The status of each Raft group that this node is a member of.</summary>
     public IReadOnlyList<GroupStatus> Groups => _replica?.Groups.Status() ?? [];
 
+    /// <summary>The tables whose copies this node has found to differ among a Raft group's members.</summary>
+    public IReadOnlyList<string> DifferingIn(GroupId group) => _replica?.AntiEntropy.Groups?.DifferingIn(group) ?? [];
+
     /// <summary>The number of tables and groups for which this node refuses reads while it recovers lost data. Null unless it is serving.</summary>
     public int? Incomplete => IsServing ? CountIncomplete() : null;
 

@@ -60,6 +60,9 @@ public sealed record RaftMessage
     /// <summary>In a reply, true if the sender may have lost its persistent state, so that the reply counts toward no quorum.</summary>
     public bool IsPassive { get; init; }
 
+    /// <summary>True if the sender's rows are missing or wrong, so that it should not be handed the leadership. The core ignores it.</summary>
+    public bool IsUnfit { get; init; }
+
     /// <summary>In a rejected <see cref="RaftMessageKind.AppendReply"/>, the index of the entry that did not match.</summary>
     public long Refused { get; init; }
 

@@ -10,12 +10,14 @@ public static class RaftMessageCodec
     private const byte Rejected = 1;
     private const byte Transfer = 2;
     private const byte Passive = 4;
+    private const byte Unfit = 8;
     private const int LeastEntryBytes = 1 + 8 + 1;
 
     public static void Write(RaftMessage message, IBufferWriter<byte> destination)
     {
         destination.WriteByte((byte)message.Kind);
-        destination.WriteByte((byte)((message.IsRejected ? Rejected : 0) | (message.IsTransfer ? Transfer : 0) | (message.IsPassive ? Passive : 0)));
+        var flags = (message.IsRejected ? Rejected : 0) | (message.IsTransfer ? Transfer : 0) | (message.IsPassive ? Passive : 0);
+        destination.WriteByte((byte)(flags | (message.IsUnfit ? Unfit : 0)));
         destination.WriteByte((byte)message.From);
         destination.WriteByte((byte)message.To);
         destination.WriteInt64(message.Term);
@@ -46,7 +48,7 @@ public static class RaftMessageCodec
         var kind = (RaftMessageKind)reader.ReadByte();
         var flags = reader.ReadByte();
         Require(kind is >= RaftMessageKind.PreVote and <= RaftMessageKind.TimeoutNow, "kind");
-        Require((flags & ~(Rejected | Transfer | Passive)) == 0, "flags");
+        Require((flags & ~(Rejected | Transfer | Passive | Unfit)) == 0, "flags");
         var (from, to) = (reader.ReadByte(), reader.ReadByte());
         Require(from < members && to < members && from != to, "members");
         var message = new RaftMessage
@@ -62,6 +64,7 @@ public static class RaftMessageCodec
             IsRejected = (flags & Rejected) != 0,
             IsTransfer = (flags & Transfer) != 0,
             IsPassive = (flags & Passive) != 0,
+            IsUnfit = (flags & Unfit) != 0,
         };
         message = message with { Entries = ReadEntries(ref reader, message) };
         return kind == RaftMessageKind.Snapshot ? message with { Membership = Membership.Decode(reader.ReadBlock(Limits.RaftPayloadBytesMax, "membership")) } : message;

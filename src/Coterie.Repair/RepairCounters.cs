@@ -16,6 +16,15 @@ public sealed class RepairCounters
 
     public long ExchangesFailed { get; private set; }
 
+    /// <summary>Passes over a Raft group's rows that found all members equal.</summary>
+    public Counter GroupsEqual { get; } = new();
+
+    /// <summary>Passes over a Raft group's rows that found a difference.</summary>
+    public Counter GroupsDifferent { get; } = new();
+
+    /// <summary>Raft members that were told to replace their rows.</summary>
+    public Counter MembersRefilled { get; } = new();
+
     /// <summary>Returns a copy of the totals.</summary>
     public ExchangeFigures Total()
     {

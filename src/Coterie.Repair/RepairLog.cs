@@ -18,4 +18,13 @@ internal static partial class RepairLog
 
     [LoggerMessage(3004, LogLevel.Error, "Comparing {Keyspace}.{Table} with {Peer} hit an unexpected error; trying again")]
     public static partial void ExchangeBroken(this ILogger logger, string keyspace, string table, NodeId peer, Exception exception);
+
+    [LoggerMessage(3005, LogLevel.Error, "The members of Raft group {Group} have different rows of {Tables} at the same log index")]
+    public static partial void MembersDiffer(this ILogger logger, GroupId group, string tables);
+
+    [LoggerMessage(3006, LogLevel.Error, "No majority of Raft group {Group} agrees on all rows, so no member is refilled")]
+    public static partial void NoMajority(this ILogger logger, GroupId group);
+
+    [LoggerMessage(3007, LogLevel.Warning, "{Member} differs from the majority of Raft group {Group}, and is refilled")]
+    public static partial void Refilling(this ILogger logger, GroupId group, NodeId member);
 }

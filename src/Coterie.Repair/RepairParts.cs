@@ -1,4 +1,5 @@
 using Coterie.Cluster;
+using Coterie.Repair.RaftGroups;
 using Microsoft.Extensions.Logging;
 
 namespace Coterie.Repair;
@@ -20,6 +21,9 @@ public sealed record RepairParts
 
     /// <summary>Chooses the floor and the cut of each exchange.</summary>
     public required BacklogWatch Backlog { get; init; }
+
+    /// <summary>Compares the members of Raft groups for a requested repair. Null to leave leader-based keyspaces out.</summary>
+    public GroupComparisons? Groups { get; init; }
 
     public RepairOptions Options { get; init; } = new();
 }

@@ -1,3 +1,4 @@
+using Coterie.Model.Schema;
 using Coterie.Model.Threading;
 using Coterie.Repair.Exchanges;
 
@@ -31,6 +32,9 @@ public sealed class RepairRun(string? keyspace, string? table, bool dryRun)
             return [.. _parts];
         }
     }
+
+    internal bool Covers(TableSchema schema) =>
+        (Keyspace is null || schema.Keyspace == Keyspace) && (Table is null || schema.OwnerName == Table);
 
     internal void Add(RepairPart part)
     {

@@ -271,12 +271,17 @@ public sealed class RepairService : BackgroundLoop
             await Task.Yield();
             var targets = Targets();
             ForgetAllBut(targets);
-            targets = targets.FindAll(target => !target.IsAlone && !target.IsRelay &&
-                (run.Keyspace is null || target.Table.Keyspace == run.Keyspace) && (run.Table is null || target.Table.OwnerName == run.Table));
-            run.PartsTotal = targets.Count;
+            targets = targets.FindAll(target => !target.IsAlone && !target.IsRelay && run.Covers(target.Table));
+            var groups = (_parts.Groups?.Driven() ?? []).ConvertAll(one => one with { Tables = one.Tables.FindAll(run.Covers) });
+            run.PartsTotal = targets.Count + groups.Sum(static one => one.Tables.Count * (one.Group.Nodes.Length - 1));
             foreach (var target in targets)
             {
                 await CompareAsync(run, target);
+            }
+
+            foreach (var (group, tables) in groups.Where(static one => one.Tables.Count > 0))
+            {
+                await _parts.Groups!.RepairAsync(run, group, tables, Stopping);
             }
         }
         catch (OperationCanceledException)

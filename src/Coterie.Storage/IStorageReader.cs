@@ -24,4 +24,9 @@ public interface IStorageReader
 }
 
 /// <summary>A store's state at one moment, in all areas. It keeps overwritten data and the engine alive, so dispose it soon.</summary>
-public interface IEngineSnapshot : IStorageReader, IDisposable;
+public interface IEngineSnapshot : IStorageReader, IDisposable
+{
+    /// <inheritdoc cref="IStorageEngine.ScanOnce"/>
+    IStorageCursor ScanOnce(StorageArea area, ReadOnlySpan<byte> lower, ReadOnlySpan<byte> upper) =>
+        Scan(area, lower, upper, reverse: false);
+}

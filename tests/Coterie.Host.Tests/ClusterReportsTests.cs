@@ -78,8 +78,10 @@ public sealed class ClusterReportsTests
         [
             new GroupStatus(group, RaftRole.Leader, Term: 7, Leader: Id(2), Committed: 50, Applied: 49, LogBytes: 4_000, LeaderChanges: 3, IsPassive: false, IsClosed: false),
             new GroupStatus(group, RaftRole.PreCandidate, Term: 8, Leader: null, Committed: 1, Applied: 1, LogBytes: 0, LeaderChanges: 0, IsPassive: true, IsClosed: true),
-        ]);
+        ],
+        static _ => ["bank.accounts"]);
 
+        Assert.Equal(["bank.accounts"], reports[0].Differing);
         Assert.Equal([group.Id.ToString(), group.Id.ToString()], reports.Select(one => one.Id));
         Assert.Equal([Id(1).ToString(), Id(2).ToString(), Id(3).ToString()], reports[0].Members);
         Assert.Equal(

@@ -53,14 +53,15 @@ public sealed class RepairJobsTests
     }
 
     [Fact]
-    public void A_leader_based_keyspace_has_nothing_to_repair()
+    public void A_leader_based_keyspace_is_repaired_from_format_level_11()
     {
-        var metadata = With(Shop with { Consistency = KeyspaceConsistency.Global });
+        var metadata = With(Shop with { Consistency = KeyspaceConsistency.Global }) with { FormatLevel = new(10) };
         Assert.Equal(
-            "the keyspace shop is leader-based (consistency = 'global'): its replicas are kept in sync by their log, and there is nothing to repair",
-            RepairJobs.Needless(new RepairRequest("shop", null), metadata));
-        Assert.Null(RepairJobs.Needless(new RepairRequest(null, null), metadata));
-        Assert.Null(RepairJobs.Needless(new RepairRequest("shop", null), Metadata));
+            "the keyspace shop is leader-based (consistency = 'global'): its replicas are compared from format level 11 on",
+            RepairJobs.Obstacle(new RepairRequest("shop", null), metadata));
+        Assert.Null(RepairJobs.Obstacle(new RepairRequest("shop", null), metadata with { FormatLevel = new(11) }));
+        Assert.Null(RepairJobs.Obstacle(new RepairRequest(null, null), metadata));
+        Assert.Null(RepairJobs.Obstacle(new RepairRequest("shop", null), Metadata));
     }
 
     [Theory]

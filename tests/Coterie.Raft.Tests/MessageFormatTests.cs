@@ -73,6 +73,7 @@ public sealed class MessageFormatTests
         Expect("06 01" + rest, message with { IsRejected = true });
         Expect("06 02" + rest, message with { IsTransfer = true });
         Expect("06 04" + rest, message with { IsPassive = true });
+        Expect("06 08" + rest, message with { IsUnfit = true });
         Expect("06 07" + rest, message with { IsRejected = true, IsTransfer = true, IsPassive = true });
     }
 

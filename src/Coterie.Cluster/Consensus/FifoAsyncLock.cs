@@ -6,7 +6,7 @@ namespace Coterie.Cluster.Consensus;
 /// An async lock that admits waiters in arrival order and lets them cancel. A semaphore or a channel would cancel a wait through the thread
 /// pool, which the simulator cannot control.
 /// </summary>
-internal sealed class FifoAsyncLock
+public sealed class FifoAsyncLock
 {
     private readonly TrackedLock _gate = new();
     private readonly Queue<TaskCompletionSource> _waiting = new();

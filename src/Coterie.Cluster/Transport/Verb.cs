@@ -187,6 +187,19 @@ public enum Verb : byte
     TraceRead = 71,
 
     /// <summary>
+    /// A round of comparing a Raft group's members (<c>Coterie.Model.Messages.GroupRound</c>): begin it, have the leader append its mark,
+    /// fetch the digests of pages, and end it. Since format level 11.
+    /// </summary>
+    GroupRoundBegin = 72,
+    GroupRoundMark = 73,
+    [Message(ConnectionClass.Bulk)]
+    GroupDigest = 74,
+    GroupRoundEnd = 75,
+
+    /// <summary>Tells a Raft member whose rows differ from a majority's to fetch them anew. Since format level 11.</summary>
+    GroupRefill = 76,
+
+    /// <summary>
     /// The Paxos phases of a conditional write (<c>Coterie.Cluster.Consensus.Partitions</c>): prepare (which also returns the last commit
     /// and the rows), accept and commit. Since format level 5.
     /// </summary>

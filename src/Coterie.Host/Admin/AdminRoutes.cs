@@ -97,7 +97,7 @@ internal static class AdminRoutes
             Serving = node.IsServing,
             RecoversVotes = node.RecoversVotes,
             Tables = ClusterReports.Tables(node.Metadata, node.Repair?.Pairs() ?? [], time.GetUtcNow()),
-            Groups = ClusterReports.Groups(node.Groups),
+            Groups = ClusterReports.Groups(node.Groups, node.DifferingIn),
             Feeds = [.. node.FeedBacklogs.Select(static feed => new FeedReport(feed.Keyspace, feed.Table, feed.Writes, feed.Age.TotalSeconds))],
             Incomplete = node.Incomplete ?? 0,
             Moving = ClusterReports.Moving(node.Metadata, await ProgressAsync(node, gone)),

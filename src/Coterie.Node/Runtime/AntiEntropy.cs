@@ -1,5 +1,6 @@
 using Coterie.Cluster.Transport;
 using Coterie.Repair;
+using Coterie.Repair.RaftGroups;
 using Coterie.Replica;
 using Coterie.Replica.Deletes;
 using Coterie.Replica.Merkle;
@@ -52,6 +53,9 @@ internal sealed class AntiEntropy : IAsyncDisposable
     /// <summary>The repair service; null until <see cref="Start"/> is called.</summary>
     public RepairService? Repair { get; private set; }
 
+    /// <summary>The comparisons of Raft groups' members; null until <see cref="Start"/> is called.</summary>
+    public GroupComparisons? Groups { get; private set; }
+
     /// <summary>The tombstone sweeps of leaderless replica groups.</summary>
     public Sweeps Sweeps { get; }
 
@@ -63,6 +67,11 @@ internal sealed class AntiEntropy : IAsyncDisposable
         _node.Start(_groupSweeps);
         _backlog = new BacklogWatch(_cluster.Context, _node.ClockSkewMax);
         _node.Start(_backlog);
+        var options = _node.Options;
+        var pace = new ComparisonPace(options.Groups.CompareInterval, options.Repair.Enabled ? options.Trees.CleanRowsPerSecond : 0);
+        Groups = new GroupComparisons(
+            _cluster.Context, pace, _node.NextRandom(), _node.Counters.Repair, _node.CreateLogger<GroupComparisons>());
+        _node.Start(Groups);
         Repair = new RepairService(new RepairParts
         {
             Cluster = _cluster.Context,
@@ -71,6 +80,7 @@ internal sealed class AntiEntropy : IAsyncDisposable
             Logger = _node.CreateLogger<RepairService>(),
             Broken = _node.Fail,
             Backlog = _backlog,
+            Groups = Groups,
             Options = _node.Options.Repair,
         });
         _node.Start(Repair);
@@ -91,6 +101,11 @@ internal sealed class AntiEntropy : IAsyncDisposable
         if (Repair is { } repair)
         {
             await repair.DisposeAsync();
+        }
+
+        if (Groups is { } groups)
+        {
+            await groups.DisposeAsync();
         }
 
         await Sweeps.DisposeAsync();

@@ -269,6 +269,9 @@ internal sealed class ReplicaRuntime : IAsyncDisposable
         _cluster.Messenger.Register(leaders, Verb.LeaderWriteOnce, Verb.LeaderBarrier, Verb.LeaderCompareAndSetOnce, Verb.GroupProgress);
         var restores = new RestoreHandler(members, groupTables, closed, _node.Engine, counters, _node.CreateLogger<RestoreHandler>());
         _cluster.Messenger.Register(restores, Verb.GroupRows, Verb.GroupTerm);
+        var rounds = new RoundHandler(members, groupTables, _node.Engine, counters, _node.CreateLogger<RoundHandler>());
+        _cluster.Messenger.Register(rounds, Verb.GroupRoundBegin, Verb.GroupRoundMark, Verb.GroupRoundEnd);
+        _cluster.Messenger.Register(rounds, Verb.GroupDigest, Verb.GroupRefill);
         _cluster.Messenger.Register(new StoreSurveyHandler(_cluster.Metadata, members, parts.LastLoss), Verb.StoreSurvey);
         return members;
     }

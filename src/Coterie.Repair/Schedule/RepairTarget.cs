@@ -30,7 +30,7 @@ internal sealed record RepairTarget(TableSchema Table, ReplicaGroup Group, NodeI
         var neighbours = new Neighbours(self, metadata.Nodes);
         foreach (var keyspace in metadata.Stored.Values)
         {
-            // The Raft log synchronizes the replicas of a leader-based keyspace.
+            // The replicas of a leader-based keyspace are compared by GroupComparisons.
             if (keyspace.IsLeaderBased || maps.For(keyspace.Name) is not { } map)
             {
                 continue;

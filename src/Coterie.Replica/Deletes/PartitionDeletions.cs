@@ -7,7 +7,7 @@ namespace Coterie.Replica.Deletes;
 
 /// <summary>Loads the partition deletion and range tombstones that shadow a key, for code that reads rows in isolation (a leaf or a list of keys). Shadowed
 /// data, like swept data, must not leave the replica. The deletions are cached across the rows of one partition.</summary>
-internal sealed class PartitionDeletions(IStorageEngine engine, PurgeLimit limit)
+internal sealed class PartitionDeletions(IStorageReader store, PurgeLimit limit)
 {
     /// <summary>The most range tombstones of one partition that a sweep handles. The rest wait for the next sweep.</summary>
     public const int RangesMax = 10_000;
@@ -53,7 +53,7 @@ internal sealed class PartitionDeletions(IStorageEngine engine, PurgeLimit limit
     private void Load(bool purgeableOnly)
     {
         _value.ResetWrittenCount();
-        if (engine.Get(StorageArea.Data, KeyOf(EntryKey.Header), _value, cachedOnly: false) != GetResult.Found)
+        if (store.Get(StorageArea.Data, KeyOf(EntryKey.Header), _value, cachedOnly: false) != GetResult.Found)
         {
             return;
         }
@@ -65,7 +65,7 @@ internal sealed class PartitionDeletions(IStorageEngine engine, PurgeLimit limit
         }
 
         var shown = 0;
-        using var cursor = engine.Scan(
+        using var cursor = store.Scan(
             StorageArea.Data, KeyOf([(byte)EntryKind.RangeTombstone]), KeyOf([(byte)EntryKind.RangeTombstone + 1]), reverse: false);
         while (cursor.MoveNext() && (!purgeableOnly || shown < RangesMax))
         {

@@ -73,7 +73,7 @@ internal sealed class LeafDifferences(
 
     private bool TryApply(Leaf leaf, ReadOnlySpan<byte> key, PooledBuffer rows)
     {
-        // A split needs the hashes of all rows. Leader-based tables are never compared.
+        // A split needs the hashes of all rows. Leader-based tables have none.
         var splits = EntryHash.StartsLeaf(EntryHash.OfKey(key), leaves.Bits) && !key.SequenceEqual(leaf.Start);
         if (splits || tables.IsLeaderBased(new StorageId(MerkleLeaves.TableOf(key))))
         {

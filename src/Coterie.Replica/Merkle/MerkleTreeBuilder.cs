@@ -10,7 +10,7 @@ namespace Coterie.Replica.Merkle;
 
 /// <summary>
 /// Keeps a node's Merkle trees current in the background: updates, saves, verifies and joins leaves, and deletes dropped tables. Leaves of
-/// leader-based tables are never compared; they are only split when they grow, so that a sweep need not read the whole table.
+/// leader-based tables are never hashed; they are only split when they grow, so that a sweep need not read the whole table.
 /// </summary>
 public sealed class MerkleTreeBuilder(
     IStorageEngine engine,

@@ -18,6 +18,10 @@ internal static class StoredRows
     public static RowCursor ScanOnce(IStorageEngine engine, ReadOnlySpan<byte> lower, ReadOnlySpan<byte> upper) =>
         new(engine.ScanOnce(StorageArea.Data, lower, upper), DataKey.RowOf);
 
+    /// <summary>The same for a snapshot that is open already.</summary>
+    public static RowCursor ScanOnce(IEngineSnapshot snapshot, ReadOnlySpan<byte> lower, ReadOnlySpan<byte> upper) =>
+        new(snapshot.ScanOnce(StorageArea.Data, lower, upper), DataKey.RowOf);
+
     /// <summary>Appends the row with this key to the destination. Returns false if there is none.</summary>
     /// <exception cref="StorageCorruptException">The data on disk is corrupt.</exception>
     public static bool TryGet(IStorageReader store, ReadOnlySpan<byte> key, IBufferWriter<byte> destination) =>

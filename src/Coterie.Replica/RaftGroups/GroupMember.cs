@@ -55,6 +55,7 @@ internal sealed class GroupMember : IAsyncDisposable
         _stamps = new TimestampProposer(_context);
         _driver = new RaftDriver(_context, messages, _requests, State, _restore, _stamps, LogWritten);
         _memberChanges = new MemberChanges(_context, _stamps);
+        Rounds = new RoundMember(_context, State.Snapshots, _stamps, _restore, RoundChanged);
         _restore.RestartGroupIfChosen();
     }
 
@@ -70,6 +71,9 @@ internal sealed class GroupMember : IAsyncDisposable
     /// <summary>Serves other members that are missing rows.</summary>
     public RestoreSource Source { get; }
 
+    /// <summary>Serves the node that compares the group's members.</summary>
+    public RoundMember Rounds { get; }
+
     /// <summary>True if the group has a leader and no recent requests, and this member has all rows and a fully applied log.</summary>
     public bool IsIdle
     {
@@ -80,6 +84,7 @@ internal sealed class GroupMember : IAsyncDisposable
                 var log = _context.Core.Log;
                 return Volatile.Read(ref _quietTicks) >= QuietTicksMin && _context.Leader is not null
                     && !_memberChanges.HasWork && !_stamps.HasWork && _driver.IsLogIdle && !_context.NeedsRows
+                    && !State.Snapshots.HasWork && !_context.IsOutvoted
                     && log.Committed == log.LastIndex && State.Applied == log.Committed;
             }
         }
@@ -176,6 +181,7 @@ internal sealed class GroupMember : IAsyncDisposable
             }
 
             _driver.Tick();
+            State.Snapshots.Tick();
             State.Resend();
             _requests.DropExpired();
             _context.WriteIds.Follow();
@@ -230,7 +236,7 @@ internal sealed class GroupMember : IAsyncDisposable
         using (_context.Gate.Enter())
         {
             _context.Stamps.Seen(stamp);
-            _context.Core.Step(message);
+            _driver.Step(message);
             if (message.Kind is RaftMessageKind.AppendReply or RaftMessageKind.HeartbeatReply)
             {
                 Source.OnReply(message);
@@ -295,6 +301,7 @@ internal sealed class GroupMember : IAsyncDisposable
         using (_context.Gate.Enter())
         {
             _context.IsStopped = true;
+            State.Snapshots.End();
         }
 
         await _restore.DisposeAsync();
@@ -312,6 +319,18 @@ internal sealed class GroupMember : IAsyncDisposable
         // The exchange is a full fence: either the tick loop sees the reset counter before it pauses, or this thread sees that the loop has paused.
         Interlocked.Exchange(ref _quietTicks, 0);
         _wakeUp();
+    }
+
+    /// <summary>Carries out what a step of a comparison has left to do. Called outside the lock.</summary>
+    private void RoundChanged()
+    {
+        using (_context.Gate.Enter())
+        {
+            _driver.Run();
+        }
+
+        SendOutput();
+        WakeUp();
     }
 
     /// <summary>Continues a compare-and-set whose read has finished. Called on any thread.</summary>

@@ -29,7 +29,7 @@ internal sealed class MemberChanges(MemberContext member, TimestampProposer stam
         if (member.Core.Role == RaftRole.Leader && DividedAt is { } epoch && _divided != (epoch, member.Core.Term))
         {
             // After the split entry, this group proposes writes only for the ranges that it keeps.
-            if (stamps.TryPropose(stamp => GroupCommand.Division(stamp, epoch)))
+            if (stamps.TryPropose(stamp => GroupCommand.Division(stamp, epoch), out _))
             {
                 _divided = (epoch, member.Core.Term);
                 GroupLog.Divided(member.Parts.Logger, member.Store.Group);

@@ -29,6 +29,9 @@ internal sealed class RaftDriver(
     private bool _isDiskFull;
     private int? _lastLeader;
 
+    /// <summary>A bit for each member whose last message said that it is unfit to lead.</summary>
+    private ulong _unfit;
+
     public long LeaderChanges { get; private set; }
 
     /// <summary>True if no write of a term, vote or entry is pending.</summary>
@@ -68,9 +71,19 @@ internal sealed class RaftDriver(
         return message;
     }
 
+    /// <summary>Passes a message to the core. An unfit member declines a handover, whose sender does not know that yet.</summary>
+    public void Step(RaftMessage message)
+    {
+        _unfit = message.IsUnfit ? _unfit | (1UL << message.From) : _unfit & ~(1UL << message.From);
+        if (message.Kind != RaftMessageKind.TimeoutNow || !member.IsUnfit)
+        {
+            member.Core.Step(message);
+        }
+    }
+
     public void Tick()
     {
-        member.Core.AvoidsLeading = IsSick;
+        member.Core.AvoidsLeading = IsSick || member.IsUnfit;
         member.Core.Tick();
         if (_unsentLog is { } log)
         {
@@ -92,7 +105,7 @@ internal sealed class RaftDriver(
         var isUnable = _isDiskFull || _unsentLog is not null || member.IsClosed || state.IsStuck;
         var wanted = member.Group.Roster.Wanted;
         var staying = member.Core.Log.Membership.Voters.RemoveAll(memberId => (wanted >> memberId & 1) == 0);
-        if (!staying.IsEmpty && _placement.Next(isUnable, IsSick, staying, CouldLead) is { } target)
+        if (!staying.IsEmpty && _placement.Next(isUnable, IsSick || member.IsUnfit, staying, CouldLead) is { } target)
         {
             member.Core.TransferLeadership(target);
         }
@@ -147,7 +160,8 @@ internal sealed class RaftDriver(
     }
 
     private bool CouldLead(int other) =>
-        member.Core.IsCaughtUp(other) && member.NodeAt(other) is { } node && member.Parts.Liveness.IsAlive(node) && IsBetterOff(node);
+        member.Core.IsCaughtUp(other) && (_unfit >> other & 1) == 0
+        && member.NodeAt(other) is { } node && member.Parts.Liveness.IsAlive(node) && IsBetterOff(node);
 
     /// <summary>A sick leader goes by the member's own report, since a bad link between the two may be the leader's fault.</summary>
     private bool IsBetterOff(NodeId node) =>
@@ -184,7 +198,7 @@ internal sealed class RaftDriver(
         stamps.Sent(message);
         if (member.NodeAt(message.To) is { } node)
         {
-            messages.Add(node, member.Store.Group, message);
+            messages.Add(node, member.Store.Group, member.IsUnfit ? message with { IsUnfit = true } : message);
         }
     }
 

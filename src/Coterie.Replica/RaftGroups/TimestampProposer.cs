@@ -41,15 +41,18 @@ internal sealed class TimestampProposer(MemberContext member)
             }
         }
 
-        _isWanted = _isWanted && !TryPropose(static stamp => GroupCommand.Stamp(stamp));
+        _isWanted = _isWanted && !TryProposeStamp(out _);
     }
+
+    /// <summary>Proposes a timestamp-only entry. Returns false if it was not appended.</summary>
+    public bool TryProposeStamp(out LogPosition position) => TryPropose(static stamp => GroupCommand.Stamp(stamp), out position);
 
     /// <summary>Proposes an entry that is not a write. Returns false if it was not appended.</summary>
     /// <param name="command">Builds the entry's payload from its timestamp.</param>
-    public bool TryPropose(Func<long, byte[]> command)
+    public bool TryPropose(Func<long, byte[]> command, out LogPosition position)
     {
         var stamp = member.Stamps.Next();
-        if (member.Core.Propose(command(stamp), out _) != ProposeResult.Appended)
+        if (member.Core.Propose(command(stamp), out position) != ProposeResult.Appended)
         {
             return false;
         }

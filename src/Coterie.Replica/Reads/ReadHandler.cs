@@ -123,6 +123,11 @@ public sealed class ReadHandler : IRequestHandler
         ? _horizons.HorizonOf(command.Table, command.Token)
         : _horizons.HorizonOf(command.Table, command.Token, command.EndToken);
 
+    /// <summary>Whether the read covers a Raft group whose rows are missing here.</summary>
+    internal bool IsClosed(in ReadCommandReader command) => command.IsSingle
+        ? _closed.Contains(command.Table, command.Token)
+        : _closed.Contains(command.Table, command.Token, command.EndToken);
+
     internal void Return(ReadWork work) => _pool.Return(work);
 
     internal bool IsExpired(long deadline)
@@ -228,13 +233,10 @@ public sealed class ReadHandler : IRequestHandler
         return false;
     }
 
-    private ReplyStatus AnswersReads(in ReadCommandReader command)
-    {
-        var isClosed = command.IsSingle ? _closed.Contains(command.Table, command.Token) : _closed.Contains(command.Table, command.Token, command.EndToken);
-        return isClosed ? ReplyStatus.Failed
-            : command.IsSingle ? _horizons.AnswersReads(command.Table, command.Token)
-            : _horizons.AnswersReads(command.Table, command.Token, command.EndToken);
-    }
+    private ReplyStatus AnswersReads(in ReadCommandReader command) =>
+        IsClosed(command) ? ReplyStatus.Failed
+        : command.IsSingle ? _horizons.AnswersReads(command.Table, command.Token)
+        : _horizons.AnswersReads(command.Table, command.Token, command.EndToken);
 
     private ReplyStatus Examine(ReadOnlySpan<byte> body, NodeId from, out bool tryInline)
     {

@@ -91,6 +91,12 @@ internal sealed class ReadWork(ReadHandler owner, IStorageEngine engine, ReadSou
                 return status;
             }
 
+            if (owner.IsClosed(command))
+            {
+                // The rows were removed for a fetch while this read was queued or running.
+                return ReplyStatus.Failed;
+            }
+
             Prepare(head);
             owner.Answered(command, _read.PassedOver);
             answer = _digest.Length > 0 ? _digest.Span : _read.Reply.Span;

@@ -33,7 +33,7 @@ public sealed class LiveTables(IMetadataView metadata)
     /// <summary>Returns the table's schema; null if no table with this id is kept.</summary>
     public TableSchema? Find(StorageId table) => Current().Tables.GetValueOrDefault(table.Value)?.Schema;
 
-    /// <summary>Whether the table is replicated by a Raft log, in which case its replicas are never compared.</summary>
+    /// <summary>Whether the table is replicated by a Raft log, in which case it has no Merkle hashes.</summary>
     public bool IsLeaderBased(StorageId table) => Current().Tables.TryGetValue(table.Value, out var known) && known.IsLeaderBased;
 
     /// <summary>The non-frozen list columns of a leader-based table; empty for any other table.</summary>

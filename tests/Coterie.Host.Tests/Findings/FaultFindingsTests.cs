@@ -47,6 +47,9 @@ public sealed partial class FaultFindingsTests
             "^Replicas of shop.cart .* 16min 40s$"),
         ["comparison fails"] = (
             static r => Compared(r, new PairReport("id2", 1_000, "id2 refused")), @"node1 and node2 have not .* \(node2 refused\)$"),
+        ["equal Raft members"] = (static r => InGroup(r), null),
+        ["different Raft members"] = (
+            static r => InGroup(r, "bank.accounts"), "^Reads of bank.accounts can be wrong .* node1, node2 and node3 do not have the same rows"),
         ["repair off"] = (static r => r with { RepairIntervalSeconds = 0 }, "Repair:Enabled is false on node1"),
         ["busy feed"] = (static r => r with { Feeds = [new FeedReport("shop", "orders", 9_000, 5)] }, null),
         ["stalled feed"] = (
@@ -181,6 +184,9 @@ public sealed partial class FaultFindingsTests
 
     private static RequestsReport Requests(long count, string reason, long failed) =>
         new(count, new Dictionary<string, long> { [reason] = failed });
+
+    private static StatusReport InGroup(StatusReport report, params string[] differing) =>
+        report with { Groups = [new GroupReport("g", ["id1", "id2", "id3"], "Leader", "id1", 1, 5, 5, 0, 1) { Differing = differing }] };
 
     private static StatusReport Compared(StatusReport report, PairReport pair) => report with { Tables = [new("shop", "cart", [pair])] };
 

@@ -17,6 +17,9 @@ public readonly record struct GroupView(GroupId Group, RaftRole Role, long Term,
 /// </summary>
 public sealed class GroupWatch
 {
+    /// <summary>The probe of comparisons that have found a difference between a group's members.</summary>
+    public const string MembersDiffer = "Raft members found different";
+
     private readonly Dictionary<(GroupId Group, long Term), string> _leaders = [];
     private readonly Dictionary<(string Node, GroupId Group), (object Process, GroupView View)> _last = [];
 

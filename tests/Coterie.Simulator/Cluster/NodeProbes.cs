@@ -1,6 +1,7 @@
 using Coterie.Coordinator;
 using Coterie.Coordinator.Hints;
 using Coterie.Node;
+using Coterie.Simulator.Checkers;
 
 namespace Coterie.Simulator.Cluster;
 
@@ -34,6 +35,9 @@ internal static class NodeProbes
         probes.Hit("repair refused by a horizon", replica.RepairsRefused.Value + trees.RepairsRefused.Value);
         probes.Hit("mutation too old", replica.MutationsTooOld.Value);
         probes.Hit("read refused by an incomplete replica", replica.ReadsIncomplete.Value);
+
+        probes.Hit("Raft members found equal", node.Counters.Repair.GroupsEqual.Value);
+        probes.Hit(GroupWatch.MembersDiffer, node.Counters.Repair.GroupsDifferent.Value);
 
         var hints = node.Counters.Hints;
         probes.Hit("hint stored", hints.Stored.Value);

@@ -11,6 +11,9 @@ namespace Coterie.Simulator.Runs;
 /// <summary>A simulation of a whole cluster that can be run with any seed: its configuration, faults and checks.</summary>
 public abstract record ClusterRun
 {
+    /// <summary>No fault changes a Raft member's rows, so any difference that a comparison finds fails the run with this message.</summary>
+    public const string FalseAlarm = "a comparison has called the members of a Raft group different";
+
     private const int LogLines = 40;
 
     public SimulatedClusterOptions Cluster { get; init; } = new();
@@ -34,7 +37,7 @@ public abstract record ClusterRun
 
     public RunReport Run(ulong seed)
     {
-        var cluster = new SimulatedCluster(seed, Cluster with { Configure = Configured });
+        var cluster = new SimulatedCluster(seed, Cluster with { Configure = options => Configured(options, seed) });
         var faults = new FaultPlan(cluster, Faults);
         var report = new RunReport(cluster.Simulation, cluster.Probes);
         try
@@ -55,6 +58,7 @@ public abstract record ClusterRun
 
         cluster.CollectProbes();
         report.Wrong ??= cluster.OverfullQueue ?? cluster.FallenHorizon ?? cluster.BrokenGroup ?? LeafChecker.Wrong(cluster);
+        report.Wrong ??= cluster.Probes[GroupWatch.MembersDiffer] > 0 ? FalseAlarm : null;
         report.Faults = faults.Done.Count;
         if (report.Wrong is not null)
         {
@@ -72,9 +76,11 @@ public abstract record ClusterRun
             ],
             TimeSpan.FromSeconds(30));
 
-    private NodeOptions Configured(NodeOptions options)
+    private NodeOptions Configured(NodeOptions options, ulong seed)
     {
+        // Frequent comparisons keep Raft groups from becoming idle, so every fourth seed runs without them.
         var configured = Cluster.Configure(options);
+        configured = seed % 4 == 0 ? configured : Hurried.Comparisons(configured, TimeSpan.FromSeconds(1));
         return HasHints ? configured : configured with { Hints = configured.Hints with { Window = TimeSpan.Zero } };
     }
 

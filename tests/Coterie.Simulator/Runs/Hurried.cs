@@ -25,6 +25,10 @@ public static class Hurried
         Indexes = options.Indexes with { SweptEntriesMin = 4 },
     };
 
+    /// <summary>Compares the members of Raft groups after each interval.</summary>
+    public static NodeOptions Comparisons(NodeOptions options, TimeSpan interval) =>
+        options with { Groups = options.Groups with { CompareInterval = interval } };
+
     /// <summary>Fills new replicas within seconds, and barely waits for further membership changes or for absent nodes.</summary>
     public static NodeOptions Members(NodeOptions options) => options with
     {

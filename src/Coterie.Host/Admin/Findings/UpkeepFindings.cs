@@ -9,7 +9,10 @@ internal static class UpkeepFindings
     public const double LagSecondsMax = 60;
 
     public static IEnumerable<Finding> Of(ClusterSurvey survey) =>
-        [.. Move(survey), .. Comparisons(survey), .. Feeds(survey), .. Processors(survey), .. UnreadLeases(survey), .. Backups(survey)];
+    [
+        .. Move(survey), .. Comparisons(survey), .. Differences(survey), .. Feeds(survey), .. Processors(survey), .. UnreadLeases(survey),
+        .. Backups(survey),
+    ];
 
     /// <summary>The report of the latest complete backup or, if none is known, of the node that has waited longest for one.</summary>
     public static BackupReport? LatestBackup(IEnumerable<StatusReport> reports)
@@ -68,6 +71,18 @@ internal static class UpkeepFindings
             };
         }
     }
+
+    private static IEnumerable<Finding> Differences(ClusterSurvey survey) =>
+        from one in survey.Answering
+        from @group in one.Report.Groups ?? []
+        where @group.Differing is [_, ..]
+        select new Finding
+        {
+            Kind = FindingKinds.ReplicasDiffer,
+            Effect = $"Reads of {List(@group.Differing!)} can be wrong at every consistency level",
+            Cause = $"{List(survey.MembersOf(@group.Members))} do not have the same rows at the same point of their Raft log",
+            Next = "Run `coterie repair` with all of them up. It refills a copy that differs from a majority, or says that none agrees.",
+        };
 
     /// <summary>Leaves out pairs that another finding explains, and those that a move is still filling.</summary>
     private static IEnumerable<OverduePair> OverduePairs(ClusterSurvey survey, Member member, StatusReport report) =>

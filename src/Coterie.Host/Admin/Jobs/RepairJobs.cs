@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Coterie.Model.Messages;
 using Coterie.Model.Metadata;
 using Coterie.Model.Threading;
 using Coterie.Repair;
@@ -42,7 +43,7 @@ internal sealed class RepairJobs(Func<RepairService?> service, Func<ClusterMetad
 
         var current = metadata();
         return Unknown(request, current) is { } unknown ? AdminAnswer.Text(404, unknown)
-            : Needless(request, current) is { } needless ? AdminAnswer.Text(409, needless)
+            : Obstacle(request, current) is { } obstacle ? AdminAnswer.Text(409, obstacle)
             : Begin(repair, request);
     }
 
@@ -66,10 +67,11 @@ internal sealed class RepairJobs(Func<RepairService?> service, Func<ClusterMetad
         : request.Table is not null && metadata.Table(request.Keyspace, request.Table) is null ? $"there is no table {request.Keyspace}.{request.Table}"
         : null;
 
-    /// <summary>Returns why the named keyspace never needs repair, or null if its replicas can diverge.</summary>
-    internal static string? Needless(RepairRequest request, ClusterMetadata metadata) =>
-        request.Keyspace is { } name && metadata.Keyspaces[name].IsLeaderBased
-            ? $"the keyspace {name} is leader-based (consistency = 'global'): its replicas are kept in sync by their log, and there is nothing to repair"
+    /// <summary>Returns why the named keyspace cannot be compared, or null if it can.</summary>
+    internal static string? Obstacle(RepairRequest request, ClusterMetadata metadata) =>
+        request.Keyspace is { } name && metadata.Keyspaces[name].IsLeaderBased && metadata.FormatLevel < GroupRound.Since
+            ? $"the keyspace {name} is leader-based (consistency = 'global'): "
+                + $"its replicas are compared from format level {GroupRound.Since} on"
             : null;
 
     internal static RepairProgress Describe(string id, RepairRun run)

@@ -44,6 +44,9 @@ internal static class RepairMeter
         Total("repair_rows_different", "Rows that were different", static total => total.RowsDifferent);
         Total("repair_rows_sent", "Rows sent in either direction", static total => total.RowsSent);
         Total("repair_sent_bytes", "Bytes of all messages of these comparisons between the two nodes", static total => total.BytesSent);
+        Counter(meter, "repair_groups_equal", "Comparisons that found all members of a Raft group equal", () => counters.GroupsEqual.Value);
+        Counter(meter, "repair_groups_different", "Comparisons that found them different", () => counters.GroupsDifferent.Value);
+        Counter(meter, "repair_members_refilled", "Raft members told to replace their rows", () => counters.MembersRefilled.Value);
 
         void Total(string name, string description, Func<ExchangeFigures, long> read) => Counter(meter, name, description, () => read(counters.Total()));
     }

@@ -97,7 +97,7 @@ internal static class ClusterReports
         double? SecondsSince(DateTimeOffset? time) => time is { } at ? Math.Max(0, (now - at).TotalSeconds) : null;
     }
 
-    public static IReadOnlyList<GroupReport> Groups(IReadOnlyList<GroupStatus> groups) =>
+    public static IReadOnlyList<GroupReport> Groups(IReadOnlyList<GroupStatus> groups, Func<GroupId, IReadOnlyList<string>> differingIn) =>
     [
         .. from one in groups
            select new GroupReport(
@@ -109,7 +109,10 @@ internal static class ClusterReports
                one.Committed,
                one.Applied,
                one.LogBytes,
-               one.LeaderChanges),
+               one.LeaderChanges)
+           {
+               Differing = differingIn(one.Group.Id),
+           },
     ];
 
     public static RingReport Ring(ClusterMetadata metadata, ILiveness liveness)

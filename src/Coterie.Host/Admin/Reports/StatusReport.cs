@@ -145,7 +145,11 @@ public sealed record PairReport(string Peer, double? SecondsSinceEqual, string? 
 /// <param name="Committed">Index of the last entry of the log known to be committed.</param>
 /// <param name="Applied">Index of the last log entry applied to this node's tables.</param>
 public sealed record GroupReport(
-    string Id, IReadOnlyList<string> Members, string Role, string? Leader, long Term, long Committed, long Applied, long LogBytes, long LeaderChanges);
+    string Id, IReadOnlyList<string> Members, string Role, string? Leader, long Term, long Committed, long Applied, long LogBytes, long LeaderChanges)
+{
+    /// <summary>The tables whose copies differ among the members. Only the member that compares them reports any. Null before 0.12.0.</summary>
+    public IReadOnlyList<string>? Differing { get; init; }
+}
 
 /// <summary>The response of <c>/api/ring</c>: which node owns which part of the token ring.</summary>
 public sealed record RingReport(string Cluster, long Epoch, IReadOnlyList<RingNode> Nodes);

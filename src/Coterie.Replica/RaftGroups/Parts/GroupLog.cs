@@ -25,6 +25,11 @@ internal static partial class GroupLog
             + "and reads of them are refused until they are here")]
     public static partial void Fetching(ILogger logger, GroupId group, NodeId source);
 
+    [LoggerMessage(
+        Level = LogLevel.Error,
+        Message = "Group {Group}: this member's rows differ from those of the majority, and are replaced. Check this machine's memory and disk")]
+    public static partial void Outvoted(ILogger logger, GroupId group);
+
     [LoggerMessage(Level = LogLevel.Warning, Message = "Group {Group} had lost its majority, and continues from this member's copy")]
     public static partial void Restarted(ILogger logger, GroupId group);
 

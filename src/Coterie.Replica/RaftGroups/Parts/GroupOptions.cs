@@ -13,6 +13,9 @@ public sealed record GroupOptions
     /// <summary>How often to check for tombstones to sweep.</summary>
     public TimeSpan SweepInterval { get; init; } = TimeSpan.FromMinutes(1);
 
+    /// <summary>The pause between two background comparisons of a group's members.</summary>
+    public TimeSpan CompareInterval { get; init; } = TimeSpan.FromHours(1);
+
     /// <summary>The log size above which the log is compacted. Compaction drops the applied entries in the log's older half.</summary>
     public long LogBytesMax { get; init; } = 64 * 1024 * 1024;
 

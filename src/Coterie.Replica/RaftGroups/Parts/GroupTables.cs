@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Coterie.Cluster.Metadata;
 using Coterie.Cluster.Ring;
 using Coterie.Model.Keys;
+using Coterie.Model.Messages;
 using Coterie.Model.Metadata.Ring;
 using Coterie.Model.Schema;
 
@@ -16,6 +17,9 @@ public sealed class GroupTables(IMetadataView metadata, ReplicaMaps maps)
 
     /// <summary>True if the format level allows Raft groups to change members and to split.</summary>
     public bool MayChange => metadata.Current.FormatLevel >= MembershipChange.Since;
+
+    /// <summary>True if the format level allows members to be compared, and to report that they are unfit to lead.</summary>
+    public bool MayCompare => metadata.Current.FormatLevel >= GroupRound.Since;
 
     public Epoch Epoch => metadata.Current.Epoch;
 
@@ -66,17 +70,10 @@ public sealed class GroupTables(IMetadataView metadata, ReplicaMaps maps)
     }
 
     /// <summary>The key ranges of the given groups, in key order.</summary>
-    public List<KeyRange> RangesOf(params ImmutableArray<GroupId> groups)
-    {
-        var ranges = new List<KeyRange>();
-        foreach (var (table, map) in Tables().OrderBy(static one => one.Table.Value))
-        {
-            ranges.AddRange(map.Groups.Where(one => groups.Contains(one.Id)).SelectMany(static one => one.Ranges)
-                .OrderBy(static span => span.Start.Value).Select(span => KeyRange.OfTokens(table, span.Start, span.End)));
-        }
+    public List<KeyRange> RangesOf(params ImmutableArray<GroupId> groups) => RangesIn(Tables(), groups);
 
-        return ranges;
-    }
+    /// <summary>The group's key ranges of one table, in key order. Empty if the table is not kept.</summary>
+    public List<KeyRange> RangesOf(GroupId group, StorageId table) => RangesIn(Tables().Where(one => one.Table == table), [group]);
 
     /// <summary>The Raft groups of the tokens above <paramref name="after"/> up to <paramref name="end"/>; none if leaderless.</summary>
     public IEnumerable<GroupId> GroupsOf(StorageId table, Token after, Token end) =>
@@ -98,6 +95,18 @@ public sealed class GroupTables(IMetadataView metadata, ReplicaMaps maps)
         }
 
         return null;
+    }
+
+    private static List<KeyRange> RangesIn(IEnumerable<(StorageId Table, ReplicaMap Map)> tables, ImmutableArray<GroupId> groups)
+    {
+        var ranges = new List<KeyRange>();
+        foreach (var (table, map) in tables.OrderBy(static one => one.Table.Value))
+        {
+            ranges.AddRange(map.Groups.Where(one => groups.Contains(one.Id)).SelectMany(static one => one.Ranges)
+                .OrderBy(static span => span.Start.Value).Select(span => KeyRange.OfTokens(table, span.Start, span.End)));
+        }
+
+        return ranges;
     }
 
     private IEnumerable<(StorageId Table, ReplicaMap Map)> Tables()

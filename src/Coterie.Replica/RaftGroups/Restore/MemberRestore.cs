@@ -63,6 +63,17 @@ internal sealed class MemberRestore : IAsyncDisposable
         SetClosed();
     }
 
+    /// <summary>Schedules a fetch of all rows, because those here are wrong. The log stays, so the member still votes and counts.</summary>
+    public void Refill()
+    {
+        if (!_member.NeedsRows)
+        {
+            GroupLog.Outvoted(_parts.Logger, _group);
+            (_member.NeedsRows, _ticksToFetch) = (true, 0);
+            SetClosed();
+        }
+    }
+
     /// <summary>Restarts the group from this member's log and rows, if a takeover has chosen them and they are still here.</summary>
     public void RestartGroupIfChosen()
     {

@@ -29,12 +29,12 @@ internal sealed class RestoreSource(MemberContext member, GroupStateMachine stat
         }
     }
 
-    /// <summary>The highest timestamp here, if all rows are present and applied up to the index; otherwise null.</summary>
+    /// <summary>The highest timestamp here, if all rows are present, undisputed and applied up to the index; otherwise null.</summary>
     public long? StampIfApplied(long index)
     {
         using (member.Gate.Enter())
         {
-            return state.Applied >= index && !member.IsClosed ? member.Stamps.Greatest : null;
+            return state.Applied >= index && !member.IsClosed && !member.IsOutvoted ? member.Stamps.Greatest : null;
         }
     }
 }

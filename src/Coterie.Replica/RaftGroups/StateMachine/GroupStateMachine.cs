@@ -21,6 +21,9 @@ internal sealed class GroupStateMachine(MemberContext member, GroupRequests requ
     /// <summary>Tracks how far tombstones may be swept from the group's rows.</summary>
     public SweepPermits SweepPermits { get; } = new(member, stored.Log.Applied, stored.AppliedStamp);
 
+    /// <summary>Takes the snapshots in which members are compared.</summary>
+    public RoundSnapshots Snapshots { get; } = new(member);
+
     /// <summary>All entries up to this index are applied to the tables, apart from rows that are still being fetched.</summary>
     public long Applied => SweepPermits.Index;
 
@@ -29,12 +32,19 @@ internal sealed class GroupStateMachine(MemberContext member, GroupRequests requ
 
     public void Apply(List<RaftEntry> entries)
     {
-        var write = new EntriesWrite(member.Parts.Tables, entries, BelongsToOtherGroup, Divide, written);
-        _writes.Enqueue(write);
-        Send(write);
+        var upToMark = Snapshots.FindMark(entries);
+        if (upToMark < entries.Count)
+        {
+            Enqueue(entries[..upToMark]);
+            Enqueue(entries[upToMark..]);
+        }
+        else
+        {
+            Enqueue(entries);
+        }
     }
 
-    /// <summary>Retries the writes that were waiting for room or for the metadata.</summary>
+    /// <summary>Retries the writes that were waiting for room, for the metadata or for a snapshot.</summary>
     public void Resend()
     {
         foreach (var write in _writes)
@@ -50,7 +60,11 @@ internal sealed class GroupStateMachine(MemberContext member, GroupRequests requ
     {
         write.Ended(result);
         CountApplied();
-        if (_writes.TryPeek(out var next) && next is { IsDivision: true, State: ApplyState.Waiting })
+        if (Snapshots.TryTake(Applied))
+        {
+            Resend();
+        }
+        else if (_writes.TryPeek(out var next) && next is { IsDivision: true, State: ApplyState.Waiting })
         {
             Send(next);
         }
@@ -66,6 +80,7 @@ internal sealed class GroupStateMachine(MemberContext member, GroupRequests requ
         }
 
         SweepPermits.Removing();
+        Snapshots.End();
         if (!member.Parts.Writer.TryEnqueue(removal))
         {
             return false;
@@ -138,10 +153,18 @@ internal sealed class GroupStateMachine(MemberContext member, GroupRequests requ
         }
     }
 
+    private void Enqueue(List<RaftEntry> entries)
+    {
+        var write = new EntriesWrite(member.Parts.Tables, entries, BelongsToOtherGroup, Divide, written);
+        _writes.Enqueue(write);
+        Send(write);
+    }
+
     /// <summary>Queues a write. A group split waits until all earlier entries and fetched rows are stored, or the new group would miss them.</summary>
     private void Send(EntriesWrite write)
     {
         var mayGo = !write.IsDivision || (!member.NeedsRows && _writes.TryPeek(out var first) && ReferenceEquals(first, write));
+        mayGo &= !Snapshots.HoldsBack(write.LastIndex);
         write.State = mayGo && write.KnowsTables() && member.Parts.Writer.TryEnqueue(write) ? ApplyState.Sent : ApplyState.Waiting;
     }
 }

@@ -11,7 +11,11 @@ namespace Coterie.Replica.RaftGroups.StateMachine;
 /// <see cref="GroupRequests.Answer"/> sends the replies and starts the reads after the lock is released.</remarks>
 internal sealed class MemberContext(GroupParts parts, ReplicaGroup group, GroupStore store, RaftCore core, LogStamps stamps)
 {
+    /// <summary>How long a member counts as outvoted after it was last told so, since the node that compares may die.</summary>
+    private static readonly TimeSpan OutvotedFor = TimeSpan.FromMinutes(1);
+
     private volatile ReplicaGroup _group = group;
+    private long? _outvotedAt;
 
     public TrackedLock Gate { get; } = new();
 
@@ -44,8 +48,16 @@ internal sealed class MemberContext(GroupParts parts, ReplicaGroup group, GroupS
     /// <summary>True while rows are missing here and must be fetched from another member.</summary>
     public bool NeedsRows { get; set; }
 
+    /// <summary>True if a comparison is finding this member's rows to differ from a majority's.</summary>
+    public bool IsOutvoted => _outvotedAt is { } at && parts.Time.GetElapsedTime(at) < OutvotedFor;
+
+    /// <summary>True if this member's rows are missing or wrong. It then leads only if no other member can.</summary>
+    public bool IsUnfit => (NeedsRows || IsOutvoted) && parts.GroupTables.MayCompare;
+
     /// <summary>True if reads are refused: rows are missing, or the member lost its disk and is still passive.</summary>
     public bool IsClosed => parts.Closed.Contains(store.Group);
+
+    public void SetOutvoted(bool isOutvoted) => _outvotedAt = isOutvoted ? parts.Time.GetTimestamp() : null;
 
     /// <summary>Returns the node with the given member id; null if this node's metadata does not have it yet.</summary>
     public NodeId? NodeAt(int memberId) => _group.Roster.Nodes is var roster && memberId < roster.Length ? roster[memberId] : null;

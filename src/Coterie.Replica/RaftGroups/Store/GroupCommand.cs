@@ -42,6 +42,9 @@ internal static class GroupCommand
     /// <summary>Returns false for a split or a timestamp-only entry.</summary>
     public static bool IsWrite(ReadOnlySpan<byte> payload) => payload.Length != DivisionBytes || payload[StampBytes] != Divides;
 
+    /// <summary>Whether the entry carries only a timestamp.</summary>
+    public static bool IsStamp(ReadOnlySpan<byte> payload) => !IsWrite(payload) && DivisionOf(payload) is null;
+
     /// <summary>Returns the epoch of a split entry; null for any other entry.</summary>
     public static Epoch? DivisionOf(ReadOnlySpan<byte> payload) =>
         !IsWrite(payload) && BinaryPrimitives.ReadInt64BigEndian(payload[(StampBytes + 1)..]) is not 0 and var epoch ? new Epoch(epoch) : null;
