@@ -35,6 +35,9 @@ public sealed class DynamoException(string type, string message, int status = 40
     /// <summary>True for the transient errors that promise that nothing was applied.</summary>
     public bool IsRefusal => Status == 503 || Type == ThrottlingType;
 
+    /// <summary>True if the replicas were up, but did not answer in time.</summary>
+    public bool IsTimeout { get; private init; }
+
     /// <summary>The code for this error in a transaction's CancellationReasons, or in the response to one statement of a batch.</summary>
     public string ReasonCode => Type switch
     {
@@ -97,7 +100,13 @@ public sealed class DynamoException(string type, string message, int status = 40
     /// <summary>An internal server error. A write may or may not have been applied.</summary>
     public static DynamoException Internal(string message) => new("InternalServerError", message, 500);
 
+    public static DynamoException Timeout() =>
+        new("InternalServerError", "Too few replicas answered in time. A write may still be applied", 500) { IsTimeout = true };
+
     public static DynamoException Unavailable(string message) => new("ServiceUnavailable", message, 503);
+
+    /// <summary>This error for a request that only reads. Its timeout has had no effect and is due to load, so it is throttling.</summary>
+    public DynamoException OfRead() => IsTimeout ? Throttled("Too few replicas answered in time") : this;
 
     /// <summary>Replaces the refusal of a later step of a write, since the earlier steps have taken effect.</summary>
     public DynamoException AsPossiblyApplied() => Internal($"{Message}. The write may still be applied");

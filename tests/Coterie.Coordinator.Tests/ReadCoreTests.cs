@@ -40,6 +40,11 @@ public sealed class ReadCoreTests
     [InlineData("begin>D0d1.", "1k1>.", "0t>D2.", "2t>xTimeout 1/2 0f")]
     public void Data_is_requested_until_a_replica_returns_it(params string[] script) => Play("aaa", ConsistencyLevel.Quorum, ReadMode.Digests, script);
 
+    [Fact]
+    public void A_read_is_overloaded_if_digests_arrive_but_there_is_no_room_for_data() => Play(
+        "aaa", ConsistencyLevel.Quorum, ReadMode.DigestsOfAll,
+        ["begin>D0d1d2.", "1k1>.", "2k1>.", "0o>D1.", "1o>D2.", "2o>xOverloaded 2/2 1f"]);
+
     [Theory]
     [InlineData("aaabbb", ConsistencyLevel.LocalQuorum, "begin>D0d1.", "0k1>.", "1k1>=")]
     [InlineData("aaabbb", ConsistencyLevel.LocalQuorum, "begin>D0d1.", "0f>D2.", "1f>xFailure 0/2 2f")]

@@ -261,6 +261,8 @@ internal sealed class ReadCore
         return false;
     }
 
+    private RequestResult Refusal => _tally.Overloaded == _tally.Failed ? RequestResult.Overloaded : RequestResult.Failure;
+
     private void Decide()
     {
         if (Verdict != ReadVerdict.Pending)
@@ -271,7 +273,7 @@ internal sealed class ReadCore
         var met = _tally.IsMet;
         if (met && DataSlot < 0 && _dataOutstanding == 0 && !AskForDataAnywhere())
         {
-            Fail(_tally.Failed > 0 ? RequestResult.Failure : RequestResult.Timeout);
+            Fail(_tally.Failed > 0 ? Refusal : RequestResult.Timeout);
         }
         else if (met && DataSlot >= 0)
         {
@@ -280,7 +282,7 @@ internal sealed class ReadCore
         }
         else if (!met && _tally.FailuresForbid)
         {
-            Fail(_tally.Overloaded == _tally.Failed ? RequestResult.Overloaded : RequestResult.Failure);
+            Fail(Refusal);
         }
         else if (!met && !_tally.CanBeMet)
         {

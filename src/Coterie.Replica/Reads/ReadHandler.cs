@@ -160,6 +160,9 @@ public sealed class ReadHandler : IRequestHandler
                 _counters.TombstonesRefused.Increment();
                 ReplicaLog.Tombstones(_logger, table, exception.Message);
                 break;
+            case OutOfMemoryException:
+                _counters.Overloaded.Increment();
+                return ReplyStatus.Overloaded;
             default:
                 ReplicaLog.ReadFailed(_logger, table, exception);
                 break;

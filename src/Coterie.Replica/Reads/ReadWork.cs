@@ -36,16 +36,11 @@ internal sealed class ReadWork(ReadHandler owner, IStorageEngine engine, ReadSou
     {
         if (!engine.TrySchedule(this))
         {
-            GiveUp();
+            Refuse(ReplyStatus.Overloaded);
         }
     }
 
-    public void GiveUp()
-    {
-        _reply.Send(ReplyStatus.Failed, []);
-        Reset();
-        owner.Return(this);
-    }
+    public void GiveUp() => Refuse(ReplyStatus.Failed);
 
     public void Run()
     {
@@ -162,6 +157,13 @@ internal sealed class ReadWork(ReadHandler owner, IStorageEngine engine, ReadSou
         var newest = (head & ReadRequestHead.WithNewest) == 0 ? WriteTimestamp.None : NewestTimestamp.OfResponse(_read.Response.Span);
         var form = (head & ReadRequestHead.ByMeaning) == 0 ? DigestForm.Encoding : DigestForm.Meaning;
         new ReadDigest(ReadDigest.HashOf(_read.Response.Span, form), newest).Encode(_digest);
+    }
+
+    private void Refuse(ReplyStatus status)
+    {
+        _reply.Send(status, []);
+        Reset();
+        owner.Return(this);
     }
 
     private void Reset()

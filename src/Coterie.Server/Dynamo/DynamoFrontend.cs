@@ -67,7 +67,9 @@ public sealed class DynamoFrontend
         }
         catch (Exception e)
         {
-            return DynamoAnswer.Of(kind != RequestKind.Other && e is DynamoException { Status: >= 500 } && await DeletedTableAsync(request) is { } deleted ? deleted : Failed(request, e));
+            var mayLackTable = kind != RequestKind.Other && e is DynamoException { Status: >= 500 };
+            var error = (mayLackTable ? await DeletedTableAsync(request) : null) ?? Failed(request, e);
+            return DynamoAnswer.Of(kind == RequestKind.Read ? error.OfRead() : error);
         }
         finally
         {

@@ -20,7 +20,7 @@ internal static class ItemBatch
         }
         catch (DynamoException e)
         {
-            return new StatementOutcome(null, null, e);
+            return new StatementOutcome(null, null, plan.Writes ? e : e.OfRead());
         }
     }));
 

@@ -151,6 +151,6 @@ internal sealed class ItemRows(ExecutionServices services)
         RequestResult.Overloaded => DynamoException.Throttled("The cluster is overloaded"),
         _ when failure.IsFloorAhead => DynamoException.Internal(FloorReset.Advice),
         RequestResult.Failure => DynamoException.Internal("Replicas refused the request; its table may have just been deleted, or had its stream turned on or off"),
-        _ => DynamoException.Internal("Too few replicas answered in time. A write may still be applied"),
+        _ => DynamoException.Timeout(),
     };
 }
