@@ -113,6 +113,13 @@ groups:
           summary: "{{ $labels.instance }} has read damaged data"
           description: "It gets the data back from the others by itself. Check the disk."
           runbook: docs/guide/troubleshooting.md#damaged-data
+      - alert: CoterieReplicasDiffer
+        expr: coterie_group_tables_differing > 0 or increase(coterie_repair_groups_different_total[1h]) > 0
+        labels: { severity: ticket }
+        annotations:
+          summary: "{{ $labels.instance }} has found different rows on the members of a Raft group"
+          description: "Its log says which member was refilled, or that no majority agrees."
+          runbook: docs/guide/troubleshooting.md#replicas-differ
       - alert: CoterieNodeSick
         expr: coterie_sick == 1
         for: 1m

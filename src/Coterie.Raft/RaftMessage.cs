@@ -60,7 +60,7 @@ public sealed record RaftMessage
     /// <summary>In a reply, true if the sender may have lost its persistent state, so that the reply counts toward no quorum.</summary>
     public bool IsPassive { get; init; }
 
-    /// <summary>True if the sender's rows are missing or wrong, so that it should not be handed the leadership. The core ignores it.</summary>
+    /// <summary>True if the sender's rows are missing or wrong, so that it should not lead. The core ignores it.</summary>
     public bool IsUnfit { get; init; }
 
     /// <summary>In a rejected <see cref="RaftMessageKind.AppendReply"/>, the index of the entry that did not match.</summary>

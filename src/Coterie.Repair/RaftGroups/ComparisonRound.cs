@@ -49,7 +49,7 @@ internal sealed class ComparisonRound(ClusterContext cluster, GroupId group, Imm
     /// <summary>The reason for which a member is left out while it is missing rows.</summary>
     public static string IsFetching(NodeId member) => $"{member} is fetching its rows";
 
-    /// <summary>Begins the round on all members, and only then has the leader append the mark, so no member's rows are ahead of it.</summary>
+    /// <summary>Begins the round on all members, and only then has the leader append the mark, so no rows are ahead of it.</summary>
     /// <param name="outvoted">The members that should not lead.</param>
     public async Task BeginAsync(Epoch epoch, ImmutableArray<NodeId> outvoted)
     {

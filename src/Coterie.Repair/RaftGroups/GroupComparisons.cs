@@ -46,11 +46,12 @@ public sealed class GroupComparisons(ClusterContext cluster, ComparisonPace pace
                where @group.Nodes.Length > 1 && DriverOf(@group) == cluster.Self
                from table in keyspace.Tables.Values
                group (Group: @group, Table: table) by @group.Id into shared
-               select (shared.First().Group, shared.Select(static one => one.Table).ToList()),
+               let tables = shared.Select(static one => one.Table).DistinctBy(static table => table.StorageId)
+               select (shared.First().Group, tables.ToList()),
         ];
     }
 
-    /// <summary>Compares some of a group's tables at full speed, mends a difference unless the run is dry, and records the results.</summary>
+    /// <summary>Compares tables of a group at full speed, mends a difference unless the run is dry, and records the results.</summary>
     internal async Task RepairAsync(RepairRun run, ReplicaGroup group, List<TableSchema> tables, CancellationToken stopping)
     {
         var (parts, began) = (new GroupRepairParts(run, cluster.Self, group, tables), cluster.Time.GetTimestamp());

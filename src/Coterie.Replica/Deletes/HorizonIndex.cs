@@ -283,7 +283,7 @@ public sealed class HorizonIndex
         {
             if (keyspace.IsLeaderBased)
             {
-                // Skip leader-based tables. Their replicas exchange no rows, since Raft tracks each replica's progress and restores lost data.
+                // Skip leader-based tables. They have no exchanges, since Raft tracks each replica's progress and restores lost data.
                 continue;
             }
 

@@ -20,7 +20,7 @@ internal sealed class LeaderPlacement(GroupId group, int self)
 
     /// <summary>Called on each tick of a leader. Returns the member to transfer leadership to, or null.</summary>
     /// <param name="isUnable">True if the leader cannot do its work at present.</param>
-    /// <param name="isSick">True if its node is sick or its rows are wrong. Requests suffer anyway then, so it tries at once and often.</param>
+    /// <param name="isSick">True if it is sick or unfit. Requests suffer anyway then, so it tries at once and often.</param>
     /// <param name="members">The members that stay in the group, in order.</param>
     /// <param name="couldLead">Whether a member is healthy and caught up.</param>
     public int? Next(bool isUnable, bool isSick, ImmutableArray<int> members, Func<int, bool> couldLead)

@@ -49,7 +49,8 @@ public sealed partial class FaultFindingsTests
             static r => Compared(r, new PairReport("id2", 1_000, "id2 refused")), @"node1 and node2 have not .* \(node2 refused\)$"),
         ["equal Raft members"] = (static r => InGroup(r), null),
         ["different Raft members"] = (
-            static r => InGroup(r, "bank.accounts"), "^Reads of bank.accounts can be wrong .* node1, node2 and node3 do not have the same rows"),
+            static r => InGroup(r, "bank.accounts"),
+            "^Reads of bank.accounts can be wrong .* node1, node2 and node3 do not have the same rows"),
         ["repair off"] = (static r => r with { RepairIntervalSeconds = 0 }, "Repair:Enabled is false on node1"),
         ["busy feed"] = (static r => r with { Feeds = [new FeedReport("shop", "orders", 9_000, 5)] }, null),
         ["stalled feed"] = (

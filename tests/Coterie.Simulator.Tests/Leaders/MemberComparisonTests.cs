@@ -91,7 +91,7 @@ public sealed class MemberComparisonTests
         Assert.All(End(script, runs), static part => Assert.Null(part.Failure));
     });
 
-    /// <summary>Each table has a majority. But a member that is refilled from the other wrong one would give its wrong row one too.</summary>
+    /// <summary>Each table has a majority. But refilling one member from the other would give a wrong row the majority.</summary>
     [Fact]
     public void Two_members_that_are_wrong_in_different_tables_are_only_reported() => Script.Run(new(), static script =>
     {
@@ -171,7 +171,7 @@ public sealed class MemberComparisonTests
         Assert.Empty(Repair(script));
     });
 
-    /// <summary>Members hash the rows as they are when they are asked. That also shows that every workload fails at a false alarm.</summary>
+    /// <summary>Members hash their current rows instead of the snapshot. It shows that a false alarm fails a workload.</summary>
     [Fact]
     public void A_comparison_at_different_log_indexes_is_found()
     {

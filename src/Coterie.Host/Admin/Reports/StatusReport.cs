@@ -145,9 +145,10 @@ public sealed record PairReport(string Peer, double? SecondsSinceEqual, string? 
 /// <param name="Committed">Index of the last entry of the log known to be committed.</param>
 /// <param name="Applied">Index of the last log entry applied to this node's tables.</param>
 public sealed record GroupReport(
-    string Id, IReadOnlyList<string> Members, string Role, string? Leader, long Term, long Committed, long Applied, long LogBytes, long LeaderChanges)
+    string Id, IReadOnlyList<string> Members, string Role, string? Leader, long Term, long Committed, long Applied, long LogBytes,
+    long LeaderChanges)
 {
-    /// <summary>The tables whose copies differ among the members. Only the member that compares them reports any. Null before 0.12.0.</summary>
+    /// <summary>The tables whose copies differ among the members. Only the one that compares reports any. Null before 0.12.0.</summary>
     public IReadOnlyList<string>? Differing { get; init; }
 }
 

@@ -27,7 +27,7 @@ internal static partial class GroupLog
 
     [LoggerMessage(
         Level = LogLevel.Error,
-        Message = "Group {Group}: this member's rows differ from those of the majority, and are replaced. Check this machine's memory and disk")]
+        Message = "Group {Group}: this member's rows differ from the majority's, and are replaced. Check this machine's memory and disk")]
     public static partial void Outvoted(ILogger logger, GroupId group);
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "Group {Group} had lost its majority, and continues from this member's copy")]

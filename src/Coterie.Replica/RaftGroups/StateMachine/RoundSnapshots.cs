@@ -83,7 +83,8 @@ internal sealed class RoundSnapshots(MemberContext member)
         IsIn(request.Round) && _snapshot is null && (_mark is null || _mark == request.Mark);
 
     /// <summary>Returns the snapshot for the request, which the caller must release. Null if there is none.</summary>
-    public RoundSnapshot? TryAcquire(in DigestRequest request) => IsIn(request.Round) && _mark == request.Mark ? _snapshot?.Acquire() : null;
+    public RoundSnapshot? TryAcquire(in DigestRequest request) =>
+        IsIn(request.Round) && _mark == request.Mark ? _snapshot?.Acquire() : null;
 }
 
 /// <summary>A round's snapshot. It counts its users, because a round can end while a page is being read.</summary>
