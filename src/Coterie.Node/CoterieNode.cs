@@ -319,7 +319,6 @@ public sealed class CoterieNode : IAsyncDisposable
         await StopAsync(_frontend);
         if (_coordinator is { } coordinator && _failed.Task is { IsCompletedSuccessfully: true, Result: LeftClusterException })
         {
-            await _replica!.SavePendingAsync();
             await coordinator.HandOverAsync();
         }
 

@@ -37,7 +37,7 @@ internal sealed class CoordinatorRuntime : IAsyncDisposable
         _reads = new ReadCoordinator(context, counters, options.Coordinator, node.CreateLogger<ReadCoordinator>());
         _writes = new WriteCoordinator(context, hints, counters, options.Coordinator);
         _departure = new Departure(
-            context, hints, _batchReplayer, () => _writes.Unanswered > 0 || replica.Batches.IsStoring, cluster.Proposals, options.Ring);
+            context, hints, _batchReplayer, () => _writes.Unanswered > 0 || replica.ExpectsBatches, cluster.Proposals, options.Ring);
         replica.Progress.KeepsForOthers = () => _departure.BlocksMove;
         var queues = new WaitQueues(context, options.Coordinator);
         var paxos = new PaxosCoordinators(context, node.NextRandom(), counters, _reads, _writes, queues);

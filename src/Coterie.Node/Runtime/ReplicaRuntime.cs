@@ -110,6 +110,9 @@ internal sealed class ReplicaRuntime : IAsyncDisposable
     /// <summary>Stores unfinished logged batches on this node.</summary>
     public BatchHandler Batches { get; }
 
+    /// <summary>Whether a batch is being stored, or the pending writes of feeds have yet to be saved as batches.</summary>
+    public bool ExpectsBatches => Batches.IsStoring || _ranges.HoldsPendingWrites(_cluster.Self);
+
     /// <summary>The Raft groups that this node is a member of.</summary>
     public GroupMembers Groups { get; }
 
@@ -155,9 +158,6 @@ internal sealed class ReplicaRuntime : IAsyncDisposable
         _node.Start(_raftMembership);
         _node.Start(Feeds);
     }
-
-    /// <inheritdoc cref="RangeCleaner.SavePendingAsync"/>
-    public Task SavePendingAsync() => _ranges.SavePendingAsync();
 
     public async ValueTask DisposeAsync()
     {

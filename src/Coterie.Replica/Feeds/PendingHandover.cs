@@ -49,16 +49,28 @@ public sealed class PendingHandover(ClusterContext cluster, IStorageEngine engin
         }
     }
 
-    /// <returns>False if this node holds too many batches for now.</returns>
+    /// <returns>False if no holder accepts the batch for now.</returns>
     private async Task<bool> TryStoreAsync(List<ReadOnlyMemory<byte>> writes, CancellationToken cancellationToken)
     {
-        var batch = new BatchRecord(cluster.Ids.NextGuid(), [cluster.Self], writes).ToBytes();
-        return (await cluster.Messenger.AskAsync(cluster.Self, Verb.BatchStore, batch, StoreTimeout, cancellationToken)).Status switch
+        // A node at the end of its leave stores no batches.
+        var metadata = cluster.Metadata.Current;
+        var holders = cluster.Gate.IsClosed ? metadata.Nodes.Keys.Except(metadata.Ring.Departing) : [cluster.Self];
+        foreach (var holder in holders.Where(cluster.Liveness.IsAlive))
         {
-            ReplyStatus.Ok => true,
-            ReplyStatus.Overloaded => false,
-            _ => throw new IOException("A feed's pending writes in a range that this node no longer owns could not be saved."),
-        };
+            var batch = new BatchRecord(cluster.Ids.NextGuid(), [holder], writes).ToBytes();
+            var (_, status, _) = await cluster.Messenger.AskAsync(holder, Verb.BatchStore, batch, StoreTimeout, cancellationToken);
+            if (status == ReplyStatus.Ok)
+            {
+                return true;
+            }
+
+            if (holder == cluster.Self && status != ReplyStatus.Overloaded)
+            {
+                throw new IOException("A feed's pending writes in a range that this node no longer owns could not be saved.");
+            }
+        }
+
+        return false;
     }
 
     private Step Read(byte[] from, byte[] upper)

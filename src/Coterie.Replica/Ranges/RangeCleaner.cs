@@ -23,41 +23,22 @@ public sealed class RangeCleaner(
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>How long a node that has left tries to save the pending writes of feeds.</summary>
-    private static readonly TimeSpan SavingTimeMax = TimeSpan.FromSeconds(5);
+    private volatile ClusterMetadata _followed = ClusterMetadata.Empty;
 
-    /// <summary>Saves the pending writes of all feeds after this node has left, since it stops before the next cleanup.</summary>
-    public async Task SavePendingAsync()
-    {
-        using var limit = new CancellationTokenSource(SavingTimeMax, time);
-        var tables = pending.Tables();
-        try
-        {
-            foreach (var entry in horizons.Index.All().Where(entry => !entry.IsMember && tables.Contains(entry.Table)))
-            {
-                foreach (var span in entry.Group.Ranges)
-                {
-                    await pending.SaveAsync(KeyRange.OfTokens(entry.Table, span.Start, span.End), limit.Token);
-                }
-            }
-        }
-        catch (Exception e) when (e is IOException or StorageCorruptException or StorageFailedException or OperationCanceledException)
-        {
-            ReplicaLog.RangesNotFollowed(logger, e);
-        }
-    }
+    /// <summary>Whether this node has given up its last ranges, and may not have saved their pending writes yet.</summary>
+    public bool HoldsPendingWrites(NodeId self) =>
+        metadata.Current.Ring.Departing.Contains(self) && !_followed.Ring.Departing.Contains(self) && pending.Tables().Count > 0;
 
     protected override async Task RunAsync()
     {
-        var followed = ClusterMetadata.Empty;
         while (true)
         {
             // A change of the nodes also triggers a cleanup, since adding a node during a cleanup rebuilds the ranges' entries in the horizon index.
             var current = metadata.Current;
-            var isFollowed = ReferenceEquals(current.Ring, followed.Ring) && ReferenceEquals(current.Nodes, followed.Nodes);
+            var isFollowed = ReferenceEquals(current.Ring, _followed.Ring) && ReferenceEquals(current.Nodes, _followed.Nodes);
             if (!isFollowed && current.Ring.Epoch > Epoch.Zero && await TryFollowAsync())
             {
-                followed = current;
+                _followed = current;
             }
 
             await Task.Delay(time.UntilNext(Interval), time, Stopping);

@@ -132,19 +132,41 @@ public sealed class FeedRowTests
         });
     }
 
-    /// <summary>
-    /// The keyspace goes from three copies to two. After the last comparisons, a failed write reaches only the first node. A read copies
-    /// its rows, but not their pending rows, and the first node then gives up some of them.
-    /// </summary>
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void A_row_that_came_from_an_outgoing_replica_gets_its_record(bool isMistaken)
+    public void A_row_that_came_from_an_outgoing_replica_gets_its_record(bool isMistaken) => WriteInLastStep(
+        isMistaken,
+        nodes: 3,
+        move: static script => script.Must($"ALTER KEYSPACE k WITH replication = {new Replication(2)}"),
+        finish: static script => script.Await(() => !script.Cluster.Newest.Ring.IsMoving));
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_row_from_a_leaving_node_that_restarts_at_the_end_gets_its_record(bool isMistaken) => WriteInLastStep(
+        isMistaken,
+        nodes: 4,
+        move: static script => script.Cluster.Leave(script.Cluster.Nodes[0]),
+        finish: static script =>
+        {
+            var leaving = script.Cluster.Nodes[0];
+            script.Await(() => !leaving.Node!.Metadata.Ring.Departing.IsEmpty);
+            leaving.Crash(silent: false);
+            leaving.Start();
+            script.Await(() => !script.Cluster.Nodes.Contains(leaving));
+        });
+
+    /// <summary>
+    /// After a move's last comparisons, a failed write reaches only the first node. A read copies its rows, but not their pending rows. The
+    /// first node then gives up some of them.
+    /// </summary>
+    private static void WriteInLastStep(bool isMistaken, int nodes, Action<Script> move, Action<Script> finish)
     {
-        const int Writes = 20;
         var (watch, losesWrites) = (new Watch(), false);
         var options = WithoutHints with
         {
+            Nodes = nodes,
             FeedCoordinators = watch.Wrap,
             Engine = engine => isMistaken ? new PendingWritesDropped(engine) : engine,
             Tampering = _ => new FrameTampering((verb, header, body) =>
@@ -152,20 +174,20 @@ public sealed class FeedRowTests
         };
         Script.Run(options, script =>
         {
-            var nodes = script.Cluster.Nodes;
-            script.Must(Keyspace, Table, $"ALTER KEYSPACE k WITH replication = {new Replication(2)}");
-            script.Await(() => nodes.All(HasComparedForTheLastTime));
+            script.Must(Keyspace, Table);
+            move(script);
+            script.Await(() => script.Cluster.Nodes.All(HasComparedForTheLastTime));
             (watch.IsStalled, losesWrites) = (true, true);
-            var inserts = string.Join("; ", Enumerable.Range(0, Writes).Select(static key => Insert(key, One).Statement));
+            var inserts = string.Join("; ", Enumerable.Range(0, 20).Select(static key => Insert(key, One).Statement));
             Assert.NotEqual(CqlOutcome.Ok, script.AskOnce($"BEGIN UNLOGGED BATCH {inserts} APPLY BATCH", node: 0).Outcome);
             losesWrites = false;
-            Assert.Equal(Writes, script.Longs(Rows, All).Count);
+            var rows = script.Longs(Rows, All).Count;
 
-            script.Await(() => nodes.All(static node => !node.Node!.Metadata.Ring.IsMoving));
+            finish(script);
             watch.IsStalled = false;
             script.Wait(15);
-            Assert.Equal(Writes, script.Longs(Rows, All).Count);
-            Assert.Equal(isMistaken, script.Longs(Records).Count < Writes);
+            Assert.Equal(rows, script.Longs(Rows, All).Count);
+            Assert.Equal(isMistaken, script.Longs(Records).Count < rows);
         });
     }
 
