@@ -47,7 +47,8 @@ public sealed class PaxosMistakeTests
 
     [Fact]
     public void A_promise_sent_before_it_is_durable_is_found() =>
-        WithEngine(static engine => new EarlyAcknowledgement(engine)).MustBeFound(Contended, 40, Broken);
+        (Crashing with { Cluster = Crashing.Cluster with { Engine = static engine => new EarlyAcknowledgement(engine) } })
+            .MustBeFound(Crashing, 40, Broken);
 
     [Fact]
     public void A_condition_evaluated_on_a_stale_row_is_found() => WithEngine(static engine => new StaleCache(engine)).MustBeFound(Contended, 40, Broken);
