@@ -300,11 +300,22 @@ public sealed class RestoredDiskTests
             cluster.Nodes.ToList().ForEach(static one => one.Program = StorePosition.Since);
             script.RestartAll();
             var (first, raise) = (cluster.Nodes[0], new RaiseFormatLevel(StorePosition.Since));
-            cluster.Simulation.Run(first.Machine.Process!, () => first.Node!.MetadataChanger!.ChangeAsync(raise, default), Script.Limit);
+            var changer = first.Node!.MetadataChanger!;
+            cluster.Simulation.Run(first.Machine.Process!, () => changer.ChangeAsync(raise, CancellationToken.None), Script.Limit);
             script.Await(() => cluster.Nodes.All(static one => one.Node!.Metadata.FormatLevel == StorePosition.Since));
             script.Wait(2);
             GoBack(node, copy);
             ExpectRefilled(script, node);
+        });
+
+    [Fact]
+    public void Below_its_format_level_a_node_works_with_peers_that_do_not_know_the_request() =>
+        Run(Usual with { Program = new FormatLevel(10) }, Leaderless, static script =>
+        {
+            Refuse(script, Verb.StorePosition);
+            Restart(script, script.Cluster.Nodes[2]);
+            script.AwaitLinks();
+            Assert.Equal(CqlOutcome.Ok, script.AskOnce("INSERT INTO d.t (k, v) VALUES (1, 1)", 2, All).Outcome);
         });
 
     [Fact]
