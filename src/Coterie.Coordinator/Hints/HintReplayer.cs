@@ -58,10 +58,11 @@ public sealed class HintReplayer : BackgroundLoop
 
     private void OnLiveness(NodeId node, bool alive) => Signal();
 
-    /// <summary>Wakes the loop when a member departs or is removed: its hints can then be replayed, but no liveness event would signal that.</summary>
+    /// <summary>Wakes the loop when a member departs or is removed. Its hints can then be replayed, without a liveness event.</summary>
     private void OnMetadata(ClusterMetadata before, ClusterMetadata after)
     {
-        if (!after.Ring.Departing.IsEmpty || (!ReferenceEquals(before.Nodes, after.Nodes) && !before.Nodes.Keys.All(after.Nodes.ContainsKey)))
+        var hasRemoved = !ReferenceEquals(before.Nodes, after.Nodes) && !before.Nodes.Keys.All(after.Nodes.ContainsKey);
+        if (hasRemoved || !after.Ring.Departing.IsEmpty)
         {
             Signal();
         }

@@ -11,7 +11,7 @@ namespace Coterie.Coordinator.Leaving;
 /// The last part of a leave. Once this node has no ranges, it stops serving, hands its hints and batches to other members, and only then
 /// proposes its own removal. See docs/decisions/0022-moving-ranges.md.
 /// </summary>
-/// <param name="isBusy">Whether a client waits for a write, or a batch is being stored. Either can still add to what this node holds.</param>
+/// <param name="isBusy">Whether a client waits for a write, or a batch is being stored. Either can add to what this node holds.</param>
 public sealed class Departure(
     ClusterContext cluster, HintStore hints, BatchReplayer batches, Func<bool> isBusy, RingProposals proposals, RingOptions options)
     : BackgroundLoop
@@ -79,7 +79,7 @@ public sealed class Departure(
         }
     }
 
-    /// <summary>While the node leaves, hands over the hints for replicas that are down. <see cref="HintReplayer"/> delivers the rest.</summary>
+    /// <summary>While the node leaves, hands over the hints for replicas that are down. The replay delivers the rest.</summary>
     private async Task HandOverUndeliverableAsync()
     {
         foreach (var waiting in cluster.IsLeaving ? hints.Waiting() : [])

@@ -12,7 +12,7 @@ internal sealed record Voters(NodeId[] Nodes, int Majority, int Present, Epoch P
 {
     public int Count => Nodes.Length;
 
-    /// <summary>The partition's other replicas. They get decided proposals as plain writes, because they may have their own order.</summary>
+    /// <summary>The partition's other replicas. They get decided proposals as plain writes, since they may have their own order.</summary>
     public NodeId[] Others { get; private init; } = [];
 
     /// <summary>Returns all of the partition's replicas, and its current Paxos participants.</summary>

@@ -189,7 +189,8 @@ internal static class AdminRoutes
 
         if (node.RefusesClients)
         {
-            return AdminAnswer.Text(503, $"not ready: this node is {(node.IsDeparting ? "leaving" : $"sick ({node.Sickness.Describe()})")}");
+            var state = node.IsDeparting ? "leaving" : $"sick ({node.Sickness.Describe()})";
+            return AdminAnswer.Text(503, $"not ready: this node is {state}");
         }
 
         if (node.Incomplete is > 0 and var incomplete)

@@ -17,7 +17,7 @@ namespace Coterie.Host.Backups;
 /// <param name="Restoring">The ids of tables still being restored when the part was started. The saved metadata is slightly newer.</param>
 /// <param name="Files">The files of the store. Null before version 0.11.0, whose parts have neither checksums nor roles.</param>
 /// <param name="Pooled">Whether the table files are in the node's pool instead of the part's own folder.</param>
-/// <param name="StampCeilings">The timestamp ceilings of leaderless tables by storage id, in microseconds. Null below format level 11.</param>
+/// <param name="StampCeilings">The timestamp ceilings of leaderless tables by storage id, in microseconds. Null below level 11.</param>
 internal sealed record PartDescription(
     int Version,
     string Backup,

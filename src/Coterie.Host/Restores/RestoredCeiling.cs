@@ -49,7 +49,8 @@ internal sealed class RestoredCeiling(CoterieNode node, KeyspaceSchema keyspace,
         async Task RaiseAsync(NodeId replica)
         {
             var request = new StampCeilings([(table.StorageId, newest.Plus(Margin))]).ToBytes();
-            if ((await messenger.AskAsync(replica, Verb.StampCeilings, request, Timeout, placed, cancellationToken)).Status == ReplyStatus.Ok)
+            var reply = await messenger.AskAsync(replica, Verb.StampCeilings, request, Timeout, placed, cancellationToken);
+            if (reply.Status == ReplyStatus.Ok)
             {
                 _raised.AddOrUpdate(replica, newest.Microseconds, (_, before) => Math.Max(before, newest.Microseconds));
             }

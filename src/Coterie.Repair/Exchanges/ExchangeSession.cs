@@ -83,7 +83,7 @@ internal sealed class ExchangeSession(
         }
     }
 
-    /// <summary>Gives both replicas the higher of their timestamp ceilings, so that later writes win over the rows that were copied.</summary>
+    /// <summary>Gives both replicas the higher of their timestamp ceilings, so that later writes win over the copied rows.</summary>
     private async Task ShareCeilingAsync()
     {
         var ceiling = StampCeilings.Query(table).ToBytes();

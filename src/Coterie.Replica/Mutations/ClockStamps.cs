@@ -10,12 +10,17 @@ using Coterie.Storage;
 
 namespace Coterie.Replica.Mutations;
 
-/// <summary>Tracks the highest node-assigned timestamps written to this replica. If a later write comes from a node whose clock is behind, the reply reports
-/// the higher timestamp, and the coordinator restamps the write before acknowledging it. So of two QUORUM writes the later wins.</summary>
-/// <remarks>Rows share the slots of a fixed-size hash table; a partition or range deletion counts for its whole partition. A slot is never too low, and one
-/// that is too high only causes a write to be sent twice. After a restart, a table's slots start from its ceiling, which was durable before any timestamp below it was
-/// acknowledged. Client timestamps, hints and repairs are not recorded. But a conditional write can inherit a client's timestamp, so coordinators check a reply
-/// that is far ahead against the stored rows (<c>StoredTimestamps</c>). Used only by the writer loop, unless noted.</remarks>
+/// <summary>
+/// Tracks the highest node-assigned timestamps written to this replica. If a later write comes from a node whose clock is behind, the reply
+/// reports the higher timestamp, and the coordinator restamps the write before acknowledging it. So of two QUORUM writes the later wins.
+/// </summary>
+/// <remarks>
+/// Rows share the slots of a fixed-size hash table; a partition or range deletion counts for its whole partition. A slot is never too low,
+/// and one that is too high only causes a write to be sent twice. After a restart, a table's slots start from its ceiling, which was
+/// durable before any timestamp below it was acknowledged. Client timestamps, hints and repairs are not recorded. But a conditional write
+/// can inherit a client's timestamp, so coordinators check a reply that is far ahead against the stored rows (<c>StoredTimestamps</c>).
+/// Used only by the writer loop, unless noted.
+/// </remarks>
 public sealed class ClockStamps(LocalState state)
 {
     private const int Places = 1 << 16;
@@ -53,7 +58,7 @@ public sealed class ClockStamps(LocalState state)
         }
     }
 
-    /// <summary>Adopts the ceiling that the other nodes' tables share. Called once, before the first write with a node's timestamp.</summary>
+    /// <summary>Adopts the other nodes' shared ceiling. Called once, before the first write with a node's timestamp.</summary>
     public void Learn(WriteTimestamp ceiling)
     {
         if (!_isKnown)

@@ -3,7 +3,7 @@ using Coterie.Model.Time;
 namespace Coterie.Replica.Mutations;
 
 /// <summary>
-/// Bounds on the node-assigned timestamps of one table's rows on this replica, in microseconds. Each only rises, and only on the writer loop.
+/// Bounds on the node-assigned timestamps of one table's rows on this replica, in microseconds. They only rise, on the writer loop.
 /// </summary>
 /// <param name="stored">The ceiling that the store already has.</param>
 internal sealed class StampCeiling(long stored)

@@ -18,7 +18,7 @@ internal record ExecutionServices
     /// <summary>Knows whether this node is too sick to run requests, or unsure of the time.</summary>
     public required LivenessMonitor Heartbeats { get; init; }
 
-    /// <summary>The message with which new requests are refused, because this node is sick or leaving; null while they are served.</summary>
+    /// <summary>The message with which a sick or leaving node refuses new requests; null while they are served.</summary>
     public string? Refusal => Heartbeats.Health.Refusal ?? Cluster.Gate.Refusal;
 
     public required Coordinators Coordinators { get; init; }

@@ -200,7 +200,7 @@ public sealed class SimulatedNode
     /// <summary>Copies the durable state, as a snapshot of the volume does. The node may be running.</summary>
     public DiskCopy CopyDisk() => new(Number, Disk.Copy(), _mark);
 
-    /// <summary>Puts an earlier copy of the disk back while the node is down. The machine reboots, and the copy can be used again.</summary>
+    /// <summary>Puts an earlier copy of the disk back while the node is down. The machine reboots. The copy can be reused.</summary>
     public void RestoreDisk(DiskCopy copy)
     {
         Check.That(Node is null && copy.Node == Number, "a node gets its own disk back, while it is down");

@@ -33,9 +33,11 @@ public static class MovingRanges
             ? $", the rest is up to {own.Label}"
             : "";
 
-    private static string? Waiting(StatusReport report) => report.Nodes.Where(static node => !node.Up && !node.Removed).Select(static node => node.Label).ToList() is { Count: > 0 } down
-        ? $"work that needs {string.Join(" and ", down)} is waiting until it is back or removed"
-        : null;
+    private static string? Waiting(StatusReport report)
+    {
+        var down = report.Nodes.Where(static node => !node.Up && !node.Removed).Select(static node => node.Label).ToList();
+        return down.Count > 0 ? $"work that needs {string.Join(" and ", down)} is waiting until it is back or removed" : null;
+    }
 
     private static string? Count(StatusReport report, string membership, string one, string more) => report.Nodes.Count(node => node.Membership == membership) switch
     {

@@ -20,11 +20,11 @@ public sealed record AddNode(NodeInfo Node, NodeId? Replaces = null) : Membershi
     public override FormatLevel LeastLevel => Node.Name is null ? Since : MemberName.Since;
 }
 
-/// <summary>Has a member's data moved to other nodes. The member is then removed, by <see cref="FinishLeaving"/> unless it is gone.</summary>
+/// <summary>Begins a member's removal: its data moves to other nodes. A live member ends it with <see cref="FinishLeaving"/>.</summary>
 /// <param name="IsGone">Whether the node is permanently dead, so that the cluster does not wait for data that only it may have.</param>
 public sealed record RemoveNode(NodeId Node, bool IsGone) : MembershipChange;
 
-/// <summary>Removes a member of <see cref="RingState.Departing"/>. It proposes this itself, once others hold its hints and batches.</summary>
+/// <summary>Removes a member of <see cref="RingState.Departing"/>. It proposes this once others hold its hints and batches.</summary>
 public sealed record FinishLeaving(NodeId Node) : MembershipChange
 {
     /// <summary>The format level from which a live node is removed only by this change.</summary>
