@@ -181,7 +181,7 @@ internal sealed class TestCluster : IMetadataView, ILiveness, IMessenger
     public BatchCoordinator CreateBatches(IdSource ids) => new(Context with { Ids = ids }, Writes, Hints);
 
     public BatchReplayer CreateBatchReplayer(int node) =>
-        new(Context with { Self = TestReplicas.Node(node) }, Hints, Timeout, NullLogger<BatchReplayer>.Instance);
+        new(Context with { Self = TestReplicas.Node(node) }, Hints, Timeout, held: static () => 0, NullLogger<BatchReplayer>.Instance);
 
     public WriteRequest Request(ConsistencyLevel level, string key, params (byte[] Key, byte[] Row)[] entries) =>
         new(Keyspace, Table, Partitioner.TokenOf(Key(key)), Mutation(key, entries), Requirement(level), Timeout, WantReport: false);
