@@ -226,7 +226,7 @@ public sealed class MemberComparisonTests
     {
         var (group, rows) = (node.Node!.Groups[0], KeyRange.Of(node.Node.Metadata.Table("a", table)!.StorageId));
         node.Crash(silent: false);
-        var engine = new MemoryEngine(node.Disk, TimeProvider.System, static () => TimeSpan.Zero, RowMerge.Merge);
+        var engine = new MemoryEngine(node.Disk, script.Time, static () => TimeSpan.Zero, RowMerge.Merge);
         var batch = new StorageBatch();
         using (var cursor = engine.Scan(StorageArea.Data, rows.Lower, rows.Upper, reverse: false))
         {

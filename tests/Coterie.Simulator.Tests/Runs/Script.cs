@@ -23,8 +23,10 @@ internal sealed class Script
 
     public SimulatedCluster Cluster { get; }
 
-    /// <summary>The current time on the client's clock.</summary>
-    public DateTimeOffset Now => _client.Time.GetUtcNow();
+    /// <summary>The client's clock.</summary>
+    public TimeProvider Time => _client.Time;
+
+    public DateTimeOffset Now => Time.GetUtcNow();
 
     public static void Run(SimulatedClusterOptions options, Action<Script> steps) => Seeds.Run(3, seed =>
     {
