@@ -12,9 +12,9 @@ namespace Coterie.Simulator.Checkers;
 public static class BatchLeftovers
 {
     /// <returns>A description of one leftover, or null if there is none.</returns>
-    public static string? In(SimulatedCluster cluster)
+    public static string? In(SimulatedCluster cluster, string keyspace)
     {
-        var tables = cluster.Newest.Keyspaces.Values.SelectMany(static keyspace => keyspace.Tables.Values).ToDictionary(static table => table.StorageId);
+        var tables = cluster.Newest.Keyspaces[keyspace].Tables.Values.ToDictionary(static table => table.StorageId);
         foreach (var node in cluster.Nodes)
         {
             using var cursor = node.Engine!.Scan(StorageArea.Data, [], [0xFF, 0xFF, 0xFF, 0xFF, 0xFF], reverse: false);

@@ -1,6 +1,7 @@
 using System.Net;
 using Coterie.Cluster.Metadata;
 using Coterie.Model.Ids;
+using Coterie.Model.Keys;
 using Coterie.Model.Metadata;
 using Coterie.Model.Metadata.Ring;
 using Coterie.Model.Schema;
@@ -63,12 +64,10 @@ public sealed class SimulatedCluster
     public ClusterMetadata Newest => _newest = _nodes.Concat(_givenUp).Select(static node => node.LastMetadata).Prepend(_newest).MaxBy(static metadata => metadata.Epoch.Value)!;
 
     /// <summary>The total replication factor of the one keyspace that clients write to.</summary>
-    public int Copies => _nodes[0].Node!.Metadata.Keyspaces.Values.Single(static keyspace => keyspace.Name != KeyspaceBeside).Replication switch
-    {
-        SimpleStrategy simple => simple.ReplicationFactor,
-        NetworkTopologyStrategy topology => topology.ReplicationFactors.Values.Sum(),
-        var other => throw new InvalidOperationException($"The strategy {other} is not known."),
-    };
+    public int Copies => CopiesOf(_nodes[0].Node!.Metadata.Keyspaces.Values.Single(static keyspace => keyspace.Name != KeyspaceBeside));
+
+    /// <summary>How often a disk was lost. If it has risen since a write was sent, the write's only copy may be gone.</summary>
+    public long DisksLost { get; internal set; }
 
     public IReadOnlyList<IPEndPoint> CqlAddresses => _nodes.ConvertAll(static node => node.Cql);
 
@@ -299,7 +298,19 @@ public sealed class SimulatedCluster
 
     /// <summary>Compares the replicas' stored data byte by byte. All nodes must be running.</summary>
     /// <returns>The first entry that has the wrong number of copies or differing copies, or null if there is none.</returns>
-    public string? Divergence(int replication)
+    public string? Divergence(int replication) => Divergence(replication, except: []);
+
+    /// <summary>Compares the replicas of one keyspace byte by byte. All nodes must be running.</summary>
+    public string? Divergence(string keyspace)
+    {
+        var stored = _nodes[0].Node!.Metadata.Stored;
+        var others = stored.Values.Where(other => other.Name != keyspace).SelectMany(static other => other.Tables.Values);
+        return Divergence(CopiesOf(stored[keyspace]), except: [.. others.Select(static table => table.StorageId)]);
+    }
+
+    private static int CopiesOf(KeyspaceSchema keyspace) => keyspace.Replication.FactorsSeenFrom("").Values.Sum();
+
+    private string? Divergence(int replication, HashSet<StorageId> except)
     {
         var holders = new SortedDictionary<string, List<(string Node, string Value)>>(StringComparer.Ordinal);
         foreach (var node in _nodes)
@@ -307,6 +318,11 @@ public sealed class SimulatedCluster
             using var cursor = node.Engine!.Scan(StorageArea.Data, [], [0xFF, 0xFF, 0xFF, 0xFF, 0xFF], reverse: false);
             while (cursor.MoveNext())
             {
+                if (except.Contains(DataKey.TableOf(cursor.Key)))
+                {
+                    continue;
+                }
+
                 var key = Convert.ToHexString(cursor.Key);
                 if (!holders.TryGetValue(key, out var found))
                 {

@@ -252,6 +252,7 @@ public sealed class FaultPlan
         {
             node.LoseStore();
             _losses.NoteEmptied(node);
+            _cluster.DisksLost++;
             Note($"emptied the disk of {node.Machine.Name}");
         }
     }

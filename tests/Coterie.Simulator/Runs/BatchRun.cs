@@ -1,11 +1,11 @@
+using System.Net;
 using Coterie.Simulator.Cluster;
-using Coterie.Simulator.Faults;
 using Coterie.Simulator.Workloads;
 
 namespace Coterie.Simulator.Runs;
 
 /// <summary>Clients write logged batches under faults. After healing, each batch must be fully applied or absent.</summary>
-public sealed record BatchRun : ClusterRun
+public sealed record BatchRun : WorkloadRun
 {
     private static readonly TimeSpan HandOffLimit = TimeSpan.FromSeconds(90);
 
@@ -13,15 +13,16 @@ public sealed record BatchRun : ClusterRun
 
     public Replication Replication { get; init; } = Replication.Three;
 
-    protected override void Run(SimulatedCluster cluster, FaultPlan faults, RunReport report)
+    public override StartedWorkload Start(SimulatedCluster cluster, IReadOnlyList<IPEndPoint> nodes)
     {
-        var workload = new BatchWorkload(cluster.Simulation, cluster.CqlAddresses, Workload);
+        var workload = new BatchWorkload(cluster.Simulation, nodes, Workload);
         workload.CreateTable(Replication, TimeSpan.FromSeconds(30));
         workload.Start();
-        faults.RunFor(Span);
-        faults.HealAll();
-        workload.Stop(TimeSpan.FromSeconds(30));
-        cluster.AwaitServing(HealLimit);
+        return new(() => workload.Stop(TimeSpan.FromSeconds(30)), report => Check(cluster, workload, report));
+    }
+
+    private void Check(SimulatedCluster cluster, BatchWorkload workload, RunReport report)
+    {
         (report.Succeeded, report.Failed) = (workload.Succeeded, workload.Failed);
         report.Wrong = cluster.AwaitHandedOff(HandOffLimit)
             ? workload.Check(HealLimit)

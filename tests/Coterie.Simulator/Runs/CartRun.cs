@@ -1,11 +1,11 @@
+using System.Net;
 using Coterie.Simulator.Cluster;
-using Coterie.Simulator.Faults;
 using Coterie.Simulator.Workloads;
 
 namespace Coterie.Simulator.Runs;
 
 /// <summary>Devices share carts under faults. No add may be lost or count twice, and no removed line may be back.</summary>
-public sealed record CartRun : ClusterRun
+public sealed record CartRun : WorkloadRun
 {
     /// <summary>Tombstones are swept under client load, while nodes stay away for longer than the grace period.</summary>
     public static CartRun Swept { get; } = new()
@@ -23,18 +23,21 @@ public sealed record CartRun : ClusterRun
 
     public CartWorkloadOptions Workload { get; init; } = new();
 
+    public Replication Replication { get; init; } = Replication.Three;
+
     /// <summary>The idle time between the two final reads: enough to sweep tombstones, and for shadowed rows to resurface.</summary>
     public TimeSpan Settling { get; init; }
 
-    protected override void Run(SimulatedCluster cluster, FaultPlan faults, RunReport report)
+    public override StartedWorkload Start(SimulatedCluster cluster, IReadOnlyList<IPEndPoint> nodes)
     {
-        var workload = new CartWorkload(cluster, Workload);
-        workload.CreateTable(Replication.Three, TimeSpan.FromSeconds(30));
+        var workload = new CartWorkload(cluster, nodes, Workload);
+        workload.CreateTable(Replication, TimeSpan.FromSeconds(30));
         workload.Start();
-        faults.RunFor(Span);
-        faults.HealAll();
-        workload.Clients.Stop(TimeSpan.FromMinutes(2));
-        cluster.AwaitServing(HealLimit);
+        return new(() => workload.Clients.Stop(TimeSpan.FromMinutes(2)), report => Check(cluster, workload, report));
+    }
+
+    private void Check(SimulatedCluster cluster, CartWorkload workload, RunReport report)
+    {
         workload.ReadBack(HealLimit);
         cluster.Simulation.RunFor(Settling);
         workload.ReadBack(HealLimit);

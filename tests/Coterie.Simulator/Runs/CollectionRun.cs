@@ -1,11 +1,11 @@
+using System.Net;
 using Coterie.Simulator.Cluster;
-using Coterie.Simulator.Faults;
 using Coterie.Simulator.Workloads;
 
 namespace Coterie.Simulator.Runs;
 
 /// <summary>Clients modify and read collections under faults. After healing, everything is read twice at ALL.</summary>
-public sealed record CollectionRun : ClusterRun
+public sealed record CollectionRun : WorkloadRun
 {
     public CollectionWorkloadOptions Workload { get; init; } = new();
 
@@ -14,15 +14,16 @@ public sealed record CollectionRun : ClusterRun
     /// <summary>How long the cluster idles between the two final reads.</summary>
     public TimeSpan Settling { get; init; }
 
-    protected override void Run(SimulatedCluster cluster, FaultPlan faults, RunReport report)
+    public override StartedWorkload Start(SimulatedCluster cluster, IReadOnlyList<IPEndPoint> nodes)
     {
-        var workload = new CollectionWorkload(cluster.Simulation, cluster.CqlAddresses, Workload);
+        var workload = new CollectionWorkload(cluster.Simulation, nodes, Workload);
         workload.CreateTable(Replication, TimeSpan.FromSeconds(30));
         workload.Start();
-        faults.RunFor(Span);
-        faults.HealAll();
-        workload.Clients.Stop(TimeSpan.FromSeconds(30));
-        cluster.AwaitServing(HealLimit);
+        return new(() => workload.Clients.Stop(TimeSpan.FromSeconds(30)), report => Check(cluster, workload, report));
+    }
+
+    private void Check(SimulatedCluster cluster, CollectionWorkload workload, RunReport report)
+    {
         workload.ReadBack(HealLimit);
         cluster.Simulation.RunFor(Settling);
         (report.Succeeded, report.Failed) = (workload.Clients.Succeeded, workload.Clients.Failed);

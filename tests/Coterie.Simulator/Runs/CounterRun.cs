@@ -1,13 +1,13 @@
+using System.Net;
 using Coterie.Node;
 using Coterie.Simulator.Cluster;
-using Coterie.Simulator.Faults;
 using Coterie.Simulator.Workloads;
 using Coterie.Storage.Writer;
 
 namespace Coterie.Simulator.Runs;
 
 /// <summary>Clients update and read counters under faults. Each read, and a last one at ALL, needs acknowledged ≤ value ≤ acknowledged + unknown.</summary>
-public sealed record CounterRun : ClusterRun
+public sealed record CounterRun : WorkloadRun
 {
     /// <summary>An increment can outlive its client's timeout. Between the two final reads, it would make the replicas differ.</summary>
     private static readonly TimeSpan AbandonedIncrementsEnd = TimeSpan.FromSeconds(3);
@@ -59,15 +59,16 @@ public sealed record CounterRun : ClusterRun
 
     public static NodeOptions Kept(NodeOptions options, TimeSpan ids) => options with { Coordinator = options.Coordinator with { CounterIdsKept = ids } };
 
-    protected override void Run(SimulatedCluster cluster, FaultPlan faults, RunReport report)
+    public override StartedWorkload Start(SimulatedCluster cluster, IReadOnlyList<IPEndPoint> nodes)
     {
-        var workload = new CounterWorkload(cluster.Simulation, cluster.CqlAddresses, Workload);
+        var workload = new CounterWorkload(cluster.Simulation, nodes, Workload);
         workload.CreateTable(Replication, TimeSpan.FromSeconds(30));
         workload.Start();
-        faults.RunFor(Span);
-        faults.HealAll();
-        workload.Clients.Stop(TimeSpan.FromSeconds(30));
-        cluster.AwaitServing(HealLimit);
+        return new(() => workload.Clients.Stop(TimeSpan.FromSeconds(30)), report => Check(cluster, workload, report));
+    }
+
+    private void Check(SimulatedCluster cluster, CounterWorkload workload, RunReport report)
+    {
         cluster.Simulation.RunFor(AbandonedIncrementsEnd);
         workload.ReadBack(HealLimit);
         (report.Succeeded, report.Failed) = (workload.Clients.Succeeded, workload.Clients.Failed);

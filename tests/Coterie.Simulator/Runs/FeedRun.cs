@@ -1,5 +1,5 @@
+using System.Net;
 using Coterie.Simulator.Cluster;
-using Coterie.Simulator.Faults;
 using Coterie.Simulator.Workloads;
 
 namespace Coterie.Simulator.Runs;
@@ -8,7 +8,7 @@ namespace Coterie.Simulator.Runs;
 /// Clients write to a table and follow its feed under faults. Numbers must be dense and stable, every promised write must appear, and the
 /// merged records must equal the table.
 /// </summary>
-public sealed record FeedRun : ClusterRun
+public sealed record FeedRun : WorkloadRun
 {
     private static readonly TimeSpan ComparedEvery = TimeSpan.FromSeconds(4);
 
@@ -56,15 +56,16 @@ public sealed record FeedRun : ClusterRun
 
     public Replication Replication { get; init; } = Replication.Three;
 
-    protected override void Run(SimulatedCluster cluster, FaultPlan faults, RunReport report)
+    public override StartedWorkload Start(SimulatedCluster cluster, IReadOnlyList<IPEndPoint> nodes)
     {
-        var workload = new FeedWorkload(cluster, Workload);
+        var workload = new FeedWorkload(cluster, nodes, Workload);
         workload.CreateTable(Replication, TimeSpan.FromSeconds(30));
         workload.Start();
-        faults.RunFor(Span);
-        faults.HealAll();
-        workload.Clients.Stop(TimeSpan.FromMinutes(2));
-        cluster.AwaitServing(HealLimit);
+        return new(() => workload.Clients.Stop(TimeSpan.FromMinutes(2)), report => Check(cluster, workload, report));
+    }
+
+    private void Check(SimulatedCluster cluster, FeedWorkload workload, RunReport report)
+    {
         var end = cluster.Simulation.Now + (3 * HealLimit);
         string? lacking;
         do

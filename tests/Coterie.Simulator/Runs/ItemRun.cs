@@ -1,7 +1,7 @@
+using System.Net;
 using Coterie.Dynamo.Tables;
 using Coterie.Simulator.Checkers;
 using Coterie.Simulator.Cluster;
-using Coterie.Simulator.Faults;
 using Coterie.Simulator.Workloads;
 
 namespace Coterie.Simulator.Runs;
@@ -11,7 +11,7 @@ namespace Coterie.Simulator.Runs;
 /// healing, all transactions must finish, each index must match its table, and dead index entries must be swept. Streams must hold
 /// every change once (<see cref="StreamChecker"/>).
 /// </summary>
-public sealed record ItemRun : ClusterRun
+public sealed record ItemRun : WorkloadRun
 {
     /// <summary>The time allowed for abandoned transactions to end, an index to be built, or replicas to catch up.</summary>
     private static readonly TimeSpan SettleLimit = TimeSpan.FromMinutes(1);
@@ -24,14 +24,15 @@ public sealed record ItemRun : ClusterRun
 
     public ItemWorkloadOptions Workload { get; init; } = new();
 
-    protected override void Run(SimulatedCluster cluster, FaultPlan faults, RunReport report)
+    public override StartedWorkload Start(SimulatedCluster cluster, IReadOnlyList<IPEndPoint> nodes)
     {
         var workload = new ItemWorkload(cluster, Workload);
         workload.Start(Span, TimeSpan.FromSeconds(30));
-        faults.RunFor(Span);
-        faults.HealAll();
-        workload.Clients.Stop(TimeSpan.FromSeconds(30));
-        cluster.AwaitServing(HealLimit);
+        return new(() => workload.Clients.Stop(TimeSpan.FromSeconds(30)), report => Check(cluster, workload, report));
+    }
+
+    private void Check(SimulatedCluster cluster, ItemWorkload workload, RunReport report)
+    {
         var remains = new ItemLeftovers(cluster, workload.Clients, HealLimit);
         var open = remains.Await(remains.OpenRecord, SettleLimit);
         cluster.Probes.Hit("hold outlived its record", remains.Hold() is null ? 0 : 1);

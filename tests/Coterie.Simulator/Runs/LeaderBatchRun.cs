@@ -1,6 +1,6 @@
+using System.Net;
 using Coterie.Simulator.Checkers;
 using Coterie.Simulator.Cluster;
-using Coterie.Simulator.Faults;
 using Coterie.Simulator.Workloads;
 
 namespace Coterie.Simulator.Runs;
@@ -9,7 +9,7 @@ namespace Coterie.Simulator.Runs;
 /// Runs multi-partition logged batches in a leader-based keyspace under faults. After healing, the nodes must finish every batch unaided.
 /// Each must then be in all its partitions exactly once or in none, in the same order everywhere.
 /// </summary>
-public sealed record LeaderBatchRun : ClusterRun
+public sealed record LeaderBatchRun : WorkloadRun
 {
     private static readonly TimeSpan LookedEvery = TimeSpan.FromSeconds(1);
 
@@ -19,28 +19,33 @@ public sealed record LeaderBatchRun : ClusterRun
     /// <summary>Partitions have different leaders, and a coordinator need not be a replica.</summary>
     public static LeaderBatchRun FiveNodes { get; } = new() { Cluster = new() { Nodes = 5 } };
 
-    protected override void Run(SimulatedCluster cluster, FaultPlan faults, RunReport report)
+    public Replication Replication { get; init; } = Replication.Three;
+
+    public string Keyspace { get; init; } = "sim";
+
+    public override StartedWorkload Start(SimulatedCluster cluster, IReadOnlyList<IPEndPoint> nodes)
     {
-        var workload = new LeaderBatchWorkload(cluster.Simulation, cluster.CqlAddresses);
-        workload.CreateTables(Replication.Three, TimeSpan.FromSeconds(30));
+        var workload = new LeaderBatchWorkload(cluster.Simulation, nodes, Keyspace);
+        workload.CreateTables(Replication, TimeSpan.FromSeconds(30));
         workload.Start();
-        faults.RunFor(Span);
-        faults.HealAll();
-        workload.Pool.Stop(TimeSpan.FromSeconds(30));
-        cluster.AwaitServing(HealLimit);
+        return new(() => workload.Pool.Stop(TimeSpan.FromSeconds(30)), report => Check(cluster, workload, report));
+    }
+
+    private void Check(SimulatedCluster cluster, LeaderBatchWorkload workload, RunReport report)
+    {
         var remains = AwaitEnded(cluster);
         (report.Succeeded, report.Failed) = (workload.Pool.Succeeded, workload.Pool.Failed);
         cluster.Probes.Hit("batch timed out after its commit", workload.Promised);
         report.Wrong = cluster.BrokenGroup ?? workload.Check(HealLimit) ?? remains;
     }
 
-    private static string? AwaitEnded(SimulatedCluster cluster)
+    private string? AwaitEnded(SimulatedCluster cluster)
     {
-        for (var waited = TimeSpan.Zero; waited < EndLimit && BatchLeftovers.In(cluster) is not null; waited += LookedEvery)
+        for (var waited = TimeSpan.Zero; waited < EndLimit && BatchLeftovers.In(cluster, Keyspace) is not null; waited += LookedEvery)
         {
             cluster.Simulation.RunFor(LookedEvery);
         }
 
-        return BatchLeftovers.In(cluster);
+        return BatchLeftovers.In(cluster, Keyspace);
     }
 }

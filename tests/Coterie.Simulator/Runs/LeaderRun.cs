@@ -1,6 +1,6 @@
+using System.Net;
 using Coterie.Simulator.Checkers;
 using Coterie.Simulator.Cluster;
-using Coterie.Simulator.Faults;
 using Coterie.Simulator.Workloads;
 
 namespace Coterie.Simulator.Runs;
@@ -10,7 +10,7 @@ namespace Coterie.Simulator.Runs;
 /// invariants are checked throughout. After healing, writes must succeed soon, no acknowledged write may be lost, and the replicas must
 /// become byte-for-byte equal.
 /// </summary>
-public sealed record LeaderRun : ClusterRun
+public sealed record LeaderRun : WorkloadRun
 {
     private static readonly TimeSpan ComparedEvery = TimeSpan.FromMilliseconds(500);
 
@@ -45,15 +45,16 @@ public sealed record LeaderRun : ClusterRun
     /// <summary>The maximum latency of any write, for runs with no fault that could delay one. Null for no limit.</summary>
     public TimeSpan? WaitMax { get; init; }
 
-    protected override void Run(SimulatedCluster cluster, FaultPlan faults, RunReport report)
+    public override StartedWorkload Start(SimulatedCluster cluster, IReadOnlyList<IPEndPoint> nodes)
     {
-        var workload = new RegisterWorkload(cluster.Simulation, cluster.CqlAddresses, Workload);
+        var workload = new RegisterWorkload(cluster.Simulation, nodes, Workload);
         workload.CreateTable(Replication, "BLOCKING", TimeSpan.FromSeconds(30));
         workload.Start();
-        faults.RunFor(Span);
-        faults.HealAll();
-        workload.Stop(TimeSpan.FromSeconds(30));
-        cluster.AwaitServing(HealLimit);
+        return new(() => workload.Stop(TimeSpan.FromSeconds(30)), report => Check(cluster, workload, report));
+    }
+
+    private void Check(SimulatedCluster cluster, RegisterWorkload workload, RunReport report)
+    {
         workload.WriteAll(WriteLimit);
         workload.ReadBack(RegisterWorkloadOptions.Quorum, HealLimit);
         (report.Succeeded, report.Failed) = (workload.Succeeded, workload.Failed);
@@ -85,7 +86,7 @@ public sealed record LeaderRun : ClusterRun
     {
         for (var waited = TimeSpan.Zero; waited < HealLimit; waited += ComparedEvery)
         {
-            if (cluster.Divergence(cluster.Copies) is null && Incomplete(cluster) is null)
+            if (cluster.Divergence(Workload.Keyspace) is null && Incomplete(cluster) is null)
             {
                 return null;
             }
@@ -93,7 +94,7 @@ public sealed record LeaderRun : ClusterRun
             cluster.Simulation.RunFor(ComparedEvery);
         }
 
-        return cluster.Divergence(cluster.Copies) ?? Incomplete(cluster);
+        return cluster.Divergence(Workload.Keyspace) ?? Incomplete(cluster);
     }
 
     private static string? Incomplete(SimulatedCluster cluster) => (

@@ -1,3 +1,4 @@
+using System.Net;
 using Coterie.Node;
 using Coterie.Simulator.Checkers;
 using Coterie.Simulator.Cluster;
@@ -12,7 +13,7 @@ namespace Coterie.Simulator.Runs;
 /// linearizable, and each write must directly follow the value that it expected. After healing, writes must succeed soon and no
 /// acknowledged write may be lost.
 /// </summary>
-public sealed record PaxosRun : ClusterRun
+public sealed record PaxosRun : WorkloadRun
 {
     public PaxosRun()
     {
@@ -46,17 +47,20 @@ public sealed record PaxosRun : ClusterRun
     /// <summary>How long a healed cluster may take to accept a write.</summary>
     public TimeSpan WriteLimit { get; init; } = TimeSpan.FromSeconds(10);
 
-    protected override void Run(SimulatedCluster cluster, FaultPlan faults, RunReport report)
+    public override StartedWorkload Start(SimulatedCluster cluster, IReadOnlyList<IPEndPoint> nodes)
     {
-        // If there are several data centres, all clients use the first.
-        var nodes = cluster.CqlAddresses.Where((_, index) => index % Cluster.Datacenters == 0).ToList();
         var workload = new RegisterWorkload(cluster.Simulation, nodes, Workload);
         workload.CreateTable(Replication, "BLOCKING", TimeSpan.FromSeconds(30));
         workload.Start();
-        faults.RunFor(Span);
-        faults.HealAll();
-        workload.Stop(TimeSpan.FromSeconds(30));
-        cluster.AwaitServing(HealLimit);
+        return new(() => workload.Stop(TimeSpan.FromSeconds(30)), report => Check(workload, report));
+    }
+
+    /// <summary>If there are several data centres, all clients use the first.</summary>
+    protected override IReadOnlyList<IPEndPoint> NodesOfClients(SimulatedCluster cluster) =>
+        [.. cluster.CqlAddresses.Where((_, index) => index % Cluster.Datacenters == 0)];
+
+    private void Check(RegisterWorkload workload, RunReport report)
+    {
         workload.WriteAll(WriteLimit);
         workload.ReadBack(RegisterWorkloadOptions.All, HealLimit);
         (report.Succeeded, report.Failed) = (workload.Succeeded, workload.Failed);

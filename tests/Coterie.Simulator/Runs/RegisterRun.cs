@@ -1,12 +1,12 @@
+using System.Net;
 using Coterie.Simulator.Checkers;
 using Coterie.Simulator.Cluster;
-using Coterie.Simulator.Faults;
 using Coterie.Simulator.Workloads;
 
 namespace Coterie.Simulator.Runs;
 
 /// <summary>Clients write and read registers under faults. After healing, the history and the replicas are checked.</summary>
-public sealed record RegisterRun : ClusterRun
+public sealed record RegisterRun : WorkloadRun
 {
     public RegisterWorkloadOptions Workload { get; init; } = new();
 
@@ -16,15 +16,16 @@ public sealed record RegisterRun : ClusterRun
 
     public string ReadRepair { get; init; } = "BLOCKING";
 
-    protected override void Run(SimulatedCluster cluster, FaultPlan faults, RunReport report)
+    public override StartedWorkload Start(SimulatedCluster cluster, IReadOnlyList<IPEndPoint> nodes)
     {
-        var workload = new RegisterWorkload(cluster.Simulation, cluster.CqlAddresses, Workload);
+        var workload = new RegisterWorkload(cluster.Simulation, nodes, Workload);
         workload.CreateTable(Replication, ReadRepair, TimeSpan.FromSeconds(30));
         workload.Start();
-        faults.RunFor(Span);
-        faults.HealAll();
-        workload.Stop(TimeSpan.FromSeconds(30));
-        cluster.AwaitServing(HealLimit);
+        return new(() => workload.Stop(TimeSpan.FromSeconds(30)), report => Check(cluster, workload, report));
+    }
+
+    private void Check(SimulatedCluster cluster, RegisterWorkload workload, RunReport report)
+    {
         if (Workload.WriteConsistency == RegisterWorkloadOptions.Any && !cluster.AwaitHandedOff(HealLimit))
         {
             report.Wrong = $"hints still wait {HealLimit} after everything was healed";
@@ -38,7 +39,7 @@ public sealed record RegisterRun : ClusterRun
         // Only blocking read repair is complete by the time that the read returns.
         if (report.Wrong is null && ReadRepair == "BLOCKING")
         {
-            report.Wrong = cluster.Divergence(cluster.Copies);
+            report.Wrong = cluster.Divergence(Workload.Keyspace);
         }
     }
 }

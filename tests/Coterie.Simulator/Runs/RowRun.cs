@@ -1,11 +1,11 @@
+using System.Net;
 using Coterie.Simulator.Cluster;
-using Coterie.Simulator.Faults;
 using Coterie.Simulator.Workloads;
 
 namespace Coterie.Simulator.Runs;
 
 /// <summary>Clients write, delete and scan rows under faults. After healing, everything is read twice at ALL.</summary>
-public sealed record RowRun : ClusterRun
+public sealed record RowRun : WorkloadRun
 {
     public RowWorkloadOptions Workload { get; init; } = new();
 
@@ -14,15 +14,16 @@ public sealed record RowRun : ClusterRun
     /// <summary>The idle time between the two final reads: enough to sweep tombstones and for shadowed data to resurface.</summary>
     public TimeSpan Settling { get; init; }
 
-    protected override void Run(SimulatedCluster cluster, FaultPlan faults, RunReport report)
+    public override StartedWorkload Start(SimulatedCluster cluster, IReadOnlyList<IPEndPoint> nodes)
     {
-        var workload = new RowWorkload(cluster.Simulation, cluster.CqlAddresses, Workload);
+        var workload = new RowWorkload(cluster.Simulation, nodes, Workload);
         workload.CreateTable(Replication, TimeSpan.FromSeconds(30));
         workload.Start();
-        faults.RunFor(Span);
-        faults.HealAll();
-        workload.Stop(TimeSpan.FromMinutes(2));
-        cluster.AwaitServing(HealLimit);
+        return new(() => workload.Stop(TimeSpan.FromMinutes(2)), report => Check(cluster, workload, report));
+    }
+
+    private void Check(SimulatedCluster cluster, RowWorkload workload, RunReport report)
+    {
         workload.ReadBack(HealLimit);
         cluster.Simulation.RunFor(Settling);
         (report.Succeeded, report.Failed) = (workload.Succeeded, workload.Failed);

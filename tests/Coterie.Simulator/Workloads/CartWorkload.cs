@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Net;
 using System.Text;
 using Coterie.Simulator.Checkers;
 using Coterie.Simulator.Client;
@@ -35,12 +36,12 @@ public sealed class CartWorkload
     /// <summary>The lines whose removal was acknowledged. They are not removed again, which would hide their return.</summary>
     private readonly HashSet<int> _removed = [];
 
-    public CartWorkload(SimulatedCluster cluster, CartWorkloadOptions options)
+    public CartWorkload(SimulatedCluster cluster, IReadOnlyList<IPEndPoint> nodes, CartWorkloadOptions options)
     {
         _cluster = cluster;
         _options = options;
         _random = cluster.Simulation.RandomStream("carts");
-        Clients = new ClientPool(cluster.Simulation, cluster.CqlAddresses, _random, options.Devices, network: 25, TimeSpan.FromHours(1));
+        Clients = new ClientPool(cluster.Simulation, nodes, _random, options.Devices, network: 25, TimeSpan.FromHours(1));
     }
 
     public ClientPool Clients { get; }
@@ -52,7 +53,7 @@ public sealed class CartWorkload
 
     private long Now => _cluster.Simulation.NowTicks;
 
-    private long DisksLost => _cluster.Probes["fault: emptied"];
+    private long DisksLost => _cluster.DisksLost;
 
     public void CreateTable(Replication replication, TimeSpan limit) => Clients.Prepare(
         [

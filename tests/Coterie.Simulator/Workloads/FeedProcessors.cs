@@ -6,8 +6,8 @@ using Coterie.Simulator.Kernel;
 
 namespace Coterie.Simulator.Workloads;
 
-/// <summary>Instances of the .NET client's processor share the feed of <c>sim.t</c>, and are killed in turn. Together they must skip no record.</summary>
-public sealed class FeedProcessors(SimulatedCluster cluster, int shards)
+/// <summary>Instances of the .NET client's processor share the feed of table <c>t</c>, and are killed in turn. Together they must skip no record.</summary>
+public sealed class FeedProcessors(SimulatedCluster cluster, string keyspace, int shards)
 {
     private const int Instances = 3;
 
@@ -45,7 +45,7 @@ public sealed class FeedProcessors(SimulatedCluster cluster, int shards)
     private SimulatedMachine MachineOf(int number) =>
         new(cluster.Simulation, $"processor {number}", 2800 + number, new IPAddress([10, 0, 28, (byte)(number + 1)]), new() { Offset = TimeSpan.FromHours(number) });
 
-    private FeedProcessor<Row> ProcessorOf(SimulatedProcess process) => new(new FeedReader<Row>(_clients.Of(process), "t", "sim"), "check")
+    private FeedProcessor<Row> ProcessorOf(SimulatedProcess process) => new(new FeedReader<Row>(_clients.Of(process), "t", keyspace), "check")
     {
         Interval = TimeSpan.FromMilliseconds(500),
         LeaseDuration = TimeSpan.FromSeconds(3),

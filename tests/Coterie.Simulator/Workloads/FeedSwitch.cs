@@ -3,7 +3,7 @@ using Coterie.Simulator.Checkers;
 namespace Coterie.Simulator.Workloads;
 
 /// <summary>Tracks a feed that is turned off and on again, and checks that no cursor can pass from one period to another.</summary>
-internal sealed class FeedSwitch(FeedHistory history, int shards)
+internal sealed class FeedSwitch(FeedHistory history, string table, int shards)
 {
     /// <summary>For each time that the feed was turned off, the newest numbers that had been read by then.</summary>
     private readonly List<long[]> _ends = [];
@@ -20,7 +20,7 @@ internal sealed class FeedSwitch(FeedHistory history, int shards)
             _ends.Add([.. Enumerable.Range(0, shards).Select(history.NewestOf)]);
         }
 
-        return $"ALTER TABLE sim.t WITH feed = {{{(_successes % 2 == 0 ? "" : $"'shards': {shards}")}}}";
+        return $"ALTER TABLE {table} WITH feed = {{{(_successes % 2 == 0 ? "" : $"'shards': {shards}")}}}";
     }
 
     public void Succeeded() => _successes++;

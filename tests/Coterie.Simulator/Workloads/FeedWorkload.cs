@@ -1,3 +1,4 @@
+using System.Net;
 using Coterie.Model.Feeds;
 using Coterie.Simulator.Checkers;
 using Coterie.Simulator.Client;
@@ -37,13 +38,13 @@ public sealed class FeedWorkload
     private readonly List<Write> _writes = [];
     private string? _missingRow;
 
-    public FeedWorkload(SimulatedCluster cluster, FeedWorkloadOptions options)
+    public FeedWorkload(SimulatedCluster cluster, IReadOnlyList<IPEndPoint> nodes, FeedWorkloadOptions options)
     {
         (_cluster, _options, _random) = (cluster, options, cluster.Simulation.RandomStream("feed"));
         _history = new FeedHistory(Shards, isOrdered: options.IsLeaderBased, allowsRepeats: LosesTombstones);
-        _switch = new FeedSwitch(_history, Shards);
-        _processors = options.HasProcessors ? new FeedProcessors(cluster, Shards) : null;
-        Clients = new ClientPool(cluster.Simulation, cluster.CqlAddresses, _random, ClientCount, network: 26, TimeSpan.FromHours(1))
+        _switch = new FeedSwitch(_history, Table, Shards);
+        _processors = options.HasProcessors ? new FeedProcessors(cluster, options.Keyspace, Shards) : null;
+        Clients = new ClientPool(cluster.Simulation, nodes, _random, ClientCount, network: 26, TimeSpan.FromHours(1))
         {
             IsExpected = IsBreak,
         };
@@ -62,14 +63,17 @@ public sealed class FeedWorkload
     /// <summary>The first violation that waiting cannot mend; null if there is none.</summary>
     public string? Wrong => _history.Wrong ?? _missingRow ?? _processors?.Wrong ?? Clients.Wrong;
 
+    private string Table => $"{_options.Keyspace}.t";
+
     private bool LosesTombstones => _options is { IsSwept: true, IsLeaderBased: false };
 
-    private long DisksLost => _cluster.Probes["fault: emptied"];
+    private long DisksLost => _cluster.DisksLost;
 
     public void CreateTable(Replication replication, TimeSpan limit) => Clients.Prepare(
     [
-        $"CREATE KEYSPACE IF NOT EXISTS sim WITH replication = {replication} AND consistency = '{(_options.IsLeaderBased ? "global" : "eventual")}'",
-        $"CREATE TABLE IF NOT EXISTS sim.t (p int, c int, v int, s set<int>, PRIMARY KEY (p, c)) WITH feed = {{'shards': {Shards}}}"
+        $"CREATE KEYSPACE IF NOT EXISTS {_options.Keyspace} WITH replication = {replication}"
+        + $" AND consistency = '{(_options.IsLeaderBased ? "global" : "eventual")}'",
+        $"CREATE TABLE IF NOT EXISTS {Table} (p int, c int, v int, s set<int>, PRIMARY KEY (p, c)) WITH feed = {{'shards': {Shards}}}"
         + (_options.IsSwept ? " AND gc_grace_seconds = 60" : ""),
     ],
     limit);
@@ -105,8 +109,8 @@ public sealed class FeedWorkload
         return _writes.Select(Violation).Concat(behind).Concat(unequal).FirstOrDefault(static wrong => wrong is not null);
     }
 
-    private static string Select(int shard, long cursor) =>
-        $"SELECT JSON * FROM sim.t_feed WHERE feed_shard = {shard} AND feed_seq > {cursor}";
+    private string Select(int shard, long cursor) =>
+        $"SELECT JSON * FROM {Table}_feed WHERE feed_shard = {shard} AND feed_seq > {cursor}";
 
     private string? Violation(Write write) => (write.Fate, _history.Has(write.Number)) switch
     {
@@ -124,7 +128,7 @@ public sealed class FeedWorkload
 
     private string? Difference(int partition, TimeSpan limit)
     {
-        var rows = Clients.Insist($"SELECT JSON p, c, v, s FROM sim.t WHERE p = {partition}", All, limit)?.Rows ?? [];
+        var rows = Clients.Insist($"SELECT JSON p, c, v, s FROM {Table} WHERE p = {partition}", All, limit)?.Rows ?? [];
         var (table, merged) = (string.Join("; ", rows.Select(static row => FeedRecord.RowOf(row[0]!))), string.Join("; ", FeedRecord.Merge(_history.Of(partition))));
         _cluster.Probes.Hit("partition compared with its records");
         return table == merged ? null : $"the records of partition {partition} give {merged}, and the table has {table}";
@@ -162,7 +166,7 @@ public sealed class FeedWorkload
     /// <summary>Reads the row of a record at QUORUM, as a projection does that starts after the record. Nothing deletes the row.</summary>
     private async Task CheckRowAsync(CqlClient connection, FeedRecord record)
     {
-        var select = new CqlRequest($"SELECT v FROM sim.t WHERE p = {record.P} AND c = {record.C}", Quorum);
+        var select = new CqlRequest($"SELECT v FROM {Table} WHERE p = {record.P} AND c = {record.C}", Quorum);
         var answer = await Clients.QueryAsync(connection, select, RequestTimeout);
         var write = _writes[record.Write!.Value - 1];
         if (answer.Outcome == CqlOutcome.Ok && write.HasMajorityRule && !_options.HasBreaks && !MayBeLost(write))
@@ -196,7 +200,7 @@ public sealed class FeedWorkload
         var (kind, level) = (_random.NextDouble(), first.Partition % 2 == 0 ? Quorum : _random.Chance(0.5) || _options.IsLeaderBased ? One : Any);
         var isConditional = kind < 0.15;
         Write[] writes = kind is >= 0.15 and < 0.3 ? [first, NewWrite((first.Partition + 2) % _options.Partitions)] : [first];
-        var statement = isConditional ? $"UPDATE sim.t SET v = {first.Number} WHERE p = {first.Partition} AND c = {_random.Next(Rows)} IF v != null"
+        var statement = isConditional ? $"UPDATE {Table} SET v = {first.Number} WHERE p = {first.Partition} AND c = {_random.Next(Rows)} IF v != null"
             : writes is [_, var second] ? $"BEGIN {(_random.Chance(0.5) && !_options.IsLeaderBased ? "UNLOGGED " : "")}BATCH {Change(first)}; {Change(second)} APPLY BATCH"
             : Change(first);
         var answer = await Clients.QueryAsync(connection, new CqlRequest(statement, isConditional ? Quorum : level, Clients.Stamp(client)), RequestTimeout);
@@ -222,12 +226,12 @@ public sealed class FeedWorkload
         var (number, partition, row) = (write.Number, $"WHERE p = {write.Partition}", _random.Next(Rows));
         return _random.Next(LosesTombstones ? 6 : 10) switch
         {
-            < 2 => $"UPDATE sim.t SET v = {number} {partition} AND c = {Rows + number}",
-            < 4 => $"UPDATE sim.t SET v = {number} {partition} AND c = {row}",
-            < 6 => $"UPDATE sim.t SET s = s + {{{number}}} {partition} AND c = {row}",
-            < 8 => $"UPDATE sim.t SET s = s - {{-{number}, {string.Join(", ", Enumerable.Range(Math.Max(1, number - 20), 20))}}} {partition} AND c = {row}",
-            < 9 => $"DELETE FROM sim.t {partition} AND c IN (-{number}, {row})",
-            _ => $"DELETE FROM sim.t {partition} AND c > -{number} AND c < {row}",
+            < 2 => $"UPDATE {Table} SET v = {number} {partition} AND c = {Rows + number}",
+            < 4 => $"UPDATE {Table} SET v = {number} {partition} AND c = {row}",
+            < 6 => $"UPDATE {Table} SET s = s + {{{number}}} {partition} AND c = {row}",
+            < 8 => $"UPDATE {Table} SET s = s - {{-{number}, {string.Join(", ", Enumerable.Range(Math.Max(1, number - 20), 20))}}} {partition} AND c = {row}",
+            < 9 => $"DELETE FROM {Table} {partition} AND c IN (-{number}, {row})",
+            _ => $"DELETE FROM {Table} {partition} AND c > -{number} AND c < {row}",
         };
     }
 

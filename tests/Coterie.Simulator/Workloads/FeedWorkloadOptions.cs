@@ -2,6 +2,8 @@ namespace Coterie.Simulator.Workloads;
 
 public sealed record FeedWorkloadOptions
 {
+    public string Keyspace { get; init; } = "sim";
+
     public bool IsLeaderBased { get; init; }
 
     /// <summary>Whether <see cref="FeedProcessors"/> follow the feed too.</summary>

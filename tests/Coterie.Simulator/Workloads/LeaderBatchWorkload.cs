@@ -15,13 +15,15 @@ public sealed class LeaderBatchWorkload
     private static readonly TimeSpan ThinkTime = TimeSpan.FromMilliseconds(600);
 
     private readonly Simulation _simulation;
+    private readonly string _keyspace;
     private readonly SeededRandom _random;
     private readonly AppendHistory[] _histories = [.. Enumerable.Range(0, Lists).Select(static _ => new AppendHistory())];
     private readonly OrderedBatchHistory _batches = new();
     private int _sequence;
 
-    public LeaderBatchWorkload(Simulation simulation, IReadOnlyList<IPEndPoint> nodes)
+    public LeaderBatchWorkload(Simulation simulation, IReadOnlyList<IPEndPoint> nodes, string keyspace)
     {
+        _keyspace = keyspace;
         _simulation = simulation;
         _random = simulation.RandomStream("leader batch workload");
         Pool = new ClientPool(simulation, nodes, _random, Clients, network: 24);
@@ -34,9 +36,9 @@ public sealed class LeaderBatchWorkload
 
     public void CreateTables(Replication replication, TimeSpan limit) => Pool.Prepare(
         [
-            $"CREATE KEYSPACE IF NOT EXISTS sim WITH replication = {replication} AND consistency = 'global'",
-            "CREATE TABLE IF NOT EXISTS sim.plain (k int PRIMARY KEY, l list<text>)",
-            "CREATE TABLE IF NOT EXISTS sim.shared (k int, c int, l list<text> STATIC, PRIMARY KEY (k, c))",
+            $"CREATE KEYSPACE IF NOT EXISTS {_keyspace} WITH replication = {replication} AND consistency = 'global'",
+            $"CREATE TABLE IF NOT EXISTS {_keyspace}.plain (k int PRIMARY KEY, l list<text>)",
+            $"CREATE TABLE IF NOT EXISTS {_keyspace}.shared (k int, c int, l list<text> STATIC, PRIMARY KEY (k, c))",
         ],
         limit);
 
@@ -53,11 +55,11 @@ public sealed class LeaderBatchWorkload
     }
 
     /// <summary>Picks a list's table. One table keeps its lists in the static row, which also stores the write intents.</summary>
-    private static string TableOf(int list) => list % 2 == 0 ? "sim.plain" : "sim.shared";
+    private string TableOf(int list) => list % 2 == 0 ? $"{_keyspace}.plain" : $"{_keyspace}.shared";
 
-    private static string Select(int list) => $"SELECT l FROM {TableOf(list)} WHERE k = {list}";
+    private string Select(int list) => $"SELECT l FROM {TableOf(list)} WHERE k = {list}";
 
-    private static string Append(int list, string value) => $"UPDATE {TableOf(list)} SET l = l + ['{value}'] WHERE k = {list}";
+    private string Append(int list, string value) => $"UPDATE {TableOf(list)} SET l = l + ['{value}'] WHERE k = {list}";
 
     private static List<string> Values(CqlAnswer answer) => CollectionValue.Texts(answer.Rows.Count == 0 ? null : answer.Rows[0][0]);
 

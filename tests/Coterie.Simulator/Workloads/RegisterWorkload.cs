@@ -14,8 +14,6 @@ namespace Coterie.Simulator.Workloads;
 /// </summary>
 public sealed class RegisterWorkload
 {
-    private const string Table = "sim.registers";
-
     private readonly Simulation _simulation;
     private readonly IReadOnlyList<IPEndPoint> _nodes;
     private readonly RegisterWorkloadOptions _options;
@@ -31,14 +29,14 @@ public sealed class RegisterWorkload
         _simulation = simulation;
         _nodes = nodes;
         _options = options;
-        _random = simulation.RandomStream("workload");
+        _random = simulation.RandomStream($"workload{options.RowPrefix}");
         _histories = [.. Enumerable.Range(0, options.Keys).Select(static _ => new RegisterHistory())];
         _seen = new string?[options.Keys];
         _clients = new RunningClients(simulation, nodes);
         for (var client = 1; client <= options.Clients; client++)
         {
             var skew = options.ClientSkew * ((_random.NextDouble() * 2) - 1);
-            _clients.Add($"c{client}", 100 + client, network: 1, new SimulatedClock { Offset = skew });
+            _clients.Add($"c{client}", (100 * options.Network) + client, options.Network, new SimulatedClock { Offset = skew });
         }
     }
 
@@ -51,6 +49,10 @@ public sealed class RegisterWorkload
 
     public IReadOnlyList<RegisterHistory> Histories => _histories;
 
+    private string Table => $"{_options.Keyspace}.registers";
+
+    private string Prefix => _options.RowPrefix;
+
     /// <summary>Creates the keyspace and table, retrying while the cluster bootstraps.</summary>
     public void CreateTable(Replication replication, string readRepair, TimeSpan limit)
     {
@@ -58,7 +60,7 @@ public sealed class RegisterWorkload
         var timestamps = _options.Timestamps == TimestampSource.Server ? " AND timestamps = 'server'" : "";
         string[] statements =
         [
-            $"CREATE KEYSPACE IF NOT EXISTS sim WITH replication = {replication}{kind}",
+            $"CREATE KEYSPACE IF NOT EXISTS {_options.Keyspace} WITH replication = {replication}{kind}",
             $"CREATE TABLE IF NOT EXISTS {Table} (k int, c text, v text, PRIMARY KEY (k, c)) WITH read_repair = '{readRepair}'{timestamps}",
         ];
         _clients.Prepare(statements, RegisterWorkloadOptions.Quorum, limit);
@@ -74,7 +76,8 @@ public sealed class RegisterWorkload
         var condition = _options.Timestamps == TimestampSource.Agreement ? " IF NOT EXISTS" : "";
         for (var key = 0; key < _options.Keys; key++)
         {
-            var answer = Insist($"INSERT INTO {Table} (k, c, v) VALUES ({key}, 'last', 'last'){condition}", _options.WriteConsistency, limit);
+            var insert = $"INSERT INTO {Table} (k, c, v) VALUES ({key}, '{Prefix}last', 'last'){condition}";
+            var answer = Insist(insert, _options.WriteConsistency, limit);
             if (answer.Outcome != CqlOutcome.Ok)
             {
                 throw new SimulationViolationException($"No write {limit} after everything was healed: {answer.Text} (seed {_simulation.Seed})");
@@ -207,8 +210,8 @@ public sealed class RegisterWorkload
         var value = $"{client.Name}-{_sequence++:x4}";
         var timestamp = _options.Timestamps == TimestampSource.Client ? Stamp(client) : (long?)null;
         var write = _histories[key].BeginWrite(value, timestamp, connection.Server.ToString(), _simulation.NowTicks, datacenter);
-        var batch = $"BEGIN BATCH INSERT INTO {Table} (k, c, v) VALUES ({key}, '', '{value}'); "
-            + $"INSERT INTO {Table} (k, c, v) VALUES ({key}, '{value}', '{value}'); APPLY BATCH";
+        var batch = $"BEGIN BATCH INSERT INTO {Table} (k, c, v) VALUES ({key}, '{Prefix}', '{value}'); "
+            + $"INSERT INTO {Table} (k, c, v) VALUES ({key}, '{Prefix}{value}', '{value}'); APPLY BATCH";
         var answer = await connection.QueryAsync(
             new CqlRequest(batch, _options.WriteConsistency, timestamp) { Required = _options.WriteRequired }, _options.RequestTimeout);
         Count(answer, batch);
@@ -229,8 +232,8 @@ public sealed class RegisterWorkload
         var invoked = _simulation.NowTicks;
         var write = _histories[key].BeginConditionalWrite(value, _seen[key], connection.Server.ToString(), invoked);
         var expected = write.Expected is null ? "null" : $"'{write.Expected}'";
-        var batch = $"BEGIN BATCH UPDATE {Table} SET v = '{value}' WHERE k = {key} AND c = '' IF v = {expected}; "
-            + $"INSERT INTO {Table} (k, c, v) VALUES ({key}, '{value}', '{value}'); APPLY BATCH";
+        var batch = $"BEGIN BATCH UPDATE {Table} SET v = '{value}' WHERE k = {key} AND c = '{Prefix}' IF v = {expected}; "
+            + $"INSERT INTO {Table} (k, c, v) VALUES ({key}, '{Prefix}{value}', '{value}'); APPLY BATCH";
         var answer = await connection.QueryAsync(new CqlRequest(batch, _options.WriteConsistency) { SerialConsistency = _options.SerialConsistency }, _options.RequestTimeout);
         Count(answer, batch);
         if (answer.Outcome == CqlOutcome.Unavailable)
@@ -254,7 +257,7 @@ public sealed class RegisterWorkload
     private async Task ReadAsync(CqlClient connection, int key, int datacenter)
     {
         var invoked = _simulation.NowTicks;
-        var select = $"SELECT v, writetime(v) FROM {Table} WHERE k = {key} AND c = ''";
+        var select = $"SELECT v, writetime(v) FROM {Table} WHERE k = {key} AND c = '{Prefix}'";
         var isEventual = _options.EventualReadShare > 0 && _random.Chance(_options.EventualReadShare);
         var consistency = isEventual ? RegisterWorkloadOptions.One : _options.ReadConsistency;
         var answer = await connection.QueryAsync(new CqlRequest(select, consistency) { Required = _options.ReadRequired }, _options.RequestTimeout);
@@ -287,9 +290,10 @@ public sealed class RegisterWorkload
     private void Learn(RegisterHistory history, CqlAnswer answer, long invoked)
     {
         var own = new HashSet<string>();
-        foreach (var row in answer.Rows)
+        var rows = answer.Rows.Where(row => Encoding.UTF8.GetString(row[0]!).StartsWith(Prefix, StringComparison.Ordinal)).ToList();
+        foreach (var row in rows)
         {
-            var name = Encoding.UTF8.GetString(row[0]!);
+            var name = Encoding.UTF8.GetString(row[0]!)[Prefix.Length..];
             if (name is not ("" or "last"))
             {
                 own.Add(name);
@@ -304,7 +308,7 @@ public sealed class RegisterWorkload
             }
         }
 
-        var register = answer.Rows.FirstOrDefault(static row => row[0] is []);
+        var register = rows.Find(row => row[0]!.Length == Prefix.Length);
         AddRead(history, register?[1], register?[2], invoked, "the end", RegisterHistory.Everywhere);
         if (history.Writes.FirstOrDefault(write => write.Acknowledged is not null && !own.Contains(write.Value)) is { } lost)
         {

@@ -22,6 +22,14 @@ public enum TimestampSource : byte
 /// <summary>Options for the register workload.</summary>
 public sealed record RegisterWorkloadOptions
 {
+    public string Keyspace { get; init; } = "sim";
+
+    /// <summary>The start of every clustering key. Workloads with different prefixes share partitions, but no row.</summary>
+    public string RowPrefix { get; init; } = "";
+
+    /// <summary>The third byte of the clients' addresses, unique among the workloads of a run.</summary>
+    public byte Network { get; init; } = 1;
+
     public int Clients { get; init; } = 5;
 
     public int Keys { get; init; } = 4;

@@ -9,8 +9,6 @@ namespace Coterie.Simulator.Workloads;
 /// <summary>Clients write multi-partition unlogged batches and read single partitions of them, all at QUORUM.</summary>
 public sealed class UnloggedBatchWorkload
 {
-    private const string Table = "sim.pieces";
-
     private readonly Simulation _simulation;
     private readonly UnloggedBatchWorkloadOptions _options;
     private readonly SeededRandom _random;
@@ -32,9 +30,11 @@ public sealed class UnloggedBatchWorkload
     /// <summary>The number of batches whose outcome the client did not learn. These are the ones that test the guarantee.</summary>
     public int Unknown => _history.Batches.Count(static batch => batch.Ending == BatchEnding.Unknown);
 
+    private string Table => $"{_options.Keyspace}.pieces";
+
     public void CreateTable(Replication replication, TimeSpan limit) => _clients.Prepare(
         [
-            $"CREATE KEYSPACE IF NOT EXISTS sim WITH replication = {replication}",
+            $"CREATE KEYSPACE IF NOT EXISTS {_options.Keyspace} WITH replication = {replication}",
             $"CREATE TABLE IF NOT EXISTS {Table} (p int, b int, r int, PRIMARY KEY (p, b, r))",
         ],
         limit);

@@ -3,6 +3,8 @@ namespace Coterie.Simulator.Workloads;
 /// <summary>Options for the unlogged batch workload.</summary>
 public sealed record UnloggedBatchWorkloadOptions
 {
+    public string Keyspace { get; init; } = "sim";
+
     public int Clients { get; init; } = 5;
 
     public int Partitions { get; init; } = 8;

@@ -1,0 +1,30 @@
+using System.Net;
+using Coterie.Simulator.Cluster;
+using Coterie.Simulator.Faults;
+
+namespace Coterie.Simulator.Runs;
+
+/// <summary>A run whose workload can also share a cluster with others. The cluster, the faults and the span then come from the sharing run.</summary>
+public abstract record WorkloadRun : ClusterRun
+{
+    /// <summary>Creates the workload's tables and starts its clients.</summary>
+    /// <param name="nodes">The CQL addresses that the clients use.</param>
+    public abstract StartedWorkload Start(SimulatedCluster cluster, IReadOnlyList<IPEndPoint> nodes);
+
+    protected sealed override void Run(SimulatedCluster cluster, FaultPlan faults, RunReport report)
+    {
+        var workload = Start(cluster, NodesOfClients(cluster));
+        faults.RunFor(Span);
+        faults.HealAll();
+        workload.Stop();
+        cluster.AwaitServing(HealLimit);
+        workload.Check(report);
+    }
+
+    /// <summary>The addresses that the clients use if the workload runs alone.</summary>
+    protected virtual IReadOnlyList<IPEndPoint> NodesOfClients(SimulatedCluster cluster) => cluster.CqlAddresses;
+}
+
+/// <param name="Stop">Waits until the clients have finished their current requests.</param>
+/// <param name="Check">Reads a healed cluster back, and puts the numbers of requests and any violation into the report.</param>
+public sealed record StartedWorkload(Action Stop, Action<RunReport> Check);
