@@ -1,5 +1,6 @@
 using System.Globalization;
 using Coterie.Simulator.Runs;
+using Coterie.Simulator.Swarm;
 
 namespace Coterie.Campaigns;
 
@@ -13,16 +14,21 @@ internal sealed record CampaignOptions
 
           --seeds A-B       the seeds of each workload; A alone: that seed, twice (default 1-100)
           --workload NAME   one workload, or several with commas (default all)
+          --with NAMES      only the swarm, and only its seeds that choose all these features, faults and layouts
           --hours H         start no seed after so many hours of real time
           --parallel P      threads, each with a simulation of its own (default: cores)
           --crash-images N  instead: so many images of a real store, killed, cut off or damaged, each opened and checked
           --json            the summary as JSON
 
         Workloads: {string.Join(", ", RunCatalog.Names)}
+        Features, faults and layouts: {string.Join(", ", SwarmPlan.Traits)}
         Ends with 0 if nothing was found, 1 if something was, 2 if it was asked wrongly.
         """;
 
     public IReadOnlyList<string> Workloads { get; init; } = [];
+
+    /// <summary>The features, faults and layouts that a seed of the swarm must choose. The other seeds are left out.</summary>
+    public IReadOnlyList<Enum> Traits { get; init; } = [];
 
     public ulong FirstSeed { get; init; } = 1;
 
@@ -87,6 +93,12 @@ internal sealed record CampaignOptions
                 var names = value.Split(',', StringSplitOptions.RemoveEmptyEntries);
                 return names is [All] ? this with { Workloads = [.. RunCatalog.All] }
                     : names.Length > 0 && names.All(static one => RunCatalog.Names.Contains(one)) ? this with { Workloads = names }
+                    : null;
+            case "--with":
+                var wanted = value.Split(',').ToHashSet();
+                var traits = SwarmPlan.Traits.Where(trait => wanted.Contains(trait.ToString())).ToList();
+                return traits.Count == wanted.Count && traits.TrueForAll(trait => Exclusions.Allow(trait, traits))
+                    ? this with { Workloads = [RunCatalog.Swarm], Traits = traits }
                     : null;
             case "--hours":
                 return double.TryParse(value, NumberStyles.Float, CultureInfo.InvariantCulture, out var hours) && hours is > 0 and < 10_000

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text.Json;
 using Coterie.Simulator.Kernel;
 using Coterie.Simulator.Runs;
+using Coterie.Simulator.Swarm;
 
 namespace Coterie.Campaigns;
 
@@ -45,6 +46,11 @@ internal sealed class SeedCampaign(CampaignOptions options, TextWriter output, T
             // Run all workloads for one seed before the next seed, so that a campaign that stops early has covered them all.
             var workload = options.Workloads[(int)(turn % options.Workloads.Count)];
             var seed = options.FirstSeed + (ulong)(turn / options.Workloads.Count);
+            if (workload == RunCatalog.Swarm && !new SwarmPlan(seed).HasAll(options.Traits))
+            {
+                continue;
+            }
+
             var what = SeedRuns.Check(seed, SeedsEach == 1 || SeedRuns.IsDoubled(seed), RunOne);
             if (what is not null)
             {
@@ -101,10 +107,11 @@ internal sealed class SeedCampaign(CampaignOptions options, TextWriter output, T
                 hits.Where(static hit => hit.Key.StartsWith(FaultPrefix, StringComparison.Ordinal)).ToDictionary(static hit => hit.Key[FaultPrefix.Length..], static hit => hit.Value),
                 StringComparer.Ordinal),
             new SortedDictionary<string, long>(hits.Where(static hit => !hit.Key.StartsWith(FaultPrefix, StringComparison.Ordinal)).ToDictionary(), StringComparer.Ordinal),
+            options.Workloads.Contains(RunCatalog.Swarm) ? PairSummary.Of(_campaign.Pairs) : null,
             [.. _failures.OrderBy(static failure => failure.Seed)]);
     }
 
-    private static string Text(CampaignSummary summary)
+    private string Text(CampaignSummary summary)
     {
         var lines = new List<string>
         {
@@ -118,6 +125,12 @@ internal sealed class SeedCampaign(CampaignOptions options, TextWriter output, T
             $"                     {string.Join(", ", summary.FaultsByKind.Select(static kind => $"{kind.Key} {kind.Value}"))}",
             $"failures             {summary.Failures.Count}",
         };
+        if (summary.Pairs is { } pairs)
+        {
+            lines.Add($"pairs met            {pairs.Met.Count} of {pairs.Possible}; {pairs.Excluded.Count} others cannot occur");
+            lines.AddRange(_campaign.Pairs.Describe().Select(static line => $"  {line}"));
+        }
+
         foreach (var failure in summary.Failures.Take(FailuresShown))
         {
             lines.Add("");
@@ -142,6 +155,17 @@ internal sealed record CampaignSummary(
     int FaultsMedian,
     SortedDictionary<string, long> FaultsByKind,
     SortedDictionary<string, long> SituationsMet,
+    PairSummary? Pairs,
     IReadOnlyList<FoundFailure> Failures);
+
+/// <summary>The pairs of feature, fault and layout that the swarm has met, each with its number of runs, and those that it has not.</summary>
+internal sealed record PairSummary(int Possible, Dictionary<string, int> Met, IReadOnlyList<string> NotMet, IReadOnlyList<string> Excluded)
+{
+    public static PairSummary Of(PairCoverage coverage) => new(
+        PairCoverage.Possible.Count(),
+        coverage.Met.ToDictionary(static pair => pair.ToString(), coverage.RunsOf),
+        [.. coverage.NotMet.Select(static pair => pair.ToString())],
+        [.. Pair.All.Where(Exclusions.Pairs.Contains).Select(static pair => pair.ToString())]);
+}
 
 internal sealed record FoundFailure(string Workload, ulong Seed, string What, string Again);

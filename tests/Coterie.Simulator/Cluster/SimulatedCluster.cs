@@ -88,6 +88,11 @@ public sealed class SimulatedCluster
     public SimulatedNode Join(SimulatedNode? gone = null)
     {
         var node = new SimulatedNode(Simulation, _options, Log, Probes, ++_last, left => _nodes.Remove(left)) { Replaces = gone?.Peer };
+        if (gone is not null && Newest.Keyspaces.Values.Any(static keyspace => keyspace.Replication is NetworkTopologyStrategy))
+        {
+            node.Datacenter = gone.Datacenter;
+        }
+
         node.Disk.IsCold = _nodes[0].Disk.IsCold;
         _nodes.Add(node);
         node.Start();
@@ -161,11 +166,24 @@ public sealed class SimulatedCluster
         by.Node?.Metadata is { IsBootstrapped: true } known && TryChange(by, new TakeOver([.. gone.Select(node => known.MemberAt(node.Peer)).OfType<NodeId>()], []));
 
     /// <summary>Sets the replication factor, capped at the nodes that will stay. Returns false if no node can take the request.</summary>
-    public bool Alter(int copies) =>
-        _nodes.Find(static node => node.IsServing) is { Node.Metadata.Keyspaces: { } keyspaces } node
-        && keyspaces.Values.ToList() is { Count: > 0 } altered
-        && Math.Min(copies, _nodes.Count(one => !one.WasToldToLeave && node.Node.Metadata.MemberAt(one.Peer) is not null && !one.WasGivenUp)) is var possible
-        && altered.TrueForAll(keyspace => TryChange(node, new AlterKeyspace(keyspace.Name, IfExists: true, new SimpleStrategy(possible), null, null)));
+    public bool Alter(int copies)
+    {
+        if (_nodes.Find(static node => node.IsServing) is not { Node.Metadata: { Keyspaces.Count: > 0 } metadata } by)
+        {
+            return false;
+        }
+
+        var staying = _nodes.FindAll(one => !one.WasToldToLeave && metadata.MemberAt(one.Peer) is not null && !one.WasGivenUp);
+        return metadata.Keyspaces.Values.All(keyspace =>
+            TryChange(by, new AlterKeyspace(keyspace.Name, IfExists: true, Altered(keyspace.Replication), null, null)));
+
+        ReplicationStrategy Altered(ReplicationStrategy old) => _options.Datacenters > 1 && old is NetworkTopologyStrategy topology
+            ? new NetworkTopologyStrategy(topology.ReplicationFactors.SetItems(topology.ReplicationFactors.Keys.Select(CopiesIn)))
+            : new SimpleStrategy(Math.Min(copies, staying.Count));
+
+        KeyValuePair<string, int> CopiesIn(string datacenter) =>
+            new(datacenter, Math.Clamp(staying.Count(one => one.Datacenter == datacenter), 1, copies));
+    }
 
     /// <summary>Starts a metadata change at a node. Returns false if that node is not running.</summary>
     internal static bool TryChange(SimulatedNode? by, MetadataChange change)

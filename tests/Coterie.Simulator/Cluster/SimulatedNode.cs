@@ -49,6 +49,7 @@ public sealed class SimulatedNode
         Number = number;
         Name = options.HasNames ? NameOf(number) : null;
         Program = options.Program;
+        Datacenter = options.DatacenterOf(number);
         Rack = options.RackOf(number);
         _random = simulation.RandomStream($"n{number}");
         _ids = new SimulatedIdSource(simulation.RandomStream($"n{number} ids"));
@@ -83,7 +84,7 @@ public sealed class SimulatedNode
     /// <summary>Whether the next process is configured to use a store that was found to be old.</summary>
     public bool AcceptsOldDisk { get; set; }
 
-    public string Datacenter => _options.DatacenterOf(Number);
+    public string Datacenter { get; internal set; }
 
     /// <summary>The rack that the next process is configured with.</summary>
     public string Rack { get; set; }

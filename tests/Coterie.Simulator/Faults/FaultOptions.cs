@@ -49,6 +49,9 @@ public sealed record FaultOptions
     /// <summary>The weight of wiping a node's store. This happens only while every node has all its data.</summary>
     public int LoseStore { get; init; }
 
+    /// <summary>The weight of starting a node from an earlier copy of its disk, where a lost disk would be allowed too.</summary>
+    public int OldDisk { get; init; }
+
     /// <summary>The weight of partitioning one data centre from all others.</summary>
     public int CutDatacenter { get; init; }
 
@@ -57,6 +60,9 @@ public sealed record FaultOptions
 
     /// <summary>The weight of asking a node to leave, while more than <see cref="NodesMin"/> remain.</summary>
     public int Leave { get; init; }
+
+    /// <summary>The weight of asking a node that holds hints or batches to leave, and taking it away while it does.</summary>
+    public int InterruptedLeave { get; init; }
 
     /// <summary>The weight of cancelling a node's departure.</summary>
     public int Keep { get; init; }
@@ -67,8 +73,17 @@ public sealed record FaultOptions
     /// </summary>
     public int Remove { get; init; }
 
-    /// <summary>If true, a node is never removed while a logged batch depends on it alone to complete.</summary>
+    /// <summary>If true, <see cref="LossRule"/> spares a node while a logged batch depends on it alone to complete.</summary>
     public bool SparesBatches { get; init; }
+
+    /// <summary>If true, <see cref="LossRule"/> also keeps the guarantees of LOCAL_QUORUM in each data centre.</summary>
+    public bool SparesDatacenters { get; init; }
+
+    /// <summary>Whether <see cref="LossRule"/> must allow the loss of a disk. It always must in a run with removals.</summary>
+    public bool AsksLossRule { get; init; }
+
+    /// <summary>The only kinds of fault that are injected, or null for all that have a weight.</summary>
+    public IReadOnlySet<FaultKind>? Only { get; init; }
 
     /// <summary>The maximum time that a node is dead before it is removed or replaced.</summary>
     public TimeSpan UnnoticedMax { get; init; } = TimeSpan.FromSeconds(15);

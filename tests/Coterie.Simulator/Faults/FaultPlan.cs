@@ -8,49 +8,56 @@ namespace Coterie.Simulator.Faults;
 /// <summary>Injects random faults into a cluster one at a time, heals it at the end, and logs what it did.</summary>
 public sealed class FaultPlan
 {
+    /// <summary>Longer than peers need to learn how far a node's store has come.</summary>
+    private static readonly TimeSpan OldDiskNoticed = TimeSpan.FromSeconds(4);
+
     private readonly SimulatedCluster _cluster;
     private readonly FaultOptions _options;
     private readonly SeededRandom _random;
-    private readonly (int Weight, Action Do)[] _faults;
+    private readonly (FaultKind Kind, int Weight, Action Do)[] _faults;
     private readonly Dictionary<int, long> _awayUntil = [];
     private readonly LossRule _losses;
+    private readonly SortedSet<FaultKind> _injected = [];
     private long _vanishAgain;
+    private (SimulatedNode Node, DiskCopy Disk, int StoresLost, TimeSpan Taken)? _copy;
 
     public FaultPlan(SimulatedCluster cluster, FaultOptions options)
     {
         _cluster = cluster;
         _options = options;
         _random = cluster.Simulation.RandomStream("faults");
-        _losses = new LossRule(cluster);
+        _losses = new LossRule(cluster, options.SparesDatacenters);
         _faults =
         [
-            (options.Kill, () => Crash(Draw(), silent: false)),
-            (options.Vanish, () => Vanish(Draw())),
-            (options.KillAll, KillAll),
-            (options.Pause, () => Pause(Draw())),
-            (options.Cut, () => Cut(Draw(), Draw(), oneWay: false)),
-            (options.CutOneWay, () => Cut(Draw(), Draw(), oneWay: true)),
-            (options.Reset, () => Reset(Draw(), Draw())),
-            (options.ClockStep, () => StepClock(Draw())),
-            (options.NoSpace, () => FillDisk(Draw())),
-            (options.FailSync, () => FailSync(Draw())),
-            (options.SlowDisk, () => SlowDisk(Draw())),
-            (options.Damage, () => Damage(Draw())),
-            (options.SlowLink, () => SlowLink(Draw(), Draw())),
-            (options.HalfOpen, () => HalfOpen(Draw(), Draw())),
-            (options.FreezeClock, () => FreezeClock(Draw())),
-            (options.Away, () => SendAway(Draw())),
-            (options.LoseStore, () => LoseStore(Draw())),
-            (options.CutDatacenter, () => CutDatacenter(Draw())),
-            (options.Join, Join),
-            (options.Leave, () => Leave(Draw())),
-            (options.Keep, Keep),
-            (options.Remove, Remove),
-            (options.Alter, Alter),
-            (options.ChangeRack, () => ChangeRack(Draw())),
-            (options.ClockAhead, () => SetClockAhead(Draw())),
-            (options.Repair, () => Repair(Draw())),
+            (FaultKind.Kill, options.Kill, () => Crash(Draw(), silent: false)),
+            (FaultKind.Vanish, options.Vanish, () => Vanish(Draw())),
+            (FaultKind.KillAll, options.KillAll, KillAll),
+            (FaultKind.Pause, options.Pause, () => Pause(Draw())),
+            (FaultKind.Cut, options.Cut, () => Cut(Draw(), Draw(), oneWay: false)),
+            (FaultKind.CutOneWay, options.CutOneWay, () => Cut(Draw(), Draw(), oneWay: true)),
+            (FaultKind.Reset, options.Reset, () => Reset(Draw(), Draw())),
+            (FaultKind.ClockStep, options.ClockStep, () => StepClock(Draw())),
+            (FaultKind.NoSpace, options.NoSpace, () => FillDisk(Draw())),
+            (FaultKind.FailSync, options.FailSync, () => FailSync(Draw())),
+            (FaultKind.SlowDisk, options.SlowDisk, () => SlowDisk(Draw())),
+            (FaultKind.Damage, options.Damage, () => Damage(Draw())),
+            (FaultKind.SlowLink, options.SlowLink, () => SlowLink(Draw(), Draw())),
+            (FaultKind.HalfOpen, options.HalfOpen, () => HalfOpen(Draw(), Draw())),
+            (FaultKind.FreezeClock, options.FreezeClock, () => FreezeClock(Draw())),
+            (FaultKind.Away, options.Away, () => SendAway(Draw())),
+            (FaultKind.LoseStore, options.LoseStore, () => LoseStore(Draw())),
+            (FaultKind.CutDatacenter, options.CutDatacenter, () => CutDatacenter(Draw())),
+            (FaultKind.Join, options.Join, Join),
+            (FaultKind.Leave, options.Leave, () => Leave(Draw())),
+            (FaultKind.Keep, options.Keep, Keep),
+            (FaultKind.Remove, options.Remove, Remove),
+            (FaultKind.Alter, options.Alter, Alter),
+            (FaultKind.ChangeRack, options.ChangeRack, () => ChangeRack(Draw())),
+            (FaultKind.ClockAhead, options.ClockAhead, () => SetClockAhead(Draw())),
+            (FaultKind.OldDisk, options.OldDisk, RevertDisk),
+            (FaultKind.InterruptedLeave, options.InterruptedLeave, InterruptLeave),
         ];
+        _faults = Array.FindAll(_faults, fault => fault.Weight > 0 && options.Only?.Contains(fault.Kind) != false);
         cluster.Simulation.Network.StallChance = options.StallChance;
         cluster.Simulation.Network.ResetChance = options.LossChance;
         var cold = cluster.Simulation.RandomStream("cold");
@@ -62,6 +69,11 @@ public sealed class FaultPlan
 
     /// <summary>The injected faults and repairs, in order, with their times.</summary>
     public List<string> Done { get; } = [];
+
+    /// <summary>The kinds of fault that were drawn and could be injected.</summary>
+    public IReadOnlySet<FaultKind> Injected => _injected;
+
+    private bool AsksLossRule => _options.AsksLossRule || _options.Remove > 0;
 
     /// <summary>Injects and heals faults at random times for the given duration.</summary>
     public void RunFor(TimeSpan span)
@@ -91,23 +103,41 @@ public sealed class FaultPlan
 
     private void Step()
     {
-        if (_options.Remove > 0)
+        if (AsksLossRule)
         {
             _losses.Observe();
         }
 
-        var draw = _random.Next(Math.Max(1, _faults.Sum(static fault => fault.Weight)));
-        foreach (var (weight, fault) in _faults)
+        if (MayInject(FaultKind.OldDisk))
+        {
+            CopyDisk();
+        }
+
+        var draw = _random.Next(Math.Max(1, _faults.Sum(static fault => fault.Weight) + _options.Repair));
+        foreach (var (kind, weight, fault) in _faults)
         {
             if (draw < weight)
             {
+                var before = Done.Count;
                 fault();
+                if (Done.Skip(before).Any(static line => !line.Contains(" mended ", StringComparison.Ordinal)))
+                {
+                    _injected.Add(kind);
+                }
+
                 return;
             }
 
             draw -= weight;
         }
+
+        if (_options.Repair > 0)
+        {
+            Repair(Draw());
+        }
     }
+
+    private bool MayInject(FaultKind kind) => Array.Exists(_faults, fault => fault.Kind == kind);
 
     private SimulatedNode Draw() => _cluster.Nodes[_random.Next(_cluster.Nodes.Count)];
 
@@ -247,13 +277,66 @@ public sealed class FaultPlan
 
     private void LoseStore(SimulatedNode node)
     {
-        // A quorum write may be on only two disks, so no disk is wiped while another node is still recovering its data.
-        if (_cluster.Nodes.All(static one => one.IsWhole) && (_options.Remove == 0 || _losses.CanLose(node)))
+        if (CanLoseDisk(node))
         {
             node.LoseStore();
             _losses.NoteEmptied(node);
             _cluster.DisksLost++;
             Note($"emptied the disk of {node.Machine.Name}");
+        }
+    }
+
+    /// <summary>A quorum write may be on only two disks, so no disk is lost while another node is still recovering its data.</summary>
+    private bool CanLoseDisk(SimulatedNode node) => _cluster.Nodes.All(static one => one.IsWhole) && (!AsksLossRule || CanLose(node));
+
+    private bool CanLose(SimulatedNode node) => (!_options.SparesBatches || _losses.CanFinishBatchesWithout(node)) && _losses.CanLose(node);
+
+    /// <summary>Keeps a copy of one node's present store, for <see cref="RevertDisk"/>.</summary>
+    private void CopyDisk()
+    {
+        if (_copy is { } copy && _cluster.Nodes.Contains(copy.Node) && copy.Node.StoresLost == copy.StoresLost)
+        {
+            return;
+        }
+
+        var node = Draw();
+        _copy = node.IsWhole ? (node, node.CopyDisk(), node.StoresLost, _cluster.Simulation.Now) : null;
+    }
+
+    /// <summary>Puts the copy of a disk back, in one of the two ways in which decision 0046 promises that the peers notice it.</summary>
+    private void RevertDisk()
+    {
+        if (_copy is not var (node, disk, _, taken) || !_losses.CanSetAside(node))
+        {
+            return;
+        }
+
+        // Peers keep a later start durably, so the node may return amid any faults, unless they add peers that know nothing or drop copies.
+        FaultKind[] unsuited = [FaultKind.Join, FaultKind.Remove, FaultKind.LoseStore, FaultKind.Alter];
+        var returnsLater = !unsuited.Any(MayInject) && _random.Chance(0.7);
+        if (returnsLater)
+        {
+            node.Crash(silent: false);
+        }
+
+        _cluster.Nodes.ToList().ForEach(Repair);
+        _cluster.Simulation.RunFor(OldDiskNoticed);
+        if (!_cluster.Nodes.Contains(node) || !CanLoseDisk(node) || !_losses.CanSetAside(node))
+        {
+            return;
+        }
+
+        node.Crash(silent: true);
+        node.RestoreDisk(disk);
+        _losses.NoteEmptied(node);
+        _cluster.DisksLost++;
+        _copy = null;
+        Note($"reverted the disk of {node.Machine.Name} to {taken}");
+        if (!returnsLater)
+        {
+            // Peers know a later count only while they run, so the node meets them before the next fault.
+            node.Start();
+            _cluster.Simulation.RunFor(OldDiskNoticed);
         }
     }
 
@@ -267,10 +350,37 @@ public sealed class FaultPlan
 
     private void Leave(SimulatedNode node)
     {
-        // Clients know only the first nodes, so those must stay.
-        if (node.Number > _options.NodesMin && _cluster.Nodes.Count > _options.NodesMin && _losses.CanLeave(node) && _cluster.Leave(node))
+        if (MayLeave(node) && _cluster.Leave(node))
         {
             Note($"asked {node.Machine.Name} to leave");
+        }
+    }
+
+    /// <summary>Clients know only the first nodes, so those must stay.</summary>
+    private bool MayLeave(SimulatedNode node) =>
+        node.Number > _options.NodesMin && _cluster.Nodes.Count > _options.NodesMin && _losses.CanLeave(node);
+
+    private void InterruptLeave()
+    {
+        var holders = _cluster.Nodes.Where(node => node.Node is { BatchesHeld: > 0 } or { HintsWaiting.Count: > 0 } && MayLeave(node)).ToList();
+        if (holders.Count == 0)
+        {
+            return;
+        }
+
+        var node = holders[_random.Next(holders.Count)];
+        Leave(node);
+        if (_random.Chance(0.3))
+        {
+            _cluster.Simulation.RunFor(_random.Between(TimeSpan.Zero, _options.PauseMax));
+        }
+
+        SendAway(node);
+        if (_random.Chance(0.6))
+        {
+            // A move takes a dozen seconds without faults. Amid them, it would seldom end while the node is away.
+            _cluster.Nodes.ToList().ForEach(Repair);
+            _cluster.Simulation.RunFor(_options.AwayMax);
         }
     }
 
@@ -300,7 +410,7 @@ public sealed class FaultPlan
         var sparesNew = _random.Chance(0.75);
         var dispensable = _cluster.Nodes
             .Where(one => one.Number > 1 && metadata.MemberAt(one.Peer) is { } id && !(sparesNew && metadata.Nodes[id].Tokens.IsEmpty))
-            .Where(one => (!_options.SparesBatches || _losses.CanFinishBatchesWithout(one)) && _losses.CanLose(one))
+            .Where(CanLose)
             .ToList();
         if (dispensable.Count == 0)
         {

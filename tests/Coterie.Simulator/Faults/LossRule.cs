@@ -24,7 +24,8 @@ namespace Coterie.Simulator.Faults;
 /// <para>A logged batch completes only if the nodes that hold its log record or its hints survive. If batches are checked, a
 /// node may be lost only while it holds no hint for a surviving member and no sole copy of a batch.</para>
 /// </remarks>
-internal sealed class LossRule(SimulatedCluster cluster)
+/// <param name="sparesDatacenters">Whether the first rule must also hold for the replicas in each data centre.</param>
+internal sealed class LossRule(SimulatedCluster cluster, bool sparesDatacenters)
 {
     private readonly HashSet<SimulatedNode> _emptied = [];
 
@@ -74,7 +75,16 @@ internal sealed class LossRule(SimulatedCluster cluster)
         return CanVote(metadata, lost, leaver: null)
             && metadata.Stored.Values.All(keyspace => PlacedRange.AllOf(metadata, keyspace).SelectMany(SidesOf).All(side => keyspace.IsLeaderBased
                 ? side.Count(one => !lost.Contains(one.Id)) >= ReplicaCounts.Majority(side.Count)
-                : side.Count(one => lacking.Contains(one.Id)) < ReplicaCounts.Majority(side.Count)));
+                : QuorumsOf(side).All(all => all.Count(one => lacking.Contains(one.Id)) < ReplicaCounts.Majority(all.Count()))));
+    }
+
+    /// <summary>Whether the node sets an old disk aside without an operator. Each of its ranges needs three replicas for that.</summary>
+    public bool CanSetAside(SimulatedNode node)
+    {
+        var metadata = cluster.Newest;
+        var id = metadata.MemberAt(node.Peer);
+        var sides = metadata.Stored.Values.SelectMany(keyspace => PlacedRange.AllOf(metadata, keyspace)).SelectMany(SidesOf);
+        return CanLose(node) && sides.All(side => side.Count >= 3 || side.All(one => one.Id != id));
     }
 
     /// <summary>Whether enough voters remain without this node to remove the nodes that were given up.</summary>
@@ -135,6 +145,10 @@ internal sealed class LossRule(SimulatedCluster cluster)
 
         return batches;
     }
+
+    /// <summary>The sets of a range's replicas among which majorities are counted.</summary>
+    private IEnumerable<IEnumerable<NodeInfo>> QuorumsOf(IReadOnlyList<NodeInfo> replicas) =>
+        sparesDatacenters ? [replicas, .. replicas.GroupBy(static one => one.Datacenter)] : [replicas];
 
     private IEnumerable<NodeId> Lost(ClusterMetadata metadata) => IdsOf(cluster.GivenUp.Concat(_emptied), metadata).Union(metadata.Ring.Gone);
 

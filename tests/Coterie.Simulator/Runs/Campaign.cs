@@ -1,6 +1,7 @@
 using System.Globalization;
 using Coterie.Model.Threading;
 using Coterie.Simulator.Cluster;
+using Coterie.Simulator.Swarm;
 
 namespace Coterie.Simulator.Runs;
 
@@ -12,6 +13,8 @@ public sealed class Campaign
     private readonly List<int> _faults = [];
 
     public Probes Probes { get; } = new();
+
+    public PairCoverage Pairs { get; } = new();
 
     public int Seeds => _faults.Count;
 
@@ -58,6 +61,7 @@ public sealed class Campaign
             Virtual += report.Simulation.Now;
             Requests += report.Succeeded + report.Failed;
             Probes.Add(report.Probes);
+            Pairs.Add(report.Pairs);
         }
     }
 

@@ -35,7 +35,12 @@ public abstract record ClusterRun
     /// <summary>The time limit for each of two steps after healing: for every node to serve, and for every request to be answered.</summary>
     public TimeSpan HealLimit { get; init; } = TimeSpan.FromSeconds(20);
 
-    public RunReport Run(ulong seed)
+    public RunReport Run(ulong seed) => For(seed).Simulate(seed);
+
+    /// <summary>Returns the run with the configuration that this seed chooses.</summary>
+    protected virtual ClusterRun For(ulong seed) => this;
+
+    private RunReport Simulate(ulong seed)
     {
         var cluster = new SimulatedCluster(seed, Cluster with { Configure = options => Configured(options, seed) });
         var faults = new FaultPlan(cluster, Faults);
@@ -62,6 +67,7 @@ public abstract record ClusterRun
         report.Faults = faults.Done.Count;
         if (report.Wrong is not null)
         {
+            report.Wrong += report.Chosen is null ? "" : $"\n--- chosen\n{report.Chosen}";
             report.Wrong += $"\n--- faults\n{string.Join('\n', faults.Done)}\n--- log\n{cluster.Log.Tail(LogLines)}";
         }
 

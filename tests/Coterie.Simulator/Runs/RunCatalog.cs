@@ -1,6 +1,7 @@
 using Coterie.Dynamo.Tables;
 using Coterie.Simulator.Client;
 using Coterie.Simulator.Mistakes;
+using Coterie.Simulator.Swarm;
 
 namespace Coterie.Simulator.Runs;
 
@@ -18,6 +19,9 @@ public static class RunCatalog
 
     /// <summary>Ten nodes join a thousand. It takes minutes per seed, so it is not in All.</summary>
     public const string ManyNodesJoin = "many-nodes-join";
+
+    /// <summary>The seed chooses the layout, the workloads and the faults.</summary>
+    public const string Swarm = "swarm";
 
     private static readonly SortedDictionary<string, ClusterRun> Runs = new(SickNodeRun.Catalog.ToDictionary(), StringComparer.Ordinal)
     {
@@ -186,6 +190,7 @@ public static class RunCatalog
         ["client-members"] = MemberRuns.Registers with { Client = ClientKind.DotNet },
         ["missed-range-deletion"] = new MissedRangeDeletionRun(),
         ["steady"] = new SteadyRun(),
+        [Swarm] = new SwarmRun(),
         [Day] = SteadyRun.Day,
         [ManyNodes] = new ManyNodesRun(),
         [ManyNodesJoin] = new ManyNodesJoinRun(),

@@ -1,5 +1,6 @@
 using Coterie.Simulator.Cluster;
 using Coterie.Simulator.Kernel;
+using Coterie.Simulator.Swarm;
 
 namespace Coterie.Simulator.Runs;
 
@@ -15,6 +16,12 @@ public sealed class RunReport(Simulation simulation, Probes probes)
 
     /// <summary>The run's measurements as text, or null if it only checks correctness.</summary>
     public string? Measured { get; set; }
+
+    /// <summary>What the seed has chosen, as text, or null if the run's configuration is fixed.</summary>
+    public string? Chosen { get; set; }
+
+    /// <summary>The pairs of feature, fault and layout that the run has met.</summary>
+    public IReadOnlyList<Pair> Pairs { get; set; } = [];
 
     /// <summary>The number of faults injected and healed.</summary>
     public int Faults { get; set; }

@@ -1,0 +1,154 @@
+using Coterie.Dynamo.Tables;
+using Coterie.Simulator.Checkers;
+using Coterie.Simulator.Kernel;
+using Coterie.Simulator.Runs;
+using Coterie.Simulator.Workloads;
+using static Coterie.Simulator.Workloads.RegisterWorkloadOptions;
+
+namespace Coterie.Simulator.Swarm;
+
+/// <summary>Makes the workloads of a plan's features, each with the rule that docs/consistency.md gives for its levels and its table.</summary>
+internal sealed class Features(SwarmPlan plan, SeededRandom random)
+{
+    private const int Clients = 3;
+
+    /// <summary>The network of the last register workload. The other workloads have fixed ones below it.</summary>
+    private byte _network = 40;
+
+    private Replication Replication =>
+        new(plan.Copies, plan.DatacentersWithCopies, MindsRacks: plan.Datacenters > 1 || plan.Has(Layout.SeveralRacks));
+
+    /// <summary>Runs with sweeps are several times as long, so their clients pause longer.</summary>
+    private TimeSpan ThinkTime => TimeSpan.FromMilliseconds(plan.Has(Feature.SweptRows) ? 1200 : 250);
+
+    /// <summary>The numbers of the data centres in which clients sit.</summary>
+    private int[] Sites => SitesAmong(plan.Datacenters);
+
+    /// <summary>The sites of clients that use local levels, which cannot be met in a data centre without replicas.</summary>
+    private int[] LocalSites => SitesAmong(plan.DatacentersWithCopies);
+
+    public IEnumerable<PlacedWorkload> Of(Feature feature) => feature switch
+    {
+        Feature.LocalSerial => LocalSites.Select(site => new PlacedWorkload(feature, LocalPaxos(site), [site])),
+        Feature.LocalQuorum or Feature.EachQuorum => [new(feature, RunOf(feature), LocalSites)],
+        _ => [new(feature, RunOf(feature), Sites)],
+    };
+
+    private int[] SitesAmong(int datacenters) =>
+        plan.Has(Layout.ClientsEverywhere) ? [.. Enumerable.Range(1, datacenters)] : [datacenters];
+
+    private WorkloadRun RunOf(Feature feature) => feature switch
+    {
+        Feature.Quorum => Registers(Levels(feature, Quorum, Quorum), RegisterRule.Full),
+        Feature.WritesAtAll => Registers(Levels(feature, All, One), RegisterRule.Recency),
+        Feature.WritesAtOne => Registers(Levels(feature, One, All), RegisterRule.Full),
+        Feature.WritesAtAny => Registers(Levels(feature, Any, One), RegisterRule.Real),
+        Feature.LocalQuorum => Registers(
+            Levels(feature, LocalQuorum, LocalQuorum) with { Datacenters = LocalSites.Length, IsJudgedPerDatacenter = true },
+            RegisterRule.Full),
+        Feature.EachQuorum => Registers(Levels(feature, EachQuorum, LocalQuorum), RegisterRule.Recency),
+        Feature.ServerTimestamps => Registers(
+            Levels(feature, Quorum, Quorum) with { Timestamps = TimestampSource.Server, Keys = 80, WriteShare = 0.8 },
+            RegisterRule.Begin),
+        Feature.Serial => Paxos(Levels(feature, Quorum, Serial) with { Keys = 3 }),
+        Feature.LoggedBatches => new BatchRun
+        {
+            Replication = Replication,
+            Workload = new() { Clients = Clients, ThinkTime = ThinkTime, Level = LevelOfBatches() },
+        },
+        Feature.UnloggedBatches => new UnloggedBatchRun
+        {
+            Replication = Replication,
+            Workload = new() { Keyspace = KeyspaceOf(feature), Clients = Clients, ThinkTime = ThinkTime },
+        },
+        Feature.Counters => new CounterRun
+        {
+            Replication = Replication,
+            Workload = new() { Clients = Clients, ThinkTime = ThinkTime, RetryFor = TimeSpan.FromSeconds(random.Chance(0.5) ? 4 : 0) },
+        },
+        Feature.Carts => new CartRun { Replication = Replication, Workload = new() { Devices = Clients, ThinkTime = ThinkTime } },
+        Feature.Collections => new CollectionRun { Replication = Replication, Workload = new() { Clients = Clients, ThinkTime = ThinkTime } },
+        Feature.Rows => new RowRun { Replication = Replication, Workload = new() { Clients = Clients, ThinkTime = ThinkTime } },
+        Feature.SweptRows => DeleteRuns.SweptRows with
+        {
+            Replication = Replication,
+            Workload = DeleteRuns.SweptRows.Workload with { Partitions = 20, ThinkTime = ThinkTime },
+        },
+        Feature.Feed or Feature.LeaderFeed => new FeedRun
+        {
+            Replication = Replication,
+            Workload = new() { Keyspace = KeyspaceOf(feature), IsLeaderBased = feature == Feature.LeaderFeed, ThinkTime = ThinkTime },
+        },
+        Feature.Projection => new ProjectionRun { Replication = Replication, ThinkTime = ThinkTime },
+        Feature.LeaderRegisters => new LeaderRun
+        {
+            Replication = Replication,
+            Workload = Levels(feature, Quorum, Quorum) with
+            {
+                Timestamps = TimestampSource.Leader,
+                EventualReadShare = 0.3,
+                ConditionalShare = 0.4,
+            },
+        },
+        Feature.LeaderBatches => new LeaderBatchRun { Replication = Replication, Keyspace = KeyspaceOf(feature) },
+        Feature.LeaderItems => Items(TableMode.Global),
+        Feature.PaxosItems => Items(TableMode.Agreed),
+        _ => throw new ArgumentOutOfRangeException(nameof(feature)),
+    };
+
+    private static string KeyspaceOf(Feature feature) => feature.ToString().ToLowerInvariant();
+
+    private RegisterWorkloadOptions Levels(Feature feature, ushort write, ushort read) => new()
+    {
+        Keyspace = KeyspaceOf(feature),
+        Network = ++_network,
+        Clients = Clients,
+        Keys = 8,
+        ThinkTime = ThinkTime,
+        WriteConsistency = write,
+        ReadConsistency = read,
+    };
+
+    /// <param name="rule">The guarantee with blocking read repair. Without that, reads may go backwards.</param>
+    private RegisterRun Registers(RegisterWorkloadOptions workload, RegisterRule rule)
+    {
+        var repair = random.Next(6) switch { 0 => "NONE", 1 => "ASYNC", _ => "BLOCKING" };
+        var isWeakened = repair != "BLOCKING" && rule != RegisterRule.Real;
+        return new() { Replication = Replication, Workload = workload, ReadRepair = repair, Rule = isWeakened ? RegisterRule.Recency : rule };
+    }
+
+    private PaxosRun Paxos(RegisterWorkloadOptions workload) => new()
+    {
+        Replication = Replication,
+        Workload = workload with { Timestamps = TimestampSource.Agreement, ConditionalShare = 1 },
+    };
+
+    /// <summary>Each data centre has its own rows in the same partitions, and is checked against its own order.</summary>
+    private PaxosRun LocalPaxos(int site) => Paxos(Levels(Feature.LocalSerial, LocalQuorum, LocalSerial) with
+    {
+        SerialConsistency = LocalSerial,
+        RowPrefix = $"dc{site}/",
+        Keys = 1,
+        WriteShare = 0.7,
+        ThinkTime = ThinkTime / 3,
+    });
+
+    /// <summary>A part that was written at ONE is lost with that replica's disk, which tears its batch.</summary>
+    private ushort LevelOfBatches() => Exclusions.Allow(Feature.WritesAtOne, plan.Faults.Cast<Enum>()) && random.Chance(0.5) ? One : Quorum;
+
+    private ItemRun Items(TableMode mode) => new()
+    {
+        Workload = new()
+        {
+            Mode = mode,
+            Clients = Clients,
+            ThinkTime = ThinkTime,
+            TransactionShare = 0.2,
+            HasIndexes = random.Chance(0.3),
+            HasStream = mode == TableMode.Global && random.Chance(0.5),
+        },
+    };
+}
+
+/// <param name="Sites">The numbers of the data centres whose nodes the workload's clients use.</param>
+internal sealed record PlacedWorkload(Feature Feature, WorkloadRun Run, int[] Sites);

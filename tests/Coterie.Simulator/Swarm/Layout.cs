@@ -1,0 +1,29 @@
+namespace Coterie.Simulator.Swarm;
+
+/// <summary>The properties of a cluster that a seed chooses.</summary>
+public enum Layout : byte
+{
+    OneDatacenter,
+    TwoDatacenters,
+    ThreeDatacenters,
+
+    /// <summary>The last of several data centres has no replicas of the CQL keyspaces.</summary>
+    DatacenterWithoutCopies,
+
+    /// <summary>The replication factor at the start, in each data centre that has replicas.</summary>
+    OneCopy,
+    TwoCopies,
+    ThreeCopies,
+    OneRack,
+    SeveralRacks,
+
+    /// <summary>Clients use only the last data centre. For local levels, that is the last one with replicas.</summary>
+    ClientsInOneDatacenter,
+    ClientsEverywhere,
+
+    /// <summary>Each node follows its own clock, and not the majority's. The clocks are up to two minutes apart at the start.</summary>
+    ClocksApart,
+    ClocksAgree,
+    WithHints,
+    WithoutHints,
+}

@@ -1,0 +1,110 @@
+using Coterie.Simulator.Faults;
+using Coterie.Simulator.Kernel;
+
+namespace Coterie.Simulator.Swarm;
+
+/// <summary>The layout, faults and features that a seed chooses. It is a function of the seed alone, and takes no simulation.</summary>
+public sealed class SwarmPlan
+{
+    /// <summary>The most nodes at the start. Larger clusters take too long to simulate.</summary>
+    private const int NodesMax = 9;
+
+    /// <summary>The features that are drawn three times as often, because their writes depend on few nodes or on several steps.</summary>
+    private static readonly Feature[] Frequent =
+        [Feature.WritesAtAny, Feature.ServerTimestamps, Feature.LocalSerial, Feature.LoggedBatches, Feature.Counters, Feature.Projection];
+
+    /// <summary>Features that use the same table, so that a plan has at most one of each set.</summary>
+    private static readonly Feature[][] Alternatives = [[Feature.Rows, Feature.SweptRows], [Feature.LeaderItems, Feature.PaxosItems]];
+
+    private readonly List<Enum> _traits = [];
+    private readonly SeededRandom _random;
+
+    public SwarmPlan(ulong seed)
+    {
+        _random = new SeededRandom(seed, "swarm plan");
+        ChooseLayout();
+        NodesInDatacenter = Datacenters == 1
+            ? _random.Next(Copies == 3 ? 3 : 4, 6)
+            : Math.Clamp(Copies + _random.Next(2), 2, NodesMax / Datacenters);
+        ChooseFeatures();
+        ChooseFaults();
+    }
+
+    /// <summary>All features, faults and layouts. No two have the same name.</summary>
+    public static IReadOnlyList<Enum> Traits { get; } = [.. Enum.GetValues<Feature>(), .. Enum.GetValues<FaultKind>(), .. Enum.GetValues<Layout>()];
+
+    public IEnumerable<Layout> Layouts => _traits.OfType<Layout>();
+
+    public IEnumerable<Feature> Features => _traits.OfType<Feature>().Order();
+
+    public IEnumerable<FaultKind> Faults => _traits.OfType<FaultKind>();
+
+    public int Datacenters => Has(Layout.OneDatacenter) ? 1 : Has(Layout.TwoDatacenters) ? 2 : 3;
+
+    public int DatacentersWithCopies => Datacenters - (Has(Layout.DatacenterWithoutCopies) ? 1 : 0);
+
+    public int NodesInDatacenter { get; }
+
+    /// <summary>The replication factor in each data centre that has replicas.</summary>
+    public int Copies => Has(Layout.OneCopy) ? 1 : Has(Layout.TwoCopies) ? 2 : 3;
+
+    public bool Has(Enum trait) => _traits.Contains(trait);
+
+    public bool HasAll(IEnumerable<Enum> traits) => traits.All(Has);
+
+    public bool HasAny(params Enum[] traits) => traits.Any(Has);
+
+    public override string ToString() =>
+        $"layout: {Datacenters * NodesInDatacenter} nodes, {string.Join(", ", Layouts)}\n"
+        + $"features: {string.Join(", ", Features)}\nfaults: {string.Join(", ", Faults)}";
+
+    private void ChooseLayout()
+    {
+        AddOneOf(Layout.OneDatacenter, Layout.OneDatacenter, Layout.TwoDatacenters, Layout.TwoDatacenters, Layout.ThreeDatacenters);
+        if (Datacenters > 1 && _random.Chance(0.35))
+        {
+            _traits.Add(Layout.DatacenterWithoutCopies);
+        }
+
+        AddOneOf(Layout.OneCopy, Layout.OneCopy, Layout.TwoCopies, Layout.ThreeCopies, Layout.ThreeCopies, Layout.ThreeCopies);
+        AddOneOf(Layout.OneRack, Layout.SeveralRacks);
+        AddOneOf(Layout.ClientsInOneDatacenter, Layout.ClientsEverywhere, Layout.ClientsEverywhere);
+        AddOneOf(Layout.ClocksApart, Layout.ClocksAgree);
+        AddOneOf(Layout.WithoutHints, Layout.WithHints, Layout.WithHints, Layout.WithHints);
+    }
+
+    private void ChooseFeatures()
+    {
+        Feature[] urn = [.. Enum.GetValues<Feature>(), .. Frequent, .. Frequent];
+        for (var count = _random.Next(2, 6); Features.Count() < count;)
+        {
+            var feature = urn[_random.Next(urn.Length)];
+            var rivals = Array.Find(Alternatives, set => set.Contains(feature)) ?? [feature];
+            if (!Features.Intersect(rivals).Any() && Exclusions.Allow(feature, _traits))
+            {
+                _traits.Add(feature);
+            }
+        }
+    }
+
+    /// <summary>Some seeds have few kinds of fault, each of which then comes often. Others have many, which then overlap.</summary>
+    private void ChooseFaults()
+    {
+        var share = 0.15 + (0.45 * _random.NextDouble());
+        foreach (var fault in Enum.GetValues<FaultKind>())
+        {
+            var chance = fault switch
+            {
+                FaultKind.Leave => 0.6,
+                FaultKind.OldDisk or FaultKind.InterruptedLeave => 0.5,
+                _ => share,
+            };
+            if (_random.Chance(chance) && Exclusions.Allow(fault, _traits))
+            {
+                _traits.Add(fault);
+            }
+        }
+    }
+
+    private void AddOneOf(params Layout[] urn) => _traits.Add(urn[_random.Next(urn.Length)]);
+}

@@ -1,0 +1,168 @@
+using System.Net;
+using Coterie.Node;
+using Coterie.Simulator.Cluster;
+using Coterie.Simulator.Faults;
+using Coterie.Simulator.Runs;
+
+namespace Coterie.Simulator.Swarm;
+
+/// <summary>
+/// Runs the workloads of a seed's <see cref="SwarmPlan"/> together, on its layout and under its faults. A mistake that is planted in
+/// <see cref="ClusterRun.Cluster"/> stays in every layout.
+/// </summary>
+public sealed record SwarmRun : ClusterRun
+{
+    /// <summary>How long clients may go on after the cluster has come to rest.</summary>
+    private static readonly TimeSpan Aftermath = TimeSpan.FromSeconds(4);
+
+    private static readonly TimeSpan ClockOffsetMax = TimeSpan.FromMinutes(1);
+
+    private static readonly FaultOptions Weights = new()
+    {
+        ClockStep = 2,
+        NoSpace = 2,
+        SlowDisk = 2,
+        SlowLink = 2,
+        ClockAhead = 1,
+        Away = 1,
+        AwayMin = TimeSpan.FromSeconds(8),
+        AwayMax = TimeSpan.FromSeconds(16),
+        LoseStore = 3,
+        OldDisk = 3,
+        CutDatacenter = 3,
+        Join = 2,
+        Leave = 2,
+        InterruptedLeave = 4,
+        Keep = 1,
+        Remove = 3,
+        Alter = 1,
+        ChangeRack = 1,
+        AsksLossRule = true,
+    };
+
+    public SwarmRun() => HealLimit = TimeSpan.FromMinutes(3);
+
+    protected override ClusterRun For(ulong seed)
+    {
+        var plan = new SwarmPlan(seed);
+        return this with
+        {
+            Cluster = ClusterOf(plan),
+            Faults = FaultsOf(plan),
+            HasHints = plan.Has(Layout.WithHints),
+            Span = plan.Has(Feature.SweptRows) ? TimeSpan.FromMinutes(3) : Span,
+        };
+    }
+
+    protected override void Run(SimulatedCluster cluster, FaultPlan faults, RunReport report)
+    {
+        var plan = new SwarmPlan(cluster.Simulation.Seed);
+        report.Chosen = plan.ToString();
+        var random = cluster.Simulation.RandomStream("swarm");
+        var workloads = plan.Features.SelectMany(new Features(plan, random).Of).ToList().ConvertAll(placed => Start(cluster, placed));
+        faults.RunFor(Span);
+        faults.HealAll();
+
+        // Moves and recoveries often end only now, and some mistakes show in the writes after them. But those writes can hide others.
+        if (random.Chance(0.7))
+        {
+            cluster.AwaitServing(HealLimit);
+            cluster.Simulation.RunFor(Aftermath);
+        }
+
+        workloads.ForEach(static workload => workload.Started.Stop());
+        if (plan.Has(Layout.ClocksApart))
+        {
+            CorrectClocks(cluster);
+        }
+
+        cluster.AwaitServing(HealLimit);
+        if (faults.Injected.Contains(FaultKind.OldDisk) || faults.Injected.Contains(FaultKind.Remove))
+        {
+            // A node that came back may have acknowledged writes at ONE until it met a peer. Its disk counts as lost only now.
+            cluster.DisksLost++;
+        }
+
+        report.Pairs = Pair.Of(Check(cluster, workloads, report), faults.Injected, plan.Layouts);
+    }
+
+    /// <summary>Checks the workloads until one fails. Returns the features that were checked and had successful requests.</summary>
+    private static HashSet<Feature> Check(SimulatedCluster cluster, List<Running> workloads, RunReport report)
+    {
+        // Some checks count the whole cluster's differing reads. They come last, when feeds and transactions have stopped reading.
+        HashSet<Feature> met = [];
+        foreach (var (placed, nodes, started) in workloads.OrderBy(static one => one.Placed.Run is CounterRun or RowRun or CollectionRun))
+        {
+            nodes.Clear();
+            nodes.AddRange(NodesIn(cluster, placed.Sites));
+            var own = new RunReport(cluster.Simulation, cluster.Probes);
+            started.Check(own);
+            (report.Succeeded, report.Failed) = (report.Succeeded + own.Succeeded, report.Failed + own.Failed);
+            if (own.Succeeded > 0)
+            {
+                met.Add(placed.Feature);
+            }
+
+            if (own.Wrong is not null)
+            {
+                report.Wrong = $"{placed.Feature}: {own.Wrong}";
+                break;
+            }
+        }
+
+        return met;
+    }
+
+    /// <summary>Sets all clocks to one time, ahead of the fastest. Its transactions would otherwise take minutes to be overdue.</summary>
+    private static void CorrectClocks(SimulatedCluster cluster)
+    {
+        foreach (var node in cluster.Nodes)
+        {
+            node.Machine.Clock.Offset = 2 * ClockOffsetMax;
+        }
+    }
+
+    private Running Start(SimulatedCluster cluster, PlacedWorkload placed)
+    {
+        var nodes = NodesIn(cluster, placed.Sites);
+        return new(placed, nodes, (placed.Run with { Span = Span, HealLimit = HealLimit }).Start(cluster, nodes));
+    }
+
+    /// <summary>The addresses of the nodes in these data centres, or of all nodes if none is left there.</summary>
+    private static List<IPEndPoint> NodesIn(SimulatedCluster cluster, int[] sites)
+    {
+        var nodes = cluster.Nodes.Where(node => sites.Any(site => node.Datacenter == $"dc{site}")).Select(static node => node.Cql).ToList();
+        return nodes.Count > 0 ? nodes : [.. cluster.CqlAddresses];
+    }
+
+    private SimulatedClusterOptions ClusterOf(SwarmPlan plan) => Cluster with
+    {
+        Nodes = plan.Datacenters * plan.NodesInDatacenter,
+        Datacenters = plan.Datacenters,
+        // Nodes are assigned to racks and to data centres in turn, so equal numbers would give each data centre one rack.
+        Racks = plan.Has(Layout.OneRack) ? 1 : plan.Datacenters == 3 ? 2 : 3,
+        ClockOffsetMax = plan.Has(Layout.ClocksApart) ? ClockOffsetMax : Cluster.ClockOffsetMax,
+        Configure = options => Cluster.Configure(Configure(plan, options)),
+    };
+
+    private static NodeOptions Configure(SwarmPlan plan, NodeOptions options)
+    {
+        options = Hurried.Members(plan.Has(Feature.SweptRows) ? Hurried.Repair(options) : options);
+        return plan.Has(Layout.ClocksApart) ? OwnClocks.Follow(options) : options;
+    }
+
+    private static FaultOptions FaultsOf(SwarmPlan plan) => Weights with
+    {
+        Only = plan.Faults.ToHashSet(),
+        Repair = 2 + (plan.Faults.Count() * 3 / 2),
+        PauseMax = TimeSpan.FromSeconds(plan.Has(Feature.SweptRows) ? 5 : 1),
+        NodesMax = (plan.Datacenters * plan.NodesInDatacenter) + 2,
+        CopiesMin = plan.HasAny(FaultKind.LoseStore, FaultKind.OldDisk, FaultKind.Remove) ? plan.Copies : 1,
+        CopiesMax = plan.Datacenters == 1 ? 4 : 3,
+        SparesBatches = plan.Has(Feature.LoggedBatches),
+        SparesDatacenters = plan.HasAny(Feature.LocalQuorum, Feature.EachQuorum, Feature.LocalSerial),
+    };
+
+    /// <param name="Nodes">The addresses that the clients use. They are updated before the check, because nodes have come and gone.</param>
+    private sealed record Running(PlacedWorkload Placed, List<IPEndPoint> Nodes, StartedWorkload Started);
+}
