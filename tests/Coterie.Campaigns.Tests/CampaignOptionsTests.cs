@@ -20,6 +20,7 @@ public sealed class CampaignOptionsTests
     {
         Assert.Equal(RunCatalog.All, CampaignOptions.Parse([], out _)!.Workloads);
         Assert.Equal(RunCatalog.All, CampaignOptions.Parse(["--workload", "all"], out _)!.Workloads);
+        Assert.Contains(RunCatalog.Swarm, RunCatalog.All);
         Assert.DoesNotContain(RunCatalog.Canary, RunCatalog.All);
         Assert.Equal([RunCatalog.Canary], CampaignOptions.Parse(["--workload", RunCatalog.Canary], out _)!.Workloads);
     }
@@ -31,6 +32,8 @@ public sealed class CampaignOptionsTests
     [InlineData("--seeds", "1-2-3")]
     [InlineData("--workload", "dreams")]
     [InlineData("--workload", "")]
+    [InlineData("--with", "Dreams")]
+    [InlineData("--with", "CutDatacenter,OneDatacenter")]
     [InlineData("--hours", "-1")]
     [InlineData("--parallel", "0")]
     [InlineData("--crash-images", "-5")]

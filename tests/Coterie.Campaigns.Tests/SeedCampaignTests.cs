@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Coterie.Simulator.Runs;
+using Coterie.Simulator.Swarm;
 
 namespace Coterie.Campaigns.Tests;
 
@@ -22,6 +23,18 @@ public sealed class SeedCampaignTests
         Assert.True(summary.GetProperty("faults_median").GetInt32() >= 20);
         Assert.True(summary.GetProperty("faults_by_kind").EnumerateObject().Count() >= 6);
         Assert.Empty(summary.GetProperty("failures").EnumerateArray());
+    }
+
+    [Fact]
+    public void A_campaign_of_the_swarm_names_the_pairs_that_its_seeds_have_met()
+    {
+        Enum[] traits = [Feature.Counters, Layout.OneDatacenter, Layout.OneCopy];
+        var seed = Enumerable.Range(2, 1000).First(seed => new SwarmPlan((ulong)seed).HasAll(traits));
+        var (status, summary) = Run("--with", string.Join(',', traits.AsEnumerable()), "--seeds", $"2-{seed}", "--json", "--parallel", "1");
+        var pairs = summary.GetProperty("pairs");
+        Assert.Equal((0, 1), (status, summary.GetProperty("runs").GetInt32()));
+        Assert.Equal(1, pairs.GetProperty("met").GetProperty("Counters with OneCopy").GetInt32());
+        Assert.Contains("Counters with TwoCopies", pairs.GetProperty("not_met").EnumerateArray().Select(static pair => pair.GetString()));
     }
 
     /// <summary>The canary has a planted bug. If a campaign does not find it, no other result of a campaign can be trusted.</summary>

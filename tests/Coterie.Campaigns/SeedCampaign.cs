@@ -158,7 +158,7 @@ internal sealed record CampaignSummary(
     PairSummary? Pairs,
     IReadOnlyList<FoundFailure> Failures);
 
-/// <summary>The pairs of feature, fault and layout that the swarm has met, each with its number of runs, and those that it has not.</summary>
+/// <summary>The pairs that the swarm has met, each with its number of runs, and those that it has not.</summary>
 internal sealed record PairSummary(int Possible, Dictionary<string, int> Met, IReadOnlyList<string> NotMet, IReadOnlyList<string> Excluded)
 {
     public static PairSummary Of(PairCoverage coverage) => new(

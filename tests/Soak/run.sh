@@ -9,7 +9,12 @@ source tests/results.sh
 first=$(($(date +%s) * 1000))
 
 case "${1:-}" in
-    seeds) check_aloud "simulated clusters, seeds from $first" ./coterie-sim --seeds "$first-$((first + 100000000))" --hours "${COTERIE_HOURS:-1}" ;;
+    seeds)
+        # The swarm is one of many workloads, so it gets half of the time for itself.
+        half="$(LC_ALL=C awk -v hours="${COTERIE_HOURS:-1}" 'BEGIN { print hours / 2 }')"
+        check_aloud "simulated clusters, seeds from $first" ./coterie-sim --seeds "$first-$((first + 100000000))" --hours "$half"
+        check_aloud "the swarm, seeds from $first" ./coterie-sim --workload swarm --seeds "$first-$((first + 100000000))" --hours "$half"
+        ;;
     day) check_aloud "a simulated day of carts, events and queues, seeds from $first" ./coterie-sim --workload day --seeds "$first-$((first + 3))" ;;
     crashes) check_aloud "images of killed stores" ./coterie-sim --crash-images 10000 ;;
     lab) for fault in failover pause partition; do check_aloud "lab $fault" ./coterie lab "$fault" --rounds 20; done ;;

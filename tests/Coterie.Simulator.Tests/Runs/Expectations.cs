@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Coterie.Simulator.Kernel;
 using Coterie.Simulator.Runs;
+using Coterie.Simulator.Swarm;
 
 namespace Coterie.Simulator.Tests.Runs;
 
@@ -47,12 +48,19 @@ internal static class Expectations
     /// <param name="asItShouldBe">The same run without the mistake.</param>
     /// <param name="seedsMax">The number of seeds within which the mistake must be found.</param>
     /// <param name="because">The violation's text must contain one of these.</param>
-    public static void MustBeFound(this ClusterRun mistaken, ClusterRun asItShouldBe, int seedsMax, params string[] because)
+    public static void MustBeFound(this ClusterRun mistaken, ClusterRun asItShouldBe, int seedsMax, params string[] because) =>
+        MustBeFound(mistaken, asItShouldBe, static _ => true, seedsMax, because);
+
+    /// <summary>The same for the swarm, which leaves out the seeds that do not choose all of these features, faults and layouts.</summary>
+    public static void MustBeFound(this SwarmRun mistaken, Enum[] traits, int seedsMax, params string[] because) =>
+        MustBeFound(mistaken, new SwarmRun(), seed => new SwarmPlan(seed).HasAll(traits), seedsMax, because);
+
+    private static void MustBeFound(ClusterRun mistaken, ClusterRun asItShouldBe, Func<ulong, bool> isTried, int seedsMax, string[] because)
     {
         string? wrong = null;
         var seed = KnownSeeds.Find(seedsMax, seed =>
         {
-            if (mistaken.Run(seed).Wrong is not { } violation)
+            if (!isTried(seed) || mistaken.Run(seed).Wrong is not { } violation)
             {
                 return false;
             }
@@ -66,7 +74,10 @@ internal static class Expectations
         TestContext.Current.TestOutputHelper?.WriteLine($"found by seed {seed}: {wrong!.Split('\n')[0]}");
         for (var earlier = 1UL; Tier.IsLong && earlier < seed; earlier++)
         {
-            MustPass(asItShouldBe, earlier);
+            if (isTried(earlier))
+            {
+                MustPass(asItShouldBe, earlier);
+            }
         }
     }
 

@@ -190,10 +190,14 @@ public sealed class SimulatedNode
         _initialNodes = [.. nodes.Select(static node => new IPEndPoint(node, PeerPort))];
     }
 
-    /// <summary>Crashes the machine and replaces its disk with an empty one.</summary>
+    /// <summary>Crashes the machine if it runs, and replaces its disk with an empty one.</summary>
     public void LoseStore()
     {
-        Crash(silent: true);
+        if (Machine.Process is not null)
+        {
+            Crash(silent: true);
+        }
+
         Disk = new MemoryDisk { IsCold = Disk.IsCold };
         StoresLost++;
     }

@@ -46,7 +46,7 @@ public sealed record FaultOptions
     /// <summary>The weight of taking a node down for <see cref="AwayMin"/> to <see cref="AwayMax"/>. Random healing does not restart it sooner.</summary>
     public int Away { get; init; }
 
-    /// <summary>The weight of wiping a node's store. This happens only while every node has all its data.</summary>
+    /// <summary>The weight of wiping a node's store. Without <see cref="AsksLossRule"/>, every node must have all its data.</summary>
     public int LoseStore { get; init; }
 
     /// <summary>The weight of starting a node from an earlier copy of its disk, where a lost disk would be allowed too.</summary>
@@ -79,7 +79,7 @@ public sealed record FaultOptions
     /// <summary>If true, <see cref="LossRule"/> also keeps the guarantees of LOCAL_QUORUM in each data centre.</summary>
     public bool SparesDatacenters { get; init; }
 
-    /// <summary>Whether <see cref="LossRule"/> must allow the loss of a disk. It always must in a run with removals.</summary>
+    /// <summary>Whether <see cref="LossRule"/> alone decides when a disk may be wiped, which suits any replication factor.</summary>
     public bool AsksLossRule { get; init; }
 
     /// <summary>The only kinds of fault that are injected, or null for all that have a weight.</summary>

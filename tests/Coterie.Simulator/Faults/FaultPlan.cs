@@ -73,7 +73,7 @@ public sealed class FaultPlan
     /// <summary>The kinds of fault that were drawn and could be injected.</summary>
     public IReadOnlySet<FaultKind> Injected => _injected;
 
-    private bool AsksLossRule => _options.AsksLossRule || _options.Remove > 0;
+    private bool AreAllWhole => _cluster.Nodes.All(static node => node.IsWhole);
 
     /// <summary>Injects and heals faults at random times for the given duration.</summary>
     public void RunFor(TimeSpan span)
@@ -103,7 +103,7 @@ public sealed class FaultPlan
 
     private void Step()
     {
-        if (AsksLossRule)
+        if (_options.AsksLossRule || _options.Remove > 0)
         {
             _losses.Observe();
         }
@@ -277,7 +277,8 @@ public sealed class FaultPlan
 
     private void LoseStore(SimulatedNode node)
     {
-        if (CanLoseDisk(node))
+        // A quorum write may be on only two disks. Without the loss rule, no disk is wiped while another node is still recovering its data.
+        if (_options.AsksLossRule ? CanLose(node) : AreAllWhole && (_options.Remove == 0 || _losses.CanLose(node)))
         {
             node.LoseStore();
             _losses.NoteEmptied(node);
@@ -285,9 +286,6 @@ public sealed class FaultPlan
             Note($"emptied the disk of {node.Machine.Name}");
         }
     }
-
-    /// <summary>A quorum write may be on only two disks, so no disk is lost while another node is still recovering its data.</summary>
-    private bool CanLoseDisk(SimulatedNode node) => _cluster.Nodes.All(static one => one.IsWhole) && (!AsksLossRule || CanLose(node));
 
     private bool CanLose(SimulatedNode node) => (!_options.SparesBatches || _losses.CanFinishBatchesWithout(node)) && _losses.CanLose(node);
 
@@ -314,14 +312,14 @@ public sealed class FaultPlan
         // Peers keep a later start durably, so the node may return amid any faults, unless they add peers that know nothing or drop copies.
         FaultKind[] unsuited = [FaultKind.Join, FaultKind.Remove, FaultKind.LoseStore, FaultKind.Alter];
         var returnsLater = !unsuited.Any(MayInject) && _random.Chance(0.7);
-        if (returnsLater)
+        if (returnsLater && node.Machine.Process is not null)
         {
             node.Crash(silent: false);
         }
 
         _cluster.Nodes.ToList().ForEach(Repair);
         _cluster.Simulation.RunFor(OldDiskNoticed);
-        if (!_cluster.Nodes.Contains(node) || !CanLoseDisk(node) || !_losses.CanSetAside(node))
+        if (!_cluster.Nodes.Contains(node) || !AreAllWhole || !CanLose(node) || !_losses.CanSetAside(node))
         {
             return;
         }
@@ -362,7 +360,9 @@ public sealed class FaultPlan
 
     private void InterruptLeave()
     {
-        var holders = _cluster.Nodes.Where(node => node.Node is { BatchesHeld: > 0 } or { HintsWaiting.Count: > 0 } && MayLeave(node)).ToList();
+        var holders = _cluster.Nodes
+            .Where(node => node.Node is { BatchesHeld: > 0 } or { HintsWaiting.Count: > 0 } && MayLeave(node))
+            .ToList();
         if (holders.Count == 0)
         {
             return;

@@ -16,12 +16,12 @@ public static class FarCommits
     /// <summary>The change for a <see cref="FrameTampering"/> of the connections to this node.</summary>
     public static FrameChange EnterTheLocalOrder(SimulatedNode target) => (verb, header, body) =>
     {
-        if (header.Kind != PeerFrameKind.Request)
+        if (header.Kind != PeerFrameKind.Request || target.Machine.Process is not { } process)
         {
             return (header, body);
         }
 
-        var proposals = Proposals.GetOrCreateValue(target.Machine.Process!.Simulation);
+        var proposals = Proposals.GetOrCreateValue(process.Simulation);
         if (verb == Verb.PartitionAccept && PartitionAccept.Decode(body).Proposal is { IsLocal: true } accepted)
         {
             proposals[Convert.ToHexString(accepted.Mutation.Span)] = accepted.ToBytes();

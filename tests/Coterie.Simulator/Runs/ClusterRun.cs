@@ -35,6 +35,9 @@ public abstract record ClusterRun
     /// <summary>The time limit for each of two steps after healing: for every node to serve, and for every request to be answered.</summary>
     public TimeSpan HealLimit { get; init; } = TimeSpan.FromSeconds(20);
 
+    /// <summary>Plants a mistake that needs the running cluster, before the workload starts.</summary>
+    public Action<SimulatedCluster>? Plant { get; init; }
+
     public RunReport Run(ulong seed) => For(seed).Simulate(seed);
 
     /// <summary>Returns the run with the configuration that this seed chooses.</summary>
@@ -54,6 +57,7 @@ public abstract record ClusterRun
                 CreateLeadersBeside(cluster);
             }
 
+            Plant?.Invoke(cluster);
             Run(cluster, faults, report);
         }
         catch (SimulationViolationException violation)

@@ -1,6 +1,6 @@
 namespace Coterie.Simulator.Swarm;
 
-/// <summary>The workloads that a seed chooses from. Each is a kind of table with the levels of its requests: see <see cref="Features"/>.</summary>
+/// <summary>The workloads that a seed chooses from. Each is a kind of table with the levels of its requests.</summary>
 public enum Feature : byte
 {
     Quorum,

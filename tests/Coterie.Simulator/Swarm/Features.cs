@@ -7,7 +7,7 @@ using static Coterie.Simulator.Workloads.RegisterWorkloadOptions;
 
 namespace Coterie.Simulator.Swarm;
 
-/// <summary>Makes the workloads of a plan's features, each with the rule that docs/consistency.md gives for its levels and its table.</summary>
+/// <summary>Makes the workloads of a plan's features, each with the rule that docs/consistency.md gives for its levels.</summary>
 internal sealed class Features(SwarmPlan plan, SeededRandom random)
 {
     private const int Clients = 3;
@@ -67,7 +67,11 @@ internal sealed class Features(SwarmPlan plan, SeededRandom random)
             Workload = new() { Clients = Clients, ThinkTime = ThinkTime, RetryFor = TimeSpan.FromSeconds(random.Chance(0.5) ? 4 : 0) },
         },
         Feature.Carts => new CartRun { Replication = Replication, Workload = new() { Devices = Clients, ThinkTime = ThinkTime } },
-        Feature.Collections => new CollectionRun { Replication = Replication, Workload = new() { Clients = Clients, ThinkTime = ThinkTime } },
+        Feature.Collections => new CollectionRun
+        {
+            Replication = Replication,
+            Workload = new() { Clients = Clients, ThinkTime = ThinkTime },
+        },
         Feature.Rows => new RowRun { Replication = Replication, Workload = new() { Clients = Clients, ThinkTime = ThinkTime } },
         Feature.SweptRows => DeleteRuns.SweptRows with
         {
@@ -113,8 +117,8 @@ internal sealed class Features(SwarmPlan plan, SeededRandom random)
     private RegisterRun Registers(RegisterWorkloadOptions workload, RegisterRule rule)
     {
         var repair = random.Next(6) switch { 0 => "NONE", 1 => "ASYNC", _ => "BLOCKING" };
-        var isWeakened = repair != "BLOCKING" && rule != RegisterRule.Real;
-        return new() { Replication = Replication, Workload = workload, ReadRepair = repair, Rule = isWeakened ? RegisterRule.Recency : rule };
+        var promised = repair == "BLOCKING" || rule == RegisterRule.Real ? rule : RegisterRule.Recency;
+        return new() { Replication = Replication, Workload = workload, ReadRepair = repair, Rule = promised };
     }
 
     private PaxosRun Paxos(RegisterWorkloadOptions workload) => new()

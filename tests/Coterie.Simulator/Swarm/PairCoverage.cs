@@ -1,6 +1,6 @@
 namespace Coterie.Simulator.Swarm;
 
-/// <summary>Counts the runs that have met each pair. A run meets a fault only if it was injected, and a feature if a request succeeded.</summary>
+/// <summary>Counts the runs that have met each pair. A fault must have been injected, and a feature must have been served.</summary>
 public sealed class PairCoverage
 {
     private readonly Dictionary<Pair, int> _runs = [];
@@ -21,7 +21,7 @@ public sealed class PairCoverage
         }
     }
 
-    /// <summary>A line for each feature and each fault. It names the partners that were met or those that were not, whichever are fewer.</summary>
+    /// <summary>A line for each feature and fault, with the partners that it met or did not meet, whichever are fewer.</summary>
     public IEnumerable<string> Describe() =>
         from pair in Possible
         group pair.Other by pair.One into partners

@@ -6,9 +6,6 @@ namespace Coterie.Simulator.Swarm;
 /// <summary>The layout, faults and features that a seed chooses. It is a function of the seed alone, and takes no simulation.</summary>
 public sealed class SwarmPlan
 {
-    /// <summary>The most nodes at the start. Larger clusters take too long to simulate.</summary>
-    private const int NodesMax = 9;
-
     /// <summary>The features that are drawn three times as often, because their writes depend on few nodes or on several steps.</summary>
     private static readonly Feature[] Frequent =
         [Feature.WritesAtAny, Feature.ServerTimestamps, Feature.LocalSerial, Feature.LoggedBatches, Feature.Counters, Feature.Projection];
@@ -23,15 +20,14 @@ public sealed class SwarmPlan
     {
         _random = new SeededRandom(seed, "swarm plan");
         ChooseLayout();
-        NodesInDatacenter = Datacenters == 1
-            ? _random.Next(Copies == 3 ? 3 : 4, 6)
-            : Math.Clamp(Copies + _random.Next(2), 2, NodesMax / Datacenters);
+        Nodes = ChooseNodes();
         ChooseFeatures();
         ChooseFaults();
     }
 
     /// <summary>All features, faults and layouts. No two have the same name.</summary>
-    public static IReadOnlyList<Enum> Traits { get; } = [.. Enum.GetValues<Feature>(), .. Enum.GetValues<FaultKind>(), .. Enum.GetValues<Layout>()];
+    public static IReadOnlyList<Enum> Traits { get; } =
+        [.. Enum.GetValues<Feature>(), .. Enum.GetValues<FaultKind>(), .. Enum.GetValues<Layout>()];
 
     public IEnumerable<Layout> Layouts => _traits.OfType<Layout>();
 
@@ -43,7 +39,7 @@ public sealed class SwarmPlan
 
     public int DatacentersWithCopies => Datacenters - (Has(Layout.DatacenterWithoutCopies) ? 1 : 0);
 
-    public int NodesInDatacenter { get; }
+    public int Nodes { get; }
 
     /// <summary>The replication factor in each data centre that has replicas.</summary>
     public int Copies => Has(Layout.OneCopy) ? 1 : Has(Layout.TwoCopies) ? 2 : 3;
@@ -55,7 +51,7 @@ public sealed class SwarmPlan
     public bool HasAny(params Enum[] traits) => traits.Any(Has);
 
     public override string ToString() =>
-        $"layout: {Datacenters * NodesInDatacenter} nodes, {string.Join(", ", Layouts)}\n"
+        $"layout: {Nodes} nodes, {string.Join(", ", Layouts)}\n"
         + $"features: {string.Join(", ", Features)}\nfaults: {string.Join(", ", Faults)}";
 
     private void ChooseLayout()
@@ -66,11 +62,19 @@ public sealed class SwarmPlan
             _traits.Add(Layout.DatacenterWithoutCopies);
         }
 
-        AddOneOf(Layout.OneCopy, Layout.OneCopy, Layout.TwoCopies, Layout.ThreeCopies, Layout.ThreeCopies, Layout.ThreeCopies);
+        // Each further data centre makes three copies in each less likely, because large clusters take long to simulate.
+        AddOneOf([Layout.OneCopy, Layout.OneCopy, Layout.TwoCopies, .. Enumerable.Repeat(Layout.ThreeCopies, 4 / Datacenters)]);
         AddOneOf(Layout.OneRack, Layout.SeveralRacks);
         AddOneOf(Layout.ClientsInOneDatacenter, Layout.ClientsEverywhere, Layout.ClientsEverywhere);
         AddOneOf(Layout.ClocksApart, Layout.ClocksAgree);
         AddOneOf(Layout.WithoutHints, Layout.WithHints, Layout.WithHints, Layout.WithHints);
+    }
+
+    /// <summary>Enough nodes for the copies, if they are assigned to data centres in turn. Often more, so that some can leave.</summary>
+    private int ChooseNodes()
+    {
+        var least = Math.Max(2 * Datacenters, ((Copies - 1) * Datacenters) + DatacentersWithCopies);
+        return Datacenters == 1 ? _random.Next(Copies == 3 ? 3 : 4, 6) : least + (Datacenters == 2 ? _random.Next(2) : 0);
     }
 
     private void ChooseFeatures()
@@ -96,7 +100,11 @@ public sealed class SwarmPlan
             var chance = fault switch
             {
                 FaultKind.Leave => 0.6,
-                FaultKind.OldDisk or FaultKind.InterruptedLeave => 0.5,
+                FaultKind.InterruptedLeave => 0.5,
+
+                // Many features exclude these, and the loss rule often forbids them.
+                FaultKind.OldDisk => 0.8,
+                FaultKind.LoseStore or FaultKind.Remove => 0.5,
                 _ => share,
             };
             if (_random.Chance(chance) && Exclusions.Allow(fault, _traits))

@@ -137,7 +137,7 @@ public sealed record SwarmRun : ClusterRun
 
     private SimulatedClusterOptions ClusterOf(SwarmPlan plan) => Cluster with
     {
-        Nodes = plan.Datacenters * plan.NodesInDatacenter,
+        Nodes = plan.Nodes,
         Datacenters = plan.Datacenters,
         // Nodes are assigned to racks and to data centres in turn, so equal numbers would give each data centre one rack.
         Racks = plan.Has(Layout.OneRack) ? 1 : plan.Datacenters == 3 ? 2 : 3,
@@ -147,7 +147,11 @@ public sealed record SwarmRun : ClusterRun
 
     private static NodeOptions Configure(SwarmPlan plan, NodeOptions options)
     {
-        options = Hurried.Members(plan.Has(Feature.SweptRows) ? Hurried.Repair(options) : options);
+        // Only sweeps need anti-entropy every few seconds. With many tables and nodes, it would take most of a run's time.
+        options = Hurried.Members(options);
+        options = plan.Has(Feature.SweptRows)
+            ? Hurried.Repair(options)
+            : options with { Repair = options.Repair with { Interval = TimeSpan.FromSeconds(20) } };
         return plan.Has(Layout.ClocksApart) ? OwnClocks.Follow(options) : options;
     }
 
@@ -156,7 +160,7 @@ public sealed record SwarmRun : ClusterRun
         Only = plan.Faults.ToHashSet(),
         Repair = 2 + (plan.Faults.Count() * 3 / 2),
         PauseMax = TimeSpan.FromSeconds(plan.Has(Feature.SweptRows) ? 5 : 1),
-        NodesMax = (plan.Datacenters * plan.NodesInDatacenter) + 2,
+        NodesMax = plan.Nodes + 1,
         CopiesMin = plan.HasAny(FaultKind.LoseStore, FaultKind.OldDisk, FaultKind.Remove) ? plan.Copies : 1,
         CopiesMax = plan.Datacenters == 1 ? 4 : 3,
         SparesBatches = plan.Has(Feature.LoggedBatches),

@@ -84,6 +84,9 @@ public sealed class ProjectionWorkload
     {
         var keys = KeysOf(rows);
         _found.UnionWith(keys);
-        _wrong ??= recorded.Except(keys).Select(static key => $"row {key} has a record, and a later read at QUORUM lacks it").FirstOrDefault();
+        if (recorded.Except(keys).ToList() is [var lacking, ..])
+        {
+            _wrong ??= $"row {lacking} has a record, and a later read at QUORUM lacks it";
+        }
     }
 }

@@ -1,0 +1,43 @@
+using Coterie.Simulator.Faults;
+using Coterie.Simulator.Mistakes;
+using Coterie.Simulator.Swarm;
+using Coterie.Simulator.Tests.Runs;
+
+namespace Coterie.Simulator.Tests.Swarm;
+
+/// <summary>The swarm finds the ways in which version 0.11.0 lost writes. Only the seeds that choose the named traits are tried.</summary>
+public sealed class SwarmMistakeTests
+{
+    [Fact]
+    public void A_far_commit_that_enters_the_local_order_is_found() =>
+        new SwarmRun { Cluster = new() { Tampering = static target => new FrameTampering(FarCommits.EnterTheLocalOrder(target)) } }
+            .MustBeFound(
+                [Feature.LocalSerial, Layout.TwoDatacenters, Layout.ClientsEverywhere],
+                1500,
+                "LocalSerial: key",
+                "LocalSerial: the row");
+
+    [Fact]
+    public void An_old_disk_that_goes_unnoticed_is_found() => new SwarmRun { Cluster = new() { NoticesOldDisks = false } }
+        .MustBeFound([Feature.Counters, FaultKind.OldDisk, Layout.OneDatacenter, Layout.ThreeCopies], 1500, "which is too");
+
+    [Fact]
+    public void Rows_that_move_without_their_timestamp_ceiling_are_found() =>
+        new SwarmRun { Cluster = new() { Tampering = static _ => UncarriedCeilings.Tampering() } }.MustBeFound(
+            [Feature.ServerTimestamps, FaultKind.Leave, Layout.OneDatacenter, Layout.OneCopy, Layout.ClocksApart],
+            3000,
+            "one of the nodes stamped");
+
+    [Fact]
+    public void A_leave_that_drops_hints_is_found() => new SwarmRun { Plant = EarlyDeparture.Plant }.MustBeFound(
+        [Feature.WritesAtAny, FaultKind.InterruptedLeave, Layout.DatacenterWithoutCopies, Layout.OneCopy, Layout.WithHints],
+        10_000,
+        "is gone, which was acknowledged");
+
+    [Fact]
+    public void A_record_whose_row_a_majority_lacks_is_found() =>
+        new SwarmRun { Cluster = new() { FeedCoordinators = RecordsBeforeRows.Plant } }.MustBeFound(
+            [Feature.Projection, Layout.OneDatacenter, Layout.ThreeCopies, Layout.WithoutHints],
+            3000,
+            "a later read at QUORUM lacks it");
+}
