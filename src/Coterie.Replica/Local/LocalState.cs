@@ -10,7 +10,7 @@ namespace Coterie.Replica.Local;
 /// <summary>A node's own persistent state: its identity and its hybrid clock's ceiling. Each write completes when durable.</summary>
 public sealed class LocalState(IStorageEngine engine, IStorageWriter writer)
 {
-    private const string TableCeilingPrefix = "stamp-ceilings/";
+    private const string TableCeilingPrefix = "node/stamp-ceiling/";
 
     private readonly LocalArea _area = new(engine, writer, "node/");
 
