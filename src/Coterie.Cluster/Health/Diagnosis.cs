@@ -75,7 +75,7 @@ internal sealed class Diagnosis(TimeSpan slowAfter)
 
         // The announcement comes with the first symptom, so that the peers have consented by the time that it counts.
         var mayRefuse = isDiskSlowNow || hasSlowDisk || hasNoGoodLink;
-        var hasConsent = _consent.Update(now, mayRefuse, peers);
+        var hasConsent = _consent.Update(now, mayRefuse, [.. peers.Where(static peer => peer.ServesClients)]);
         Report = new HealthReport(sickness, disk.Peak, badLinks, _timerDelay) { MayRefuse = mayRefuse };
 
         // Clients need a node in this data centre that reaches a majority.
@@ -83,7 +83,7 @@ internal sealed class Diagnosis(TimeSpan slowAfter)
         var able = peers.Where(peer => peer.Report is { } report
             && !report.Sickness.HasFlag(Sickness.SlowDisk) && peers.Count + 1 - report.BadLinks >= majority);
         var isUnable = (hasSlowDisk && able.Count() >= majority) || (hasBadLinks && hasNoGoodLink);
-        RefusesClients = isUnable && hasConsent && able.Any(static peer => peer.IsLocal);
+        RefusesClients = isUnable && hasConsent && able.Any(static peer => peer is { IsLocal: true, ServesClients: true });
     }
 
     /// <summary>

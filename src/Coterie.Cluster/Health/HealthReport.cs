@@ -18,7 +18,9 @@ internal readonly record struct TimerSample(TimeSpan Delay, bool IsBusy);
 /// <param name="Report">Null if the link is cut, or if the member's version reports no health.</param>
 /// <param name="IsLocal">Whether the member is in this node's data centre.</param>
 /// <param name="ReportAge">The time since this node sent the heartbeat that the report answered.</param>
-internal readonly record struct PeerSigns(LinkState Link, HealthReport? Report, bool IsLocal, TimeSpan ReportAge = default);
+/// <param name="ServesClients">False for a member that is joining or departing.</param>
+internal readonly record struct PeerSigns(
+    LinkState Link, HealthReport? Report, bool IsLocal, TimeSpan ReportAge = default, bool ServesClients = true);
 
 internal enum LinkState : byte
 {

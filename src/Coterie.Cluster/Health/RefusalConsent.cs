@@ -19,6 +19,7 @@ internal sealed class RefusalConsent
     private bool _isGiven;
 
     /// <param name="announces">Whether the report that results from this update has the announcement.</param>
+    /// <param name="peers">The watched members that serve clients.</param>
     /// <returns>Whether this node may refuse clients. Consent lasts as long as the announcement.</returns>
     public bool Update(TimeSpan now, bool announces, IReadOnlyList<PeerSigns> peers)
     {

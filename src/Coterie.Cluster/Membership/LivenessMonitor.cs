@@ -534,6 +534,7 @@ public sealed class LivenessMonitor : ILiveness, IRequestHandler, IAsyncDisposab
                 {
                     var peer = Find(node) ?? new Peer(this, node, _parts.Options, _parts.SlowAfter);
                     peer.IsLocal = metadata.Nodes[node].Datacenter == metadata.Nodes.GetValueOrDefault(_parts.Self)?.Datacenter;
+                    peer.ServesClients = !metadata.Nodes[node].Tokens.IsEmpty;
                     peer.IsWatched = watched.Contains(node);
                     hasNew |= peer.IsWatched && peer.StartProbing(now, TimeSpan.Zero);
                     peers.Add(node, peer);

@@ -45,6 +45,9 @@ internal sealed class Peer(LivenessMonitor owner, NodeId id, FailureDetectionOpt
     /// <summary>Whether the peer is in this node's data centre.</summary>
     public bool IsLocal { get; set; }
 
+    /// <summary>False for a node that has no tokens yet, or none any more.</summary>
+    public bool ServesClients { get; set; }
+
     /// <summary>Whether this node always probes the peer.</summary>
     public bool IsWatched { get; set; }
 
@@ -254,7 +257,8 @@ internal sealed class Peer(LivenessMonitor owner, NodeId id, FailureDetectionOpt
         using (_lock.Enter())
         {
             var link = LinkAt(now);
-            return new PeerSigns(link, link == LinkState.Cut ? null : _report, IsLocal, now - _reportAskedAt);
+            var report = link == LinkState.Cut ? null : _report;
+            return new PeerSigns(link, report, IsLocal, now - _reportAskedAt, ServesClients);
         }
     }
 

@@ -126,6 +126,15 @@ public sealed class NodeHealthTests : ILogger
         Assert.Equal((Sickness.BadNetwork, false), Verdict);
     }
 
+    [Fact]
+    public void Joining_nodes_do_not_let_most_serving_nodes_refuse_clients()
+    {
+        var (slow, joining) = (Peer(disk: 3_000), Peer() with { ServesClients = false });
+        _disk = TimeSpan.FromSeconds(3);
+        Run(seconds: 3, Peer(), slow with { Report = slow.Report!.Value with { MayRefuse = true } }, joining, joining);
+        Assert.Equal((Sickness.SlowDisk, false), Verdict);
+    }
+
     [Theory]
     [InlineData(40, 1, true)]
     [InlineData(16, 1, false)]
