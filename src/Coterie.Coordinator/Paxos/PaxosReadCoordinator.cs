@@ -29,7 +29,8 @@ internal sealed class PaxosReadCoordinator(
         }
 
         return await TryFinishAsync(
-            () => Voters.Find(maps, request.Keyspace.Name, request.Command.Token, isLocal).Voters, Voters.Encode(request.Command), request.Timeout)
+            () => Voters.Find(maps, request.Keyspace.Name, request.Command.Token, isLocal).Voters, Voters.Encode(request.Command), request.Timeout,
+            leavesLocalOrders: false)
             ? await reads.ReadAsync(request with { IsSerial = false, Timeout = request.Timeout - time.GetElapsedTime(began) })
             : Failed(replicas.OutcomeOf(RequestResult.Timeout));
     }
@@ -39,19 +40,21 @@ internal sealed class PaxosReadCoordinator(
     /// the result, or if the table is gone.
     /// </summary>
     /// <param name="partition">The partition's key prefix in the store.</param>
-    /// <param name="isLocal">Whether only this data centre's replicas take part in Paxos.</param>
+    /// <param name="isLocal">Whether to finish this data centre's proposals, among its replicas, or else those of all replicas.</param>
     public async Task<bool> TryFinishAsync(ReadOnlyMemory<byte> partition, bool isLocal, TimeSpan timeout)
     {
         var key = new ArrayBufferWriter<byte>();
         DataKey.Read(partition.Span, out var table, out var token, key);
         var read = new ReadCommand { Table = table, NowSeconds = 0, PartitionKey = key.WrittenMemory, Token = token, Slices = [], Limit = 1 };
         return tables.KeyspaceOf(table) is not { } keyspace
-            || await TryFinishAsync(() => Voters.Find(maps, keyspace.Name, token, isLocal).Voters, Voters.Encode(read), timeout);
+            || await TryFinishAsync(
+                () => Voters.Find(maps, keyspace.Name, token, isLocal).Voters, Voters.Encode(read), timeout, leavesLocalOrders: !isLocal);
     }
 
     /// <param name="find">Returns the current Paxos participants, which change if the range moves.</param>
     /// <param name="read">An encoded read command that identifies the partition.</param>
-    private async Task<bool> TryFinishAsync(Func<Voters> find, ReadOnlyMemory<byte> read, TimeSpan timeout)
+    /// <param name="leavesLocalOrders">Whether to stop if the partition has changed to LOCAL_SERIAL, whose orders must not be mixed.</param>
+    private async Task<bool> TryFinishAsync(Func<Voters> find, ReadOnlyMemory<byte> read, TimeSpan timeout, bool leavesLocalOrders)
     {
         var began = time.GetTimestamp();
         for (var attempt = 0; timeout - time.GetElapsedTime(began) is var left && left > TimeSpan.Zero; attempt++)
@@ -62,6 +65,8 @@ internal sealed class PaxosReadCoordinator(
             var (outcome, tally) = await proposer.PrepareAsync(voters, ballot, read, withRows: false, left);
             switch (outcome)
             {
+                case not PromiseOutcome.Refused when leavesLocalOrders && tally.AreOrdersLocal:
+                    return true;
                 case PromiseOutcome.Clear when tally.Leftover is { } leftover:
                     // Abandon the partly accepted proposal explicitly, because replicas that accepted it block reads until they learn its outcome.
                     if (ballot != Ballot.None)

@@ -53,10 +53,18 @@ public sealed class LocalSerialTests
         Assert.False(Replace(script, Near2, row: 1));
     });
 
-    [Fact]
-    public void A_move_hands_a_local_order_over_within_its_data_centre() => Run(static script =>
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_move_hands_a_local_order_over_within_its_data_centre(bool wasSerial) => Run(script =>
     {
         var crossed = false;
+        foreach (var partition in Enumerable.Range(0, wasSerial ? 8 : 0))
+        {
+            script.Must(new CqlRequest($"INSERT INTO k.t (p, r) VALUES ({partition}, 9) IF NOT EXISTS", All));
+        }
+
+        script.Wait(1);
         Assert.All(Enumerable.Range(0, 8), partition => Assert.True(Replace(script, Far, row: 2, partition)));
         script.Reconnect(target => new FrameTampering((verb, header, body) =>
         {

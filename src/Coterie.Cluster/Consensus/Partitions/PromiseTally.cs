@@ -53,6 +53,16 @@ public sealed class PromiseTally(int voters, int majority)
     /// <summary>An accepted proposal that cannot have been decided; null if there is none, or if <see cref="Pending"/> is set.</summary>
     public Proposal? Leftover { get; private set; }
 
+    /// <summary>Whether the latest proposals that the replicas know are local to their data centres.</summary>
+    public bool AreOrdersLocal
+    {
+        get
+        {
+            var pending = Granted.Select(static one => one.Reply.State).Where(static state => state.HasPending).ToList();
+            return pending.Count > 0 ? pending.TrueForAll(static state => state.IsLocal == true) : Newest is { IsLocal: true };
+        }
+    }
+
     /// <summary>The replicas that promised, with their replies.</summary>
     public IEnumerable<(int Slot, PartitionReply Reply)> Granted =>
         _replies.Select(static (reply, slot) => (slot, reply)).Where(static one => one.reply is { IsGranted: true }).Select(static one => (one.slot, one.reply!.Value));
