@@ -41,6 +41,14 @@ public sealed class ShrinkPlanTests
         Assert.Equal([Leave(3)], Plan(After(Five, new RemoveNode(Id(4), IsGone: true)), 3, down: 4).Changes);
 
     [Fact]
+    public void A_node_that_is_down_and_never_finished_joining_is_not_waited_for()
+    {
+        var joined = After(Five, new AddNode(Member("db-5.a", 5) with { Tokens = [] }));
+        Assert.Equal([new RemoveNode(Id(5), IsGone: true)], Plan(joined, 5, down: 5).Changes);
+        Assert.Equal([Leave(5)], Plan(joined, 5).Changes);
+    }
+
+    [Fact]
     public void An_unfinished_shrink_can_be_repeated_or_taken_back()
     {
         var begun = Plan(Five, 3).Changes.Aggregate(Five, After);

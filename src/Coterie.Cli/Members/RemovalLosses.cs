@@ -10,8 +10,8 @@ internal static class RemovalLosses
     /// <param name="others">The status reports of the remaining nodes.</param>
     public static IEnumerable<string> Describe(RemoveNodeAnswer answer, IEnumerable<NodeView> others) =>
     [
-        "writes that no other replica has acknowledged, such as those at consistency level ONE, and hints that it kept for other nodes",
-        "writes at consistency level ANY, and parts of logged batches, that it has not passed on",
+        "writes that no other replica has acknowledged, such as those at consistency level ONE, and hints that it kept for other nodes"
+            + ", including writes at ANY and parts of logged batches",
         .. answer.FewerCopies.Select(static one =>
             $"writes to {one.Table} that only {one.Gone} of {one.Copies} replicas have acknowledged: "
                 + "that many nodes are being removed before others have copies of their data"),

@@ -4,7 +4,7 @@ namespace Coterie.Coordinator.Batches;
 
 /// <summary>
 /// Chooses the node that stores a logged batch besides its coordinator. It prefers a live node in the same data centre and another rack, so
-/// that one failure does not lose both copies. Leaving nodes come last. Pure.
+/// that one failure does not lose both copies. Joining and leaving nodes come last. Pure.
 /// </summary>
 internal static class BatchHolders
 {
@@ -18,7 +18,8 @@ internal static class BatchHolders
             .ToList();
         var turn = others.Count == 0 ? 0 : (int)((uint)seed % (uint)others.Count);
         return [.. others.Select((node, i) => (Node: node, Turn: (i + others.Count - turn) % others.Count))
-            .OrderBy(one => metadata.Ring.Leaving.Contains(one.Node.Id)).ThenBy(one => Distance(own, one.Node)).ThenBy(one => one.Turn).Select(one => one.Node.Id)];
+            .OrderBy(one => one.Node.Tokens.IsEmpty || metadata.Ring.Leaving.Contains(one.Node.Id))
+            .ThenBy(one => Distance(own, one.Node)).ThenBy(one => one.Turn).Select(one => one.Node.Id)];
     }
 
     /// <summary>The live members that are not leaving and can take over this node's batches. Each node lists them from a different start.</summary>

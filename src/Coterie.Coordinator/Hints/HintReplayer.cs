@@ -247,6 +247,12 @@ public sealed class HintReplayer : BackgroundLoop
             return true;
         }
 
+        if (_cluster.Gate.IsClosed)
+        {
+            // Forwarded copies may be too late for a departing node's handover, so the hints stay and are handed over themselves.
+            return false;
+        }
+
         var (_, status, _) = await _cluster.Messenger.AskAsync(
             _cluster.Self, Verb.HintForget, new HintForgetRequest(target, end.UpTo).ToBytes(), StoreTimeout, CancellationToken.None);
         if (status != ReplyStatus.Ok)

@@ -23,8 +23,8 @@ public sealed class Departure(
 
     private readonly HintHandover _hints = new(cluster, hints);
 
-    /// <summary>When this node first saw that it has no ranges left; null unless it is departing.</summary>
-    private long? _departingSince;
+    /// <summary>When this node last had tokens, and so was known to drivers; null if it has had none since its start.</summary>
+    private long? _listedAt;
 
     /// <summary>Whether the move must wait for this node's hints. Below format level 11, the end of the move removes the node.</summary>
     public bool BlocksMove => cluster.Metadata.Current.FormatLevel < FinishLeaving.Level && cluster.IsLeaving
@@ -54,7 +54,7 @@ public sealed class Departure(
             {
                 await HandOverUndeliverableAsync();
             }
-            else if (_departingSince is not null && await TryHandOverAllAsync(Stopping))
+            else if (cluster.Metadata.Current.Ring.Departing.Contains(cluster.Self) && await TryHandOverAllAsync(Stopping))
             {
                 await proposals.TryAsync(new FinishLeaving(cluster.Self), Stopping);
             }
@@ -68,14 +68,14 @@ public sealed class Departure(
     private void UpdateGate()
     {
         var current = cluster.Metadata.Current;
-        _departingSince = current.Ring.Departing.Contains(cluster.Self) ? _departingSince ?? cluster.Time.GetTimestamp() : null;
-        if (_departingSince is { } since)
+        if (current.Ring.Departing.Contains(cluster.Self))
         {
-            cluster.Gate.IsClosed |= cluster.Time.GetElapsedTime(since) >= options.MaxWait;
+            cluster.Gate.IsClosed |= _listedAt is not { } listed || cluster.Time.GetElapsedTime(listed) > options.MaxWait + Interval;
         }
-        else if (current.Nodes.ContainsKey(cluster.Self))
+        else if (current.Nodes.TryGetValue(cluster.Self, out var own))
         {
             cluster.Gate.IsClosed = false;
+            _listedAt = own.Tokens.IsEmpty ? _listedAt : cluster.Time.GetTimestamp();
         }
     }
 

@@ -24,6 +24,14 @@ public sealed class DepartureTransitionTests
         AssertRemoved(TestSchema.After(Departing, finish));
     }
 
+    /// <summary>Otherwise a departing node that is down would count against the majority for all other changes.</summary>
+    [Fact]
+    public void A_departing_node_is_no_voter()
+    {
+        Assert.Contains(Node(4).PeerAddress, Leaving.Voters);
+        Assert.DoesNotContain(Node(4).PeerAddress, Departing.Voters);
+    }
+
     [Fact]
     public void A_node_with_ranges_cannot_finish_leaving() =>
         Assert.False(MetadataTransition.Apply(Leaving, new FinishLeaving(Id(4))).Changed);

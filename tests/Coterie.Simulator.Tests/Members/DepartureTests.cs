@@ -11,10 +11,11 @@ public sealed class DepartureTests
 {
     private const int Keys = 20;
 
-    // Indexes of nodes, each in its own data centre. The leaving one has no replicas.
-    private const int Near = 0;
+    // Indexes of the only nodes in two data centres. The leaving one has no replicas. The other two nodes are near.
     private const int Far = 1;
     private const int Leaving = 2;
+
+    private static readonly SimulatedClusterOptions Four = new() { Nodes = 4, Datacenters = 3 };
 
     [Theory]
     [InlineData(false)]
@@ -55,16 +56,16 @@ public sealed class DepartureTests
     public void A_node_that_cannot_hand_its_hints_over_stays_and_refuses_clients_until_the_leave_is_cancelled() =>
         Run(static (script, far, leaving) =>
         {
-            var near = script.Cluster.Nodes[Near];
+            var others = script.Cluster.Nodes.Except([leaving]).ToList();
             WriteAtAnyAndGoDown(script, far, leaving);
-            near.Disk.NoSpace = true;
+            others.ForEach(static node => node.Disk.NoSpace = true);
             leaving.Start();
             script.Wait(30);
             Assert.Contains(leaving, script.Cluster.Nodes);
             Assert.Contains("is leaving", script.AskOnce(Insert("near", 0), leaving.Cql, One).Text, StringComparison.Ordinal);
 
             script.CutOff(leaving);
-            near.Disk.NoSpace = far.Disk.NoSpace = false;
+            others.ForEach(static node => node.Disk.NoSpace = false);
             Assert.True(script.Cluster.Keep(leaving));
             script.Await(() => script.Cluster.Newest.Ring.Leaving.IsEmpty);
             script.Cluster.Simulation.Network.HealAll();
@@ -88,7 +89,7 @@ public sealed class DepartureTests
         script.Await(() => cluster.Newest.MemberAt(leaving.Peer) is null);
     });
 
-    private static void Run(Action<Script, SimulatedNode, SimulatedNode> steps) => Script.Run(new() { Datacenters = 3 }, script =>
+    private static void Run(Action<Script, SimulatedNode, SimulatedNode> steps) => Script.Run(Four, script =>
     {
         foreach (var (keyspace, datacenter) in new[] { ("near", "dc1"), ("far", "dc2") })
         {

@@ -27,7 +27,7 @@ internal sealed partial record ShrinkPlan(IReadOnlyList<MembershipChange> Change
         MembershipChange[] changes =
         [
             .. kept.Select(static node => new KeepNode(node.Id)),
-            .. surplus.Select(static node => new RemoveNode(node.Id, IsGone: false)),
+            .. surplus.Select(node => new RemoveNode(node.Id, IsGone: IsFailedJoin(node))),
         ];
         foreach (var change in changes)
         {
@@ -40,11 +40,13 @@ internal sealed partial record ShrinkPlan(IReadOnlyList<MembershipChange> Change
             metadata = outcome.Metadata;
         }
 
-        // A node that has never finished joining has no data to hand over.
         var down = members.Where(node => !node.Tokens.IsEmpty && !isAlive(node.Id)).Select(static node => node.Label).ToList();
         return down.Count > 0 && surplus.Exists(static node => !node.Tokens.IsEmpty)
             ? new([], $"Data cannot be handed over while nodes are down. Start or remove {string.Join(" and ", down)}")
             : new(changes);
+
+        // A node that has never finished joining has nothing to hand over. If it is down, it could never end a leave.
+        bool IsFailedJoin(NodeInfo node) => node.Tokens.IsEmpty && !metadata.Ring.Leaving.Contains(node.Id) && !isAlive(node.Id);
     }
 
     private static (string Series, int Number)? Numbered(NodeInfo node) =>

@@ -109,7 +109,7 @@ internal static class MembershipTransition
 
     private static ChangeOutcome Finish(ClusterMetadata metadata, FinishLeaving finish) =>
         metadata.Ring.Departing.Contains(finish.Node)
-            ? Done(WithVoters(Without(metadata, [finish.Node])))
+            ? Done(Without(metadata, [finish.Node]))
             : Refused(metadata, $"{finish.Node} is not leaving, or still has ranges");
 
     private static ChangeOutcome Restart(ClusterMetadata metadata, RestartGroups restart) =>
@@ -313,12 +313,13 @@ internal static class MembershipTransition
         };
     }
 
-    /// <summary>Updates the metadata voters: keeps those that are not gone, and adds more up to the limit, spread over racks. Only token owners are added, so
+    /// <summary>Updates the metadata voters: keeps those that are neither gone nor departing, and adds more up to the limit, spread over racks. Only token owners are added, so
     /// that a new node that never comes up cannot become a voter.</summary>
     private static ClusterMetadata WithVoters(ClusterMetadata metadata)
     {
         var members = metadata.Nodes.Values.Where(node => !node.Tokens.IsEmpty && !metadata.Ring.Leaving.Contains(node.Id)).ToList();
-        var voters = metadata.Voters.Where(voter => metadata.MemberAt(voter) is { } member && !metadata.Ring.Gone.Contains(member)).ToList();
+        var former = metadata.Ring.Gone.Union(metadata.Ring.Departing);
+        var voters = metadata.Voters.Where(voter => metadata.MemberAt(voter) is { } member && !former.Contains(member)).ToList();
         while (voters.Count < Limits.VotersMax)
         {
             var next = members.Where(node => !voters.Contains(node.PeerAddress))
