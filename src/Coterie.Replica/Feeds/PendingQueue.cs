@@ -5,7 +5,7 @@ namespace Coterie.Replica.Feeds;
 
 /// <summary>
 /// The keys of one shard's pending rows on this replica, in the order in which they are to be offered. Pure, and not thread-safe.
-/// A key stays until its row is deleted, and is offered again after <paramref name="repeatAfter"/>.
+/// A key stays until its row is deleted or it is evicted, and is offered again after <paramref name="repeatAfter"/>.
 /// </summary>
 /// <param name="repeatAfter">In the unit of the timestamps that the methods are given.</param>
 internal sealed class PendingQueue(long repeatAfter)
@@ -16,6 +16,9 @@ internal sealed class PendingQueue(long repeatAfter)
     /// <summary>Repeats take only a part of an offer, so that rows of an unavailable range do not hold up the others.</summary>
     private const int RepeatsMax = FeedOffer.RowsMax / 8;
 
+    /// <summary>A row that is still pending after this many answered offers is stuck: it is too old, or its range is unavailable.</summary>
+    private const int OffersUntilStuck = 3;
+
     private readonly Dictionary<UInt128, LinkedListNode<Entry>> _entries = [];
     private readonly LinkedList<Entry> _new = [];
     private readonly LinkedList<Entry> _offered = [];
@@ -24,6 +27,9 @@ internal sealed class PendingQueue(long repeatAfter)
 
     /// <summary>The memory that the queue takes.</summary>
     public long Bytes { get; private set; }
+
+    /// <summary>The part of <see cref="Bytes"/> for the keys that a scan has found.</summary>
+    public long ScannedBytes { get; private set; }
 
     public bool HasNew => _new.Count > 0;
 
@@ -38,11 +44,12 @@ internal sealed class PendingQueue(long repeatAfter)
 
     /// <param name="bytes">The size of the row.</param>
     /// <param name="isApplied">Whether the row was stored together with its write. Repair copies a pending row alone.</param>
+    /// <param name="isScanned">Whether a scan has found the row.</param>
     /// <returns>False if the key is there already.</returns>
-    public bool Add(ReadOnlySpan<byte> key, int bytes, long arrivedAt, bool isApplied = false)
+    public bool Add(ReadOnlySpan<byte> key, int bytes, long arrivedAt, bool isApplied = false, bool isScanned = false)
     {
         var hash = XxHash128.HashToUInt128(key);
-        var node = new LinkedListNode<Entry>(new Entry(key.ToArray(), bytes, arrivedAt, 0, isApplied));
+        var node = new LinkedListNode<Entry>(new Entry(key.ToArray(), bytes, arrivedAt, 0, isApplied, isScanned));
         if (!_entries.TryAdd(hash, node))
         {
             _entries[hash].ValueRef.IsApplied |= isApplied;
@@ -51,6 +58,7 @@ internal sealed class PendingQueue(long repeatAfter)
 
         _new.AddLast(node);
         Bytes += BytesOf(key);
+        ScannedBytes += isScanned ? BytesOf(key) : 0;
         return true;
     }
 
@@ -63,7 +71,16 @@ internal sealed class PendingQueue(long repeatAfter)
         {
             node.List!.Remove(node);
             Bytes -= BytesOf(key);
+            ScannedBytes -= node.Value.IsScanned ? BytesOf(key) : 0;
         }
+    }
+
+    /// <summary>Removes those of the keys whose rows are stuck, and returns when each arrived.</summary>
+    public List<long> EvictStuck(List<byte[]> keys)
+    {
+        var stuck = keys.Select(Find).OfType<LinkedListNode<Entry>>().Where(static node => node.Value.Offers >= OffersUntilStuck).ToList();
+        stuck.ForEach(node => Remove(node.Value.Key));
+        return stuck.ConvertAll(static node => node.Value.ArrivedAt);
     }
 
     /// <summary>The keys that the next offer repeats.</summary>
@@ -79,6 +96,7 @@ internal sealed class PendingQueue(long repeatAfter)
             if ((i < repeats.Count ? Find(repeats[i]) : _new.First) is { } node)
             {
                 node.ValueRef.OfferedAt = now;
+                node.ValueRef.Offers++;
                 Move(node, _offered);
                 rows.Add((node.Value.Key, node.Value.Bytes));
                 bytes += node.Value.Key.Length + node.Value.Bytes;
@@ -93,6 +111,7 @@ internal sealed class PendingQueue(long repeatAfter)
     {
         foreach (var node in rows.Select(row => Find(row.Key)).OfType<LinkedListNode<Entry>>())
         {
+            node.ValueRef.Offers--;
             Move(node, _new);
         }
     }
@@ -105,5 +124,5 @@ internal sealed class PendingQueue(long repeatAfter)
 
     private LinkedListNode<Entry>? Find(byte[] key) => _entries.GetValueOrDefault(XxHash128.HashToUInt128(key));
 
-    private record struct Entry(byte[] Key, int Bytes, long ArrivedAt, long OfferedAt, bool IsApplied);
+    private record struct Entry(byte[] Key, int Bytes, long ArrivedAt, long OfferedAt, bool IsApplied, bool IsScanned, int Offers = 0);
 }

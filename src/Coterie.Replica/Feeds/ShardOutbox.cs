@@ -13,7 +13,7 @@ namespace Coterie.Replica.Feeds;
 /// <summary>Offers this replica's pending rows of one shard to the shard's sequencer, until they are deleted.</summary>
 /// <remarks>
 /// Rows are noted as they are written, so tombstones cost nothing here. The store is scanned only for rows that could not be noted: those
-/// from before the start, and those that arrived while the queue was full.
+/// from before the start, those that arrived while the queue was full, and stuck ones that were evicted to make room.
 /// </remarks>
 /// <param name="bytesMax">Returns the memory that the queue may take.</param>
 internal sealed class ShardOutbox(Feed feed, int shard, ClusterContext cluster, IStorageEngine engine, Func<long> bytesMax) : BackgroundLoop
@@ -34,6 +34,9 @@ internal sealed class ShardOutbox(Feed feed, int shard, ClusterContext cluster, 
 
     /// <summary>The rows that the running scan has yet to find, and where it continues. Null if no scan runs.</summary>
     private (Unnoted Rows, byte[] From)? _scan;
+
+    /// <summary>The memory for noted keys, and again for those that a scan finds. So neither kind holds up the other.</summary>
+    private long Half => bytesMax() / 2;
 
     /// <summary>The writes that wait here, estimated while a scan is due, and when the oldest arrived.</summary>
     public (long Writes, long? Since) Backlog()
@@ -68,14 +71,13 @@ internal sealed class ShardOutbox(Feed feed, int shard, ClusterContext cluster, 
                 _queue.Remove(key);
                 wakes &= _missed is not null || _scan is not null;
             }
-            else if (_queue.Bytes < bytesMax() / 2)
+            else if (_queue.Bytes - _queue.ScannedBytes < Half)
             {
-                // The other half is for the rows that a scan finds, which have waited longer.
                 _queue.Add(key, row.Length, cluster.Time.GetTimestamp(), isApplied);
             }
             else
             {
-                _missed = new Unnoted((_missed?.Count ?? 0) + 1, _missed?.Since ?? cluster.Time.GetTimestamp());
+                Miss(cluster.Time.GetTimestamp());
             }
         }
 
@@ -93,7 +95,7 @@ internal sealed class ShardOutbox(Feed feed, int shard, ClusterContext cluster, 
             var rows = await NextOfferAsync();
             if (rows.Count == 0)
             {
-                await WaitAsync(untilScan ?? UntilRepeat());
+                await WaitAsync(untilScan ?? UntilDue());
             }
             else if (await OfferAsync(rows, failures))
             {
@@ -107,10 +109,19 @@ internal sealed class ShardOutbox(Feed feed, int shard, ClusterContext cluster, 
         }
     }
 
-    private TimeSpan? UntilRepeat()
+    /// <summary>Leaves a row to the next scan. Call it under the lock.</summary>
+    private void Miss(long arrivedAt) => _missed = new Unnoted((_missed?.Count ?? 0) + 1, Math.Min(_missed?.Since ?? arrivedAt, arrivedAt));
+
+    /// <summary>The time until the next repeat, or zero if a scan has got room or rows since its last step.</summary>
+    private TimeSpan? UntilDue()
     {
         using (_lock.Enter())
         {
+            if ((_scan is not null || _missed is not null) && _queue.ScannedBytes < Half)
+            {
+                return TimeSpan.Zero;
+            }
+
             var now = cluster.Time.GetTimestamp();
             return _queue.RepeatAt is { } due ? cluster.Time.GetElapsedTime(now, Math.Max(now, due)) : null;
         }
@@ -129,6 +140,13 @@ internal sealed class ShardOutbox(Feed feed, int shard, ClusterContext cluster, 
         using (_lock.Enter())
         {
             gone?.ForEach(key => _queue.Remove(key));
+
+            // Stuck rows take turns in a crowded queue. Otherwise they would fill it, and no later write would be offered.
+            if (_queue.Bytes >= Half)
+            {
+                _queue.EvictStuck(repeats).ForEach(Miss);
+            }
+
             return _queue.Take(repeats, cluster.Time.GetTimestamp());
         }
     }
@@ -172,12 +190,12 @@ internal sealed class ShardOutbox(Feed feed, int shard, ClusterContext cluster, 
                 (_scan, _missed) = ((missed, _range.Lower), null);
             }
 
-            if (_scan is not { } scan || _queue.Bytes >= bytesMax())
+            if (_scan is not { } scan || _queue.ScannedBytes >= Half)
             {
                 return null;
             }
 
-            (from, room) = (scan.From, bytesMax() - _queue.Bytes);
+            (from, room) = (scan.From, Half - _queue.ScannedBytes);
         }
 
         if (await TryReadAsync(() => Scan(from, room)) is not var (found, next))
@@ -188,7 +206,7 @@ internal sealed class ShardOutbox(Feed feed, int shard, ClusterContext cluster, 
         using (_lock.Enter())
         {
             var rows = _scan!.Value.Rows;
-            var added = found.Count(row => _queue.Add(row.Key, row.Bytes, rows.Since));
+            var added = found.Count(row => _queue.Add(row.Key, row.Bytes, rows.Since, isScanned: true));
             _scan = next is null ? null : (rows with { Count = Math.Max(0, rows.Count - added) }, next);
 
             // The scan also finds rows that were missed after it began.

@@ -95,6 +95,32 @@ public sealed class FeedRowTests
         Assert.Equal([1, 2], script.Longs(Rows, node: 1).Order());
     });
 
+    /// <summary>The outbox has room for about 40 keys.</summary>
+    [Fact]
+    public void Writes_that_are_too_old_do_not_fill_the_outbox_against_later_ones() => Script.Run(
+        WithoutHints with { Configure = static options => Hurried.Repair(options) with { FeedOutboxBytes = 8 * 1024 } },
+        static script =>
+        {
+            var nodes = script.Cluster.Nodes;
+            script.Must(Keyspace, ShortGrace);
+            nodes[1].Crash(silent: false);
+            nodes[2].Crash(silent: false);
+            script.Wait(10);
+            Enumerable.Range(1, 200).ToList().ForEach(key => script.Must(Insert(key, One)));
+            script.Wait(70);
+            nodes[1].Start();
+            script.Wait(60);
+
+            Enumerable.Range(201, 10).ToList().ForEach(key => script.Must(Insert(key, Quorum)));
+            script.Wait(2);
+            Assert.Equal(Enumerable.Range(201, 10).Select(static key => (long)key), script.Longs(Records).Order());
+            Assert.InRange(nodes[0].Node!.FeedBacklogs.Single().Age, TimeSpan.FromSeconds(130), TimeSpan.MaxValue);
+
+            nodes[2].Start();
+            script.Await(() => nodes.All(static node => node.IsServing && node.Node!.FeedBacklogs.Single().Writes == 0));
+            Assert.Equal(Enumerable.Range(1, 210).Select(static key => (long)key), script.Longs(Records).Order());
+        });
+
     /// <summary>After the restart, no replica knows that it has applied the write.</summary>
     [Theory]
     [InlineData(false)]
