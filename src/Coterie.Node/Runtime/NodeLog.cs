@@ -70,6 +70,11 @@ internal static partial class NodeLog
         + "Rebuild what their readers have derived.")]
     public static partial void FeedsBroken(this ILogger log);
 
+    [LoggerMessage(119, LogLevel.Warning,
+        "This node has started on a snapshot, but its feeds get no break until the format level is {Level}. Their numbers are given again, "
+        + "so a reader that keeps its cursor skips records. Discard the cursors of all feeds and streams, and rebuild what was derived.")]
+    public static partial void FeedsNotBroken(this ILogger log, Model.Formats.FormatLevel level);
+
     [LoggerMessage(50, LogLevel.Information, "{Reason}")]
     public static partial void Left(this ILogger log, string reason);
 

@@ -31,7 +31,11 @@ internal sealed class RollbackBreak(NodeContext node, MetadataService metadata) 
     {
         if (metadata.Current.FormatLevel < BreakFeeds.Since)
         {
-            _mayServe.TrySetResult();
+            if (_mayServe.TrySetResult())
+            {
+                node.Log.FeedsNotBroken(BreakFeeds.Since);
+            }
+
             return false;
         }
 

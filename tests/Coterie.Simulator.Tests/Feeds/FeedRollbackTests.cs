@@ -77,6 +77,15 @@ public sealed class FeedRollbackTests
     });
 
     [Fact]
+    public void Below_level_11_a_start_on_a_snapshot_warns_that_feeds_have_no_break() => Script.Run(AtLevel10, static script =>
+    {
+        RollBack(script.Cluster, Prepare(script, "eventual"), script.Cluster.Nodes);
+        script.Wait(3);
+        var lines = script.Cluster.Log.Tail(1000).Split('\n');
+        Assert.Equal(3, lines.Count(static line => line.Contains("its feeds get no break", StringComparison.Ordinal)));
+    });
+
+    [Fact]
     public void A_stream_is_closed_and_followed_by_a_new_one()
     {
         var table = new OneTable(TableMode.Global, new());
