@@ -75,6 +75,7 @@ internal sealed class ClusterRuntime : IAsyncDisposable
         Proposals = new RingProposals(self, Metadata, Metadata, Liveness, node.CreateLogger<RingProposals>());
         Ring = new RangeMover(Context, node.Options.Rack, Proposals, node.Options.Ring);
         Drops = new DroppedDataReaper(Context, Metadata, () => node.Engine.IsRunningFull, node.Options.Drops, node.CreateLogger<DroppedDataReaper>());
+        UncheckedWrites = new UncheckedWrites(node.State);
         StoreWatch = CreateStoreWatch(hasItsData);
         _witness = new StoreWitness(node.State, Metadata, StoreWatch);
         Messenger.Register(_witness, Verb.StorePosition);
@@ -115,6 +116,8 @@ internal sealed class ClusterRuntime : IAsyncDisposable
     public LivenessMonitor Liveness { get; }
 
     public OldStoreWatch StoreWatch { get; }
+
+    public UncheckedWrites UncheckedWrites { get; }
 
     /// <summary>This node as configured, without tokens. It is available even if the cluster has removed the node.</summary>
     public NodeInfo Own => Settings().Self;
@@ -364,6 +367,7 @@ internal sealed class ClusterRuntime : IAsyncDisposable
         Links = Messenger,
         Gate = Messenger.StoreGate,
         Store = _node.Store,
+        UncheckedWrites = UncheckedWrites,
         Watched = () => Liveness.Watched,
         HasItsData = hasItsData,
         MayRunElsewhere = _addresses.MayRunElsewhereAsync,

@@ -66,9 +66,10 @@ internal sealed class ReplicaRuntime : IAsyncDisposable
         _snapshots = reads.Snapshots;
         cluster.Messenger.Register(_snapshots, Verb.ReadRelease);
         var paxos = RegisterPaxos(reads, out _recall);
-        node.Writer.Followers = [writes, paxos.Accepted];
+        node.Writer.Followers = [writes, paxos.Accepted, cluster.UncheckedWrites];
         Feeds = new FeedOutboxes(cluster.Context, node.Engine, node.Start, node.Options.FeedOutboxBytes);
-        node.Writer.Listeners = [node.Rows, node.Notes, reads.Writes, Feeds, new ConsensusWrites(node.Counters.Replica)];
+        node.Writer.Listeners =
+            [node.Rows, node.Notes, reads.Writes, Feeds, new ConsensusWrites(node.Counters.Replica), cluster.UncheckedWrites];
         cluster.Messenger.Register(FeedOffers, Verb.FeedOffer);
         cluster.Messenger.Register(new FeedCheckHandler(Feeds, deletes.Index), Verb.FeedCheck);
         Groups = RegisterGroups(groupTables, closed, out _raftMembership);

@@ -63,6 +63,22 @@ public sealed class LocalState(IStorageEngine engine, IStorageWriter writer)
 
     internal Task SetStoreHistoryAsync(byte[] history) => _area.PutAsync("store-history", history);
 
+    /// <summary>Whether the store took writes while a witness had not been asked about it.</summary>
+    internal bool HasUncheckedWrites() => _area.Get("unchecked-writes") is not null;
+
+    internal static void SetUncheckedWrites(StorageBatch batch, bool exist)
+    {
+        var key = "node/unchecked-writes"u8;
+        if (exist)
+        {
+            batch.Put(StorageArea.Local, key, [1]);
+        }
+        else
+        {
+            batch.Delete(StorageArea.Local, key);
+        }
+    }
+
     /// <summary>The encoded positions of other members' stores; null before the first.</summary>
     internal byte[]? RememberedStores() => _area.Get("remembered-stores");
 

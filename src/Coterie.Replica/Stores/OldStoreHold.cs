@@ -8,6 +8,8 @@ namespace Coterie.Replica.Stores;
 /// <param name="witness">The member that remembers a later state of the store.</param>
 internal sealed partial class OldStoreHold(StoreWatchParts parts, NodeId witness)
 {
+    private const string TookWrites = "it took writes while it could not reach all its peers, and may have their only copy";
+
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
 
     private volatile string? _obstacle;
@@ -53,8 +55,9 @@ internal sealed partial class OldStoreHold(StoreWatchParts parts, NodeId witness
             return "it was removed from the cluster";
         }
 
-        return SetAsideRule.Obstacle(metadata, cluster.Self, sound)
+        var obstacle = SetAsideRule.Obstacle(metadata, cluster.Self, sound)
             ?? (await parts.MayRunElsewhere(cancellationToken) ? "another process may be running as this member" : null);
+        return !parts.UncheckedWrites.Exist ? obstacle : obstacle is null ? TookWrites : $"{TookWrites}, and because {obstacle}";
     }
 
     private async Task<HashSet<NodeId>> SoundMembersAsync(CancellationToken cancellationToken)

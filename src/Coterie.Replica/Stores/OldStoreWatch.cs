@@ -262,7 +262,9 @@ public sealed class OldStoreWatch(StoreWatchParts parts) : BackgroundLoop
         }
         else
         {
-            parts.Gate.OpenExceptTo(_witnesses.Closed);
+            var unasked = _witnesses.Closed;
+            parts.UncheckedWrites.SetWitnesses(haveAllAnswered: unasked.Count == 0);
+            parts.Gate.OpenExceptTo(unasked);
         }
     }
 

@@ -16,6 +16,8 @@ public sealed record StoreWatchParts
 
     public required OwnStore Store { get; init; }
 
+    public required UncheckedWrites UncheckedWrites { get; init; }
+
     /// <summary>Returns the members that get this node's heartbeats. They are its witnesses.</summary>
     public required Func<IReadOnlySet<NodeId>> Watched { get; init; }
 

@@ -148,6 +148,56 @@ public sealed class RestoredDiskTests
     });
 
     [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void An_old_store_that_took_a_write_before_it_could_ask_waits_for_the_operator(bool restarts) =>
+        Run(Usual, Leaderless, script =>
+        {
+            var old = script.Cluster.Nodes[2];
+            GoBackCutOff(script, old);
+            script.Must(new CqlRequest("INSERT INTO d.t (k, v) VALUES (7, 7)", One), node: 2);
+            if (restarts)
+            {
+                Restart(script, old);
+            }
+
+            script.Cluster.Simulation.Network.HealAll();
+            ExpectHeld(script, old, "took writes");
+            old.Crash(silent: false);
+            old.Start();
+            ExpectHeld(script, old, "took writes");
+
+            Accept(script, old);
+            Assert.Equal([0L, 7L], script.Longs("SELECT k FROM d.t", All).Order());
+        });
+
+    [Fact]
+    public void An_old_store_that_only_answered_reads_before_it_could_ask_is_refilled() => Run(Usual, Leaderless, static script =>
+    {
+        var old = script.Cluster.Nodes[2];
+        GoBackCutOff(script, old);
+        Assert.Equal([0L], script.Longs("SELECT k FROM d.t", One, node: 2));
+        script.Cluster.Simulation.Network.HealAll();
+        ExpectRefilled(script, old);
+    });
+
+    [Fact]
+    public void Writes_from_a_start_that_all_witnesses_later_checked_do_not_hold_a_copy() => Run(Usual, Leaderless, static script =>
+    {
+        var (away, node) = (script.Cluster.Nodes[1], script.Cluster.Nodes[2]);
+        away.Crash(silent: false);
+        Restart(script, node);
+        script.Must(new CqlRequest("INSERT INTO d.t (k, v) VALUES (7, 7)", Quorum), node: 2);
+        away.Start();
+        script.Wait(10);
+
+        var copy = node.CopyDisk();
+        script.Wait(4);
+        GoBack(node, copy);
+        ExpectRefilled(script, node);
+    });
+
+    [Theory]
     [InlineData(SyncMode.Group)]
     [InlineData(SyncMode.Periodic)]
     public void Crashes_and_power_cuts_are_not_taken_for_old_disks(SyncMode sync) => Run(
@@ -355,6 +405,16 @@ public sealed class RestoredDiskTests
         node.Crash(silent: false);
         node.RestoreDisk(copy);
         node.Start();
+    }
+
+    /// <summary>Starts the node from a copy that is ten seconds old, while it reaches no peer.</summary>
+    private static void GoBackCutOff(Script script, SimulatedNode node)
+    {
+        var copy = node.CopyDisk();
+        script.Wait(10);
+        script.CutOff(node);
+        GoBack(node, copy);
+        script.Await(() => node.IsServing);
     }
 
     private static void Restart(Script script, SimulatedNode node)

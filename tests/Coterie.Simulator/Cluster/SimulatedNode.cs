@@ -84,6 +84,9 @@ public sealed class SimulatedNode
     /// <summary>Whether the next process is configured to use a store that was found to be old.</summary>
     public bool AcceptsOldDisk { get; set; }
 
+    /// <summary>Whether an operator moves an old store away if it is held only for the writes that it took.</summary>
+    public bool GivesUpUncheckedWrites { get; set; }
+
     public string Datacenter { get; internal set; }
 
     /// <summary>The rack that the next process is configured with.</summary>
@@ -256,6 +259,11 @@ public sealed class SimulatedNode
             var memory = new MemoryEngine(Disk, process.Time, DrawSyncLatency, _options.Merge, Program);
             var engine = Engine = _options.Engine(SlowDisk.Wrap(memory, process.Time));
             var node = Node = new CoterieNode(Parts(process, engine, options));
+            if (GivesUpUncheckedWrites)
+            {
+                _ = MoveHeldStoreAwayAsync(node, process.Time);
+            }
+
             await node.StartAsync(CancellationToken.None);
             _mark = SyncMark.Started(Boot, mode);
             var failure = await node.Failed;
@@ -329,6 +337,17 @@ public sealed class SimulatedNode
         }
 
         HasStopped = true;
+    }
+
+    private async Task MoveHeldStoreAwayAsync(CoterieNode node, TimeProvider time)
+    {
+        while (node.OldStore?.EndsWith("may have their only copy", StringComparison.Ordinal) != true)
+        {
+            await Task.Delay(TimeSpan.FromSeconds(1), time);
+        }
+
+        _probes.Hit("old store moved away by the operator");
+        SetStoreAside();
     }
 
     /// <summary>Restarts the node with an empty store, as the host does after it has found an old one.</summary>

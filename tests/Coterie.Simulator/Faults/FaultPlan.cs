@@ -326,6 +326,7 @@ public sealed class FaultPlan
 
         node.Crash(silent: true);
         node.RestoreDisk(disk);
+        node.GivesUpUncheckedWrites = true;
         _losses.NoteEmptied(node);
         _cluster.DisksLost++;
         _copy = null;
