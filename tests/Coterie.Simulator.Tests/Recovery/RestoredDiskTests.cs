@@ -172,6 +172,18 @@ public sealed class RestoredDiskTests
         });
 
     [Fact]
+    public void A_node_is_refilled_once_the_operator_gives_up_the_writes_of_its_old_store() => Run(Usual, Leaderless, static script =>
+    {
+        var old = script.Cluster.Nodes[2];
+        old.GivesUpUncheckedWrites = true;
+        GoBackCutOff(script, old);
+        script.Must(new CqlRequest("INSERT INTO d.t (k, v) VALUES (7, 7)", One), node: 2);
+        script.Cluster.Simulation.Network.HealAll();
+        ExpectRefilled(script, old);
+        Assert.Equal([0L], script.Longs("SELECT k FROM d.t", All));
+    });
+
+    [Fact]
     public void An_old_store_that_only_answered_reads_before_it_could_ask_is_refilled() => Run(Usual, Leaderless, static script =>
     {
         var old = script.Cluster.Nodes[2];
