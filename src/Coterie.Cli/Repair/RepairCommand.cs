@@ -84,7 +84,10 @@ internal static class RepairCommand
             return ExitCodes.Failure;
         }
 
-        output.Show(report);
+        var format = json || report.Peers.Count > 0
+            ? null
+            : await client.TryGetAsync(contact, "/api/format", AdminJson.Default.FormatReport, cancellationToken);
+        output.Show(report, format?.Level);
         return report.Complete ? ExitCodes.Success : ExitCodes.Failure;
     }
 

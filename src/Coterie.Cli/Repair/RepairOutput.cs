@@ -3,6 +3,7 @@ using System.Text.Json;
 using Coterie.Cli.Cql;
 using Coterie.Host.Admin;
 using Coterie.Host.Configuration;
+using Coterie.Model.Messages;
 using Spectre.Console;
 
 namespace Coterie.Cli.Repair;
@@ -40,7 +41,14 @@ internal sealed class RepairOutput(bool json)
             });
     }
 
-    public void Show(RepairReport report)
+    /// <summary>Says why nothing was compared.</summary>
+    /// <param name="formatLevel">The cluster's format level; null if it is unknown.</param>
+    public static string NothingCompared(int? formatLevel) => formatLevel < GroupRound.Since.Number
+        ? $"nothing was compared: leader-based keyspaces need format level {GroupRound.Since.Number} for that, and the cluster is at "
+            + $"{formatLevel}. In other keyspaces, no two nodes keep a copy of the same rows"
+        : "no two nodes keep a copy of the same rows: there is nothing to compare";
+
+    public void Show(RepairReport report, int? formatLevel)
     {
         if (json)
         {
@@ -68,7 +76,7 @@ internal sealed class RepairOutput(bool json)
 
         if (report.Peers.Count == 0 && report.Unreachable.Count == 0)
         {
-            Console.WriteLine("no two nodes keep a copy of the same rows: there is nothing to compare");
+            Console.WriteLine(NothingCompared(formatLevel));
         }
     }
 
