@@ -24,7 +24,7 @@ internal sealed class FollowerProgress(long next)
     public ProgressState State { get; private set; }
 
     /// <summary>Raft's matchIndex: the follower's durable log matches the leader's up to this index.</summary>
-    /// <remarks>Invariant: it decreases only to 0, and only for a passive follower, which may have lost acknowledged entries.</remarks>
+    /// <remarks>Invariant: it decreases only to 0, and only if the follower may lack acknowledged entries.</remarks>
     public long Match { get; private set; }
 
     /// <summary>Raft's nextIndex: the first entry to send.</summary>
@@ -71,14 +71,16 @@ internal sealed class FollowerProgress(long next)
     /// <summary>Handles a rejected AppendEntries by moving nextIndex back and probing again. Returns false if the reply is stale.</summary>
     public bool OnRejected(long refused, long lastPossibleMatch)
     {
-        if (State == ProgressState.Snapshot || (refused <= Match && !IsPassive))
+        // A passive follower may have lost entries that it acknowledged. So may one that refuses a probe after the last of them, as it does
+        // when it has returned from a copy of its disk. If that reply is only late, entries are sent twice.
+        var mayHaveLost = IsPassive || (State == ProgressState.Probe && refused == Match);
+        if (State == ProgressState.Snapshot || (refused <= Match && !mayHaveLost))
         {
             return false;
         }
 
-        if (IsPassive)
+        if (mayHaveLost)
         {
-            // A passive follower may have lost entries that it acknowledged.
             Match = 0;
         }
 
@@ -111,6 +113,15 @@ internal sealed class FollowerProgress(long next)
         IsPassive = true;
         Match = 0;
         ProbeAgain();
+    }
+
+    /// <summary>Discards the acknowledgements and probes with the given entry, unless that is being done already.</summary>
+    public void ProbeWith(long index)
+    {
+        if (State != ProgressState.Probe || Next != index)
+        {
+            (State, InFlight, Match, Next) = (ProgressState.Probe, 0, 0, index);
+        }
     }
 
     public void AwaitSnapshot(long index)

@@ -21,6 +21,28 @@ internal sealed class Following(RaftLog log, Outbox outbox)
 
     public void TermBegins() => _matched = 0;
 
+    /// <summary>
+    /// Whether a leader's message shows that the two logs are of different histories: it has another entry where this log has a committed
+    /// one, or other contents at the same position. Raft excludes both, unless members have returned from copies of their disks.
+    /// </summary>
+    public bool Contradicts(RaftMessage message)
+    {
+        foreach (var entry in message.Entries)
+        {
+            if (entry.Index > log.LastIndex)
+            {
+                break;
+            }
+
+            if (ContradictsCommitted(entry.Position) || HasOtherContents(entry))
+            {
+                return true;
+            }
+        }
+
+        return ContradictsCommitted(message.Position);
+    }
+
     public void OnLeaderMessage(RaftMessage message)
     {
         switch (message.Kind)
@@ -74,12 +96,19 @@ internal sealed class Following(RaftLog log, Outbox outbox)
 
     public void FetchFailed() => _fetching = null;
 
+    /// <summary>The term of a compacted entry is unknown, but is at most that of the last one.</summary>
+    private bool ContradictsCommitted(LogPosition position) =>
+        position.Index <= log.Committed && (position.Index < log.Before.Index ? position.Term > log.Before.Term : !log.Has(position));
+
+    private bool HasOtherContents(RaftEntry entry) =>
+        entry.Index >= log.FirstIndex && log.Has(entry.Position) && !log[entry.Index].Payload.Span.SequenceEqual(entry.Payload.Span);
+
     private void OnAppend(RaftMessage message)
     {
         if (message.Position.Index < log.Committed)
         {
             // The log already matches up to the commit index, but the sender does not know that yet.
-            ReplyAppended(message.From, new LogPosition(log.Committed, 0));
+            ReplyCommitted(message.From);
             return;
         }
 
@@ -101,7 +130,7 @@ internal sealed class Following(RaftLog log, Outbox outbox)
     {
         if (message.Position.Index <= log.Committed)
         {
-            ReplyAppended(message.From, new LogPosition(log.Committed, 0));
+            ReplyCommitted(message.From);
         }
         else if (_fetching is null)
         {
@@ -123,6 +152,10 @@ internal sealed class Following(RaftLog log, Outbox outbox)
 
     private void ReplyToHeartbeat(RaftMessage message) =>
         outbox.AfterWrite.Add(outbox.Message(RaftMessageKind.HeartbeatReply, message.From) with { Round = message.Round });
+
+    /// <summary>Acknowledges the committed entries. The leader has not sent them, so it checks the term.</summary>
+    private void ReplyCommitted(int leader) =>
+        ReplyAppended(leader, log.Committed == log.Before.Index ? log.Before : log[log.Committed].Position);
 
     private void ReplyAppended(int leader, LogPosition last) =>
         outbox.AfterWrite.Add(outbox.Message(RaftMessageKind.AppendReply, leader) with { Position = last });

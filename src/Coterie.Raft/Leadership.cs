@@ -122,6 +122,14 @@ internal sealed class Leadership
             return;
         }
 
+        if (IsOfOtherHistory(reply.Position))
+        {
+            // Send the entry that shows it to the follower; see RaftCore.DisputedLeader.
+            follower.ProbeWith(Math.Min(reply.Position.Index, _log.LastIndex));
+            SendEntries(reply.From);
+            return;
+        }
+
         follower.Accepted(reply.Position.Index);
         SendEntries(reply.From);
         if (follower.Match == _log.LastIndex && _log.Committed == _log.LastIndex)
@@ -308,6 +316,10 @@ internal sealed class Leadership
         follower.IsPassive = reply.IsPassive;
         return follower;
     }
+
+    /// <summary>Whether a follower has acknowledged an entry that this log never had. Versions before 0.12.0 may send term 0.</summary>
+    private bool IsOfOtherHistory(LogPosition position) =>
+        position.Index > _log.LastIndex || (position.Term != 0 && position.Index >= _log.Before.Index && !_log.Has(position));
 
     /// <summary>Returns the last index at which this log can match a follower's, given the position that the follower suggested in its rejection. Entries with
     /// a higher term than that position cannot match, so all of them are skipped (Raft §5.3, last paragraphs).</summary>

@@ -62,6 +62,12 @@ public sealed class RaftCore
 
     public RaftLog Log { get; }
 
+    /// <summary>
+    /// The leader of this term, if its log is of another history than this member's. Its messages are then ignored, so it gets no
+    /// acknowledgement. If it commits an entry even so, a majority shares its history, and the owner must discard this member's log.
+    /// </summary>
+    public int? DisputedLeader { get; private set; }
+
     /// <summary>True if this member lost its disk and may have forgotten its votes and acknowledgements. It follows the leader, but neither votes nor counts
     /// toward a quorum. The code that drives this core sets the flag, and clears it with <see cref="EndPassive"/>.</summary>
     public bool IsPassive
@@ -466,6 +472,12 @@ public sealed class RaftCore
     private void OnLeaderMessage(RaftMessage message)
     {
         Check.That(Role != RaftRole.Leader, "one leader a term (Raft §5.2)");
+        if (DisputedLeader is not null || _following.Contradicts(message))
+        {
+            DisputedLeader = message.From;
+            return;
+        }
+
         if (Role != RaftRole.Follower)
         {
             Follow(Term, message.From);
@@ -539,6 +551,7 @@ public sealed class RaftCore
     {
         Term = term;
         Vote = vote;
+        DisputedLeader = null;
         _outbox.Term = term;
         _following.TermBegins();
         if (Rules.DropsQueuedRepliesOnNewTerm)

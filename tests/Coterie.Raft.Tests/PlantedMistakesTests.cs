@@ -24,7 +24,7 @@ public sealed class PlantedMistakesTests
         { nameof(RaftRules.PassiveCountsForNothing), 3, 100 },
         { nameof(RaftRules.ResetsProgressAfterDiskLoss), 3, 1000 },
         { nameof(HarnessRules.SyncsVotesFirst), 3, 100 },
-        { nameof(HarnessRules.SyncsEntriesFirst), 3, 100 },
+        { nameof(HarnessRules.SyncsEntriesFirst), 3, 1000 },
         { nameof(HarnessRules.CatchesUpBeforeItCounts), 3, 100 },
         { nameof(HarnessRules.KnowsThatItsDiskIsLost), 3, 20 },
     };

@@ -127,6 +127,19 @@ internal sealed class GroupMember : IAsyncDisposable
         }
     }
 
+    /// <summary>The leader whose log contradicts this member's, and its term; null if there is none.</summary>
+    public (NodeId Leader, long Term)? Dispute
+    {
+        get
+        {
+            using (_context.Gate.Enter())
+            {
+                var core = _context.Core;
+                return core.DisputedLeader is { } leader && _context.NodeAt(leader) is { } node ? (node, core.Term) : null;
+            }
+        }
+    }
+
     public GroupProgress Progress
     {
         get
@@ -174,6 +187,11 @@ internal sealed class GroupMember : IAsyncDisposable
     {
         using (_context.Gate.Enter())
         {
+            if (_context.IsStopped)
+            {
+                return;
+            }
+
             // A leader must rest last, or its followers would campaign. Their disks may be as far behind as its own.
             if (_context.Core.Role != RaftRole.Leader || State.Applied == _context.Core.Log.LastIndex)
             {
@@ -301,6 +319,7 @@ internal sealed class GroupMember : IAsyncDisposable
         using (_context.Gate.Enter())
         {
             _context.IsStopped = true;
+            State.SweepPermits.Removing();
             State.Snapshots.End();
         }
 

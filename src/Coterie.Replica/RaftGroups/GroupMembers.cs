@@ -27,6 +27,9 @@ public sealed class GroupMembers : ILeaderView, IAsyncDisposable
     private readonly TrackedLock _gate = new();
     private volatile Dictionary<GroupId, GroupMember> _members = [];
     private readonly List<Task> _left = [];
+
+    // The group whose member has been stopped to start over, and must not be started yet. Guarded by the lock.
+    private GroupId? _startingOver;
     private Task _ticking = Task.CompletedTask;
 
     // The members match the metadata of this epoch or a later one. Zero before the start. Guarded by the lock.
@@ -126,6 +129,42 @@ public sealed class GroupMembers : ILeaderView, IAsyncDisposable
     /// <summary>Starts and stops members to match the metadata, so that a member runs for exactly those groups that this node has joined.</summary>
     internal void Follow() => Follow(_metadata.Current, _metadata.Current);
 
+    /// <summary>The groups whose leader's log contradicts that of the member here.</summary>
+    internal List<(GroupId Group, NodeId Leader, long Term)> Disputes() =>
+    [
+        .. from one in _members
+           let dispute = one.Value.Dispute
+           where dispute is not null
+           orderby one.Key
+           select (one.Key, dispute.Value.Leader, dispute.Value.Term),
+    ];
+
+    /// <summary>Stops a group's member, discards its stored state, and starts a new one. Only one call may run at a time.</summary>
+    internal async Task StartOverAsync(GroupId group, Func<Task> discard)
+    {
+        GroupMember? member;
+        using (_gate.Enter())
+        {
+            var members = new Dictionary<GroupId, GroupMember>(_members);
+            if (!members.Remove(group, out member))
+            {
+                return;
+            }
+
+            (_members, _startingOver) = (members, group);
+        }
+
+        await member.DisposeAsync();
+        _parts.Closed.Set(group, isClosed: true);
+        await discard();
+        using (_gate.Enter())
+        {
+            _startingOver = null;
+        }
+
+        Follow();
+    }
+
     /// <summary>Resumes the ticks, because a member has work.</summary>
     private void WakeUp()
     {
@@ -213,7 +252,7 @@ public sealed class GroupMembers : ILeaderView, IAsyncDisposable
                 {
                     known.Regroup(group, _parts.GroupTables.DividedSince(group.Id));
                 }
-                else if (HasJoined(group))
+                else if (group.Id != _startingOver && HasJoined(group))
                 {
                     members.Add(group.Id, new GroupMember(_parts, _messages, group, WakeUp, Follow));
                     GroupLog.Joined(_parts.Logger, group.Id, group.Nodes.Length);

@@ -13,7 +13,7 @@ namespace Coterie.Replica.RaftGroups;
 /// <summary>
 /// Moves Raft group members between nodes. Locally, it clears old data before this node joins a group, and after it has left one. For the
 /// cluster, it reports when a group has reached its target members, and plans the next replacement. See
-/// docs/decisions/0022-moving-ranges.md.
+/// docs/decisions/0022-moving-ranges.md. Members start over in the same loop, so that no two of these removals overlap.
 /// </summary>
 public sealed class RaftMembershipSync(GroupMembers members, GroupParts parts, IMetadataView metadata, RingProposals proposals) : BackgroundLoop
 {
@@ -21,6 +21,8 @@ public sealed class RaftMembershipSync(GroupMembers members, GroupParts parts, I
 
     /// <summary>The delay before a former member deletes a group's rows. It outlasts any read that was sent while this node was still a member.</summary>
     private static readonly TimeSpan ReadsAreOver = TimeSpan.FromMinutes(1);
+
+    private readonly LogDisputes _disputes = new(members, parts);
 
     /// <summary>For each group that this node is not in, when the node first noticed that; null once the group's local data is deleted.</summary>
     private readonly Dictionary<GroupId, long?> _left = [];
@@ -33,6 +35,7 @@ public sealed class RaftMembershipSync(GroupMembers members, GroupParts parts, I
         while (true)
         {
             await Task.Delay(parts.Time.UntilNext(Interval), parts.Time, Stopping);
+            await _disputes.SettleAsync(Stopping);
             var current = metadata.Current;
             if (current.Ring.Leaders is null)
             {

@@ -29,6 +29,7 @@ internal sealed class Invariants(SimulatedMember[] members, Membership first, in
 
         ObserveLog(member, core);
         ObserveCommitted(member, core);
+        Check.That(core.DisputedLeader is null, "no log contradicts its leader's");
         Check.That(core.Role != RaftRole.Leader || !core.Log.IsMembershipCommitted || core.Log.Membership.IsVoter(member.Id), "a leader that has removed itself stops");
         if (core.Role == RaftRole.Leader && member.SeenLeaderTerm != core.Term)
         {

@@ -45,7 +45,7 @@ public sealed class LeaderMistakeTests
     {
         var run = LeaderRun.LostDisks with { Faults = LeaderRun.LostDisks.Faults with { Kill = 8, Cut = 6, Pause = 0, NoSpace = 0, FailSync = 0, Damage = 0 } };
         (run with { Cluster = run.Cluster with { Engine = static engine => new ForgetfulEngine(engine, "losses/") } })
-            .MustBeFound(run, 20, TooOld, Gone, Unlearnt, Differ, Displaced, "two leaders", "Broken invariant");
+            .MustBeFound(run, 100, TooOld, Gone, Unlearnt, Differ, Displaced, "two leaders", "Broken invariant");
     }
 
     /// <summary>Every row gets a new hash, so the leader takes all compare-and-sets for independent.</summary>

@@ -30,6 +30,11 @@ internal static partial class GroupLog
         Message = "Group {Group}: this member's rows differ from the majority's, and are replaced. Check this machine's memory and disk")]
     public static partial void Outvoted(ILogger logger, GroupId group);
 
+    [LoggerMessage(
+        Level = LogLevel.Warning,
+        Message = "Group {Group}: this member's log contradicts the majority's, as after a rollback; its log and rows are replaced")]
+    public static partial void StartsOver(ILogger logger, GroupId group);
+
     [LoggerMessage(Level = LogLevel.Warning, Message = "Group {Group} had lost its majority, and continues from this member's copy")]
     public static partial void Restarted(ILogger logger, GroupId group);
 

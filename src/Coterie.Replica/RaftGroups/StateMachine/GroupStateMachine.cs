@@ -164,7 +164,7 @@ internal sealed class GroupStateMachine(MemberContext member, GroupRequests requ
     private void Send(EntriesWrite write)
     {
         var mayGo = !write.IsDivision || (!member.NeedsRows && _writes.TryPeek(out var first) && ReferenceEquals(first, write));
-        mayGo &= !Snapshots.HoldsBack(write.LastIndex);
+        mayGo &= !member.IsStopped && !Snapshots.HoldsBack(write.LastIndex);
         write.State = mayGo && write.KnowsTables() && member.Parts.Writer.TryEnqueue(write) ? ApplyState.Sent : ApplyState.Waiting;
     }
 }

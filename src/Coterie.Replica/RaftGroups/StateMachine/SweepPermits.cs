@@ -23,7 +23,7 @@ internal sealed class SweepPermits(MemberContext member, long index, long stamp)
     public void Restored(long fetched) => Index = Math.Max(Index, fetched);
 
     /// <summary>
-    /// Invalidates all permits, because the rows are about to be removed and fetched again. Must be called before the removal is queued, so
+    /// Invalidates all permits, because the member stops or its rows are to be removed. Must be called before the removal is queued, so
     /// that any sweep write queued after it sees the change.
     /// </summary>
     public void Removing() => _removals++;
@@ -36,7 +36,7 @@ internal sealed class SweepPermits(MemberContext member, long index, long stamp)
     {
         using (member.Gate.Enter())
         {
-            return member.IsClosed || Index > member.Core.Log.Stable ? null : Permit();
+            return member.IsStopped || member.IsClosed || Index > member.Core.Log.Stable ? null : Permit();
         }
     }
 
@@ -46,7 +46,7 @@ internal sealed class SweepPermits(MemberContext member, long index, long stamp)
     /// <summary>Makes the permit's applied index durable; returns false on failure. Called outside the lock.</summary>
     public async Task<bool> MarkAsync(SweepPermit permit)
     {
-        var mark = RestoreWrite.Mark(member.Store, permit);
+        var mark = RestoreWrite.Mark(member.Store, permit, () => Holds(permit));
         return member.Parts.Writer.TryEnqueue(mark) && await mark.Done == WriteResult.Durable;
     }
 }

@@ -67,6 +67,15 @@ internal sealed class GroupStore(GroupId group)
     /// <summary>Deletes the group's stored state, because this node has left the group.</summary>
     public void Forget(StorageBatch batch) => batch.DeleteRange(StorageArea.Raft, Key(StateKind), Key(byte.MaxValue));
 
+    /// <summary>Deletes the log, and makes the member passive. Its term, vote and member id stay.</summary>
+    /// <param name="lastLoss">The incarnation that this node took when it last lost writes; 0 if it never has.</param>
+    public void DiscardLog(StorageBatch batch, long lastLoss)
+    {
+        batch.DeleteRange(StorageArea.Raft, Key(BaseKind), Key(CountsKind));
+        batch.DeleteRange(StorageArea.Raft, Key(FetchKind), Key(MemberIdKind));
+        PutCounts(batch, lastLoss - 1);
+    }
+
     /// <summary>Loads the stored state. Must be called before anything is written.</summary>
     /// <param name="founders">The number of members that the group started with.</param>
     /// <param name="lastLoss">The incarnation that this node took when it last lost writes; 0 if it never has.</param>

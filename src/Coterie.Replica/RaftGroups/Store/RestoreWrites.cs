@@ -37,7 +37,14 @@ internal sealed class RestoreWrite(int bytes, Action<StorageBatch> append) : Awa
     public static RestoreWrite EndPassive(GroupStore store, HardState state, long lastLoss) => new(64, batch => store.EndPassive(batch, state, lastLoss));
 
     /// <summary>Records the applied index, so that a restart does not apply those entries again.</summary>
-    public static RestoreWrite Mark(GroupStore store, SweepPermit permit) => new(64, batch => store.MarkApplied(batch, permit.Index, permit.Stamp));
+    /// <param name="holds">Checked on the writer loop. If it returns false, nothing is written, since the log may be gone.</param>
+    public static RestoreWrite Mark(GroupStore store, SweepPermit permit, Func<bool> holds) => new(64, batch =>
+    {
+        if (holds())
+        {
+            store.MarkApplied(batch, permit.Index, permit.Stamp);
+        }
+    });
 
     public override void AppendTo(StorageBatch batch) => append(batch);
 }

@@ -44,6 +44,13 @@ internal sealed class RowsRemoval(GroupParts parts, GroupStore store, Func<Stora
         return true;
     });
 
+    /// <summary>Removes the rows and the log, so that the member recovers like one that has lost its store.</summary>
+    public static RowsRemoval ToStartOver(GroupParts parts, GroupStore store) => new(parts, store, batch =>
+    {
+        store.DiscardLog(batch, parts.LastLoss);
+        return true;
+    });
+
     /// <summary>Removes the rows and state of a group that this node has left.</summary>
     public static RowsRemoval ToLeave(GroupParts parts, GroupStore store) => new(parts, store, batch =>
     {
