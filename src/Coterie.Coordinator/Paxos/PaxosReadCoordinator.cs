@@ -48,7 +48,10 @@ internal sealed class PaxosReadCoordinator(
         var read = new ReadCommand { Table = table, NowSeconds = 0, PartitionKey = key.WrittenMemory, Token = token, Slices = [], Limit = 1 };
         return tables.KeyspaceOf(table) is not { } keyspace
             || await TryFinishAsync(
-                () => Voters.Find(maps, keyspace.Name, token, isLocal).Voters, Voters.Encode(read), timeout, leavesLocalOrders: !isLocal);
+                () => Voters.Find(maps, keyspace.Name, token, isLocal).Voters.Remaining(maps.Metadata.Ring.Gone),
+                Voters.Encode(read),
+                timeout,
+                leavesLocalOrders: !isLocal);
     }
 
     /// <param name="find">Returns the current Paxos participants, which change if the range moves.</param>

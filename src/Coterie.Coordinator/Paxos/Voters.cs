@@ -31,6 +31,17 @@ internal sealed record Voters(NodeId[] Nodes, int Majority, int Present, Epoch P
         return (replicas, new Voters(near, replicas.LocalMajority, present, placed) { Others = [.. replicas.Nodes.Except(near)] });
     }
 
+    /// <summary>The voters without removed nodes, if there is no majority without those, as with two copies. All must then answer.</summary>
+    /// <remarks>That suffices to finish proposals: the remaining voters overlap every majority, so they have each decided one.</remarks>
+    public Voters Remaining(IReadOnlySet<NodeId> gone)
+    {
+        NodeId[] remaining = [.. Nodes.Where(node => !gone.Contains(node))];
+        var present = Nodes.Take(Present).Count(node => !gone.Contains(node));
+        return remaining.Length >= Majority || present == 0
+            ? this
+            : this with { Nodes = remaining, Majority = remaining.Length, Present = present };
+    }
+
     /// <summary>Encodes the read command that identifies the partition and rows in Paxos messages.</summary>
     public static byte[] Encode(ReadCommand read)
     {
