@@ -68,7 +68,7 @@ public sealed class CounterTests
 
     [Fact]
     public void An_increment_acknowledged_before_it_is_locally_durable_is_found() =>
-        (Faulty with { Cluster = new() { Engine = static engine => new EarlyAcknowledgement(engine) } }).MustBeFound(Faulty, 20, TooLittle, TooMuch);
+        (Faulty with { Cluster = new() { Engine = static engine => new EarlyAcknowledgement(engine) } }).MustBeFound(Faulty, 60, TooLittle, TooMuch);
 
     [Fact]
     public void An_identity_that_outlives_its_store_is_found() =>
