@@ -17,7 +17,11 @@ internal static class GroupMeter
         Gauge("committed", "Index of the last entry known to be committed", static one => one.Committed);
         Gauge("applied", "Index of the last entry that is in the tables", static one => one.Applied);
         Gauge("log_bytes", "Bytes of the entries kept", static one => one.LogBytes);
-        Gauge("tables_differing", "Tables found to differ among the members", one => node.DifferingIn(one.Group.Id).Count);
+
+        // One series for the node, so that the alert's metric exists without any group too.
+        meter.CreateObservableGauge(
+            "coterie.group_tables_differing", () => node.Groups.Sum(one => (long)node.DifferingIn(one.Group.Id).Count), null,
+            "Tables found to differ among the members of a group, over all groups");
         meter.CreateObservableCounter(
             "coterie.group_leader_changes", () => Series(node, static one => one.LeaderChanges), null, "Leader changes seen by this member");
 
