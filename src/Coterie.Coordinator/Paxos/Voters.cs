@@ -31,7 +31,7 @@ internal sealed record Voters(NodeId[] Nodes, int Majority, int Present, Epoch P
         return (replicas, new Voters(near, replicas.LocalMajority, present, placed) { Others = [.. replicas.Nodes.Except(near)] });
     }
 
-    /// <summary>The voters without removed nodes, if there is no majority without those, as with two copies. All must then answer.</summary>
+    /// <summary>The voters without removed nodes, if they leave no majority, as with two copies. All must then answer.</summary>
     /// <remarks>That suffices to finish proposals: the remaining voters overlap every majority, so they have each decided one.</remarks>
     public Voters Remaining(IReadOnlySet<NodeId> gone)
     {
