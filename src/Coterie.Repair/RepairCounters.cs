@@ -22,7 +22,7 @@ public sealed class RepairCounters
     /// <summary>Passes over a Raft group's rows that found a difference.</summary>
     public Counter GroupsDifferent { get; } = new();
 
-    /// <summary>Raft members that were told to replace their rows.</summary>
+    /// <summary>The number of refills requested for Raft members whose rows differed from the majority's.</summary>
     public Counter MembersRefilled { get; } = new();
 
     /// <summary>Returns a copy of the totals.</summary>

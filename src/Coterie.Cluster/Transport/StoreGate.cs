@@ -1,7 +1,7 @@
 namespace Coterie.Cluster.Transport;
 
 /// <summary>
-/// Holds back data and votes, in both directions, while this node's store may be an earlier copy. It is open unless it is told otherwise.
+/// Blocks messages with data or votes, in both directions, while this node's store may be an earlier copy. It is open by default.
 /// See docs/decisions/0046-old-disks.md.
 /// </summary>
 public sealed class StoreGate

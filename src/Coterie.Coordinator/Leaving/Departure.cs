@@ -11,7 +11,7 @@ namespace Coterie.Coordinator.Leaving;
 /// The last part of a leave. Once this node has no ranges, it stops serving, hands its hints and batches to other members, and only then
 /// proposes its own removal. See docs/decisions/0022-moving-ranges.md.
 /// </summary>
-/// <param name="isBusy">Whether a client waits for a write, or a batch is being stored. Either can add to what this node holds.</param>
+/// <param name="isBusy">Whether a write is unanswered, or batches are still to be stored. Either can add hints or batches.</param>
 public sealed class Departure(
     ClusterContext cluster, HintStore hints, BatchReplayer batches, Func<bool> isBusy, RingProposals proposals, RingOptions options)
     : BackgroundLoop
@@ -62,8 +62,8 @@ public sealed class Departure(
     }
 
     /// <summary>
-    /// Closes the gate some seconds after drivers were told that this node is gone, and opens it if the leave is cancelled. Only this loop
-    /// opens it, so the node accepts nothing between the handover and the outcome of its proposal.
+    /// Closes the gate some seconds after drivers got this node's REMOVED_NODE event, and opens it if the leave is cancelled.
+    /// Only this loop opens it, so the node accepts nothing between the handover and the outcome of its proposal.
     /// </summary>
     private void UpdateGate()
     {

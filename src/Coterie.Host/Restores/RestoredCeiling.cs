@@ -38,7 +38,7 @@ internal sealed class RestoredCeiling(CoterieNode node, KeyspaceSchema keyspace,
             return false;
         }
 
-        // A range may have moved since the page was made, so its rows may have other replicas now, and not all the same.
+        // Look up each row's replicas again: if a range has moved since the page was built, the page can span several replica sets.
         var sets = page.Mutations.Select(rows => map.LookupForWrite(rows.Token)).Distinct().ToList();
         var lacking = sets.SelectMany(static set => set.Nodes).Distinct().Where(one => !Has(one) && liveness.IsAlive(one));
         await Task.WhenAll(lacking.Select(RaiseAsync));

@@ -6,7 +6,8 @@ using Coterie.Model.Wire;
 namespace Coterie.Model.Messages;
 
 /// <summary>For each of some tables, a bound on the timestamps that nodes have assigned to its rows. Format: docs/formats.md.</summary>
-/// <remarks>Rows do not say who stamped them, so this must accompany copied rows. See docs/decisions/0014-stamps-of-nodes.md.</remarks>
+/// <remarks>It accompanies copied rows, because a row does not record whether a node or a client assigned its timestamps. See
+/// docs/decisions/0014-stamps-of-nodes.md.</remarks>
 public readonly record struct StampCeilings(IReadOnlyList<(StorageId Table, WriteTimestamp Ceiling)> Tables) : IWritable
 {
     private const int EntryBytes = sizeof(uint) + sizeof(long);

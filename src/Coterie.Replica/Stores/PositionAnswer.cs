@@ -6,7 +6,7 @@ namespace Coterie.Replica.Stores;
 
 /// <summary>The answer to a <see cref="PositionRequest"/>.</summary>
 /// <param name="Remembered">The last known position of the asking node's store; none if there is no such memory.</param>
-/// <param name="HasRunSince">Whether the witness has heard that position in its current start.</param>
+/// <param name="HasRunSince">Whether the witness has received that position since its own last restart.</param>
 internal readonly record struct PositionAnswer(StorePosition Remembered, bool HasRunSince) : IWritable
 {
     private const byte HasRunSinceFlag = 1;

@@ -5,7 +5,7 @@ using Coterie.Model.Wire;
 
 namespace Coterie.Replica.Stores;
 
-/// <summary>What a store knows of its own past. It decides whether a witness remembers more than that. Pure.</summary>
+/// <summary>A store's record of its starts. Used to decide whether a witness has recorded a later position. Pure.</summary>
 /// <param name="Created">See <see cref="StorePosition.Created"/>.</param>
 /// <param name="Starts">The latest starts, oldest first. Each has a count that is one above the last of the start before it.</param>
 public sealed record StoreHistory(long Created, ImmutableArray<StoreProgress> Starts) : IWritable

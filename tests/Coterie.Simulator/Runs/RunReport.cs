@@ -17,7 +17,7 @@ public sealed class RunReport(Simulation simulation, Probes probes)
     /// <summary>The run's measurements as text, or null if it only checks correctness.</summary>
     public string? Measured { get; set; }
 
-    /// <summary>What the seed has chosen, as text, or null if the run's configuration is fixed.</summary>
+    /// <summary>The layout, workloads and faults that the seed selected, as text; null if the run's configuration is fixed.</summary>
     public string? Chosen { get; set; }
 
     /// <summary>The pairs of feature, fault and layout that the run has met.</summary>

@@ -23,7 +23,7 @@ public sealed record StatusReport(
     /// <summary>Why the reporting node cannot join its cluster yet. Null if the node is already a member, or if nothing has blocked its join.</summary>
     public string? JoinObstacle { get; init; }
 
-    /// <summary>True if the node serves nobody because its disk is an earlier copy. <see cref="JoinObstacle"/> says more.</summary>
+    /// <summary>True if the node refuses all requests because its disk is an earlier copy. See <see cref="JoinObstacle"/>.</summary>
     public bool OldDisk { get; init; }
 
     /// <summary>The reporting node's faults: "wrong clock", "slow disk", "bad network", "too little CPU time".</summary>

@@ -11,7 +11,7 @@ namespace Coterie.Replica.RaftGroups.StateMachine;
 /// <see cref="GroupRequests.Answer"/> sends the replies and starts the reads after the lock is released.</remarks>
 internal sealed class MemberContext(GroupParts parts, ReplicaGroup group, GroupStore store, RaftCore core, LogStamps stamps)
 {
-    /// <summary>How long a member counts as outvoted after it was last told so, since the node that compares may die.</summary>
+    /// <summary>How long the verdict that this member's rows differ stays valid. It expires because the comparing node may crash.</summary>
     private static readonly TimeSpan OutvotedFor = TimeSpan.FromMinutes(1);
 
     private volatile ReplicaGroup _group = group;
