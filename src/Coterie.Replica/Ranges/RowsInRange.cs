@@ -5,10 +5,17 @@ namespace Coterie.Replica.Ranges;
 
 internal static class RowsInRange
 {
-    /// <summary>Whether the range is empty. Reads at most one key.</summary>
+    /// <summary>Whether the range is empty. Reads at most one key. Damaged bytes count as rows, so that the caller deletes them.</summary>
     public static bool HasNoRows(this IStorageEngine engine, KeyRange range)
     {
-        using var rows = engine.ScanOnce(StorageArea.Data, range.Lower, range.Upper);
-        return !rows.MoveNext();
+        try
+        {
+            using var rows = engine.ScanOnce(StorageArea.Data, range.Lower, range.Upper);
+            return !rows.MoveNext();
+        }
+        catch (StorageCorruptException)
+        {
+            return false;
+        }
     }
 }
