@@ -225,8 +225,10 @@ public sealed class SimulatedCluster
         }
     }
 
+    /// <summary>A node that has left goes on running for some seconds, so it must also still be a member.</summary>
     private static bool IsAtRest(SimulatedNode node) =>
         node is { IsServing: true, Node.Metadata: { Ring: { IsMoving: false, Leaving.IsEmpty: true, Racks.IsEmpty: true } ring, Stored: { } keyspaces } }
+        && node.Node.Metadata.Nodes.ContainsKey(node.Node.Id)
         && keyspaces.Values.All(static keyspace => keyspace.PendingReplication is null) && ring.Leaders?.Groups.Values.Any(static roster => roster.IsMoving) != true;
 
     private void ComeBack(SimulatedNode gone)

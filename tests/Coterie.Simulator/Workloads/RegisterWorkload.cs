@@ -117,6 +117,11 @@ public sealed class RegisterWorkload
         for (var key = 0; key < _options.Keys; key++)
         {
             var history = _histories[key];
+            if (rule is RegisterRule.Recency or RegisterRule.Real)
+            {
+                LearnLostTimestamps(history);
+            }
+
             if (history.Reads.FirstOrDefault(read => !read.IsRefusal && read.Value is { } value && history.Find(value) is { } write && !IsStampOf(write, read.Timestamp)) is { } odd)
             {
                 return $"key {key}: {odd} tells another timestamp than {history.Find(odd.Value!)!.Timestamp}\n{history.Describe(60)}";
@@ -129,6 +134,15 @@ public sealed class RegisterWorkload
         }
 
         return LostRow;
+    }
+
+    /// <summary>Where reads may go backwards, a failed write can be read and then lost with a disk. Only reads have its timestamp.</summary>
+    private static void LearnLostTimestamps(RegisterHistory history)
+    {
+        foreach (var write in history.Writes.Where(static write => write is { Timestamp: null, Acknowledged: null }))
+        {
+            write.Timestamp = history.Reads.Where(read => read.Value == write.Value).Max(static read => read.Timestamp);
+        }
     }
 
     /// <summary>True if the write could have had this timestamp. The server may retry a write with a later one.</summary>
