@@ -93,7 +93,7 @@ internal sealed class PartitionProposer(ClusterContext cluster, Random random)
 
     /// <summary>Reads the rows and Paxos state from one replica, preferably the local one, without asking for a promise.</summary>
     public Task<(PromiseOutcome Outcome, PromiseTally Tally)> QueryOneReplicaAsync(Voters voters, ReadOnlyMemory<byte> read, TimeSpan timeout) =>
-        PrepareAsync(new Voters([voters.Nodes[FirstToAsk(voters, ToAsk(voters))]], 1, 1, voters.Placed), Ballot.None, read, withRows: true, timeout);
+        PrepareAsync(voters.Only(FirstToAsk(voters, ToAsk(voters))), Ballot.None, read, withRows: true, timeout);
 
     /// <summary>The Paxos prepare phase: collects promises and accepted proposals from a majority.</summary>
     /// <param name="ballot">If None, only a majority is contacted, and they report their state without promising.</param>
@@ -103,7 +103,8 @@ internal sealed class PartitionProposer(ClusterContext cluster, Random random)
     {
         var asked = ToAsk(voters);
         var first = FirstToAsk(voters, asked);
-        var round = new PrepareRound(new PromiseTally(voters.Count, voters.Majority) { SlotOfRows = first, Present = voters.Present });
+        var round = new PrepareRound(
+            new PromiseTally(voters.Count, voters.Majority) { SlotOfRows = first, Present = voters.Present, IsLocal = voters.IsLocal });
         var isQuestion = ballot == Ballot.None;
         var left = isQuestion ? voters.Majority : voters.Count;
         var maxWait = isQuestion ? FastWait(voters, timeout) : timeout;
@@ -139,7 +140,7 @@ internal sealed class PartitionProposer(ClusterContext cluster, Random random)
         var round = new AcceptRound(asked.Length, isFast ? voters.Count : voters.Majority, (status, body) =>
         {
             var reply = PrepareRound.Read(status, body);
-            Atomic.Raise(ref _highestRound, reply?.HighestRound ?? 0);
+            Atomic.Raise(ref _highestRound, reply?.Orders.HighestRound ?? 0);
             if (reply is { IsGranted: false })
             {
                 refused?.Invoke(AcceptRefusal.Contention);
@@ -193,8 +194,13 @@ internal sealed class PartitionProposer(ClusterContext cluster, Random random)
         return FinishAsync(voters, ballot, Proposal.Nothing(stamp, IdOf(stamp), leftover), timeout);
     }
 
+    /// <summary>Sends the last decided proposal of the voters' order again, for those that missed it.</summary>
+    /// <remarks>It may have been made at the other level, while both shared one order (<see cref="PartitionOrders"/>).</remarks>
+    public Task CatchUpAsync(Voters voters, Proposal newest, TimeSpan timeout) =>
+        CommitAsync(voters, newest with { IsLocal = voters.IsLocal }, timeout);
+
     /// <summary>The Paxos commit phase: sends a decided proposal, and waits until a majority has applied it or cannot.</summary>
-    public Task<bool> CommitAsync(Voters voters, Proposal proposal, TimeSpan timeout)
+    private Task<bool> CommitAsync(Voters voters, Proposal proposal, TimeSpan timeout)
     {
         // A replica for which the rows are too old answers Stale, but records the commit.
         var round = new AcceptRound(voters.Count, voters.Majority, static (status, _) => status is ReplyStatus.Ok or ReplyStatus.Stale);

@@ -79,8 +79,10 @@ public sealed class PaxosHandover(
             return false;
         }
 
-        var isLocal = PartitionState.Read(reply.Body).IsLocal;
-        return isLocal is null || (isLocal.Value && !cluster.IsNear(node))
-            || await paxos.Serial.TryFinishAsync(partition, isLocal.Value, MaxWait);
+        var orders = PartitionOrders.Read(reply.Body);
+        return await TryFinishOrderAsync(isLocal: false) && (cluster.IsFar(node) || await TryFinishOrderAsync(isLocal: true));
+
+        async Task<bool> TryFinishOrderAsync(bool isLocal) =>
+            !orders.IsUsed(isLocal) || await paxos.Serial.TryFinishAsync(partition, isLocal, MaxWait);
     }
 }

@@ -29,8 +29,7 @@ internal sealed class PaxosReadCoordinator(
         }
 
         return await TryFinishAsync(
-            () => Voters.Find(maps, request.Keyspace.Name, request.Command.Token, isLocal).Voters, Voters.Encode(request.Command), request.Timeout,
-            leavesLocalOrders: false)
+            () => Voters.Find(maps, request.Keyspace.Name, request.Command.Token, isLocal).Voters, Voters.Encode(request.Command), request.Timeout)
             ? await reads.ReadAsync(request with { IsSerial = false, Timeout = request.Timeout - time.GetElapsedTime(began) })
             : Failed(replicas.OutcomeOf(RequestResult.Timeout));
     }
@@ -50,14 +49,12 @@ internal sealed class PaxosReadCoordinator(
             || await TryFinishAsync(
                 () => Voters.Find(maps, keyspace.Name, token, isLocal).Voters.Remaining(maps.Metadata.Ring.Gone),
                 Voters.Encode(read),
-                timeout,
-                leavesLocalOrders: !isLocal);
+                timeout);
     }
 
     /// <param name="find">Returns the current Paxos participants, which change if the range moves.</param>
     /// <param name="read">An encoded read command that identifies the partition.</param>
-    /// <param name="leavesLocalOrders">Whether to stop if the partition has changed to LOCAL_SERIAL, whose orders must not be mixed.</param>
-    private async Task<bool> TryFinishAsync(Func<Voters> find, ReadOnlyMemory<byte> read, TimeSpan timeout, bool leavesLocalOrders)
+    private async Task<bool> TryFinishAsync(Func<Voters> find, ReadOnlyMemory<byte> read, TimeSpan timeout)
     {
         var began = time.GetTimestamp();
         for (var attempt = 0; timeout - time.GetElapsedTime(began) is var left && left > TimeSpan.Zero; attempt++)
@@ -68,8 +65,6 @@ internal sealed class PaxosReadCoordinator(
             var (outcome, tally) = await proposer.PrepareAsync(voters, ballot, read, withRows: false, left);
             switch (outcome)
             {
-                case not PromiseOutcome.Refused when leavesLocalOrders && tally.AreOrdersLocal:
-                    return true;
                 case PromiseOutcome.Clear when tally.Leftover is { } leftover:
                     // Abandon the partly accepted proposal explicitly, because replicas that accepted it block reads until they learn its outcome.
                     if (ballot != Ballot.None)
@@ -81,7 +76,7 @@ internal sealed class PaxosReadCoordinator(
                 case PromiseOutcome.Clear:
                     return true;
                 case PromiseOutcome.Behind:
-                    await proposer.CommitAsync(voters, tally.Newest!, left);
+                    await proposer.CatchUpAsync(voters, tally.Newest!, left);
                     break;
                 case PromiseOutcome.HasPending when ballot != Ballot.None:
                     await proposer.FinishAsync(voters, ballot, tally.Pending!, left);

@@ -137,7 +137,7 @@ public sealed class PaxosWriteCoordinator : IConditionalWriteCoordinator
                 switch (outcome)
                 {
                     case PromiseOutcome.Behind:
-                        await proposer.CommitAsync(_voters, tally.Newest!, Left);
+                        await proposer.CatchUpAsync(_voters, tally.Newest!, Left);
                         break;
                     case PromiseOutcome.HasPending when _tried.Exists(one => one.Proposal.Id == tally.Pending!.Id):
                         if (await proposer.AcceptAsync(_voters, ballot, null, tally.Pending!, Left))
@@ -183,16 +183,15 @@ public sealed class PaxosWriteCoordinator : IConditionalWriteCoordinator
         {
             var proposer = _owner._proposer;
             var (outcome, tally) = await proposer.QueryOneReplicaAsync(_voters, _read, Left);
-            if (outcome != PromiseOutcome.Clear)
+            if (outcome != PromiseOutcome.Clear || RowsOf(tally) is not ({ } rows, var hash, var newest))
             {
                 return null;
             }
 
-            var (rows, hash, newest) = RowsOf(tally);
             ReadOnlyMemory<byte>? decided;
             try
             {
-                decided = _request.Decide(rows!);
+                decided = _request.Decide(rows);
             }
             catch (Exception)
             {
@@ -216,7 +215,7 @@ public sealed class PaxosWriteCoordinator : IConditionalWriteCoordinator
                 return null;
             }
 
-            var proposal = await CreateProposalAsync(stamped, rows!, tally);
+            var proposal = await CreateProposalAsync(stamped, rows, tally);
             var expected = new ExpectedRows(hash, _read);
             return await proposer.AcceptAsync(_voters, proposer.NextFastBallot(), expected, proposal, Left, NoteRefusal)
                 ? TryCommitAccepted(proposal) ?? await CommitAsync(proposal)
@@ -246,7 +245,7 @@ public sealed class PaxosWriteCoordinator : IConditionalWriteCoordinator
             if (_tried.Count > 0 && _tried[0].Proposal.After != after)
             {
                 var fates = _tried.ConvertAll(tried => tally.Granted
-                    .Select(one => one.Reply.State.HasDecided(tried.Proposal.Id, tried.Proposal.After))
+                    .Select(one => one.State.HasDecided(tried.Proposal.Id, tried.Proposal.After))
                     .FirstOrDefault(static known => known is not null));
                 if (fates.IndexOf(true) is >= 0 and var decided)
                 {
@@ -273,7 +272,7 @@ public sealed class PaxosWriteCoordinator : IConditionalWriteCoordinator
 
             if (rows is null)
             {
-                // The digests differ, so do a quorum read. It includes deletion times, as the rows in promises do.
+                // A quorum read reconciles the replicas, and waits for pending proposals. Like a promise, it has deletion times.
                 var read = await _owner._reads.ReadAsync(
                     new ReadRequest(_request.Keyspace, _request.Table, _request.Read, _request.SerialRequirement, Left, WantReport: false) { WithDeletions = true });
                 if (!read.Outcome.IsSuccess)
@@ -311,7 +310,7 @@ public sealed class PaxosWriteCoordinator : IConditionalWriteCoordinator
         private async ValueTask<Proposal> CreateProposalAsync(ReadOnlyMemory<byte> mutation, IReadOnlyList<PartitionRows> rows, PromiseTally tally)
         {
             await (_request.BeforeWrite?.Invoke() ?? Task.CompletedTask);
-            var proposal = _owner._proposer.CreateProposal(tally.Newest?.Stamp ?? 0, mutation, _request.SerialRequirement.Scope == RequirementScope.LocalDatacenter);
+            var proposal = _owner._proposer.CreateProposal(tally.Newest?.Stamp ?? 0, mutation, _voters.IsLocal);
             _tried.Add((proposal, rows));
             return proposal;
         }
@@ -352,31 +351,34 @@ public sealed class PaxosWriteCoordinator : IConditionalWriteCoordinator
             return new ConditionalOutcome(written.AsPossiblyApplied.Outcome, IsApplied: written.Outcome.IsSuccess, []);
         }
 
-        /// <summary>Returns the rows from the promises (null if the digests differ), their hash, and their newest timestamp.</summary>
+        /// <summary>
+        /// Returns the rows from the promises, their hash, and their newest timestamp. The rows are null if the digests differ, or if a
+        /// write at the other serial level is pending.
+        /// </summary>
         private static (IReadOnlyList<PartitionRows>? Rows, UInt128 Hash, WriteTimestamp Newest) RowsOf(PromiseTally tally)
         {
             ReadResponse? rows = null;
             UInt128? hash = null;
-            var (newest, areEqual) = (WriteTimestamp.None, true);
-            foreach (var (slot, reply) in tally.Granted)
+            var (newest, areUsable) = (WriteTimestamp.None, !tally.HasOtherPending);
+            foreach (var (slot, _, reply) in tally.Granted)
             {
                 UInt128 own;
                 if (slot != tally.SlotOfRows)
                 {
-                    (own, var stamp) = ReadDigest.Decode(reply.Rows.Span);
+                    (own, var stamp) = ReadDigest.Decode(reply.Span);
                     newest = NewestTimestamp.Later(newest, stamp);
                 }
                 else
                 {
-                    rows = ReadReply.Decode(reply.Rows);
-                    own = ReadDigest.HashOf(ReadReply.ResponseOf(reply.Rows.Span), DigestForm.Meaning);
+                    rows = ReadReply.Decode(reply);
+                    own = ReadDigest.HashOf(ReadReply.ResponseOf(reply.Span), DigestForm.Meaning);
                     newest = NewestTimestamp.Later(newest, rows.Value.Newest());
                 }
 
-                areEqual &= (hash ??= own) == own;
+                areUsable &= (hash ??= own) == own;
             }
 
-            return rows is { StoppedAfter: not null } ? throw new TooMuchToCompareException() : (areEqual ? rows?.Partitions : null, hash ?? 0, newest);
+            return rows is { StoppedAfter: not null } ? throw new TooMuchToCompareException() : (areUsable ? rows?.Partitions : null, hash ?? 0, newest);
         }
 
         /// <summary>

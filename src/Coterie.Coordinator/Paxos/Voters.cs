@@ -12,6 +12,9 @@ internal sealed record Voters(NodeId[] Nodes, int Majority, int Present, Epoch P
 {
     public int Count => Nodes.Length;
 
+    /// <summary>Whether these are the voters of LOCAL_SERIAL, even if the partition has no other replicas.</summary>
+    public bool IsLocal { get; private init; }
+
     /// <summary>The partition's other replicas. They get decided proposals as plain writes, since they may have their own order.</summary>
     public NodeId[] Others { get; private init; } = [];
 
@@ -28,7 +31,8 @@ internal sealed record Voters(NodeId[] Nodes, int Majority, int Present, Epoch P
 
         NodeId[] near = [.. replicas.LocalIndexes.Select(i => replicas.Nodes[i])];
         var present = replicas.LocalIndexes.Count(i => i < replicas.Present);
-        return (replicas, new Voters(near, replicas.LocalMajority, present, placed) { Others = [.. replicas.Nodes.Except(near)] });
+        NodeId[] far = [.. replicas.Nodes.Except(near)];
+        return (replicas, new Voters(near, replicas.LocalMajority, present, placed) { IsLocal = true, Others = far });
     }
 
     /// <summary>The voters without removed nodes, if they leave no majority, as with two copies. All must then answer.</summary>
@@ -41,6 +45,9 @@ internal sealed record Voters(NodeId[] Nodes, int Majority, int Present, Epoch P
             ? this
             : this with { Nodes = remaining, Majority = remaining.Length, Present = present };
     }
+
+    /// <summary>One of the voters, as a quorum by itself.</summary>
+    public Voters Only(int slot) => this with { Nodes = [Nodes[slot]], Majority = 1, Present = 1 };
 
     /// <summary>Encodes the read command that identifies the partition and rows in Paxos messages.</summary>
     public static byte[] Encode(ReadCommand read)

@@ -207,7 +207,7 @@ internal sealed class ReplicaRuntime : IAsyncDisposable
             PendingProposals = PendingProposals,
             Messenger = _cluster.Messenger,
             Liveness = _cluster.Liveness,
-            IsNear = _cluster.Context.IsNear,
+            IsFar = _cluster.Context.IsFar,
             Tables = _tables,
             Horizons = Deletes.Index,
             Memory = new PaxosAmnesia(_node.Engine, _node.Writer, Deletes.LastLoss),

@@ -28,7 +28,8 @@ internal sealed class AcceptStep(PaxosHandler owner, byte[] key, PartitionAccept
 
         // Read the rows only once the previous proposal is known to be applied here. The accept step then detects any proposal that arrives
         // after the read, but it does not detect unconditional writes.
-        if (Partition.AppliedStamp != accept.Proposal.After)
+        var applied = ForPlacement(Partition.Applied);
+        if (applied.Of(accept.Proposal.IsLocal).CommittedStamp != accept.Proposal.After || applied.HasOtherPending(accept.Proposal.IsLocal))
         {
             End(ReplyStatus.Ok, Refusal());
             return true;
@@ -46,7 +47,7 @@ internal sealed class AcceptStep(PaxosHandler owner, byte[] key, PartitionAccept
         }
     }
 
-    protected override (PartitionState State, bool IsGranted) Transition(PartitionState state, StorageBatch batch)
+    protected override (PartitionOrders State, bool IsGranted) Transition(PartitionOrders state, StorageBatch batch)
     {
         // Refuse if the placement changed since the request arrived: new replicas may already have collected the accepted proposals. Also
         // refuse a fast ballot while the range moves: without promises, the new replicas could not find the proposal.
@@ -82,7 +83,7 @@ internal sealed class AcceptStep(PaxosHandler owner, byte[] key, PartitionAccept
         }
 
         _stampCeiling.MadeDurable();
-        return new PartitionReply(true, PartitionState.Initial, default).ToBytes();
+        return new PartitionReply(true, PartitionOrders.Initial, default).ToBytes();
     }
 
     /// <summary>Whether the rows match the expected digest and are older than the proposed write. Newer rows would shadow that write.</summary>

@@ -20,9 +20,9 @@ internal sealed class CommitStep(PaxosHandler owner, byte[] key, Guid id, Propos
         Enqueue();
     }
 
-    protected override (PartitionState State, bool IsGranted) Transition(PartitionState state, StorageBatch batch)
+    protected override (PartitionOrders State, bool IsGranted) Transition(PartitionOrders state, StorageBatch batch)
     {
-        var own = state.Pending is { } accepted && accepted.Id == id ? accepted : null;
+        var own = state.FindPending(id);
         if ((own ?? given) is not { } proposal)
         {
             return (state, state.HasCommitted(id));

@@ -28,8 +28,8 @@ public sealed record PaxosParts
 
     public required ILiveness Liveness { get; init; }
 
-    /// <summary>Whether a member is in this node's data centre.</summary>
-    public required Func<NodeId, bool> IsNear { get; init; }
+    /// <summary>Whether a member is in another data centre than this node.</summary>
+    public required Func<NodeId, bool> IsFar { get; init; }
 
     public required LiveTables Tables { get; init; }
 

@@ -36,7 +36,7 @@ internal abstract class PaxosStep(PaxosHandler owner, byte[] key, ReplyTo reply)
     protected bool IsTooOld { get; set; }
 
     /// <summary>The partition's Paxos state after this step.</summary>
-    protected PartitionState State { get; private set; } = PartitionState.Initial;
+    protected PartitionOrders State { get; private set; } = PartitionOrders.Initial;
 
     /// <summary>Starts the step. The reply is sent either at once or later.</summary>
     public void Start()
@@ -62,7 +62,10 @@ internal abstract class PaxosStep(PaxosHandler owner, byte[] key, ReplyTo reply)
 
     public void AppendTo(StorageBatch batch)
     {
-        (State, IsGranted) = Transition(Partition.State, batch);
+        // A step that changes nothing also leaves the orders as they are stored, so that a lost state stays unknown.
+        var before = ForPlacement(Partition.State);
+        (var after, IsGranted) = Transition(before, batch);
+        State = ReferenceEquals(after, before) ? Partition.State : after;
         owner.States.Put(Partition, State, batch);
         _isAppended = true;
     }
@@ -118,10 +121,13 @@ internal abstract class PaxosStep(PaxosHandler owner, byte[] key, ReplyTo reply)
     }
 
     /// <summary>Computes the new Paxos state and whether the request is granted. Runs on the writer loop.</summary>
-    protected abstract (PartitionState State, bool IsGranted) Transition(PartitionState state, StorageBatch batch);
+    protected abstract (PartitionOrders State, bool IsGranted) Transition(PartitionOrders state, StorageBatch batch);
 
     /// <summary>Builds the reply once the step is durable. Returns null if the step failed.</summary>
     protected abstract byte[]? Answer();
+
+    /// <summary>The state with one order or two, as the partition's replicas are placed now.</summary>
+    protected PartitionOrders ForPlacement(PartitionOrders state) => owner.SeparatesOrders(Partition) ? state.Separated() : state.Joined();
 
     protected void Enqueue()
     {

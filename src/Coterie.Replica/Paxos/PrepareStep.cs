@@ -11,7 +11,7 @@ namespace Coterie.Replica.Paxos;
 internal sealed class PrepareStep(PaxosHandler owner, byte[] key, PartitionPrepare prepare, ReplyTo reply) : PaxosStep(owner, key, reply)
 {
     private byte[] _rows = [];
-    private long _settled;
+    private PartitionOrders _applied = PartitionOrders.Initial;
 
     public override int Bytes => sizeof(long) + Partition.Key.Length;
 
@@ -21,7 +21,7 @@ internal sealed class PrepareStep(PaxosHandler owner, byte[] key, PartitionPrepa
     {
         // The rows must include any commit that the reply reports. So read them after noting the last commit, and promise nothing if
         // another proposal commits meanwhile.
-        _settled = Partition.AppliedStamp;
+        _applied = Partition.Applied;
         if (prepare.Rows is { } head)
         {
             switch (Owner.Parts.Reads.TryRead(head, prepare.Read.Span, cachedOnly, out _rows))
@@ -42,12 +42,12 @@ internal sealed class PrepareStep(PaxosHandler owner, byte[] key, PartitionPrepa
 
         // No ballot is promised, so reply without waiting for the disk. The reply includes accepts and commits that are not yet durable.
         var now = Partition.State;
-        End(ReplyStatus.Ok, new PartitionReply(now.CommittedStamp == _settled, now, _rows).ToBytes());
+        End(ReplyStatus.Ok, new PartitionReply(now.HasSameCommits(_applied), ForPlacement(now), _rows).ToBytes());
         return true;
     }
 
-    protected override (PartitionState State, bool IsGranted) Transition(PartitionState state, StorageBatch batch) =>
-        state.CommittedStamp != _settled ? (state, false) : state.Prepare(prepare.Ballot);
+    protected override (PartitionOrders State, bool IsGranted) Transition(PartitionOrders state, StorageBatch batch) =>
+        Partition.State.HasSameCommits(_applied) ? state.Prepare(prepare.Ballot) : (state, false);
 
     protected override byte[] Answer() => new PartitionReply(IsGranted, State, IsGranted ? _rows : default).ToBytes();
 }

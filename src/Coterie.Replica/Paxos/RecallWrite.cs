@@ -7,18 +7,18 @@ namespace Coterie.Replica.Paxos;
 
 /// <summary>
 /// Stores a partition's Paxos state as recovered from other replicas, unless this replica has gained state for it meanwhile. Also writes
-/// the last proposal's rows, which may have been committed after this replica recovered its data.
+/// the last proposals' rows, which may have been committed after this replica recovered its data.
 /// </summary>
-internal sealed class RecallWrite(PaxosHandler owner, Partition partition, PartitionState recalled) : AwaitedWrite
+internal sealed class RecallWrite(PaxosHandler owner, Partition partition, PartitionOrders recalled) : AwaitedWrite
 {
-    private PartitionState _state = PartitionState.Initial;
+    private PartitionOrders _state = PartitionOrders.Initial;
 
     public override int Bytes => sizeof(long) + partition.Key.Length;
 
     public override void AppendTo(StorageBatch batch)
     {
         _state = partition.IsUnknown ? recalled : partition.State;
-        if (_state.Committed is { } proposal)
+        foreach (var proposal in new[] { _state.Global.Committed, _state.Local?.Committed }.OfType<Proposal>())
         {
             owner.AddRows(batch, proposal, wasAccepted: false);
         }

@@ -36,7 +36,7 @@ public sealed class FastBallotTests
         for (var slot = states.Length - count; slot < states.Length; slot++)
         {
             (states[slot], var isGranted) = states[slot].Prepare(ballot);
-            outcome = tally.Add(slot, new PartitionReply(isGranted, states[slot], default));
+            outcome = tally.Add(slot, new PartitionReply(isGranted, new(states[slot]), default));
         }
 
         return (outcome, tally.Pending);

@@ -47,6 +47,16 @@ public sealed class PartitionFormatTests
     }
 
     [Fact]
+    public void One_order_and_two_orders_keep_their_format()
+    {
+        Assert.False(PartitionOrders.Read(Golden(StateBytes, new PartitionOrders(State).ToBytes())).AreSeparate);
+
+        var empty = $"02 0000000000000000 {Nobody} 0000000000000000 {Nobody} 00 00 00 0000000000000000";
+        var two = PartitionOrders.Read(Golden($"03 3C {empty} {StateBytes}", new PartitionOrders(State, PartitionState.Initial).ToBytes()));
+        Assert.Equal((3, 0), (two.Global.CommittedStamp, two.Local!.CommittedStamp));
+    }
+
+    [Fact]
     public void A_proposal_accepted_by_all_is_stored_without_its_mutation()
     {
         var state = PartitionState.Initial.Commit(First, isAcceptedByAll: true);
@@ -72,8 +82,8 @@ public sealed class PartitionFormatTests
 
         var length = new ArrayBufferWriter<byte>();
         length.WriteVariable((uint)State.ToBytes().Length);
-        var reply = PartitionReply.Read(Golden($"01 {Convert.ToHexString(length.WrittenSpan)} {StateBytes} CC", new PartitionReply(true, State, new byte[] { 0xCC }).ToBytes()));
-        Assert.Equal((true, 6, 1), (reply.IsGranted, reply.HighestRound, reply.Rows.Length));
+        var reply = PartitionReply.Read(Golden($"01 {Convert.ToHexString(length.WrittenSpan)} {StateBytes} CC", new PartitionReply(true, new(State), new byte[] { 0xCC }).ToBytes()));
+        Assert.Equal((true, 6, 1), (reply.IsGranted, reply.Orders.HighestRound, reply.Rows.Length));
     }
 
     [Fact]

@@ -224,7 +224,7 @@ internal sealed class PartitionModel(int replicas, params long[] attempts)
     }
 
     private PartitionReply ReplyOf(char[] state, int at, int slot) =>
-        new(((state[at + 4 + slot] - 1) & 1) != 0, _states[(state[at + 4 + slot] - 1) / 2], default);
+        new(((state[at + 4 + slot] - 1) & 1) != 0, new(_states[(state[at + 4 + slot] - 1) / 2]), default);
 
     /// <summary>Checks that a proposer whose proposal was superseded learns correctly whether it was decided or lost.</summary>
     private string? FalseFate(string state, PromiseTally tally, long after)
@@ -238,7 +238,7 @@ internal sealed class PartitionModel(int replicas, params long[] attempts)
                 continue;
             }
 
-            var fate = tally.Granted.Select(one => one.Reply.State.HasDecided(proposal.Id, proposal.After)).FirstOrDefault(static known => known is not null);
+            var fate = tally.Granted.Select(one => one.State.HasDecided(proposal.Id, proposal.After)).FirstOrDefault(static known => known is not null);
             if (fate is { } told && told != ((decided & BitOf(proposal)) != 0))
             {
                 return $"{Name(proposal)} is {(told ? "not " : "")}decided, and its proposer takes it for {(told ? "decided" : "lost")}";
@@ -313,7 +313,7 @@ internal sealed class PartitionModel(int replicas, params long[] attempts)
         {
             var tally = new PromiseTally(replicas);
             var outcome = PromiseOutcome.Pending;
-            asked.ForEach(slot => outcome = tally.Add(slot, new PartitionReply(true, _states[state[slot]], default)));
+            asked.ForEach(slot => outcome = tally.Add(slot, new PartitionReply(true, new(_states[state[slot]]), default)));
             if (outcome == PromiseOutcome.Clear && Majorities().Find(read => (decided & ~read.Aggregate(0, (all, slot) => all | state[replicas + slot])) != 0) is { } blind)
             {
                 return $"replicas {string.Join(", ", asked)} have nothing in doubt, and {string.Join(", ", blind)} lack what is decided";
@@ -338,7 +338,7 @@ internal sealed class PartitionModel(int replicas, params long[] attempts)
             foreach (var slot in alive)
             {
                 (now[slot], var isGranted) = now[slot].Prepare(ballot);
-                outcome = tally.Add(slot, new PartitionReply(isGranted, now[slot], default));
+                outcome = tally.Add(slot, new PartitionReply(isGranted, new(now[slot]), default));
             }
 
             if (outcome == PromiseOutcome.Clear)

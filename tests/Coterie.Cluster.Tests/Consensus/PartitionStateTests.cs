@@ -122,7 +122,7 @@ public sealed class PartitionStateTests
         return tally.Add(2, Granted(PartitionState.Initial) with { IsGranted = false });
     }
 
-    private static PartitionReply Granted(PartitionState state) => new(true, state, default);
+    private static PartitionReply Granted(PartitionState state) => new(true, new(state), default);
 
     private static PartitionState Accepted(Ballot ballot, Proposal proposal) => PartitionState.Initial.Accept(ballot, proposal).State;
 

@@ -61,13 +61,13 @@ public sealed class EarlierProposalTests : IMessenger, IWriteCoordinator
         if (verb == Verb.PartitionPrepare)
         {
             var (_, rows) = _cluster.Replica(0).Handle(Verb.Read, [(byte)ReadRequestHead.Data, .. Voters.Encode(TestCluster.Command(Key))]);
-            sink.OnReply(slot, ReplyStatus.Ok, new PartitionReply(IsGranted: true, State, rows).ToBytes());
+            sink.OnReply(slot, ReplyStatus.Ok, new PartitionReply(IsGranted: true, new(State), rows).ToBytes());
             return;
         }
 
         _proposed.Add(PartitionAccept.Decode(body.ToArray()));
         _cluster.Plant(0, Key, (TestRows.RowKey(1), TestRows.Value(1, "after 0")));
-        sink.OnReply(slot, _proposed.Count > 2 ? ReplyStatus.Ok : ReplyStatus.Lost, new PartitionReply(IsGranted: true, State, default).ToBytes());
+        sink.OnReply(slot, _proposed.Count > 2 ? ReplyStatus.Ok : ReplyStatus.Lost, new PartitionReply(IsGranted: true, new(State), default).ToBytes());
     }
 
     void IMessenger.SendTo(IPEndPoint target, Verb verb, ReadOnlySpan<byte> body, TimeSpan timeout, IReplySink sink, int slot) => throw new NotSupportedException();

@@ -36,9 +36,9 @@ public sealed class AcceptedRecordTests
         Accept(1, "a");
         Accept(2, "b");
         var restarted = new AcceptedRecords();
-        foreach (var (record, _, ballot, _) in restarted.Load(_replica.Engine))
+        foreach (var (_, ballot, _) in restarted.Load(_replica.Engine))
         {
-            restarted.Move(before: 0, now: ballot.Round == 2 ? record : 0);
+            restarted.Move(before: 0, now: ballot.Round == 2 ? restarted.Last : 0);
         }
 
         Commit(restarted);
@@ -70,5 +70,9 @@ public sealed class AcceptedRecordTests
         Assert.True(_replica.Engine.CommitAsync(batch).AsTask().IsCompletedSuccessfully);
     }
 
-    private IEnumerable<string> Stored() => new AcceptedRecords().Load(_replica.Engine).Select(static one => $"{one.Record} {Encoding.UTF8.GetString(one.Partition)}");
+    private IEnumerable<string> Stored()
+    {
+        var records = new AcceptedRecords();
+        return records.Load(_replica.Engine).Select(one => $"{records.Last} {Encoding.UTF8.GetString(one.Partition)}");
+    }
 }

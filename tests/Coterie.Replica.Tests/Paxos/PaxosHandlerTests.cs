@@ -36,6 +36,7 @@ public sealed class PaxosHandlerTests : IReplyChannel, IMessenger, ILiveness, ID
     private ReadHandler _reads = null!;
     private ulong _requests;
     private bool _isAlone;
+    private bool _isSpread;
 
     public PaxosHandlerTests()
     {
@@ -178,7 +179,7 @@ public sealed class PaxosHandlerTests : IReplyChannel, IMessenger, ILiveness, ID
         Rows.Encode(read);
         var prepare = new PartitionPrepare(new Ballot(100, ReplicaFixture.Second), null, read.WrittenMemory);
         var promise = PartitionReply.Read(Answer(Ask(Verb.PartitionPrepare, prepare.ToBytes()))!.Value.Body);
-        Assert.Equal((true, 0L), (promise.IsGranted, promise.State.CommittedStamp));
+        Assert.Equal((true, 0L), (promise.IsGranted, promise.Orders.Global.CommittedStamp));
     }
 
     /// <summary>A cluster may be down for longer than the table keeps tombstones, and the write was already acknowledged to the client.</summary>
@@ -197,6 +198,23 @@ public sealed class PaxosHandlerTests : IReplyChannel, IMessenger, ILiveness, ID
         Assert.Equal(ReplyStatus.Ok, Answer(Settle(proposal))!.Value.Status);
         Assert.Single(ReadReply.Decode(Answer(Ask(Verb.Read, ReplicaFixture.Request(Rows, ReadRequestHead.Data)))!.Value.Body).Partitions);
         Assert.False(await IsTooSoonAsync());
+    }
+
+    [Fact]
+    public void A_pending_proposal_of_each_serial_level_survives_a_restart()
+    {
+        _isSpread = true;
+        var (local, global) = (Proposal(1, "local") with { IsLocal = true }, Proposal(2, "global"));
+        Assert.True(Accept(local).IsGranted);
+        Assert.True(PartitionReply.Read(AcceptAt(100, global).Body).IsGranted);
+        _pendingProposals.Dispose();
+        Start();
+
+        var read = Ask(Verb.Read, ReplicaFixture.Request(Rows, ReadRequestHead.Data));
+        Assert.Equal(ReplyStatus.Ok, Answer(Settle(global))!.Value.Status);
+        Assert.Null(Answer(read));
+        Assert.Equal(ReplyStatus.Ok, Answer(Settle(local))!.Value.Status);
+        Assert.Equal(ReplyStatus.Ok, Answer(read)!.Value.Status);
     }
 
     [Fact]
@@ -325,7 +343,7 @@ public sealed class PaxosHandlerTests : IReplyChannel, IMessenger, ILiveness, ID
             PendingProposals = _pendingProposals,
             Messenger = this,
             Liveness = this,
-            IsNear = static _ => true,
+            IsFar = _ => _isSpread,
             Tables = tables,
             Horizons = _replica.Horizons.Index,
             Memory = new PaxosAmnesia(_replica.Engine, _replica, lastLoss: 0),

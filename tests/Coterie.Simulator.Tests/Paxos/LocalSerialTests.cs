@@ -1,5 +1,6 @@
 using Coterie.Cluster.Consensus.Partitions;
 using Coterie.Cluster.Transport;
+using Coterie.Model.Formats;
 using Coterie.Simulator.Client;
 using Coterie.Simulator.Cluster;
 using Coterie.Simulator.Mistakes;
@@ -35,6 +36,51 @@ public sealed class LocalSerialTests
         Assert.Equal(hasMistake, Replace(script, Near2, row: 1));
         Assert.Equal([1], script.Longs("SELECT v FROM k.t WHERE p = 0 AND r = 2", One, Near3));
     });
+
+    /// <summary>At format level 10, the two serial levels share one state.</summary>
+    [Theory]
+    [InlineData(10, true)]
+    [InlineData(11, false)]
+    public void A_far_read_at_SERIAL_does_not_undo_a_decided_write(ushort level, bool isUndone) =>
+        Run(TwoDatacenters with { Program = new FormatLevel(level) }, script =>
+        {
+            Assert.True(Replace(script, Far, row: 2));
+            DecideOnFirstNodeOnly(script);
+            Assert.Equal([1], script.Longs("SELECT v FROM k.t WHERE p = 0 AND r = 2", Serial, Far));
+
+            Assert.Equal(isUndone, Replace(script, Near2, row: 1));
+        });
+
+    [Theory]
+    [InlineData(Serial, LocalSerial)]
+    [InlineData(LocalSerial, Serial)]
+    public void A_condition_sees_a_pending_write_of_the_other_level(ushort first, ushort second) => Run(script =>
+    {
+        DecideOnFirstNodeOnly(script, level: first);
+        Assert.False(Replace(script, Near2, row: 1, level: second));
+    });
+
+    [Theory]
+    [InlineData(Serial, LocalSerial)]
+    [InlineData(LocalSerial, Serial)]
+    public void A_partition_changes_its_level_after_its_keyspace_has_gained_or_lost_a_data_centre(ushort first, ushort second) =>
+        Run(script =>
+        {
+            foreach (var (row, datacenters) in new[] { (1, 1), (3, 2), (5, 1) })
+            {
+                script.Must($"ALTER KEYSPACE k WITH replication = {new Replication(3, datacenters, MindsRacks: true)}");
+                script.Cluster.AwaitServing(Script.Limit);
+                Assert.True(Replace(script, Near1, row, level: first));
+                Assert.False(Replace(script, Near2, row, level: second));
+                Assert.True(Replace(script, Near2, row + 1, level: second));
+
+                // This replica misses the last commit, and must catch up after the orders are separated or joined.
+                script.CutOff(script.Cluster.Nodes[Near3]);
+                Assert.True(Replace(script, Near1, row + 10, level: first));
+                script.Cluster.Simulation.Network.HealAll();
+                Assert.False(Replace(script, Near3, row + 10, level: second));
+            }
+        });
 
     [Fact]
     public void A_replica_that_lost_its_disk_recovers_the_order_of_its_own_data_centre() => Run(static script =>
@@ -100,7 +146,9 @@ public sealed class LocalSerialTests
         Assert.Equal(CqlOutcome.Ok, script.AskOnce("SELECT v FROM k.t WHERE p = 0 AND r = 1", Near2, LocalOne).Outcome);
     });
 
-    private static void Run(Action<Script> steps) => Script.Run(TwoDatacenters, script =>
+    private static void Run(Action<Script> steps) => Run(TwoDatacenters, steps);
+
+    private static void Run(SimulatedClusterOptions cluster, Action<Script> steps) => Script.Run(cluster, script =>
     {
         script.Must(
             $"CREATE KEYSPACE k WITH replication = {new Replication(3, Datacenters: 2)}",
@@ -110,26 +158,27 @@ public sealed class LocalSerialTests
     });
 
     /// <summary>Writes row 1 through the first node, whose commit reaches no other replica. That node then crashes.</summary>
-    private static void DecideOnFirstNodeOnly(Script script, bool hasMistake = false)
+    private static void DecideOnFirstNodeOnly(Script script, bool hasMistake = false, ushort level = LocalSerial)
     {
         var losesCommits = true;
         script.Reconnect(target => new FrameTampering((verb, header, body) =>
-            losesCommits && header.Kind == PeerFrameKind.Request && verb is Verb.PartitionCommit or Verb.Mutate
+            losesCommits && header.Kind == PeerFrameKind.Request
+            && verb is Verb.PartitionCommit or Verb.PartitionCommitAccepted or Verb.Mutate
                 ? (header with { Code = UnknownVerb }, body)
                 : hasMistake ? FarCommits.EnterTheLocalOrder(target)(verb, header, body) : (header, body)));
         script.Wait(2);
-        Assert.True(Replace(script, Near1, row: 1));
+        Assert.True(Replace(script, Near1, row: 1, level: level));
         script.Wait(0.05);
         script.Cluster.Nodes[Near1].Crash(silent: false);
         losesCommits = false;
     }
 
     /// <summary>Sets a row that has no value yet, and returns whether that was applied.</summary>
-    private static bool Replace(Script script, int node, int row, int partition = 0)
+    private static bool Replace(Script script, int node, int row, int partition = 0, ushort level = LocalSerial)
     {
         var request = new CqlRequest($"UPDATE k.t SET v = 1 WHERE p = {partition} AND r = {row} IF v = null", One)
         {
-            SerialConsistency = LocalSerial,
+            SerialConsistency = level,
         };
         return script.Must(request, node).Rows[0][0] is [1];
     }

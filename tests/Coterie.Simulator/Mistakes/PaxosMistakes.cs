@@ -1,5 +1,4 @@
 using Coterie.Cluster.Consensus.Partitions;
-using Coterie.Cluster.Consensus.Paxos;
 using Coterie.Cluster.Transport;
 using Coterie.Model.Wire;
 using Coterie.Replica.Paxos;
@@ -15,15 +14,15 @@ public static class PaxosMistakes
 
     /// <summary>Proposers ignore previously accepted proposals instead of completing them.</summary>
     public static FrameTampering AcceptedProposalsAreIgnored() =>
-        Replies(Verb.PartitionPrepare, static reply => reply with { State = reply.State with { Next = new AcceptorState(reply.State.Next.Promised, Ballot.None, default) } });
+        Promises(static state => state.WithoutPending);
 
     /// <summary>Proposers do not ensure that a majority has the last decision before they start the next.</summary>
     public static FrameTampering LaggingReplicasAreIgnored() =>
-        Replies(Verb.PartitionPrepare, static reply => reply with { State = PartitionState.Initial with { Next = new AcceptorState(reply.State.Next.Promised, Ballot.None, default) } });
+        Promises(static state => PartitionState.Initial.WithPromise(state.Next.Promised));
 
     /// <summary>A preempted proposer does not recognize its own proposal after another proposer has completed it.</summary>
     public static FrameTampering ProposalsLoseTheirNames() =>
-        Replies(Verb.PartitionPrepare, static reply => reply with { State = reply.State with { Earlier = [.. reply.State.Earlier.Select(static name => name with { Id = Guid.Empty })] } });
+        Promises(static state => state with { Earlier = [.. state.Earlier.Select(static name => name with { Id = Guid.Empty })] });
 
     /// <summary>Replicas accept a proposal without checking that their rows match those on which its condition was evaluated.</summary>
     public static FrameTampering RowsAreNotCompared() => new(static (verb, header, body) =>
@@ -36,7 +35,7 @@ public static class PaxosMistakes
         var ok = header with { Code = (byte)ReplyStatus.Ok };
         return verb switch
         {
-            Verb.PartitionAccept when isStale => (ok, new PartitionReply(IsGranted: true, PartitionState.Initial, default).ToBytes()),
+            Verb.PartitionAccept when isStale => (ok, new PartitionReply(IsGranted: true, PartitionOrders.Initial, default).ToBytes()),
             Verb.PartitionCommit when isStale => (ok, []),
             _ => (header, body),
         };
@@ -45,6 +44,9 @@ public static class PaxosMistakes
     /// <summary>A replica gives a proposer a fixed time for its commit, however far away it is, and then competes with it.</summary>
     public static void IgnoreDistances(PendingProposals proposals) =>
         typeof(PendingProposals).GetProperty(nameof(PendingProposals.Distances))!.SetValue(proposals, null);
+
+    private static FrameTampering Promises(Func<PartitionState, PartitionState> change) =>
+        Replies(Verb.PartitionPrepare, reply => reply with { Orders = reply.Orders.With(isLocal: false, change(reply.Orders.Global)) });
 
     private static FrameTampering Replies(Verb changed, Func<PartitionReply, PartitionReply> change) => new((verb, header, body) =>
         verb == changed && header.Kind == PeerFrameKind.Reply && header.Code == (byte)ReplyStatus.Ok ? (header, change(PartitionReply.Read(body)).ToBytes()) : (header, body));

@@ -30,6 +30,7 @@ internal sealed class Features(SwarmPlan plan, SeededRandom random)
     public IEnumerable<PlacedWorkload> Of(Feature feature) => feature switch
     {
         Feature.LocalSerial => LocalSites.Select(site => new PlacedWorkload(feature, LocalPaxos(site), [site])),
+        Feature.Serial when plan.Has(Feature.LocalSerial) => [new(feature, PaxosBesideLocalOrders(), Sites)],
         Feature.LocalQuorum or Feature.EachQuorum => [new(feature, RunOf(feature), LocalSites)],
         _ => [new(feature, RunOf(feature), Sites)],
     };
@@ -136,6 +137,9 @@ internal sealed class Features(SwarmPlan plan, SeededRandom random)
         WriteShare = 0.7,
         ThinkTime = ThinkTime / 3,
     });
+
+    /// <summary>Writes at SERIAL to further rows of the partitions of <see cref="LocalPaxos"/>.</summary>
+    private PaxosRun PaxosBesideLocalOrders() => Paxos(Levels(Feature.LocalSerial, Quorum, Serial) with { RowPrefix = "all/", Keys = 1 });
 
     /// <summary>A part that was written at ONE is lost with that replica's disk, which tears its batch.</summary>
     private ushort LevelOfBatches() => Exclusions.Allow(Feature.WritesAtOne, plan.Faults.Cast<Enum>()) && random.Chance(0.5) ? One : Quorum;

@@ -39,7 +39,7 @@ public readonly record struct PartitionAccept(Ballot Ballot, ExpectedRows? Expec
     /// <summary>Whether the proposal is sent for the first time, and so cannot have been chosen.</summary>
     /// <remarks>
     /// A proposer numbers a new proposal after it has prepared the ballot. One that completes a pending proposal has a ballot above that
-    /// number, at the latest in its second attempt (<see cref="PartitionReply.HighestRound"/>).
+    /// number, at the latest in its second attempt (<see cref="PartitionOrders.HighestRound"/>).
     /// </remarks>
     public bool IsNew => FastBallots.IsFast(Ballot) || Proposal.Stamp > Ballot.Round;
 
@@ -101,15 +101,12 @@ public readonly record struct AcceptedProposal(Guid Id, ReadOnlyMemory<byte> Par
 
 /// <summary>A replica's reply to a prepare or an accept: whether it granted the request, and its current Paxos state.</summary>
 /// <param name="Rows">For a granted prepare, the rows in the format of an ordinary read reply; empty if they were not requested.</param>
-public readonly record struct PartitionReply(bool IsGranted, PartitionState State, ReadOnlyMemory<byte> Rows) : IWritable
+public readonly record struct PartitionReply(bool IsGranted, PartitionOrders Orders, ReadOnlyMemory<byte> Rows) : IWritable
 {
-    /// <summary>The highest ballot round or proposal sequence number that the replica knows. The next ballot must exceed it.</summary>
-    public long HighestRound => Math.Max(State.Next.Promised.Round, Math.Max(State.CommittedStamp, State.Pending?.Stamp ?? 0));
-
     public void Write(IBufferWriter<byte> destination)
     {
         destination.WriteByte(IsGranted ? (byte)1 : (byte)0);
-        destination.WriteBlock(State.ToBytes());
+        destination.WriteBlock(Orders.ToBytes());
         destination.Write(Rows.Span);
     }
 
@@ -118,7 +115,7 @@ public readonly record struct PartitionReply(bool IsGranted, PartitionState Stat
     {
         var reader = new ByteReader(body);
         var isGranted = reader.ReadByte() != 0;
-        var state = PartitionState.Read(reader.ReadBlock(int.MaxValue, "state of a partition's agreement"));
-        return new PartitionReply(isGranted, state, body.AsMemory(reader.Position));
+        var orders = PartitionOrders.Read(reader.ReadBlock(int.MaxValue, "state of a partition's agreement"));
+        return new PartitionReply(isGranted, orders, body.AsMemory(reader.Position));
     }
 }

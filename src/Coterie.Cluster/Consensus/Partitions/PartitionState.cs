@@ -9,14 +9,13 @@ using Coterie.Model.Wire;
 namespace Coterie.Cluster.Consensus.Partitions;
 
 /// <summary>
-/// A replica's Paxos state for one partition: the last proposal known to be decided, and the promise and accepted value for the next.
+/// One order of a partition on a replica: the last proposal known to be decided, and the promise and accepted value for the next.
 /// Immutable: each step returns a new state, which must be durable before a reply is sent.
 /// </summary>
 /// <remarks>
 /// Each proposal is decided by its own single-decree Paxos instance (<see cref="Paxos.Acceptor"/>), identified by its predecessor.
 /// Invariant: a replica accepts a proposal only after applying the previous one. So a majority stores each decided write before the next is
 /// decided, and a majority read finds all of them except perhaps the last. Promises carry over between instances and only rise.
-/// Invariant: at LOCAL_SERIAL, each data centre has its own chain, and no proposal of another data centre enters the state.
 /// </remarks>
 /// <param name="Next">
 /// The acceptor state for the next proposal. Its value is an encoded <see cref="Proposal"/>.
@@ -55,11 +54,8 @@ public sealed record PartitionState(AcceptorState Next, Proposal? Committed, Imm
 
     public bool HasPending => Next.Accepted != Ballot.None;
 
-    /// <summary>Whether the latest proposal, pending or decided, belongs to the order of one data centre; null if there is none.</summary>
-    public bool? IsLocal => HasPending ? Proposal.IsLocalOf(Next.Value.Span) : Committed?.IsLocal;
-
-    /// <summary>A copy that has only the promise.</summary>
-    public PartitionState OnlyPromise => Initial with { Next = WithoutPending.Next };
+    /// <summary>The highest ballot round or proposal sequence number that is known here.</summary>
+    public long HighestRound => Math.Max(Next.Promised.Round, Math.Max(CommittedStamp, Pending?.Stamp ?? 0));
 
     /// <summary>A copy that retains the promise but has no accepted proposal.</summary>
     public PartitionState WithoutPending => HasPending ? this with { Next = new AcceptorState(Next.Promised, Ballot.None, default) } : this;
@@ -109,6 +105,9 @@ public sealed record PartitionState(AcceptorState Next, Proposal? Committed, Imm
             Written = Math.Max(Written, NewestTimestamp.OfMutation(proposal.Mutation.Span).Microseconds),
         };
     }
+
+    /// <summary>Returns a state that has promised at least this ballot.</summary>
+    public PartitionState WithPromise(Ballot ballot) => Prepare(ballot).State;
 
     /// <summary>Returns a copy with the given proposal as the accepted value.</summary>
     public PartitionState WithPending(Ballot accepted, ReadOnlyMemory<byte> proposal) =>

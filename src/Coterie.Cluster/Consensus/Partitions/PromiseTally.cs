@@ -38,6 +38,9 @@ public sealed class PromiseTally(int voters, int majority)
     /// <summary>The number of current replicas, which come first in slot order. The rest are the range's future replicas.</summary>
     public int Present { get; init; } = int.MaxValue;
 
+    /// <summary>Whether the round is at LOCAL_SERIAL.</summary>
+    public bool IsLocal { get; init; }
+
     /// <summary>The index of the replica that was asked for full rows instead of a digest.</summary>
     public int SlotOfRows { get; init; }
 
@@ -45,7 +48,7 @@ public sealed class PromiseTally(int voters, int majority)
     public Proposal? Newest { get; private set; }
 
     /// <summary>The newest committed write timestamp known to any replica of the majority, in microseconds.</summary>
-    public long Written => Granted.Max(static one => one.Reply.State.Written);
+    public long Written => Granted.Max(static one => one.State.Written);
 
     /// <summary>The proposal accepted after the latest commit that may have been decided; null if there is none.</summary>
     public Proposal? Pending { get; private set; }
@@ -53,19 +56,13 @@ public sealed class PromiseTally(int voters, int majority)
     /// <summary>An accepted proposal that cannot have been decided; null if there is none, or if <see cref="Pending"/> is set.</summary>
     public Proposal? Leftover { get; private set; }
 
-    /// <summary>Whether the latest proposals that the replicas know are local to their data centres.</summary>
-    public bool AreOrdersLocal
-    {
-        get
-        {
-            var pending = Granted.Select(static one => one.Reply.State).Where(static state => state.HasPending).ToList();
-            return pending.Count > 0 ? pending.TrueForAll(static state => state.IsLocal == true) : Newest is { IsLocal: true };
-        }
-    }
+    /// <summary>Whether a replica's rows may lack a write that was acknowledged at the other serial level.</summary>
+    public bool HasOtherPending => _replies.Any(reply => reply is { IsGranted: true } granted && granted.Orders.HasOtherPending(IsLocal));
 
-    /// <summary>The replicas that promised, with their replies.</summary>
-    public IEnumerable<(int Slot, PartitionReply Reply)> Granted =>
-        _replies.Select(static (reply, slot) => (slot, reply)).Where(static one => one.reply is { IsGranted: true }).Select(static one => (one.slot, one.reply!.Value));
+    /// <summary>The replicas that promised, each with its state in this round's order, and its rows.</summary>
+    public IEnumerable<(int Slot, PartitionState State, ReadOnlyMemory<byte> Rows)> Granted => Enumerable.Range(0, voters)
+        .Where(slot => _replies[slot] is { IsGranted: true })
+        .Select(slot => (slot, _replies[slot]!.Value.Orders.Of(IsLocal), _replies[slot]!.Value.Rows));
 
     /// <summary>The highest ballot round or proposal sequence number in any reply.</summary>
     public long HighestRound { get; private set; }
@@ -75,7 +72,7 @@ public sealed class PromiseTally(int voters, int majority)
     {
         if (reply is { } given)
         {
-            HighestRound = Math.Max(HighestRound, given.HighestRound);
+            HighestRound = Math.Max(HighestRound, given.Orders.HighestRound);
         }
 
         _replies[slot] ??= reply;
@@ -95,15 +92,15 @@ public sealed class PromiseTally(int voters, int majority)
             return PromiseOutcome.Pending;
         }
 
-        Newest = Granted.Select(static one => one.Reply.State.Committed).MaxBy(static proposal => proposal?.Stamp ?? 0);
+        Newest = Granted.Select(static one => one.State.Committed).MaxBy(static proposal => proposal?.Stamp ?? 0);
         var stamp = Newest?.Stamp ?? 0;
-        if (Granted.Any(one => one.Reply.State.CommittedStamp != stamp))
+        if (Granted.Any(one => one.State.CommittedStamp != stamp))
         {
             return PromiseOutcome.Behind;
         }
 
-        var states = Granted.Select(static one => one.Reply.State).ToList();
-        Pending = FastBallots.Pending(states, [.. Granted.Where(one => one.Slot < Present).Select(static one => one.Reply.State)])?.Pending;
+        var states = Granted.Select(static one => one.State).ToList();
+        Pending = FastBallots.Pending(states, [.. Granted.Where(one => one.Slot < Present).Select(static one => one.State)])?.Pending;
         Leftover = Pending is null ? states.Find(static state => state.HasPending)?.Pending : null;
         return Pending is null ? PromiseOutcome.Clear : PromiseOutcome.HasPending;
     }

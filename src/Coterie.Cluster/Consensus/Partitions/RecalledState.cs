@@ -1,22 +1,26 @@
 namespace Coterie.Cluster.Consensus.Partitions;
 
 /// <summary>Another replica's Paxos state for a partition, as a replica that has lost its own sees it.</summary>
-/// <param name="IsNear">Whether the two replicas are in the same data centre.</param>
+/// <param name="IsFar">Whether the two replicas are in different data centres.</param>
 /// <param name="IsJoining">Whether the other one is only a future replica.</param>
-public readonly record struct RecalledState(PartitionState State, bool IsNear, bool IsJoining)
+public readonly record struct RecalledState(PartitionOrders Orders, bool IsFar, bool IsJoining)
 {
-    /// <summary>Rebuilds the lost state from all other replicas' states. The local proposals of other data centres are left out.</summary>
-    public static PartitionState Combine(IReadOnlyList<RecalledState> others)
+    /// <summary>Rebuilds the lost state: the global order from all other replicas, and the local one from those nearby.</summary>
+    /// <param name="areSeparate">Whether this replica keeps an order for each level.</param>
+    public static PartitionOrders Combine(IReadOnlyList<RecalledState> others, bool areSeparate)
     {
-        // Far replicas are not sent a local proposal, so the fact that they lack it says nothing about its outcome.
-        var isPendingLocally = others.Any(static other => other is { IsNear: true, State: { HasPending: true, IsLocal: true } });
-        var byScope = others.ToLookup(other => other.IsNear || !(isPendingLocally || other.State.IsLocal == true));
-        var (voters, outsiders) = (byScope[true], byScope[false]);
-        List<PartitionState> states =
-        [
-            .. voters.OrderBy(static voter => voter.IsJoining).Select(static voter => voter.State),
-            .. outsiders.Select(static outsider => outsider.State.OnlyPromise),
-        ];
-        return PartitionState.Recovered(states, present: voters.Count(static voter => !voter.IsJoining));
+        if (!areSeparate && !others.Any(static other => other.Orders.AreSeparate))
+        {
+            return new PartitionOrders(Recover(others, static orders => orders.Global));
+        }
+
+        var global = Recover(others, static orders => orders.Separated().Global);
+        var local = Recover([.. others.Where(static other => !other.IsFar)], static orders => orders.Separated().Of(isLocal: true));
+        return new PartitionOrders(global, local.WithPromise(global.Next.Promised));
     }
+
+    private static PartitionState Recover(IReadOnlyList<RecalledState> voters, Func<PartitionOrders, PartitionState> order) =>
+        PartitionState.Recovered(
+            [.. voters.OrderBy(static voter => voter.IsJoining).Select(voter => order(voter.Orders))],
+            present: voters.Count(static voter => !voter.IsJoining));
 }

@@ -78,18 +78,18 @@ internal sealed class AcceptedRecords : IBatchFollower
         }
     }
 
-    /// <summary>Returns all stored proposals, in the order in which they were accepted.</summary>
+    /// <summary>Returns all stored proposals, in the order in which they were accepted. <see cref="Last"/> follows them.</summary>
     /// <exception cref="Model.MalformedDataException">A stored record is corrupt.</exception>
-    public IEnumerable<(long Record, byte[] Partition, Ballot Ballot, byte[] Proposal)> Load(IStorageEngine engine)
+    public IEnumerable<(byte[] Partition, Ballot Ballot, byte[] Proposal)> Load(IStorageEngine engine)
     {
         using var cursor = engine.Scan(StorageArea.Agreements, Prefix, [.. Prefix, 0xFF], reverse: false);
         while (cursor.MoveNext())
         {
             Last = BinaryPrimitives.ReadInt64BigEndian(cursor.Key[Prefix.Length..]);
             Move(0, Last);
-            foreach (var (partition, ballot, proposal) in Read(cursor.Value))
+            foreach (var accepted in Read(cursor.Value))
             {
-                yield return (Last, partition, ballot, proposal);
+                yield return accepted;
             }
 
             Move(Last, 0);

@@ -11,15 +11,11 @@ internal sealed class Partition(UInt128 name, byte[] key)
     private const int ObjectBytes = 1024;
 
     private readonly TrackedLock _loading = new();
-    private volatile PartitionState? _state;
+    private volatile PartitionOrders? _state;
+    private volatile PartitionOrders _applied = PartitionOrders.Initial;
 
-    /// <summary>The state after the last write that succeeded.</summary>
-    /// <remarks>
-    /// Invariant: a promise or an acceptance is confirmed to its proposer only after it is here, synced. A commit may be here unsynced.
-    /// </remarks>
-    private PartitionState _durable = PartitionState.Initial;
-
-    private long _applied;
+    /// <summary>For each serial level, the record in <see cref="AcceptedRecords"/> with its pending proposal, or 0.</summary>
+    private (long Global, long Local) _records;
 
     public UInt128 Name => name;
 
@@ -38,25 +34,24 @@ internal sealed class Partition(UInt128 name, byte[] key)
     public bool IsLoaded => _state is not null;
 
     /// <summary>The Paxos state, including changes that are not yet durable. Only the writer loop changes it.</summary>
-    public PartitionState State
+    public PartitionOrders State
     {
         get => _state!;
         set => _state = value;
     }
 
     /// <summary>True if no state is stored: this replica has had no Paxos request for the partition, or lost the state.</summary>
-    public bool IsUnknown => ReferenceEquals(_state, PartitionState.Initial);
+    public bool IsUnknown => ReferenceEquals(_state, PartitionOrders.Initial);
 
-    /// <summary>The record in <see cref="AcceptedRecords"/> with the pending proposal, or 0. Only the writer loop changes it.</summary>
-    public long Record { get; private set; }
-
-    /// <summary>The stamp of the last committed proposal whose rows are readable.</summary>
-    /// <remarks>Invariant: it never decreases, and rises only after the write of a commit has succeeded.</remarks>
-    public long AppliedStamp => Volatile.Read(ref _applied);
+    /// <summary>The state after the last write that succeeded. The rows of its commits are readable.</summary>
+    /// <remarks>
+    /// Invariant: a promise or an acceptance is confirmed to its proposer only after it is here, synced. A commit may be here unsynced.
+    /// </remarks>
+    public PartitionOrders Applied => _applied;
 
     /// <summary>Loads the state if necessary. Returns false if that needs the disk but only cached data may be used.</summary>
     /// <exception cref="MalformedDataException">The stored state is corrupt.</exception>
-    public bool TryLoad(Func<PartitionState?> load, bool cachedOnly)
+    public bool TryLoad(Func<PartitionOrders?> load, bool cachedOnly)
     {
         if (_state is not null)
         {
@@ -77,8 +72,7 @@ internal sealed class Partition(UInt128 name, byte[] key)
         {
             if (_state is null && load() is { } state)
             {
-                _durable = state;
-                _applied = state.CommittedStamp;
+                _applied = state;
                 _state = state;
             }
 
@@ -86,22 +80,19 @@ internal sealed class Partition(UInt128 name, byte[] key)
         }
     }
 
-    /// <summary>Records the outcome of a state write, in write order, on the writer loop. A failed write rolls back to the last durable state.</summary>
-    /// <param name="record">The record that stores the proposal, if this write accepted one.</param>
-    public void CompleteWrite(PartitionState state, bool isDurable, long record)
+    /// <summary>Records that a state is in the store. Called in write order, on the writer loop or at startup.</summary>
+    /// <param name="records">Its last record has the proposals that this state has newly accepted.</param>
+    public void Apply(PartitionOrders state, AcceptedRecords records)
     {
-        if (isDurable)
+        _records = (Move(_records.Global, isLocal: false), Move(_records.Local, isLocal: true));
+        _applied = state;
+
+        long Move(long before, bool isLocal)
         {
-            Record = !state.HasPending ? 0 : state.Next.Accepted == _durable.Next.Accepted ? Record : record;
-            _durable = state;
-            Atomic.Raise(ref _applied, state.CommittedStamp);
-        }
-        else
-        {
-            _state = _durable;
+            var accepted = state.PendingOf(isLocal)?.Accepted;
+            var now = accepted is null ? 0 : accepted == _applied.PendingOf(isLocal)?.Accepted ? before : records.Last;
+            records.Move(before, now);
+            return now;
         }
     }
-
-    /// <summary>Restores, at startup, the proposal that was pending when the node stopped.</summary>
-    public void Restore(PartitionState state, long record) => (_state, _durable, Record) = (state, state, record);
 }

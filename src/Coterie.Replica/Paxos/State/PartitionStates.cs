@@ -20,6 +20,9 @@ internal sealed class PartitionStates(IStorageEngine engine, PendingProposals pe
 
     private static readonly byte[] Prefix = "s"u8.ToArray();
 
+    /// <summary>The two serial levels, as values of <see cref="Proposal.IsLocal"/>.</summary>
+    private static readonly bool[] Levels = [false, true];
+
     private readonly TrackedLock _lock = new();
 
     /// <summary>Invariant: a partition has at most one object, which stays here while it is rented or has a pending proposal.</summary>
@@ -125,7 +128,7 @@ internal sealed class PartitionStates(IStorageEngine engine, PendingProposals pe
     public bool TryLoad(Partition partition, bool cachedOnly) => partition.TryLoad(() => Load(partition.Key, cachedOnly), cachedOnly);
 
     /// <summary>Sets the partition's state and adds the change to the batch. Runs on the writer loop.</summary>
-    public void Put(Partition partition, PartitionState state, StorageBatch batch)
+    public void Put(Partition partition, PartitionOrders state, StorageBatch batch)
     {
         var before = partition.State;
         if (ReferenceEquals(state, before))
@@ -134,19 +137,25 @@ internal sealed class PartitionStates(IStorageEngine engine, PendingProposals pe
         }
 
         // A commit needs no sync: if a crash loses the commit and its rows, a later Paxos round rediscovers the commit.
-        if (state.HasPending || ReferenceEquals(state.Committed, before.Committed))
+        var hasSameCommits = state.HasSameCommits(before);
+        if (state.HasPending || hasSameCommits)
         {
             batch.RequireSync();
         }
 
-        if (state.HasPending && state.Next.Accepted != before.Next.Accepted)
+        var isPromiseRecorded = false;
+        foreach (var isLocal in Levels)
         {
-            Accepted.Add(partition.Key.AsSpan(Prefix.Length), state.Next);
-            pendingProposals.Add(partition.Key.AsMemory(Prefix.Length), state.Next.Value);
+            if (state.PendingOf(isLocal) is { } pending && pending.Accepted != before.PendingOf(isLocal)?.Accepted)
+            {
+                Accepted.Add(partition.Key.AsSpan(Prefix.Length), pending);
+                pendingProposals.Add(partition.Key.AsMemory(Prefix.Length), pending.Value);
+                isPromiseRecorded |= pending.Accepted == state.Promised;
+            }
         }
 
-        // Skip the state write if the only change is an accepted proposal, since the proposal's record also implies the promise of its ballot.
-        if (!state.HasPending || state.Next.Promised != state.Next.Accepted || !ReferenceEquals(state.Committed, before.Committed))
+        // Skip the state write if the only change is an accepted proposal, since its record also implies the promise of its ballot.
+        if (!isPromiseRecorded || !hasSameCommits || state.AreSeparate != before.AreSeparate)
         {
             _value.Clear();
             state.WithoutPending.Write(_value);
@@ -160,28 +169,24 @@ internal sealed class PartitionStates(IStorageEngine engine, PendingProposals pe
     public void Drop(Partition partition)
     {
         partition.IsObsolete = true;
-        partition.State = PartitionState.Initial;
-        CompleteWrite(partition, PartitionState.Initial, isDurable: true);
+        partition.State = PartitionOrders.Initial;
+        CompleteWrite(partition, PartitionOrders.Initial, isDurable: true);
     }
 
     /// <summary>Completes a <see cref="Put"/> that became durable or failed. Runs on the writer loop.</summary>
-    public void CompleteWrite(Partition partition, PartitionState state, bool isDurable)
+    public void CompleteWrite(Partition partition, PartitionOrders state, bool isDurable)
     {
-        var record = partition.Record;
-        partition.CompleteWrite(state, isDurable, Accepted.Last);
-        if (partition.Record != record)
+        if (isDurable)
         {
-            Accepted.Move(record, partition.Record);
+            partition.Apply(state, Accepted);
         }
-
-        if (!partition.State.HasPending)
+        else
         {
-            pendingProposals.Remove(partition.Key.AsMemory(Prefix.Length));
-        }
-        else if (!isDurable)
-        {
+            partition.State = partition.Applied;
             Note(partition);
         }
+
+        pendingProposals.RemoveEnded(partition.Key.AsMemory(Prefix.Length), partition.State);
     }
 
     /// <summary>Loads the pending proposals at startup, before any read is served.</summary>
@@ -193,16 +198,18 @@ internal sealed class PartitionStates(IStorageEngine engine, PendingProposals pe
             return;
         }
 
-        foreach (var (record, key, ballot, proposal) in Accepted.Load(engine))
+        foreach (var (key, ballot, value) in Accepted.Load(engine))
         {
             var name = KeyOf(key);
             var partition = Rent(name);
             TryLoad(partition, cachedOnly: false);
-            if (Proposal.Read(proposal).After == partition.State.CommittedStamp)
+            var proposal = Proposal.Read(value);
+            var order = partition.State.Of(proposal.IsLocal);
+            if (proposal.After == order.CommittedStamp)
             {
-                Accepted.Move(partition.Record, record);
-                partition.Restore(partition.State.WithPending(ballot, proposal), record);
+                partition.State = partition.State.With(proposal.IsLocal, order.WithPending(ballot, value));
                 Note(partition);
+                CompleteWrite(partition, partition.State, isDurable: true);
             }
 
             Return(partition);
@@ -244,17 +251,26 @@ internal sealed class PartitionStates(IStorageEngine engine, PendingProposals pe
         return new PartitionNames(found, default);
     }
 
-    private void Note(Partition partition) => pendingProposals.Add(partition.Key.AsMemory(Prefix.Length), partition.State.Next.Value);
+    private void Note(Partition partition)
+    {
+        foreach (var isLocal in Levels)
+        {
+            if (partition.State.PendingOf(isLocal) is { } pending)
+            {
+                pendingProposals.Add(partition.Key.AsMemory(Prefix.Length), pending.Value);
+            }
+        }
+    }
 
     /// <summary>Reads the stored state. Returns null if that needs the disk but only cached data may be used.</summary>
-    private PartitionState? Load(byte[] key, bool cachedOnly)
+    private PartitionOrders? Load(byte[] key, bool cachedOnly)
     {
         var value = new ArrayBufferWriter<byte>();
         return engine.Get(StorageArea.Agreements, key, value, cachedOnly) switch
         {
             GetResult.NotCached => null,
-            GetResult.Found => PartitionState.Read(value.WrittenSpan),
-            _ => PartitionState.Initial,
+            GetResult.Found => PartitionOrders.Read(value.WrittenSpan),
+            _ => PartitionOrders.Initial,
         };
     }
 }

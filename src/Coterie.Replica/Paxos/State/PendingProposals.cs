@@ -58,20 +58,22 @@ public sealed class PendingProposals : IDisposable
                 _pendingProposals.Add(NameOf(partition.Span), pending = new PendingProposal());
             }
 
-            pending.Partitions.RemoveAll(one => one.Key.Span.SequenceEqual(partition.Span));
-            pending.Partitions.Add(new Accepted(partition, proposal, _time.GetTimestamp()));
+            var accepted = new Accepted(partition, proposal, _time.GetTimestamp());
+            pending.Partitions.RemoveAll(one => one.Is(partition) && one.IsLocal == accepted.IsLocal);
+            pending.Partitions.Add(accepted);
             _isEmpty = false;
         }
     }
 
-    /// <summary>Removes a partition's pending proposal once its outcome is known and readable, and resumes waiting work.</summary>
-    internal void Remove(ReadOnlyMemory<byte> partition)
+    /// <summary>Removes a partition's proposals that are no longer pending in its state, and resumes waiting work.</summary>
+    internal void RemoveEnded(ReadOnlyMemory<byte> partition, PartitionOrders state)
     {
         List<Held> free;
         using (_lock.Enter())
         {
             if (!_pendingProposals.TryGetValue(NameOf(partition.Span), out var pending)
-                || pending.Partitions.RemoveAll(one => one.Key.Span.SequenceEqual(partition.Span)) == 0 || pending.Partitions.Count > 0)
+                || pending.Partitions.RemoveAll(one => one.Is(partition) && state.PendingOf(one.IsLocal) is null) == 0
+                || pending.Partitions.Count > 0)
             {
                 return;
             }
@@ -152,7 +154,7 @@ public sealed class PendingProposals : IDisposable
         using (_lock.Enter())
         {
             var formed = _pendingProposals.Where(one => counts(one.Key.Table, one.Value)).SelectMany(static one => one.Value.Partitions)
-                .Select(static one => new MutationReader(Proposal.Read(one.Proposal).Mutation.Span).Created).ToList();
+                .Select(static one => new MutationReader(Proposal.Read(one.Value).Mutation.Span).Created).ToList();
             return formed.Count == 0 ? null : formed.Min();
         }
     }
@@ -179,15 +181,14 @@ public sealed class PendingProposals : IDisposable
         {
             return [.. _pendingProposals.Values
                 .SelectMany(pending => pending.Partitions.Select(one => new PendingPartition(
-                    one.Key, Proposal.IsLocalOf(one.Proposal.Span), pending.IsAwaited ? TimeSpan.MaxValue : _time.GetElapsedTime(one.Since))))
+                    one.Key, one.IsLocal, pending.IsAwaited ? TimeSpan.MaxValue : _time.GetElapsedTime(one.Since))))
                 .Where(one => one.Age >= age)
                 .OrderByDescending(static one => one.Age)
                 .Take(most)];
         }
     }
 
-    private bool CanEnd(PendingProposal pending) =>
-        pending.Partitions.TrueForAll(one => HasMajority(one.Key, Proposal.IsLocalOf(one.Proposal.Span)));
+    private bool CanEnd(PendingProposal pending) => pending.Partitions.Exists(one => HasMajority(one.Key, one.IsLocal));
 
     private bool IsStuck(PendingProposal pending)
     {
@@ -269,9 +270,14 @@ public sealed class PendingProposals : IDisposable
         }
     }
 
-    private readonly record struct Accepted(ReadOnlyMemory<byte> Key, ReadOnlyMemory<byte> Proposal, long Since);
+    private readonly record struct Accepted(ReadOnlyMemory<byte> Key, ReadOnlyMemory<byte> Value, long Since)
+    {
+        public bool IsLocal => Proposal.IsLocalOf(Value.Span);
 
-    /// <summary>The pending proposals at one token. Usually one, since two partitions rarely share a token.</summary>
+        public bool Is(ReadOnlyMemory<byte> partition) => Key.Span.SequenceEqual(partition.Span);
+    }
+
+    /// <summary>The pending proposals at one token. Each partition has at most one for each serial level.</summary>
     private sealed class PendingProposal
     {
         public List<Accepted> Partitions { get; } = [];
