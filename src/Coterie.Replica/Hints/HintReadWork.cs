@@ -1,3 +1,4 @@
+using System.Numerics;
 using Coterie.Cluster.Transport;
 using Coterie.Model.Keys;
 using Coterie.Model.Messages;
@@ -54,7 +55,49 @@ internal sealed class HintReadWork(IStorageEngine engine, HintReadRequest asked,
         catch (StorageCorruptException exception)
         {
             ReplicaLog.HintsUnreadable(logger, exception);
-            return new HintChunk(hints, IsDamaged: true);
+
+            // The damaged hints before a readable one are reported as one empty hint, which the reader drops like any malformed one.
+            return hints.Count == 0 && FirstReadable(lower, upper) is { } next && HintKey.TryReadHint(next, out _, out var sequence)
+                && sequence > from
+                ? new HintChunk([new StoredHint(sequence - 1, default)], IsDamaged: false)
+                : new HintChunk(hints, IsDamaged: true);
+        }
+    }
+
+    /// <summary>Finds the first key behind the damage at <paramref name="lower"/>, by seeking at doubling and then halving distances.</summary>
+    private byte[]? FirstReadable(byte[] lower, byte[] upper)
+    {
+        var (damaged, end) = (NumberOf(lower), NumberOf(upper));
+        var (step, found) = (BigInteger.One, default(byte[]));
+        for (; damaged + step <= end && !TrySeek(damaged + step); step *= 2)
+        {
+            damaged += step;
+        }
+
+        for (step /= 2; step > 0; step /= 2)
+        {
+            damaged += damaged + step <= end && !TrySeek(damaged + step) ? step : 0;
+        }
+
+        return found;
+
+        static BigInteger NumberOf(byte[] key) =>
+            new(((byte[])[.. key, .. new byte[HintKey.HintBytes]]).AsSpan(0, HintKey.HintBytes), isUnsigned: true, isBigEndian: true);
+
+        bool TrySeek(BigInteger number)
+        {
+            var digits = number.ToByteArray(isUnsigned: true, isBigEndian: true);
+            try
+            {
+                using var cursor = engine.Scan(
+                    StorageArea.Hints, [.. new byte[HintKey.HintBytes - digits.Length], .. digits], upper, reverse: false);
+                found = cursor.MoveNext() ? cursor.Key.ToArray() : null;
+                return true;
+            }
+            catch (StorageCorruptException)
+            {
+                return false;
+            }
         }
     }
 
@@ -71,7 +114,7 @@ internal sealed class HintReadWork(IStorageEngine engine, HintReadRequest asked,
         return all;
     }
 
-    /// <summary>Counts hints from a key on. Returns null at the end or, after corrupt data, the key of the next target.</summary>
+    /// <summary>Counts hints from a key on. Returns null at the end or, after corrupt data, the key to continue from.</summary>
     private byte[]? CountFrom(byte[] lower, byte[] upper, List<HintsOfTarget> all)
     {
         var current = default(HintsOfTarget);
@@ -98,9 +141,14 @@ internal sealed class HintReadWork(IStorageEngine engine, HintReadRequest asked,
             Add(all, current);
             return null;
         }
-        catch (StorageCorruptException exception) when (current.Count > 0)
+        catch (StorageCorruptException exception)
         {
             ReplicaLog.HintsUnreadable(logger, exception);
+            if (current.Count == 0)
+            {
+                return FirstReadable(lower, upper);
+            }
+
             Add(all, current with { Last = ulong.MaxValue });
             var next = new byte[HintKey.HintBytes + 1];
             HintKey.Hint(next, current.Target, ulong.MaxValue);

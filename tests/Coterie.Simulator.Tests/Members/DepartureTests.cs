@@ -1,7 +1,9 @@
+using Coterie.Model.Keys;
 using Coterie.Simulator.Client;
 using Coterie.Simulator.Cluster;
 using Coterie.Simulator.Mistakes;
 using Coterie.Simulator.Tests.Runs;
+using Coterie.Storage;
 using static Coterie.Simulator.Workloads.RegisterWorkloadOptions;
 
 namespace Coterie.Simulator.Tests.Members;
@@ -87,6 +89,31 @@ public sealed class DepartureTests
 
         cluster.GiveUp(leaving, isReplaced: false, noticedAfter: TimeSpan.Zero, comesBackAfter: TimeSpan.FromDays(1));
         script.Await(() => cluster.Newest.MemberAt(leaving.Peer) is null);
+    });
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(5)]
+    [InlineData(Keys - 1)]
+    public void A_damaged_hint_costs_only_its_own_write(int damaged) => Run((script, far, leaving) =>
+    {
+        far.Crash(silent: false);
+        script.Wait(5);
+        var keys = Enumerable.Range(0, Keys).ToList();
+        keys.ForEach(key => script.Must(new CqlRequest(Insert("far", key), Any), Leaving));
+        using (var hints = leaving.Engine!.Scan(StorageArea.Hints, HintKey.HintsLower, HintKey.HintsUpper, reverse: false))
+        {
+            Assert.All(keys[..(damaged + 1)], _ => Assert.True(hints.MoveNext()));
+            var unreadable = hints.Key.ToArray();
+            leaving.Disk.IsDamaged = (area, key) => area == StorageArea.Hints && key.AsSpan().SequenceEqual(unreadable);
+        }
+
+        Assert.True(script.Cluster.Leave(leaving));
+        script.Wait(30);
+        far.Start();
+        AwaitExit(script, leaving);
+
+        Assert.Equal(keys.Where(key => key != damaged).Select(static key => (long)key), KeysOnceHealed(script, far, "far"));
     });
 
     private static void Run(Action<Script, SimulatedNode, SimulatedNode> steps) => Script.Run(Four, script =>
