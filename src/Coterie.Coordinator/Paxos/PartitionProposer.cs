@@ -47,10 +47,10 @@ internal sealed class PartitionProposer(ClusterContext cluster, Random random)
     }
 
     /// <summary>Creates a proposal that follows the given one. Its unique id combines the proposer's id and the sequence number.</summary>
-    public Proposal CreateProposal(long after, ReadOnlyMemory<byte> mutation, bool isLocal)
+    public Proposal CreateProposal(long after, ReadOnlyMemory<byte> mutation, Voters voters)
     {
         var stamp = Next();
-        return new Proposal(after, stamp, IdOf(stamp), mutation, isLocal);
+        return new Proposal(after, stamp, IdOf(stamp), mutation, voters.IsLocal) { IsShared = voters.IsShared };
     }
 
     public Ballot NextBallot() => NextBallot(isFast: false);
@@ -103,8 +103,13 @@ internal sealed class PartitionProposer(ClusterContext cluster, Random random)
     {
         var asked = ToAsk(voters);
         var first = FirstToAsk(voters, asked);
-        var round = new PrepareRound(
-            new PromiseTally(voters.Count, voters.Majority) { SlotOfRows = first, Present = voters.Present, IsLocal = voters.IsLocal });
+        var round = new PrepareRound(new PromiseTally(voters.Count, voters.Majority)
+        {
+            SlotOfRows = first,
+            Present = voters.Present,
+            IsLocal = voters.IsLocal,
+            IsShared = voters.IsShared,
+        });
         var isQuestion = ballot == Ballot.None;
         var left = isQuestion ? voters.Majority : voters.Count;
         var maxWait = isQuestion ? FastWait(voters, timeout) : timeout;
@@ -121,7 +126,8 @@ internal sealed class PartitionProposer(ClusterContext cluster, Random random)
             ReadRequestHead? rows = !withRows ? null
                 : slot == first ? ReadRequestHead.Data
                 : ReadRequestHead.Digest | ReadRequestHead.ByMeaning | ReadRequestHead.WithNewest;
-            cluster.Messenger.Send(voters.Nodes[slot], Verb.PartitionPrepare, new PartitionPrepare(ballot, rows, read).ToBytes(), maxWait, round, slot, voters.Placed);
+            var prepare = new PartitionPrepare(ballot, rows, read) { IsLocal = voters.IsSeparate ? voters.IsLocal : null };
+            cluster.Messenger.Send(voters.Nodes[slot], Verb.PartitionPrepare, prepare.ToBytes(), maxWait, round, slot, voters.Placed);
         }
 
         var outcome = await round.Ended;
@@ -191,16 +197,11 @@ internal sealed class PartitionProposer(ClusterContext cluster, Random random)
     public Task<bool> AbandonAsync(Voters voters, Ballot ballot, Proposal leftover, TimeSpan timeout)
     {
         var stamp = Next();
-        return FinishAsync(voters, ballot, Proposal.Nothing(stamp, IdOf(stamp), leftover), timeout);
+        return FinishAsync(voters, ballot, Proposal.Nothing(stamp, IdOf(stamp), voters.Adopt(leftover)), timeout);
     }
 
-    /// <summary>Sends the last decided proposal of the voters' order again, for those that missed it.</summary>
-    /// <remarks>It may have been made at the other level, while both shared one order (<see cref="PartitionOrders"/>).</remarks>
-    public Task CatchUpAsync(Voters voters, Proposal newest, TimeSpan timeout) =>
-        CommitAsync(voters, newest with { IsLocal = voters.IsLocal }, timeout);
-
     /// <summary>The Paxos commit phase: sends a decided proposal, and waits until a majority has applied it or cannot.</summary>
-    private Task<bool> CommitAsync(Voters voters, Proposal proposal, TimeSpan timeout)
+    public Task<bool> CommitAsync(Voters voters, Proposal proposal, TimeSpan timeout)
     {
         // A replica for which the rows are too old answers Stale, but records the commit.
         var round = new AcceptRound(voters.Count, voters.Majority, static (status, _) => status is ReplyStatus.Ok or ReplyStatus.Stale);

@@ -79,10 +79,11 @@ public sealed class PaxosHandover(
             return false;
         }
 
-        var orders = PartitionOrders.Read(reply.Body);
+        var orders = PartitionOrders.Read(reply.Body).Separated();
         return await TryFinishOrderAsync(isLocal: false) && (cluster.IsFar(node) || await TryFinishOrderAsync(isLocal: true));
 
         async Task<bool> TryFinishOrderAsync(bool isLocal) =>
-            !orders.IsUsed(isLocal) || await paxos.Serial.TryFinishAsync(partition, isLocal, MaxWait);
+            orders.Of(isLocal) is { HasPending: false, Committed: null }
+            || await paxos.Serial.TryFinishAsync(partition, isLocal, MaxWait);
     }
 }

@@ -76,7 +76,7 @@ internal sealed class PaxosReadCoordinator(
                 case PromiseOutcome.Clear:
                     return true;
                 case PromiseOutcome.Behind:
-                    await proposer.CatchUpAsync(voters, tally.Newest!, left);
+                    await proposer.CommitAsync(voters, tally.Newest!, left);
                     break;
                 case PromiseOutcome.HasPending when ballot != Ballot.None:
                     await proposer.FinishAsync(voters, ballot, tally.Pending!, left);

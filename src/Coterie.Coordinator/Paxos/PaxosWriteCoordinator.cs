@@ -137,9 +137,10 @@ public sealed class PaxosWriteCoordinator : IConditionalWriteCoordinator
                 switch (outcome)
                 {
                     case PromiseOutcome.Behind:
-                        await proposer.CatchUpAsync(_voters, tally.Newest!, Left);
+                        await proposer.CommitAsync(_voters, tally.Newest!, Left);
                         break;
-                    case PromiseOutcome.HasPending when _tried.Exists(one => one.Proposal.Id == tally.Pending!.Id):
+                    case PromiseOutcome.HasPending when tally.Pending!.IsLocal == _voters.IsLocal
+                        && _tried.Exists(one => one.Proposal.Id == tally.Pending.Id):
                         if (await proposer.AcceptAsync(_voters, ballot, null, tally.Pending!, Left))
                         {
                             return await CommitEarlierAsync(tally.Pending!);
@@ -310,7 +311,7 @@ public sealed class PaxosWriteCoordinator : IConditionalWriteCoordinator
         private async ValueTask<Proposal> CreateProposalAsync(ReadOnlyMemory<byte> mutation, IReadOnlyList<PartitionRows> rows, PromiseTally tally)
         {
             await (_request.BeforeWrite?.Invoke() ?? Task.CompletedTask);
-            var proposal = _owner._proposer.CreateProposal(tally.Newest?.Stamp ?? 0, mutation, _voters.IsLocal);
+            var proposal = _owner._proposer.CreateProposal(tally.Newest?.Stamp ?? 0, mutation, _voters);
             _tried.Add((proposal, rows));
             return proposal;
         }
@@ -335,7 +336,7 @@ public sealed class PaxosWriteCoordinator : IConditionalWriteCoordinator
         private Task<ConditionalOutcome> CommitEarlierAsync(Proposal proposal)
         {
             _request.Decide(_tried.First(one => one.Proposal.Id == proposal.Id).Rows);
-            return CommitAsync(proposal);
+            return CommitAsync(_voters.Adopt(proposal));
         }
 
         /// <summary>The Paxos commit phase: sends the decided proposal as an ordinary write.</summary>

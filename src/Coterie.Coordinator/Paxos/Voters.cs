@@ -1,4 +1,5 @@
 using System.Buffers;
+using Coterie.Cluster.Consensus.Partitions;
 using Coterie.Cluster.Ring;
 using Coterie.Model.Reads;
 
@@ -15,6 +16,12 @@ internal sealed record Voters(NodeId[] Nodes, int Majority, int Present, Epoch P
     /// <summary>Whether these are the voters of LOCAL_SERIAL, even if the partition has no other replicas.</summary>
     public bool IsLocal { get; private init; }
 
+    /// <summary>Whether new proposals belong to the orders of both serial levels, because all replicas are in one data centre.</summary>
+    public bool IsShared { get; private init; }
+
+    /// <summary>Whether rounds concern only the order of their own level. Below format level 11, there is only one.</summary>
+    public bool IsSeparate { get; private init; }
+
     /// <summary>The partition's other replicas. They get decided proposals as plain writes, since they may have their own order.</summary>
     public NodeId[] Others { get; private init; } = [];
 
@@ -22,17 +29,23 @@ internal sealed record Voters(NodeId[] Nodes, int Majority, int Present, Epoch P
     /// <param name="isLocal">Whether only this data centre's replicas take part (LOCAL_SERIAL).</param>
     public static (ReplicaSet Replicas, Voters Voters) Find(ReplicaMaps maps, string keyspace, Token token, bool isLocal)
     {
-        var placed = maps.Metadata.Epoch;
+        var metadata = maps.Metadata;
         var replicas = maps.For(keyspace)?.Lookup(token) ?? ReplicaSet.Empty;
+        var hasTwoOrders = metadata.FormatLevel >= PartitionOrders.SeparateSince;
+        var all = new Voters([.. replicas.Nodes], replicas.Majority, replicas.Present, metadata.Epoch)
+        {
+            IsShared = hasTwoOrders && replicas.CountByDatacenter.Count == 1,
+            IsSeparate = hasTwoOrders && replicas.CountByDatacenter.Count > 1,
+        };
         if (!isLocal)
         {
-            return (replicas, new Voters([.. replicas.Nodes], replicas.Majority, replicas.Present, placed));
+            return (replicas, all);
         }
 
         NodeId[] near = [.. replicas.LocalIndexes.Select(i => replicas.Nodes[i])];
         var present = replicas.LocalIndexes.Count(i => i < replicas.Present);
         NodeId[] far = [.. replicas.Nodes.Except(near)];
-        return (replicas, new Voters(near, replicas.LocalMajority, present, placed) { IsLocal = true, Others = far });
+        return (replicas, all with { Nodes = near, Majority = replicas.LocalMajority, Present = present, IsLocal = true, Others = far });
     }
 
     /// <summary>The voters without removed nodes, if they leave no majority, as with two copies. All must then answer.</summary>
@@ -45,6 +58,9 @@ internal sealed record Voters(NodeId[] Nodes, int Majority, int Present, Epoch P
             ? this
             : this with { Nodes = remaining, Majority = remaining.Length, Present = present };
     }
+
+    /// <summary>A proposal of an earlier round, as these voters may decide it. It may have been shared then.</summary>
+    public Proposal Adopt(Proposal earlier) => IsSeparate ? earlier.OnlyAt(IsLocal) : earlier;
 
     /// <summary>One of the voters, as a quorum by itself.</summary>
     public Voters Only(int slot) => this with { Nodes = [Nodes[slot]], Majority = 1, Present = 1 };

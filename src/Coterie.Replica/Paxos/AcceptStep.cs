@@ -19,6 +19,8 @@ internal sealed class AcceptStep(PaxosHandler owner, byte[] key, PartitionAccept
 
     protected override bool WaitsForProposal => accept.Expected is not null;
 
+    protected override bool IsOfOneLevel => !accept.Proposal.IsShared;
+
     protected override bool TryRun(bool cachedOnly)
     {
         if (accept.Expected is not { } expected)
@@ -28,8 +30,8 @@ internal sealed class AcceptStep(PaxosHandler owner, byte[] key, PartitionAccept
 
         // Read the rows only once the previous proposal is known to be applied here. The accept step then detects any proposal that arrives
         // after the read, but it does not detect unconditional writes.
-        var applied = ForPlacement(Partition.Applied);
-        if (applied.Of(accept.Proposal.IsLocal).CommittedStamp != accept.Proposal.After || applied.HasOtherPending(accept.Proposal.IsLocal))
+        var applied = ForStep(Partition.Applied);
+        if (applied.OrderOf(accept.Proposal).CommittedStamp != accept.Proposal.After || applied is { AreSeparate: true, HasPending: true })
         {
             End(ReplyStatus.Ok, Refusal());
             return true;

@@ -13,6 +13,8 @@ internal sealed class CommitStep(PaxosHandler owner, byte[] key, Guid id, Propos
 
     public override int Bytes => (given?.Mutation.Length ?? 0) + Partition.Key.Length;
 
+    protected override bool IsOfOneLevel => given is { IsShared: false };
+
     /// <summary>Writes the rows although the Paxos state could not be recovered. The commit is not recorded; a later Paxos round will rediscover it.</summary>
     public override void NotRecalled()
     {
@@ -22,14 +24,23 @@ internal sealed class CommitStep(PaxosHandler owner, byte[] key, Guid id, Propos
 
     protected override (PartitionOrders State, bool IsGranted) Transition(PartitionOrders state, StorageBatch batch)
     {
-        var own = state.FindPending(id);
+        // After the orders were separated, both may have the proposal, but only one with its rows.
+        var (global, local) = (PendingAt(isLocal: false), PendingAt(isLocal: true));
+        var own = local is null || global?.Bytes > local.Bytes ? global : local;
         if ((own ?? given) is not { } proposal)
         {
             return (state, state.HasCommitted(id));
         }
 
         IsTooOld = !Owner.AddRows(batch, proposal, wasAccepted: own is not null);
-        return (_isRemembered ? state.Commit(proposal, isAcceptedByAll: given is null) : state, true);
+        var committed = given is { IsShared: true } ? proposal with { IsShared = true } : proposal;
+        return (_isRemembered ? state.Commit(committed, isAcceptedByAll: given is null) : state, true);
+
+        Proposal? PendingAt(bool isLocal) =>
+            (!state.AreSeparate || given is not { IsShared: false } || given.IsLocal == isLocal)
+            && state.PendingOf(isLocal) is { } accepted && Proposal.Read(accepted.Value) is var pending && pending.Id == id
+                ? pending
+                : null;
     }
 
     protected override byte[]? Answer() => IsGranted ? [] : null;

@@ -64,14 +64,6 @@ public sealed class PaxosHandler : IRequestHandler
     /// <summary>Whether this replica has lost the partition's Paxos state and must fetch it from the other replicas.</summary>
     internal bool MustRecall(Partition partition) => partition.IsUnknown && Parts.Memory.IsLost;
 
-    /// <summary>Whether each serial level needs its own order, because the partition has replicas in several data centres.</summary>
-    internal bool SeparatesOrders(Partition partition)
-    {
-        var key = partition.Key.AsSpan(PartitionStates.PrefixBytes);
-        return Parts.Engine.Format >= PartitionOrders.SeparateSince
-            && Parts.Horizons.Of(DataKey.TableOf(key), DataKey.TokenOf(key))?.Group.Nodes.Any(Parts.IsFar) == true;
-    }
-
     /// <summary>Adds a proposal's mutation to the batch, unless later tombstones may have been purged. Runs on the writer loop.</summary>
     /// <param name="wasAccepted">True if this replica accepted the proposal. Its age is then ignored, even if the cluster was off for a long time, because no
     /// later tombstone is purged while a proposal is pending (<see cref="ExchangeLedger.OldestPendingProposal"/>).</param>
@@ -144,7 +136,8 @@ public sealed class PaxosHandler : IRequestHandler
             return false;
         }
 
-        var write = new RecallWrite(this, partition, RecalledState.Combine(states, SeparatesOrders(partition)));
+        var areSeparate = Parts.Engine.Format >= PartitionOrders.SeparateSince && others.Exists(node => Parts.IsFar(node));
+        var write = new RecallWrite(this, partition, RecalledState.Combine(states, areSeparate));
         return Parts.Writer.TryEnqueue(write) && await write.Done == WriteResult.Durable;
     }
 

@@ -27,6 +27,9 @@ internal abstract class PaxosStep(PaxosHandler owner, byte[] key, ReplyTo reply)
     /// <summary>Whether the step should wait briefly for a pending proposal to end. Such a proposal would block the step, but usually commits soon.</summary>
     protected virtual bool WaitsForProposal => false;
 
+    /// <summary>Whether the step concerns the order of only one serial level.</summary>
+    protected abstract bool IsOfOneLevel { get; }
+
     /// <summary>The partition's Paxos state. Valid from the first <see cref="TryRun"/> until the reply.</summary>
     protected Partition Partition => _partition!;
 
@@ -63,7 +66,7 @@ internal abstract class PaxosStep(PaxosHandler owner, byte[] key, ReplyTo reply)
     public void AppendTo(StorageBatch batch)
     {
         // A step that changes nothing also leaves the orders as they are stored, so that a lost state stays unknown.
-        var before = ForPlacement(Partition.State);
+        var before = ForStep(Partition.State);
         (var after, IsGranted) = Transition(before, batch);
         State = ReferenceEquals(after, before) ? Partition.State : after;
         owner.States.Put(Partition, State, batch);
@@ -126,8 +129,9 @@ internal abstract class PaxosStep(PaxosHandler owner, byte[] key, ReplyTo reply)
     /// <summary>Builds the reply once the step is durable. Returns null if the step failed.</summary>
     protected abstract byte[]? Answer();
 
-    /// <summary>The state with one order or two, as the partition's replicas are placed now.</summary>
-    protected PartitionOrders ForPlacement(PartitionOrders state) => owner.SeparatesOrders(Partition) ? state.Separated() : state.Joined();
+    /// <summary>The state as this step sees it: with an order for each level, if the step concerns only one.</summary>
+    protected PartitionOrders ForStep(PartitionOrders state) =>
+        IsOfOneLevel && owner.Parts.Engine.Format >= PartitionOrders.SeparateSince ? state.Separated() : state;
 
     protected void Enqueue()
     {

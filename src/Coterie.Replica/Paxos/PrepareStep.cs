@@ -17,6 +17,8 @@ internal sealed class PrepareStep(PaxosHandler owner, byte[] key, PartitionPrepa
 
     protected override bool WaitsForProposal => prepare.Ballot == Ballot.None;
 
+    protected override bool IsOfOneLevel => prepare.IsLocal is not null;
+
     protected override bool TryRun(bool cachedOnly)
     {
         // The rows must include any commit that the reply reports. So read them after noting the last commit, and promise nothing if
@@ -42,12 +44,12 @@ internal sealed class PrepareStep(PaxosHandler owner, byte[] key, PartitionPrepa
 
         // No ballot is promised, so reply without waiting for the disk. The reply includes accepts and commits that are not yet durable.
         var now = Partition.State;
-        End(ReplyStatus.Ok, new PartitionReply(now.HasSameCommits(_applied), ForPlacement(now), _rows).ToBytes());
+        End(ReplyStatus.Ok, new PartitionReply(now.HasSameCommits(_applied), ForStep(now), _rows).ToBytes());
         return true;
     }
 
     protected override (PartitionOrders State, bool IsGranted) Transition(PartitionOrders state, StorageBatch batch) =>
-        Partition.State.HasSameCommits(_applied) ? state.Prepare(prepare.Ballot) : (state, false);
+        Partition.State.HasSameCommits(_applied) ? state.Prepare(prepare.Ballot, prepare.IsLocal) : (state, false);
 
     protected override byte[] Answer() => new PartitionReply(IsGranted, State, IsGranted ? _rows : default).ToBytes();
 }

@@ -54,6 +54,11 @@ public sealed class PartitionFormatTests
         var empty = $"02 0000000000000000 {Nobody} 0000000000000000 {Nobody} 00 00 00 0000000000000000";
         var two = PartitionOrders.Read(Golden($"03 3C {empty} {StateBytes}", new PartitionOrders(State, PartitionState.Initial).ToBytes()));
         Assert.Equal((3, 0), (two.Global.CommittedStamp, two.Local!.CommittedStamp));
+
+        var prepare = new PartitionPrepare(Ballot, null, new byte[] { 0xAA }) { IsLocal = true };
+        Assert.True(PartitionPrepare.Decode(Golden($"0000000000000006 {Proposer} FE 01 FF AA", prepare.ToBytes())).IsLocal);
+        var shared = First with { IsShared = true };
+        Assert.True(Proposal.Read(Golden($"0000000000000000 0000000000000003 {Request} 02 {Mutation}", shared.ToBytes())).IsShared);
     }
 
     [Fact]

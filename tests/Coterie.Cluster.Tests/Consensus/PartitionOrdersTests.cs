@@ -29,48 +29,74 @@ public sealed class PartitionOrdersTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void Rounds_of_the_two_levels_preempt_each_other(bool isLocal)
+    public void A_promise_at_one_level_does_not_preempt_the_other(bool isLocal)
     {
-        Assert.False(Separate.Prepare(At(20)).Orders.Accept(At(10), Of(0, 11, isLocal)).IsGranted);
-        var other = Accepted(Separate, 21, Of(0, 22, !isLocal));
-        Assert.False(other.Accept(At(10), Of(0, 11, isLocal)).IsGranted);
-        Assert.False(other.Accept(At(31), Of(0, 32, isLocal)).IsGranted);
+        var orders = Separate.Prepare(At(20), !isLocal).Orders;
+        Assert.True(orders.Accept(At(10), Of(0, 11, isLocal)).IsGranted);
+        Assert.False(orders.Accept(At(10), Of(0, 11, !isLocal)).IsGranted);
+        Assert.False(Separate.Prepare(At(20), isLocal: null).Orders.Accept(At(10), Of(0, 11, isLocal)).IsGranted);
     }
 
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void Separated_orders_keep_the_last_commit_and_the_level_of_a_pending_proposal(bool isLocal)
+    public void A_pending_shared_proposal_continues_in_both_orders_but_has_rows_only_in_its_own(bool isLocal)
     {
-        var orders = Accepted(PartitionOrders.Initial.Commit(Of(0, 5, !isLocal)), 10, Of(5, 11, isLocal)).Separated();
-        Assert.Equal((5, 11), (orders.Of(isLocal).CommittedStamp, orders.Of(isLocal).Pending?.Stamp));
-        Assert.Equal((5, false), (orders.Of(!isLocal).CommittedStamp, orders.Of(!isLocal).HasPending));
+        var pending = Shared(5, 11, isLocal);
+        var orders = Accepted(PartitionOrders.Initial.Commit(Shared(0, 5, !isLocal)), 10, pending).Separated();
+        Assert.All([orders.Global, orders.Local!], order => Assert.Equal((5, pending.Id), (order.CommittedStamp, order.Pending!.Id)));
+        Assert.Equal(pending.Bytes, orders.Of(isLocal).Pending!.Bytes);
+        Assert.Equal(pending.WithoutEntries().Bytes, orders.Of(!isLocal).Pending!.Bytes);
+        Assert.False(orders.Commit(pending).HasPending);
     }
 
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void Orders_join_at_the_later_commit_once_nothing_is_pending(bool isLocal)
+    public void A_commit_from_below_level_11_continues_only_at_its_own_level(bool isLocal)
     {
-        var pending = Accepted(Separate, 10, Of(0, 11, !isLocal)).Commit(Of(0, 20, isLocal));
-        Assert.Same(pending, pending.Joined());
+        var orders = PartitionOrders.Initial.Commit(Of(0, 5, isLocal)).Separated();
+        Assert.Equal((5, 0), (orders.Of(isLocal).CommittedStamp, orders.Of(!isLocal).CommittedStamp));
+    }
 
-        var joined = pending.Commit(Of(0, 11, !isLocal)).Joined();
-        Assert.Equal((false, 20, At(10)), (joined.AreSeparate, joined.Global.CommittedStamp, joined.Promised));
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_shared_round_finishes_both_orders_and_then_joins_them(bool isLocal)
+    {
+        // Two replicas have decided a proposal. The third has only a later commit of the other order.
+        var ahead = Separate.Commit(Of(0, 20, !isLocal));
+        var pending = Accepted(ahead, 10, Of(0, 11, isLocal));
+        Assert.Equal(11, SharedRound(PromiseOutcome.HasPending, pending, ahead).Pending?.Stamp);
+
+        var finished = pending.Commit(Of(0, 11, isLocal));
+        Assert.Equal(isLocal, SharedRound(PromiseOutcome.Behind, finished, ahead).Newest?.IsLocal);
+        Assert.Equal(20, SharedRound(PromiseOutcome.Clear, finished, finished).Newest?.Stamp);
+        Assert.False(Accepted(finished, 30, Shared(20, 31, isLocal)).AreSeparate);
     }
 
     [Fact]
     public void A_lost_local_order_is_recovered_only_from_replicas_nearby()
     {
         var near = Accepted(Separate, 11, Of(0, 12, isLocal: true));
-        var far = Separate.Commit(Of(0, 30, isLocal: true)).Commit(Of(0, 20, isLocal: false)).Prepare(At(40)).Orders;
+        var far = Separate.Commit(Of(0, 30, isLocal: true)).Commit(Of(0, 20, isLocal: false));
         var orders = RecalledState.Combine([new(near, IsFar: false, IsJoining: false), new(far, IsFar: true, IsJoining: false)], true);
 
         Assert.Equal((0, 12), (orders.Local!.CommittedStamp, orders.Local.Pending?.Stamp));
-        Assert.Equal((20, At(40)), (orders.Global.CommittedStamp, orders.Local.Next.Promised));
+        Assert.Equal(20, orders.Global.CommittedStamp);
     }
 
     private static Proposal Of(long after, int stamp, bool isLocal) => TestProposals.New(after, stamp, stamp) with { IsLocal = isLocal };
+
+    private static Proposal Shared(long after, int stamp, bool isLocal) => Of(after, stamp, isLocal) with { IsShared = true };
+
+    private static PromiseTally SharedRound(PromiseOutcome expected, PartitionOrders first, PartitionOrders second)
+    {
+        var tally = new PromiseTally(3) { IsShared = true };
+        tally.Add(0, new PartitionReply(true, first, default));
+        Assert.Equal(expected, tally.Add(1, new PartitionReply(true, second, default)));
+        return tally;
+    }
 
     private static Ballot At(long round) => new(round, new NodeId(new Guid(1, 0, 0, new byte[8])));
 

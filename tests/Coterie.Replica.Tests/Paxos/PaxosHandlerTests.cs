@@ -36,7 +36,6 @@ public sealed class PaxosHandlerTests : IReplyChannel, IMessenger, ILiveness, ID
     private ReadHandler _reads = null!;
     private ulong _requests;
     private bool _isAlone;
-    private bool _isSpread;
 
     public PaxosHandlerTests()
     {
@@ -203,7 +202,6 @@ public sealed class PaxosHandlerTests : IReplyChannel, IMessenger, ILiveness, ID
     [Fact]
     public void A_pending_proposal_of_each_serial_level_survives_a_restart()
     {
-        _isSpread = true;
         var (local, global) = (Proposal(1, "local") with { IsLocal = true }, Proposal(2, "global"));
         Assert.True(Accept(local).IsGranted);
         Assert.True(PartitionReply.Read(AcceptAt(100, global).Body).IsGranted);
@@ -343,7 +341,7 @@ public sealed class PaxosHandlerTests : IReplyChannel, IMessenger, ILiveness, ID
             PendingProposals = _pendingProposals,
             Messenger = this,
             Liveness = this,
-            IsFar = _ => _isSpread,
+            IsFar = static _ => false,
             Tables = tables,
             Horizons = _replica.Horizons.Index,
             Memory = new PaxosAmnesia(_replica.Engine, _replica, lastLoss: 0),

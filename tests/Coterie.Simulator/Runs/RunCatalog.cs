@@ -55,6 +55,7 @@ public static class RunCatalog
         ["agreements-racing"] = new PaxosRun().Racing(),
         ["agreements-lost-disks"] = PaxosRun.LostDisks,
         ["agreements-four-replicas"] = PaxosRun.FourReplicas,
+        ["agreements-both-levels"] = new BothLevelsRun(),
         ["agreements-one-datacenter"] = PaxosRun.OneDatacenter,
         ["agreements-unsynced"] = PaxosRun.Unsynced,
         ["agreements-plain-reads"] = PaxosRun.PlainReads,

@@ -14,10 +14,20 @@ namespace Coterie.Cluster.Consensus.Partitions;
 public readonly record struct PartitionPrepare(Ballot Ballot, ReadRequestHead? Rows, ReadOnlyMemory<byte> Read) : IWritable
 {
     private const byte WithoutRows = 0xFF;
+    private const byte OfOneLevel = 0xFE;
+
+    /// <summary>The serial level whose order is asked; null for both (<see cref="PartitionOrders"/>).</summary>
+    public bool? IsLocal { get; init; }
 
     public void Write(IBufferWriter<byte> destination)
     {
         Ballot.Write(destination);
+        if (IsLocal is { } isLocal)
+        {
+            destination.WriteByte(OfOneLevel);
+            destination.WriteByte(isLocal ? (byte)1 : (byte)0);
+        }
+
         destination.WriteByte(Rows is { } rows ? (byte)rows : WithoutRows);
         destination.Write(Read.Span);
     }
@@ -28,7 +38,14 @@ public readonly record struct PartitionPrepare(Ballot Ballot, ReadRequestHead? R
         var reader = new ByteReader(body);
         var ballot = Ballot.Read(ref reader);
         var head = reader.ReadByte();
-        return new PartitionPrepare(ballot, head == WithoutRows ? null : (ReadRequestHead)head, reader.ReadBytes(reader.Remaining).ToArray());
+        bool? isLocal = null;
+        if (head == OfOneLevel)
+        {
+            (isLocal, head) = (reader.ReadByte() != 0, reader.ReadByte());
+        }
+
+        var read = reader.ReadBytes(reader.Remaining).ToArray();
+        return new PartitionPrepare(ballot, head == WithoutRows ? null : (ReadRequestHead)head, read) { IsLocal = isLocal };
     }
 }
 

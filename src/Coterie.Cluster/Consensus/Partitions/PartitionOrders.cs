@@ -8,18 +8,18 @@ namespace Coterie.Cluster.Consensus.Partitions;
 
 /// <summary>A replica's Paxos state for one partition, at both serial levels. Immutable. Format: docs/formats.md.</summary>
 /// <remarks>
-/// If the replicas are in one data centre, SERIAL and LOCAL_SERIAL share one order. Otherwise each has its own, because their majorities
-/// need not overlap: a commit at one level would clear a decided proposal of the other.
-/// Invariant: both orders have the same promise. So a prepare names no level, and rounds that meet at a replica still preempt each other.
+/// In several data centres, the majorities of SERIAL and LOCAL_SERIAL need not overlap. Each level then has its own order, because a
+/// commit of one would clear a decided proposal of the other. In one data centre, proposals are <see cref="Proposal.IsShared"/>: they
+/// belong to both orders, which are stored as one.
 /// </remarks>
 /// <param name="Global">The order among all replicas.</param>
-/// <param name="Local">The order among the replicas of this replica's data centre; null if both levels use the global one.</param>
+/// <param name="Local">The order among the replicas of this replica's data centre; null if it is the same.</param>
 public sealed record PartitionOrders(PartitionState Global, PartitionState? Local = null) : IWritable
 {
     /// <summary>The first byte of two orders. One order is written as a <see cref="PartitionState"/>, with its own version.</summary>
     private const byte SeparateVersion = 3;
 
-    /// <summary>The first format level that can store and send two orders.</summary>
+    /// <summary>The first format level with two orders, and with shared proposals.</summary>
     public static FormatLevel SeparateSince { get; } = new(11);
 
     public static PartitionOrders Initial { get; } = new(PartitionState.Initial);
@@ -28,14 +28,18 @@ public sealed record PartitionOrders(PartitionState Global, PartitionState? Loca
 
     public bool HasPending => Global.HasPending || Local is { HasPending: true };
 
-    public Ballot Promised => Global.Next.Promised;
-
     /// <summary>The highest ballot round or proposal sequence number in either order. The next ballot must exceed it.</summary>
     public long HighestRound => Math.Max(Global.HighestRound, Local?.HighestRound ?? 0);
 
     public int ValueBytes => Global.ValueBytes + (Local?.ValueBytes ?? 0);
 
     public PartitionOrders WithoutPending => new(Global.WithoutPending, Local?.WithoutPending);
+
+    /// <summary>The order with the later commit, with the higher of the two promises. A shared proposal follows it.</summary>
+    public PartitionState Joined => Local is null
+        ? Global
+        : (Local.CommittedStamp > Global.CommittedStamp ? Local : Global)
+            .WithPromise(Global.Next.Promised).WithPromise(Local.Next.Promised);
 
     /// <summary>The order that a serial level uses.</summary>
     public PartitionState Of(bool isLocal) => isLocal ? Local ?? Global : Global;
@@ -44,74 +48,49 @@ public sealed record PartitionOrders(PartitionState Global, PartitionState? Loca
     public AcceptorState? PendingOf(bool isLocal) =>
         Of(isLocal) is { HasPending: true, Next: var next } && Proposal.IsLocalOf(next.Value.Span) == isLocal ? next : null;
 
-    /// <summary>Whether the other level has a pending proposal that rounds at this level do not finish.</summary>
-    public bool HasOtherPending(bool isLocal) => AreSeparate && Of(!isLocal).HasPending;
-
-    /// <summary>Whether the pending or the last committed proposal of this level's order was made at this level.</summary>
-    public bool IsUsed(bool isLocal) => PendingOf(isLocal) is not null || Of(isLocal).Committed?.IsLocal == isLocal;
-
     public bool HasSameCommits(PartitionOrders other) =>
         Global.CommittedStamp == other.Global.CommittedStamp && Of(isLocal: true).CommittedStamp == other.Of(isLocal: true).CommittedStamp;
 
-    /// <summary>Replaces a level's order, and raises the other one's promise to match.</summary>
-    public PartitionOrders With(bool isLocal, PartitionState state)
+    public bool HasSamePromises(PartitionOrders other) =>
+        Global.Next.Promised == other.Global.Next.Promised && Of(isLocal: true).Next.Promised == other.Of(isLocal: true).Next.Promised;
+
+    /// <summary>Replaces the order that a serial level uses.</summary>
+    public PartitionOrders With(bool isLocal, PartitionState state) =>
+        ReferenceEquals(state, Of(isLocal)) ? this : isLocal && AreSeparate ? this with { Local = state } : this with { Global = state };
+
+    /// <summary>Gives each level its own order. Shared proposals continue in both, and others only at their own level.</summary>
+    public PartitionOrders Separated() => AreSeparate ? this : new(PartOf(Global, isLocal: false), PartOf(Global, isLocal: true));
+
+    /// <summary>Promises the ballot in one level's order, or in both if the level is null.</summary>
+    public (PartitionOrders Orders, bool IsGranted) Prepare(Ballot ballot, bool? isLocal)
     {
-        if (ReferenceEquals(state, Of(isLocal)))
-        {
-            return this;
-        }
-
-        if (Local is null)
-        {
-            return new PartitionOrders(state);
-        }
-
-        var other = Of(!isLocal).WithPromise(state.Next.Promised);
-        state = state.WithPromise(Promised);
-        return isLocal ? new PartitionOrders(other, state) : new PartitionOrders(state, other);
+        var (state, isGranted) = (isLocal is { } level ? Of(level) : Joined).Prepare(ballot);
+        return !isGranted ? (this, false)
+            : isLocal is not null || !AreSeparate ? (With(isLocal == true, state), true)
+            : (new PartitionOrders(Global.WithPromise(ballot), Local!.WithPromise(ballot)), true);
     }
 
-    /// <summary>Gives each level its own order. Both continue from the last commit, and a pending proposal stays with its level.</summary>
-    public PartitionOrders Separated()
-    {
-        if (AreSeparate)
-        {
-            return this;
-        }
-
-        return PendingOf(isLocal: true) is null ? new(Global, Global.WithoutPending) : new(Global.WithoutPending, Global);
-    }
-
-    /// <summary>Continues the order with the later commit at both levels, unless a pending proposal must be finished first.</summary>
-    public PartitionOrders Joined() =>
-        Local is null || HasPending ? this : new(Local.CommittedStamp > Global.CommittedStamp ? Local : Global);
-
-    /// <inheritdoc cref="PartitionState.Prepare"/>
-    public (PartitionOrders Orders, bool IsGranted) Prepare(Ballot ballot)
-    {
-        var (state, isGranted) = Global.Prepare(ballot);
-        return (With(isLocal: false, state), isGranted);
-    }
-
-    /// <summary>Accepts the proposal in its level's order. A fast ballot is refused while either order has a pending proposal.</summary>
+    /// <summary>Accepts a proposal. A shared one joins the orders: its proposer has found both without a pending proposal.</summary>
+    /// <remarks>A fast ballot's proposer has not asked, so it is refused while either order has a pending proposal.</remarks>
     public (PartitionOrders Orders, bool IsGranted) Accept(Ballot ballot, Proposal proposal)
     {
-        if (FastBallots.IsFast(ballot) && HasPending)
-        {
-            return (this, false);
-        }
-
-        var (state, isGranted) = Of(proposal.IsLocal).Accept(ballot, proposal);
-        return (With(proposal.IsLocal, state), isGranted);
+        var (state, isGranted) = OrderOf(proposal).Accept(ballot, proposal);
+        return !isGranted || (FastBallots.IsFast(ballot) && HasPending) ? (this, false)
+            : proposal.IsShared ? (new PartitionOrders(state), true)
+            : (With(proposal.IsLocal, state), true);
     }
 
-    /// <inheritdoc cref="PartitionState.Commit"/>
-    public PartitionOrders Commit(Proposal proposal, bool isAcceptedByAll = false) =>
-        With(proposal.IsLocal, Of(proposal.IsLocal).Commit(proposal, isAcceptedByAll));
+    /// <summary>The order whose last commit a proposal must follow.</summary>
+    public PartitionState OrderOf(Proposal proposal) => proposal.IsShared ? Joined : Of(proposal.IsLocal);
 
-    /// <summary>The pending proposal with this id; null if there is none.</summary>
-    public Proposal? FindPending(Guid id) =>
-        Global.Pending is { } global && global.Id == id ? global : Local?.Pending is { } local && local.Id == id ? local : null;
+    /// <inheritdoc cref="PartitionState.Commit"/>
+    public PartitionOrders Commit(Proposal proposal, bool isAcceptedByAll = false)
+    {
+        var own = With(proposal.IsLocal, Of(proposal.IsLocal).Commit(proposal, isAcceptedByAll));
+        return proposal.IsShared && AreSeparate
+            ? own.With(!proposal.IsLocal, Of(!proposal.IsLocal).Commit(proposal, isAcceptedByAll))
+            : own;
+    }
 
     /// <inheritdoc cref="PartitionState.HasCommitted"/>
     public bool HasCommitted(Guid id) => Global.HasCommitted(id) || Local?.HasCommitted(id) == true;
@@ -138,5 +117,23 @@ public sealed record PartitionOrders(PartitionState Global, PartitionState? Loca
 
         var local = PartitionState.Read(reader.ReadBlock(int.MaxValue, "local order of a partition"));
         return new PartitionOrders(PartitionState.Read(reader.ReadBytes(reader.Remaining)), local);
+    }
+
+    /// <summary>The part of a common order that continues at one level.</summary>
+    /// <remarks>
+    /// Other replicas may have committed a pending shared proposal in both orders already, so both must finish it. Only its own level
+    /// keeps its rows, and so decides whether they are written.
+    /// </remarks>
+    private static PartitionState PartOf(PartitionState common, bool isLocal)
+    {
+        if (common.Pending is { } pending && Continues(pending))
+        {
+            var own = (pending.IsLocal == isLocal ? pending : pending.WithoutEntries()).OnlyAt(isLocal);
+            return common.WithPending(common.Next.Accepted, own.ToBytes());
+        }
+
+        return common.Committed is { } last && Continues(last) ? common.WithoutPending : common.WithoutProposals;
+
+        bool Continues(Proposal proposal) => proposal.IsShared || proposal.IsLocal == isLocal;
     }
 }

@@ -60,6 +60,9 @@ public sealed record PartitionState(AcceptorState Next, Proposal? Committed, Imm
     /// <summary>A copy that retains the promise but has no accepted proposal.</summary>
     public PartitionState WithoutPending => HasPending ? this with { Next = new AcceptorState(Next.Promised, Ballot.None, default) } : this;
 
+    /// <summary>A copy that retains only the promise and the newest timestamp.</summary>
+    public PartitionState WithoutProposals => WithoutPending with { Committed = null, Earlier = [] };
+
     /// <summary>The combined size, in bytes, of the accepted value and the last committed mutation.</summary>
     public int ValueBytes => Next.Value.Length + (Committed?.Mutation.Length ?? 0);
 

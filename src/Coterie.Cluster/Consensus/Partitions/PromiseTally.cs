@@ -41,6 +41,9 @@ public sealed class PromiseTally(int voters, int majority)
     /// <summary>Whether the round is at LOCAL_SERIAL.</summary>
     public bool IsLocal { get; init; }
 
+    /// <summary>Whether the round is for the orders of both levels. Both must then be clear before a new proposal.</summary>
+    public bool IsShared { get; init; }
+
     /// <summary>The index of the replica that was asked for full rows instead of a digest.</summary>
     public int SlotOfRows { get; init; }
 
@@ -57,7 +60,8 @@ public sealed class PromiseTally(int voters, int majority)
     public Proposal? Leftover { get; private set; }
 
     /// <summary>Whether a replica's rows may lack a write that was acknowledged at the other serial level.</summary>
-    public bool HasOtherPending => _replies.Any(reply => reply is { IsGranted: true } granted && granted.Orders.HasOtherPending(IsLocal));
+    public bool HasOtherPending => !IsShared
+        && _replies.Any(reply => reply is { IsGranted: true, Orders: { AreSeparate: true } orders } && orders.Of(!IsLocal).HasPending);
 
     /// <summary>The replicas that promised, each with its state in this round's order, and its rows.</summary>
     public IEnumerable<(int Slot, PartitionState State, ReadOnlyMemory<byte> Rows)> Granted => Enumerable.Range(0, voters)
@@ -92,15 +96,53 @@ public sealed class PromiseTally(int voters, int majority)
             return PromiseOutcome.Pending;
         }
 
-        Newest = Granted.Select(static one => one.State.Committed).MaxBy(static proposal => proposal?.Stamp ?? 0);
+        List<(int Slot, PartitionOrders Orders)> replies = [.. Granted.Select(one => (one.Slot, _replies[one.Slot]!.Value.Orders))];
+        if (!replies.Exists(static one => one.Orders.AreSeparate))
+        {
+            return Decide(replies.ConvertAll(static one => (one.Slot, one.Orders.Global)));
+        }
+
+        if (!IsShared)
+        {
+            return DecideAt(IsLocal);
+        }
+
+        // The keyspace was in several data centres. The next proposal joins the two orders, and follows the later commit.
+        if (DecideAt(!IsLocal) is not PromiseOutcome.Clear and var outcome)
+        {
+            return outcome;
+        }
+
+        var (otherNewest, otherLeftover) = (Newest, Leftover);
+        outcome = DecideAt(IsLocal);
+        if (outcome == PromiseOutcome.Clear)
+        {
+            Newest = (otherNewest?.Stamp ?? 0) > (Newest?.Stamp ?? 0) ? otherNewest : Newest;
+            Leftover ??= otherLeftover;
+        }
+
+        return outcome;
+
+        PromiseOutcome DecideAt(bool isLocal)
+        {
+            var decided = Decide(replies.ConvertAll(one => (one.Slot, one.Orders.Separated().Of(isLocal))));
+            Newest = Newest?.OnlyAt(isLocal);
+            return decided;
+        }
+    }
+
+    /// <summary>Decides the next step in one order, given the states of a majority.</summary>
+    private PromiseOutcome Decide(List<(int Slot, PartitionState State)> order)
+    {
+        var states = order.ConvertAll(static one => one.State);
+        Newest = states.Select(static state => state.Committed).MaxBy(static proposal => proposal?.Stamp ?? 0);
         var stamp = Newest?.Stamp ?? 0;
-        if (Granted.Any(one => one.State.CommittedStamp != stamp))
+        if (states.Exists(state => state.CommittedStamp != stamp))
         {
             return PromiseOutcome.Behind;
         }
 
-        var states = Granted.Select(static one => one.State).ToList();
-        Pending = FastBallots.Pending(states, [.. Granted.Where(one => one.Slot < Present).Select(static one => one.State)])?.Pending;
+        Pending = FastBallots.Pending(states, [.. order.Where(one => one.Slot < Present).Select(static one => one.State)])?.Pending;
         Leftover = Pending is null ? states.Find(static state => state.HasPending)?.Pending : null;
         return Pending is null ? PromiseOutcome.Clear : PromiseOutcome.HasPending;
     }

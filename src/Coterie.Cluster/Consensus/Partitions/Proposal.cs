@@ -18,6 +18,8 @@ namespace Coterie.Cluster.Consensus.Partitions;
 public sealed record Proposal(long After, long Stamp, Guid Id, ReadOnlyMemory<byte> Mutation, bool IsLocal = false) : IWritable
 {
     private const int HeadBytes = sizeof(long) + sizeof(long) + 16 + sizeof(byte);
+    private const byte LocalFlag = 1;
+    private const byte SharedFlag = 2;
 
     public static int BytesMax => HeadBytes + Limits.MutationBytesMax;
 
@@ -25,11 +27,17 @@ public sealed record Proposal(long After, long Stamp, Guid Id, ReadOnlyMemory<by
     /// <param name="competitor">The proposal that the no-op displaces. Both follow the same predecessor, so at most one of them is decided.</param>
     public static Proposal Nothing(long stamp, Guid id, Proposal competitor) => competitor.WithoutEntries() with { Stamp = stamp, Id = id };
 
+    /// <summary>Whether it belongs to the orders of both serial levels, because all replicas were in one data centre.</summary>
+    public bool IsShared { get; init; }
+
     /// <summary>The serialized size.</summary>
     public int Bytes => HeadBytes + Mutation.Length;
 
     /// <summary>Reads the data-centre-local flag of a serialized proposal without decoding the rest.</summary>
-    public static bool IsLocalOf(ReadOnlySpan<byte> proposal) => proposal[HeadBytes - 1] != 0;
+    public static bool IsLocalOf(ReadOnlySpan<byte> proposal) => (proposal[HeadBytes - 1] & LocalFlag) != 0;
+
+    /// <summary>Returns a copy that belongs only to the order of this serial level.</summary>
+    public Proposal OnlyAt(bool isLocal) => this with { IsLocal = isLocal, IsShared = false };
 
     /// <summary>Returns a copy that writes nothing.</summary>
     public Proposal WithoutEntries()
@@ -45,7 +53,7 @@ public sealed record Proposal(long After, long Stamp, Guid Id, ReadOnlyMemory<by
         destination.WriteInt64(After);
         destination.WriteInt64(Stamp);
         destination.WriteGuid(Id);
-        destination.WriteByte(IsLocal ? (byte)1 : (byte)0);
+        destination.WriteByte((byte)((IsLocal ? LocalFlag : 0) | (IsShared ? SharedFlag : 0)));
         destination.Write(Mutation.Span);
     }
 
@@ -54,8 +62,8 @@ public sealed record Proposal(long After, long Stamp, Guid Id, ReadOnlyMemory<by
     public static Proposal Read(ReadOnlyMemory<byte> source)
     {
         var reader = new ByteReader(source.Span);
-        var (after, stamp, id, isLocal) = (reader.ReadInt64(), reader.ReadInt64(), reader.ReadGuid(), reader.ReadByte() != 0);
-        var proposal = new Proposal(after, stamp, id, source[HeadBytes..], isLocal);
+        var (after, stamp, id, flags) = (reader.ReadInt64(), reader.ReadInt64(), reader.ReadGuid(), reader.ReadByte());
+        var proposal = new Proposal(after, stamp, id, source[HeadBytes..], (flags & LocalFlag) != 0) { IsShared = (flags & SharedFlag) != 0 };
         MutationReader.Validate(proposal.Mutation.Span, entriesMin: 0);
         return proposal.After >= 0 && proposal.Stamp > proposal.After ? proposal : throw new MalformedDataException($"a proposal of {proposal.Stamp} after {proposal.After}");
     }

@@ -16,7 +16,7 @@ public readonly record struct RecalledState(PartitionOrders Orders, bool IsFar, 
 
         var global = Recover(others, static orders => orders.Separated().Global);
         var local = Recover([.. others.Where(static other => !other.IsFar)], static orders => orders.Separated().Of(isLocal: true));
-        return new PartitionOrders(global, local.WithPromise(global.Next.Promised));
+        return new PartitionOrders(global, local);
     }
 
     private static PartitionState Recover(IReadOnlyList<RecalledState> voters, Func<PartitionOrders, PartitionState> order) =>

@@ -4,6 +4,7 @@ using Coterie.Cluster.Consensus.Partitions;
 using Coterie.Model.Keys;
 using Coterie.Model.Pooling;
 using Coterie.Model.Threading;
+using Coterie.Model.Wire;
 using Coterie.Storage;
 
 namespace Coterie.Replica.Paxos.State;
@@ -138,7 +139,7 @@ internal sealed class PartitionStates(IStorageEngine engine, PendingProposals pe
 
         // A commit needs no sync: if a crash loses the commit and its rows, a later Paxos round rediscovers the commit.
         var hasSameCommits = state.HasSameCommits(before);
-        if (state.HasPending || hasSameCommits)
+        if (state.HasPending || hasSameCommits || !state.HasSamePromises(before))
         {
             batch.RequireSync();
         }
@@ -150,7 +151,7 @@ internal sealed class PartitionStates(IStorageEngine engine, PendingProposals pe
             {
                 Accepted.Add(partition.Key.AsSpan(Prefix.Length), pending);
                 pendingProposals.Add(partition.Key.AsMemory(Prefix.Length), pending.Value);
-                isPromiseRecorded |= pending.Accepted == state.Promised;
+                isPromiseRecorded |= pending.Accepted == pending.Promised;
             }
         }
 
@@ -207,7 +208,9 @@ internal sealed class PartitionStates(IStorageEngine engine, PendingProposals pe
             var order = partition.State.Of(proposal.IsLocal);
             if (proposal.After == order.CommittedStamp)
             {
-                partition.State = partition.State.With(proposal.IsLocal, order.WithPending(ballot, value));
+                // A shared proposal that was accepted before the orders were separated has another record for the other level.
+                var accepted = partition.State.AreSeparate ? proposal.OnlyAt(proposal.IsLocal).ToBytes() : value;
+                partition.State = partition.State.With(proposal.IsLocal, order.WithPending(ballot, accepted));
                 Note(partition);
                 CompleteWrite(partition, partition.State, isDurable: true);
             }
