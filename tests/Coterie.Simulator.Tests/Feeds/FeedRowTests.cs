@@ -206,6 +206,9 @@ public sealed class FeedRowTests
             (watch.IsStalled, losesWrites) = (true, true);
             var inserts = string.Join("; ", Enumerable.Range(0, 20).Select(static key => Insert(key, One).Statement));
             Assert.NotEqual(CqlOutcome.Ok, script.AskOnce($"BEGIN UNLOGGED BATCH {inserts} APPLY BATCH", node: 0).Outcome);
+
+            // The answer comes at the first failure, while the other writes may still be in transit.
+            script.Wait(0.1);
             losesWrites = false;
             var rows = script.Longs(Rows, All).Count;
 

@@ -28,7 +28,8 @@ internal sealed class Script
 
     public DateTimeOffset Now => Time.GetUtcNow();
 
-    public static void Run(SimulatedClusterOptions options, Action<Script> steps) => Seeds.Run(3, seed =>
+    /// <summary>The seeds run in turn, because the options and the steps often share variables.</summary>
+    public static void Run(SimulatedClusterOptions options, Action<Script> steps) => Seeds.Run(3, inTurn: true, run: seed =>
     {
         var script = new Script(seed, options);
         steps(script);

@@ -16,13 +16,14 @@ internal static class Seeds
     /// <param name="count">The number of seeds in the long tier.</param>
     /// <param name="run">Creates and runs the simulation for a seed, and throws on a violation. Called on several threads.</param>
     /// <param name="twice">Runs every seed twice, and compares the traces. Otherwise only the long tier does that, with one seed in twenty.</param>
+    /// <param name="inTurn">Runs one seed at a time.</param>
     /// <returns>Whether the seeds 1 to <paramref name="count"/> all ran.</returns>
-    public static bool Run(int count, Func<ulong, Simulation> run, bool twice = false)
+    public static bool Run(int count, Func<ulong, Simulation> run, bool twice = false, bool inTurn = false)
     {
         var (first, last) = Range(count);
         var failures = new SortedDictionary<ulong, string>();
         var next = first - 1;
-        var threadsMax = Variable("COTERIE_SEED_THREADS") is { } named ? Parse(named) : (ulong)Environment.ProcessorCount;
+        var threadsMax = inTurn ? 1 : Variable("COTERIE_SEED_THREADS") is { } named ? Parse(named) : (ulong)Environment.ProcessorCount;
         var threads = Enumerable.Range(0, (int)Math.Min(threadsMax, last - first + 1)).Select(_ => new Thread(RunSeeds) { IsBackground = true }).ToList();
         threads.ForEach(static thread => thread.Start());
         threads.ForEach(static thread => thread.Join());
