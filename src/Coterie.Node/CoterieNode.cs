@@ -1,3 +1,7 @@
+using Coterie.Backups.Catalog;
+using Coterie.Backups.Context;
+using Coterie.Backups.Runtime;
+using Coterie.Backups.Stores;
 using Coterie.Cluster.Clocks;
 using Coterie.Cluster.Formats;
 using Coterie.Cluster.Health;
@@ -55,6 +59,7 @@ public sealed class CoterieNode : IAsyncDisposable
     {
         _context = new NodeContext(parts, Counters, Fail);
         _losses = new StoreLossRecovery(_context);
+        KnownBackups = new KnownBackups(parts.Options.Backups, Time);
         Watchdog = new Watchdog(() =>
             new[] { _context.Writer.Progress, Liveness?.Progress, _replica?.Groups.Progress }.OfType<ProgressMark>().Concat(TrackedLock.LongWaits));
         var writer = parts.Options.Writer;
@@ -93,6 +98,11 @@ public sealed class CoterieNode : IAsyncDisposable
     public Watchdog Watchdog { get; }
 
     public NodeCounters Counters { get; } = new();
+
+    public KnownBackups KnownBackups { get; }
+
+    /// <summary>Backups, restores, imports and exports. Null until shortly before the node serves, or if it has no storage for them.</summary>
+    public NodeBackups? Backups { get; private set; }
 
     /// <summary>This node's current view of the cluster metadata; empty before startup.</summary>
     public ClusterMetadata Metadata => _cluster?.Metadata.Current ?? ClusterMetadata.Empty;
@@ -251,12 +261,17 @@ public sealed class CoterieNode : IAsyncDisposable
             await rollback.MayServe.WaitAsync(linked.Token);
         }
 
-        _frontend = new CqlFrontend(_context, cluster, _coordinator, replica, clock, _stopping.Token);
+        Backups = _context.Parts.Backups is { } storage ? NewBackups(storage, cluster, replica, _coordinator) : null;
+        _frontend = new CqlFrontend(_context, cluster, _coordinator, replica, clock, Backups?.Tables, _stopping.Token);
         await _frontend.StartAsync(linked.Token);
         IsServing = true;
         _context.Log.Serving(Id);
         _lossWatch = new LossWatch(_context, CountIncomplete);
         _context.Start(_lossWatch);
+        if (Backups?.Schedule is { } schedule)
+        {
+            _context.Start(schedule);
+        }
     }
 
     /// <summary>Starts one of the host's loops, with the node's own failure handling. The caller disposes of it.</summary>
@@ -300,10 +315,21 @@ public sealed class CoterieNode : IAsyncDisposable
         }
     }
 
-    /// <summary>Waits until this node has applied everything that one of its Raft groups had committed at the time of the call.</summary>
-    /// <returns>False on timeout, or if the Raft group has no leader.</returns>
-    public async Task<bool> CatchUpAsync(ReplicaSet members, TimeSpan maxWait) =>
-        _coordinator is { } coordinator && await coordinator.Members.ConfirmAsync(members, Id, maxWait);
+    private NodeBackups NewBackups(BackupStorage storage, ClusterRuntime cluster, ReplicaRuntime replica, CoordinatorRuntime coordinator) =>
+        new(new BackupContext
+        {
+            Cluster = cluster.Context,
+            Options = _context.Options.Backups,
+            Storage = storage,
+            Known = KnownBackups,
+            Replica = new BackedUpReplica(_context, cluster.Context, replica, coordinator),
+            Changer = cluster.Metadata,
+            ConfirmMetadataAsync = ConfirmMetadataAsync,
+            Writes = coordinator.Router with { RetriesAfterTruncate = false },
+            AskDynamoAsync = async (operation, body) => Dynamo is { } api ? await api.AnswerOperatorAsync(operation, body) : null,
+            IsServing = () => IsServing,
+            Logger = _context.CreateLogger<NodeBackups>(),
+        });
 
     /// <summary>Whether the node is serving, and is not refilling a lost store. The loss of its latest writes does not count.</summary>
     private bool HasItsData() =>
@@ -333,6 +359,9 @@ public sealed class CoterieNode : IAsyncDisposable
         await StopAsync(_clockCeiling);
         await StopAsync(_sync);
         await _context.Writer.StopAsync();
+
+        // Last, because a hung object store must not keep accepted writes from the disk.
+        await StopAsync(Backups);
     }
 
     /// <param name="part">The component to stop; null if startup did not get that far.</param>

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Net;
+using Coterie.Backups;
 using Coterie.Cluster.Drops;
 using Coterie.Cluster.Formats;
 using Coterie.Cluster.Membership;
@@ -124,6 +125,8 @@ public sealed record NodeOptions
     public OutlierOptions Outliers { get; init; } = new();
 
     public RepairOptions Repair { get; init; } = new();
+
+    public BackupOptions Backups { get; init; } = BackupOptions.Default;
 
     /// <summary>How long startup waits to learn every peer's liveness before it opens the CQL port anyway.</summary>
     public TimeSpan FirstRoundTimeout { get; init; } = TimeSpan.FromSeconds(2);

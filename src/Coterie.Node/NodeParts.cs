@@ -1,10 +1,10 @@
 using System.Net;
+using Coterie.Backups.Stores;
 using Coterie.Cluster.Transport;
 using Coterie.Coordinator;
 using Coterie.Model.Formats;
 using Coterie.Server.Access;
 using Coterie.Server.Cql.Tracing;
-using Coterie.Server.Dynamo.Backups;
 using Coterie.Storage;
 using Microsoft.Extensions.Logging;
 
@@ -63,8 +63,8 @@ public sealed record NodeParts
     /// <summary>Handles operator queries from other nodes (<see cref="Verb.Question"/>). If null, the verb is unsupported.</summary>
     public IRequestHandler? Questions { get; init; }
 
-    /// <summary>Returns the backups that DynamoDB's API serves, or null if there are none. Called while the node starts.</summary>
-    public Func<IClusterBackups?> Backups { get; init; } = static () => null;
+    /// <summary>The object stores and the disk for backups. If null, the node makes and restores none.</summary>
+    public BackupStorage? Backups { get; init; }
 
     /// <summary>The password hasher. Null if passwords are not supported, in which case login cannot be required.</summary>
     public IPasswordHasher? Passwords { get; init; }

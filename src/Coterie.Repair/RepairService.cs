@@ -100,7 +100,7 @@ public sealed class RepairService : BackgroundLoop
 
         await base.DisposeAsync();
         await Task.WhenAll(runs);
-        await ReplicaRequests.EndOf(Task.WhenAll(_running.Select(static comparison => comparison.Task)));
+        await Tasks.EndOf(Task.WhenAll(_running.Select(static comparison => comparison.Task)));
     }
 
     private List<RepairTarget> Targets() => RepairTarget.DrivenBy(_parts.Cluster.Self, _parts.Cluster.Metadata.Current, _parts.Cluster.Maps);
@@ -155,7 +155,7 @@ public sealed class RepairService : BackgroundLoop
 
     private async Task SignalAfterAsync(Task comparison)
     {
-        await ReplicaRequests.EndOf(comparison);
+        await Tasks.EndOf(comparison);
         Signal();
     }
 

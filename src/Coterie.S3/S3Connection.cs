@@ -1,6 +1,7 @@
 using Amazon;
 using Amazon.Runtime;
 using Amazon.S3;
+using Coterie.Backups.Stores;
 using Coterie.Host.ObjectStores;
 
 namespace Coterie.S3;

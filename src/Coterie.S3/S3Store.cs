@@ -1,5 +1,6 @@
 using Amazon.S3;
 using Amazon.S3.Model;
+using Coterie.Backups.Stores;
 using Coterie.Host.ObjectStores;
 
 namespace Coterie.S3;

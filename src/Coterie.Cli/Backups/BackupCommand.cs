@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Net;
+using Coterie.Backups.Catalog;
 using Coterie.Cli.Snapshots;
 using Coterie.Cli.Status;
 using Coterie.Host.Admin;

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.Json;
+using Coterie.Backups.Catalog;
 using Coterie.Cli.Cql;
 using Coterie.Host.Backups;
 using Coterie.Host.Configuration;

@@ -1,9 +1,10 @@
 using System.CommandLine;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
+using Coterie.Backups.Exports;
 using Coterie.Cli.Backups;
 using Coterie.Cli.Status;
-using Coterie.Host.Dynamo.Exports;
+using Coterie.Host.Backups;
 using Coterie.Host.Start;
 
 namespace Coterie.Cli.Exports;

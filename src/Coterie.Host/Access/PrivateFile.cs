@@ -21,4 +21,18 @@ public static class PrivateFile
         access.AddAccessRule(new FileSystemAccessRule(owner.User!, FileSystemRights.FullControl, AccessControlType.Allow));
         return new FileInfo(path).Create(FileMode.CreateNew, FileSystemRights.Modify, FileShare.Read, 4096, FileOptions.None, access);
     }
+
+    /// <summary>Creates a directory that other accounts cannot read, because it will contain password hashes.</summary>
+    internal static void CreateDirectory(string path)
+    {
+        if (OperatingSystem.IsWindows())
+        {
+            Directory.CreateDirectory(path);
+        }
+        else
+        {
+            var owner = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
+            Directory.CreateDirectory(path, owner | UnixFileMode.GroupRead | UnixFileMode.GroupExecute);
+        }
+    }
 }

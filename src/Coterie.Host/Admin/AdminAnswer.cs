@@ -1,3 +1,4 @@
+using Coterie.Model.Messages;
 using Microsoft.AspNetCore.Http;
 
 namespace Coterie.Host.Admin;
@@ -9,9 +10,9 @@ internal delegate ValueTask<AdminAnswer> AdminRoute(IQueryCollection query, Canc
 /// <summary>The response to one admin request.</summary>
 internal readonly record struct AdminAnswer(int Status, string ContentType, string Body)
 {
-    public const string PlainText = "text/plain; charset=utf-8";
+    public const string PlainText = NodeQuestionReply.TextType;
 
-    public const string Json = "application/json; charset=utf-8";
+    public const string Json = NodeQuestionReply.JsonType;
 
     /// <summary>The Prometheus text exposition format, version 0.0.4.</summary>
     public const string Prometheus = "text/plain; version=0.0.4; charset=utf-8";
@@ -23,6 +24,8 @@ internal readonly record struct AdminAnswer(int Status, string ContentType, stri
 
     /// <summary>The node that produced the response, or null for this node.</summary>
     public NodeId? By { get; init; }
+
+    public static AdminAnswer Of(NodeQuestionReply reply) => new(reply.Status, reply.ContentType, reply.Text);
 
     public static AdminAnswer Text(int status, string line) => new(status, PlainText, $"{line}\n");
 }

@@ -1,5 +1,5 @@
-using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
+using Coterie.Model.Messages;
 using Microsoft.AspNetCore.Http;
 
 namespace Coterie.Host.Admin;
@@ -34,17 +34,7 @@ internal static class AdminBody
 
     /// <summary>Deserializes the body. Returns null if it is not a valid request of this type.</summary>
     public static T? Parse<T>(ReadOnlyMemory<byte> body, JsonTypeInfo<T> type)
-        where T : class
-    {
-        try
-        {
-            return JsonSerializer.Deserialize(body.Span, type);
-        }
-        catch (JsonException)
-        {
-            return null;
-        }
-    }
+        where T : class => NodeQuestion.Parse(body, type);
 
     /// <returns>The body, or the error response to send instead.</returns>
     public static async Task<(ReadOnlyMemory<byte> Body, AdminAnswer? Refusal)> ReadAsync(HttpRequest request, CancellationToken cancellationToken)

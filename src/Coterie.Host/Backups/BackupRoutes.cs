@@ -1,12 +1,18 @@
+using Coterie.Backups;
+using Coterie.Backups.Catalog;
+using Coterie.Backups.Context;
+using Coterie.Backups.Runtime;
+using Coterie.Backups.Verification;
+using Coterie.Backups.Writing;
 using Coterie.Host.Admin;
-using Coterie.Host.ObjectStores;
+using Coterie.Model.Messages;
+using Coterie.Node;
 using Coterie.Storage.Rocks;
-using Microsoft.Extensions.Logging;
 
 namespace Coterie.Host.Backups;
 
-/// <summary>The admin routes that make, list, verify and delete backups.</summary>
-internal sealed class BackupRoutes(BackupService service, ObjectStoreFactory stores, RunList runs, TimeProvider time, ILogger logger)
+/// <summary>The admin routes that make, list, verify and delete backups, and the steps that nodes request from each other.</summary>
+internal sealed class BackupRoutes(CoterieNode node, RunList runs)
 {
     public const string ListPath = "/backup-list";
     public const string VerifyPath = "/backup-verify";
@@ -19,13 +25,24 @@ internal sealed class BackupRoutes(BackupService service, ObjectStoreFactory sto
 
     public void AddTo(IDictionary<string, AdminJob> jobs)
     {
+        foreach (var path in NodeBackups.StepPaths)
+        {
+            jobs.Add(path, new AdminJob { Begin = body => StepAsync(path, body), Follow = path == PartJobs.PartPath ? FollowPart : null });
+        }
+
         jobs.Add("/backup", new AdminJob { Begin = body => new(BackUp(body)), Follow = runs.Follow });
         jobs.Add(ListPath, new AdminJob { Begin = body => AnswerAsync(body, ListAsync) });
         jobs.Add(DeletePath, new AdminJob { Begin = body => AnswerAsync(body, DeleteAsync) });
         jobs.Add(VerifyPath, new AdminJob { Begin = body => AnswerAsync(body, VerifyAsync), Follow = runs.Follow });
     }
 
-    private static async Task<AdminAnswer> ListAsync(BackupCatalog catalog, string? name, CancellationToken cancellationToken)
+    private async ValueTask<AdminAnswer> StepAsync(string path, ReadOnlyMemory<byte> body) =>
+        AdminAnswer.Of(await NodeBackups.AnswerAsync(node.Backups, new NodeQuestion(path, body)));
+
+    private AdminAnswer FollowPart(string id) => node.Backups is { } backups ? AdminAnswer.Of(backups.FollowPart(id)) : RunList.NotServing;
+
+    private static async Task<AdminAnswer> ListAsync(
+        BackupContext context, BackupCatalog catalog, string? name, CancellationToken cancellationToken)
     {
         var backups = (await catalog.ListAsync(cancellationToken)).Where(backup => name is null || backup.Name == name);
         return RunList.Json(new BackupList(catalog.Store.Address, [.. backups]), PartJson.Default.BackupList);
@@ -42,9 +59,14 @@ internal sealed class BackupRoutes(BackupService service, ObjectStoreFactory sto
                 + SnapshotName.Rule);
         }
 
-        if ((request.To.Length > 0 ? request.To : service.Address) is not { } address)
+        if ((request.To.Length > 0 ? request.To : node.KnownBackups.Options.To) is not { } address)
         {
             return NoAddress;
+        }
+
+        if (node.Backups is not { Service: var service })
+        {
+            return RunList.NotServing;
         }
 
         try
@@ -59,7 +81,7 @@ internal sealed class BackupRoutes(BackupService service, ObjectStoreFactory sto
     }
 
     private async ValueTask<AdminAnswer> AnswerAsync(
-        ReadOnlyMemory<byte> body, Func<BackupCatalog, string?, CancellationToken, Task<AdminAnswer>> answer)
+        ReadOnlyMemory<byte> body, Func<BackupContext, BackupCatalog, string?, CancellationToken, Task<AdminAnswer>> answer)
     {
         if (AdminBody.Parse(body, PartJson.Default.BackupChoice) is not { } choice
             || (choice.Name is { } name && !SnapshotName.IsValid(name)))
@@ -67,15 +89,20 @@ internal sealed class BackupRoutes(BackupService service, ObjectStoreFactory sto
             return AdminAnswer.Text(400, $"expected a JSON object with an address and a name; {SnapshotName.Rule}");
         }
 
-        if ((choice.Address ?? service.Address) is not { } address)
+        if ((choice.Address ?? node.KnownBackups.Options.To) is not { } address)
         {
             return NoAddress;
         }
 
-        using var timeout = new CancellationTokenSource(Timeout, time);
+        if (node.Backups is not { Context: var context })
+        {
+            return RunList.NotServing;
+        }
+
+        using var timeout = new CancellationTokenSource(Timeout, node.Time);
         try
         {
-            return await answer(service.CatalogOf(address), choice.Name, timeout.Token).WaitAsync(timeout.Token);
+            return await answer(context, context.CatalogOf(address), choice.Name, timeout.Token).WaitAsync(timeout.Token);
         }
         catch (Exception exception) when (exception is IOException or BackupException)
         {
@@ -87,25 +114,26 @@ internal sealed class BackupRoutes(BackupService service, ObjectStoreFactory sto
         }
     }
 
-    private Task<AdminAnswer> VerifyAsync(BackupCatalog catalog, string? name, CancellationToken cancellationToken)
+    private Task<AdminAnswer> VerifyAsync(BackupContext context, BackupCatalog catalog, string? name, CancellationToken cancellationToken)
     {
-        var run = new VerifyRun(stores.Open, catalog.Store.Address, name, time, logger);
+        var run = new VerifyRun(context.Storage, context.Pins, catalog.Store.Address, name);
         return Task.FromResult(runs.Begin(() => RunList.Json(run.Progress, PartJson.Default.VerifyProgress), run.RunAsync));
     }
 
-    private async Task<AdminAnswer> DeleteAsync(BackupCatalog catalog, string? name, CancellationToken cancellationToken)
+    private static async Task<AdminAnswer> DeleteAsync(
+        BackupContext context, BackupCatalog catalog, string? name, CancellationToken cancellationToken)
     {
         if (name is null || await catalog.FindAsync(name, cancellationToken) is not { } backup)
         {
             return AdminAnswer.Text(404, $"there is no backup {name} in {catalog.Store.Address}");
         }
 
-        if (backup.Cluster != service.Cluster)
+        if (backup.Cluster != context.ClusterId)
         {
             return AdminAnswer.Text(409, $"{name} is a backup of another cluster");
         }
 
-        return await BackupPins.TryDeleteAsync(catalog, name, cancellationToken)
+        return await context.Pins.TryDeleteAsync(catalog, name, cancellationToken)
             ? RunList.Json(new BackupList(catalog.Store.Address, [backup]), PartJson.Default.BackupList)
             : AdminAnswer.Text(409, $"{name} is being restored or verified: try again afterwards");
     }

@@ -1,12 +1,13 @@
-using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Coterie.Host.Admin;
+using Coterie.Model.Messages;
 using Coterie.Model.Threading;
+using Coterie.Node;
 
 namespace Coterie.Host.Backups;
 
 /// <summary>The long jobs that operators have started at this node. Only one runs at a time: two would slow each other down.</summary>
-internal sealed class RunList(Func<bool> isServing) : IAsyncDisposable
+internal sealed class RunList(CoterieNode node) : IAsyncDisposable
 {
     private const int RememberedMax = 32;
 
@@ -16,16 +17,18 @@ internal sealed class RunList(Func<bool> isServing) : IAsyncDisposable
     // Oldest first.
     private readonly List<(string Id, Func<AdminAnswer> Progress, Task Running)> _runs = [];
 
-    public static AdminAnswer Json<T>(T answer, JsonTypeInfo<T> type) => new(200, AdminAnswer.Json, JsonSerializer.Serialize(answer, type));
+    public static AdminAnswer NotServing { get; } = AdminAnswer.Text(503, "not ready: this node is not serving");
+
+    public static AdminAnswer Json<T>(T answer, JsonTypeInfo<T> type) => AdminAnswer.Of(NodeQuestionReply.Json(answer, type));
 
     /// <summary>Starts a job on the thread pool, and answers with its id.</summary>
     public AdminAnswer Begin(Func<AdminAnswer> progress, Func<CancellationToken, Task> run)
     {
         using (_lock.Enter())
         {
-            if (!isServing() || _stopping.IsCancellationRequested)
+            if (!node.IsServing || _stopping.IsCancellationRequested)
             {
-                return AdminAnswer.Text(503, "not ready: this node is not serving");
+                return NotServing;
             }
 
             if (_runs.Exists(static one => !one.Running.IsCompleted))

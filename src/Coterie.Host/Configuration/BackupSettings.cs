@@ -1,4 +1,5 @@
-using Coterie.Host.Backups;
+using Coterie.Backups;
+using Coterie.Backups.Stores;
 using Coterie.Host.ObjectStores;
 
 namespace Coterie.Host.Configuration;
@@ -30,7 +31,7 @@ internal static class BackupSettings
         try
         {
             return to.Length == 0 ? null
-                : ObjectStoreFactory.IsBucket(to) ? S3Address.Parse(to).ToString()
+                : BucketAddress.IsBucket(to) ? S3Address.Parse(to).ToString()
                 : Path.IsPathFullyQualified(to) ? Path.TrimEndingDirectorySeparator(to)
                 : throw new IOException("it must be s3://bucket/prefix or the full path of a directory");
         }

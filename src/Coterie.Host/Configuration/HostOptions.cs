@@ -1,10 +1,10 @@
 using System.Collections.Immutable;
 using System.Net;
+using Coterie.Backups;
 using Coterie.Cluster.Drops;
 using Coterie.Cluster.Formats;
 using Coterie.Coordinator.Hints;
 using Coterie.Host.Access;
-using Coterie.Host.Backups;
 using Coterie.Host.Dynamo;
 using Coterie.Host.Network.Tls;
 using Coterie.Host.ObjectStores;

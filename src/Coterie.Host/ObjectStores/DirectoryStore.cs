@@ -1,17 +1,15 @@
 using System.Buffers;
 using System.Globalization;
-using Coterie.Host.Start;
+using Coterie.Backups.Stores;
+using Coterie.Host.Access;
 using Coterie.Storage.Files;
 
 namespace Coterie.Host.ObjectStores;
 
 /// <summary>An object store in a directory. The directory must exist, so that an unmounted disk is not mistaken for an empty one.</summary>
 /// <remarks>Folders at the top may be shared by several accounts. Those below them are private to the account that made them.</remarks>
-internal sealed class DirectoryStore(string root, long freeBytesMin = DirectoryStore.FreeBytesMin) : IObjectStore
+internal sealed class DirectoryStore(string root, long freeBytesMin = IBackupDisk.ReserveBytes) : ILocalStore
 {
-    /// <summary>The space that stays free. A node's store on the same disk rejects writes at a quarter of this.</summary>
-    public const long FreeBytesMin = 256L * 1024 * 1024;
-
     private const string Unfinished = ".unfinished";
     private const int PieceBytes = 1024 * 1024;
 
@@ -21,14 +19,11 @@ internal sealed class DirectoryStore(string root, long freeBytesMin = DirectoryS
         ? Path.TrimEndingDirectorySeparator(root)
         : throw new IOException($"{root} is not the full path of a directory");
 
-    /// <exception cref="IOException">The key leads out of the directory.</exception>
     public string PathOf(string key) =>
         Path.IsPathRooted(key) || key.Contains('\0', StringComparison.Ordinal) || key.Split('/', '\\').Contains("..")
             ? throw new IOException($"{key} is not a path within {Address}")
             : Path.Join(Address, key.Replace('/', Path.DirectorySeparatorChar));
 
-    /// <summary>Creates an object as a hard link to a file. It is durable after the next write to its folder.</summary>
-    /// <returns>False if the file cannot be linked, as from another file system.</returns>
     public Task<bool> TryLinkAsync(string key, string file, CancellationToken cancellationToken) =>
         RunAsync(() => HardLink.TryMake(file, MakeFolders(key)), cancellationToken);
 
@@ -158,7 +153,7 @@ internal sealed class DirectoryStore(string root, long freeBytesMin = DirectoryS
             }
             else
             {
-                DataDirectory.Make(path);
+                PrivateFile.CreateDirectory(path);
             }
 
             DurableFile.Sync(PathOf(FolderOf(folder)));

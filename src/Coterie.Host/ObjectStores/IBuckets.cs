@@ -1,3 +1,5 @@
+using Coterie.Backups.Stores;
+
 namespace Coterie.Host.ObjectStores;
 
 /// <summary>Opens stores in buckets. Coterie.S3 implements it, and is loaded by name when a node first needs it.</summary>

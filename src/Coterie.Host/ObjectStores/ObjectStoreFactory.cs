@@ -1,19 +1,17 @@
+using Coterie.Backups.Stores;
+
 namespace Coterie.Host.ObjectStores;
 
 /// <summary>Opens object stores by their addresses. A node has one, so its buckets share connections and one upload rate.</summary>
 internal sealed class ObjectStoreFactory(S3Options options)
 {
-    public const string BucketScheme = "s3://";
-
     private IBuckets? _buckets;
-
-    public static bool IsBucket(string address) => address.StartsWith(BucketScheme, StringComparison.OrdinalIgnoreCase);
 
     /// <summary>Returns the store at a directory's full path, or at <c>s3://bucket/prefix</c>. Sends no request.</summary>
     /// <exception cref="IOException">The address is invalid. The message does not quote a URL, which may contain a secret.</exception>
     public IObjectStore Open(string address)
     {
-        if (IsBucket(address))
+        if (BucketAddress.IsBucket(address))
         {
             var parsed = S3Address.Parse(address);
             return LazyInitializer.EnsureInitialized(ref _buckets, LoadBuckets).Open(parsed);

@@ -1,4 +1,5 @@
 using System.Text;
+using Coterie.Backups.Stores;
 
 namespace Coterie.Host.ObjectStores;
 
@@ -14,7 +15,7 @@ internal sealed record S3Address(string Bucket, string Prefix)
     /// <exception cref="IOException">The address is invalid. The message does not quote it, since it may contain a secret.</exception>
     public static S3Address Parse(string address)
     {
-        var parts = address[ObjectStoreFactory.BucketScheme.Length..].TrimEnd('/').Split('/', 2);
+        var parts = address[BucketAddress.Scheme.Length..].TrimEnd('/').Split('/', 2);
         if (address.AsSpan().ContainsAny("@?#") || parts[0].Contains(':', StringComparison.Ordinal))
         {
             throw new IOException(
@@ -40,7 +41,7 @@ internal sealed record S3Address(string Bucket, string Prefix)
 
     public string PrefixOf(string folder) => folder.Length == 0 ? Prefix : KeyOf(folder) + "/";
 
-    public override string ToString() => $"{ObjectStoreFactory.BucketScheme}{Bucket}/{Prefix}".TrimEnd('/');
+    public override string ToString() => $"{BucketAddress.Scheme}{Bucket}/{Prefix}".TrimEnd('/');
 
     private static bool IsBucketName(string name) =>
         name.Length is >= 3 and <= 63

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text.Json;
 using Coterie.Cluster.Metadata;
+using Coterie.Host.Access;
 using Coterie.Host.Configuration;
 using Coterie.Storage.Files;
 
@@ -89,7 +90,7 @@ internal sealed class DataDirectory : IDisposable
         FileStream? held = null;
         try
         {
-            Make(path);
+            PrivateFile.CreateDirectory(path);
             held = Lock(path);
             if ((OwnerProblem(path, options.ClusterName) ?? DepartureProblem(path, options.RejoinToken)) is not { } problem)
             {
@@ -229,19 +230,6 @@ internal sealed class DataDirectory : IDisposable
         var time = aside[(aside.LastIndexOf(AsideInfix, StringComparison.Ordinal) + AsideInfix.Length)..];
         return DateTimeOffset.TryParseExact(time, AsideTime, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var then)
             && (now - then).Duration() < BetweenSetAsides;
-    }
-
-    /// <summary>Creates a directory that other accounts cannot read, because it will contain password hashes.</summary>
-    internal static void Make(string path)
-    {
-        if (OperatingSystem.IsWindows())
-        {
-            Directory.CreateDirectory(path);
-        }
-        else
-        {
-            Directory.CreateDirectory(path, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute | UnixFileMode.GroupRead | UnixFileMode.GroupExecute);
-        }
     }
 
     private static FileStream Lock(string path) => new(Path.Combine(path, LockName), FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);

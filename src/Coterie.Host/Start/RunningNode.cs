@@ -1,4 +1,5 @@
 using System.Net;
+using Coterie.Backups.Stores;
 using Coterie.Cluster.Metadata;
 using Coterie.Cluster.Transport;
 using Coterie.Dynamo;
@@ -14,6 +15,7 @@ using Coterie.Host.Configuration;
 using Coterie.Host.Dynamo;
 using Coterie.Host.Network;
 using Coterie.Host.Network.Tls;
+using Coterie.Host.ObjectStores;
 using Coterie.Host.Telemetry;
 using Coterie.Model.Metadata;
 using Coterie.Model.Rows;
@@ -47,8 +49,8 @@ internal sealed partial class RunningNode : IAsyncDisposable
     private readonly CoterieNode _node;
     private readonly NodeMeter _meter;
     private readonly NodeTelemetry? _telemetry;
-    private readonly PeerAdminHandler _questions = new();
-    private readonly BackupRuntime? _backups;
+    private readonly PeerAdminHandler _questions;
+    private readonly RunList _runs;
     private readonly NodeHistory _history;
     private readonly AdminServer _admin;
     private readonly List<HttpServer> _remote = [];
@@ -113,6 +115,8 @@ internal sealed partial class RunningNode : IAsyncDisposable
         _peerFaults = options.IsLab || rig is not null ? new PeerCable(peerNetwork, options.PeerAddress) : null;
         _clientFaults = rig is null ? null : new Cable(clientNetwork, options.CqlAddress);
         var traces = options.Telemetry is { } traced ? new TraceQueue(traced.TracesPerSecond) : null;
+        _questions = new PeerAdminHandler(logging.CreateLogger<PeerAdminHandler>());
+        var disk = new RocksBackupDisk(options.DataDirectory, files, logging.CreateLogger<RocksBackupDisk>());
         var machine = new LabMachine(options, _engine, time);
         _node = new CoterieNode(new NodeParts
         {
@@ -130,7 +134,10 @@ internal sealed partial class RunningNode : IAsyncDisposable
             IsFromSnapshot = SnapshotMark.IsIn(directory.StorePath),
             RollbackRecorded = () => SnapshotMark.Remove(directory.StorePath),
             Questions = _questions,
-            Backups = () => _backups?.Tables,
+            Backups = new BackupStorage(new ObjectStoreFactory(options.S3).Open, disk)
+            {
+                CanDecrypt = options.KeyFile is { } keyFile ? key => keyFile.Open(key) is not null : null,
+            },
             Passwords = _hasher,
             Audit = audit,
             Traces = traces,
@@ -142,11 +149,11 @@ internal sealed partial class RunningNode : IAsyncDisposable
 
         // Backups, restores, signatures and reports go by the node's time, like the node itself.
         time = _node.Time;
-        var backups = new KnownBackups(options.Backups, time);
-        _meter = new NodeMeter(_node, _engine, certificates, backups, time);
+        _runs = new RunList(_node);
+        _meter = new NodeMeter(_node, _engine, certificates, time);
         _telemetry = traces is null ? null : new NodeTelemetry(options.Telemetry!, traces, _node, _meter, logging.CreateLogger<NodeTelemetry>());
         _history = new NodeHistory(new NodeReader(_node, _engine, time).Read, time);
-        var routes = AdminRoutes.Create(_node, options, _engine, _meter, certificates, backups, _history, time);
+        var routes = AdminRoutes.Create(_node, options, _engine, _meter, certificates, _history, time);
         var file = OperatorFile.Create(options.DataDirectory, options.AdminAddress);
         var roles = new RoleSetting(_node, file, _hasher, audit, time);
         _firstRole = new FirstRole(options.FirstRoleFile, options.FirstRoleName, _node, roles, time, logging.CreateLogger<FirstRole>());
@@ -158,8 +165,9 @@ internal sealed partial class RunningNode : IAsyncDisposable
         {
             _scrubber = new Scrubber(files, directory, options.ScrubInterval, options.ScrubBytesPerSecond, time, logging.CreateLogger<Scrubber>());
             new SnapshotRoutes(files).AddTo(routes, jobs);
-            _backups = new BackupRuntime(_node, files, peers, options, backups, logging);
-            _backups.AddTo(jobs);
+            new BackupRoutes(_node, _runs).AddTo(jobs);
+            new RestoreRoutes(_node, _runs).AddTo(jobs);
+            new TransferRoutes(_node, _runs).AddTo(jobs);
         }
 
         var service = new AdminEndpoints(routes, jobs);
@@ -237,7 +245,6 @@ internal sealed partial class RunningNode : IAsyncDisposable
 
             running._node.Supervise(running._firstRole);
             running._node.Supervise(running._history);
-            running._backups?.Start();
             running._telemetry?.Start(options);
             return running;
         }
@@ -269,8 +276,6 @@ internal sealed partial class RunningNode : IAsyncDisposable
         _node.Liveness is { } liveness && _node.Metadata.Nodes.Values.Any(node => node.PeerAddress.Equals(peer) && liveness.IsAlive(node.Id));
 
     public CoterieNode Node => _node;
-
-    public BackupRuntime? Backups => _backups;
 
     public IStorageEngine Engine => _engine;
 
@@ -320,7 +325,7 @@ internal sealed partial class RunningNode : IAsyncDisposable
         }
 
         await _admin.DisposeAsync();
-        await (_backups?.DisposeAsync() ?? ValueTask.CompletedTask);
+        await _runs.DisposeAsync();
         await _node.DisposeAsync();
         await _questions.DisposeAsync();
         await (_telemetry?.DisposeAsync() ?? ValueTask.CompletedTask);
@@ -425,6 +430,7 @@ internal sealed partial class RunningNode : IAsyncDisposable
         CqlAddress = options.CqlAddress,
         AdminAddress = options.AdminAddress,
         Name = options.Name,
+        Backups = options.Backups,
         PeerListening = options.PeerListening,
         InitialNodes = [.. options.InitialNames.Select(static name => name.ToEndPoint())],
         FurtherNodes = [.. options.FurtherNames.Select(static name => name.ToEndPoint())],

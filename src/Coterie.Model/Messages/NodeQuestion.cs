@@ -1,5 +1,7 @@
 using System.Buffers;
 using System.Text;
+using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
 using Coterie.Model.Wire;
 
 namespace Coterie.Model.Messages;
@@ -9,6 +11,20 @@ namespace Coterie.Model.Messages;
 /// <param name="Body">The JSON body if the request starts an operation; otherwise empty.</param>
 public readonly record struct NodeQuestion(string Path, ReadOnlyMemory<byte> Body)
 {
+    /// <summary>Deserializes the body of an admin request. Returns null if it is not a valid request of this type.</summary>
+    public static T? Parse<T>(ReadOnlyMemory<byte> body, JsonTypeInfo<T> type)
+        where T : class
+    {
+        try
+        {
+            return JsonSerializer.Deserialize(body.Span, type);
+        }
+        catch (JsonException)
+        {
+            return null;
+        }
+    }
+
     public void Write(IBufferWriter<byte> destination)
     {
         destination.WriteBlock(Encoding.UTF8.GetBytes(Path));
@@ -31,7 +47,14 @@ public readonly record struct NodeQuestion(string Path, ReadOnlyMemory<byte> Bod
 /// <param name="ContentType">The HTTP content type.</param>
 public readonly record struct NodeQuestionReply(int Status, string ContentType, string Text)
 {
+    public const string TextType = "text/plain; charset=utf-8";
+    public const string JsonType = "application/json; charset=utf-8";
+
     private const int ContentTypeBytesMax = 256;
+
+    public static NodeQuestionReply Line(int status, string line) => new(status, TextType, $"{line}\n");
+
+    public static NodeQuestionReply Json<T>(T answer, JsonTypeInfo<T> type) => new(200, JsonType, JsonSerializer.Serialize(answer, type));
 
     public void Write(IBufferWriter<byte> destination)
     {

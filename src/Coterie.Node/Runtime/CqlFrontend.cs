@@ -1,3 +1,4 @@
+using Coterie.Dynamo.Backups;
 using Coterie.Server.Access;
 using Coterie.Server.Cql.Connections;
 using Coterie.Server.Cql.Events;
@@ -20,7 +21,7 @@ internal sealed class CqlFrontend : IAsyncDisposable
     /// <param name="stopping">Cancelled at shutdown, once no client is waiting.</param>
     public CqlFrontend(
         NodeContext node, ClusterRuntime cluster, CoordinatorRuntime coordinator, ReplicaRuntime replica, Model.Time.HybridClock clock,
-        CancellationToken stopping)
+        IClusterBackups? backups, CancellationToken stopping)
     {
         _node = node;
         _schemas = new MemberSchemas(cluster.Metadata, cluster.Liveness, cluster.EpochOf);
@@ -52,7 +53,7 @@ internal sealed class CqlFrontend : IAsyncDisposable
             Stopping = stopping,
         };
         var byStorageId = (coordinator.Router with { RetriesAfterTruncate = false }).All;
-        Dynamo = new DynamoRuntime(node, cluster, execution with { Coordinators = byStorageId });
+        Dynamo = new DynamoRuntime(node, cluster, execution with { Coordinators = byStorageId }, backups);
         Sequencers = new FeedSequencers(execution with { Coordinators = node.Parts.FeedCoordinators(byStorageId) });
         Processors = new ProcessorSurvey(execution);
         node.Start(Sequencers);

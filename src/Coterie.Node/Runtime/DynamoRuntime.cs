@@ -1,3 +1,4 @@
+using Coterie.Dynamo.Backups;
 using Coterie.Model.Metadata;
 using Coterie.Model.Schema;
 using Coterie.Model.Threading;
@@ -25,7 +26,7 @@ internal sealed class DynamoRuntime : IAsyncDisposable
     private readonly List<BackgroundLoop> _waiting;
     private readonly List<Task> _starts = [];
 
-    public DynamoRuntime(NodeContext node, ClusterRuntime cluster, ExecutionServices services)
+    public DynamoRuntime(NodeContext node, ClusterRuntime cluster, ExecutionServices services, IClusterBackups? backups)
     {
         (_node, _cluster) = (node, cluster);
         var items = new ItemParts(services with { Coordinators = node.Parts.ItemCoordinators(services.Coordinators) });
@@ -33,7 +34,6 @@ internal sealed class DynamoRuntime : IAsyncDisposable
         {
             NodeStopping = services.Stopping,
         };
-        var backups = node.Parts.Backups();
         Frontend = new DynamoFrontend(services, items, node.Options.DynamoMode, SizeOf)
         {
             Backups = backups is null ? null : new BackupRequests(services, items.Tables, backups, cluster.Self),

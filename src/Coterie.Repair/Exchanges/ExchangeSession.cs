@@ -3,6 +3,7 @@ using Coterie.Cluster.Transport;
 using Coterie.Model.Deletes;
 using Coterie.Model.Messages;
 using Coterie.Model.Rows;
+using Coterie.Model.Threading;
 using Coterie.Model.Time;
 using Coterie.Model.Wire;
 
@@ -73,7 +74,7 @@ internal sealed class ExchangeSession(
             .ConvertAll(ranges => new Exchange(topic with { Group = group with { Ranges = ranges } }, replicas, figures, salt, pace.WaitAsync, clock).RunAsync());
         foreach (var part in parts)
         {
-            await ReplicaRequests.EndOf(part);
+            await Tasks.EndOf(part);
         }
 
         // All parts have ended, so a failure can be rethrown.

@@ -1,6 +1,7 @@
 using Coterie.Cluster.Transport;
 using Coterie.Model.Keys;
 using Coterie.Model.Messages;
+using Coterie.Model.Threading;
 using Coterie.Model.Wire;
 
 namespace Coterie.Repair.Exchanges;
@@ -45,7 +46,7 @@ internal sealed class RangeCopy(ReplicaRequests replicas, ExchangeFigures figure
             reading = ReadAsync(range with { Lower = next }, source, wantedBytes);
 
             // Wait for the read first, so that it has ended even if the write throws.
-            await ReplicaRequests.EndOf(reading);
+            await Tasks.EndOf(reading);
             await writing;
             await pace();
         }

@@ -1,5 +1,5 @@
-using System.Runtime.CompilerServices;
 using Coterie.Cluster.Transport;
+using Coterie.Model.Threading;
 
 namespace Coterie.Repair.Exchanges;
 
@@ -17,8 +17,8 @@ internal sealed class ReplicaRequests(IMessenger messenger, NodeId self, TimeSpa
     {
         var first = AskAsync(one, verb, body);
         var second = AskAsync(other, verb, body);
-        await EndOf(first);
-        await EndOf(second);
+        await Tasks.EndOf(first);
+        await Tasks.EndOf(second);
         return (await first, await second);
     }
 
@@ -50,9 +50,6 @@ internal sealed class ReplicaRequests(IMessenger messenger, NodeId self, TimeSpa
             }
         }
     }
-
-    /// <summary>Waits for the task to end without throwing. Awaiting the task itself afterwards rethrows any failure.</summary>
-    public static ConfiguredTaskAwaitable EndOf(Task task) => task.ConfigureAwait(ConfigureAwaitOptions.ContinueOnCapturedContext | ConfigureAwaitOptions.SuppressThrowing);
 }
 
 /// <summary>A repair exchange cannot continue. No data is lost; the next exchange starts from the beginning.</summary>

@@ -31,6 +31,10 @@ public sealed class DynamoFrontend
     /// <summary>Null if the node has no address for backups.</summary>
     internal BackupRequests? Backups { get; init; }
 
+    /// <summary>Answers a request that the node makes for an operator, as in an import.</summary>
+    public async ValueTask<DynamoAnswer> AnswerOperatorAsync(string operation, byte[] body) =>
+        await AnswerAsync(new DynamoRequest(operation, body, Login: null, new(System.Net.IPAddress.Loopback, 0), "") { IsOfOperator = true });
+
     /// <summary>Executes a request. Never throws: a failure is returned as an error response.</summary>
     public async Task<DynamoAnswer> AnswerAsync(DynamoRequest request)
     {

@@ -3,8 +3,8 @@ using Microsoft.Extensions.Logging;
 
 namespace Coterie.Storage.Rocks;
 
-/// <summary>Read-only access to the rows of a store that no node has open: a snapshot, or a part of a backup.</summary>
-public sealed class ClosedStore : IAsyncDisposable
+/// <summary>Reads the rows of a RocksDB directory that no node has open.</summary>
+public sealed class ClosedStore : IClosedStore
 {
     private const long CacheBytes = 8L * 1024 * 1024;
     private const int OpenFiles = 256;
@@ -48,7 +48,6 @@ public sealed class ClosedStore : IAsyncDisposable
         throw RocksErrors.OfOpen(status!, path, "");
     }
 
-    /// <summary>Scans the rows with <c>lower ≤ key &lt; upper</c> in byte order.</summary>
     public IStorageCursor Scan(ReadOnlySpan<byte> lower, ReadOnlySpan<byte> upper)
     {
         ObjectDisposedException.ThrowIf(!_gate.TryEnter(), this);

@@ -1,3 +1,4 @@
+using Coterie.Backups.Catalog;
 using Coterie.Host.Backups;
 using Coterie.Model.Ids;
 using Coterie.Model.Schema;

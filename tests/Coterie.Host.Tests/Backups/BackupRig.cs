@@ -1,5 +1,10 @@
+using Coterie.Backups.Catalog;
+using Coterie.Backups.Stores;
+using Coterie.Backups.Verification;
+using Coterie.Backups.Writing;
 using Coterie.Host.Backups;
 using Coterie.Host.ObjectStores;
+using Coterie.Host.Start;
 using Coterie.Model.Metadata;
 using Coterie.Storage.Rocks;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -21,7 +26,7 @@ internal sealed class BackupRig : IDisposable
     {
         Bucket = new MemoryBucket(Time);
         Catalog = new BackupCatalog(store ?? Bucket);
-        _purge = new BackupPurge(Catalog);
+        _purge = new BackupPurge(Catalog, Pins);
     }
 
     public static string ClusterId => Metadata.ClusterId.ToString();
@@ -31,6 +36,10 @@ internal sealed class BackupRig : IDisposable
     public MemoryBucket Bucket { get; }
 
     public BackupCatalog Catalog { get; }
+
+    public BackupPins Pins => new(new SystemIdSource(), Time);
+
+    private RocksBackupDisk Disk => new(_checkpoint.FullName, engine: null, NullLogger.Instance);
 
     /// <summary>The cluster's only member.</summary>
     public int Node { get; set; } = 1;
@@ -59,11 +68,11 @@ internal sealed class BackupRig : IDisposable
             await File.WriteAllBytesAsync(Path.Combine(_checkpoint.FullName, $"{number}.sst"), content, Cancel);
         }
 
-        var upload = new PartUpload(Catalog, name, NodeId);
+        var upload = new PartUpload(Catalog, Disk, name, NodeId);
         var rows =
             files.Where(static number => number < 100).Select(static number => new RowFileBounds($"{number}.sst", 0, default, default));
         var description = PartDescription.Of(name, Members.Id(Node), Metadata, Metadata, Time.GetUtcNow(), []);
-        await upload.RunAsync(_checkpoint.FullName, [.. rows], description, Metadata, Cancel);
+        await upload.RunAsync(RocksBackupDisk.FilesOf(_checkpoint.FullName, rows), description, Metadata, Cancel);
         return upload;
     }
 
@@ -82,7 +91,7 @@ internal sealed class BackupRig : IDisposable
 
     public async Task<IReadOnlyList<string>> VerifyAsync(string? name = null)
     {
-        var run = new VerifyRun(Open, Catalog.Store.Address, name, Time, NullLogger.Instance);
+        var run = new VerifyRun(new BackupStorage(Open, Disk), Pins, Catalog.Store.Address, name);
         await run.RunAsync(Cancel);
         return run.Progress.Problems;
 

@@ -1,8 +1,11 @@
 using System.Collections.Concurrent;
 using System.Text.Json;
-using Coterie.Host.Admin;
+using Coterie.Backups.Catalog;
+using Coterie.Backups.Context;
+using Coterie.Backups.Writing;
 using Coterie.Host.Backups;
 using Coterie.Model.Ids;
+using Coterie.Model.Messages;
 using Coterie.Model.Metadata;
 using Coterie.Processes.Fixtures;
 using Microsoft.Extensions.Time.Testing;
@@ -27,7 +30,7 @@ public sealed class BackupRunTests
     [InlineData(PartJobs.KeepPath, 3)]
     public async Task A_backup_is_complete_whichever_step_of_one_node_fails(string failing, int parts)
     {
-        _cluster.Fault = (node, path) => node == Members.Id(2) && path == failing ? AdminAnswer.Text(504, "timeout") : null;
+        _cluster.Fault = (node, path) => node == Members.Id(2) && path == failing ? NodeQuestionReply.Line(504, "timeout") : null;
 
         var manifest = (await RunAsync(Scheduled)).Manifest!;
 
@@ -41,7 +44,7 @@ public sealed class BackupRunTests
     {
         var bytes = 0;
         _cluster.Fault = (node, path) => node == Members.Id(2) && path == FakeCluster.Poll
-            ? RunList.Json(new PartProgress(false, null, 0, hangs ? 0 : ++bytes, []), BackupJson.Default.PartProgress)
+            ? NodeQuestionReply.Json(new PartProgress(false, null, 0, hangs ? 0 : ++bytes, []), BackupJson.Default.PartProgress)
             : null;
 
         var run = await RunAsync(hangs ? Scheduled with { Kind = BackupKind.Manual } : Scheduled);
@@ -55,7 +58,7 @@ public sealed class BackupRunTests
     {
         // The first three requests only confirm the parts.
         var commits = 0;
-        _cluster.Fault = (_, path) => path == PartJobs.CommitPath && ++commits > 3 ? AdminAnswer.Text(409, "503") : null;
+        _cluster.Fault = (_, path) => path == PartJobs.CommitPath && ++commits > 3 ? NodeQuestionReply.Line(409, "503") : null;
 
         Assert.NotEmpty((await RunAsync(Scheduled)).Progress.Gaps);
         Assert.DoesNotContain(_cluster.Requests, static request => request.Path == PartJobs.KeepPath);
@@ -64,7 +67,8 @@ public sealed class BackupRunTests
     [Fact]
     public async Task Parts_that_vanish_before_the_manifest_do_not_count()
     {
-        _cluster.Fault = static (node, path) => path == PartJobs.CommitPath && node != Members.Id(3) ? AdminAnswer.Text(409, "gone") : null;
+        _cluster.Fault = static (node, path) =>
+            path == PartJobs.CommitPath && node != Members.Id(3) ? NodeQuestionReply.Line(409, "gone") : null;
 
         Assert.False((await RunAsync(Scheduled)).Manifest!.Complete);
     }
@@ -72,7 +76,7 @@ public sealed class BackupRunTests
     [Fact]
     public async Task Retention_also_runs_if_the_store_is_too_full_for_any_part()
     {
-        _cluster.Fault = static (_, path) => path == PartJobs.PartPath ? AdminAnswer.Text(409, "full") : null;
+        _cluster.Fault = static (_, path) => path == PartJobs.PartPath ? NodeQuestionReply.Line(409, "full") : null;
 
         Assert.Null((await RunAsync(Scheduled)).Manifest);
         Assert.Contains(_cluster.Requests, static request => request.Path == PartJobs.KeepPath);
@@ -82,7 +86,7 @@ public sealed class BackupRunTests
     public async Task A_backup_is_ordered_after_one_from_the_future()
     {
         var future = new BackupChecked(long.MaxValue / 2, Exists: false);
-        _cluster.Fault = (_, path) => path == PartJobs.CheckPath ? RunList.Json(future, PartJson.Default.BackupChecked) : null;
+        _cluster.Fault = (_, path) => path == PartJobs.CheckPath ? NodeQuestionReply.Json(future, PartJson.Default.BackupChecked) : null;
 
         Assert.Equal(future.Sequence + 1, (await RunAsync(Scheduled)).Manifest!.Sequence);
     }
@@ -132,7 +136,7 @@ public sealed class BackupRunTests
     {
         public const string Poll = PartJobs.PartPath + "/id";
 
-        public Func<NodeId, string, AdminAnswer?> Fault { get; set; } = static (_, _) => null;
+        public Func<NodeId, string, NodeQuestionReply?> Fault { get; set; } = static (_, _) => null;
 
         public ConcurrentQueue<(string Path, byte[] Body)> Requests { get; } = [];
 
@@ -142,15 +146,17 @@ public sealed class BackupRunTests
 
         public bool IsAlive(NodeId member) => true;
 
-        public ValueTask<AdminAnswer> AskAsync(
+        public TimeSpan RandomPartOf(TimeSpan time) => time / 2;
+
+        public ValueTask<NodeQuestionReply> AskAsync(
             NodeId member, string path, byte[] body, TimeSpan timeout, CancellationToken cancellationToken)
         {
             Requests.Enqueue((path, body));
             return new(Fault(member, path) ?? path switch
             {
-                PartJobs.CheckPath => RunList.Json(new BackupChecked(0, Exists: false), PartJson.Default.BackupChecked),
-                Poll => RunList.Json(new PartProgress(true, null, 1, 1, []), BackupJson.Default.PartProgress),
-                _ => RunList.Json(new RunBegun("id"), BackupJson.Default.RunBegun),
+                PartJobs.CheckPath => NodeQuestionReply.Json(new BackupChecked(0, Exists: false), PartJson.Default.BackupChecked),
+                Poll => NodeQuestionReply.Json(new PartProgress(true, null, 1, 1, []), BackupJson.Default.PartProgress),
+                _ => NodeQuestionReply.Json(new RunBegun("id"), BackupJson.Default.RunBegun),
             });
         }
     }

@@ -1,4 +1,6 @@
-using Coterie.Host.Backups;
+using Coterie.Backups;
+using Coterie.Backups.Catalog;
+using Coterie.Host.Start;
 using Coterie.Processes.Fixtures;
 using static Coterie.Host.Tests.Backups.BackupRig;
 
@@ -102,7 +104,7 @@ public sealed class BucketBackupTests : IDisposable
     public async Task A_late_delete_of_a_purge_never_hits_a_file_that_the_next_backup_reuses(bool isPlanted)
     {
         var upload = await _rig.UploadAsync("a", 1);
-        await BackupPins.TryDeleteAsync(_rig.Catalog, "a", Cancel);
+        await _rig.Pins.TryDeleteAsync(_rig.Catalog, "a", Cancel);
         var late = new TaskCompletionSource();
         var deleting = new TaskCompletionSource();
         _rig.Bucket.Before = (operation, _) => operation == "delete" && deleting.TrySetResult() ? late.Task : Task.CompletedTask;
@@ -133,10 +135,10 @@ public sealed class BucketBackupTests : IDisposable
             Assert.NotEqual(isPinned, isDeleted);
             outcomes.Add(isPinned);
 
-            async Task DeleteAsync() => isDeleted = await BackupPins.TryDeleteAsync(rig.Catalog, "a", Cancel);
+            async Task DeleteAsync() => isDeleted = await rig.Pins.TryDeleteAsync(rig.Catalog, "a", Cancel);
 
             async Task PinAsync() =>
-                isPinned = await Record.ExceptionAsync(() => BackupPins.PinAsync(rig.Catalog, "a", rig.Time, Cancel)) is null;
+                isPinned = await Record.ExceptionAsync(() => rig.Pins.PinAsync(rig.Catalog, "a", reader: null, Cancel)) is null;
         }
 
         Assert.Equal(2, outcomes.Count);
@@ -148,7 +150,8 @@ public sealed class BucketBackupTests : IDisposable
     public async Task A_pin_keeps_a_backup_and_its_files_until_it_is_no_longer_renewed(bool readerDies)
     {
         await _rig.BackUpAsync("a", 1, 1);
-        await using var pin = await BackupPins.PinAsync(_rig.Catalog, "a", readerDies ? TimeProvider.System : _rig.Time, Cancel);
+        var pins = new BackupPins(new SystemIdSource(), readerDies ? TimeProvider.System : _rig.Time);
+        await using var pin = await pins.PinAsync(_rig.Catalog, "a", reader: null, Cancel);
         await _rig.BackUpAsync("b", 1, 2);
         Assert.Empty(await _rig.VerifyAsync("a"));
 

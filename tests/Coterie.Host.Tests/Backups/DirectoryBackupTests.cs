@@ -1,4 +1,6 @@
-using Coterie.Host.Backups;
+using Coterie.Backups;
+using Coterie.Backups.Stores;
+using Coterie.Backups.Writing;
 using Coterie.Host.ObjectStores;
 using static Coterie.Host.Tests.Backups.BackupRig;
 
@@ -86,12 +88,12 @@ public sealed class DirectoryBackupTests : IDisposable
     [Fact]
     public async Task A_slow_upload_is_stopped_before_its_checkpoint_fills_the_disk()
     {
-        var free = 2 * DirectoryStore.FreeBytesMin;
+        var free = 2 * IBackupDisk.ReserveBytes;
         var upload = Task.CompletedTask;
         var watched = CheckpointSpace.WatchAsync(
             token => upload = new TaskCompletionSource().Task.WaitAsync(token), () => Volatile.Read(ref free), TimeProvider.System, Cancel);
 
-        Volatile.Write(ref free, DirectoryStore.FreeBytesMin - 1);
+        Volatile.Write(ref free, IBackupDisk.ReserveBytes - 1);
         await Assert.ThrowsAsync<BackupException>(() => watched);
         Assert.True(upload.IsCanceled);
     }

@@ -1,7 +1,7 @@
 using System.Buffers;
 using System.Buffers.Binary;
 using System.Text;
-using Coterie.Host.Restores;
+using Coterie.Backups.Restores;
 using Coterie.Model.Counters;
 using Coterie.Model.Ids;
 using Coterie.Model.Keys;

@@ -1,5 +1,5 @@
 using System.Collections.Concurrent;
-using Coterie.Host.ObjectStores;
+using Coterie.Backups.Stores;
 
 namespace Coterie.Host.Tests.Backups;
 

@@ -1,4 +1,4 @@
-using Coterie.Host.Restores;
+using Coterie.Backups.Restores;
 using Coterie.Model.Ids;
 using Microsoft.Extensions.Time.Testing;
 

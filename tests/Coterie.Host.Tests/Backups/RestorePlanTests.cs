@@ -1,7 +1,8 @@
 using System.Collections.Immutable;
+using Coterie.Backups.Catalog;
+using Coterie.Backups.Restores;
 using Coterie.Host.Backups;
 using Coterie.Host.ObjectStores;
-using Coterie.Host.Restores;
 using Coterie.Model.Ids;
 using Coterie.Model.Metadata;
 using Coterie.Model.Schema;

@@ -1,8 +1,10 @@
 using System.Collections.Immutable;
+using Coterie.Backups;
+using Coterie.Backups.Catalog;
+using Coterie.Backups.Restores;
 using Coterie.Cluster.Metadata;
 using Coterie.Host.Backups;
 using Coterie.Host.ObjectStores;
-using Coterie.Host.Restores;
 using Coterie.Model;
 using Coterie.Model.Formats;
 using Coterie.Model.Ids;
@@ -191,7 +193,7 @@ public sealed class RestoreStepsTests
     public async Task A_position_is_recorded_once_all_members_can_read_it(ushort level, long expected)
     {
         var cluster = new MadeUpCluster(Empty with { FormatLevel = new(level) });
-        var step = new RestoreSteps(new RestorePlan(All with { Replace = true }, [Part("one", Shop)], Shop), cluster.Metadata).Left[0];
+        var step = new RestoreSteps(new RestorePlan(All with { Replace = true }, [Part("one", Shop)], Shop), cluster.Metadata, Guid.NewGuid()).Left[0];
         var schema = new RestoredSchema(cluster, () => cluster.Metadata, Shop, TimeProvider.System, static _ => { });
         await schema.CreateAsync(step, CancellationToken.None);
 
@@ -205,7 +207,7 @@ public sealed class RestoreStepsTests
     public async Task A_late_position_does_not_mark_a_finished_table()
     {
         var cluster = new MadeUpCluster(Empty with { FormatLevel = RestoreMark.PositionSince });
-        var step = new RestoreSteps(new RestorePlan(All, [Part("one", Shop)], Shop), cluster.Metadata).Left[0];
+        var step = new RestoreSteps(new RestorePlan(All, [Part("one", Shop)], Shop), cluster.Metadata, Guid.NewGuid()).Left[0];
         var schema = new RestoredSchema(cluster, () => cluster.Metadata, Shop, TimeProvider.System, static _ => { });
         var table = await schema.CreateAsync(step, CancellationToken.None);
         var stale = cluster.Metadata;
@@ -238,7 +240,7 @@ public sealed class RestoreStepsTests
 
         Assert.StartsWith(
             "keyspace shop has replication {'dc1': 1} here, and had replication {'dc1': 3, 'dc2': 2}",
-                Assert.Single(new RestoreSteps(new RestorePlan(All, [Part("one", wide)], wide), Empty).Notes), StringComparison.Ordinal);
+                Assert.Single(new RestoreSteps(new RestorePlan(All, [Part("one", wide)], wide), Empty, Guid.NewGuid()).Notes), StringComparison.Ordinal);
     }
 
     private static IEnumerable<string> Comments(MadeUpCluster cluster) => RestoreMark.TablesOf(cluster.Metadata).Select(static table => $"{table.Name}: {table.Options.Comment}");
@@ -274,7 +276,7 @@ public sealed class RestoreStepsTests
 
         public async Task<RestoreSteps> RestoreAsync(RestoreRequest request)
         {
-            var steps = await RestoreSteps.OfAsync(request, Metadata, name => Task.FromResult<IReadOnlyList<BackupPart>>(
+            var steps = await RestoreSteps.OfAsync(request, Metadata, Guid.NewGuid(), name => Task.FromResult<IReadOnlyList<BackupPart>>(
                 Backups.FindLast(parts => name is null || parts[0].Description.Backup == name) ?? throw new BackupException("there is no backup")));
             steps.Check();
             var schema = new RestoredSchema(this, () => Metadata, steps.Plan.Metadata, TimeProvider.System, static _ => { });

@@ -1,10 +1,11 @@
 using System.Net;
 using System.Text.Json;
+using Coterie.Backups.Catalog;
+using Coterie.Backups.Restores;
 using Coterie.Clients.Cql;
 using Coterie.Host.Admin;
 using Coterie.Host.Backups;
 using Coterie.Host.ObjectStores;
-using Coterie.Host.Restores;
 using Coterie.Model.Keys;
 using Coterie.Model.Metadata;
 using Coterie.Processes.Fixtures;

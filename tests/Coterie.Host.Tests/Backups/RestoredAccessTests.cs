@@ -1,7 +1,8 @@
+using Coterie.Backups;
+using Coterie.Backups.Restores;
 using Coterie.Cluster.Metadata;
 using Coterie.Host.Access;
-using Coterie.Host.Backups;
-using Coterie.Host.Restores;
+using Coterie.Host.Start;
 using Coterie.Model.Formats;
 using Coterie.Model.Metadata;
 using Coterie.Model.Metadata.Access;
@@ -89,9 +90,9 @@ public sealed class RestoredAccessTests : IMetadataChanger
     [Fact]
     public async Task Access_keys_need_their_key_file_unless_they_are_left_out()
     {
-        Access(withKeys: true).Check(_keyFile);
+        Access(withKeys: true).Check(CanDecrypt(_keyFile));
         Assert.Throws<BackupException>(() => Access(withKeys: true).Check(null));
-        Assert.Throws<BackupException>(() => Access(withKeys: true).Check(NewKeyFile()));
+        Assert.Throws<BackupException>(() => Access(withKeys: true).Check(CanDecrypt(NewKeyFile())));
 
         Access(withKeys: false).Check(null);
         await Access(withKeys: false).RestoreAsync(new HashSet<Resource>(), CancellationToken.None);
@@ -123,7 +124,9 @@ public sealed class RestoredAccessTests : IMetadataChanger
         return file;
     }
 
-    private RestoredAccess Access(bool withKeys) => new(this, () => _cluster, _backup, withKeys, _notes.Add);
+    private static Func<AccessKey, bool> CanDecrypt(KeyFile file) => key => file.Open(key) is not null;
+
+    private RestoredAccess Access(bool withKeys) => new(this, () => _cluster, new SystemIdSource(), _backup, withKeys, _notes.Add);
 
     private Task RestoreAsync(params Resource[] created) =>
         Access(withKeys: true).RestoreAsync(created.ToHashSet(), CancellationToken.None);

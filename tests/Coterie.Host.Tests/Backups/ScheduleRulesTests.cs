@@ -1,4 +1,6 @@
-using Coterie.Host.Backups;
+using Coterie.Backups;
+using Coterie.Backups.Catalog;
+using Coterie.Backups.Writing;
 using static Coterie.Host.Tests.Backups.BackupRig;
 
 namespace Coterie.Host.Tests.Backups;
@@ -95,7 +97,7 @@ public sealed class ScheduleRulesTests
 
         await rig.BackUpAsync("clones", 9, 2);
         await Assert.ThrowsAsync<BackupException>(() => ListAsync(known, rig));
-        Assert.Equal("own", known.Report()!.Last);
+        Assert.Equal("own", known.Last);
         await Assert.ThrowsAsync<BackupException>(() => rig.BackUpAsync("next", 1, 2));
         Assert.Empty(await rig.VerifyAsync("own"));
     }

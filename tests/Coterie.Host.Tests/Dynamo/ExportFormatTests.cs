@@ -1,7 +1,7 @@
 using System.Text;
 using System.Text.Json;
-using Coterie.Host.Backups;
-using Coterie.Host.Dynamo.Exports;
+using Coterie.Backups;
+using Coterie.Backups.Exports;
 using Coterie.Host.ObjectStores;
 using static Coterie.Host.Tests.Dynamo.SampleExport;
 
@@ -70,7 +70,7 @@ public sealed class ExportFormatTests : IDisposable
     [InlineData(3)]
     public async Task A_written_export_has_files_of_limited_size_and_is_invisible_until_it_ends(int items)
     {
-        using var writer = new ExportWriter(new DirectoryStore(_root), DateTimeOffset.UnixEpoch, fileBytes: 0);
+        using var writer = new ExportWriter(new DirectoryStore(_root), DateTimeOffset.UnixEpoch, Guid.NewGuid(), fileBytes: 0);
         await writer.BeginAsync(Cancel);
         for (var i = 0; i < items; i++)
         {

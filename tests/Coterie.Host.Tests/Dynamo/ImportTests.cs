@@ -1,5 +1,7 @@
 using System.Text.Json.Nodes;
-using Coterie.Host.Dynamo.Exports;
+using Coterie.Backups.Context;
+using Coterie.Backups.Exports;
+using Coterie.Backups.Stores;
 using Coterie.Host.ObjectStores;
 using static Coterie.Host.Tests.Dynamo.SampleExport;
 
@@ -28,7 +30,7 @@ public sealed class ImportTests(StoreCluster cluster)
                 """);
         }
 
-        var export = new ExportRun(new(cluster.NewDirectory(), "there"), Open, cluster[1]);
+        var export = new ExportRun(new(cluster.NewDirectory(), "there"), cluster[1].Backups!.Context);
         await export.RunAsync(Cancel);
         var described = await cluster.AskAsync("DescribeTable", "'TableName': 'there'");
         var import = await ImportAsync(new(export.Progress.Export, "and.back", described.ToJsonString()));
@@ -54,7 +56,7 @@ public sealed class ImportTests(StoreCluster cluster)
                 stop.Cancel();
             }
         });
-        await new ImportRun(new(folder, "resumed"), Open, cluster[0], time).RunAsync(stop.Token);
+        await new ImportRun(new(folder, "resumed"), ContextOf(0, Open, time)).RunAsync(stop.Token);
         await cluster[1].ConfirmMetadataAsync("");
         File.Delete(Path.Combine(folder, "data", "f0.json.gz"));
 
@@ -115,7 +117,7 @@ public sealed class ImportTests(StoreCluster cluster)
 
     private async Task<TransferProgress> ImportAsync(ImportRequest request, int node = 0)
     {
-        var run = new ImportRun(request, Open, cluster[node], TimeProvider.System);
+        var run = new ImportRun(request, ContextOf(node, Open, TimeProvider.System));
         await run.RunAsync(Cancel);
         return run.Progress;
     }
@@ -132,5 +134,11 @@ public sealed class ImportTests(StoreCluster cluster)
             read();
             return _now += ImportMark.Interval.Ticks;
         }
+    }
+
+    private BackupContext ContextOf(int node, Func<string, IObjectStore> open, TimeProvider time)
+    {
+        var own = cluster[node].Backups!.Context;
+        return own with { Storage = new BackupStorage(open, own.Storage.Disk), Cluster = own.Cluster with { Time = time } };
     }
 }

@@ -1,6 +1,6 @@
 using System.IO.Compression;
 using System.Text;
-using Coterie.Host.Dynamo.Exports;
+using Coterie.Backups.Exports;
 
 namespace Coterie.Host.Tests.Dynamo;
 

@@ -3,6 +3,7 @@ using System.Net;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Coterie.Backups.Runtime;
 using Coterie.Host.Configuration;
 using Coterie.Host.Start;
 using Coterie.Model.Metadata;
@@ -36,7 +37,7 @@ public sealed class StoreCluster : IAsyncLifetime
 
     public string Backups => Path.Combine(_directory.FullName, "backups");
 
-    internal BackupRuntime Runtime => _running[0]!.Value.Node.Backups!;
+    internal NodeBackups Runtime => _running[0]!.Value.Node.Node.Backups!;
 
     public CoterieNode this[int node] => _running[node]!.Value.Node.Node;
 

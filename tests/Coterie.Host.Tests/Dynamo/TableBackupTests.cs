@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Coterie.Backups.Catalog;
 using Coterie.Dynamo;
 using Coterie.Dynamo.Backups;
 using Coterie.Dynamo.Tables;
@@ -114,7 +115,7 @@ public sealed class TableBackupTests(StoreCluster cluster)
         await KeepOneAsync("third");
         Assert.False(File.Exists(Path.Combine(directory, BackupLayout.Manifest("awaited"))));
 
-        Task KeepOneAsync(string name) => cluster.Runtime.Backups.NewRun(new(directory, name, 1), BackupKind.Manual).RunAsync(Cancel);
+        Task KeepOneAsync(string name) => cluster.Runtime.Service.NewRun(new(directory, name, 1), BackupKind.Manual).RunAsync(Cancel);
     }
 
     [Fact]
@@ -168,7 +169,7 @@ public sealed class TableBackupTests(StoreCluster cluster)
     {
         await cluster.CreateAsync("aaa", items: 1);
         await cluster.CreateAsync("aab", items: 2);
-        await cluster.Runtime.Backups.NewRun(new BackupRequest(cluster.Backups, "scheduled-1"), BackupKind.Scheduled).RunAsync(Cancel);
+        await cluster.Runtime.Service.NewRun(new BackupRequest(cluster.Backups, "scheduled-1"), BackupKind.Scheduled).RunAsync(Cancel);
 
         const string Page = "'BackupType': 'SYSTEM', 'Limit': 1";
         var first = await cluster.AskAsync("ListBackups", Page);

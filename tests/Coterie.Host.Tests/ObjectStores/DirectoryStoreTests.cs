@@ -1,3 +1,4 @@
+using Coterie.Backups.Stores;
 using Coterie.Host.ObjectStores;
 
 namespace Coterie.Host.Tests.ObjectStores;

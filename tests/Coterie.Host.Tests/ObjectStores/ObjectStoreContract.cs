@@ -1,4 +1,4 @@
-using Coterie.Host.ObjectStores;
+using Coterie.Backups.Stores;
 using Coterie.S3;
 
 namespace Coterie.Host.Tests.ObjectStores;

@@ -1,3 +1,4 @@
+using Coterie.Backups.Stores;
 using Coterie.Clients.Cql;
 using Coterie.Host.Certificates;
 using Coterie.Host.ObjectStores;

@@ -1,7 +1,9 @@
 using System.Buffers;
+using Coterie.Backups;
+using Coterie.Backups.Catalog;
+using Coterie.Backups.Restores;
 using Coterie.Host.Backups;
 using Coterie.Host.ObjectStores;
-using Coterie.Host.Restores;
 using Coterie.Host.Tests.Backups;
 using Coterie.Model.Ids;
 using Coterie.Model.Keys;
@@ -28,12 +30,14 @@ public sealed class BackupReaderTests : IAsyncLifetime
     private long _spareBytes = 1L << 40;
     private long _heldBytesMax;
 
+    private RocksBackupDisk Disk => new(_directory.FullName, engine: null, NullLogger.Instance);
+
     private long HeldBytes =>
         _directory.CreateSubdirectory("scratch").EnumerateFiles("*", SearchOption.AllDirectories).Sum(static file => file.Length);
 
     public async ValueTask InitializeAsync()
     {
-        _scratch = new ScratchFiles(PathOf("scratch"), () => ScratchFiles.ReserveBytes + _spareBytes - HeldBytes);
+        _scratch = new ScratchFiles(Disk, PathOf("scratch"), () => ScratchFiles.ReserveBytes + _spareBytes - HeldBytes);
         var options = new RocksOptions { Path = PathOf("store") };
         await using var engine = RocksEngine.Open(options, RowMerge.Merge, NullLogger<RocksEngine>.Instance);
         var value = new byte[FileBytes / 100];
@@ -201,7 +205,7 @@ public sealed class BackupReaderTests : IAsyncLifetime
         var store = new DirectoryStore(_directory.FullName);
         var parts = Enumerable.Range(1, 3).Select(node => new BackupPart(store, $"one/{node}", Members.Id(node), description, metadata));
         var plan = new RestorePlan(new RestoreRequest("", [], Incomplete: incomplete), [.. parts], metadata);
-        return new BackupReader(plan, _scratch, isContact, NullLogger.Instance);
+        return new BackupReader(plan, Disk, _scratch, isContact);
     }
 
     private async Task<List<long>> TokensAsync(BackupReader reader, long after = long.MinValue, long end = long.MaxValue)

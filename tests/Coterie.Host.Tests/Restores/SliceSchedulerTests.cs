@@ -1,5 +1,5 @@
-using Coterie.Host.Backups;
-using Coterie.Host.Restores;
+using Coterie.Backups;
+using Coterie.Backups.Restores;
 using Coterie.Host.Tests.Backups;
 using Coterie.Model.Ids;
 using Microsoft.Extensions.Time.Testing;

@@ -2,11 +2,12 @@ using System.Buffers;
 using System.Net;
 using System.Net.Http.Headers;
 using System.Text.Json.Nodes;
+using Coterie.Backups.Catalog;
+using Coterie.Backups.Restores;
 using Coterie.Dynamo.Tables;
 using Coterie.Host.Admin;
 using Coterie.Host.Backups;
 using Coterie.Host.ObjectStores;
-using Coterie.Host.Restores;
 using Coterie.Model.Items;
 using Coterie.Model.Keys;
 using Coterie.Model.Mutations;
@@ -129,7 +130,7 @@ public sealed class WholeRestoreTests : IAsyncLifetime
     public async Task A_start_removes_the_files_that_a_restore_has_left()
     {
         await _cluster.Nodes[0].KillAsync();
-        var leftover = _directory.CreateSubdirectory($"old/{RestoreWorker.FolderName}/crashed").FullName;
+        var leftover = _directory.CreateSubdirectory($"old/{"restoring"}/crashed").FullName;
 
         await _cluster.Nodes[0].StartAsync(Cancel);
 

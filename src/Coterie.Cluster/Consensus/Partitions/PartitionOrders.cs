@@ -1,7 +1,6 @@
 using System.Buffers;
 using Coterie.Cluster.Consensus.Paxos;
 using Coterie.Model.Formats;
-using Coterie.Model.Metadata;
 using Coterie.Model.Wire;
 
 namespace Coterie.Cluster.Consensus.Partitions;

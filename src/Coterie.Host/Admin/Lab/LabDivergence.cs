@@ -80,11 +80,3 @@ internal sealed class LabDivergence(CoterieNode node, bool enabled, TimeProvider
         return destination.WrittenSpan.ToArray();
     }
 }
-
-/// <summary>The body of a POST to <c>/lab/diverge</c>: one cell for this replica only. The table's key must be one text column.</summary>
-/// <param name="Key">The row's key.</param>
-/// <param name="Column">The name of a text column.</param>
-public sealed record DivergeRequest(string? Keyspace = null, string? Table = null, string? Key = null, string? Column = null, string? Value = null);
-
-/// <param name="Timestamp">The cell's timestamp, in microseconds since 1970.</param>
-public sealed record DivergeAnswer(string Timestamp);

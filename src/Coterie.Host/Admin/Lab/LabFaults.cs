@@ -25,7 +25,3 @@ internal sealed class LabFaults(PeerCable? faults)
         return new(new AdminAnswer(200, AdminAnswer.Json, JsonSerializer.Serialize(new CableState(faults.IsOut), RepairJson.Default.CableState)));
     }
 }
-
-/// <summary>The request and response body of a POST to <c>/lab/cable</c>.</summary>
-/// <param name="Out">True if the node is cut off from its peers in both directions.</param>
-public sealed record CableState(bool? Out = null);

@@ -60,7 +60,3 @@ internal sealed class LabMachine
         return new AdminAnswer(200, AdminAnswer.Json, JsonSerializer.Serialize(size, RepairJson.Default.FaultSize));
     }
 }
-
-/// <summary>The request and response body of a POST to <c>/lab/disk</c> or <c>/lab/clock</c>.</summary>
-/// <param name="Seconds">The delay of each sync, or how far the wall clock is ahead. Zero ends the fault.</param>
-public sealed record FaultSize(double? Seconds = null);

@@ -5,7 +5,6 @@ using Coterie.Cluster.Transport;
 using Coterie.Coordinator;
 using Coterie.Coordinator.Hints;
 using Coterie.Host.Admin.Partitions;
-using Coterie.Host.Backups;
 using Coterie.Host.Network.Tls;
 using Coterie.Node;
 using Coterie.Server;
@@ -31,7 +30,7 @@ internal sealed class NodeMeter : IDisposable
     private readonly TimeProvider _time;
     private readonly MetricsExporter _exporter;
 
-    public NodeMeter(CoterieNode node, IStorageEngine engine, NodeCertificates? certificates, KnownBackups backups, TimeProvider time)
+    public NodeMeter(CoterieNode node, IStorageEngine engine, NodeCertificates? certificates, TimeProvider time)
     {
         _time = time;
         _node = node;
@@ -51,8 +50,9 @@ internal sealed class NodeMeter : IDisposable
         }
 
         Gauge("backup_age_seconds", "Time since the last complete backup began, or since the node started if it knows of none",
-            () => (long)backups.Age.TotalSeconds);
-        Gauge("backup_interval_seconds", "Interval of scheduled backups; 0 without a schedule", () => (long)(backups.Report()?.EverySeconds ?? 0));
+            () => (long)node.KnownBackups.Age.TotalSeconds);
+        Gauge("backup_interval_seconds", "Interval of scheduled backups; 0 without a schedule",
+            () => (long)(BackupReport.Of(node.KnownBackups)?.EverySeconds ?? 0));
         Gauge("storage_nearly_full", "1 while less than 512 MiB are free on the disk", () => engine.IsRunningFull ? 1 : 0);
         Gauge("storage_full", "1 while writes are refused for lack of space", () => engine.IsFull ? 1 : 0);
         Gauge("storage_bytes", "Approximate bytes held on disk", engine.ApproximateBytes);

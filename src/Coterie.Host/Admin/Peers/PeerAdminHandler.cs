@@ -1,16 +1,16 @@
 using System.Buffers;
+using Coterie.Backups.Runtime;
+using Coterie.Backups.Writing;
 using Coterie.Cluster.Transport;
-using Coterie.Host.Backups;
-using Coterie.Host.Dynamo.Backups;
-using Coterie.Host.Restores;
 using Coterie.Model.Messages;
 using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.Logging;
 
 namespace Coterie.Host.Admin.Peers;
 
 /// <summary>Handles admin requests forwarded by peers, using the same endpoints as the local admin address.</summary>
 /// <remarks>The node needs this handler, and the endpoints need the node. So the handler is created first and given its endpoints later.</remarks>
-internal sealed class PeerAdminHandler : IRequestHandler, IAsyncDisposable
+internal sealed partial class PeerAdminHandler(ILogger logger) : IRequestHandler, IAsyncDisposable
 {
     private const int AtOnceMax = 16;
 
@@ -21,8 +21,7 @@ internal sealed class PeerAdminHandler : IRequestHandler, IAsyncDisposable
     private static readonly string[] Allowed =
     [
         "/accept-loss", "/api/history", "/api/partitions", "/api/ring", "/api/snapshots", "/api/status",
-        PartJobs.CheckPath, PartJobs.CommitPath, PartJobs.HoldPath, PartJobs.KeepPath, PartJobs.PartPath, BackupTurn.Path,
-        PendingBackups.Path, "/metrics", "/repair", RestoreWorker.SlicePath, "/snapshot", "/snapshot/clear",
+        .. NodeBackups.StepPaths, "/metrics", "/repair", "/snapshot", "/snapshot/clear",
     ];
 
     private readonly SemaphoreSlim _permits = new(AtOnceMax);
@@ -62,19 +61,19 @@ internal sealed class PeerAdminHandler : IRequestHandler, IAsyncDisposable
     private async Task AnswerAsync(AdminEndpoints service, NodeQuestion question, ReplyTo reply)
     {
         var answer = new ArrayBufferWriter<byte>();
-        var status = ReplyStatus.Ok;
         try
         {
             (await AnswerAsync(service, question)).Write(answer);
         }
-        catch (Exception)
+        catch (Exception exception)
         {
             // Whatever the handler threw, report the failure to the sender and keep serving.
-            status = ReplyStatus.Overloaded;
+            LogFailed(question.Path, exception);
             answer.ResetWrittenCount();
+            NodeQuestionReply.Line(StatusCodes.Status500InternalServerError, $"{question.Path} failed: {exception.Message}").Write(answer);
         }
 
-        reply.Send(status, answer.WrittenSpan);
+        reply.Send(ReplyStatus.Ok, answer.WrittenSpan);
         _permits.Release();
     }
 
@@ -82,16 +81,19 @@ internal sealed class PeerAdminHandler : IRequestHandler, IAsyncDisposable
     {
         if (!Allows(question.Path))
         {
-            return Text(StatusCodes.Status403Forbidden, $"other nodes can only query {AllowedText}");
+            return NodeQuestionReply.Line(StatusCodes.Status403Forbidden, $"other nodes can only query {AllowedText}");
         }
 
         var answer = service.FindGetHandler(question.Path) is { } route ? await route(QueryCollection.Empty, CancellationToken.None)
             : service.FindPostHandler(question.Path) is { } begin ? await begin(question.Body)
             : new AdminAnswer(StatusCodes.Status404NotFound, AdminAnswer.PlainText, $"there is nothing at {question.Path}\n");
         return answer.Body.Length > Limits.NodeAnswerBytesMax / 3 && System.Text.Encoding.UTF8.GetByteCount(answer.Body) > Limits.NodeAnswerBytesMax
-            ? Text(StatusCodes.Status507InsufficientStorage, $"the answer exceeds the limit of {Limits.NodeAnswerBytesMax} bytes for answers between nodes")
+            ? NodeQuestionReply.Line(
+                StatusCodes.Status507InsufficientStorage,
+                $"the answer exceeds the limit of {Limits.NodeAnswerBytesMax} bytes for answers between nodes")
             : new NodeQuestionReply(answer.Status, answer.ContentType, answer.Body);
     }
 
-    private static NodeQuestionReply Text(int status, string text) => new(status, AdminAnswer.PlainText, $"{text}\n");
+    [LoggerMessage(Level = LogLevel.Error, Message = "Another node's request for {Path} failed")]
+    private partial void LogFailed(string path, Exception exception);
 }

@@ -1,4 +1,3 @@
-using System.Buffers;
 using System.Diagnostics.CodeAnalysis;
 using Coterie.Cluster.Transport;
 using Coterie.Model.Messages;
@@ -38,39 +37,8 @@ internal sealed class PeerAdminProxy(Func<ClusterMetadata> metadata, Func<IMesse
             return AdminAnswer.Text(StatusCodes.Status403Forbidden, $"other nodes can only be queried at {PeerAdminHandler.AllowedText}");
         }
 
-        if (!metadata().Nodes.TryGetValue(peer, out var known) || messenger() is not { } peers)
-        {
-            return AdminAnswer.Text(StatusCodes.Status404NotFound, $"the cluster has no node {peer}");
-        }
-
-        var question = new ArrayBufferWriter<byte>();
-        new NodeQuestion(path, body).Write(question);
-        var reply = await peers.AskAsync(peer, Verb.Question, question.WrittenSpan, maxWait, cancellationToken);
-        return reply.Status switch
-        {
-            ReplyStatus.Ok => Answer(peer, reply.Body),
-            ReplyStatus.Failed => AdminAnswer.Text(
-                StatusCodes.Status501NotImplemented,
-                $"{known.Label} runs an earlier version, which other nodes cannot query: "
-                + $"it answers at its admin address {known.AdminAddress} only"),
-            ReplyStatus.Overloaded => AdminAnswer.Text(StatusCodes.Status504GatewayTimeout, $"{known.Label} is too busy to answer"),
-            _ when !known.HasAddress =>
-                AdminAnswer.Text(StatusCodes.Status504GatewayTimeout, $"{known.Label} is down, and another member has its last address"),
-            ReplyStatus.Unreachable or ReplyStatus.Lost => AdminAnswer.Text(StatusCodes.Status504GatewayTimeout, $"{known.Label} cannot be reached at {known.PeerAddress}"),
-            _ => AdminAnswer.Text(StatusCodes.Status504GatewayTimeout, $"{known.Label} did not answer in time"),
-        };
-    }
-
-    private static AdminAnswer Answer(NodeId peer, byte[] body)
-    {
-        try
-        {
-            var reply = NodeQuestionReply.Read(body);
-            return new AdminAnswer(reply.Status, reply.ContentType, reply.Text) { By = peer };
-        }
-        catch (MalformedDataException malformed)
-        {
-            return AdminAnswer.Text(StatusCodes.Status502BadGateway, $"the answer cannot be read: {malformed.Message}");
-        }
+        var question = new NodeQuestion(path, body);
+        var (reply, isFromPeer) = await PeerQuestions.AskAsync(messenger(), metadata(), peer, question, maxWait, cancellationToken);
+        return AdminAnswer.Of(reply) with { By = isFromPeer ? peer : null };
     }
 }

@@ -1,3 +1,5 @@
+using Coterie.Backups.Catalog;
+
 namespace Coterie.Host.Admin;
 
 /// <summary>The cluster's backups, as the reporting node knows them.</summary>
@@ -17,4 +19,14 @@ public sealed class BackupReport
 
     /// <summary>The latest error since the node took part in a complete backup, or null if there was none.</summary>
     public string? Problem { get; init; }
+
+    /// <summary>Null if the node has no address for backups and knows of none.</summary>
+    internal static BackupReport? Of(KnownBackups known) => known is { Options.To: null, Last: null } ? null : new()
+    {
+        To = known.Options.To,
+        EverySeconds = known.Options.IsScheduled ? known.Options.Every.TotalSeconds : null,
+        Last = known.Last,
+        AgeSeconds = Math.Round(known.Age.TotalSeconds, 3),
+        Problem = known.Problem,
+    };
 }

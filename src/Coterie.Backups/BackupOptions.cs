@@ -1,0 +1,17 @@
+using Coterie.Backups.Catalog;
+
+namespace Coterie.Backups;
+
+/// <summary>The <c>Backup</c> keys.</summary>
+/// <param name="To">The address of the cluster's backups, without a final separator. Null if there is none.</param>
+/// <param name="Every">The interval of scheduled backups. Zero for none.</param>
+/// <param name="Keep">See <see cref="Retention.Latest"/>.</param>
+/// <param name="KeepDaily">See <see cref="Retention.Daily"/>.</param>
+public sealed record BackupOptions(string? To, TimeSpan Every, int Keep, int KeepDaily)
+{
+    public static BackupOptions Default { get; } = new(null, TimeSpan.FromMinutes(5), 288, 30);
+
+    public bool IsScheduled => To is not null && Every > TimeSpan.Zero;
+
+    public bool IsAt(string address) => Path.TrimEndingDirectorySeparator(address) == To;
+}

@@ -1,0 +1,106 @@
+using System.Text;
+using Coterie.Model.Threading;
+
+namespace Coterie.Backups.Catalog;
+
+/// <summary>Tracks the latest backups and the last error at <c>Backup:To</c>, or the backups at any address if that is not set.</summary>
+public sealed class KnownBackups(BackupOptions options, TimeProvider time)
+{
+    private const int WrittenMax = 1_024;
+
+    private readonly TrackedLock _lock = new();
+    private readonly long _started = time.GetTimestamp();
+
+    // The names of the latest backups for which this node has begun a part.
+    private readonly Queue<string> _written = [];
+
+    // The highest sequence number of a manifest that was listed. Null before the first listing.
+    private long? _listed;
+    private BackupManifest? _complete;
+    private volatile BackupManifest? _scheduled;
+    private volatile string? _problem;
+
+    /// <summary>The last scheduled backup that is complete or has a part of this node.</summary>
+    internal BackupManifest? LastScheduled => _scheduled;
+
+    /// <summary>The time since the last complete backup began, or else since the node started. One from the future counts as old.</summary>
+    public TimeSpan Age =>
+        Volatile.Read(ref _complete) is { } last ? (time.GetUtcNow() - last.Began).Duration() : time.GetElapsedTime(_started);
+
+    public BackupOptions Options => options;
+
+    /// <summary>The name of the last complete backup; null if none is known.</summary>
+    public string? Last => Volatile.Read(ref _complete)?.Name;
+
+    /// <summary>The latest error since the node took part in a complete backup.</summary>
+    public string? Problem => _problem;
+
+    internal void Writing(string name)
+    {
+        using (_lock.Enter())
+        {
+            _written.Enqueue(name);
+            if (_written.Count > WrittenMax)
+            {
+                _written.Dequeue();
+            }
+        }
+    }
+
+    /// <summary>Lists a store's backups, newest first, and learns from them.</summary>
+    /// <exception cref="BackupException">A copy of this node, made from its disk, has written a part while this node ran.</exception>
+    internal async Task<IReadOnlyList<BackupManifest>> ListAsync(
+        BackupCatalog catalog, string cluster, string node, CancellationToken cancellationToken)
+    {
+        var backups = await catalog.ListAsync(cancellationToken);
+        var ended = backups.Where(backup => backup.Cluster == cluster && backup.Origin != ManifestOrigin.Unfinished).ToList();
+        if (options.IsAt(catalog.Store.Address) && Learn(ended, node) is { } copy)
+        {
+            // The copy may be the one that continues. It must not expire the original's backups.
+            await catalog.Store.TryCreateAsync(BackupLayout.Conflict, Encoding.UTF8.GetBytes(copy.Name), cancellationToken);
+            throw new BackupException(await catalog.ConflictAsync(cancellationToken) ?? $"{copy.Name} is a copy's backup");
+        }
+
+        return backups;
+    }
+
+    internal void Committed(string address, BackupManifest backup)
+    {
+        if (options.To is null || options.IsAt(address))
+        {
+            using (_lock.Enter())
+            {
+                _complete = backup.Complete ? backup : _complete;
+                _scheduled = backup.Kind == BackupKind.Scheduled ? backup : _scheduled;
+                _problem = backup.Complete ? null : $"{backup.Name} is incomplete, because parts are missing or lack data";
+            }
+        }
+    }
+
+    internal void Failed(string address, string problem)
+    {
+        if (options.IsAt(address))
+        {
+            _problem = problem;
+        }
+    }
+
+    /// <returns>A new, complete backup with a part under this node's id that this node did not write. Nothing is learned then.</returns>
+    private BackupManifest? Learn(List<BackupManifest> ended, string node)
+    {
+        var started = time.GetUtcNow() - time.GetElapsedTime(_started);
+        using (_lock.Enter())
+        {
+            var recent = ended.Where(backup => backup.Complete && backup.Sequence > _listed && backup.Began > started);
+            if (recent.LastOrDefault(backup => backup.Parts.Contains(node) && !_written.Contains(backup.Name)) is { } copy)
+            {
+                return copy;
+            }
+
+            _listed = Math.Max(_listed ?? 0, ended.FirstOrDefault()?.Sequence ?? 0);
+            _complete = ended.Find(static backup => backup.Complete);
+            _scheduled = ended.Find(backup => backup.Kind == BackupKind.Scheduled && (backup.Complete || backup.Parts.Contains(node)));
+            return null;
+        }
+    }
+}

@@ -1,0 +1,22 @@
+namespace Coterie.Backups.Catalog;
+
+/// <summary>Decides which of a cluster's backups of one kind have expired.</summary>
+/// <remarks>It counts complete backups and reads no clock, so neither a wrong clock nor a run of failures expires a good one.</remarks>
+/// <param name="Latest">How many of the newest complete backups stay. At least 1.</param>
+/// <param name="Daily">For how many days, of those that have a complete backup, the last one stays. Days are in UTC.</param>
+internal sealed record Retention(string Cluster, BackupKind Kind, int Latest, int Daily)
+{
+    /// <summary>The backups that unfinished restores name. They stay, because a restore that waits or was interrupted has no pin.</summary>
+    public IReadOnlyList<string> Awaited { get; init; } = [];
+
+    /// <param name="backups">Newest first.</param>
+    public IEnumerable<BackupManifest> Expired(IReadOnlyList<BackupManifest> backups)
+    {
+        var own = backups.Where(backup => backup.Cluster == Cluster && backup.Kind == Kind && backup.Folder == backup.Name).ToList();
+        var complete = own.FindAll(static backup => backup.Complete);
+        var daily = complete.DistinctBy(static backup => backup.Began.UtcDateTime.Date).Take(Daily);
+
+        // An incomplete backup stays while it is among the newest, since it may have the only copy of recent writes.
+        return own.Skip(Latest).Except(complete.Take(Latest)).Except(daily).ExceptBy(Awaited, static backup => backup.Name);
+    }
+}

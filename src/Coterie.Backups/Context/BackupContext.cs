@@ -1,0 +1,68 @@
+using Coterie.Backups.Catalog;
+using Coterie.Backups.Stores;
+using Coterie.Cluster;
+using Coterie.Cluster.Membership;
+using Coterie.Cluster.Metadata;
+using Coterie.Cluster.Transport;
+using Coterie.Coordinator.Writes;
+using Coterie.Dynamo.Answers;
+using Coterie.Model.Messages;
+using Coterie.Model.Metadata;
+using Microsoft.Extensions.Logging;
+
+namespace Coterie.Backups.Context;
+
+/// <summary>The parts of a node that backups, restores, imports and exports use.</summary>
+internal sealed record BackupContext : IBackupCluster
+{
+    public required ClusterContext Cluster { get; init; }
+
+    public required BackupOptions Options { get; init; }
+
+    public required BackupStorage Storage { get; init; }
+
+    public required KnownBackups Known { get; init; }
+
+    public required IBackedUpReplica Replica { get; init; }
+
+    public required IMetadataChanger Changer { get; init; }
+
+    /// <inheritdoc cref="MetadataService.ConfirmAsync"/>
+    public required Func<string, Task> ConfirmMetadataAsync { get; init; }
+
+    public required IWriteCoordinator Writes { get; init; }
+
+    /// <summary>Runs an operation of DynamoDB's API with an operator's rights. The result is null if the node is not serving.</summary>
+    public required Func<string, byte[], Task<DynamoAnswer?>> AskDynamoAsync { get; init; }
+
+    public required Func<bool> IsServing { get; init; }
+
+    public required ILogger Logger { get; init; }
+
+    public NodeId Self => Cluster.Self;
+
+    public ClusterMetadata Metadata => Cluster.Metadata.Current;
+
+    public string ClusterId => Metadata.ClusterId.ToString();
+
+    public IMessenger Messenger => Cluster.Messenger;
+
+    public ILiveness Liveness => Cluster.Liveness;
+
+    public TimeProvider Time => Cluster.Time;
+
+    public IdSource Ids => Cluster.Ids;
+
+    public BackupPins Pins => new(Ids, Time);
+
+    /// <exception cref="IOException">The address is invalid.</exception>
+    public BackupCatalog CatalogOf(string address) => new(Storage.OpenStore(address));
+
+    public bool IsAlive(NodeId member) => Liveness.IsAlive(member);
+
+    public TimeSpan RandomPartOf(TimeSpan time) => time * (Ids.NextGuid().ToByteArray()[0] / 256.0);
+
+    public async ValueTask<NodeQuestionReply> AskAsync(
+        NodeId member, string path, byte[] body, TimeSpan timeout, CancellationToken cancellationToken) =>
+        (await PeerQuestions.AskAsync(Messenger, Metadata, member, new NodeQuestion(path, body), timeout, cancellationToken)).Reply;
+}

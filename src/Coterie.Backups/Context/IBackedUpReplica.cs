@@ -1,0 +1,20 @@
+using Coterie.Host.Backups;
+using Coterie.Model.Time;
+
+namespace Coterie.Backups.Context;
+
+/// <summary>The replica whose store a node copies for its part of a backup.</summary>
+internal interface IBackedUpReplica
+{
+    /// <summary>Waits until the tables have the writes that were acknowledged, and returns the ranges in which they may not.</summary>
+    Task<List<LackingRange>> FindLackingAsync(CancellationToken cancellationToken);
+
+    /// <summary>Pauses the removal of tombstones for at most this long.</summary>
+    void HoldSweeps(TimeSpan maxWait);
+
+    /// <returns>False if the pause had already ended.</returns>
+    bool ReleaseSweeps();
+
+    /// <summary>The highest timestamp that nodes have assigned to the table's rows.</summary>
+    WriteTimestamp StampCeilingOf(StorageId table);
+}

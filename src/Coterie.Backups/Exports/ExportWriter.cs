@@ -1,0 +1,106 @@
+using System.Globalization;
+using System.IO.Compression;
+using System.Runtime.InteropServices;
+using System.Text;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Coterie.Backups.Stores;
+using static Coterie.Backups.Exports.ExportFormat;
+
+namespace Coterie.Backups.Exports;
+
+/// <summary>Writes one export. Only the current data file is in memory.</summary>
+/// <param name="fileBytes">The compressed size at which a data file ends. Such a file takes one request, so its ETag is its MD5.</param>
+internal sealed class ExportWriter(IObjectStore store, DateTimeOffset began, Guid id, int fileBytes = 7 * 1024 * 1024) : IDisposable
+{
+    private readonly string _id = $"{began.ToUnixTimeMilliseconds():D14}-{id.ToString("N")[..8]}";
+    private readonly List<ExportFile> _files = [];
+    private readonly MemoryStream _file = new();
+    private GZipStream? _lines;
+    private long _itemsInFile;
+
+    public string Address => Join(store.Address, Root, _id);
+
+    public long Items { get; private set; }
+
+    /// <summary>The bucket and the prefix. Both are null in a directory.</summary>
+    private (string? Bucket, string? Prefix) Place =>
+        BucketAddress.IsBucket(store.Address) && store.Address[BucketAddress.Scheme.Length..].Split('/', 2) is var parts
+            ? (parts[0], parts.ElementAtOrDefault(1))
+            : default;
+
+    public Task BeginAsync(CancellationToken cancellationToken) => store.WriteAsync(Join(Root, _id, "_started"), [], cancellationToken);
+
+    /// <param name="item">An item in DynamoDB's JSON, on one line.</param>
+    public Task AddAsync(JsonElement item, CancellationToken cancellationToken)
+    {
+        _lines ??= new GZipStream(_file, CompressionLevel.Optimal, leaveOpen: true);
+        _lines.Write("{\"Item\":"u8);
+        _lines.Write(JsonMarshal.GetRawUtf8Value(item));
+        _lines.Write("}\n"u8);
+        _itemsInFile++;
+        Items++;
+        return _file.Length < fileBytes ? Task.CompletedTask : EndFileAsync(cancellationToken);
+    }
+
+    public async Task FinishAsync(string tableArn, Guid tableId, DateTimeOffset ended, CancellationToken cancellationToken)
+    {
+        await EndFileAsync(cancellationToken);
+        var files = _files.Select(static file => JsonSerializer.Serialize(file, ExportJson.Default.ExportFile) + "\n");
+        await WriteManifestAsync(Files, string.Concat(files), cancellationToken);
+        var summary = new JsonObject
+        {
+            ["version"] = "2020-06-30",
+            ["exportArn"] = $"{tableArn}/export/{_id}",
+            ["startTime"] = TextOf(began),
+            ["endTime"] = TextOf(ended),
+            ["tableArn"] = tableArn,
+            ["tableId"] = tableId.ToString(),
+            ["exportTime"] = TextOf(began),
+            ["s3Bucket"] = Place.Bucket,
+            ["s3Prefix"] = Place.Prefix,
+            ["s3SseAlgorithm"] = null,
+            ["s3SseKmsKeyId"] = null,
+            ["manifestFilesS3Key"] = Join(Place.Prefix, Root, _id, Files),
+            ["billedSizeBytes"] = 0,
+            ["itemCount"] = Items,
+            ["outputFormat"] = Json,
+            ["exportType"] = Full,
+        };
+        await WriteManifestAsync(Summary, summary.ToJsonString(), cancellationToken);
+    }
+
+    public void Dispose()
+    {
+        _lines?.Dispose();
+        _file.Dispose();
+    }
+
+    private static string TextOf(DateTimeOffset time) =>
+        time.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss.fff'Z'", CultureInfo.InvariantCulture);
+
+    private async Task EndFileAsync(CancellationToken cancellationToken)
+    {
+        if (_lines is null)
+        {
+            return;
+        }
+
+        await _lines.DisposeAsync();
+        var key = Join(Root, _id, Data, $"{_files.Count:D6}.json.gz");
+        var checksum = Checksum(_file.GetBuffer().AsSpan(0, (int)_file.Length));
+        _file.Position = 0;
+        await store.PutAsync(key, _file, sent: null, cancellationToken);
+        _files.Add(new(_itemsInFile, Convert.ToBase64String(checksum), Join(Place.Prefix, key), Convert.ToHexStringLower(checksum)));
+        _file.SetLength(0);
+        (_lines, _itemsInFile) = (null, 0);
+    }
+
+    private async Task WriteManifestAsync(string name, string text, CancellationToken cancellationToken)
+    {
+        var (key, content) = (Join(Root, _id, name), Encoding.UTF8.GetBytes(text));
+        var checksum = Encoding.UTF8.GetBytes(Convert.ToBase64String(Checksum(content)));
+        await store.WriteAsync(Path.ChangeExtension(key, ".md5"), checksum, cancellationToken);
+        await store.WriteAsync(key, content, cancellationToken);
+    }
+}

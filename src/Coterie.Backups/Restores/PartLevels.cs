@@ -1,0 +1,46 @@
+using Coterie.Backups.Catalog;
+
+namespace Coterie.Backups.Restores;
+
+/// <summary>Finds the files of a part that a scan opens.</summary>
+internal sealed class PartLevels(IReadOnlyList<PartFile> files)
+{
+    // The files of a level above 0 do not overlap. Their bounds include their range deletions.
+    private readonly PartFile[][] _levels =
+    [
+        .. files.Where(static file => file.Rows is { Level: > 0 }).GroupBy(static file => file.Rows!.Level)
+            .Select(static level => level.OrderBy(FirstOf).ThenBy(LastOf).ToArray()),
+    ];
+
+    /// <summary>The store's small files, and those of level 0, which every scan opens.</summary>
+    public IReadOnlyList<PartFile> Always { get; } = [.. files.Where(static file => file.Rows is not { Level: > 0 })];
+
+    /// <summary>The other files that overlap the tokens (after, end]. In a level without one, the seek opens the next file.</summary>
+    public IEnumerable<PartFile> Of(StorageId table, Token after, Token end)
+    {
+        foreach (var level in _levels)
+        {
+            var first = FirstBeyond(level, (table.Value, after.Value));
+            for (var i = first; i < level.Length && (i == first || FirstOf(level[i]).CompareTo((table.Value, end.Value)) <= 0); i++)
+            {
+                yield return level[i];
+            }
+        }
+    }
+
+    private static int FirstBeyond(PartFile[] level, (uint Table, long Token) position)
+    {
+        var (low, high) = (0, level.Length);
+        while (low < high)
+        {
+            var middle = (low + high) / 2;
+            (low, high) = LastOf(level[middle]).CompareTo(position) > 0 ? (low, middle) : (middle + 1, high);
+        }
+
+        return low;
+    }
+
+    private static (uint Table, long Token) FirstOf(PartFile file) => (file.Rows!.FirstTable, file.Rows.FirstToken);
+
+    private static (uint Table, long Token) LastOf(PartFile file) => (file.Rows!.LastTable, file.Rows.LastToken);
+}

@@ -1,0 +1,70 @@
+using Coterie.Backups.Context;
+using Coterie.Backups.Dynamo;
+using Coterie.Backups.Restores;
+using Coterie.Backups.Writing;
+using Coterie.Host.Backups;
+using Coterie.Model.Messages;
+
+namespace Coterie.Backups.Runtime;
+
+/// <summary>Everything of one node that uses object stores: its steps of backups and restores, the schedule, and table backups.</summary>
+public sealed class NodeBackups : IAsyncDisposable
+{
+    private readonly PartJobs _parts;
+    private readonly RestoreWorker _worker;
+
+    internal NodeBackups(BackupContext context)
+    {
+        Context = context;
+        _parts = new PartJobs(context);
+        _worker = new RestoreWorker(context);
+        Service = new BackupService(context);
+        if (context.Options.To is { } address)
+        {
+            Tables = new ClusterBackups(context, address, Service, NewRestore);
+            Schedule = new BackupSchedule(context, Service);
+        }
+    }
+
+    /// <summary>The paths of the steps that nodes request from each other. See docs/formats.md.</summary>
+    internal static IReadOnlyList<string> StepPaths { get; } =
+    [
+        PartJobs.CheckPath, PartJobs.CommitPath, PartJobs.HoldPath, PartJobs.KeepPath, PartJobs.PartPath, PendingBackups.Path,
+        BackupTurn.Path, RestoreWorker.SlicePath,
+    ];
+
+    internal BackupContext Context { get; }
+
+    internal BackupService Service { get; }
+
+    /// <summary>The backups of DynamoDB's API. Null without <c>Backup:To</c>.</summary>
+    internal ClusterBackups? Tables { get; }
+
+    /// <summary>The loop that the node starts once it serves. Null without <c>Backup:To</c>.</summary>
+    internal BackupSchedule? Schedule { get; }
+
+    /// <summary>Aborts any running backup, and this node's share of any restore.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        await (Schedule?.DisposeAsync() ?? ValueTask.CompletedTask);
+        await (Tables?.DisposeAsync() ?? ValueTask.CompletedTask);
+        await _worker.DisposeAsync();
+        await _parts.DisposeAsync();
+    }
+
+    /// <summary>Answers a request at one of the <see cref="StepPaths"/>, or for the progress of a part.</summary>
+    /// <param name="node">Null while the node starts.</param>
+    internal static async ValueTask<NodeQuestionReply> AnswerAsync(NodeBackups? node, NodeQuestion question) => question.Path switch
+    {
+        PendingBackups.Path => node?.Tables?.Pending.Answer() ?? NodeQuestionReply.Line(404, "this node creates no backups of tables"),
+        _ when node is null => NodeQuestionReply.Line(503, "not ready: this node is not serving yet"),
+        BackupTurn.Path => node.Service.Turn.Answer(),
+        RestoreWorker.SlicePath => await node._worker.AnswerAsync(question.Body),
+        _ => await node._parts.AnswerAsync(question),
+    };
+
+    /// <summary>Returns the progress of the part that this node is writing, or has written last.</summary>
+    internal NodeQuestionReply FollowPart(string id) => _parts.Follow(id);
+
+    internal RestoreRun NewRestore(RestoreRequest request) => new(request, Context, _worker);
+}

@@ -1,0 +1,234 @@
+using Coterie.Backups.Catalog;
+using Coterie.Backups.Context;
+using Coterie.Backups.Stores;
+using Coterie.Host.Backups;
+using Coterie.Model.Messages;
+using Coterie.Model.Metadata;
+using Coterie.Model.Threading;
+using Coterie.Storage.Rocks;
+
+namespace Coterie.Backups.Writing;
+
+/// <summary>
+/// A node's steps in a backup, in the order in which the coordinator requests them: check the store, pause the sweeps, write the part,
+/// write the manifest, and purge.
+/// </summary>
+/// <remarks>Invariant: one step runs at a time. <see cref="BackupPurge"/> relies on that, and a hung store blocks only that step.</remarks>
+internal sealed class PartJobs(BackupContext node) : IAsyncDisposable
+{
+    public const string CheckPath = "/backup-check";
+    public const string HoldPath = "/backup-hold";
+    public const string PartPath = "/backup-part";
+    public const string CommitPath = "/backup-commit";
+    public const string KeepPath = "/backup-keep";
+
+    public static readonly TimeSpan CheckTimeout = TimeSpan.FromSeconds(35);
+
+    /// <summary>How long sweeps stay paused. The store must be checkpointed within this time.</summary>
+    private static readonly TimeSpan HoldTimeout = TimeSpan.FromMinutes(1);
+
+    private static readonly NodeQuestionReply Busy =
+        NodeQuestionReply.Line(409, "this node is still writing its part of another backup, or waits for its store");
+    private static readonly NodeQuestionReply Done = NodeQuestionReply.Json(new RunBegun(""), BackupJson.Default.RunBegun);
+
+    private readonly CancellationTokenSource _stopping = new();
+    private readonly TrackedLock _lock = new();
+    private Task _running = Task.CompletedTask;
+    private (PartWriter Writer, Task Writing)? _part;
+
+    // The last store that was used, with what was read from it. Only the running step uses this field.
+    private (string Address, BackupCatalog Catalog, BackupPurge Purge)? _store;
+
+    public async ValueTask<NodeQuestionReply> AnswerAsync(NodeQuestion question) => question.Path switch
+    {
+        CheckPath => await AnswerAsync(question.Body, CheckInTimeAsync),
+        HoldPath => await AnswerAsync(question.Body, step => RunAsync(step, HoldAsync)),
+        PartPath => await AnswerAsync(question.Body, step => Task.FromResult(Begin(step))),
+        CommitPath => await AnswerAsync(question.Body, step => RunAsync(step, CommitAsync)),
+        KeepPath => await AnswerAsync(question.Body, PurgeAfterPartAsync),
+        _ => Follow(question.Path[(question.Path.LastIndexOf('/') + 1)..]),
+    };
+
+    public async ValueTask DisposeAsync()
+    {
+        _stopping.Cancel();
+        Task running;
+        using (_lock.Enter())
+        {
+            running = _running;
+        }
+
+        await Tasks.EndOf(running);
+        _stopping.Dispose();
+    }
+
+    private async ValueTask<NodeQuestionReply> AnswerAsync(ReadOnlyMemory<byte> body, Func<BackupStep, Task<NodeQuestionReply>> answer)
+    {
+        if (NodeQuestion.Parse(body, PartJson.Default.BackupStep) is not { Keep: null or >= 1 } step || !SnapshotName.IsValid(step.Name))
+        {
+            return NodeQuestionReply.Line(
+                400, $"not a request for a backup: expected a JSON object with an address (to) and a name; {SnapshotName.Rule}");
+        }
+
+        try
+        {
+            return node.IsServing() ? await answer(step) : NodeQuestionReply.Line(503, "not ready: this node is not serving yet");
+        }
+        catch (Exception exception) when (exception is IOException or BackupException or OperationCanceledException)
+        {
+            node.Known.Failed(step.To, exception.Message);
+            return NodeQuestionReply.Line(409, exception.Message);
+        }
+    }
+
+    private Task<NodeQuestionReply> RunAsync(BackupStep step, Func<BackupStep, BackupCatalog, Task<NodeQuestionReply>> run)
+    {
+        using (_lock.Enter())
+        {
+            if (!_running.IsCompleted || _stopping.IsCancellationRequested)
+            {
+                return Task.FromResult(Busy);
+            }
+
+            var running = Tasks.RunAsync(() => run(step, Open(step).Catalog));
+            _running = running;
+            return running;
+        }
+    }
+
+    private (string Address, BackupCatalog Catalog, BackupPurge Purge) Open(BackupStep step)
+    {
+        if (_store is not { } store || store.Address != step.To)
+        {
+            var catalog = node.CatalogOf(step.To);
+            _store = store = (step.To, catalog, new BackupPurge(catalog, node.Pins));
+        }
+
+        return store;
+    }
+
+    /// <summary>Answers before the coordinator's timeout, so that the error names the store and not the node.</summary>
+    private async Task<NodeQuestionReply> CheckInTimeAsync(BackupStep step)
+    {
+        try
+        {
+            return await RunAsync(step, CheckAsync).WaitAsync(CheckTimeout, node.Time);
+        }
+        catch (TimeoutException)
+        {
+            throw new IOException($"{step.To} did not answer in time");
+        }
+    }
+
+    private async Task<NodeQuestionReply> CheckAsync(BackupStep step, BackupCatalog catalog)
+    {
+        // Manual backups of several clusters can share a directory.
+        await catalog.CheckOwnerAsync(
+            node.ClusterId, claims: step.Kind != BackupKind.Manual || catalog.Store is not ILocalStore, _stopping.Token);
+        var backups = await node.Known.ListAsync(catalog, node.ClusterId, node.Self.ToString(), _stopping.Token);
+        var answer =
+            new BackupChecked(backups is [var newest, ..] ? newest.Sequence : 0, backups.Any(backup => backup.Folder == step.Name));
+        return NodeQuestionReply.Json(answer, PartJson.Default.BackupChecked);
+    }
+
+    private async Task<NodeQuestionReply> HoldAsync(BackupStep step, BackupCatalog catalog)
+    {
+        // Below format level 10, no check comes before this step.
+        if (step.Kind is null && await catalog.FindAsync(step.Name, _stopping.Token) is not null)
+        {
+            throw new BackupException(catalog.Taken(step.Name));
+        }
+
+        node.Replica.HoldSweeps(HoldTimeout);
+        return Done;
+    }
+
+    private NodeQuestionReply Begin(BackupStep step)
+    {
+        node.Known.Writing(step.Name);
+        using (_lock.Enter())
+        {
+            if (!_running.IsCompleted || _stopping.IsCancellationRequested)
+            {
+                return Busy;
+            }
+
+            var writer = new PartWriter(node, new PartUpload(Open(step).Catalog, node.Storage.Disk, step.Name, node.Self.ToString()));
+            _running = Tasks.RunAsync(async () =>
+            {
+                await writer.RunAsync(_stopping.Token);
+                if (writer.Progress.Problem is { } problem)
+                {
+                    node.Known.Failed(step.To, problem);
+                }
+            });
+            _part = (writer, _running);
+            return NodeQuestionReply.Json(new RunBegun(writer.Id), BackupJson.Default.RunBegun);
+        }
+    }
+
+    public NodeQuestionReply Follow(string id)
+    {
+        using (_lock.Enter())
+        {
+            if (_part is not var (writer, writing) || writer.Id != id)
+            {
+                return NodeQuestionReply.Line(404, "no such part: this node has restarted since");
+            }
+
+            // The part is reported as done only once the next step can run.
+            return NodeQuestionReply.Json(writing.IsCompleted ? writer.Progress : writer.Upload.Progress, BackupJson.Default.PartProgress);
+        }
+    }
+
+    /// <summary>Confirms that the parts are still there. Then writes the manifest, if the request has one.</summary>
+    private async Task<NodeQuestionReply> CommitAsync(BackupStep step, BackupCatalog catalog)
+    {
+        // Other nodes' parts may be in their own machines' directories.
+        foreach (var part in catalog.Store is ILocalStore || step.Manifest is null ? [node.Self.ToString()] : step.Manifest.Parts)
+        {
+            await using var description =
+                await catalog.Store.OpenAsync(BackupLayout.Description(BackupLayout.Part(step.Name, part)), _stopping.Token)
+                ?? throw new BackupException($"the part of node {part} was deleted, or the nodes do not use the same store");
+        }
+
+        if (step.Manifest is { } manifest)
+        {
+            await catalog.CommitAsync(manifest with { Name = step.Name }, _stopping.Token);
+            node.Known.Committed(step.To, manifest);
+        }
+
+        return Done;
+    }
+
+    /// <summary>A node whose part is late purges once that is written. Otherwise one that is always late would never purge.</summary>
+    private Task<NodeQuestionReply> PurgeAfterPartAsync(BackupStep step)
+    {
+        using (_lock.Enter())
+        {
+            if (_part is ({ } writer, { IsCompleted: false } writing) && writing == _running && writer.Upload.Backup == step.Name)
+            {
+                _running = Tasks.RunAsync(async () =>
+                {
+                    await writing;
+                    await PurgeAsync(step, Open(step).Catalog);
+                });
+                return Task.FromResult(Busy);
+            }
+        }
+
+        return RunAsync(step, PurgeAsync);
+    }
+
+    private async Task<NodeQuestionReply> PurgeAsync(BackupStep step, BackupCatalog catalog)
+    {
+        var awaited = RestoreMark.TablesOf(node.Metadata).Select(static table => RestoreMark.Of(table)?.Backup).OfType<string>();
+        var retention = step.Keep is { } keep
+            ? new Retention(node.ClusterId, step.Kind ?? BackupKind.Manual, keep, step.KeepDaily) { Awaited = [.. awaited] }
+            : null;
+        var files = _part?.Writer.Upload is { } upload && upload.Catalog == catalog && upload.Backup == step.Name ? upload.Files : null;
+        var members = node.Metadata.Nodes.Keys.Select(static member => member.ToString());
+        await Open(step).Purge.RunAsync(step.Name, retention, node.Self.ToString(), files, members, _stopping.Token);
+        return Done;
+    }
+}

@@ -1,0 +1,77 @@
+using Coterie.Backups.Catalog;
+using Coterie.Backups.Context;
+using Coterie.Backups.Stores;
+using Coterie.Host.Backups;
+using Coterie.Model.Messages;
+using Coterie.Model.Metadata;
+using Coterie.Model.Schema;
+
+namespace Coterie.Backups.Writing;
+
+/// <summary>Writes this node's part of one backup: makes a checkpoint of the store, and uploads it. Each instance runs once.</summary>
+internal sealed class PartWriter(BackupContext node, PartUpload upload)
+{
+    private volatile PartProgress? _result;
+
+    public string Id { get; } = node.Ids.NextGuid().ToString("N");
+
+    public PartUpload Upload => upload;
+
+    public PartProgress Progress => _result ?? upload.Progress;
+
+    private IBackupDisk Disk => node.Storage.Disk;
+
+    public async Task RunAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            // Find the lacking ranges before the checkpoint: a complete range might then be listed, but never the reverse.
+            var before = node.Metadata;
+            var lacks = await node.Replica.FindLackingAsync(cancellationToken);
+            var checkpoint = await Disk.MakeCheckpointAsync();
+            try
+            {
+                await UploadAsync(checkpoint, before, lacks, cancellationToken);
+            }
+            finally
+            {
+                Disk.DeleteFolder(checkpoint);
+            }
+
+            _result = upload.Progress with { Done = true, Lacks = lacks };
+        }
+        catch (Exception exception)
+        {
+            // On any failure, this node's part of the backup is not written, and the coordinator gets the reason.
+            node.Replica.ReleaseSweeps();
+            _result = new PartProgress(true, exception.Message, 0, 0, []);
+        }
+    }
+
+    private async Task UploadAsync(string checkpoint, ClusterMetadata before, List<LackingRange> lacks, CancellationToken cancellationToken)
+    {
+        var metadata = node.Metadata;
+        var description = PartDescription.Of(upload.Backup, node.Self, before, metadata, node.Time.GetUtcNow(), lacks) with
+        {
+            StampCeilings = StampCeilingsOf(metadata),
+        };
+
+        // The object store is first used after this, so a slow one never holds up sweeps.
+        if (!node.Replica.ReleaseSweeps())
+        {
+            throw new BackupException("it took too long to flush memory to disk: "
+                + "in the meantime the node may have swept tombstones for data that other nodes still have");
+        }
+
+        var files = await Disk.ListFilesAsync(checkpoint, cancellationToken);
+        await CheckpointSpace.WatchAsync(
+            token => upload.RunAsync(files, description, metadata, token), () => Disk.FreeBytes, node.Time, cancellationToken);
+    }
+
+    /// <summary>Must be called after the checkpoint, so that the ceilings cover its rows.</summary>
+    private Dictionary<uint, long>? StampCeilingsOf(ClusterMetadata metadata) => metadata.FormatLevel < StampCeilings.Since
+        ? null
+        : metadata.Stored.Values.Where(static keyspace => !keyspace.IsLeaderBased).SelectMany(static keyspace => keyspace.Tables.Values)
+            .Where(static table => table.Timestamps == TimestampSource.Server)
+            .ToDictionary(static table => table.StorageId.Value, table => node.Replica.StampCeilingOf(table.StorageId).Microseconds);
+}

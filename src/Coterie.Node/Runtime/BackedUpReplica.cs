@@ -1,0 +1,87 @@
+using Coterie.Backups.Context;
+using Coterie.Cluster;
+using Coterie.Cluster.Ring;
+using Coterie.Host.Backups;
+using Coterie.Model.Metadata;
+using Coterie.Model.Time;
+
+namespace Coterie.Node.Runtime;
+
+/// <summary>This node's replica, as a backup uses it.</summary>
+internal sealed class BackedUpReplica(NodeContext node, ClusterContext cluster, ReplicaRuntime replica, CoordinatorRuntime coordinator)
+    : IBackedUpReplica
+{
+    private static readonly TimeSpan CatchUpTimeout = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(10);
+
+    private string Datacenter => node.Options.Datacenter;
+
+    public void HoldSweeps(TimeSpan maxWait) => replica.AntiEntropy.Sweeps.Hold(maxWait);
+
+    public bool ReleaseSweeps()
+    {
+        var wasHeld = replica.AntiEntropy.Sweeps.IsHeld;
+        replica.AntiEntropy.Sweeps.Release();
+        return wasHeld;
+    }
+
+    public WriteTimestamp StampCeilingOf(StorageId table) => node.Stamps.GreatestOf(table);
+
+    public async Task<List<LackingRange>> FindLackingAsync(CancellationToken cancellationToken)
+    {
+        var metadata = cluster.Metadata.Current;
+        var (undecided, behind) = (UndecidedAsync(metadata, cancellationToken), BehindAsync(metadata));
+        return [.. Incomplete(metadata), .. await undecided, .. await behind];
+    }
+
+    /// <summary>Returns the ranges whose data this node has lost and not yet recovered.</summary>
+    private IEnumerable<LackingRange> Incomplete(ClusterMetadata metadata) =>
+        from keyspace in metadata.Keyspaces.Values
+        where !keyspace.IsLeaderBased
+        from table in keyspace.Tables.Values
+        from kept in replica.Deletes.Index.StatesOf(table.StorageId)
+        where kept.State.Deletes.IsIncomplete
+        from span in kept.Group.Ranges
+        select new LackingRange(keyspace.Name, table.Name, span.Start.Value, span.End.Value);
+
+    /// <summary>
+    /// Waits for pending Paxos proposals to commit, and returns the ranges in which a proposal is still pending at the timeout. The wait is
+    /// needed because a conditional write is acknowledged once all replicas have accepted it, just before it is written to their tables.
+    /// </summary>
+    private async Task<IEnumerable<LackingRange>> UndecidedAsync(ClusterMetadata metadata, CancellationToken cancellationToken)
+    {
+        var began = node.Time.GetTimestamp();
+        var left = replica.PendingProposals.PendingSince(began);
+        while (left.Count > 0 && node.Time.GetElapsedTime(began) < CatchUpTimeout)
+        {
+            await Task.Delay(Pause, node.Time, cancellationToken);
+            left = replica.PendingProposals.PendingSince(began);
+        }
+
+        return left.SelectMany(pending =>
+            from keyspace in metadata.Keyspaces.Values
+            from table in keyspace.Tables.Values
+            where table.StorageId == pending.Table
+            from range in ReplicaMap.Create(metadata, keyspace, Datacenter).Ranges
+            where pending.Token.Value > range.Start.Value && pending.Token.Value <= range.End.Value
+            select new LackingRange(keyspace.Name, table.Name, range.Start.Value, range.End.Value)).Distinct();
+    }
+
+    /// <summary>
+    /// Waits until this node has applied all committed Raft entries, and returns the ranges in which it cannot catch up. The wait is needed
+    /// because a write is acknowledged before it is applied to the tables.
+    /// </summary>
+    private async Task<IEnumerable<LackingRange>> BehindAsync(ClusterMetadata metadata)
+    {
+        var closed = replica.Groups.Status().Where(static group => group.IsClosed).Select(static group => group.Group.Id).ToHashSet();
+        var ranges = metadata.Keyspaces.Values.Where(static keyspace => keyspace.IsLeaderBased)
+            .SelectMany(keyspace => ReplicaMap.Create(metadata, keyspace, Datacenter).Ranges.Select(range => (keyspace.Name, Range: range)))
+            .Where(one => one.Range.Replicas.Contains(cluster.Self)).ToList();
+        var groups = ranges.Select(static one => one.Range.Replicas).DistinctBy(static members => members.Group).ToList();
+        var caughtUp = await Task.WhenAll(
+            groups.Select(members => coordinator.Members.ConfirmAsync(members, cluster.Self, CatchUpTimeout)));
+        closed.UnionWith(groups.Where((_, i) => !caughtUp[i]).Select(static members => members.Group));
+        return ranges.Where(one => closed.Contains(one.Range.Replicas.Group))
+            .Select(static one => new LackingRange(one.Name, null, one.Range.Start.Value, one.Range.End.Value));
+    }
+}
