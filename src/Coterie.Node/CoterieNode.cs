@@ -322,7 +322,7 @@ public sealed class CoterieNode : IAsyncDisposable
             Options = _context.Options.Backups,
             Storage = storage,
             Known = KnownBackups,
-            Replica = new BackedUpReplica(_context, cluster.Context, replica, coordinator),
+            Replica = _context.Parts.BackedUpReplica(new BackedUpReplica(_context, cluster.Context, replica, coordinator)),
             Changer = cluster.Metadata,
             ConfirmMetadataAsync = ConfirmMetadataAsync,
             Writes = coordinator.Router with { RetriesAfterTruncate = false },

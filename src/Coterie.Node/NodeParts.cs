@@ -1,4 +1,5 @@
 using System.Net;
+using Coterie.Backups.Context;
 using Coterie.Backups.Stores;
 using Coterie.Cluster.Transport;
 using Coterie.Coordinator;
@@ -79,6 +80,9 @@ public sealed record NodeParts
 
     /// <summary>Lets the simulator wrap the coordinators that the sequencers of feeds use.</summary>
     internal Func<Coordinators, Coordinators> FeedCoordinators { get; init; } = static own => own;
+
+    /// <summary>Lets the simulator wrap the replica that backups copy.</summary>
+    internal Func<IBackedUpReplica, IBackedUpReplica> BackedUpReplica { get; init; } = static own => own;
 
     public required NodeOptions Options { get; init; }
 }

@@ -156,8 +156,10 @@ internal sealed class BackupRun(BackupStep step, IBackupCluster cluster, BackupT
     {
         var began = time.GetTimestamp();
         var limit = long.MaxValue;
-        await foreach (var taken in Task.WhenEach(UnderWay().ConvertAll(node => TakeAsync(node, IsLate))))
+        for (var running = UnderWay().ConvertAll(node => TakeAsync(node, IsLate)); running.Count > 0;)
         {
+            var taken = await Task.WhenAny(running);
+            running.Remove(taken);
             await taken;
             if (!WaitsForAll && limit == long.MaxValue && GapsSince(before).Count == 0)
             {

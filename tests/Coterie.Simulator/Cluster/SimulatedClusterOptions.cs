@@ -66,6 +66,9 @@ public sealed record SimulatedClusterOptions
     /// <summary>Whether a node can find out that its disk is an earlier copy. False plants <see cref="Mistakes.EverNewStore"/>.</summary>
     public bool NoticesOldDisks { get; init; } = true;
 
+    /// <summary>Null if the nodes make and restore no backups.</summary>
+    public Backups.SimulatedBackups? Backups { get; init; }
+
     /// <summary>Whether clients must log in and have their permissions checked.</summary>
     public bool NeedsLogin { get; init; }
 

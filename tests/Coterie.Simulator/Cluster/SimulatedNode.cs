@@ -1,4 +1,5 @@
 using System.Net;
+using Coterie.Backups.Stores;
 using Coterie.Cluster.Metadata;
 using Coterie.Coordinator.Hints;
 using Coterie.Model;
@@ -6,6 +7,7 @@ using Coterie.Model.Formats;
 using Coterie.Model.Metadata;
 using Coterie.Node;
 using Coterie.Replica.Stores;
+using Coterie.Simulator.Backups;
 using Coterie.Simulator.Kernel;
 using Coterie.Simulator.Mistakes;
 using Coterie.Storage;
@@ -391,8 +393,15 @@ public sealed class SimulatedNode
         Passwords = new SimulatedRole(),
         ItemCoordinators = own => _options.ItemCoordinators(this, own),
         FeedCoordinators = own => _options.FeedCoordinators(this, own),
+        Backups = _options.Backups is { } backups ? StorageOf(backups, process, engine) : null,
+        Questions = _options.Backups is null ? null : new StepHandler(this, process, _options.Backups.Asked),
+        BackedUpReplica = own => _options.Backups!.Replica(own),
         Options = options,
     };
+
+    private BackupStorage StorageOf(SimulatedBackups backups, SimulatedProcess process, IStorageEngine engine) => new(
+        address => backups.Bucket.Open(address, process, _random),
+        new SimulatedBackupDisk(engine, process.Time, _random, () => backups.CheckpointDelayMax(Number)));
 
     private NodeOptions Options() => new()
     {

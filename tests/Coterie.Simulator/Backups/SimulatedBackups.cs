@@ -1,0 +1,17 @@
+using Coterie.Backups.Context;
+using Coterie.Model.Messages;
+
+namespace Coterie.Simulator.Backups;
+
+/// <summary>Gives the nodes of a simulated cluster a bucket, and disks for checkpoints.</summary>
+public sealed record SimulatedBackups(SimulatedBucket Bucket)
+{
+    /// <summary>How long the checkpoint of the node with this number may take to begin. Parts are so copied at different times.</summary>
+    public Func<int, TimeSpan> CheckpointDelayMax { get; init; } = static _ => TimeSpan.FromSeconds(1);
+
+    /// <summary>Called with each step that a node is asked for.</summary>
+    public Action<NodeQuestion>? Asked { get; init; }
+
+    /// <summary>Wraps the replica that each node backs up, to plant a mistake.</summary>
+    internal Func<IBackedUpReplica, IBackedUpReplica> Replica { get; init; } = static own => own;
+}
