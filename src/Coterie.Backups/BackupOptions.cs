@@ -11,6 +11,9 @@ public sealed record BackupOptions(string? To, TimeSpan Every, int Keep, int Kee
 {
     public static BackupOptions Default { get; } = new(null, TimeSpan.FromMinutes(5), 288, 30);
 
+    /// <summary>The period in which the schedule reads every object of the complete backups. Zero for never.</summary>
+    public TimeSpan VerifyWithin { get; init; } = TimeSpan.FromDays(7);
+
     public bool IsScheduled => To is not null && Every > TimeSpan.Zero;
 
     public bool IsAt(string address) => Path.TrimEndingDirectorySeparator(address) == To;

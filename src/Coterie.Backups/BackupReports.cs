@@ -12,7 +12,12 @@ public sealed record BackupRequest(string To, string Name, int? Keep = null);
 public sealed record RunBegun(string Id);
 
 /// <param name="Gaps">The ranges for which the backup includes too few replicas. Known only when the backup has ended.</param>
-public sealed record BackupProgress(string Name, bool Done, IReadOnlyList<NodeBackup> Nodes, IReadOnlyList<RangeGap> Gaps);
+public sealed record BackupProgress(string Name, bool Done, IReadOnlyList<NodeBackup> Nodes, IReadOnlyList<RangeGap> Gaps)
+{
+    /// <summary>The data centres whose writes at LOCAL_QUORUM a complete backup may lack; null if there are none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? MissingDatacenters { get; init; }
+}
 
 /// <param name="Node">The node's CQL address.</param>
 /// <param name="Done">True once the node's part is written or has failed.</param>
@@ -51,7 +56,7 @@ public sealed record LackingRange(string Keyspace, string? Table, long After, lo
 
 /// <summary>A request to restore tables from a backup.</summary>
 /// <param name="From">The address of a backup, or of several, of which the latest is used.</param>
-/// <param name="Tables">The tables to restore, each as <c>keyspace.table</c>. Empty for all.</param>
+/// <param name="Tables">The tables to restore, each as <c>keyspace.table</c>, or as a keyspace for all of its. Empty for all.</param>
 /// <param name="As">A new name, if a single table is restored. Null keeps its name.</param>
 /// <param name="Replace">True to replace existing tables of the same names.</param>
 /// <param name="Incomplete">True to restore the available data even if some is missing.</param>

@@ -42,7 +42,7 @@ public static class CqlCompiler
             _ => throw new CqlInvalidException("The statement is not supported"),
         };
         plan.DependsOnUse = scope.UsesKeyspace;
-        return ItemTableRules.Check(plan, metadata);
+        return RestoredTableRules.Check(ItemTableRules.Check(plan, metadata));
     }
 
     private static UsePlan BindUse(UseStatement use, Scope scope) =>

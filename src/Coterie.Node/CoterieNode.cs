@@ -268,7 +268,7 @@ public sealed class CoterieNode : IAsyncDisposable
         _context.Log.Serving(Id);
         _lossWatch = new LossWatch(_context, CountIncomplete);
         _context.Start(_lossWatch);
-        if (Backups?.Schedule is { } schedule)
+        foreach (var schedule in Backups?.Loops ?? [])
         {
             _context.Start(schedule);
         }

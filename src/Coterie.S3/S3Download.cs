@@ -18,7 +18,7 @@ internal sealed class S3Download(S3Connection connection, S3Address address, str
 
     public override bool CanWrite => false;
 
-    public override long Length => throw new NotSupportedException();
+    public override long Length { get; } = Math.Max(0, first.ContentLength);
 
     public override long Position { get => _position; set => throw new NotSupportedException(); }
 

@@ -45,9 +45,9 @@ public sealed class RefusalTests
     [InlineData("ListBackups", "'Limit': 101", "less than or equal to 100")]
     [InlineData("ListBackups", "'TimeRangeLowerBound': 1e400", "must be a time")]
     [InlineData("ListBackups", "'TimeRangeLowerBound': 1.5, 'TimeRangeUpperBound': 1.25", "is after")]
-    [InlineData("RestoreTableFromBackup", Restore + "'SSESpecificationOverride': {}", "does not support SSESpecificationOverride")]
-    [InlineData("RestoreTableFromBackup", Restore + "'ProvisionedThroughputOverride': {}", "does not support ProvisionedThroughput")]
-    [InlineData("RestoreTableFromBackup", Restore + "'GlobalSecondaryIndexOverride': [{}]", "does not support indexes in")]
+    [InlineData("RestoreTableFromBackup", Restore + "'SSESpecificationOverride': {'Enabled': true}", "does not support SSESpecification")]
+    [InlineData("RestoreTableFromBackup", Restore + "'ProvisionedThroughputOverride': {}", "must not be null")]
+    [InlineData("RestoreTableFromBackup", Restore + "'GlobalSecondaryIndexOverride': [{}]", "must not be null")]
     [InlineData("RestoreTableToPointInTime", "'UseLatestRestorableTime': true", "use RestoreTableFromBackup")]
     [InlineData("ExportTableToPointInTime", "'S3Bucket': 'b'", "use coterie export")]
     public void A_bad_request_about_backups_is_refused(string operation, string members, string words) =>
@@ -62,7 +62,7 @@ public sealed class RefusalTests
         var scope = new DynamoScope(new DynamoCatalog(_catalog.Metadata), DateTimeOffset.UnixEpoch, _catalog, default, _ => default, "");
         var backup = TableBackup.AllOf(new ClusterBackup("1", scope.Now, IsAvailable: true, null), _catalog.Metadata).Single();
         var plan = (RestoreTablePlan)Compile("RestoreTableFromBackup", Restore + "'GlobalSecondaryIndexOverride': []");
-        _catalog.Create(plan.Create(backup, new RestoreTarget(_catalog.NextGuid(), ""), default, scope));
+        _catalog.Create(plan.Create(backup, new RestoreTarget(_catalog.NextGuid(), new("1", null)), default, scope));
         var request = TestCatalog.Json("{'TableName': 'copy', 'BackupName': 'half', 'DeletionProtectionEnabled': true}");
 
         Assert.Equal(error, Assert.Throws<DynamoException>(() => _catalog.Compile(operation, request)).Type);

@@ -13,6 +13,9 @@ internal sealed class BackupCatalog(IObjectStore store)
 {
     private const int ReadsAtOnce = 8;
 
+    /// <summary>Several times the manifest of the largest cluster. A larger object is another program's.</summary>
+    private const int ManifestBytesMax = 1024 * 1024;
+
     private volatile Dictionary<string, BackupManifest> _scheduled = [];
 
     public IObjectStore Store => store;
@@ -53,15 +56,16 @@ internal sealed class BackupCatalog(IObjectStore store)
     public async Task<IReadOnlyList<BackupManifest>> ListAsync(CancellationToken cancellationToken)
     {
         var listed = new ConcurrentQueue<BackupManifest>();
-        await Tasks.ForEachAsync(await FoldersAsync(cancellationToken), ReadsAtOnce, ReadAsync, cancellationToken);
+        await Tasks.ForEachAsync(await FoldersAsync(cancellationToken), ReadsAtOnce, AddAsync, cancellationToken);
         var found = listed.ToList();
         _scheduled = found.Where(static one => one is { Kind: BackupKind.Scheduled, Origin: ManifestOrigin.Stored })
             .ToDictionary(static one => one.Folder, StringComparer.Ordinal);
+        found = await JudgedAsync(found, cancellationToken);
         return [.. found.OrderByDescending(static one => one.Sequence).ThenByDescending(static one => one.Folder, StringComparer.Ordinal)];
 
-        async Task ReadAsync(string folder, CancellationToken token)
+        async Task AddAsync(string folder, CancellationToken token)
         {
-            if ((_scheduled.GetValueOrDefault(folder) ?? await FindAsync(folder, token)) is { } backup)
+            if ((_scheduled.GetValueOrDefault(folder) ?? await ReadAsync(folder, token)) is { } backup)
             {
                 listed.Enqueue(backup);
             }
@@ -70,7 +74,21 @@ internal sealed class BackupCatalog(IObjectStore store)
 
     /// <returns>Null if the folder has neither a manifest nor a readable part.</returns>
     public async Task<BackupManifest?> FindAsync(string folder, CancellationToken cancellationToken) =>
-        await ReadManifestAsync(folder, cancellationToken) ?? await DeriveManifestAsync(folder, cancellationToken);
+        await ReadAsync(folder, cancellationToken) is { } backup ? (await JudgedAsync([backup], cancellationToken))[0] : null;
+
+    /// <summary>Records whether a backup has ceased to be complete. Listings, retention and restores all go by that.</summary>
+    public async Task SetUnusableAsync(BackupManifest backup, bool isUnusable, CancellationToken cancellationToken)
+    {
+        var mark = BackupLayout.UnusableMark(backup);
+        if (isUnusable)
+        {
+            await store.WriteAsync(mark, [], cancellationToken);
+        }
+        else if (await store.ReadAsync(mark, cancellationToken) is not null)
+        {
+            await store.DeleteAsync([mark], cancellationToken);
+        }
+    }
 
     /// <summary>Writes the manifest. Every node does, because each may have a directory of its own.</summary>
     /// <exception cref="BackupException">Another backup has taken the name.</exception>
@@ -103,7 +121,10 @@ internal sealed class BackupCatalog(IObjectStore store)
                 if (await BackupPart.ReadAsync(store, name, cancellationToken) is { } part
                     && manifest?.Parts.Contains(part.Description.Node) != false)
                 {
-                    parts.Add(part with { Manifest = manifest });
+                    parts.Add(manifest?.Owns(part.Description) != false
+                        ? part with { Manifest = manifest }
+                        : throw new DamagedBackupException(
+                            $"{store.Address}/{name} is a part of another backup: {part.Description.Backup}"));
                 }
             }
             catch (DamagedBackupException damage)
@@ -116,6 +137,11 @@ internal sealed class BackupCatalog(IObjectStore store)
         foreach (var node in manifest?.Parts.Except(parts.Select(static part => part.Description.Node)) ?? [])
         {
             damaged($"the part {store.Address}/{BackupLayout.Part(folder, node)} cannot be read from this node");
+        }
+
+        if (parts.Select(static part => part.Description.Backup).Distinct().ToList() is [_, _, ..] names)
+        {
+            throw new BackupException($"{store.Address}/{folder} has parts of different backups: {string.Join(", ", names)}");
         }
 
         return parts.Count > 0 ? parts : throw new BackupException(problem);
@@ -168,6 +194,17 @@ internal sealed class BackupCatalog(IObjectStore store)
         }
     }
 
+    private async Task<BackupManifest?> ReadAsync(string folder, CancellationToken cancellationToken) =>
+        await ReadManifestAsync(folder, cancellationToken) ?? await DeriveManifestAsync(folder, cancellationToken);
+
+    private async Task<List<BackupManifest>> JudgedAsync(List<BackupManifest> backups, CancellationToken cancellationToken)
+    {
+        var marks = (await store.ListAsync(BackupLayout.Unusable, cancellationToken)).Select(static one => one.Key).ToHashSet();
+        return backups.ConvertAll(backup => backup.Complete && marks.Contains(BackupLayout.UnusableMark(backup))
+            ? backup with { Complete = false, IsUnusable = true }
+            : backup);
+    }
+
     private static bool IsDenied(Exception exception) => exception.InnerException is UnauthorizedAccessException;
 
     /// <summary>In a directory, a part that was copied from another machine may have any name.</summary>
@@ -181,12 +218,13 @@ internal sealed class BackupCatalog(IObjectStore store)
     {
         try
         {
-            return await store.ReadAsync(BackupLayout.Manifest(folder), cancellationToken) is { } content && CheckedJson.IsIntact(content)
+            return await store.ReadAsync(BackupLayout.Manifest(folder), ManifestBytesMax, cancellationToken) is { } content
+                && CheckedJson.IsIntact(content)
                 && JsonSerializer.Deserialize(content, PartJson.Default.BackupManifest) is { } manifest
                 ? manifest with { Folder = folder }
                 : null;
         }
-        catch (Exception exception) when (exception is JsonException || (store is ILocalStore && IsDenied(exception)))
+        catch (Exception failure) when (failure is JsonException or DamagedBackupException || (store is ILocalStore && IsDenied(failure)))
         {
             // It may be another program's file. Otherwise the parts describe themselves, and can still be restored by the name.
             return null;

@@ -29,9 +29,35 @@ internal static class BackupCoverage
         return gaps;
     }
 
+    /// <summary>The data centres that have too few parts for some range to include every earlier LOCAL_QUORUM write.</summary>
+    public static IReadOnlyList<string> MissingDatacentersOf(
+        IReadOnlyList<BackupPlacement> moments, ClusterMetadata metadata, IEnumerable<TableSchema> tables,
+        Func<NodeId, TableSchema, Token, bool> isThere)
+    {
+        var missing =
+            from keyspace in tables.GroupBy(static table => table.Keyspace)
+            where !metadata.Keyspaces[keyspace.Key].IsLeaderBased
+            from range in BackupPlacement.During(moments, keyspace.Key)
+            from replicas in range.First.GroupBy(static node => node.Datacenter)
+            where keyspace.Any(table =>
+                replicas.Count(node => !isThere(node.Id, table, range.End)) >= ReplicaCounts.Majority(replicas.Count()))
+            select replicas.Key;
+        return [.. missing.Distinct().Order(StringComparer.Ordinal)];
+    }
+
+    /// <summary>Whether the parts are all those of a backup that was complete when it ended.</summary>
+    /// <remarks>Its coordinator knew the placement at its start and at its end. The parts show only some moments in between.</remarks>
+    public static bool AreAllOfComplete(IReadOnlyList<BackupPart> parts) =>
+        parts is [{ Manifest: { Complete: true } manifest }, ..] && manifest.Parts.Count == parts.Count;
+
     /// <summary>Whether the parts cover all ranges of all tables.</summary>
     public static bool IsComplete(IReadOnlyList<BackupPart> parts)
     {
+        if (parts.Count == 0 || AreAllOfComplete(parts))
+        {
+            return parts.Count > 0;
+        }
+
         var metadata = parts.MaxBy(static part => part.Metadata.Epoch)!.Metadata;
         var moments = parts.Select(static part => part.Kept).DistinctBy(static one => one.Epoch).OrderBy(static one => one.Epoch).ToList();
         var byNode = parts.ToLookup(static part => part.Node);
@@ -66,3 +92,8 @@ internal static class BackupCoverage
         return gaps;
     }
 }
+
+/// <summary>A method of <see cref="BackupCoverage"/> that judges which replicas a backup has.</summary>
+internal delegate T CoverageRule<out T>(
+    IReadOnlyList<BackupPlacement> moments, ClusterMetadata metadata, IEnumerable<TableSchema> tables,
+    Func<NodeId, TableSchema, Token, bool> isThere);

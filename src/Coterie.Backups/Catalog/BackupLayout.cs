@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text.RegularExpressions;
 
 namespace Coterie.Backups.Catalog;
@@ -13,6 +14,12 @@ internal static partial class BackupLayout
     /// </summary>
     public const string Conflict = ".conflict";
 
+    /// <summary>Has an empty object for each backup that no longer restores, because it is damaged or partly deleted.</summary>
+    public const string Unusable = ".unusable";
+
+    /// <summary>Holds a <see cref="VerifiedPass"/>.</summary>
+    public const string Verified = ".verified";
+
     /// <summary>Has a folder for each node, with the table files that the node's parts in a bucket share.</summary>
     public const string Pools = ".files";
 
@@ -22,6 +29,12 @@ internal static partial class BackupLayout
     public const string TableFile = ".sst";
 
     public static string Manifest(string backup) => $"{backup}/manifest.json";
+
+    /// <summary>The key has the sequence number too, because a deleted backup's name can be used again.</summary>
+    public static string UnusableMark(BackupManifest backup) =>
+        string.Create(CultureInfo.InvariantCulture, $"{Unusable}/{backup.Folder}-{backup.Sequence}");
+
+    public static string FolderOfMark(string mark) => mark[(Unusable.Length + 1)..Math.Max(Unusable.Length + 1, mark.LastIndexOf('-'))];
 
     public static string Locks(string backup) => $"{backup}/.locks";
 

@@ -41,10 +41,28 @@ internal sealed record BackupManifest(
     /// <summary>The format level that introduced manifests, buckets and the schedule.</summary>
     public static FormatLevel Since { get; } = new(10);
 
+    /// <summary>The format level that introduced <see cref="Checksums"/> and <see cref="MissingDatacenters"/>.</summary>
+    public static FormatLevel ChecksumsSince { get; } = new(11);
+
+    /// <summary>The checksum of each part's description, by node id. It tells a part from that of another backup.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyDictionary<string, string>? Checksums { get; init; }
+
+    /// <summary>The data centres whose writes at LOCAL_QUORUM the backup may lack; null if there are none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? MissingDatacenters { get; init; }
+
     /// <summary>The backup's folder. It differs from the name if the operator has renamed or linked it.</summary>
     internal string Folder { get; init; } = Name;
 
     internal ManifestOrigin Origin { get; init; }
+
+    /// <summary>Whether the backup was complete when it ended, and has been damaged or partly deleted since.</summary>
+    internal bool IsUnusable { get; init; }
+
+    /// <summary>Whether a part is the one that this backup made, and not that of another backup, copied into its folder.</summary>
+    internal bool Owns(PartDescription part) =>
+        part.Backup == Name && (Checksums?.GetValueOrDefault(part.Node) is not { } checksum || checksum == part.Checksum);
 }
 
 internal enum ManifestOrigin

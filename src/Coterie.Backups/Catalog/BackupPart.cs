@@ -29,8 +29,10 @@ internal sealed record BackupPart(IObjectStore Store, string Folder, NodeId Node
 
     /// <summary>Whether this part has the table's complete data at the token: its node was a replica of the token, and did not list the range as lacking. Rows
     /// that the part has at other tokens may be stale, or deleted long ago.</summary>
+    /// <remarks>A keyspace that the node did not know yet was created during the backup, and so had no rows when that began.</remarks>
     public bool IsWhole(string keyspace, string table, Token token) =>
-        Kept.Has(Node, keyspace, token) && !Description.Lacks.Any(lacking => lacking.Has(keyspace, table, token));
+        (Kept.Has(Node, keyspace, token) || !Metadata.Keyspaces.ContainsKey(keyspace))
+        && !Description.Lacks.Any(lacking => lacking.Has(keyspace, table, token));
 
     /// <summary>Whether the part may be missing rows that an unfinished restore had yet to write to the table.</summary>
     public bool IsBeforeRestored(TableSchema table) => Description.Restoring?.Contains(table.Id) == true || RestoreMark.WasUnfinished(table, Metadata);

@@ -61,7 +61,11 @@ internal sealed class BackupPins(IdSource ids, TimeProvider time)
                 return false;
             }
 
+            // If the deletion stops halfway, readers refuse the backup, so it must no longer be listed as complete.
+            var stored = await catalog.FindAsync(folder, cancellationToken) is { Origin: ManifestOrigin.Stored } found ? found : null;
+            await (stored is null ? Task.CompletedTask : catalog.SetUnusableAsync(stored, isUnusable: true, cancellationToken));
             await store.DeleteAsync([BackupLayout.Manifest(folder)], cancellationToken);
+            await store.DeleteAsync(stored is null ? [] : [BackupLayout.UnusableMark(stored)], cancellationToken);
             foreach (var name in await store.ListFoldersAsync(folder, cancellationToken))
             {
                 if (BackupLayout.PartName.IsMatch(name))

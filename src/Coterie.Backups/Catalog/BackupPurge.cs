@@ -57,7 +57,7 @@ internal sealed class BackupPurge(BackupCatalog catalog, BackupPins pins)
         foreach (var backup in backups.FindAll(static one => one is { Kind: BackupKind.Table, Complete: false } && one.Folder == one.Name))
         {
             var isDamaged = backup.Origin != ManifestOrigin.Stored
-                && await Store.ReadAsync(BackupLayout.Manifest(backup.Folder), cancellationToken) is not null;
+                && (await Store.ListAsync(backup.Folder, cancellationToken)).Any(one => one.Key == BackupLayout.Manifest(backup.Folder));
             if (!isDamaged && backup.Name != latest && await IsAbandonedAsync(backup.Folder, now, cancellationToken)
                 && await pins.TryDeleteAsync(catalog, backup.Folder, cancellationToken))
             {
@@ -65,6 +65,7 @@ internal sealed class BackupPurge(BackupCatalog catalog, BackupPins pins)
             }
         }
 
+        await DeleteOrphanedMarksAsync(cancellationToken);
         if (files is not null && Store is not ILocalStore)
         {
             var listed = backups.Select(static backup => (backup.Folder, backup.Sequence)).ToHashSet();
@@ -91,6 +92,17 @@ internal sealed class BackupPurge(BackupCatalog catalog, BackupPins pins)
         }
 
         return objects.Exists(static one => BackupLayout.Distinctive.IsMatch(one.Key)) && AreOld(objects, now);
+    }
+
+    /// <summary>A deletion removes its backup's mark last, and may have been interrupted before that.</summary>
+    private async Task DeleteOrphanedMarksAsync(CancellationToken cancellationToken)
+    {
+        if (await Store.ListAsync(BackupLayout.Unusable, cancellationToken) is { Count: > 0 } marks)
+        {
+            var folders = await catalog.FoldersAsync(cancellationToken);
+            var orphans = marks.Select(static mark => mark.Key).Where(mark => !folders.Contains(BackupLayout.FolderOfMark(mark)));
+            await Store.DeleteAsync([.. orphans], cancellationToken);
+        }
     }
 
     private async Task PurgeFormerMembersAsync(

@@ -19,6 +19,7 @@ public sealed class KnownBackups(BackupOptions options, TimeProvider time)
     private BackupManifest? _complete;
     private volatile BackupManifest? _scheduled;
     private volatile string? _problem;
+    private volatile VerifiedPass? _verified;
 
     /// <summary>The last scheduled backup that is complete or has a part of this node.</summary>
     internal BackupManifest? LastScheduled => _scheduled;
@@ -34,6 +35,15 @@ public sealed class KnownBackups(BackupOptions options, TimeProvider time)
 
     /// <summary>The latest error since the node took part in a complete backup.</summary>
     public string? Problem => _problem;
+
+    /// <summary>The time since the last backup that the schedule has verified began; null if none is known.</summary>
+    public TimeSpan? VerifiedAge => (time.GetUtcNow() - _verified?.BackupBegan)?.Duration();
+
+    internal void Verified(VerifiedPass? pass)
+    {
+        // This node may have verified a later backup in a pass that is not recorded yet.
+        _verified = _verified?.Began > pass?.Began ? _verified : pass;
+    }
 
     internal void Writing(string name)
     {

@@ -39,6 +39,9 @@ internal sealed record PartDescription(
 {
     public const int NewestVersion = 1;
 
+    /// <summary>The checksum of the object that this was read from.</summary>
+    internal string Checksum { get; private init; } = "";
+
     /// <param name="before">The metadata before the store was copied.</param>
     public static PartDescription Of(
         string backup, NodeId node, ClusterMetadata before, ClusterMetadata metadata, DateTimeOffset taken,
@@ -68,7 +71,7 @@ internal sealed record PartDescription(
         // A restore creates files with these names.
         return description.Files?.All(static file => SnapshotName.IsValid(file.Name)) == false
             ? throw new JsonException("it has an invalid file name")
-            : description;
+            : description with { Checksum = CheckedJson.ChecksumOf(content) };
     }
 
     /// <param name="part">The part's folder.</param>

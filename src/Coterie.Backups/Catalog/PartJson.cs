@@ -15,6 +15,7 @@ namespace Coterie.Backups.Catalog;
 [JsonSerializable(typeof(BackupChoice))]
 [JsonSerializable(typeof(BackupList))]
 [JsonSerializable(typeof(VerifyProgress))]
+[JsonSerializable(typeof(VerifiedPass))]
 internal sealed partial class PartJson : JsonSerializerContext;
 
 /// <summary>A coordinator's request to a node. Below format level 10 it has only the members of a <see cref="BackupRequest"/>.</summary>
@@ -37,7 +38,12 @@ internal sealed record BackupChecked(long Sequence, bool Exists);
 internal sealed record BackupChoice(string? Address = null, string? Name = null);
 
 /// <param name="Backups">Newest first.</param>
-internal sealed record BackupList(string Address, IReadOnlyList<BackupManifest> Backups);
+internal sealed record BackupList(string Address, IReadOnlyList<BackupManifest> Backups)
+{
+    /// <summary>The tables of the backup, each as <c>keyspace.table</c>; null unless one backup was asked for.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? Tables { get; init; }
+}
 
 /// <param name="Problems">A message for each missing or damaged object, and for any other failure.</param>
 internal sealed record VerifyProgress(string Backup, bool Done, long BytesRead, long Bytes, IReadOnlyList<string> Problems);

@@ -13,10 +13,20 @@ internal sealed record Retention(string Cluster, BackupKind Kind, int Latest, in
     public IEnumerable<BackupManifest> Expired(IReadOnlyList<BackupManifest> backups)
     {
         var own = backups.Where(backup => backup.Cluster == Cluster && backup.Kind == Kind && backup.Folder == backup.Name).ToList();
-        var complete = own.FindAll(static backup => backup.Complete);
-        var daily = complete.DistinctBy(static backup => backup.Began.UtcDateTime.Date).Take(Daily);
+
+        // A damaged backup displaces no good one. It does not expire early either: most of it restores, and a later backup may mend it.
+        var kept = KeptOf(own.FindAll(static backup => backup.Complete))
+            .Concat(KeptOf(own.FindAll(static backup => backup.Complete || backup.IsUnusable)));
 
         // An incomplete backup stays while it is among the newest, since it may have the only copy of recent writes.
-        return own.Skip(Latest).Except(complete.Take(Latest)).Except(daily).ExceptBy(Awaited, static backup => backup.Name);
+        return own.Skip(Latest).Except(kept).ExceptBy(Awaited, static backup => backup.Name);
     }
+
+    /// <summary>The latest backups, the daily ones, and the last that has all data centres, however many later ones lack some.</summary>
+    private IEnumerable<BackupManifest> KeptOf(List<BackupManifest> backups) =>
+    [
+        .. backups.Take(Latest),
+        .. backups.DistinctBy(static backup => backup.Began.UtcDateTime.Date).Take(Daily),
+        .. backups.Where(static backup => backup.MissingDatacenters is null).Take(1),
+    ];
 }

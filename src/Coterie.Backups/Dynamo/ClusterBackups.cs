@@ -114,7 +114,7 @@ internal sealed partial class ClusterBackups(
         var plan = new RestorePlan(RequestOf(backup.Arn, keyspace, target), parts, backup.Metadata);
         var steps = new RestoreSteps(plan, cluster, node.Ids.NextGuid());
         steps.Check();
-        return new RestoreTarget(steps.Left[0].Id, steps.Left[0].Mark.Comment);
+        return new RestoreTarget(steps.Left[0].Id, steps.Left[0].Mark);
     });
 
     public async Task<bool> TryFillAsync(DynamoTable table, CancellationToken cancellationToken)

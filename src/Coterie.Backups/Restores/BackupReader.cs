@@ -25,7 +25,7 @@ internal sealed class BackupReader(RestorePlan plan, IBackupDisk disk, ScratchFi
 
     public RestorePlan Plan => plan;
 
-    /// <summary>The damage that was passed over.</summary>
+    /// <summary>What was passed over, such as damage.</summary>
     public IReadOnlyList<string> Notes => _notes;
 
     /// <summary>Changes as long as files are fetched or read.</summary>
@@ -33,6 +33,8 @@ internal sealed class BackupReader(RestorePlan plan, IBackupDisk disk, ScratchFi
 
     /// <summary>Whether damage may have cost rows of the table.</summary>
     public bool LacksRowsOf(StorageId table) => _lacking.Contains(table);
+
+    public void Note(string note) => _notes = _notes.Contains(note) || _notes.Count >= NotesMax ? _notes : _notes.Add(note);
 
     /// <summary>Reads one stretch, and returns its last token. Calls must not overlap.</summary>
     /// <param name="position">Returns the token after which to start. It is below <paramref name="limit"/>.</param>

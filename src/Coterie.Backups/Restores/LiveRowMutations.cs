@@ -20,7 +20,7 @@ internal readonly record struct RestoredRows(Token Token, ReadOnlyMemory<byte> M
 /// <param name="content">Transforms each row. Null leaves rows unchanged.</param>
 /// <param name="target">The table that the mutations write to.</param>
 /// <param name="now">The current time; data that expires before it is dropped.</param>
-/// <param name="rowBytesMax">Larger rows are split into parts that merge back into the original row.</param>
+/// <param name="rowBytesMax">Larger rows are split into parts that merge back into the row. The greatest value splits none.</param>
 internal sealed class LiveRowMutations(MergedRows entries, RowContent? content, StorageId target, CreationTime now, int rowBytesMax)
 {
     private const int MutationBytes = 64 * 1024;
@@ -39,6 +39,9 @@ internal sealed class LiveRowMutations(MergedRows entries, RowContent? content, 
     private Memory<byte> _spare;
     private Token _token;
     private int _rows;
+
+    /// <summary>Whether data was left out of a row that was written with a TTL.</summary>
+    public bool HasDroppedExpiring { get; private set; }
 
     /// <summary>Returns the next mutation, or null if there are no more.</summary>
     /// <exception cref="MalformedDataException">The stored data cannot be decoded.</exception>
@@ -82,7 +85,9 @@ internal sealed class LiveRowMutations(MergedRows entries, RowContent? content, 
                 break;
             default:
                 _left.Clear();
-                switch (_purge.Row(key, entries.Value, _left, out _))
+                var action = _purge.Row(key, entries.Value, _left, out _);
+                HasDroppedExpiring = HasDroppedExpiring || (action != PurgeAction.Keep && HasExpiry(entries.Value));
+                switch (action)
                 {
                     case PurgeAction.Keep:
                         Add(key, entries.Value);
@@ -96,24 +101,39 @@ internal sealed class LiveRowMutations(MergedRows entries, RowContent? content, 
         }
     }
 
-    private void Add(ReadOnlySpan<byte> key, ReadOnlySpan<byte> row)
+    private static bool HasExpiry(ReadOnlySpan<byte> row)
     {
-        if (content is not null)
+        var reader = new RowReader(row);
+        var hasExpiry = reader.HasMarker && reader.Marker.Kind == CellKind.Expiring;
+        while (!hasExpiry && reader.MoveNext())
         {
-            _changed.Clear();
-            if (!content.Write(row, _changed))
-            {
-                return;
-            }
-
-            row = _changed.Span;
+            hasExpiry = reader.Part != RowPart.Collection && reader.Cell.Kind == CellKind.Expiring;
         }
 
-        if (row.Length <= rowBytesMax)
+        return hasExpiry;
+    }
+
+    private void Add(ReadOnlySpan<byte> key, ReadOnlySpan<byte> stored)
+    {
+        _changed.Clear();
+        if (content?.Write(stored, _changed) == false)
+        {
+            return;
+        }
+
+        var row = content is null ? stored : _changed.Span;
+        if (FitsOneMutation(row))
         {
             Write(key, row);
             _rows++;
             return;
+        }
+
+        if (content is not null)
+        {
+            _changed.Clear();
+            content.WriteForSplit(stored, _changed);
+            row = _changed.Span;
         }
 
         var parts = RowParts.Of(row.ToArray(), rowBytesMax, PartElementsMax);
@@ -124,6 +144,11 @@ internal sealed class LiveRowMutations(MergedRows entries, RowContent? content, 
             Finish();
         }
     }
+
+    /// <summary>A collection can grow beyond the elements that one write may have. Each takes more than a byte.</summary>
+    private bool FitsOneMutation(ReadOnlySpan<byte> row) => row.Length <= rowBytesMax
+        && (row.Length <= Limits.CollectionElementsMax || rowBytesMax == int.MaxValue
+            || RowParts.Of(row.ToArray(), int.MaxValue, Limits.CollectionElementsMax).Count == 1);
 
     private void Write(ReadOnlySpan<byte> key, ReadOnlySpan<byte> row)
     {

@@ -1,5 +1,6 @@
 using Coterie.Backups.Catalog;
 using Coterie.Host.Backups;
+using Coterie.Model.Items;
 using Coterie.Model.Metadata;
 using Coterie.Model.Schema;
 using Coterie.Model.Time;
@@ -18,6 +19,9 @@ internal sealed class RestorePlan(RestoreRequest request, IReadOnlyList<BackupPa
     /// <summary>The tables to restore: their schemas in the backup, and their final names.</summary>
     public IReadOnlyList<RestoredTable> Tables { get; } = Chosen(request, parts, metadata);
 
+    public static RestorePlan Of(RestoreRequest request, IReadOnlyList<BackupPart> parts) =>
+        new(request, parts, parts.MaxBy(static part => part.Metadata.Epoch)!.Metadata);
+
     public IReadOnlyList<BackupPart> Parts => parts;
 
     public ClusterMetadata Metadata => metadata;
@@ -33,13 +37,29 @@ internal sealed class RestorePlan(RestoreRequest request, IReadOnlyList<BackupPa
 
     /// <summary>The keyspaces to restore. Unless tables are chosen, these include the keyspaces that have none.</summary>
     public IEnumerable<string> Keyspaces =>
-        request is { Tables: [], As: null } ? metadata.Keyspaces.Keys : Tables.Select(static table => table.Schema.Keyspace).Distinct();
+        request is { Tables: [], As: null }
+            ? metadata.Keyspaces.Values.Where(static keyspace => !keyspace.IsStartCheck).Select(static keyspace => keyspace.Name)
+            : Tables.Select(static table => table.Schema.Keyspace).Distinct();
 
-    /// <summary>Notes about tables that the backup contains only partly.</summary>
-    public IEnumerable<string> Notes => UnfinishedNotes.Concat(
+    /// <summary>Notes about what the backup contains only partly, and about rows that will expire.</summary>
+    public IEnumerable<string> Notes => [.. UnfinishedNotes, .. IncompleteNotes, .. DatacenterNotes, .. ExpiryNotes];
+
+    private IEnumerable<string> DatacenterNotes =>
+        from datacenter in parts[0].Manifest?.MissingDatacenters ?? []
+        select $"the backup has too few parts of data centre {datacenter}: writes at LOCAL_QUORUM there may be missing";
+
+    private IEnumerable<string> ExpiryNotes =>
+        from table in Tables
+        let attribute = (table.Schema.Options.Items as ItemTable)?.ExpiryAttribute
+        where attribute is not null || table.Schema.Options.DefaultTimeToLiveSeconds > 0
+        select attribute is null
+            ? $"{table.FullName} has a TTL, and its rows expire at their original times"
+            : $"{table.FullName} has expiry on, so items whose {attribute} has passed are deleted soon. UpdateTimeToLive turns that off";
+
+    private IEnumerable<string> IncompleteNotes =>
         from table in Tables
         where request.Incomplete && BackupCoverage.GapsOf(_moments, metadata, [table.Schema], IsThere).Count > 0
-        select $"{table.FullName} may lack rows, or have deleted ones: the backup has too few of its replicas");
+        select $"{table.FullName} may lack rows, or have deleted ones: the backup has too few of its replicas";
 
     private IEnumerable<string> UnfinishedNotes =>
         from table in RestoreMark.TablesOf(metadata)
@@ -74,6 +94,11 @@ internal sealed class RestorePlan(RestoreRequest request, IReadOnlyList<BackupPa
     /// <exception cref="BackupException">Parts or ranges are missing; the message says what to do.</exception>
     public void CheckParts()
     {
+        if (BackupCoverage.AreAllOfComplete(parts))
+        {
+            return;
+        }
+
         // A node that was still joining held no data.
         var absent = metadata.Nodes.Values.Where(member => !member.Tokens.IsEmpty && !_parts.ContainsKey(member.Id)).ToList();
         if (parts[0].Manifest is { Complete: true } manifest)
@@ -148,11 +173,18 @@ internal sealed class RestorePlan(RestoreRequest request, IReadOnlyList<BackupPa
     private static List<RestoredTable> Chosen(RestoreRequest request, IReadOnlyList<BackupPart> parts, ClusterMetadata metadata)
     {
         var all = RestoreMark.TablesOf(metadata).ToList();
-        var chosen = request.Tables.Count == 0 ? all.FindAll(table => !IsLeftOut(table)) : request.Tables.Distinct().Select(name =>
-            all.Find(table => $"{table.Keyspace}.{table.Name}" == name) ?? throw Unknown(name)).ToList();
+        var chosen = request.Tables.Count == 0 ? all.FindAll(table => !IsLeftOut(table)) : [.. request.Tables.SelectMany(Named).Distinct()];
         return request.As is null || chosen.Count == 1
             ? chosen.ConvertAll(table => new RestoredTable(table, request.As ?? table.Name, CommentOf(table)))
             : throw new BackupException("only one table can be renamed: choose it with --table");
+
+        // A keyspace is named alone, or as keyspace.*
+        List<TableSchema> Named(string name)
+        {
+            var named = all.FindAll(table => name == $"{table.Keyspace}.{table.Name}"
+                || ((name == table.Keyspace || name == $"{table.Keyspace}.*") && !IsLeftOut(table)));
+            return named.Count > 0 ? named : throw Unknown(name);
+        }
 
         BackupException Unknown(string name)
         {
@@ -165,7 +197,7 @@ internal sealed class RestorePlan(RestoreRequest request, IReadOnlyList<BackupPa
         bool IsLeftOut(TableSchema table) => IsPartlyRestored(parts, table) && (request.Incomplete || (RestoreMark.IsFilling(table) && RestoreMark.Of(table)!.Replaces is not null));
 
         string CommentOf(TableSchema table) => IsPartlyRestored(parts, table) ? $"restored in part from the backup {parts[0].Description.Backup}"
-            : RestoreMark.Of(table) is null ? table.Options.Comment : "";
+            : RestoreMark.InComment(table) is null ? table.Options.Comment : "";
     }
 }
 

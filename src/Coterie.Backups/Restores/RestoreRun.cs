@@ -103,13 +103,32 @@ internal sealed class RestoreRun(RestoreRequest request, BackupContext node, Res
         var created =
             from table in plan.Tables
             let there = before.Table(table.Schema.Keyspace, table.Name)
-            where !request.WithoutTables && request.As is null && (there is null || (steps.IsResumed && !request.Replace))
+            where request.As is null
+                && (request.WithoutTables ? request.Tables.Count > 0 : there is null || (steps.IsResumed && !request.Replace))
             from resource in (Resource[])[Resource.OfTable(table.Schema.Keyspace, table.Name), .. KeyspaceIfNew(table.Schema.Keyspace)]
             select resource;
         await (access?.RestoreAsync(created.ToHashSet(), cancellationToken) ?? Task.CompletedTask);
+        NoteMissingGrants(plan, $"{source.Catalog.Store.Address}/{backup.Folder}");
 
         Resource[] KeyspaceIfNew(string name) =>
             before.Keyspaces.ContainsKey(name) ? [] : [Resource.OfKeyspace(name), Resource.AllTablesOf(name)];
+    }
+
+    /// <summary>Names the tables on which roles had permissions in the backup, and have none here.</summary>
+    private void NoteMissingGrants(RestorePlan plan, string address)
+    {
+        var (then, now) = (GrantedIn(plan.Metadata), GrantedIn(node.Metadata));
+        var bare = plan.Tables.Where(
+            table => table.Name == table.Schema.Name && Resource.OfTable(table.Schema.Keyspace, table.Name) is var one
+            && then.Contains(one) && !now.Contains(one) && node.Metadata.Table(table.Schema.Keyspace, table.Name) is not null);
+        if (string.Join(' ', bare.Select(static table => table.FullName)) is { Length: > 0 } names)
+        {
+            Note($"no role has its permissions on {names}. This brings them back: "
+                + $"coterie restore --from {address} --roles --without-tables --table {names}");
+        }
+
+        static HashSet<Resource> GrantedIn(ClusterMetadata metadata) =>
+            [.. metadata.Roles.Values.SelectMany(static role => role.Grants.Keys)];
     }
 
     private RestoredAccess CheckedAccess(RestorePlan plan)

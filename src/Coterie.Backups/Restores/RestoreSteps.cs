@@ -16,6 +16,9 @@ internal sealed class RestoreSteps
 {
     private const int NamedMax = 10;
 
+    /// <summary>After so many tables in a row have failed, the cause is not in the tables, and the restore stops.</summary>
+    private const int FailuresInRowMax = 3;
+
     /// <summary>The name suffix of a replacement table while it is being filled. A number is appended if the name is taken.</summary>
     private const string BesideSuffix = "_restored";
 
@@ -91,7 +94,7 @@ internal sealed class RestoreSteps
 
         return From(await read(null));
 
-        RestoreSteps From(IReadOnlyList<BackupPart> parts) => new(new RestorePlan(request, parts, parts.MaxBy(static part => part.Metadata.Epoch)!.Metadata), cluster, newRun);
+        RestoreSteps From(IReadOnlyList<BackupPart> parts) => new(RestorePlan.Of(request, parts), cluster, newRun);
     }
 
     /// <summary>Checks that nothing in the cluster blocks the restore and that the backup is complete.</summary>
@@ -156,17 +159,43 @@ internal sealed class RestoreSteps
         }
 
         var table = await CreateAsync(0);
-        for (var i = 0; i < _left.Count; i++)
+        var failures = new List<string>();
+        for (var (i, inRow) = (0, 0); i < _left.Count; i++)
         {
-            if (table is not null)
+            // A table that cannot be filled stays marked, and does not stop the others.
+            inRow = table is null || await TryFillAsync(i, table) ? 0 : inRow + 1;
+            if (inRow == FailuresInRowMax)
             {
-                await fill(i, table);
+                break;
             }
 
             var next = await CreateAsync(i + 1);
-            await schema.FinishAsync(_left[i], table, cancellationToken);
-            finished(i);
+            if (inRow == 0)
+            {
+                await schema.FinishAsync(_left[i], table, cancellationToken);
+                finished(i);
+            }
+
             table = next;
+        }
+
+        if (failures.Count > 0)
+        {
+            throw new BackupException(string.Join(". ", failures.Take(NamedMax)));
+        }
+
+        async Task<bool> TryFillAsync(int place, TableSchema created)
+        {
+            try
+            {
+                await fill(place, created);
+                return true;
+            }
+            catch (TableRestoreException failure)
+            {
+                failures.Add(failure.Message);
+                return false;
+            }
         }
 
         async Task<TableSchema?> CreateAsync(int place) => place < _left.Count && !_left[place].HasRows ? await schema.CreateAsync(_left[place], cancellationToken) : null;

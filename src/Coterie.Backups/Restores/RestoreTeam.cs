@@ -2,6 +2,7 @@ using System.Text.Json;
 using Coterie.Backups.Catalog;
 using Coterie.Backups.Context;
 using Coterie.Model.Formats;
+using Coterie.Model.Messages;
 
 namespace Coterie.Backups.Restores;
 

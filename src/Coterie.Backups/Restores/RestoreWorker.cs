@@ -86,7 +86,7 @@ internal sealed class RestoreWorker : IAsyncDisposable
         }
 
         var request = new RestoreRequest(source.From, [], Incomplete: source.Incomplete);
-        var plan = new RestorePlan(request, parts, parts.MaxBy(static part => part.Metadata.Epoch)!.Metadata);
+        var plan = RestorePlan.Of(request, parts);
         return new BackupReader(plan, Disk, new ScratchFiles(Disk, FolderOf(source), () => Disk.FreeBytes), isContact: known is not null);
     }
 

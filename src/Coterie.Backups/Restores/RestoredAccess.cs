@@ -26,7 +26,7 @@ internal sealed class RestoredAccess(
         }
     }
 
-    /// <param name="created">The keyspaces and tables that the restore has created, not replaced, under their own names.</param>
+    /// <param name="created">The keyspaces and tables that the restore has created under their own names, or was asked for by name.</param>
     /// <exception cref="BackupException">The cluster rejected a role, or cannot change its metadata.</exception>
     public async Task RestoreAsync(IReadOnlySet<Resource> created, CancellationToken cancellationToken)
     {

@@ -27,7 +27,8 @@ internal sealed class RestoredSchema(
         await CreateKeyspaceAsync(from.Keyspaces[table.Keyspace], cancellationToken);
 
         // The feed or stream starts after the rows are written, so that no reader takes a half filled table as its starting point.
-        var options = Companions.WithoutHistory(table.Options) with { Comment = CanMark ? step.Mark.Comment : step.Table.Comment };
+        var options = Companions.WithoutHistory(table.Options) with { Comment = step.Table.Comment };
+        options = CanMark ? step.Mark.On(options, metadata().FormatLevel) : options;
         await ChangeAsync(new CreateTable(new TableSchema(table.Keyspace, name, step.Id, default, table.Columns, options), IfNotExists: true), cancellationToken);
 
         // Check the table's id and types again: restoring earlier tables may have taken a long time since the plan was validated.
@@ -82,7 +83,8 @@ internal sealed class RestoredSchema(
         {
             if (metadata().FormatLevel >= RestoreMark.PositionSince && RestoreMark.IsFilling(table))
             {
-                await changer.ChangeAsync(SetComment(table.Keyspace, table.Name, step.Mark.CommentAt(basis, done)), cancellationToken);
+                var position = step.Mark.At(new RestorePosition(basis, done), table);
+                await changer.ChangeAsync(new AlterTable(table.Keyspace, table.Name, IfExists: false, position), cancellationToken);
             }
         }
         catch (MetadataUnavailableException)

@@ -38,7 +38,18 @@ internal sealed class RowContent(TableSchema table, Dictionary<ColumnId, CqlType
 
     /// <param name="row">A row that contains only live data.</param>
     /// <returns>False if nothing remains of the row, in which case nothing was written.</returns>
-    public bool Write(ReadOnlySpan<byte> row, IBufferWriter<byte> destination)
+    public bool Write(ReadOnlySpan<byte> row, IBufferWriter<byte> destination) => Write(row, destination, replacesLists: true);
+
+    /// <summary>Writes a row that will be split into several mutations, which may arrive in any order and more than once.</summary>
+    /// <remarks>Its lists are not deleted first, and their elements get their final positions here instead of at the leader.</remarks>
+    public void WriteForSplit(ReadOnlySpan<byte> row, IBufferWriter<byte> destination)
+    {
+        var whole = new ArrayBufferWriter<byte>(row.Length);
+        Write(row, whole, replacesLists: false);
+        RowShift.Write(whole.WrittenSpan, microseconds: 0, _time is null ? new HashSet<ColumnId>() : table.Lists, destination);
+    }
+
+    private bool Write(ReadOnlySpan<byte> row, IBufferWriter<byte> destination, bool replacesLists)
     {
         var reader = new RowReader(row);
         var writer = new RowWriter(destination);
@@ -68,7 +79,7 @@ internal sealed class RowContent(TableSchema table, Dictionary<ColumnId, CqlType
                 case RowPart.Collection:
                     sum.Write(ref writer, _element);
                     sum = default;
-                    writer.BeginCollection(reader.Column, DeletionBefore(reader));
+                    writer.BeginCollection(reader.Column, replacesLists || _time is null ? DeletionBefore(reader) : Deletion.None);
                     if (keyTypes.TryGetValue(reader.Column, out var keyType))
                     {
                         WriteWithNewKeys(reader, keyType, ref writer);

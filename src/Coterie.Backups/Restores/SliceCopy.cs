@@ -63,6 +63,10 @@ internal sealed class SliceCopy(Slice slice, BackupContext node, Func<CreationTi
             var content = RowContent.Of(table, target, counted, keyspace.IsLeaderBased ? now : null);
             var live = new LiveRowMutations(rows, content, target.StorageId, now, keyspace.IsLeaderBased ? LeaderRowBytesMax : RowBytesMax);
             await writer.WriteAsync(live.Next, Advance, cancellationToken);
+            if (live.HasDroppedExpiring)
+            {
+                backup.Note($"some rows of {table.Keyspace}.{table.Name} have expired, and are not restored");
+            }
         }
     }
 

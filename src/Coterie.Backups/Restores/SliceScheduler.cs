@@ -116,7 +116,7 @@ internal sealed class SliceScheduler(IRestoreTeam team, TimeProvider time, Actio
 
         if (progress.IsFatal)
         {
-            throw new BackupException(progress.Failure!);
+            throw new TableRestoreException(progress.Failure!);
         }
 
         if (progress.Reached > assignment.State.Reached)

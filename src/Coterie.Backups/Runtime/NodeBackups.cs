@@ -1,6 +1,7 @@
 using Coterie.Backups.Context;
 using Coterie.Backups.Dynamo;
 using Coterie.Backups.Restores;
+using Coterie.Backups.Verification;
 using Coterie.Backups.Writing;
 using Coterie.Host.Backups;
 using Coterie.Model.Messages;
@@ -22,7 +23,8 @@ public sealed class NodeBackups : IAsyncDisposable
         if (context.Options.To is { } address)
         {
             Tables = new ClusterBackups(context, address, Service, NewRestore);
-            Schedule = new BackupSchedule(context, Service);
+            var verifies = context.Options.IsScheduled && context.Options.VerifyWithin > TimeSpan.Zero;
+            Loops = [new BackupSchedule(context, Service), .. verifies ? [new VerifySchedule(context)] : Array.Empty<BackgroundLoop>()];
         }
     }
 
@@ -40,13 +42,17 @@ public sealed class NodeBackups : IAsyncDisposable
     /// <summary>The backups of DynamoDB's API. Null without <c>Backup:To</c>.</summary>
     internal ClusterBackups? Tables { get; }
 
-    /// <summary>The loop that the node starts once it serves. Null without <c>Backup:To</c>.</summary>
-    internal BackupSchedule? Schedule { get; }
+    /// <summary>The schedules, which the node starts once it serves.</summary>
+    internal IReadOnlyList<BackgroundLoop> Loops { get; } = [];
 
     /// <summary>Aborts any running backup, and this node's share of any restore.</summary>
     public async ValueTask DisposeAsync()
     {
-        await (Schedule?.DisposeAsync() ?? ValueTask.CompletedTask);
+        foreach (var loop in Loops)
+        {
+            await loop.DisposeAsync();
+        }
+
         await (Tables?.DisposeAsync() ?? ValueTask.CompletedTask);
         await _worker.DisposeAsync();
         await _parts.DisposeAsync();

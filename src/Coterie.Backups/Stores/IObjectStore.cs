@@ -20,7 +20,7 @@ internal interface IObjectStore
     /// <returns>False if the key exists, also if a retried attempt of this call has created it.</returns>
     Task<bool> TryCreateAsync(string key, byte[] content, CancellationToken cancellationToken);
 
-    /// <returns>The content, to be read forward and asynchronously, or null if there is no such object.</returns>
+    /// <returns>The content, to be read forward and asynchronously; null if the object is absent. Its length is 0 if unknown.</returns>
     Task<Stream?> OpenAsync(string key, CancellationToken cancellationToken);
 
     /// <summary>Lists the objects at any depth below a folder, in no particular order.</summary>
@@ -33,7 +33,7 @@ internal interface IObjectStore
     /// <summary>Deletes any number of objects. Keys that do not exist are ignored.</summary>
     Task DeleteAsync(IReadOnlyCollection<string> keys, CancellationToken cancellationToken);
 
-    /// <summary>Frees what unfinished writes below a folder occupy. Writes that still run there fail.</summary>
+    /// <summary>Aborts the incomplete writes below a folder, which frees their space. Writes that still run there fail.</summary>
     Task AbortUploadsAsync(string folder, CancellationToken cancellationToken);
 }
 

@@ -1,26 +1,48 @@
 using Coterie.Backups.Catalog;
+using Coterie.Backups.Restores;
 using Coterie.Backups.Stores;
+using Coterie.Host.Backups;
 using Coterie.Model.Threading;
 using Coterie.Storage;
 
 namespace Coterie.Backups.Verification;
 
-/// <summary>Reads all objects of one backup, and compares them with their checksums. Each instance runs once.</summary>
+/// <summary>
+/// Reads all objects of one backup, compares them with their checksums, and makes the plan of a restore. Each instance runs once.
+/// </summary>
 /// <param name="name">Null for the backup that a restore would choose.</param>
 internal sealed class VerifyRun(BackupStorage storage, BackupPins pins, string address, string? name)
 {
     private const int ProblemsMax = 1_000;
 
+    /// <summary>The parts with an object that is missing or has changed. One that only could not be read does not count.</summary>
+    private readonly HashSet<NodeId> _damaged = [];
+
     private volatile VerifyProgress _progress = new(name ?? "", Done: false, 0, 0, []);
 
     public VerifyProgress Progress => _progress;
 
-    public async Task RunAsync(CancellationToken cancellationToken)
+    /// <summary>The keys of objects that were found intact. Runs that share this set read a shared file once.</summary>
+    public HashSet<string> Intact { get; init; } = [];
+
+    /// <summary>Called with the length of each object that was read, to slow the run down.</summary>
+    public Func<long, Task> PauseAsync { get; init; } = static _ => Task.CompletedTask;
+
+    public Task RunAsync(CancellationToken cancellationToken) => ReportingAsync(async () =>
+    {
+        var source = await BackupSource.OpenAsync(storage.OpenStore, address, cancellationToken);
+        await VerifyAsync(source.Catalog, source.Choose(name), cancellationToken);
+    });
+
+    /// <summary>Verifies a backup that the caller has listed.</summary>
+    public Task RunAsync(BackupCatalog catalog, BackupManifest backup, CancellationToken cancellationToken) =>
+        ReportingAsync(() => VerifyAsync(catalog, backup, cancellationToken));
+
+    private async Task ReportingAsync(Func<Task> verify)
     {
         try
         {
-            var source = await BackupSource.OpenAsync(storage.OpenStore, address, cancellationToken);
-            await VerifyAsync(source.Catalog, source.Choose(name), cancellationToken);
+            await verify();
         }
         catch (Exception exception)
         {
@@ -38,13 +60,6 @@ internal sealed class VerifyRun(BackupStorage storage, BackupPins pins, string a
         var parts = await catalog.ReadPartsAsync(backup.Folder, Report, cancellationToken);
         _progress =
             _progress with { Bytes = parts.SelectMany(static part => part.Description.Files ?? []).Sum(static file => file.Length) };
-        if (!backup.Complete)
-        {
-            Report(backup.Origin == ManifestOrigin.Unfinished
-                ? "its manifest is missing or damaged"
-                : "it is incomplete: too few replicas of some ranges took part");
-        }
-
         foreach (var part in parts)
         {
             if (part.Description.Files is null)
@@ -57,21 +72,50 @@ internal sealed class VerifyRun(BackupStorage storage, BackupPins pins, string a
                 await VerifyAsync(part, file, cancellationToken);
             }
         }
+
+        var intact = parts.Where(part => !_damaged.Contains(part.Node)).ToList();
+        var isComplete = BackupCoverage.IsComplete(intact);
+
+        // In a directory, an absent part may only be on another machine.
+        if (parts[0].Manifest is { Complete: true } stored && (catalog.Store is not ILocalStore || parts.Count == stored.Parts.Count))
+        {
+            await Tasks.EndOf(catalog.SetUnusableAsync(stored, isUnusable: !isComplete, cancellationToken));
+        }
+
+        if (backup.Origin == ManifestOrigin.Unfinished || parts[0].Manifest is { Complete: false } || !isComplete)
+        {
+            Report(backup.Origin == ManifestOrigin.Unfinished
+                ? "its manifest is missing or damaged"
+                : "it is incomplete: it has too few intact replicas of some ranges");
+        }
+        else
+        {
+            RestorePlan.Of(new RestoreRequest(address, []), parts).CheckTables();
+        }
     }
 
     private async Task VerifyAsync(BackupPart part, PartFile file, CancellationToken cancellationToken)
     {
+        var key = part.KeyOf(file);
         try
         {
-            await part.CopyAsync(file, Stream.Null, copied: null, cancellationToken);
+            if (!Intact.Contains(key))
+            {
+                await part.CopyAsync(file, Stream.Null, copied: null, cancellationToken);
+                Intact.Add(key);
+                await PauseAsync(file.Length);
+            }
         }
-        catch (DamagedBackupException damage)
+        catch (Exception failure) when (failure is DamagedBackupException or IOException)
         {
-            Report(damage.Message);
+            Report(failure.Message);
+            _damaged.UnionWith(failure is DamagedBackupException ? [part.Node] : []);
+
+            // The next backup copies the file again, also if it was only unreadable, as an archived object is.
             if (file.Id is not null)
             {
-                await Tasks.EndOf(
-                    part.Store.WriteAsync(BackupLayout.Pooled(part.Description.Node, file) + BackupLayout.Damaged, [], cancellationToken));
+                var mark = BackupLayout.Pooled(part.Description.Node, file) + BackupLayout.Damaged;
+                await Tasks.EndOf(part.Store.WriteAsync(mark, [], cancellationToken));
             }
         }
 
@@ -90,6 +134,7 @@ internal sealed class VerifyRun(BackupStorage storage, BackupPins pins, string a
         catch (Exception exception) when (exception is StorageCorruptException or StorageFailedException)
         {
             Report(exception.Message);
+            _damaged.Add(part.Node);
         }
 
         _progress = _progress with { BytesRead = _progress.BytesRead + new DirectoryInfo(path).GetFiles().Sum(static file => file.Length) };

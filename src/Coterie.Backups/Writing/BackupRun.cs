@@ -31,6 +31,7 @@ internal sealed class BackupRun(BackupStep step, IBackupCluster cluster, BackupT
 
     // Null until the backup has ended.
     private volatile IReadOnlyList<RangeGap>? _gaps;
+    private volatile IReadOnlyList<string>? _missingDatacenters;
     private CancellationToken _stopping;
 
     public IReadOnlyDictionary<string, string> Labels { get; init; } = ReadOnlyDictionary<string, string>.Empty;
@@ -54,7 +55,7 @@ internal sealed class BackupRun(BackupStep step, IBackupCluster cluster, BackupT
                 {
                     Bytes = part.Bytes,
                 };
-            return new BackupProgress(step.Name, gaps is not null, [.. nodes], gaps ?? []);
+            return new BackupProgress(step.Name, gaps is not null, [.. nodes], gaps ?? []) { MissingDatacenters = _missingDatacenters };
         }
     }
 
@@ -111,14 +112,11 @@ internal sealed class BackupRun(BackupStep step, IBackupCluster cluster, BackupT
         // All members pause their sweeps before any member copies its store, so that the copies are consistent: see Sweeps.Hold.
         await Task.WhenAll(reached.Select(node => RequireAsync(node, PartJobs.HoldPath, BackupJson.Default.RunBegun, MaxWait)));
         await TakePartsAsync(before);
-        if (step.Kind is not null)
-        {
-            // A part that was finished early may have been deleted, or its disk unmounted, while the others were written.
-            await Task.WhenAll(
-                Written().Select(node => RequireAsync(node, PartJobs.CommitPath, BackupJson.Default.RunBegun, CheckTimeout)));
-        }
+        var checksums = step.Kind is null ? [] : await ConfirmPartsAsync();
 
         var (gaps, written) = (GapsSince(before), Written());
+        var missing = gaps.Count == 0 ? JudgeSince(before, BackupCoverage.MissingDatacentersOf) : [];
+        _missingDatacenters = missing.Count > 0 ? missing : null;
         if (written.Count > 0 && step.Kind is { } kind)
         {
             var manifest = new BackupManifest(
@@ -128,6 +126,11 @@ internal sealed class BackupRun(BackupStep step, IBackupCluster cluster, BackupT
                 [.. written.Select(static node => node.Id.ToString())],
                 written.Sum(node => _parts[node.Id].Part.BytesLinked + _parts[node.Id].Part.BytesCopied),
                 Labels);
+            if (before.FormatLevel >= BackupManifest.ChecksumsSince)
+            {
+                manifest = manifest with { Checksums = checksums, MissingDatacenters = _missingDatacenters };
+            }
+
             await CommitAsync(written, manifest);
         }
 
@@ -150,6 +153,17 @@ internal sealed class BackupRun(BackupStep step, IBackupCluster cluster, BackupT
         return checks.Any(static check => check is { Exists: true })
             ? throw new BackupException($"backup {step.Name} already exists in {step.To}")
             : checks.Max(static check => check?.Sequence) ?? 0;
+    }
+
+    /// <summary>A part that was finished early may have been deleted, or its disk unmounted, while the others were written.</summary>
+    /// <returns>The checksum of each part that is still there, by node id.</returns>
+    private async Task<Dictionary<string, string>> ConfirmPartsAsync()
+    {
+        var nodes = Written();
+        var answers =
+            await Task.WhenAll(nodes.Select(node => RequireAsync(node, PartJobs.CommitPath, BackupJson.Default.RunBegun, CheckTimeout)));
+        return nodes.Zip(answers).Where(static one => one.Second is not null)
+            .ToDictionary(static one => one.First.Id.ToString(), static one => one.Second!.Id);
     }
 
     private async Task TakePartsAsync(ClusterMetadata before)
@@ -250,12 +264,14 @@ internal sealed class BackupRun(BackupStep step, IBackupCluster cluster, BackupT
         return answer.Status == 200 ? (JsonSerializer.Deserialize(answer.Text, type), null) : (null, answer.Text.Trim());
     }
 
-    private IReadOnlyList<RangeGap> GapsSince(ClusterMetadata before)
+    private IReadOnlyList<RangeGap> GapsSince(ClusterMetadata before) => JudgeSince(before, BackupCoverage.GapsOf);
+
+    private T JudgeSince<T>(ClusterMetadata before, CoverageRule<T> rule)
     {
         var after = cluster.Metadata;
         var kept = new BackupPlacement(after);
-        var tables = after.Keyspaces.Values.SelectMany(static keyspace => keyspace.Tables.Values);
-        return BackupCoverage.GapsOf([new BackupPlacement(before), kept], after, tables, IsThere);
+        var tables = after.Keyspaces.Values.Where(static one => !one.IsStartCheck).SelectMany(static one => one.Tables.Values);
+        return rule([new BackupPlacement(before), kept], after, tables, IsThere);
 
         bool IsThere(NodeId node, TableSchema table, Token end) =>
             _parts.GetValueOrDefault(node).Part is { Done: true, Problem: null } part

@@ -182,14 +182,16 @@ internal sealed class PartJobs(BackupContext node) : IAsyncDisposable
     }
 
     /// <summary>Confirms that the parts are still there. Then writes the manifest, if the request has one.</summary>
+    /// <returns>The checksum of this node's part, as the answer's id.</returns>
     private async Task<NodeQuestionReply> CommitAsync(BackupStep step, BackupCatalog catalog)
     {
         // Other nodes' parts may be in their own machines' directories.
-        foreach (var part in catalog.Store is ILocalStore || step.Manifest is null ? [node.Self.ToString()] : step.Manifest.Parts)
+        var own = await ChecksumOfAsync(node.Self.ToString());
+        foreach (var part in catalog.Store is ILocalStore ? [] : step.Manifest?.Parts ?? [])
         {
             await using var description =
                 await catalog.Store.OpenAsync(BackupLayout.Description(BackupLayout.Part(step.Name, part)), _stopping.Token)
-                ?? throw new BackupException($"the part of node {part} was deleted, or the nodes do not use the same store");
+                ?? throw Deleted(part);
         }
 
         if (step.Manifest is { } manifest)
@@ -198,7 +200,12 @@ internal sealed class PartJobs(BackupContext node) : IAsyncDisposable
             node.Known.Committed(step.To, manifest);
         }
 
-        return Done;
+        return NodeQuestionReply.Json(new RunBegun(own), BackupJson.Default.RunBegun);
+
+        async Task<string> ChecksumOfAsync(string part) =>
+            (await catalog.TryReadDescriptionAsync(BackupLayout.Part(step.Name, part), _stopping.Token))?.Checksum ?? throw Deleted(part);
+
+        static BackupException Deleted(string part) => new($"the part of node {part} was deleted, or the nodes do not use the same store");
     }
 
     /// <summary>A node whose part is late purges once that is written. Otherwise one that is always late would never purge.</summary>

@@ -25,6 +25,9 @@ internal sealed class PartWriter(BackupContext node, PartUpload upload)
     {
         try
         {
+            // The node must know every table that the coordinator does. Its part counts as complete for one that it does not know.
+            await node.Cluster.CatchUpAsync();
+
             // Find the lacking ranges before the checkpoint: a complete range might then be listed, but never the reverse.
             var before = node.Metadata;
             var lacks = await node.Replica.FindLackingAsync(cancellationToken);

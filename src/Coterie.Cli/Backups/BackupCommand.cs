@@ -22,7 +22,7 @@ internal static class BackupCommand
         var name = new Option<string?>("--name") { Description = "The name of the backup (default: the current time)", HelpName = "NAME" };
         var keep =
             new Option<int?>("--keep") { Description = "Once this backup is complete, keep only the newest N manual ones", HelpName = "N" };
-        var list = new Option<bool>("--list") { Description = "List the backups at the address instead" };
+        var list = new Option<bool>("--list") { Description = "List the backups at the address instead; with --name, also its tables" };
         var verify = new Option<bool>("--verify") { Description = "Read and check the named backup, or the last complete one, instead" };
         var delete = new Option<bool>("--delete") { Description = "Delete the named backup instead" };
         var json = new Option<bool>("--json") { Description = "Print JSON" };

@@ -38,6 +38,10 @@ internal sealed class BackupOutput(bool json)
         else
         {
             ResultTable.Write(ResultTable.CreateConsole(!Console.IsOutputRedirected), ListColumns, [.. list.Backups.Reverse().Select(RowOf)]);
+            foreach (var table in list.Tables ?? [])
+            {
+                Console.WriteLine(table);
+            }
         }
 
         return ExitCodes.Success;
@@ -86,7 +90,10 @@ internal sealed class BackupOutput(bool json)
                     + $"tokens above {gap.After} up to {gap.End}: missing {string.Join(", ", gap.Missing.Select(labelAt))}"));
         }
 
-        Console.WriteLine(isComplete ? $"{backup.Name} is complete: it has every write that was acknowledged before it began"
+        var promise = backup.MissingDatacenters is { } missing
+            ? $"every write that was acknowledged at QUORUM, but may lack those at LOCAL_QUORUM in {string.Join(", ", missing)}"
+            : "every write that was acknowledged before it began";
+        Console.WriteLine(isComplete ? $"{backup.Name} is complete: it has {promise}"
             : isWritten ? $"{backup.Name} is incomplete"
             : "No backup was made");
         return isComplete ? ExitCodes.Success : ExitCodes.Failure;
@@ -102,6 +109,8 @@ internal sealed class BackupOutput(bool json)
         BackupSource.Describe(backup.Ended),
         backup.Parts.Count.ToString(CultureInfo.InvariantCulture),
         backup.Bytes > 0 ? ByteSize.Describe(backup.Bytes) : "",
-        backup.Complete ? "complete" : "incomplete",
+        !backup.Complete ? "incomplete"
+            : backup.MissingDatacenters is { } missing ? $"complete, without {string.Join(", ", missing)}"
+            : "complete",
     ];
 }

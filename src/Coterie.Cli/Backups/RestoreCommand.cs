@@ -29,7 +29,7 @@ internal static class RestoreCommand
         var roles = new Option<bool>("--roles") { Description = "Also restore roles, their permissions and their access keys" };
         var withoutKeys = new Option<bool>("--without-keys") { Description = "With --roles: leave out access keys, if their key file is lost" };
         var withoutTables = new Option<bool>("--without-tables") { Description = "With --roles: restore nothing else" };
-        var table = new Option<string[]>("--table") { Description = "Only this table; can be repeated", HelpName = "KEYSPACE.TABLE", AllowMultipleArgumentsPerToken = true };
+        var table = new Option<string[]>("--table") { Description = "Only this table or keyspace; can be repeated", HelpName = "KEYSPACE[.TABLE]", AllowMultipleArgumentsPerToken = true };
         var other = new Option<string?>("--as") { Description = "Restore under this name, next to the existing table in its keyspace", HelpName = "NAME" };
         var replace = new Option<bool>("--replace") { Description = "Replace the existing tables; they are dropped once all rows are restored" };
         var incomplete = new Option<bool>("--incomplete") { Description = "Restore what is there, even if parts of the backup are missing" };

@@ -147,6 +147,10 @@ internal static class StatusCommand
                 ? $"No complete backup of this cluster is known in {backup.To}"
                 : $"The last complete backup, {backup.Last}{(backup.To is null ? "" : $" in {backup.To}")}, "
                     + $"began {Duration.Describe(TimeSpan.FromSeconds(backup.AgeSeconds))} ago");
+            if (survey.Reports.Min(static report => report.Backup?.VerifiedAgeSeconds) is { } verified)
+            {
+                Console.WriteLine($"The last verified backup began {Duration.Describe(TimeSpan.FromSeconds(verified))} ago");
+            }
         }
     }
 

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Coterie.Dynamo.Requests;
+using Coterie.Model.Items;
 
 namespace Coterie.Dynamo.Backups;
 
@@ -10,8 +11,7 @@ internal static class BackupBinder
 
     private const int ListedMax = 100;
 
-    private static readonly string[] RefusedOverrides =
-        ["ProvisionedThroughputOverride", "OnDemandThroughputOverride", "SSESpecificationOverride", "VectorIndexOverride"];
+    private static readonly string[] RefusedOverrides = ["OnDemandThroughputOverride", "VectorIndexOverride"];
 
     public static CreateBackupPlan Create(Fields request, DynamoScope scope)
     {
@@ -52,12 +52,24 @@ internal static class BackupBinder
             throw DynamoException.NotSupported(refused, UpdateAfterwards);
         }
 
+        var encryption = request["SSESpecificationOverride"];
+        if (encryption?["Enabled"]?.AsBoolean() == true)
+        {
+            throw DynamoException.NotSupported("SSESpecificationOverride", UpdateAfterwards);
+        }
+
         var plan = new RestoreTablePlan(
             BackupArn.Parse(request.Required("BackupArn")),
             DynamoScope.CheckName(request.Required("TargetTableName")),
             request.Choice("BillingModeOverride", "PROVISIONED", "PAY_PER_REQUEST") is { } mode ? mode == "PROVISIONED" : null,
-            KeepsIndexes(request, "GlobalSecondaryIndexOverride"),
-            KeepsIndexes(request, "LocalSecondaryIndexOverride"));
+            IndexesIn(request["GlobalSecondaryIndexOverride"]),
+            IndexesIn(request["LocalSecondaryIndexOverride"]))
+        {
+            IsUnencrypted = encryption is not null,
+            Provisioned = request["ProvisionedThroughputOverride"] is { } rate
+                ? new Capacity(UnitsIn(rate, "ReadCapacityUnits"), UnitsIn(rate, "WriteCapacityUnits"))
+                : null,
+        };
         return scope.Catalog.Find(plan.Target) switch
         {
             null => plan,
@@ -66,10 +78,7 @@ internal static class BackupBinder
         };
     }
 
-    private static bool KeepsIndexes(Fields request, string member) => request[member]?.Elements() switch
-    {
-        null => true,
-        [] => false,
-        _ => throw DynamoException.NotSupported($"indexes in {member}", "leave it out to restore all of them, or empty to restore none"),
-    };
+    private static List<KeptIndex>? IndexesIn(Fields? given) => given?.Elements().Select(KeptIndex.Of).ToList();
+
+    private static long UnitsIn(Fields rate, string member) => rate.Required(member).AsNumber(1, long.MaxValue);
 }

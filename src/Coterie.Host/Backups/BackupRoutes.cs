@@ -1,6 +1,7 @@
 using Coterie.Backups;
 using Coterie.Backups.Catalog;
 using Coterie.Backups.Context;
+using Coterie.Backups.Restores;
 using Coterie.Backups.Runtime;
 using Coterie.Backups.Verification;
 using Coterie.Backups.Writing;
@@ -44,8 +45,28 @@ internal sealed class BackupRoutes(CoterieNode node, RunList runs)
     private static async Task<AdminAnswer> ListAsync(
         BackupContext context, BackupCatalog catalog, string? name, CancellationToken cancellationToken)
     {
-        var backups = (await catalog.ListAsync(cancellationToken)).Where(backup => name is null || backup.Name == name);
-        return RunList.Json(new BackupList(catalog.Store.Address, [.. backups]), PartJson.Default.BackupList);
+        var backups = (await catalog.ListAsync(cancellationToken)).Where(backup => name is null || backup.Name == name).ToList();
+        var list = new BackupList(catalog.Store.Address, backups);
+        if (name is not null && backups is [var named] && await TryReadPartsAsync(named) is { } parts)
+        {
+            var tables = RestorePlan.Of(new RestoreRequest(list.Address, []), parts).Tables;
+            list = list with { Tables = [.. tables.Select(static table => table.FullName)] };
+        }
+
+        return RunList.Json(list, PartJson.Default.BackupList);
+
+        async Task<IReadOnlyList<BackupPart>?> TryReadPartsAsync(BackupManifest backup)
+        {
+            try
+            {
+                return await catalog.ReadPartsAsync(backup.Folder, cancellationToken);
+            }
+            catch (BackupException)
+            {
+                // The backup is still listed, without its tables.
+                return null;
+            }
+        }
     }
 
     private AdminAnswer BackUp(ReadOnlyMemory<byte> body)

@@ -21,7 +21,13 @@ internal static class BackupSettings
             settings.Report("Backup:Every", "must be at least 1s, or 0s for no schedule");
         }
 
-        return new BackupOptions(to, every, keep, daily);
+        var within = settings.Length("Backup:VerifyWithin", BackupOptions.Default.VerifyWithin, TimeSpan.Zero, TimeSpan.FromDays(366));
+        if (within > TimeSpan.Zero && within < TimeSpan.FromMinutes(1))
+        {
+            settings.Report("Backup:VerifyWithin", "must be at least 1min, or 0s for never");
+        }
+
+        return new BackupOptions(to, every, keep, daily) { VerifyWithin = within };
     }
 
     /// <summary>An invalid address is not quoted, since it may contain a secret.</summary>

@@ -2,6 +2,7 @@ using System.Collections;
 using System.Net;
 using Coterie.Host.Configuration;
 using Coterie.Model.Metadata;
+using Coterie.Node;
 using Coterie.Repair;
 using Coterie.Replica.Merkle;
 using Microsoft.Extensions.Logging;
@@ -74,7 +75,9 @@ public sealed class EmbeddedNode
     /// <inheritdoc cref="RunningNode.InjectFaults"/>
     internal void InjectFaults(bool arePeersOut, bool areClientsOut, TimeSpan delay) => _node.InjectFaults(arePeersOut, areClientsOut, delay);
 
-    internal ClusterMetadata Metadata => _node.Node.Metadata;
+    internal CoterieNode Node => _node.Node;
+
+    internal ClusterMetadata Metadata => Node.Metadata;
 
     /// <summary>Returns a digest of the local rows per table and replica group. A group has the same name on all its replicas.</summary>
     internal List<(string Table, UInt128 Group, UInt128 Digest)> Digests() =>

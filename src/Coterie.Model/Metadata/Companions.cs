@@ -25,7 +25,12 @@ public static class Companions
 
     /// <summary>The options for a copy of a table's rows.</summary>
     public static TableOptions WithoutHistory(TableOptions options) =>
-        options with { Feed = null, Items = options.Items is ItemTable items ? items with { Streams = [] } : options.Items };
+        options with
+        {
+            Feed = null,
+            Restore = null,
+            Items = options.Items is ItemTable items ? items with { Streams = [] } : options.Items,
+        };
 
     /// <summary>The next change that a copy of a table needs before its rows are written; null if there is none.</summary>
     public static MetadataChange? BeforeRows(TableSchema original, TableSchema copy, KeyspaceSchema keyspace)

@@ -71,7 +71,8 @@ public sealed record DropKeyspace(string Name, bool IfExists) : DroppingChange;
 /// <summary>CREATE TABLE. The storage id in <see cref="Table"/> is ignored: applying the entry assigns the next one.</summary>
 public sealed record CreateTable(TableSchema Table, bool IfNotExists) : MetadataChange
 {
-    public override FormatLevel LeastLevel => Table.Options.SweepExpired != ExpirySweep.Unset ? TableOptions.SweepExpiredSince
+    public override FormatLevel LeastLevel => Table.Options.Restore is not null ? RestoreMark.TypedSince
+        : Table.Options.SweepExpired != ExpirySweep.Unset ? TableOptions.SweepExpiredSince
         : Table.IsAddWins ? AddWins.Since
         : Table.Feed is not null ? FeedOptions.Since
         : Table.Options.Items is { } items ? items.LeastLevel
@@ -87,6 +88,7 @@ public sealed record AlterTable(string Keyspace, string Name, bool IfExists, Tab
     public override FormatLevel LeastLevel => Alteration switch
     {
         AddColumns add => add.Columns.Select(static column => column.Type.LeastLevel).Append(Since).Max(),
+        SetTableOptions { Values.Restore: not null } => RestoreMark.TypedSince,
         SetTableOptions { Values.SweepExpired: not ExpirySweep.Unset } => TableOptions.SweepExpiredSince,
         SetTableOptions { Values.Feed: not null } => FeedOptions.Since,
         _ => Since,

@@ -228,7 +228,8 @@ public static class MetadataTransition
         table = TypeChanges.Current(keyspace, table);
         if ((SchemaNames.TableProblem(table.Name, metadata.FormatLevel) ?? SchemaRules.TableProblem(table)
             ?? AddWins.Problem(keyspace, table) ?? SchemaRules.CounterProblem(keyspace, table)
-            ?? TypeChanges.UnknownType(keyspace, table) ?? IdProblem(metadata, table)) is { } problem)
+            ?? TypeChanges.UnknownType(keyspace, table) ?? IdProblem(metadata, table)
+            ?? PositionComments.Problem(null, table, metadata)) is { } problem)
         {
             return Refused(metadata, ChangeRefusal.Invalid, problem);
         }

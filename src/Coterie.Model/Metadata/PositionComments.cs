@@ -2,7 +2,7 @@ using Coterie.Model.Schema;
 
 namespace Coterie.Model.Metadata;
 
-/// <summary>Restores and imports keep their positions in a table's comment. A late position must not mark a finished table again.</summary>
+/// <summary>Guards the positions of restores and imports: neither a late position nor a comment may mark a finished table.</summary>
 public static class PositionComments
 {
     /// <summary>
@@ -11,10 +11,19 @@ public static class PositionComments
     /// </summary>
     public static string BeforeItems(TableSchema table) => $" into {table.Id} is complete up to item ";
 
-    internal static string? Problem(TableSchema table, TableSchema altered, ClusterMetadata metadata) =>
-        metadata.FormatLevel >= RestoreMark.PositionSince && (RestoreMark.IsLatePosition(table, altered) || IsLateImport(table, altered))
-            ? $"The comment is the position of a restore or import into {table.Keyspace}.{table.Name} that has ended"
+    /// <param name="table">Null for a new table.</param>
+    internal static string? Problem(TableSchema? table, TableSchema altered, ClusterMetadata metadata)
+    {
+        if (table is not null && metadata.FormatLevel >= RestoreMark.PositionSince
+            && (RestoreMark.IsLatePosition(table, altered) || IsLateImport(table, altered)))
+        {
+            return $"The comment is the position of a restore or import into {table.Keyspace}.{table.Name} that has ended";
+        }
+
+        return metadata.FormatLevel >= RestoreMark.TypedSince && RestoreMark.IsImitated(table, altered)
+            ? $"The comment would mark {altered.Keyspace}.{altered.Name} as being restored: choose another"
             : null;
+    }
 
     /// <summary>Position 0 begins an import.</summary>
     private static bool IsLateImport(TableSchema table, TableSchema altered) =>

@@ -1,12 +1,18 @@
+using System.Buffers;
 using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
 using Coterie.Model.Formats;
 using Coterie.Model.Schema;
+using Coterie.Model.Wire;
 
 namespace Coterie.Model.Metadata;
 
-/// <summary>The marker in a table's comment while the table is being restored. The marker and the table's id let any node resume the restore.</summary>
+/// <summary>Marks a table that is being restored. The marker and the table's id let any node resume the restore.</summary>
+/// <remarks>
+/// From format level 11 it is <see cref="TableOptions.Restore"/>, which no statement can set. The table's comment only repeats it for
+/// people. Below that level it is the comment itself, which counts only for a table whose id a restore has derived.
+/// </remarks>
 /// <param name="Backup">The backup's name.</param>
 /// <param name="Replaces">The name of the table that the marked table will replace, or null if the marked table already has its final name.</param>
 public sealed record RestoreMark(string Backup, string? Replaces)
@@ -16,6 +22,7 @@ public sealed record RestoreMark(string Backup, string? Replaces)
     private const string BeforePosition = "; attempt ";
     private const string BeforeToken = " is complete up to token ";
     private const int RunBytes = 6;
+    private const int TextBytesMax = 1_024;
 
     /// <summary>The UUID version for custom, application-defined layouts.</summary>
     private const int IdVersion = 8;
@@ -23,24 +30,50 @@ public sealed record RestoreMark(string Backup, string? Replaces)
     /// <summary>The first format level at which a marker may end with a position.</summary>
     public static FormatLevel PositionSince { get; } = new(10);
 
+    /// <summary>The first format level with <see cref="TableOptions.Restore"/>.</summary>
+    public static FormatLevel TypedSince { get; } = new(11);
+
     public string Comment => Replaces is null ? Before + Backup : Before + Backup + Between + Replaces;
 
     public string CommentAt(string basis, Token done) =>
         string.Create(CultureInfo.InvariantCulture, $"{Comment}{BeforePosition}{basis}{BeforeToken}{done.Value}");
 
-    /// <summary>The token up to which a table has all its rows. A position with another basis is ignored.</summary>
-    public static Token DoneOf(TableSchema table, string basis) =>
-        table.Options.Comment.Split($"{BeforePosition}{basis}{BeforeToken}") is [_, var token]
-        && long.TryParse(token, CultureInfo.InvariantCulture, out var done)
-            ? new Token(done)
-            : Token.Minimum;
+    /// <summary>The token up to which the table has all its rows, and what that depends on. Null if none is recorded.</summary>
+    public RestorePosition? Position { get; init; }
 
-    /// <summary>Returns the table's marker, or null if it has none.</summary>
+    /// <summary>The token up to which a table has all its rows. A position with another basis is ignored.</summary>
+    public static Token DoneOf(TableSchema table, string basis)
+    {
+        if (table.Options.Restore is { } mark)
+        {
+            return mark.Position is { } position && position.Basis == basis ? position.Done : Token.Minimum;
+        }
+
+        return table.Options.Comment.Split($"{BeforePosition}{basis}{BeforeToken}") is [_, var token]
+            && long.TryParse(token, CultureInfo.InvariantCulture, out var done)
+                ? new Token(done)
+                : Token.Minimum;
+    }
+
+    /// <summary>Returns the table's marker without its position, or null if it has none.</summary>
     public static RestoreMark? Of(TableSchema table) =>
+        table.Options.Restore is { } mark ? mark with { Position = null } : table.Id.Version == IdVersion ? InComment(table) : null;
+
+    /// <summary>Returns the marker that the table's comment reads like, whoever wrote it.</summary>
+    public static RestoreMark? InComment(TableSchema table) =>
         table.Options.Comment.StartsWith(Before, StringComparison.Ordinal)
         && table.Options.Comment[Before.Length..].Split(BeforePosition)[0].Split(Between, 2) is var words
             ? new RestoreMark(words[0], words.ElementAtOrDefault(1))
             : null;
+
+    /// <summary>Adds this marker to the options of a new table.</summary>
+    public TableOptions On(TableOptions options, FormatLevel level) =>
+        options with { Comment = Comment, Restore = level >= TypedSince ? this : null };
+
+    /// <summary>The alteration that records a position, in the form in which the table was marked.</summary>
+    public SetTableOptions At(RestorePosition position, TableSchema table) => table.Options.Restore is null
+        ? new(new TableOptions { Comment = CommentAt(position.Basis, position.Done) }, GivenOptions.Comment)
+        : new(new TableOptions { Restore = this with { Position = position } }, GivenOptions.None);
 
     /// <summary>Whether a restore is still writing rows to the table. A table that has replaced the old table is complete, even if still marked.</summary>
     public static bool IsFilling(TableSchema table) => Of(table) is { } mark && !(mark.Replaces == table.Name && table.Id.Version == IdVersion);
@@ -51,7 +84,7 @@ public sealed record RestoreMark(string Backup, string? Replaces)
 
     /// <summary>Returns the restorable tables. DynamoDB indexes are rebuilt instead, and transaction records are obsolete.</summary>
     public static IEnumerable<TableSchema> TablesOf(ClusterMetadata metadata) =>
-        metadata.Keyspaces.Values.SelectMany(static keyspace => keyspace.VisibleTables);
+        metadata.Keyspaces.Values.Where(static keyspace => !keyspace.IsStartCheck).SelectMany(static keyspace => keyspace.VisibleTables);
 
     /// <summary>Derives a restored table's id, which still identifies the table as restored after the marker is removed. The first bytes are shared by all
     /// tables of one restore, and the rest identify the source rows.</summary>
@@ -68,6 +101,30 @@ public sealed record RestoreMark(string Backup, string? Replaces)
     }
 
     /// <summary>Whether an alteration records a position for a marker that the table does not have.</summary>
-    internal static bool IsLatePosition(TableSchema table, TableSchema altered) =>
-        Of(altered) is { } mark && altered.Options.Comment != mark.Comment && mark != Of(table);
+    internal static bool IsLatePosition(TableSchema table, TableSchema altered) => altered.Options.Restore is not null
+        ? table.Options.Restore is null || Of(altered) != Of(table)
+        : InComment(altered) is { } mark && altered.Options.Comment != mark.Comment && mark != InComment(table);
+
+    /// <summary>Whether a new or altered table has a marker that only its comment gives it, and did not have that before.</summary>
+    internal static bool IsImitated(TableSchema? before, TableSchema table) =>
+        table.Options.Restore is null && Of(table) is { } mark && (before is not { Options.Restore: null } || mark != Of(before));
+
+    internal void Write(IBufferWriter<byte> writer)
+    {
+        writer.WriteString(Backup);
+        writer.WriteString(Replaces ?? "");
+        writer.WriteString(Position?.Basis ?? "");
+        writer.WriteInt64(Position?.Done.Value ?? 0);
+    }
+
+    internal static RestoreMark Read(ref ByteReader reader)
+    {
+        var (backup, replaces) = (reader.ReadString(TextBytesMax, "name of a backup"), reader.ReadString(TextBytesMax, "table name"));
+        var position = new RestorePosition(reader.ReadString(TextBytesMax, "basis of a restore"), new Token(reader.ReadInt64()));
+        return new RestoreMark(backup, replaces.Length > 0 ? replaces : null) { Position = position.Basis.Length > 0 ? position : null };
+    }
 }
+
+/// <param name="Basis">A digest of where the rows came from and where they went. The position counts only while that is the same.</param>
+/// <param name="Done">The token up to which the table has all its rows.</param>
+public sealed record RestorePosition(string Basis, Token Done);

@@ -33,6 +33,9 @@ internal static class SchemaCodec
 
     /// <summary>A flag in the same byte, since format level 10: the rule for sweeping expired cells comes last.</summary>
     private const byte SweepFlag = 0x10;
+
+    /// <summary>Set in the timestamps byte, from format level 11, if the marker of a restore comes last.</summary>
+    private const byte RestoreFlag = 0x08;
     private const int LeastColumnBytes = 12;
     private const int LeastTableBytes = 48;
     private const int LeastDroppedBytes = 19;
@@ -340,7 +343,7 @@ internal static class SchemaCodec
         writer.WriteByte((byte)options.ReadRepair);
         writer.WriteByte((byte)((byte)options.Timestamps | (options.Items is null ? 0 : ItemsFlag)
             | (options.Conflicts == ConflictRule.AddWins ? AddWinsFlag : 0) | (options.Feed is null ? 0 : FeedFlag)
-            | (options.SweepExpired == ExpirySweep.Unset ? 0 : SweepFlag)));
+            | (options.SweepExpired == ExpirySweep.Unset ? 0 : SweepFlag) | (options.Restore is null ? 0 : RestoreFlag)));
         writer.WriteByte((byte)options.SpeculativeRetry.Kind);
         writer.WriteInt64(BitConverter.DoubleToInt64Bits(options.SpeculativeRetry.Value));
         writer.WriteInt32(options.Extra.Count);
@@ -360,6 +363,8 @@ internal static class SchemaCodec
         {
             writer.WriteByte((byte)options.SweepExpired);
         }
+
+        options.Restore?.Write(writer);
     }
 
     internal static TableOptions ReadOptions(ref ByteReader reader)
@@ -372,7 +377,7 @@ internal static class SchemaCodec
             DefaultTimeToLiveSeconds = reader.ReadInt32(),
             ReadRepair = (ReadRepair)AtMost(reader.ReadByte(), (byte)ReadRepair.None, "read repair"),
             Timestamps = (TimestampSource)AtMost(
-                (byte)((timestamps = reader.ReadByte()) & ~(ItemsFlag | AddWinsFlag | FeedFlag | SweepFlag)),
+                (byte)((timestamps = reader.ReadByte()) & ~(ItemsFlag | AddWinsFlag | FeedFlag | SweepFlag | RestoreFlag)),
                 (byte)TimestampSource.Server,
                 "timestamps"),
             Conflicts = (timestamps & AddWinsFlag) == 0 ? ConflictRule.LastWriteWins : ConflictRule.AddWins,
@@ -395,6 +400,7 @@ internal static class SchemaCodec
             Items = (timestamps & ItemsFlag) == 0 ? null : ItemTableCodec.Read(ref reader),
             Feed = (timestamps & FeedFlag) == 0 ? null : FeedOptions.Read(ref reader),
             SweepExpired = (timestamps & SweepFlag) == 0 ? ExpirySweep.Unset : ReadSweep(ref reader),
+            Restore = (timestamps & RestoreFlag) == 0 ? null : RestoreMark.Read(ref reader),
         };
     }
 

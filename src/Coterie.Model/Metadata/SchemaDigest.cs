@@ -118,6 +118,7 @@ internal static class SchemaDigest
         properties.Add("timestamps", options.Timestamps, defaults.Timestamps);
         properties.Add("conflicts", options.Conflicts, defaults.Conflicts);
         properties.Add("sweep_expired", options.SweepExpired, defaults.SweepExpired);
+        properties.Add("restore", options.Restore is not null, false);
         properties.Add("feed", options.Feed?.IsOn ?? false, false);
         properties.Add("feed shards", options.Feed?.Shards ?? 0, 0);
         properties.Add("feed period", options.Feed?.Period ?? 0, 0);

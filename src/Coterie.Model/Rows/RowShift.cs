@@ -4,7 +4,7 @@ using Coterie.Model.Time;
 namespace Coterie.Model.Rows;
 
 /// <summary>Shifts all timestamps of an encoded row by the same offset, and repositions the list elements that it adds to match.</summary>
-internal static class RowShift
+public static class RowShift
 {
     /// <param name="row">A validated row.</param>
     /// <param name="microseconds">The offset added to each timestamp.</param>

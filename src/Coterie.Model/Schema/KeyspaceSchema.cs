@@ -80,6 +80,9 @@ public sealed record KeyspaceSchema(
 
     private static ImmutableSortedDictionary<string, DroppedTable> NothingDropped { get; } = ImmutableSortedDictionary.Create<string, DroppedTable>(StringComparer.Ordinal);
 
+    /// <summary>Whether <c>coterie dev</c> checks its start with this keyspace. It has one copy, and no data of users.</summary>
+    public bool IsStartCheck => Name == "coterie_check";
+
     public bool IsLeaderBased => Consistency == KeyspaceConsistency.Global;
 
     /// <summary>The tables visible to clients, which excludes those for DynamoDB index entries and transaction records.</summary>

@@ -12,7 +12,7 @@ public sealed record TableOption(string Name, GivenOptions Flag)
 {
     public static ImmutableArray<TableOption> All { get; } =
     [
-        new("comment", GivenOptions.Comment) { Alter = static (now, given) => now with { Comment = given.Comment } },
+        new("comment", GivenOptions.Comment) { Alter = static (now, given) => now with { Comment = given.Comment, Restore = null } },
         new("default_time_to_live", GivenOptions.DefaultTimeToLive)
         {
             Alter = static (now, given) => now with { DefaultTimeToLiveSeconds = given.DefaultTimeToLiveSeconds },
@@ -88,6 +88,6 @@ public sealed record TableOption(string Name, GivenOptions Flag)
     {
         var given = All.Where(option => set.Given.HasFlag(option.Flag));
         var merged = given.Aggregate(options, (now, option) => option.Alter(now, set.Values));
-        return merged with { Extra = merged.Extra.SetItems(set.Values.Extra) };
+        return merged with { Extra = merged.Extra.SetItems(set.Values.Extra), Restore = set.Values.Restore ?? merged.Restore };
     }
 }

@@ -92,5 +92,8 @@ public sealed record TableOptions
     /// <summary>Null if the table has never had a change feed. In ALTER TABLE, null if the option is not given.</summary>
     public FeedOptions? Feed { get; init; }
 
+    /// <summary>Set by a restore until it has finished the table. In ALTER TABLE, a new position; a new comment removes it.</summary>
+    public Metadata.RestoreMark? Restore { get; init; }
+
     public ImmutableSortedDictionary<string, string> Extra { get; init; } = ImmutableSortedDictionary.Create<string, string>(StringComparer.Ordinal);
 }

@@ -221,7 +221,10 @@ public sealed class BucketBackupTests : IDisposable
         if (isDamaged)
         {
             _rig.Bucket.Objects[key] = (Flipped(intact.Content, 7), intact.Modified);
-            Assert.Contains(key, Assert.Single(await _rig.VerifyAsync()), StringComparison.Ordinal);
+            Assert.Collection(
+                await _rig.VerifyAsync(),
+                problem => Assert.Contains(key, problem, StringComparison.Ordinal),
+                static problem => Assert.StartsWith("it is incomplete", problem, StringComparison.Ordinal));
         }
 
         await _rig.BackUpAsync("b", 2, 1);

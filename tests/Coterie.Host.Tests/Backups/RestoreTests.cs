@@ -8,6 +8,7 @@ using Coterie.Host.Backups;
 using Coterie.Host.ObjectStores;
 using Coterie.Model.Keys;
 using Coterie.Model.Metadata;
+using Coterie.Node;
 using Coterie.Processes.Fixtures;
 using Coterie.Testing;
 
@@ -26,6 +27,8 @@ public sealed class RestoreTests : IAsyncLifetime
     private string Backups => Path.Combine(_directory.FullName, "backups");
 
     private IPEndPoint Admin => _cluster.Nodes[0].AdminAddress;
+
+    private CoterieNode Node => _cluster.Nodes[0].Reachable!.Node;
 
     public async ValueTask InitializeAsync()
     {
@@ -115,7 +118,6 @@ public sealed class RestoreTests : IAsyncLifetime
     public async Task A_rerun_resumes_the_restore_and_skips_finished_tables()
     {
         var request = await BreakOffAsync("s.a", "s.b");
-        await RunAsync("TRUNCATE s.a");
 
         Assert.Null((await RestoreAsync(request)).Failure);
         Assert.Equal((0, 2), (await CountAsync("s.a"), await CountAsync("s.b")));
@@ -138,14 +140,14 @@ public sealed class RestoreTests : IAsyncLifetime
             change == "parts" ? [] : [part.Node],
             change == "members" ? part.Metadata with { Nodes = part.Metadata.Nodes.Clear() } : part.Metadata,
             BitConverter.GetBytes(change == "loss" ? 1L : 0L));
-        var comment = new RestoreMark("one", null).CommentAt(basis, Partitioner.TokenOf([0, 0, 0, 1]));
-        await RunAsync($"ALTER TABLE s.b WITH comment = '{comment}'");
+        var position = new RestoreMark("one", null).At(new(basis, Partitioner.TokenOf([0, 0, 0, 1])), Node.Metadata.Table("s", "b")!);
+        await Node.MetadataChanger!.ChangeAsync(new AlterTable("s", "b", IfExists: false, position), Cancel);
         await RunAsync(change == "storage" ? ["TRUNCATE s.b"] : []);
 
         var restored = await RestoreAsync(request);
 
         Assert.Equal(written, Assert.Single(restored.Tables).Rows);
-        Assert.Equal(2, await CountAsync("s.b"));
+        Assert.Equal(written, await CountAsync("s.b"));
     }
 
     [Fact]
@@ -249,14 +251,17 @@ public sealed class RestoreTests : IAsyncLifetime
         await Until.TrueAsync("the write is numbered", async () => await CountAsync("s.log_feed WHERE feed_seq = 1 ALLOW FILTERING") == 1);
     }
 
-    /// <summary>Simulates a restore from the backup <c>one</c> that was interrupted while filling <c>s.b</c>.</summary>
+    /// <summary>Runs a restore from the backup <c>one</c> that writes no rows, and is interrupted while filling <c>s.b</c>.</summary>
     private async Task<RestoreRequest> BreakOffAsync(params string[] tables)
     {
         await BackUpAsync("one");
         await RunAsync("DROP TABLE s.a", "DROP TABLE s.b");
         var request = new RestoreRequest(Backups, tables);
-        Assert.Null((await RestoreAsync(request)).Failure);
-        await RunAsync("TRUNCATE s.b", "INSERT INTO s.b (k) VALUES (1)", "ALTER TABLE s.b WITH comment = 'being restored from the backup one'");
+        var catalog = new BackupCatalog(new DirectoryStore(Backups));
+        var steps = await RestoreSteps.OfAsync(request, Node.Metadata, Guid.NewGuid(), _ => catalog.ReadPartsAsync("one", Cancel));
+        var schema = new RestoredSchema(Node.MetadataChanger!, () => Node.Metadata, steps.Plan.Metadata, Node.Time, Assert.Fail);
+        await Assert.ThrowsAsync<OperationCanceledException>(() => steps.RunAsync(
+            schema, static (_, table) => table.Name == "b" ? throw new OperationCanceledException() : Task.CompletedTask, _ => { }, Cancel));
         return request;
     }
 

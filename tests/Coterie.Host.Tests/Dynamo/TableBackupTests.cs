@@ -4,6 +4,7 @@ using Coterie.Dynamo;
 using Coterie.Dynamo.Backups;
 using Coterie.Dynamo.Tables;
 using Coterie.Host.Backups;
+using Coterie.Model.Formats;
 using Coterie.Model.Ids;
 using Coterie.Model.Metadata;
 using Coterie.Model.Metadata.Access;
@@ -100,9 +101,11 @@ public sealed class TableBackupTests(StoreCluster cluster)
         const string Table = "'TableName': 'marked'";
         var directory = cluster.NewDirectory();
         await cluster.CreateAsync("marked");
+        var plain = cluster[0].Metadata.Table("dynamodb", "marked")!;
+        await cluster.AskAsync("DeleteTable", Table);
         await KeepOneAsync("awaited");
-        var mark = new SetTableOptions(new TableOptions { Comment = new RestoreMark("awaited", null).Comment }, GivenOptions.Comment);
-        await cluster.ChangeAsync(new AlterTable("dynamodb", "marked", IfExists: false, mark));
+        var marked = new RestoreMark("awaited", null).On(plain.Options, FormatLevel.Newest);
+        await cluster.ChangeAsync(new CreateTable(new("dynamodb", "marked", Guid.NewGuid(), default, plain.Columns, marked), false));
         await cluster[1].ConfirmMetadataAsync("");
         await cluster[2].ConfirmMetadataAsync("");
 
@@ -182,6 +185,15 @@ public sealed class TableBackupTests(StoreCluster cluster)
         Assert.Empty(await ListAsync($"{Page}, 'TimeRangeUpperBound': {created}"));
         Assert.Equal("ValidationException", await cluster.ErrorAsync("DeleteBackup", Of(arn)));
         await cluster.AskAsync(Restore, Into("bare", arn) + ", 'LocalSecondaryIndexOverride': []");
+        const string Same = """
+            , 'SSESpecificationOverride': {'Enabled': false}, 'LocalSecondaryIndexOverride': [{'IndexName': 'by-g',
+              'KeySchema': [{'AttributeName': 'p', 'KeyType': 'HASH'}, {'AttributeName': 'g', 'KeyType': 'RANGE'}],
+              'Projection': {'ProjectionType': 'ALL'}}]
+            """;
+        var changed = Same.Replace("'ALL'", "'KEYS_ONLY'", StringComparison.Ordinal);
+        Assert.Equal("ValidationException", await cluster.ErrorAsync(Restore, Into("same", arn) + changed));
+        await cluster.AskAsync(Restore, Into("same", arn) + Same);
+        Assert.Single((await UntilActiveAsync("same"))["LocalSecondaryIndexes"]!.AsArray());
         Assert.Null((await UntilActiveAsync("bare"))["LocalSecondaryIndexes"]);
         Assert.Equal(2, (int)(await cluster.AskAsync("Scan", "'TableName': 'bare', 'ConsistentRead': true"))["Count"]!);
 
@@ -252,7 +264,7 @@ public sealed class TableBackupTests(StoreCluster cluster)
         var (backups, id) = (cluster.Runtime.Tables!, arn.Split('/')[^1]);
         var backup = TableBackup.AllOf((await backups.FindAsync(id, Cancel))!, (await backups.ReadMetadataAsync(id, Cancel))!).Single();
         var scope = new DynamoScope(new DynamoCatalog(cluster[0].Metadata), DateTimeOffset.UnixEpoch, null!, default, null!, "");
-        var plan = new RestoreTablePlan(backup.Arn, name, IsProvisioned: null, KeepsGlobalIndexes: true, KeepsLocalIndexes: true);
+        var plan = new RestoreTablePlan(backup.Arn, name, IsProvisioned: null, GlobalIndexes: null, LocalIndexes: null);
         var create = plan.Create(backup, await backups.PlanRestoreAsync(backup, name, Cancel), node, scope);
         var locks = Directory.CreateDirectory(Path.Combine(cluster.Backups, BackupLayout.Locks(id)));
         await File.WriteAllTextAsync(Path.Combine(locks.FullName, $"reading-{create.Table.Id:N}"), "", Cancel);

@@ -93,7 +93,9 @@ public sealed class SliceSchedulerTests
     {
         var failed = SliceProgress.Failed("bad") with { IsFatal = isFatal };
 
-        Assert.Equal(message, (await Assert.ThrowsAsync<BackupException>(() => RunAsync((_, _) => failed))).Message);
+        var failure = await Assert.ThrowsAnyAsync<BackupException>(() => RunAsync((_, _) => failed));
+
+        Assert.Equal((message, isFatal), (failure.Message, failure is TableRestoreException));
         Assert.Equal(isFatal ? 3 : 9, _team.Orders.Count(static order => order.Slice is null));
     }
 

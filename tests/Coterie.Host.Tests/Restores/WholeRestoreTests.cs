@@ -118,6 +118,9 @@ public sealed class WholeRestoreTests : IAsyncLifetime
         {
             var path = Path.Combine(Backups, "one", description.Node, "backup.json");
             await File.WriteAllBytesAsync(path, (description with { StampCeilings = null }).Encode(), Cancel);
+            var older = (await new BackupCatalog(new DirectoryStore(Backups)).FindAsync("one", Cancel))! with { Checksums = null };
+            path = Path.Combine(Backups, BackupLayout.Manifest("one"));
+            await File.WriteAllBytesAsync(path, CheckedJson.Encode(older, PartJson.Default.BackupManifest), Cancel);
         }
 
         await RestoreAsync(await StartAsync("new"));

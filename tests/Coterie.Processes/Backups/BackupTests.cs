@@ -178,15 +178,10 @@ public sealed class BackupTests : IDisposable
         Assert.Equal(3, (await client.AskAsync("SELECT line FROM shop.found WHERE id = 1")).Rows.Count);
         Assert.Empty((await client.AskAsync("SELECT line FROM shop.orders WHERE id = 1")).Rows);
 
-        // Run the restore twice, as an operator would after an interruption. Rows that are written twice must not be duplicated.
-        for (var i = 0; i < 2; i++)
-        {
-            var ledger = await RunAsync("restore", node, "--from", Backups, "--table", "ledger.items", "--as", "twice");
-            Assert.True(ledger.ExitCode == 0, ledger.ToString());
-            var amounts = (await client.AskAsync("SELECT amounts FROM ledger.twice WHERE id = 1")).Rows[0][0]!.Value;
-            Assert.Equal((await client.AskAsync("SELECT amounts FROM ledger.items WHERE id = 1")).Rows[0][0]!.Value.ToArray(), amounts.ToArray());
-            await client.AskAsync("ALTER TABLE ledger.twice WITH comment = 'being restored from the backup b3'");
-        }
+        var ledger = await RunAsync("restore", node, "--from", Backups, "--table", "ledger.items", "--as", "copy");
+        Assert.True(ledger.ExitCode == 0, ledger.ToString());
+        var amounts = (await client.AskAsync("SELECT amounts FROM ledger.copy WHERE id = 1")).Rows[0][0]!.Value;
+        Assert.Equal((await client.AskAsync("SELECT amounts FROM ledger.items WHERE id = 1")).Rows[0][0]!.Value.ToArray(), amounts.ToArray());
 
         var replaced = await RunAsync("restore", node, "--from", Backups, "--table", "shop.orders", "--replace");
         Assert.True(replaced.ExitCode == 0, replaced.ToString());

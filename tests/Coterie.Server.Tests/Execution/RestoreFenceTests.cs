@@ -20,8 +20,12 @@ public sealed class RestoreFenceTests
         await using var client = await cluster.ConnectAsync();
         await client.RunAsync(
             "CREATE KEYSPACE g WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 1} AND consistency = 'global'",
-            $"CREATE TABLE g.t (k text PRIMARY KEY) WITH comment = '{new RestoreMark("one", null).Comment}'");
+            "CREATE TABLE g.plain (k text PRIMARY KEY)");
         var (node, token) = (cluster.Nodes[0], Partitioner.TokenOf("a"u8));
+        var plain = node.Metadata.Table("g", "plain")!;
+        var marked = new RestoreMark("one", null).On(plain.Options, node.Metadata.FormatLevel);
+        var create = new CreateTable(new("g", "t", Guid.NewGuid(), default, plain.Columns, marked), IfNotExists: false);
+        await node.MetadataChanger!.ChangeAsync(create, TestContext.Current.CancellationToken);
         var (table, row, mutation) = (node.Metadata.Table("g", "t")!, new ArrayBufferWriter<byte>(), new ArrayBufferWriter<byte>());
         var cells = new RowWriter(row);
         cells.Marker(new Cell { Kind = CellKind.Plain, Timestamp = new WriteTimestamp(1) });

@@ -76,7 +76,7 @@ internal sealed class SimulatedBackupDisk(IStorageEngine engine, TimeProvider ti
 
         return _tableFiles.Find(file => content.WrittenSpan.SequenceEqual(file.Content)) is { Rows: not null } unchanged
             ? unchanged
-            : (new RowFileBounds($"{random.NextBits()}.sst", Level: 0, rows[0].Key, rows[^1].Key), content.WrittenSpan.ToArray());
+            : (new RowFileBounds($"{random.NextBits()}.sst", Level: 1, rows[0].Key, rows[^1].Key), content.WrittenSpan.ToArray());
     }
 
     private List<(byte[] Key, byte[] Value)> RowsOf(string path)

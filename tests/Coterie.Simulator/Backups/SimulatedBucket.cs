@@ -13,7 +13,9 @@ public sealed class SimulatedBucket
     /// <summary>The content of each key, and the bucket's time at its last write.</summary>
     public SortedDictionary<string, (byte[] Content, DateTimeOffset Modified)> Objects { get; } = new(StringComparer.Ordinal);
 
-    /// <summary>The chance that a request fails. Half of the failed writes and deletes still take effect, some of them much later.</summary>
+    /// <summary>
+    /// The chance that a request fails. Half of the failed writes and deletes still take effect, some of them much later.
+    /// </summary>
     public double FailChance { get; set; }
 
     /// <summary>The chance that a request hangs for up to <see cref="HangMax"/>.</summary>
@@ -23,6 +25,9 @@ public sealed class SimulatedBucket
 
     /// <summary>Called with the key of each object that is written.</summary>
     public Action<string>? Written { get; set; }
+
+    /// <summary>Called with the key of each object that is deleted.</summary>
+    public Action<string>? Deleted { get; set; }
 
     /// <summary>Returns one process's access to the bucket, or to a prefix in it.</summary>
     internal IObjectStore Open(string address, SimulatedProcess process, SeededRandom random) =>
@@ -61,6 +66,7 @@ public sealed class SimulatedBucket
             foreach (var key in keys)
             {
                 await RequestAsync(() => bucket.Objects.Remove(prefix + key), cancellationToken);
+                bucket.Deleted?.Invoke(prefix + key);
             }
         }
 

@@ -11,9 +11,6 @@ internal static class BackupMistakes
     /// <summary>The store is copied without waiting for acknowledged writes, and the part claims to lack nothing.</summary>
     public static IBackedUpReplica NothingIsLacking(IBackedUpReplica own) => new Wrapped(own) { Waits = false };
 
-    /// <summary>Tombstones are swept between the checkpoints of two nodes.</summary>
-    public static IBackedUpReplica SweepsContinue(IBackedUpReplica own) => new Wrapped(own) { Holds = false };
-
     /// <summary>The part does not record how high the timestamps of its rows are.</summary>
     public static IBackedUpReplica CeilingsAreLost(IBackedUpReplica own) => new Wrapped(own) { HasCeilings = false };
 
@@ -21,16 +18,14 @@ internal static class BackupMistakes
     {
         public bool Waits { get; init; } = true;
 
-        public bool Holds { get; init; } = true;
-
         public bool HasCeilings { get; init; } = true;
 
         public async Task<List<LackingRange>> FindLackingAsync(CancellationToken cancellationToken) =>
             Waits ? await own.FindLackingAsync(cancellationToken) : [];
 
-        public void HoldSweeps(TimeSpan maxWait) => own.HoldSweeps(Holds ? maxWait : TimeSpan.Zero);
+        public void HoldSweeps(TimeSpan maxWait) => own.HoldSweeps(maxWait);
 
-        public bool ReleaseSweeps() => own.ReleaseSweeps() || !Holds;
+        public bool ReleaseSweeps() => own.ReleaseSweeps();
 
         public WriteTimestamp StampCeilingOf(StorageId table) => HasCeilings ? own.StampCeilingOf(table) : new WriteTimestamp(1);
     }

@@ -17,6 +17,9 @@ public sealed class BackupReport
     /// <summary>The time since that backup began, or since the node started if there is none.</summary>
     public double AgeSeconds { get; init; }
 
+    /// <summary>The time since the last backup that the schedule has verified began, or null if none is known.</summary>
+    public double? VerifiedAgeSeconds { get; init; }
+
     /// <summary>The latest error since the node took part in a complete backup, or null if there was none.</summary>
     public string? Problem { get; init; }
 
@@ -27,6 +30,7 @@ public sealed class BackupReport
         EverySeconds = known.Options.IsScheduled ? known.Options.Every.TotalSeconds : null,
         Last = known.Last,
         AgeSeconds = Math.Round(known.Age.TotalSeconds, 3),
+        VerifiedAgeSeconds = known.VerifiedAge is { } age ? Math.Round(age.TotalSeconds, 3) : null,
         Problem = known.Problem,
     };
 }

@@ -12,9 +12,6 @@ internal sealed record PlacementReport(string ClusterId, long Epoch, QuorumRepor
 {
     public const string Path = "/api/placement";
 
-    /// <summary><c>coterie dev</c> checks its start with this keyspace. It has one copy and no data of users.</summary>
-    private const string StartCheck = "coterie_check";
-
     private static readonly ReplicaRequirement Majority = new(RequirementScope.Anywhere, 1) { Share = ReplicaShare.Majority };
 
     /// <summary>The keyspaces whose writes need a quorum at every consistency level.</summary>
@@ -24,7 +21,7 @@ internal sealed record PlacementReport(string ClusterId, long Epoch, QuorumRepor
     {
         var layouts =
             from keyspace in metadata.Keyspaces.Values
-            where !keyspace.Tables.IsEmpty && keyspace.Name != StartCheck
+            where !keyspace.Tables.IsEmpty && !keyspace.IsStartCheck
             from level in QuorumsOf(keyspace, mapOf(keyspace))
             group (keyspace.Name, level) by $"{level.Key} {string.Join(' ', level.Quorums.Select(SignatureOf))}" into same
             let first = same.First().level

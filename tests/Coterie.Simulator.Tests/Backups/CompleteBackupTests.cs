@@ -1,0 +1,176 @@
+using Coterie.Backups;
+using Coterie.Model.Metadata;
+using Coterie.Model.Schema;
+using Coterie.Raft;
+using Coterie.Simulator.Backups;
+using Coterie.Simulator.Cluster;
+using Coterie.Simulator.Mistakes;
+using Coterie.Simulator.Runs;
+using Coterie.Simulator.Tests.Runs;
+using Coterie.Simulator.Workloads;
+using static Coterie.Simulator.Tests.Backups.BackupScripts;
+
+namespace Coterie.Simulator.Tests.Backups;
+
+/// <summary>A backup is listed as complete exactly while it restores.</summary>
+public sealed class CompleteBackupTests
+{
+    [Fact]
+    public void A_keyspace_that_is_created_during_a_backup_does_not_stop_its_restore()
+    {
+        Action? duringBackup = null;
+        var backups = new SimulatedBackups(new SimulatedBucket { Written = _ => duringBackup?.Invoke() })
+        {
+            CheckpointDelayMax = static number => TimeSpan.FromSeconds(number == 3 ? 20 : 0),
+        };
+        Run(new() { Backups = backups }, (script, _) =>
+        {
+            var first = script.Cluster.Nodes[0];
+            var create = new CreateKeyspace(new KeyspaceSchema("late", first.Node!.Metadata.Keyspaces["s"].Replication), false);
+            var table = first.Node.Metadata.Table("s", "t")!;
+            duringBackup = () =>
+            {
+                duringBackup = null;
+                first.Machine.Process!.Post(async () =>
+                {
+                    await first.Node.MetadataChanger!.ChangeAsync(create, CancellationToken.None);
+                    var late = new TableSchema("late", "t", new Guid(1, 0, 0x4000, new byte[8]), default, table.Columns, table.Options);
+                    await first.Node.MetadataChanger.ChangeAsync(new CreateTable(late, false), CancellationToken.None);
+                });
+            };
+            script.MustBackUp("one");
+
+            Assert.Empty(first.Verify("one"));
+            Assert.Equal(["late.t", "s.t"], script.MustRestore("one").Tables.Select(static restored => restored.Table));
+        });
+    }
+
+    /// <summary>A restore reads a leader-based range from the latest part. Here that is of a follower whose disk is slow.</summary>
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_write_is_missing_unless_each_part_waits_for_the_committed_ones(bool waits)
+    {
+        var slow = 0;
+        var backups = new SimulatedBackups(new SimulatedBucket())
+        {
+            Replica = waits ? static own => own : BackupMistakes.NothingIsLacking,
+            CheckpointDelayMax = number => TimeSpan.FromSeconds(number == slow + 1 ? 2 : 0),
+        };
+        Run(new() { Backups = backups }, (script, _) =>
+        {
+            script.Must(
+                $"CREATE KEYSPACE g WITH replication = {Replication.Three} AND consistency = 'global'",
+                "CREATE TABLE g.t (k bigint PRIMARY KEY)",
+                "INSERT INTO g.t (k) VALUES (1)");
+            script.Wait(5);
+            slow = script.Cluster.Nodes[2].Node!.Groups[0].Role == RaftRole.Leader ? 1 : 2;
+            script.Cluster.Nodes[slow].SlowDisk.SyncDelay = TimeSpan.FromSeconds(15);
+            script.Must("DELETE FROM g.t WHERE k = 1");
+            script.MustBackUp("one");
+            script.Cluster.Nodes[slow].SlowDisk.SyncDelay = TimeSpan.Zero;
+            script.Wait(40);
+            script.MustRestore("one");
+
+            Assert.Equal(waits ? [] : [1], script.Longs("SELECT k FROM g.t"));
+        });
+    }
+
+    [Fact]
+    public void A_part_of_another_backup_is_not_used() => Run(new(), static (script, bucket) =>
+    {
+        script.MustBackUp("one");
+        script.Must("DELETE FROM s.t WHERE k = 1");
+        script.MustBackUp("two");
+        foreach (var node in script.Cluster.Nodes.Take(2))
+        {
+            bucket.KeysBelow($"one/{node.Node!.Id}/").ForEach(key => bucket.Objects[$"two{key[3..]}"] = bucket.Objects[key]);
+        }
+
+        var first = script.Cluster.Nodes[0];
+        Assert.Contains("incomplete", first.Restore(BackupCommands.All("two")).Failure, StringComparison.Ordinal);
+        Assert.Contains(first.Verify("two"), static problem => problem.Contains("a part of another backup", StringComparison.Ordinal));
+        Assert.Equal(["one"], script.CompleteBackups());
+    });
+
+    [Fact]
+    public void A_damaged_part_is_left_out_of_a_restore_and_its_files_are_not_reused() => Run(new(), static (script, bucket) =>
+    {
+        script.MustBackUp("one");
+        bucket.DamageFilesOf(script.Cluster.Nodes[1]);
+
+        Assert.NotEmpty(script.Cluster.Nodes[0].Verify("one"));
+        script.MustBackUp("two");
+        Assert.Empty(script.Cluster.Nodes[0].Verify("two"));
+        script.MustRestore("one");
+        Assert.Equal(Keys, script.Longs("SELECT k FROM s.t").Count);
+    });
+
+    [Fact]
+    public void A_damaged_backup_does_not_expire_early_and_is_complete_again_once_it_is_mended() => Run(new(), static (script, bucket) =>
+    {
+        script.MustBackUp("one");
+        script.MustBackUp("two");
+        bucket.DamageFilesOf(script.Cluster.Nodes[0]);
+        bucket.DamageFilesOf(script.Cluster.Nodes[1]);
+        script.Cluster.Nodes[0].Verify("two");
+        Assert.Equal(["one"], script.CompleteBackups());
+
+        script.MustBackUp("three", keep: 2);
+        script.Wait(10);
+
+        Assert.Empty(script.Cluster.Nodes[0].Verify("two"));
+        Assert.Equal(["three", "two", "one"], script.CompleteBackups());
+    });
+
+    [Fact]
+    public void A_backup_whose_deletion_was_interrupted_is_not_complete() => Run(new(), static (script, bucket) =>
+    {
+        script.MustBackUp("one");
+        var objects = bucket.KeysBelow("one/").Count;
+        var isHalfDeleted = false;
+        bucket.Deleted = _ => bucket.FailChance = (isHalfDeleted |= bucket.KeysBelow("one/").Count < objects) ? 1 : 0;
+        script.Cluster.Nodes[0].BackUp("two", keep: 1);
+        script.Await(() => isHalfDeleted);
+        script.Wait(30);
+        (bucket.Deleted, bucket.FailChance) = (null, 0);
+
+        Assert.NotEmpty(bucket.KeysBelow("one/"));
+        Assert.Equal(["two"], script.CompleteBackups());
+    });
+
+    [Fact]
+    public void A_backup_without_a_data_centre_says_so_and_does_not_expire_the_last_one_with_all() =>
+        Run(new() { Nodes = 5, Datacenters = 2 }, static (script, _) =>
+        {
+            script.MustBackUp("all", keep: 1);
+            script.Cluster.Nodes[1].Crash(silent: false);
+            script.Cluster.Nodes[3].Crash(silent: false);
+            script.Wait(20);
+
+            script.MustBackUp("earlier", keep: 1);
+            Assert.Equal(["dc2"], script.Cluster.Nodes[0].BackUp("later", keep: 1)!.MissingDatacenters!);
+            script.Wait(10);
+            Assert.Equal(["later", "all"], script.CompleteBackups());
+        });
+
+    [Fact]
+    public void The_schedule_finds_damage_and_reports_the_last_backup_that_it_verified()
+    {
+        var schedule = new BackupOptions(SimulatedBucket.Address, TimeSpan.FromDays(1), Keep: 5, KeepDaily: 0)
+        {
+            VerifyWithin = TimeSpan.FromSeconds(35),
+        };
+        Run(new() { Configure = options => options with { Backups = schedule } }, (script, bucket) =>
+        {
+            script.MustBackUp("one");
+            script.Await(() => script.Cluster.Nodes.All(static node => node.Node!.Backups!.Context.Known.VerifiedAge is not null));
+
+            bucket.DamageFilesOf(script.Cluster.Nodes[1]);
+            bucket.DamageFilesOf(script.Cluster.Nodes[2]);
+            script.Wait(schedule.VerifyWithin.TotalSeconds + 10);
+
+            Assert.DoesNotContain("one", script.CompleteBackups());
+        });
+    }
+}

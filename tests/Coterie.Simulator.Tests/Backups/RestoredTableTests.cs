@@ -1,0 +1,122 @@
+using Coterie.Host.Backups;
+using Coterie.Model.Formats;
+using Coterie.Model.Metadata;
+using Coterie.Model.Schema;
+using Coterie.Simulator.Backups;
+using Coterie.Simulator.Client;
+using Coterie.Simulator.Cluster;
+using Coterie.Simulator.Tests.Runs;
+using Coterie.Simulator.Workloads;
+using static Coterie.Simulator.Tests.Backups.BackupScripts;
+
+namespace Coterie.Simulator.Tests.Backups;
+
+/// <summary>Which tables a restore fills, and what clients can do to them meanwhile.</summary>
+public sealed class RestoredTableTests
+{
+    private const string Marked = "WITH comment = 'being restored from the backup one'";
+
+    private static readonly SimulatedClusterOptions Level10 = new()
+    {
+        Program = new(10),
+        Configure = static options => options with { Formats = options.Formats with { RaiseAfter = TimeSpan.FromSeconds(1) } },
+    };
+
+    private static readonly RestoreRequest FromOne = new($"{SimulatedBucket.Address}/one", []);
+
+    [Theory]
+    [InlineData("")]
+    [InlineData("AND consistency = 'global'")]
+    public void Collections_that_grew_past_the_limit_of_one_write_are_restored(string kind) => Run(new() { Nodes = 1 }, (script, _) =>
+    {
+        const int Elements = 70_000;
+        script.Must(
+            $"CREATE KEYSPACE big WITH replication = {new Replication(1)} {kind}",
+            "CREATE TABLE big.t (k int PRIMARY KEY, s set<int>, l list<int>)");
+        foreach (var values in Enumerable.Range(0, Elements).Chunk(Elements / 4).Select(static some => string.Join(',', some)))
+        {
+            script.Must($"UPDATE big.t SET s = s + {{{values}}}, l = l + [{values}] WHERE k = 1");
+        }
+
+        var before = Read();
+        script.MustBackUp("one");
+        script.MustRestore("one");
+
+        Assert.Equal(before, Read());
+
+        List<string> Read() => [.. script.Must(new CqlRequest("SELECT s, l FROM big.t", 1)).Rows[0].Select(Convert.ToHexString!)];
+    });
+
+    [Fact]
+    public void A_table_that_cannot_be_filled_takes_no_writes_and_does_not_stop_the_others() => Run(new(), static (script, bucket) =>
+    {
+        BreakOff(script, bucket);
+
+        Assert.Equal([7], script.Longs("SELECT k FROM s.z"));
+        Assert.Contains("takes no writes", script.AskOnce("INSERT INTO s.t (k) VALUES (99)", 0).Text, StringComparison.Ordinal);
+        const string Batch = "BEGIN BATCH INSERT INTO s.z (k) VALUES (1); DELETE FROM s.t WHERE k = 1; APPLY BATCH";
+        Assert.Contains("takes no writes", script.AskOnce(Batch, 0).Text, StringComparison.Ordinal);
+        script.Must("ALTER TABLE s.t WITH comment = ''", "INSERT INTO s.t (k) VALUES (99)");
+    });
+
+    [Fact]
+    public void A_comment_neither_blocks_a_restore_nor_keeps_a_backup() => Run(new(), static (script, _) =>
+    {
+        script.MustBackUp("one");
+        script.Must($"CREATE TABLE s.mine (k int PRIMARY KEY) {Marked}", $"ALTER TABLE s.t {Marked}", "INSERT INTO s.t (k) VALUES (99)");
+        script.MustRestore("one");
+        Assert.NotEqual(CqlOutcome.Ok, script.AskOnce($"ALTER TABLE s.t {Marked}", 0).Outcome);
+
+        script.MustBackUp("two", keep: 1);
+        script.Wait(10);
+        Assert.Equal(["two"], script.CompleteBackups());
+    });
+
+    /// <summary>Level 10 keeps the marker in the comment. Here it is set again, so all rows are written twice.</summary>
+    [Fact]
+    public void A_table_that_was_marked_below_level_11_stays_writable_and_is_resumed() =>
+        Run(Level10, static (script, _) =>
+    {
+        script.Must(
+            $"CREATE KEYSPACE g WITH replication = {Replication.Three} AND consistency = 'global'",
+            "CREATE TABLE g.t (k bigint PRIMARY KEY, l list<int>)",
+            "INSERT INTO g.t (k, l) VALUES (1, [3, 1, 2])");
+        script.MustBackUp("one");
+        script.Must("DROP TABLE g.t");
+        var request = FromOne with { Tables = ["g"] };
+        Assert.Null(script.Cluster.Nodes[0].Restore(request).Failure);
+        script.Must($"ALTER TABLE g.t {Marked}");
+        script.Cluster.Nodes.ToList().ForEach(static node => node.Program = FormatLevel.Newest);
+        script.RestartAll();
+        script.Await(() => script.Cluster.Nodes.All(static node => node.Node!.Metadata.FormatLevel == FormatLevel.Newest));
+
+        script.Must("INSERT INTO g.t (k) VALUES (2)");
+        Assert.Null(script.Cluster.Nodes[0].Restore(request).Failure);
+
+        Assert.Null(RestoreMark.Of(script.Cluster.Newest.Table("g", "t")!));
+        Assert.Equal([1], script.Longs("SELECT k FROM g.t WHERE k = 1 AND l CONTAINS 3 ALLOW FILTERING"));
+        Assert.Equal(3, script.Must(new CqlRequest("SELECT l FROM g.t WHERE k = 1", 1)).Rows[0][0]![3]);
+    });
+
+    [Fact]
+    public void A_restore_says_that_rows_expire() => Run(new(), static (script, _) =>
+    {
+        script.Must("ALTER TABLE s.t WITH default_time_to_live = 60");
+        script.MustBackUp("one");
+
+        Assert.Contains("s.t has a TTL, and its rows expire at their original times", script.MustRestore("one").Notes!);
+    });
+
+    /// <summary>Restores <c>s.t</c>, whose files are all damaged, and <c>s.z</c>.</summary>
+    private static void BreakOff(Script script, SimulatedBucket bucket)
+    {
+        script.Wait(5);
+        script.MustBackUp("before");
+        var files = bucket.KeysBelow(".files/");
+        script.Must("CREATE TABLE s.z (k bigint PRIMARY KEY)", "INSERT INTO s.z (k) VALUES (7)");
+        script.MustBackUp("one");
+        files.ForEach(key => bucket.Objects[key].Content[^1] ^= 1);
+        script.Must("DROP KEYSPACE s");
+        Assert.Contains("s.t", script.Cluster.Nodes[0].Restore(FromOne).Failure, StringComparison.Ordinal);
+    }
+}
