@@ -22,6 +22,9 @@ public sealed record DynamoScope(DynamoCatalog Catalog, DateTimeOffset Now, IdSo
 
     public AcceptedSettings Accepted { get; init; }
 
+    /// <summary>An import also puts items that do not fit the key of a global index, since they may be older than the index.</summary>
+    public bool IsImport { get; init; }
+
     /// <summary>Validates a table name, and returns it.</summary>
     internal static string CheckName(string name) => Violated(name) is [_, ..] broken ? throw Violations.Of(name, "tableName", broken) : name;
 

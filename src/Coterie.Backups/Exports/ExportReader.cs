@@ -16,6 +16,10 @@ internal sealed class ExportReader
     /// <summary>More than the JSON of any item: 400 KB of empty strings in a list take 3.7 MB.</summary>
     public const int LineBytesMax = 8 * 1024 * 1024;
 
+    /// <summary>Over 50,000 lines, as many files as Amazon imports, with long keys.</summary>
+    public const int FilesManifestBytesMax = 24 * 1024 * 1024;
+
+    private const int SummaryBytesMax = 64 * 1024;
     private const int PieceBytes = 64 * 1024;
     private const int NamedMax = 5;
 
@@ -47,6 +51,7 @@ internal sealed class ExportReader
     /// <summary>The file's place in the export. The rest of its key is ignored, because the export may have been copied.</summary>
     public static string NameOf(ExportFile file) => $"{Data}/{file.DataFileS3Key.Split('/')[^1]}";
 
+    /// <summary>Compares the file with its checksum, and reads its lines: it may have been damaged before that was computed.</summary>
     public async Task CheckAsync(ExportFile file, CancellationToken cancellationToken)
     {
         await using var content = await OpenAsync(file, cancellationToken);
@@ -54,6 +59,8 @@ internal sealed class ExportReader
         {
             throw Damaged($"{NameOf(file)} does not match its checksum");
         }
+
+        await ReadAsync(file, cancellationToken).CountAsync(cancellationToken);
     }
 
     /// <summary>Returns exactly as many lines as the manifest says, or throws.</summary>
@@ -83,21 +90,34 @@ internal sealed class ExportReader
     /// <summary>The summary is written last, so a folder without one is an unfinished export.</summary>
     private static async Task<string> FindAsync(IObjectStore store, CancellationToken cancellationToken)
     {
-        if (await store.ReadAsync(Summary, cancellationToken) is not null)
+        if (await store.ReadAsync(Summary, SummaryBytesMax, cancellationToken) is not null)
         {
             return "";
         }
 
         var parent = Path.GetFileName(store.Address) == Root ? "" : Root;
         List<string> found = [];
+        string? incremental = null;
         foreach (var id in (await store.ListFoldersAsync(parent, cancellationToken)).OrderDescending(StringComparer.Ordinal))
         {
-            if (found.Count < NamedMax && await store.ReadAsync(Join(parent, id, Summary), cancellationToken) is not null)
+            var (folder, key) = (Join(parent, id), Join(parent, id, Summary));
+            if (found.Count == NamedMax || await store.ReadAsync(key, SummaryBytesMax, cancellationToken) is not { } summary)
             {
-                found.Add(Join(parent, id));
+                continue;
+            }
+
+            if (summary.AsSpan().IndexOf("\"INCREMENTAL_EXPORT\""u8) < 0)
+            {
+                found.Add(folder);
+            }
+            else
+            {
+                incremental = folder;
             }
         }
 
+        // Without a full export, reading an incremental one gives the reason for the refusal.
+        found = found is [] && incremental is not null ? [incremental] : found;
         return found is [var only] ? only : throw new BackupException(found.Count == 0
             ? $"there is no finished export at {store.Address}: expected {Summary} there, or in {Root}/ID below it"
             : $"there are several exports at {store.Address}: add one to the address, such as {string.Join(", ", found)}");
@@ -105,7 +125,8 @@ internal sealed class ExportReader
 
     private async Task ReadManifestsAsync(CancellationToken cancellationToken)
     {
-        var summary = Parse(Summary, await ReadManifestAsync(Summary, cancellationToken), ExportJson.Default.ExportSummary);
+        var text = await ReadManifestAsync(Summary, SummaryBytesMax, cancellationToken);
+        var summary = Parse(Summary, text, ExportJson.Default.ExportSummary);
         if (summary.OutputFormat != Json)
         {
             throw new BackupException($"the export at {Address} has the format {summary.OutputFormat}: export the table again as {Json}");
@@ -116,7 +137,7 @@ internal sealed class ExportReader
             throw new BackupException($"the export at {Address} has the type {summary.ExportType}: only a {Full} can be imported");
         }
 
-        var listed = await ReadManifestAsync(Files, cancellationToken);
+        var listed = await ReadManifestAsync(Files, FilesManifestBytesMax, cancellationToken);
         var lines = listed.Split('\n', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
         DataFiles = [.. lines.Select(line => Parse(Files, line, ExportJson.Default.ExportFile))];
         (Items, Digest) = (summary.ItemCount, Convert.ToHexStringLower(Checksum(Encoding.UTF8.GetBytes(listed))));
@@ -126,12 +147,12 @@ internal sealed class ExportReader
         }
     }
 
-    private async Task<string> ReadManifestAsync(string name, CancellationToken cancellationToken)
+    private async Task<string> ReadManifestAsync(string name, int bytesMax, CancellationToken cancellationToken)
     {
-        var content = await _store.ReadAsync(Join(_folder, name), cancellationToken) ?? throw Damaged($"{name} is missing");
+        var content = await _store.ReadAsync(Join(_folder, name), bytesMax, cancellationToken) ?? throw Damaged($"{name} is missing");
         foreach (var checksum in ChecksumExtensions.Select(extension => Path.ChangeExtension(name, extension)))
         {
-            if (await _store.ReadAsync(Join(_folder, checksum), cancellationToken) is { } expected
+            if (await _store.ReadAsync(Join(_folder, checksum), SummaryBytesMax, cancellationToken) is { } expected
                 && Encoding.UTF8.GetString(expected).Trim() != Convert.ToBase64String(Checksum(content)))
             {
                 throw Damaged($"{name} does not match {checksum}");

@@ -10,9 +10,14 @@ using static Coterie.Backups.Exports.ExportFormat;
 namespace Coterie.Backups.Exports;
 
 /// <summary>Writes one export. Only the current data file is in memory.</summary>
-/// <param name="fileBytes">The compressed size at which a data file ends. Such a file takes one request, so its ETag is its MD5.</param>
+/// <param name="fileBytes">The compressed size at which the first data files end. Such a file takes one request.</param>
 internal sealed class ExportWriter(IObjectStore store, DateTimeOffset began, Guid id, int fileBytes = 7 * 1024 * 1024) : IDisposable
 {
+    /// <summary>The size doubles after so many files, so that 3 TB stay within the 50,000 objects that Amazon imports.</summary>
+    private const int FilesOfOneSize = 8_192;
+
+    private const int FileBytesMax = 512 * 1024 * 1024;
+
     private readonly string _id = $"{began.ToUnixTimeMilliseconds():D14}-{id.ToString("N")[..8]}";
     private readonly List<ExportFile> _files = [];
     private readonly MemoryStream _file = new();
@@ -29,6 +34,9 @@ internal sealed class ExportWriter(IObjectStore store, DateTimeOffset began, Gui
             ? (parts[0], parts.ElementAtOrDefault(1))
             : default;
 
+    /// <summary>The size at which a data file ends, by the number of files before it.</summary>
+    public long FileBytesAfter(int files) => Math.Min(FileBytesMax, (long)fileBytes << Math.Min(files / FilesOfOneSize, 30));
+
     public Task BeginAsync(CancellationToken cancellationToken) => store.WriteAsync(Join(Root, _id, "_started"), [], cancellationToken);
 
     /// <param name="item">An item in DynamoDB's JSON, on one line.</param>
@@ -40,7 +48,7 @@ internal sealed class ExportWriter(IObjectStore store, DateTimeOffset began, Gui
         _lines.Write("}\n"u8);
         _itemsInFile++;
         Items++;
-        return _file.Length < fileBytes ? Task.CompletedTask : EndFileAsync(cancellationToken);
+        return _file.Length < FileBytesAfter(_files.Count) ? Task.CompletedTask : EndFileAsync(cancellationToken);
     }
 
     public async Task FinishAsync(string tableArn, Guid tableId, DateTimeOffset ended, CancellationToken cancellationToken)
@@ -91,7 +99,10 @@ internal sealed class ExportWriter(IObjectStore store, DateTimeOffset began, Gui
         var checksum = Checksum(_file.GetBuffer().AsSpan(0, (int)_file.Length));
         _file.Position = 0;
         await store.PutAsync(key, _file, sent: null, cancellationToken);
-        _files.Add(new(_itemsInFile, Convert.ToBase64String(checksum), Join(Place.Prefix, key), Convert.ToHexStringLower(checksum)));
+
+        // The ETag of a file that took several requests is not its MD5.
+        var tag = _files.Count < FilesOfOneSize ? Convert.ToHexStringLower(checksum) : null;
+        _files.Add(new(_itemsInFile, Convert.ToBase64String(checksum), Join(Place.Prefix, key), tag));
         _file.SetLength(0);
         (_lines, _itemsInFile) = (null, 0);
     }

@@ -8,14 +8,17 @@ internal static class TableDefinition
 {
     private static readonly string[] IndexKinds = ["LocalSecondaryIndexes", "GlobalSecondaryIndexes"];
 
-    /// <param name="json">A request of CreateTable, or a response of DescribeTable, of which only the keys and indexes are used.</param>
+    /// <param name="json">A request of CreateTable, or a description of a table, of which only the keys and indexes are used.</param>
     /// <exception cref="BackupException">The text is neither.</exception>
     public static JsonObject RequestOf(string json, string name)
     {
         try
         {
             var given = JsonNode.Parse(json, documentOptions: new() { AllowDuplicateProperties = false })?.AsObject() ?? [];
-            var request = given["Table"] is { } described ? OfDescription(described.AsObject()) : given;
+
+            // DescribeTable has the first member and CreateTable's response the second. A query of the AWS CLI prints their content.
+            var described = given["Table"] ?? given["TableDescription"] ?? (given.ContainsKey("TableStatus") ? given : null);
+            var request = described is null ? given : OfDescription(described.AsObject());
             request["TableName"] = name;
             return request;
         }

@@ -31,7 +31,7 @@ internal static class ItemBinder
     private static WritePlan Write(ActionKind kind, Fields request, DynamoScope scope)
     {
         var (returns, parsed) = ParseWrite(kind, request);
-        var action = parsed.Bind(scope.Table(request)) with { Returns = returns };
+        var action = parsed.Bind(scope.Table(request), scope.IsImport) with { Returns = returns };
         if (!action.IsBlind)
         {
             UnsupportedFeatures.CheckNotEventual(action.Table, kind == ActionKind.Update ? "UpdateItem" : action.Condition is null ? "ReturnValues" : "conditions (ConditionExpression, Expected)");
@@ -107,13 +107,13 @@ internal sealed record ParsedAction(ActionKind Kind, Item Given, Update? Update 
         ? new ParsedAction(kind, given)
         : throw DynamoException.FinalValidation("Item size has exceeded the maximum allowed size");
 
-    public ItemAction Bind(DynamoTable table)
+    public ItemAction Bind(DynamoTable table, bool isImport = false)
     {
         var isPut = Kind == ActionKind.Put;
         var key = isPut ? table.KeyOf(Given) : table.ExactKey(Given);
         if (isPut)
         {
-            table.CheckIndexKeys(Given, before: null);
+            table.CheckIndexKeys(Given, before: null, onlyLocal: isImport);
         }
         else if (Update is not null && !table.Indexes.IsEmpty)
         {

@@ -93,11 +93,11 @@ public sealed class DynamoTable
     internal ItemKey KeyOf(RowKey row) => new(AttributesOf(Key, row.Columns()), row);
 
     /// <summary>Checks that index key attributes are valid or absent. Unchanged values are skipped: they may predate the index.</summary>
-    internal void CheckIndexKeys(Item item, Item? before)
+    internal void CheckIndexKeys(Item item, Item? before, bool onlyLocal = false)
     {
-        foreach (var (name, _, key, _) in Definition.Indexes)
+        foreach (var (name, isGlobal, key, _) in Definition.Indexes)
         {
-            foreach (var part in key.All)
+            foreach (var part in onlyLocal && isGlobal ? [] : key.All)
             {
                 if (item[part.Name] is { } value && !value.Equals(before?[part.Name]))
                 {

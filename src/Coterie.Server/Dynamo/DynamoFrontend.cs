@@ -128,6 +128,7 @@ public sealed class DynamoFrontend
         {
             Region = request.Region ?? DynamoScope.LocalRegion,
             Accepted = request.Accepted,
+            IsImport = request.IsOfOperator,
         };
 
     /// <summary>Confirms the metadata before it denies access, because the permission may be new.</summary>

@@ -65,6 +65,56 @@ public sealed class ExportFormatTests : IDisposable
         await RefusesAsync(Write(_root, DataFile(new string('x', ExportReader.LineBytesMax + 1))), "has a line of more than");
     }
 
+    [Fact]
+    public async Task A_file_that_was_cut_before_its_checksum_was_computed_fails_its_check()
+    {
+        var (count, content) = DataFile(0, 500);
+        var folder = Write(_root, (count, content[..(content.Length / 2)]));
+        var export = await ExportReader.OpenAsync(static address => new DirectoryStore(address), folder, Cancel);
+
+        await Assert.ThrowsAsync<BackupException>(() => export.CheckAsync(export.DataFiles[0], Cancel));
+    }
+
+    [Fact]
+    public async Task The_full_export_is_found_among_incremental_ones()
+    {
+        const string Incremental = "{'itemCount':1,'outputFormat':'DYNAMODB_JSON','exportType':'INCREMENTAL_EXPORT'}";
+        WriteManifest(Write(_root, DataFile(1, 1)), "summary", Incremental);
+        Write(_root, DataFile(0, 1));
+        WriteManifest(Write(_root, DataFile(2, 1)), "summary", Incremental);
+
+        Assert.Equal([Line(0)], await ReadAsync(_root));
+    }
+
+    [Fact]
+    public async Task An_oversized_manifest_is_refused()
+    {
+        var folder = Write(_root, DataFile(0, 1));
+        using (var manifest = File.OpenWrite(Path.Combine(folder, "manifest-files.json")))
+        {
+            manifest.SetLength(ExportReader.FilesManifestBytesMax + 1);
+        }
+
+        var refusal = await Assert.ThrowsAnyAsync<BackupException>(() => ReadAsync(folder));
+        Assert.Contains("is larger than", refusal.Message, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("{'Table': {'TableStatus': 'ACTIVE', 'KeySchema': [1]}}")]
+    [InlineData("{'TableDescription': {'TableStatus': 'CREATING', 'KeySchema': [1]}}")]
+    [InlineData("{'TableStatus': 'ACTIVE', 'KeySchema': [1]}")]
+    public void A_description_is_read_in_each_form_that_the_AWS_CLI_prints(string json) => Assert.Equal(
+        StoreCluster.Json("{'AttributeDefinitions':null,'KeySchema':[1],'BillingMode':'PAY_PER_REQUEST','TableName':'t'}"),
+        TableDefinition.RequestOf(StoreCluster.Json(json), "t").ToJsonString());
+
+    [Fact]
+    public void Three_terabytes_take_fewer_files_than_Amazon_imports()
+    {
+        using var writer = new ExportWriter(new DirectoryStore(_root), DateTimeOffset.UnixEpoch, Guid.NewGuid());
+
+        Assert.True(Enumerable.Range(0, 49_000).Sum(writer.FileBytesAfter) > 3L << 40);
+    }
+
     [Theory]
     [InlineData(0)]
     [InlineData(3)]

@@ -3,6 +3,7 @@ using Coterie.Backups.Context;
 using Coterie.Backups.Exports;
 using Coterie.Backups.Stores;
 using Coterie.Host.ObjectStores;
+using Coterie.Processes.Fixtures;
 using static Coterie.Host.Tests.Dynamo.SampleExport;
 
 namespace Coterie.Host.Tests.Dynamo;
@@ -41,6 +42,26 @@ public sealed class ImportTests(StoreCluster cluster)
         var original = await cluster.AskAsync("GetItem", $"'TableName': 'there', {Key}");
         Assert.NotNull(original["Item"]);
         Assert.True(JsonNode.DeepEquals(original, await cluster.AskAsync("GetItem", $"'TableName': 'and.back', {Key}")));
+    }
+
+    [Fact]
+    public async Task Items_that_do_not_fit_a_global_index_are_imported_and_stay_out_of_it()
+    {
+        var definition = StoreCluster.Json("""
+            {'BillingMode': 'PAY_PER_REQUEST', 'KeySchema': [{'AttributeName': 'p', 'KeyType': 'HASH'}],
+             'AttributeDefinitions': [{'AttributeName': 'p', 'AttributeType': 'S'}, {'AttributeName': 'g', 'AttributeType': 'S'}],
+             'GlobalSecondaryIndexes': [{'IndexName': 'by-g', 'Projection': {'ProjectionType': 'ALL'},
+                 'KeySchema': [{'AttributeName': 'g', 'KeyType': 'HASH'}]}]}
+            """);
+        string[] values = ["{'S':'fits'}", "{'S':''}", "{'NULL':true}"];
+        var lines = values.Select(static (value, p) => StoreCluster.Json($"{{'Item':{{'p':{{'S':'{p}'}},'g':{value}}}}}"));
+
+        var import = await ImportAsync(new(Write(cluster.NewDirectory(), DataFile(lines)), "misfits", definition));
+
+        Assert.Equal((null, 3), (import.Failure, import.Items));
+        await Until.TrueAsync(
+            "the index has one item",
+            async () => (int)(await cluster.AskAsync("Scan", "'TableName': 'misfits', 'IndexName': 'by-g'"))["Count"]! == 1);
     }
 
     [Fact]
