@@ -28,12 +28,18 @@ internal sealed class S3Attempt : IDisposable
     /// <summary>Called with the number of the body's bytes that were sent so far.</summary>
     public Action<long>? Sent { get; init; }
 
+    /// <summary>The region that the server has named as the bucket's in a refusal, or null.</summary>
+    public string? BucketRegion { get; set; }
+
+    /// <summary>Restarts the timeout.</summary>
+    public void Progress() => _cancellation.CancelAfter(_stallTimeout);
+
     /// <summary>Waits for something that is not the server's delay, and then restarts the timeout.</summary>
     public async Task SuspendAsync(Task wait)
     {
         _cancellation.CancelAfter(Timeout.InfiniteTimeSpan);
         await wait;
-        _cancellation.CancelAfter(_stallTimeout);
+        Progress();
     }
 
     public void Dispose()

@@ -1,20 +1,25 @@
 using Amazon;
 using Amazon.Runtime;
 using Amazon.S3;
-using Coterie.Backups.Stores;
 using Coterie.Host.ObjectStores;
 
 namespace Coterie.S3;
 
-/// <summary>A node's client of S3. It retries requests, and turns every failure into an <see cref="S3Exception"/>.</summary>
-internal sealed class S3Connection(S3Options options) : IBuckets
+/// <summary>A node's client of one bucket. It retries requests, and turns every failure into an <see cref="S3Exception"/>.</summary>
+internal sealed class S3Connection(S3Options options, S3Http http)
 {
     private const int BackoffMillisecondsMin = 50;
     private const int BackoffMillisecondsMax = 4_000;
 
     private AmazonS3Client? _client;
 
-    public IObjectStore Open(S3Address address) => new S3Store(this, address);
+    /// <summary>The region that the server has named as the bucket's. It replaces the configured one.</summary>
+    private volatile string? _bucketRegion;
+
+    /// <summary>The KMS key with which the server is to encrypt new objects, or null.</summary>
+    public string? KmsKey => options.KmsKey;
+
+    private string? Region => _bucketRegion ?? options.Region ?? Variable("AWS_REGION") ?? Variable("AWS_DEFAULT_REGION");
 
     /// <param name="subject">The address that an error names.</param>
     /// <param name="sent">See <see cref="S3Attempt.Sent"/>.</param>
@@ -33,9 +38,9 @@ internal sealed class S3Connection(S3Options options) : IBuckets
         long? firstFailure = null;
         for (var backoff = BackoffMillisecondsMin; ; backoff = Math.Min(2 * backoff, BackoffMillisecondsMax))
         {
+            var (region, attempt) = (Region, new S3Attempt(options, cancellationToken) { Sent = sent });
             try
             {
-                using var attempt = new S3Attempt(options, cancellationToken) { Sent = sent };
                 return await work(attempt.Token);
             }
             catch (Exception exception) when (exception is not (S3Exception or OutOfMemoryException))
@@ -43,10 +48,21 @@ internal sealed class S3Connection(S3Options options) : IBuckets
                 cancellationToken.ThrowIfCancellationRequested();
                 var failure = S3Exception.From(subject, exception);
                 firstFailure ??= options.Time.GetTimestamp();
-                if (!failure.IsTransient || options.Time.GetElapsedTime(firstFailure.Value) >= options.RetryFor)
+                var isElsewhere = attempt.BucketRegion is not null && attempt.BucketRegion != region;
+                if (isElsewhere)
+                {
+                    _bucketRegion = attempt.BucketRegion;
+                    Volatile.Write(ref _client, null);
+                }
+
+                if (!(failure.IsTransient || isElsewhere) || options.Time.GetElapsedTime(firstFailure.Value) >= options.RetryFor)
                 {
                     throw failure;
                 }
+            }
+            finally
+            {
+                attempt.Dispose();
             }
 
             await Task.Delay(TimeSpan.FromMilliseconds(Random.Shared.Next(backoff / 2, backoff)), options.Time, cancellationToken);
@@ -59,7 +75,7 @@ internal sealed class S3Connection(S3Options options) : IBuckets
     {
         var config = new AmazonS3Config
         {
-            HttpClientFactory = new S3Http(options),
+            HttpClientFactory = http,
             HttpClientCacheSize = 1,
 
             // The SDK corrects for a wrong clock only in a retry of its own.
@@ -70,11 +86,11 @@ internal sealed class S3Connection(S3Options options) : IBuckets
             RequestChecksumCalculation = RequestChecksumCalculation.WHEN_REQUIRED,
             ResponseChecksumValidation = ResponseChecksumValidation.WHEN_REQUIRED,
         };
-        var region = options.Region ?? Variable("AWS_REGION") ?? Variable("AWS_DEFAULT_REGION");
+        var region = Region;
         if ((options.Endpoint?.AbsoluteUri ?? config.ServiceURL) is { Length: > 0 } endpoint)
         {
             config.ServiceURL = endpoint;
-            config.ForcePathStyle = true;
+            config.ForcePathStyle = !options.IsVirtualHosted;
             config.AuthenticationRegion = region ?? "us-east-1";
         }
         else

@@ -54,7 +54,7 @@ internal sealed class S3Exception(string message) : IOException(message)
             Code = code,
             IsTransient = (int)answer.StatusCode is 408 or 429 or (>= 500 and not 501)
                 || code is "RequestTimeout" or "InternalError" or "SlowDown" or "BadDigest" or "XAmzContentSHA256Mismatch"
-                    or "ConditionalRequestConflict" or "OperationAborted",
+                    or "ConditionalRequestConflict" or "OperationAborted" or "RequestTimeTooSkewed",
         };
     }
 

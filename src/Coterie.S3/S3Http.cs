@@ -33,7 +33,7 @@ internal sealed class S3Http(S3Options options) : HttpClientFactory
                     : certificate is not null;
         }
 
-        return new HttpClient(new PacingHandler(sockets, _rate)) { Timeout = Timeout.InfiniteTimeSpan };
+        return new HttpClient(new PacingHandler(new S3Responses(sockets), _rate)) { Timeout = Timeout.InfiniteTimeSpan };
     }
 
     private sealed class PacingHandler(HttpMessageHandler inner, UploadRate rate) : DelegatingHandler(inner)

@@ -18,6 +18,8 @@ internal sealed class S3Upload(S3Connection connection, S3Address address, strin
     private readonly string _subject = $"{address}/{key}";
     private long _reported;
 
+    private ServerSideEncryptionMethod? Encryption => connection.KmsKey is null ? null : ServerSideEncryptionMethod.AWSKMS;
+
     public Task PutAsync(CancellationToken cancellationToken) =>
         content.Length <= PartBytes ? PutWholeAsync(overwrite: true, cancellationToken) : PutPartsAsync(cancellationToken);
 
@@ -31,7 +33,10 @@ internal sealed class S3Upload(S3Connection connection, S3Address address, strin
                 InputStream = new StreamSlice(content, 0, content.Length),
                 MD5Digest = Checksum(0, content.Length),
                 UseChunkEncoding = false,
+                DisableDefaultChecksumValidation = true,
                 IfNoneMatch = overwrite ? null : "*",
+                ServerSideEncryptionMethod = Encryption,
+                ServerSideEncryptionKeyManagementServiceKeyId = connection.KmsKey,
             },
             token),
         Report,
@@ -39,7 +44,14 @@ internal sealed class S3Upload(S3Connection connection, S3Address address, strin
 
     private async Task PutPartsAsync(CancellationToken cancellationToken)
     {
-        var upload = await CallAsync((s3, token) => s3.InitiateMultipartUploadAsync(address.Bucket, _key, token), cancellationToken);
+        var begin = new InitiateMultipartUploadRequest
+        {
+            BucketName = address.Bucket,
+            Key = _key,
+            ServerSideEncryptionMethod = Encryption,
+            ServerSideEncryptionKeyManagementServiceKeyId = connection.KmsKey,
+        };
+        var upload = await CallAsync((s3, token) => s3.InitiateMultipartUploadAsync(begin, token), cancellationToken);
         try
         {
             var whole = new CompleteMultipartUploadRequest { BucketName = address.Bucket, Key = _key, UploadId = upload.UploadId };
@@ -79,6 +91,7 @@ internal sealed class S3Upload(S3Connection connection, S3Address address, strin
                     InputStream = new StreamSlice(content, start, length),
                     MD5Digest = Checksum(start, length),
                     UseChunkEncoding = false,
+                    DisableDefaultChecksumValidation = true,
                 },
                 token),
             bytes => Report(start + bytes),

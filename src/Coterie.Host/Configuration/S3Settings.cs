@@ -10,6 +10,8 @@ internal static class S3Settings
     {
         Endpoint = Endpoint(settings),
         Region = Region(settings),
+        IsVirtualHosted = settings.Boolean("S3:VirtualHosted", false),
+        KmsKey = KmsKey(settings),
         Trust = Trust(settings),
         UploadBytesPerSecond = settings.Bytes("S3:UploadBytesPerSecond", new S3Options().UploadBytesPerSecond, 64L << 10, 1L << 40),
     };
@@ -41,6 +43,18 @@ internal static class S3Settings
         }
 
         return region.Length > 0 ? region : null;
+    }
+
+    private static string? KmsKey(SettingReader settings)
+    {
+        const string Key = "S3:KmsKey";
+        var name = settings.Text(Key, "");
+        if (!name.All(static c => c is > ' ' and <= '~'))
+        {
+            settings.Report(Key, "is not the id, alias or ARN of a key, as in alias/backups");
+        }
+
+        return name.Length > 0 ? name : null;
     }
 
     private static CertificateTrust? Trust(SettingReader settings)

@@ -22,7 +22,7 @@ internal sealed class ObjectStoreFactory(S3Options options)
             : new DirectoryStore(address);
     }
 
-    private IBuckets LoadBuckets() => Type.GetType("Coterie.S3.S3Connection, Coterie.S3") is { } type
+    private IBuckets LoadBuckets() => Type.GetType("Coterie.S3.S3Buckets, Coterie.S3") is { } type
         ? (IBuckets)Activator.CreateInstance(type, options)!
         : throw new IOException("a program that hosts nodes must reference the package Coterie.S3 to use buckets");
 }

@@ -9,6 +9,12 @@ internal sealed record S3Options
 
     public string? Region { get; init; }
 
+    /// <summary>Whether the bucket is named in the host of <see cref="Endpoint"/>, instead of the path.</summary>
+    public bool IsVirtualHosted { get; init; }
+
+    /// <summary>The id, alias or ARN of the KMS key with which the server encrypts new objects. Null leaves that to the bucket.</summary>
+    public string? KmsKey { get; init; }
+
     /// <summary>The authorities that are trusted instead of the system's, or null.</summary>
     public CertificateTrust? Trust { get; init; }
 

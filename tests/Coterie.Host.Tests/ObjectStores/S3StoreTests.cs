@@ -137,6 +137,75 @@ public sealed class S3StoreTests : ObjectStoreContract, IAsyncLifetime
     }
 
     [Fact]
+    public async Task An_ETag_need_not_be_an_MD5()
+    {
+        _server.Intercept = context =>
+        {
+            context.Response.OnStarting(() => Task.FromResult(context.Response.Headers.ETag = FakeS3.TagOf([9])));
+            return null;
+        };
+        var store = Open(Options with { RetryFor = TimeSpan.Zero });
+
+        await store.WriteAsync("key", [1, 2], default);
+
+        Assert.Equal([1, 2], await store.ReadAsync("key", default));
+    }
+
+    [Theory]
+    [InlineData(301, "PermanentRedirect")]
+    [InlineData(400, "AuthorizationHeaderMalformed")]
+    public async Task A_bucket_in_another_region_is_asked_there(int status, string code)
+    {
+        _server.Objects["prefix/key"] = [1];
+        _server.Intercept = context =>
+        {
+            context.Response.Headers["x-amz-bucket-region"] = "eu-north-1";
+            var isRight = $"{context.Request.Headers.Authorization}".Contains("/eu-north-1/s3/", StringComparison.Ordinal);
+            return isRight ? null : FakeS3.RefuseAsync(context, status, code);
+        };
+
+        Assert.Equal([1], await Open(Options with { Region = "eu-west-1" }).ReadAsync("key", default));
+    }
+
+    [Fact]
+    public async Task A_request_that_was_refused_for_its_time_is_repeated()
+    {
+        _server.Intercept = context => ++_requests <= 3 ? FakeS3.RefuseAsync(context, 403, "RequestTimeTooSkewed") : null;
+
+        await Store.WriteAsync("key", [1], default);
+
+        Assert.Equal([1], _server.Objects["prefix/key"]);
+    }
+
+    [Theory]
+    [InlineData(1_000)]
+    [InlineData(S3Upload.PartBytes + 1_000)]
+    public async Task A_new_object_names_the_KMS_key(int length)
+    {
+        _server.Intercept = context => context.Request is var request && (request.Query.ContainsKey("uploadId")
+            || (request.Headers["x-amz-server-side-encryption"] == "aws:kms"
+                && request.Headers["x-amz-server-side-encryption-aws-kms-key-id"] == "alias/backups"))
+                ? null
+                : FakeS3.RefuseAsync(context, 403, "AccessDenied");
+
+        await Open(Options with { KmsKey = "alias/backups" }).WriteAsync("key", Bytes(length), default);
+
+        AssertSame(Bytes(length), _server.Objects["prefix/key"]);
+    }
+
+    [Fact]
+    public async Task White_space_during_the_completion_of_an_upload_counts_as_progress()
+    {
+        using var attempt = new S3Attempt(Options with { Time = _time }, default);
+        using var client = new HttpMessageInvoker(new S3Responses(new SlowCompletion(_time)));
+        using var request = new HttpRequestMessage(HttpMethod.Post, _server.Endpoint);
+
+        using var response = await client.SendAsync(request, attempt.Token);
+
+        Assert.Equal(SlowCompletion.Answer, await response.Content.ReadAsByteArrayAsync(attempt.Token));
+    }
+
+    [Fact]
     public async Task A_cancelled_upload_leaves_nothing()
     {
         using var cancellation = new CancellationTokenSource();
@@ -237,4 +306,22 @@ public sealed class S3StoreTests : ObjectStoreContract, IAsyncLifetime
 
     private static IObjectStore Open(S3Options options, string address = "s3://bucket/prefix/") =>
         new ObjectStoreFactory(options).Open(address);
+
+    /// <summary>Sends one byte in each half of the stall timeout.</summary>
+    private sealed class SlowCompletion(FakeTimeProvider time) : HttpMessageHandler
+    {
+        public static byte[] Answer => [.. "     <Result/>"u8];
+
+        protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken) =>
+            Task.FromResult(new HttpResponseMessage { Content = new StreamContent(new Body(time)) });
+
+        private sealed class Body(FakeTimeProvider time) : MemoryStream(Answer)
+        {
+            public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
+            {
+                time.Advance(Patience / 2);
+                return base.ReadAsync(buffer[..1], cancellationToken);
+            }
+        }
+    }
 }
