@@ -139,8 +139,7 @@ public sealed class PaxosWriteCoordinator : IConditionalWriteCoordinator
                     case PromiseOutcome.Behind:
                         await proposer.CommitAsync(_voters, tally.Newest!, Left);
                         break;
-                    case PromiseOutcome.HasPending when tally.Pending!.IsLocal == _voters.IsLocal
-                        && _tried.Exists(one => one.Proposal.Id == tally.Pending.Id):
+                    case PromiseOutcome.HasPending when _tried.Exists(one => one.Proposal.Id == tally.Pending!.Id):
                         if (await proposer.AcceptAsync(_voters, ballot, null, tally.Pending!, Left))
                         {
                             return await CommitEarlierAsync(tally.Pending!);
@@ -245,9 +244,9 @@ public sealed class PaxosWriteCoordinator : IConditionalWriteCoordinator
             var after = tally.Newest?.Stamp ?? 0;
             if (_tried.Count > 0 && _tried[0].Proposal.After != after)
             {
-                var fates = _tried.ConvertAll(tried => tally.Granted
-                    .Select(one => one.State.HasDecided(tried.Proposal.Id, tried.Proposal.After))
-                    .FirstOrDefault(static known => known is not null));
+                // After two orders were joined, a replica may know only the other order's successor. So one that knows this proposal wins.
+                var fates = _tried.ConvertAll(
+                    tried => tally.Granted.Max(one => one.State.HasDecided(tried.Proposal.Id, tried.Proposal.After)));
                 if (fates.IndexOf(true) is >= 0 and var decided)
                 {
                     // Another proposer has already committed this request's proposal.

@@ -24,9 +24,7 @@ internal sealed class CommitStep(PaxosHandler owner, byte[] key, Guid id, Propos
 
     protected override (PartitionOrders State, bool IsGranted) Transition(PartitionOrders state, StorageBatch batch)
     {
-        // After the orders were separated, both may have the proposal, but only one with its rows.
-        var (global, local) = (PendingAt(isLocal: false), PendingAt(isLocal: true));
-        var own = local is null || global?.Bytes > local.Bytes ? global : local;
+        var own = PendingAt(isLocal: false) ?? PendingAt(isLocal: true);
         if ((own ?? given) is not { } proposal)
         {
             return (state, state.HasCommitted(id));

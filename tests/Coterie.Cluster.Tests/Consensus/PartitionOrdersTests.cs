@@ -44,7 +44,7 @@ public sealed class PartitionOrdersTests
     {
         var pending = Shared(5, 11, isLocal);
         var orders = Accepted(PartitionOrders.Initial.Commit(Shared(0, 5, !isLocal)), 10, pending).Separated();
-        Assert.All([orders.Global, orders.Local!], order => Assert.Equal((5, pending.Id), (order.CommittedStamp, order.Pending!.Id)));
+        Assert.All([orders.Global, orders.Local!], static order => Assert.Equal((5, 11), (order.CommittedStamp, order.Pending!.Stamp)));
         Assert.Equal(pending.Bytes, orders.Of(isLocal).Pending!.Bytes);
         Assert.Equal(pending.WithoutEntries().Bytes, orders.Of(!isLocal).Pending!.Bytes);
         Assert.False(orders.Commit(pending).HasPending);
@@ -73,6 +73,46 @@ public sealed class PartitionOrdersTests
         Assert.Equal(isLocal, SharedRound(PromiseOutcome.Behind, finished, ahead).Newest?.IsLocal);
         Assert.Equal(20, SharedRound(PromiseOutcome.Clear, finished, finished).Newest?.Stamp);
         Assert.False(Accepted(finished, 30, Shared(20, 31, isLocal)).AreSeparate);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_proposal_does_not_count_as_decided_because_its_copy_without_rows_was(bool isLocal)
+    {
+        var pending = Shared(0, 11, isLocal);
+        var orders = Accepted(PartitionOrders.Initial, 10, pending).Separated();
+
+        Assert.False(orders.Commit(orders.Of(!isLocal).Pending!).Joined.HasDecided(pending.Id, after: 0));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Joined_orders_remember_the_outcomes_of_both(bool isLocal)
+    {
+        var (earlier, later) = (Of(0, 11, isLocal), Of(0, 20, !isLocal));
+        var joined = Accepted(Separate.Commit(earlier).Commit(later), 30, Shared(20, 31, isLocal)).Global;
+
+        Assert.All([earlier, later], proposal => Assert.True(joined.HasDecided(proposal.Id, after: 0)));
+    }
+
+    /// <summary>Other replicas may have decided a proposal in one order, which a catch-up with the joined order would clear.</summary>
+    [Fact]
+    public void A_fast_ballot_does_not_join_the_orders()
+    {
+        var fast = At(31);
+        Assert.True(PartitionOrders.Initial.Accept(fast, Shared(0, 31, isLocal: false)).IsGranted);
+        Assert.False(Separate.Accept(fast, Shared(0, 31, isLocal: false)).IsGranted);
+    }
+
+    [Fact]
+    public void A_pending_proposal_does_not_bring_a_commit_from_below_level_11_into_the_other_order()
+    {
+        var common = PartitionOrders.Initial.Commit(Of(0, 5, isLocal: false));
+        var local = Accepted(common, 10, Shared(5, 11, isLocal: false)).Separated().Local!;
+
+        Assert.Equal((common.Separated().Local!.CommittedStamp, 0), (local.CommittedStamp, local.Pending!.After));
     }
 
     [Fact]

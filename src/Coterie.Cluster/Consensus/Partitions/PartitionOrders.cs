@@ -34,11 +34,10 @@ public sealed record PartitionOrders(PartitionState Global, PartitionState? Loca
 
     public PartitionOrders WithoutPending => new(Global.WithoutPending, Local?.WithoutPending);
 
-    /// <summary>The order with the later commit, with the higher of the two promises. A shared proposal follows it.</summary>
+    /// <summary>The order with the later commit, with the higher promise and the outcomes of both. A shared proposal follows it.</summary>
     public PartitionState Joined => Local is null
         ? Global
-        : (Local.CommittedStamp > Global.CommittedStamp ? Local : Global)
-            .WithPromise(Global.Next.Promised).WithPromise(Local.Next.Promised);
+        : Local.CommittedStamp > Global.CommittedStamp ? Local.Absorbing(Global) : Global.Absorbing(Local);
 
     /// <summary>The order that a serial level uses.</summary>
     public PartitionState Of(bool isLocal) => isLocal ? Local ?? Global : Global;
@@ -70,11 +69,13 @@ public sealed record PartitionOrders(PartitionState Global, PartitionState? Loca
     }
 
     /// <summary>Accepts a proposal. A shared one joins the orders: its proposer has found both without a pending proposal.</summary>
-    /// <remarks>A fast ballot's proposer has not asked, so it is refused while either order has a pending proposal.</remarks>
+    /// <remarks>
+    /// A fast ballot's proposer has not asked, so it joins nothing, and is refused while either order has a pending proposal.
+    /// </remarks>
     public (PartitionOrders Orders, bool IsGranted) Accept(Ballot ballot, Proposal proposal)
     {
         var (state, isGranted) = OrderOf(proposal).Accept(ballot, proposal);
-        return !isGranted || (FastBallots.IsFast(ballot) && HasPending) ? (this, false)
+        return !isGranted || (FastBallots.IsFast(ballot) && (HasPending || (proposal.IsShared && AreSeparate))) ? (this, false)
             : proposal.IsShared ? (new PartitionOrders(state), true)
             : (With(proposal.IsLocal, state), true);
     }
@@ -121,17 +122,19 @@ public sealed record PartitionOrders(PartitionState Global, PartitionState? Loca
     /// <summary>The part of a common order that continues at one level.</summary>
     /// <remarks>
     /// Other replicas may have committed a pending shared proposal in both orders already, so both must finish it. Only its own level
-    /// keeps its rows, and so decides whether they are written.
+    /// keeps its rows and its id, and so decides its outcome.
     /// </remarks>
     private static PartitionState PartOf(PartitionState common, bool isLocal)
     {
-        if (common.Pending is { } pending && Continues(pending))
+        // Replicas with the same commit get the same one here, whether or not they have the pending proposal.
+        var part = common.Committed is { } last && Continues(last) ? common.WithoutPending : common.WithoutProposals;
+        if (common.Pending is not { } pending || !Continues(pending))
         {
-            var own = (pending.IsLocal == isLocal ? pending : pending.WithoutEntries()).OnlyAt(isLocal);
-            return common.WithPending(common.Next.Accepted, own.ToBytes());
+            return part;
         }
 
-        return common.Committed is { } last && Continues(last) ? common.WithoutPending : common.WithoutProposals;
+        var own = (pending.IsLocal == isLocal ? pending : pending.Placeholder()).OnlyAt(isLocal) with { After = part.CommittedStamp };
+        return part.WithPending(common.Next.Accepted, own.ToBytes());
 
         bool Continues(Proposal proposal) => proposal.IsShared || proposal.IsLocal == isLocal;
     }

@@ -112,6 +112,16 @@ public sealed record PartitionState(AcceptorState Next, Proposal? Committed, Imm
     /// <summary>Returns a state that has promised at least this ballot.</summary>
     public PartitionState WithPromise(Ballot ballot) => Prepare(ballot).State;
 
+    /// <summary>Returns a state that also has another order's promise, and knows the outcomes of its proposals.</summary>
+    public PartitionState Absorbing(PartitionState other)
+    {
+        var names = Earlier.Union(other.Earlier).OrderByDescending(static name => name.After).ToList();
+
+        // Names with the same predecessor stay or go together: one alone would say that the other was not decided.
+        var kept = names.Count <= EarlierMax ? names : names.FindAll(name => name.After > names[EarlierMax].After);
+        return WithPromise(other.Next.Promised) with { Earlier = [.. kept], Written = Math.Max(Written, other.Written) };
+    }
+
     /// <summary>Returns a copy with the given proposal as the accepted value.</summary>
     public PartitionState WithPending(Ballot accepted, ReadOnlyMemory<byte> proposal) =>
         this with { Next = new AcceptorState(accepted > Next.Promised ? accepted : Next.Promised, accepted, proposal) };

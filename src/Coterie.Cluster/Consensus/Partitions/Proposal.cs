@@ -39,6 +39,10 @@ public sealed record Proposal(long After, long Stamp, Guid Id, ReadOnlyMemory<by
     /// <summary>Returns a copy that belongs only to the order of this serial level.</summary>
     public Proposal OnlyAt(bool isLocal) => this with { IsLocal = isLocal, IsShared = false };
 
+    /// <summary>Returns a proposal that takes this one's place in another order. It writes nothing, and has an id of its own.</summary>
+    /// <remarks>All replicas derive the same id.</remarks>
+    public Proposal Placeholder() => WithoutEntries() with { Id = new Guid([.. Id.ToByteArray().Select(static one => (byte)~one)]) };
+
     /// <summary>Returns a copy that writes nothing.</summary>
     public Proposal WithoutEntries()
     {
