@@ -12,7 +12,7 @@ public ref struct CollectionReader
 
     /// <param name="width">The number of values per element: 2 for a map, otherwise 1.</param>
     /// <param name="withNulls">Whether to allow nulls, as in a list of values to compare with. A real collection cannot have any.</param>
-    /// <exception cref="MalformedDataException">The element count does not fit the data or exceeds the limit.</exception>
+    /// <exception cref="MalformedDataException">The element count does not fit the data.</exception>
     public CollectionReader(ReadOnlySpan<byte> value, int width, bool withNulls = false)
     {
         _withNulls = withNulls;
@@ -23,7 +23,7 @@ public ref struct CollectionReader
 
         Count = BinaryPrimitives.ReadInt32BigEndian(value);
         _rest = value[sizeof(int)..];
-        if (Count < 0 || Count > Limits.CollectionElementsMax || (long)Count * width * sizeof(int) > _rest.Length)
+        if (Count < 0 || (long)Count * width * sizeof(int) > _rest.Length)
         {
             throw new MalformedDataException($"A collection of {value.Length} bytes cannot have {Count} elements.");
         }

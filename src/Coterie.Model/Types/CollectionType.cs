@@ -52,7 +52,13 @@ public abstract class CollectionType : CqlType
 
     public sealed override void Validate(ReadOnlySpan<byte> value)
     {
+        // Only a given value is limited. A stored collection can grow beyond that, and is read like any other.
         var reader = new CollectionReader(value, Width);
+        if (reader.Count > Limits.CollectionElementsMax)
+        {
+            throw new MalformedDataException($"A collection of {value.Length} bytes cannot have {reader.Count} elements.");
+        }
+
         for (var i = 0; reader.MoveNext(); i++)
         {
             PartType(i).Validate(reader.Current);
