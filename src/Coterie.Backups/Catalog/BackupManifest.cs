@@ -60,6 +60,8 @@ internal sealed record BackupManifest(
     /// <summary>Whether the backup was complete when it ended, and has been damaged or partly deleted since.</summary>
     internal bool IsUnusable { get; init; }
 
+    internal bool WasComplete => Complete || IsUnusable;
+
     /// <summary>Whether a part is the one that this backup made, and not that of another backup, copied into its folder.</summary>
     internal bool Owns(PartDescription part) =>
         part.Backup == Name && (Checksums?.GetValueOrDefault(part.Node) is not { } checksum || checksum == part.Checksum);

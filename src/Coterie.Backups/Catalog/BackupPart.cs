@@ -39,6 +39,11 @@ internal sealed record BackupPart(IObjectStore Store, string Folder, NodeId Node
 
     public string KeyOf(PartFile file) => Description.KeyOf(Folder, file);
 
+    /// <summary>The same for files that backups share. In a directory, these are hard links, which have one modification time.</summary>
+    public string IdentityOf(PartFile file) => Store is ILocalStore local && file.Id is not null
+        ? $"{Node} {file.Sha256} {File.GetLastWriteTimeUtc(local.PathOf(KeyOf(file))).Ticks}"
+        : KeyOf(file);
+
     /// <summary>Copies one of the part's files, and checks it.</summary>
     /// <exception cref="DamagedBackupException">The object is missing or damaged. The destination may have some of it.</exception>
     /// <exception cref="IOException">The store or the destination failed.</exception>

@@ -54,7 +54,7 @@ internal sealed class BackupPurge(BackupCatalog catalog, BackupPins pins)
         }
 
         // DynamoDB's API does not show these, so no client deletes them. One with a damaged manifest may be complete, and stays.
-        foreach (var backup in backups.FindAll(static one => one is { Kind: BackupKind.Table, Complete: false } && one.Folder == one.Name))
+        foreach (var backup in backups.FindAll(IsFailedTableBackup))
         {
             var isDamaged = backup.Origin != ManifestOrigin.Stored
                 && (await Store.ListAsync(backup.Folder, cancellationToken)).Any(one => one.Key == BackupLayout.Manifest(backup.Folder));
@@ -76,6 +76,9 @@ internal sealed class BackupPurge(BackupCatalog catalog, BackupPins pins)
             await PurgeFormerMembersAsync(members.Append(node), backups, now, cancellationToken);
         }
     }
+
+    private static bool IsFailedTableBackup(BackupManifest backup) =>
+        backup is { Kind: BackupKind.Table, WasComplete: false } && backup.Folder == backup.Name;
 
     private static bool AreOld(IEnumerable<StoredObject> objects, DateTimeOffset? now) => objects.All(one => now - one.Modified > Grace);
 

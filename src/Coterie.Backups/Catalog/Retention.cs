@@ -16,7 +16,7 @@ internal sealed record Retention(string Cluster, BackupKind Kind, int Latest, in
 
         // A damaged backup displaces no good one. It does not expire early either: most of it restores, and a later backup may mend it.
         var kept = KeptOf(own.FindAll(static backup => backup.Complete))
-            .Concat(KeptOf(own.FindAll(static backup => backup.Complete || backup.IsUnusable)));
+            .Concat(KeptOf(own.FindAll(static backup => backup.WasComplete)));
 
         // An incomplete backup stays while it is among the newest, since it may have the only copy of recent writes.
         return own.Skip(Latest).Except(kept).ExceptBy(Awaited, static backup => backup.Name);

@@ -25,7 +25,8 @@ internal static class BackupLabels
             return new ClusterBackup(manifest.Folder, manifest.Began, IsAvailable: true, Subject: null);
         }
 
-        return manifest is { Complete: true, Kind: BackupKind.Table }
+        // A damaged one stays visible: only its owner deletes it, and its table may be intact.
+        return manifest is { WasComplete: true, Kind: BackupKind.Table }
             && (Label("name"), Label("table")) is ({ } name, { } table)
             && Guid.TryParse(Label("table_id"), out var id)
             && DateTimeOffset.TryParse(Label("created"), CultureInfo.InvariantCulture, out var created)

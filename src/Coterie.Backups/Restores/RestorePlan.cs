@@ -2,6 +2,7 @@ using Coterie.Backups.Catalog;
 using Coterie.Host.Backups;
 using Coterie.Model.Items;
 using Coterie.Model.Metadata;
+using Coterie.Model.Metadata.Access;
 using Coterie.Model.Schema;
 using Coterie.Model.Time;
 
@@ -64,8 +65,12 @@ internal sealed class RestorePlan(RestoreRequest request, IReadOnlyList<BackupPa
     private IEnumerable<string> UnfinishedNotes =>
         from table in RestoreMark.TablesOf(metadata)
         let isChosen = Tables.Any(chosen => chosen.Schema == table)
-        where (isChosen || request.Tables.Count == 0) && IsPartlyRestored(parts, table)
-        select $"{WasHalf(table)}: {(isChosen ? "rows may be missing" : "it is left out")}";
+        where (isChosen || request.Tables.Count == 0 || request.Tables.Any(name => IsKeyspaceOf(table, name)))
+
+        // A comment alone may be a user's text, or the marker of a table that was dropped and brought back with another id.
+        where IsPartlyRestored(parts, table) || (RestoreMark.Of(table) is null && RestoreMark.InComment(table) is not null)
+        select $"{WasHalf(table)}{(IsPartlyRestored(parts, table) ? "" : ", if its comment is right")}: "
+            + (isChosen ? "rows may be missing" : "it is left out");
 
     /// <summary>The highest of the parts' timestamp ceilings for the table; null if a part has none, as before format level 11.</summary>
     public WriteTimestamp? StampCeilingOf(TableSchema table)
@@ -170,6 +175,9 @@ internal sealed class RestorePlan(RestoreRequest request, IReadOnlyList<BackupPa
     /// <summary>Whether the table was only partly restored when any node wrote its part of the backup. Nodes write their parts at different times.</summary>
     private static bool IsPartlyRestored(IReadOnlyList<BackupPart> parts, TableSchema table) => RestoreMark.IsFilling(table) || parts.Any(part => part.IsBeforeRestored(table));
 
+    /// <summary>A keyspace is named alone, or as <c>keyspace.*</c>.</summary>
+    public static bool IsKeyspaceOf(TableSchema table, string name) => name == table.Keyspace || name == $"{table.Keyspace}.*";
+
     private static List<RestoredTable> Chosen(RestoreRequest request, IReadOnlyList<BackupPart> parts, ClusterMetadata metadata)
     {
         var all = RestoreMark.TablesOf(metadata).ToList();
@@ -178,11 +186,10 @@ internal sealed class RestorePlan(RestoreRequest request, IReadOnlyList<BackupPa
             ? chosen.ConvertAll(table => new RestoredTable(table, request.As ?? table.Name, CommentOf(table)))
             : throw new BackupException("only one table can be renamed: choose it with --table");
 
-        // A keyspace is named alone, or as keyspace.*
         List<TableSchema> Named(string name)
         {
             var named = all.FindAll(table => name == $"{table.Keyspace}.{table.Name}"
-                || ((name == table.Keyspace || name == $"{table.Keyspace}.*") && !IsLeftOut(table)));
+                || (IsKeyspaceOf(table, name) && !IsLeftOut(table)));
             return named.Count > 0 ? named : throw Unknown(name);
         }
 
@@ -197,7 +204,8 @@ internal sealed class RestorePlan(RestoreRequest request, IReadOnlyList<BackupPa
         bool IsLeftOut(TableSchema table) => IsPartlyRestored(parts, table) && (request.Incomplete || (RestoreMark.IsFilling(table) && RestoreMark.Of(table)!.Replaces is not null));
 
         string CommentOf(TableSchema table) => IsPartlyRestored(parts, table) ? $"restored in part from the backup {parts[0].Description.Backup}"
-            : RestoreMark.InComment(table) is null ? table.Options.Comment : "";
+            : RestoreMark.InComment(table) is null ? table.Options.Comment
+            : RestoreMark.Of(table) is null ? $"formerly {table.Options.Comment}" : "";
     }
 }
 
@@ -216,4 +224,6 @@ internal sealed record PartRanges(BackupPart Part, IReadOnlyList<(Token After, T
 internal sealed record RestoredTable(TableSchema Schema, string Name, string Comment)
 {
     public string FullName => $"{Schema.Keyspace}.{Name}";
+
+    public Resource Resource => Resource.OfTable(Schema.Keyspace, Name);
 }

@@ -105,30 +105,32 @@ internal sealed class RestoreRun(RestoreRequest request, BackupContext node, Res
             let there = before.Table(table.Schema.Keyspace, table.Name)
             where request.As is null
                 && (request.WithoutTables ? request.Tables.Count > 0 : there is null || (steps.IsResumed && !request.Replace))
-            from resource in (Resource[])[Resource.OfTable(table.Schema.Keyspace, table.Name), .. KeyspaceIfNew(table.Schema.Keyspace)]
+            let hasKeyspace = !before.Keyspaces.ContainsKey(table.Schema.Keyspace)
+                || (request.WithoutTables && request.Tables.Any(name => RestorePlan.IsKeyspaceOf(table.Schema, name)))
+            from resource in (Resource[])[table.Resource, .. hasKeyspace ? ResourcesOf(table.Schema.Keyspace) : []]
             select resource;
         await (access?.RestoreAsync(created.ToHashSet(), cancellationToken) ?? Task.CompletedTask);
-        NoteMissingGrants(plan, $"{source.Catalog.Store.Address}/{backup.Folder}");
-
-        Resource[] KeyspaceIfNew(string name) =>
-            before.Keyspaces.ContainsKey(name) ? [] : [Resource.OfKeyspace(name), Resource.AllTablesOf(name)];
+        NoteMissingGrants(plan, before, $"{source.Catalog.Store.Address}/{backup.Folder}");
     }
 
-    /// <summary>Names the tables on which roles had permissions in the backup, and have none here.</summary>
-    private void NoteMissingGrants(RestorePlan plan, string address)
+    private static Resource[] ResourcesOf(string keyspace) => [Resource.OfKeyspace(keyspace), Resource.AllTablesOf(keyspace)];
+
+    /// <summary>Names the new keyspaces and the tables on which roles had permissions in the backup, and have none here.</summary>
+    private void NoteMissingGrants(RestorePlan plan, ClusterMetadata before, string address)
     {
-        var (then, now) = (GrantedIn(plan.Metadata), GrantedIn(node.Metadata));
-        var bare = plan.Tables.Where(
-            table => table.Name == table.Schema.Name && Resource.OfTable(table.Schema.Keyspace, table.Name) is var one
-            && then.Contains(one) && !now.Contains(one) && node.Metadata.Table(table.Schema.Keyspace, table.Name) is not null);
-        if (string.Join(' ', bare.Select(static table => table.FullName)) is { Length: > 0 } names)
+        var missing = GrantedIn(plan.Metadata).Except(GrantedIn(node.Metadata)).ToHashSet();
+        var tables = plan.Tables
+            .Where(table => table.Name == table.Schema.Name && node.Metadata.Table(table.Schema.Keyspace, table.Name) is not null).ToList();
+        var keyspaces = tables.Select(static table => table.Schema.Keyspace).Distinct()
+            .Where(name => !before.Keyspaces.ContainsKey(name) && missing.Overlaps(ResourcesOf(name))).ToList();
+        var others = tables.Where(table => !keyspaces.Contains(table.Schema.Keyspace) && missing.Contains(table.Resource));
+        if (string.Join(' ', keyspaces.Concat(others.Select(static table => table.FullName))) is { Length: > 0 } names)
         {
-            Note($"no role has its permissions on {names}. This brings them back: "
+            Note($"no role has its permissions on {names}. This brings them back, and also any roles that were dropped since: "
                 + $"coterie restore --from {address} --roles --without-tables --table {names}");
         }
 
-        static HashSet<Resource> GrantedIn(ClusterMetadata metadata) =>
-            [.. metadata.Roles.Values.SelectMany(static role => role.Grants.Keys)];
+        static IEnumerable<Resource> GrantedIn(ClusterMetadata metadata) => metadata.Roles.Values.SelectMany(static one => one.Grants.Keys);
     }
 
     private RestoredAccess CheckedAccess(RestorePlan plan)

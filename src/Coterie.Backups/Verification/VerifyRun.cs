@@ -15,18 +15,15 @@ internal sealed class VerifyRun(BackupStorage storage, BackupPins pins, string a
 {
     private const int ProblemsMax = 1_000;
 
-    /// <summary>The parts with an object that is missing or has changed. One that only could not be read does not count.</summary>
-    private readonly HashSet<NodeId> _damaged = [];
+    /// <summary>The objects that are missing or have changed. One that only could not be read does not count.</summary>
+    private readonly List<FileDamage> _damage = [];
 
     private volatile VerifyProgress _progress = new(name ?? "", Done: false, 0, 0, []);
 
     public VerifyProgress Progress => _progress;
 
-    /// <summary>The keys of objects that were found intact. Runs that share this set read a shared file once.</summary>
-    public HashSet<string> Intact { get; init; } = [];
-
-    /// <summary>Called with the length of each object that was read, to slow the run down.</summary>
-    public Func<long, Task> PauseAsync { get; init; } = static _ => Task.CompletedTask;
+    /// <summary>The <see cref="BackupPart.IdentityOf"/> of the files that the caller has found intact. They are not read again.</summary>
+    public IReadOnlySet<string> Intact { get; init; } = new HashSet<string>();
 
     public Task RunAsync(CancellationToken cancellationToken) => ReportingAsync(async () =>
     {
@@ -57,7 +54,7 @@ internal sealed class VerifyRun(BackupStorage storage, BackupPins pins, string a
     {
         _progress = _progress with { Backup = backup.Name };
         await using var pin = await pins.PinAsync(catalog, backup.Folder, reader: null, cancellationToken);
-        var parts = await catalog.ReadPartsAsync(backup.Folder, Report, cancellationToken);
+        var parts = await ReadPartsAsync(catalog, backup, cancellationToken);
         _progress =
             _progress with { Bytes = parts.SelectMany(static part => part.Description.Files ?? []).Sum(static file => file.Length) };
         foreach (var part in parts)
@@ -73,8 +70,8 @@ internal sealed class VerifyRun(BackupStorage storage, BackupPins pins, string a
             }
         }
 
-        var intact = parts.Where(part => !_damaged.Contains(part.Node)).ToList();
-        var isComplete = BackupCoverage.IsComplete(intact);
+        var plan = RestorePlan.Of(new RestoreRequest(address, []), parts);
+        var isComplete = BackupCoverage.IsComplete(parts) && FileDamage.AreCovered(_damage, plan);
 
         // In a directory, an absent part may only be on another machine.
         if (parts[0].Manifest is { Complete: true } stored && (catalog.Store is not ILocalStore || parts.Count == stored.Parts.Count))
@@ -90,26 +87,38 @@ internal sealed class VerifyRun(BackupStorage storage, BackupPins pins, string a
         }
         else
         {
-            RestorePlan.Of(new RestoreRequest(address, []), parts).CheckTables();
+            plan.CheckTables();
+        }
+    }
+
+    private async Task<IReadOnlyList<BackupPart>> ReadPartsAsync(
+        BackupCatalog catalog, BackupManifest backup, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await catalog.ReadPartsAsync(backup.Folder, Report, cancellationToken);
+        }
+        catch (BackupException) when (_progress.Problems.Count > 0 && (catalog.Store is not ILocalStore || backup.Parts.Count == 1))
+        {
+            // All parts are damaged.
+            await Tasks.EndOf(catalog.SetUnusableAsync(backup, isUnusable: true, cancellationToken));
+            throw;
         }
     }
 
     private async Task VerifyAsync(BackupPart part, PartFile file, CancellationToken cancellationToken)
     {
-        var key = part.KeyOf(file);
         try
         {
-            if (!Intact.Contains(key))
+            if (!Intact.Contains(part.IdentityOf(file)))
             {
                 await part.CopyAsync(file, Stream.Null, copied: null, cancellationToken);
-                Intact.Add(key);
-                await PauseAsync(file.Length);
             }
         }
         catch (Exception failure) when (failure is DamagedBackupException or IOException)
         {
             Report(failure.Message);
-            _damaged.UnionWith(failure is DamagedBackupException ? [part.Node] : []);
+            _damage.AddRange(failure is DamagedBackupException ? [new FileDamage(part.Node, file.Rows)] : []);
 
             // The next backup copies the file again, also if it was only unreadable, as an archived object is.
             if (file.Id is not null)
@@ -134,7 +143,7 @@ internal sealed class VerifyRun(BackupStorage storage, BackupPins pins, string a
         catch (Exception exception) when (exception is StorageCorruptException or StorageFailedException)
         {
             Report(exception.Message);
-            _damaged.Add(part.Node);
+            _damage.Add(new FileDamage(part.Node, Rows: null));
         }
 
         _progress = _progress with { BytesRead = _progress.BytesRead + new DirectoryInfo(path).GetFiles().Sum(static file => file.Length) };

@@ -1,6 +1,7 @@
 using Coterie.Backups.Catalog;
 using Coterie.Backups.Context;
 using Coterie.Backups.Stores;
+using Coterie.Model.Threading;
 using Microsoft.Extensions.Logging;
 
 namespace Coterie.Backups.Verification;
@@ -13,6 +14,8 @@ internal sealed partial class VerifySchedule(BackupContext node) : BackgroundLoo
 {
     /// <summary>A pass takes this fraction of the period, so that one that is interrupted can be repeated in time.</summary>
     private const int PassesInPeriod = 7;
+
+    private const int BytesPerSecondMin = 1024 * 1024;
 
     private static readonly TimeSpan CheckIntervalMax = TimeSpan.FromMinutes(10);
 
@@ -57,25 +60,19 @@ internal sealed partial class VerifySchedule(BackupContext node) : BackgroundLoo
     private async Task<VerifiedPass> VerifyAllAsync(BackupCatalog catalog, VerifiedPass? last)
     {
         var pass = new VerifiedPass(node.Time.GetUtcNow(), last?.Backup, last?.BackupBegan);
-        var backups = (await catalog.ListAsync(Stopping))
-            .Where(backup => (backup.Complete || backup.IsUnusable) && backup.Cluster == node.ClusterId).ToList();
-        var stored = catalog.Store is ILocalStore
-            ? backups.Sum(static backup => backup.Bytes)
-            : (await catalog.Store.ListAsync("", Stopping)).Sum(static one => one.Length);
-        var (intact, hasVerified) = (new HashSet<string>(StringComparer.Ordinal), false);
+        var backups = (await catalog.ListAsync(Stopping)).Where(backup => backup.WasComplete && backup.Cluster == node.ClusterId).ToList();
+        var (bytesPerSecond, intact, hasVerified) = (await PaceAsync(catalog, backups), new HashSet<string>(), false);
         foreach (var backup in backups)
         {
-            if (await catalog.FindAsync(backup.Folder, Stopping) is not { Origin: not ManifestOrigin.Unfinished })
+            // The slow reading takes no pin, which would delay deletions for hours. The run then reads only what has failed.
+            await ReadSlowlyAsync(catalog, backup, bytesPerSecond, intact);
+            if (await catalog.FindAsync(backup.Folder, Stopping) is not { WasComplete: true })
             {
                 // It has expired meanwhile.
                 continue;
             }
 
-            var run = new VerifyRun(node.Storage, node.Pins, catalog.Store.Address, backup.Name)
-            {
-                Intact = intact,
-                PauseAsync = bytes => Task.Delay(PassTime * Math.Min(1, (double)bytes / Math.Max(1, stored)), node.Time, Stopping),
-            };
+            var run = new VerifyRun(node.Storage, node.Pins, catalog.Store.Address, backup.Name) { Intact = intact };
             await run.RunAsync(catalog, backup, Stopping);
             Stopping.ThrowIfCancellationRequested();
             if (run.Progress.Problems is [var problem, ..])
@@ -90,6 +87,46 @@ internal sealed partial class VerifySchedule(BackupContext node) : BackgroundLoo
         }
 
         return pass;
+    }
+
+    /// <summary>The rate at which reading each stored file once takes <see cref="PassTime"/>.</summary>
+    private async Task<double> PaceAsync(BackupCatalog catalog, List<BackupManifest> backups)
+    {
+        var (seen, bytes) = (new HashSet<string>(), 0L);
+        foreach (var backup in backups)
+        {
+            bytes += (await FilesOfAsync(catalog, backup)).Sum(one => seen.Add(one.Part.IdentityOf(one.File)) ? one.File.Length : 0);
+        }
+
+        return Math.Max(BytesPerSecondMin, bytes / PassTime.TotalSeconds);
+    }
+
+    private async Task ReadSlowlyAsync(BackupCatalog catalog, BackupManifest backup, double bytesPerSecond, HashSet<string> intact)
+    {
+        foreach (var (part, file) in await FilesOfAsync(catalog, backup))
+        {
+            if (part.IdentityOf(file) is var identity && !intact.Contains(identity))
+            {
+                var reading = part.CopyAsync(file, Stream.Null, copied: null, Stopping);
+                await Tasks.EndOf(reading);
+                intact.UnionWith(reading.IsCompletedSuccessfully ? [identity] : []);
+                await Task.Delay(TimeSpan.FromSeconds(file.Length / bytesPerSecond), node.Time, Stopping);
+            }
+        }
+    }
+
+    /// <returns>None if the backup has no readable part, which its run then reports.</returns>
+    private async Task<IEnumerable<(BackupPart Part, PartFile File)>> FilesOfAsync(BackupCatalog catalog, BackupManifest backup)
+    {
+        try
+        {
+            var parts = await catalog.ReadPartsAsync(backup.Folder, Stopping);
+            return parts.SelectMany(static part => part.Description.Files ?? [], static (part, file) => (part, file));
+        }
+        catch (BackupException)
+        {
+            return [];
+        }
     }
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "The scheduled verification of {Backup} failed: {Reason}")]

@@ -51,6 +51,20 @@ public sealed class BucketBackupTests : IDisposable
     }
 
     [Fact]
+    public async Task A_table_backup_that_was_found_damaged_is_not_deleted()
+    {
+        await _rig.UploadAsync("mine", 1);
+        var manifest = BackupRig.Manifest("mine", _rig.Time.GetUtcNow(), node: _rig.NodeId) with { Kind = BackupKind.Table };
+        await _rig.Catalog.CommitAsync(manifest, Cancel);
+        await _rig.Catalog.SetUnusableAsync(manifest, isUnusable: true, Cancel);
+
+        _rig.Time.Advance(2 * BackupPurge.Grace);
+        await _rig.BackUpAsync("a", 1, 2);
+
+        Assert.Equal(["a", "mine"], await _rig.NamesAsync());
+    }
+
+    [Fact]
     public async Task A_crash_at_any_operation_leaves_a_good_backup_and_no_lasting_garbage()
     {
         for (var crashAt = 0; ; crashAt++)
@@ -221,10 +235,7 @@ public sealed class BucketBackupTests : IDisposable
         if (isDamaged)
         {
             _rig.Bucket.Objects[key] = (Flipped(intact.Content, 7), intact.Modified);
-            Assert.Collection(
-                await _rig.VerifyAsync(),
-                problem => Assert.Contains(key, problem, StringComparison.Ordinal),
-                static problem => Assert.StartsWith("it is incomplete", problem, StringComparison.Ordinal));
+            Assert.Contains(key, Assert.Single(await _rig.VerifyAsync()), StringComparison.Ordinal);
         }
 
         await _rig.BackUpAsync("b", 2, 1);

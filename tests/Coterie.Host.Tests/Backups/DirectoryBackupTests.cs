@@ -46,7 +46,7 @@ public sealed class DirectoryBackupTests : IDisposable
 
         Flip(store.PathOf($"c/{rig.NodeId}/store/1.sst"), 0);
         await rig.BackUpAsync("meanwhile", 2, 1);
-        Assert.Single(await rig.VerifyAsync("c"), static problem => problem.Contains("1.sst", StringComparison.Ordinal));
+        Assert.Single(await rig.VerifyAsync("c"));
         await rig.BackUpAsync("d", 1, 1);
         Assert.Empty(await rig.VerifyAsync());
         Assert.Single(Directory.GetFileSystemEntries(store.Address));

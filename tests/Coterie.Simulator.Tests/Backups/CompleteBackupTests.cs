@@ -107,6 +107,35 @@ public sealed class CompleteBackupTests
     });
 
     [Fact]
+    public void Damage_to_different_tables_in_two_parts_leaves_a_backup_complete() => Run(new(), static (script, bucket) =>
+    {
+        script.Wait(5);
+        script.MustBackUp("before");
+        var (first, second) = ($".files/{script.Cluster.Nodes[0].Node!.Id}/", $".files/{script.Cluster.Nodes[1].Node!.Id}/");
+        var (ofFirst, ofSecond) = (bucket.KeysBelow(first), bucket.KeysBelow(second));
+        script.Must("CREATE TABLE s.z (k bigint PRIMARY KEY)", "INSERT INTO s.z (k) VALUES (7)");
+        script.Wait(5);
+        script.MustBackUp("one");
+        ofFirst.Concat(bucket.KeysBelow(second).Except(ofSecond)).ToList().ForEach(key => bucket.Objects[key].Content[^1] ^= 1);
+
+        Assert.Equal(2, script.Cluster.Nodes[0].Verify("one").Count);
+
+        Assert.Contains("one", script.CompleteBackups());
+        script.MustRestore("one");
+    });
+
+    [Fact]
+    public void A_backup_without_a_readable_part_is_not_complete() => Run(new() { Nodes = 1 }, static (script, bucket) =>
+    {
+        script.MustBackUp("one");
+        bucket.Objects.Remove($"one/{script.Cluster.Nodes[0].Node!.Id}/metadata");
+
+        Assert.NotEmpty(script.Cluster.Nodes[0].Verify("one"));
+
+        Assert.Empty(script.CompleteBackups());
+    });
+
+    [Fact]
     public void A_damaged_backup_does_not_expire_early_and_is_complete_again_once_it_is_mended() => Run(new(), static (script, bucket) =>
     {
         script.MustBackUp("one");

@@ -43,6 +43,7 @@ public sealed class RestoredTableTests
         script.MustRestore("one");
 
         Assert.Equal(before, Read());
+        Assert.Single(script.Must(new CqlRequest($"SELECT JSON s FROM big.t WHERE l CONTAINS {Elements - 1} ALLOW FILTERING", 1)).Rows);
 
         List<string> Read() => [.. script.Must(new CqlRequest("SELECT s, l FROM big.t", 1)).Rows[0].Select(Convert.ToHexString!)];
     });
@@ -57,6 +58,18 @@ public sealed class RestoredTableTests
         const string Batch = "BEGIN BATCH INSERT INTO s.z (k) VALUES (1); DELETE FROM s.t WHERE k = 1; APPLY BATCH";
         Assert.Contains("takes no writes", script.AskOnce(Batch, 0).Text, StringComparison.Ordinal);
         script.Must("ALTER TABLE s.t WITH comment = ''", "INSERT INTO s.t (k) VALUES (99)");
+    });
+
+    [Fact]
+    public void A_restore_of_a_keyspace_names_the_unfinished_table_that_it_leaves_out() => Run(new(), static (script, bucket) =>
+    {
+        BreakOff(script, bucket);
+        script.MustBackUp("two");
+        script.Must("DROP KEYSPACE s");
+
+        var restored = script.Cluster.Nodes[0].Restore(new($"{SimulatedBucket.Address}/two", ["s"], Incomplete: true));
+
+        Assert.Contains("s.t was still being restored when the backup two was taken: it is left out", restored.Notes!);
     });
 
     [Fact]
