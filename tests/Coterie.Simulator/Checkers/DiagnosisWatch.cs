@@ -16,9 +16,13 @@ internal sealed class DiagnosisWatch(SimulatedCluster cluster, SimulatedNode vic
     private Sickness _reported;
     private bool _wasReportedDown;
     private string? _falseAlarm;
+    private TimeSpan? _firstReport;
+    private TimeSpan? _firstRefusal;
 
-    /// <summary>When the sick node first reported a sickness; null if it has not.</summary>
-    public TimeSpan? FirstReport { get; private set; }
+    /// <summary>When the sick node first reported a sickness, or began to refuse clients soon after that; null if it has not.</summary>
+    /// <remarks>Before it refuses, it needs its peers' consent, which crosses the same bad links.</remarks>
+    public TimeSpan? KnownFrom =>
+        _firstRefusal > _firstReport && _firstRefusal <= _firstReport + SickNodeChecker.DetectionTime ? _firstRefusal : _firstReport;
 
     public void RunFor(TimeSpan span)
     {
@@ -59,7 +63,8 @@ internal sealed class DiagnosisWatch(SimulatedCluster cluster, SimulatedNode vic
     private void Sample()
     {
         _reported |= SicknessOf(victim);
-        FirstReport ??= _reported == Sickness.None ? null : cluster.Simulation.Now;
+        _firstReport ??= _reported == Sickness.None ? null : cluster.Simulation.Now;
+        _firstRefusal ??= victim.Node?.RefusesClients == true ? cluster.Simulation.Now : null;
         _wasReportedDown |= victim.Node is { } sick && cluster.Nodes.All(node => node == victim || !node.Node!.Liveness!.IsAlive(sick.Id));
         if (cluster.Nodes.Except(affected).FirstOrDefault(static node => SicknessOf(node) != Sickness.None) is { } healthy)
         {

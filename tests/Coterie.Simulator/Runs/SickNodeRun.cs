@@ -72,7 +72,7 @@ public sealed record SickNodeRun : ClusterRun
         if (kind is SicknessKind.PacketLoss or SicknessKind.SlowProcessor)
         {
             // These faults come and go at random, so the time that their detection takes has no bound.
-            checker = checker with { KnownFrom = diagnosis.FirstReport ?? checker.Ended };
+            checker = checker with { KnownFrom = diagnosis.KnownFrom ?? checker.Ended };
         }
 
         List<string> violations = [.. diagnosis.Check(sickness.Cause), .. workload.StopAndCheck(), .. checker.Check(workload.Requests)];
