@@ -12,7 +12,8 @@ namespace Coterie.Cli.Tests;
 /// </summary>
 public sealed class JsonNamesTests
 {
-    private static readonly string[] Assemblies = ["coterie", "Coterie.Console", "Coterie.Host", "Coterie.Quorum", "Coterie.Tools"];
+    private static readonly string[] Assemblies =
+        ["coterie", "Coterie.Backups", "Coterie.Console", "Coterie.Host", "Coterie.Quorum", "Coterie.Tools"];
 
     [Fact]
     public void Serialized_fields_and_enum_members_keep_their_names()

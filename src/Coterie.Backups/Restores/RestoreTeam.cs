@@ -2,7 +2,6 @@ using System.Text.Json;
 using Coterie.Backups.Catalog;
 using Coterie.Backups.Context;
 using Coterie.Model.Formats;
-using Coterie.Model.Messages;
 
 namespace Coterie.Backups.Restores;
 

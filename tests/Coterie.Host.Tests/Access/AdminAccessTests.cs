@@ -55,6 +55,7 @@ public sealed class AdminAccessTests(GuardedNode guarded) : IClassFixture<Guarde
         ("POST", "/backup-commit", AdminNeed.Operating, "root"),
         ("POST", "/backup-delete", AdminNeed.Operating, "root"),
         ("POST", "/backup-list", AdminNeed.Operating, "root"),
+        ("POST", "/backup-pending", AdminNeed.Operating, "root"),
         ("POST", "/backup-turn", AdminNeed.Operating, "root"),
         ("POST", "/backup-verify", AdminNeed.Operating, "root"),
         ("POST", "/backup-hold", AdminNeed.Operating, "root"),

@@ -8,7 +8,6 @@ using Coterie.Model.Formats;
 using Coterie.Model.Ids;
 using Coterie.Model.Metadata;
 using Coterie.Model.Metadata.Access;
-using Coterie.Model.Schema;
 using Coterie.Processes.Fixtures;
 using Coterie.Server.Access;
 

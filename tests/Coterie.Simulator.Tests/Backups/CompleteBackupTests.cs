@@ -3,10 +3,7 @@ using Coterie.Model.Metadata;
 using Coterie.Model.Schema;
 using Coterie.Raft;
 using Coterie.Simulator.Backups;
-using Coterie.Simulator.Cluster;
 using Coterie.Simulator.Mistakes;
-using Coterie.Simulator.Runs;
-using Coterie.Simulator.Tests.Runs;
 using Coterie.Simulator.Workloads;
 using static Coterie.Simulator.Tests.Backups.BackupScripts;
 

@@ -1,7 +1,6 @@
 using Coterie.Host.Backups;
 using Coterie.Model.Formats;
 using Coterie.Model.Metadata;
-using Coterie.Model.Schema;
 using Coterie.Simulator.Backups;
 using Coterie.Simulator.Client;
 using Coterie.Simulator.Cluster;
