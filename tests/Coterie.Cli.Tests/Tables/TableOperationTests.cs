@@ -68,7 +68,10 @@ public sealed class TableOperationTests : IAsyncLifetime
         var options = All.Select(sample => TableOf(_source, sample).Options).ToList();
         object?[] used = [.. _source.Metadata.Keyspaces.Values, .. options, .. options.Select(static one => one.Items)];
         object[] defaults = [new KeyspaceSchema("", new SimpleStrategy(1)), TableOptions.Default, new ItemTable("", default)];
-        var values = used.OfType<object>().Concat(defaults).SelectMany(TableProperties.Of).Distinct();
+
+        // No finished table has the marker of a restore. RestoredTableTests in the simulator checks the operations that keep it.
+        var values = used.OfType<object>().Concat(defaults).SelectMany(TableProperties.Of).Distinct()
+            .Where(static setting => setting.Name != $"{nameof(TableOptions)}.{nameof(TableOptions.Restore)}");
         Assert.DoesNotContain(values.CountBy(static setting => setting.Name), static setting => setting.Value == 1);
 
         async Task<string[]> OptionLinesAsync(string table) =>
@@ -142,7 +145,7 @@ public sealed class TableOperationTests : IAsyncLifetime
         await AssertKeptAsync(_source, All, keepsId: true);
     }
 
-    /// <summary>A restore, into another cluster or in place, gives new ids and names the new feeds.</summary>
+    /// <summary>A restore, into another cluster or in place, gives new ids and names the expiring tables and the new feeds.</summary>
     private async Task RestoreAsync()
     {
         await using var target = await SampleCluster.StartAsync(PathOf("restored"));
@@ -155,7 +158,11 @@ public sealed class TableOperationTests : IAsyncLifetime
 
             await AssertKeptAsync(cluster, All, keepsId: false);
             Assert.Equal(
-                ["dynamodb.global has a new stream", "g.feed has a new feed", "k.feed has a new feed"],
+                [
+                    "dynamodb.global has expiry on", "dynamodb_leaderless.agreed has expiry on",
+                    "dynamodb_leaderless.eventual has expiry on", "g.default_time_to_live has a TTL", "k.default_time_to_live has a TTL",
+                    "dynamodb.global has a new stream", "g.feed has a new feed", "k.feed has a new feed",
+                ],
                 restore["notes"]!.AsArray().Select(static note => $"{note}".Split(',')[0]));
         }
     }

@@ -53,6 +53,8 @@ public sealed class RestoredTableTests
         BreakOff(script, bucket);
 
         Assert.Equal([7], script.Longs("SELECT k FROM s.z"));
+        script.Must("ALTER TABLE s.t WITH gc_grace_seconds = 5", "ALTER TABLE s.t ADD x int", "ALTER TABLE s.t DROP x", "TRUNCATE s.t");
+        script.RestartAll();
         Assert.Contains("takes no writes", script.AskOnce("INSERT INTO s.t (k) VALUES (99)", 0).Text, StringComparison.Ordinal);
         const string Batch = "BEGIN BATCH INSERT INTO s.z (k) VALUES (1); DELETE FROM s.t WHERE k = 1; APPLY BATCH";
         Assert.Contains("takes no writes", script.AskOnce(Batch, 0).Text, StringComparison.Ordinal);
