@@ -25,7 +25,7 @@ internal sealed class BackupReader(RestorePlan plan, IBackupDisk disk, ScratchFi
 
     public RestorePlan Plan => plan;
 
-    /// <summary>What was passed over, such as damage.</summary>
+    /// <summary>Messages for the operator about skipped data, such as damaged files and expired rows.</summary>
     public IReadOnlyList<string> Notes => _notes;
 
     /// <summary>Changes as long as files are fetched or read.</summary>

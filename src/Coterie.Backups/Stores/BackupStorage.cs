@@ -2,7 +2,7 @@ using Coterie.Model.Metadata.Access;
 
 namespace Coterie.Backups.Stores;
 
-/// <summary>What a node's backups need from its machine: real files and buckets, or simulated ones.</summary>
+/// <summary>The object stores and the local disk that backups use. The simulator replaces both.</summary>
 public sealed record BackupStorage
 {
     /// <param name="openStore">Returns the store at an address, or throws an <see cref="IOException"/> if that is invalid.</param>

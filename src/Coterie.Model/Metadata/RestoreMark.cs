@@ -59,7 +59,7 @@ public sealed record RestoreMark(string Backup, string? Replaces)
     public static RestoreMark? Of(TableSchema table) =>
         table.Options.Restore is { } mark ? mark with { Position = null } : table.Id.Version == IdVersion ? InComment(table) : null;
 
-    /// <summary>Returns the marker that the table's comment reads like, whoever wrote it.</summary>
+    /// <summary>Parses the table's comment as a marker; null if it is none. A user may have written that comment.</summary>
     public static RestoreMark? InComment(TableSchema table) =>
         table.Options.Comment.StartsWith(Before, StringComparison.Ordinal)
         && table.Options.Comment[Before.Length..].Split(BeforePosition)[0].Split(Between, 2) is var words

@@ -6,7 +6,7 @@ using Coterie.Simulator.Workloads;
 
 namespace Coterie.Simulator.Tests.Backups;
 
-/// <summary>What the scripted tests of backups share.</summary>
+/// <summary>Setup and assertion helpers for the step-by-step backup tests.</summary>
 internal static class BackupScripts
 {
     public const int Keys = 10;
