@@ -18,7 +18,6 @@ namespace Coterie.Repair;
 public sealed class RepairService : BackgroundLoop
 {
     private const int AttemptsMax = 30;
-    private const int RunningMax = 4;
     private static readonly TimeSpan Tick = TimeSpan.FromSeconds(1);
 
     /// <summary>How long a background comparison may keep those of other tables waiting.</summary>
@@ -37,7 +36,7 @@ public sealed class RepairService : BackgroundLoop
     private bool _isDisposed;
 
     // Changed only by the background loop.
-    private readonly List<Comparison> _running = [];
+    private readonly RunningComparisons _running = new();
     private readonly IdlePairs _resting = new();
     private ClusterMetadata? _followed;
     private List<RepairTarget> _targets = [];
@@ -100,7 +99,7 @@ public sealed class RepairService : BackgroundLoop
 
         await base.DisposeAsync();
         await Task.WhenAll(runs);
-        await Tasks.EndOf(Task.WhenAll(_running.Select(static comparison => comparison.Task)));
+        await Tasks.EndOf(Task.WhenAll(_running.Tasks));
     }
 
     private List<RepairTarget> Targets() => RepairTarget.DrivenBy(_parts.Cluster.Self, _parts.Cluster.Metadata.Current, _parts.Cluster.Maps);
@@ -120,9 +119,9 @@ public sealed class RepairService : BackgroundLoop
     {
         Dictionary<NodeId, TableMarks> marks = [];
         TimeSpan? asked = null;
-        while (Next() is var (target, isAwaited))
+        while (Next() is var (target, kind))
         {
-            if (asked is not { } at || Now - at > MarksAgeMax)
+            if (!kind.IsAwaited && (asked is not { } at || Now - at > MarksAgeMax))
             {
                 var began = _parts.Cluster.Time.GetUtcNow();
                 marks = await AskMarksAsync();
@@ -132,26 +131,28 @@ public sealed class RepairService : BackgroundLoop
             }
 
             var part = new RepairPart(target.Table.Keyspace, target.Table.Name, target.Peer, new ExchangeFigures());
-            var task = CompareAsync(target, part, dryRun: false, isAwaited ? null : ShareOfRate);
-            _running.Add(new Comparison(target, isAwaited, MarksOf(target, marks), part, task));
+            var task = CompareAsync(target, part, dryRun: false, kind.IsAwaited ? null : ShareOfRate);
+            _running.Add(new Comparison(target, kind, kind.IsAwaited ? null : MarksOf(target, marks), part, task));
             _ = SignalAfterAsync(task);
-            var end = Now + Turn;
-            while (!task.IsCompleted && end - Now is { Ticks: > 0 } left)
-            {
-                await WaitAsync(left);
-                Stopping.ThrowIfCancellationRequested();
-            }
-
-            await RecordEndedAsync();
+            await WaitForTurnAsync(task);
         }
     }
 
-    private double ShareOfRate() => (double)_parts.Options.RowsPerSecond / Math.Max(1, _running.Count);
+    /// <summary>Waits until the comparison has ended or has had its turn, or until a range move can start one.</summary>
+    private async Task WaitForTurnAsync(Task comparison)
+    {
+        var end = Now + Turn;
+        while (!comparison.IsCompleted && end - Now is { Ticks: > 0 } left && Next() is not (_, { IsAwaited: true }))
+        {
+            await WaitAsync(left);
+            Stopping.ThrowIfCancellationRequested();
+            await RecordEndedAsync();
+        }
 
-    /// <summary>Range moves have one comparison at a time, which waits for no other. Beside it, each table has at most one.</summary>
-    private bool MayStart(RepairTarget target) => _schedule.IsAwaited(target)
-        ? !_running.Exists(running => running.IsAwaited || running.Target.Key == target.Key)
-        : _running.Count < RunningMax && !_running.Exists(running => running.Target.Table.StorageId == target.Table.StorageId);
+        await RecordEndedAsync();
+    }
+
+    private double ShareOfRate() => (double)_parts.Options.RowsPerSecond / Math.Max(1, _running.Count);
 
     private async Task SignalAfterAsync(Task comparison)
     {
@@ -161,9 +162,8 @@ public sealed class RepairService : BackgroundLoop
 
     private async Task RecordEndedAsync()
     {
-        while (_running.Find(static comparison => comparison.Task.IsCompleted) is { } ended)
+        while (_running.TakeEnded() is { } ended)
         {
-            _running.Remove(ended);
             await ended.Task;
             Record(ended.Target, ended.MarksBefore, ended.Part);
         }
@@ -252,13 +252,13 @@ public sealed class RepairService : BackgroundLoop
         }
     }
 
-    /// <summary>The next target under the current metadata, and whether a range move is waiting for it.</summary>
-    private (RepairTarget Target, bool IsAwaited)? Next()
+    /// <summary>The next target under the current metadata, and its class.</summary>
+    private (RepairTarget Target, TargetClass Class)? Next()
     {
         Follow(_parts.Cluster.Metadata.Current);
         using (_lock.Enter())
         {
-            return _schedule.Next(Now, _parts.Cluster.Liveness.IsAlive, MayStart) is { } next ? (next, _schedule.IsAwaited(next)) : null;
+            return _schedule.Next(Now, _parts.Cluster.Liveness.IsAlive, _running) is { } next ? (next, _schedule.ClassOf(next)) : null;
         }
     }
 
@@ -405,9 +405,6 @@ public sealed class RepairService : BackgroundLoop
             }
         }
     }
-
-    /// <summary>A background comparison whose end has not been recorded yet.</summary>
-    private sealed record Comparison(RepairTarget Target, bool IsAwaited, PairMarks? MarksBefore, RepairPart Part, Task Task);
 }
 
 /// <summary>A table's repair state with one other replica, over all ranges that the two share.</summary>

@@ -1,6 +1,8 @@
 using Coterie.Cluster.Ring;
 using Coterie.Model.Ids;
+using Coterie.Model.Metadata.Ring;
 using Coterie.Model.Schema;
+using Coterie.Repair.Exchanges;
 using Coterie.Repair.Schedule;
 
 namespace Coterie.Repair.Tests;
@@ -20,6 +22,7 @@ public sealed class RepairScheduleTests
     private static readonly RepairTarget Third = Target(3, peer: 3);
 
     private readonly RepairSchedule _schedule = new(Node(1), Options);
+    private readonly RunningComparisons _running = new();
 
     [Fact]
     public void A_new_target_is_due_at_once_and_a_compared_one_an_interval_later()
@@ -78,8 +81,8 @@ public sealed class RepairScheduleTests
     public void Only_live_peers_are_compared()
     {
         Update(At(0), First, Third);
-        Assert.Equal(Third, _schedule.Next(At(0), peer => peer == Third.Peer));
-        Assert.Null(_schedule.Next(At(0), static _ => false));
+        Assert.Equal(Third, _schedule.Next(At(0), peer => peer == Third.Peer, _running));
+        Assert.Null(_schedule.Next(At(0), static _ => false, _running));
     }
 
     [Fact]
@@ -144,7 +147,7 @@ public sealed class RepairScheduleTests
         Assert.Equal(forerunner, Next(At(0)));
         _schedule.Ended(forerunner, succeeded: false, At(0));
         Assert.Null(Next(At(1)));
-        Assert.Equal(Node(3), _schedule.Next(At(1), static peer => peer != Node(5))?.Peer);
+        Assert.Equal(Node(3), _schedule.Next(At(1), static peer => peer != Node(5), _running)?.Peer);
         Assert.Equal([Node(5), Node(3), Node(2)], ComparedAt(At(2)));
 
         Update(At(3));
@@ -168,11 +171,11 @@ public sealed class RepairScheduleTests
         Update(At(0), Joining(peers: [2, 3, 4], leaving: 3));
         var first = Next(At(0))!;
         _schedule.Ended(first, succeeded, At(0));
-        Assert.True(_schedule.IsAwaited(first));
+        Assert.True(_schedule.ClassOf(first).IsAwaited);
         Assert.Equal([Node(2), Node(4)], ComparedAt(At(0)));
         Assert.Empty(ComparedAt(At(1)));
         Assert.Equal([Node(3)], ComparedAt(At(2)));
-        Assert.False(_schedule.IsAwaited(first));
+        Assert.False(_schedule.ClassOf(first).IsAwaited);
     }
 
     [Fact]
@@ -189,7 +192,7 @@ public sealed class RepairScheduleTests
     {
         var target = Moving(peer: 2, nodes: [1, 2, 3, 4], joining: 4, leaving: 3);
         Update(At(0), target);
-        Assert.False(_schedule.IsAwaited(target));
+        Assert.False(_schedule.ClassOf(target).IsAwaited);
         Assert.Null(Next(At(59)));
         Assert.Equal(target, Next(At(60)));
         _schedule.Ended(target, succeeded: false, At(60));
@@ -197,14 +200,48 @@ public sealed class RepairScheduleTests
         Assert.Equal(target, Next(At(125)));
     }
 
+    [Theory]
+    [InlineData(0, RingStep.Filling, 1)]
+    [InlineData(0, RingStep.Joint, 1)]
+    [InlineData(Neighbours.OtherDatacenter, RingStep.Filling, 2)]
+    [InlineData(Neighbours.OtherDatacenter, RingStep.Joint, 16)]
+    public void A_move_overlaps_only_its_comparisons_with_far_peers(int distance, RingStep step, int atOnce)
+    {
+        Update(At(0), [.. JoiningTables(20).Select(target => target with { Distance = distance, Group = target.Group with { Step = step } })]);
+        List<RepairTarget> started = [];
+        while (Next(At(0)) is { } next)
+        {
+            started.Add(next);
+            var part = new RepairPart("ks", next.Table.Name, next.Peer, new ExchangeFigures());
+            _running.Add(new Comparison(next, _schedule.ClassOf(next), null, part, Task.CompletedTask));
+        }
+
+        Assert.Equal(atOnce, started.Count);
+        Assert.Distinct(started.Select(static target => target.TableRanges));
+    }
+
+    /// <summary>If each choice read all targets, this would take billions of steps.</summary>
+    [Fact]
+    public void A_move_with_very_many_targets_is_scheduled_to_its_end()
+    {
+        Update(At(0), [.. JoiningTables(30_000)]);
+        Assert.Equal(60_000, ComparedAt(At(0)).Count);
+    }
+
+    private static IEnumerable<RepairTarget> JoiningTables(int tables) =>
+        from target in Joining(peers: [2, 3, 4], leaving: 3)
+        from table in Enumerable.Range(1, tables)
+        select new RepairTarget(Table((uint)table), target.Group, target.Peer);
+
     private static TimeSpan At(int seconds) => TimeSpan.FromSeconds(seconds);
 
     private static NodeId Node(int number) => new(new Guid(number, 0, 0, new byte[8]));
 
     private static RepairTarget Target(uint table, int peer) => Of(table, new ReplicaGroup([Node(peer)], [new TokenSpan(Token.Minimum, new Token(0))]), peer);
 
-    private static RepairTarget Of(uint table, ReplicaGroup group, int peer) =>
-        new(new TableSchema("ks", $"t{table}", Guid.Empty, new StorageId(table), [], TableOptions.Default), group, Node(peer));
+    private static TableSchema Table(uint id) => new("ks", $"t{id}", Guid.Empty, new StorageId(id), [], TableOptions.Default);
+
+    private static RepairTarget Of(uint table, ReplicaGroup group, int peer) => new(Table(table), group, Node(peer));
 
     /// <summary>Creates the targets of node 1, which is joining, for the given peers.</summary>
     private static RepairTarget[] Joining(int[] peers, int leaving) => [.. peers.Select(peer => Moving(peer, [1, .. peers], joining: 1, leaving))];
@@ -216,7 +253,7 @@ public sealed class RepairScheduleTests
     private List<NodeId> ComparedAt(TimeSpan now, NodeId? dead = null)
     {
         var peers = new List<NodeId>();
-        while (_schedule.Next(now, peer => peer != dead) is { } next)
+        while (_schedule.Next(now, peer => peer != dead, _running) is { } next)
         {
             peers.Add(next.Peer);
             _schedule.Exchanged(next);
@@ -226,7 +263,7 @@ public sealed class RepairScheduleTests
         return peers;
     }
 
-    private RepairTarget? Next(TimeSpan now) => _schedule.Next(now, static _ => true);
+    private RepairTarget? Next(TimeSpan now) => _schedule.Next(now, static _ => true, _running);
 
     private void Update(TimeSpan now, params RepairTarget[] targets) => _schedule.Update(targets, now);
 }

@@ -1,75 +1,139 @@
 namespace Coterie.Repair.Schedule;
 
 /// <summary>Picks the next comparison: first those that a range move is waiting for, then the longest overdue. Times are monotonic.</summary>
+/// <remarks>
+/// A node has a target for each table, replica group and peer, which can be a hundred thousand. So targets wait in a few queues, one for
+/// each <see cref="TargetClass"/>, and a choice reads only the heads of those.
+/// </remarks>
 internal sealed class RepairSchedule(NodeId self, RepairOptions options)
 {
-    private readonly SortedDictionary<string, Entry> _entries = new(StringComparer.Ordinal);
-    private readonly AwaitedPairs _awaited = new(self);
+    private static readonly Comparer<Entry> ByTurn = Comparer<Entry>.Create(static (left, right) =>
+        left.Turn != right.Turn ? left.Turn.CompareTo(right.Turn) : string.CompareOrdinal(left.Target.Key, right.Target.Key));
 
-    /// <summary>Replaces the set of targets. A new target is due at once. But if its ranges are moving and the move does not need that comparison,
-    /// <see cref="Next"/> delays it by one interval, by which time the move may be over.</summary>
+    private readonly Dictionary<TargetClass, SortedSet<Entry>> _queues = [];
+    private readonly AwaitedPairs _awaited = new(self);
+    private Dictionary<string, Entry> _entries = [];
+    private ILookup<(StorageId, UInt128), Entry> _byRanges = Array.Empty<Entry>().ToLookup(RangesOf);
+
+    /// <summary>Replaces the set of targets. A new target is due at once.</summary>
     public void Update(IReadOnlyList<RepairTarget> targets, TimeSpan now)
     {
-        var known = targets.Select(static target => target.Key).ToHashSet(StringComparer.Ordinal);
-        foreach (var gone in _entries.Keys.Where(key => !known.Contains(key)).ToList())
-        {
-            _entries.Remove(gone);
-        }
-
+        var before = _entries;
+        _entries = new Dictionary<string, Entry>(StringComparer.Ordinal);
         _awaited.Keep(targets);
+        _queues.Clear();
         foreach (var target in targets)
         {
-            _entries[target.Key] = _entries.TryGetValue(target.Key, out var entry) ? entry with { Target = target } : new Entry(target, now, IsNew: true);
+            var known = before.GetValueOrDefault(target.Key);
+            Enqueue(_entries[target.Key] = new Entry(target) { Due = known?.Due ?? now, IsNew = known?.IsNew ?? true });
         }
+
+        _byRanges = _entries.Values.ToLookup(RangesOf);
     }
 
     /// <summary>The target to compare next; null if none is ready.</summary>
-    /// <param name="mayStart">Whether a target may start beside the comparisons that are running; null if all may.</param>
-    public RepairTarget? Next(TimeSpan now, Func<NodeId, bool> isAlive, Func<RepairTarget, bool>? mayStart = null)
+    /// <param name="running">The comparisons that the target must run beside.</param>
+    public RepairTarget? Next(TimeSpan now, Func<NodeId, bool> isAlive, RunningComparisons running)
     {
-        RepairTarget? first = null;
-        var order = (int.MaxValue, TimeSpan.MaxValue);
-        foreach (var entry in _entries.Values.Where(entry => entry.Due <= now && mayStart?.Invoke(entry.Target) != false))
+        Entry? best = null;
+        foreach (var (kind, queue) in _queues)
         {
-            var rank = _awaited.RankOf(entry.Target);
-            var place = (Rank: rank ?? int.MaxValue, Due: entry.IsNew && entry.Target.Group.IsMoving && rank is null ? entry.Due + options.Interval : entry.Due);
-            if (place.Due <= now && place.CompareTo(order) < 0 && isAlive(entry.Target.Peer) && _awaited.IsTurnOf(entry.Target, isAlive))
+            if (isAlive(kind.Peer) && kind.HasTurn(isAlive) && running.HasRoomFor(kind)
+                && queue.TakeWhile(entry => entry.Turn <= now).FirstOrDefault(entry => running.Admits(entry.Target, kind)) is { } head
+                && (best is null || IsBefore(head, best)))
             {
-                (first, order) = (entry.Target, place);
+                best = head;
             }
         }
 
-        return first;
+        return best?.Target;
     }
 
-    /// <summary>Whether a range move is waiting for this comparison.</summary>
-    public bool IsAwaited(RepairTarget target) => _awaited.IsAwaited(target);
+    public TargetClass ClassOf(RepairTarget target) => _awaited.ClassOf(target);
 
     /// <summary>Records a completed comparison that counts towards a range move.</summary>
-    public void Exchanged(RepairTarget target) => _awaited.Exchanged(target);
+    public void Exchanged(RepairTarget target)
+    {
+        _awaited.Exchanged(target);
+        RequeueRangesOf(target);
+    }
 
     /// <inheritdoc cref="AwaitedPairs.AbandonRelay"/>
-    public void AbandonRelay(RepairTarget forerunner) => _awaited.AbandonRelay(forerunner);
+    public void AbandonRelay(RepairTarget relay)
+    {
+        _awaited.AbandonRelay(relay);
+        RequeueRangesOf(relay);
+    }
 
     public void Ended(RepairTarget target, bool succeeded, TimeSpan now)
     {
         if (_entries.TryGetValue(target.Key, out var entry))
         {
-            var pause = IsAwaited(target) ? options.AwaitedRetryPause : succeeded ? options.Interval : options.RetryPause;
-            _entries[target.Key] = entry with { Due = now + pause, IsNew = entry.IsNew && !succeeded };
+            entry.Due = now + (entry.Class.IsAwaited ? options.AwaitedRetryPause : succeeded ? options.Interval : options.RetryPause);
+            entry.IsNew &= !succeeded;
+            Requeue(entry);
         }
     }
 
     /// <summary>Schedules all targets shared with a returning peer soon, since it has missed writes.</summary>
     public void Returned(NodeId peer, TimeSpan now)
     {
-        foreach (var (key, entry) in _entries.Where(pair => pair.Value.Target.Peer == peer).ToList())
+        var due = now + options.PauseAfterReturn;
+        foreach (var entry in _entries.Values.Where(entry => entry.Target.Peer == peer && entry.Due > due))
         {
-            var due = now + options.PauseAfterReturn;
-            _entries[key] = entry with { Due = entry.Due < due ? entry.Due : due };
+            entry.Due = due;
+            Requeue(entry);
         }
     }
 
-    /// <param name="IsNew">Whether the target has not been compared successfully yet.</param>
-    private sealed record Entry(RepairTarget Target, TimeSpan Due, bool IsNew);
+    private static (StorageId, UInt128) RangesOf(Entry entry) => entry.Target.TableRanges;
+
+    private static bool IsBefore(Entry left, Entry right) => left.Class.Rank == right.Class.Rank
+        ? ByTurn.Compare(left, right) < 0
+        : (left.Class.Rank ?? int.MaxValue) < (right.Class.Rank ?? int.MaxValue);
+
+    /// <summary>A comparison with one peer changes what the move needs from the other peers of the same rows.</summary>
+    private void RequeueRangesOf(RepairTarget target)
+    {
+        foreach (var entry in _byRanges[target.TableRanges])
+        {
+            Requeue(entry);
+        }
+    }
+
+    private void Requeue(Entry entry)
+    {
+        _queues[entry.Class].Remove(entry);
+        Enqueue(entry);
+    }
+
+    private void Enqueue(Entry entry)
+    {
+        entry.Class = _awaited.ClassOf(entry.Target);
+
+        // A first comparison that a move does not need waits for one interval, by which time the move may be over.
+        entry.Turn = entry is { IsNew: true, Target.Group.IsMoving: true, Class.IsAwaited: false } ? entry.Due + options.Interval : entry.Due;
+        if (!_queues.TryGetValue(entry.Class, out var queue))
+        {
+            _queues[entry.Class] = queue = new SortedSet<Entry>(ByTurn);
+        }
+
+        queue.Add(entry);
+    }
+
+    private sealed class Entry(RepairTarget target)
+    {
+        public RepairTarget Target => target;
+
+        public required TimeSpan Due { get; set; }
+
+        /// <summary>Whether the target has not been compared successfully yet.</summary>
+        public required bool IsNew { get; set; }
+
+        /// <summary>The entry's queue. It changes only while the entry is in none.</summary>
+        public TargetClass Class { get; set; }
+
+        /// <summary>When the comparison may start, which orders the queue. It changes only while the entry is in none.</summary>
+        public TimeSpan Turn { get; set; }
+    }
 }

@@ -19,6 +19,9 @@ internal sealed record RepairTarget(TableSchema Table, ReplicaGroup Group, NodeI
     /// <summary>Identifies the target across epochs. Each step of a range move changes the key, so the target then counts as new and due.</summary>
     public string Key { get; } = $"{Table.StorageId.Value} {Peer} {Group.Name:x32} {Group.Ranges[0].Start}";
 
+    /// <summary>Identifies the rows, which this node may compare with several peers.</summary>
+    public (StorageId Table, UInt128 Group) TableRanges => (Table.StorageId, Group.Name);
+
     /// <summary>
     /// Lists the comparisons that this node drives, in name order. The replica with the lower id drives a pair, so that it is compared
     /// once, but a new replica drives its own fill. Two new replicas are not paired unless one fetches the rows for both. A sole replica is
@@ -41,10 +44,10 @@ internal sealed record RepairTarget(TableSchema Table, ReplicaGroup Group, NodeI
                 targets.AddRange(
                     from @group in map.Groups
                     where @group.Contains(self)
-                    let forerunner = neighbours.RelayOf(@group)
+                    let relay = neighbours.RelayOf(@group)
                     from peer in @group.Nodes
-                    where @group.Nodes.Length == 1 || Drives(@group, self, peer) || peer == forerunner
-                    select new RepairTarget(table, @group, peer) { Distance = neighbours.DistanceTo(peer), IsRelay = peer == forerunner });
+                    where @group.Nodes.Length == 1 || Drives(@group, self, peer) || peer == relay
+                    select new RepairTarget(table, @group, peer) { Distance = neighbours.DistanceTo(peer), IsRelay = peer == relay });
             }
         }
 

@@ -1,0 +1,45 @@
+namespace Coterie.Repair.Schedule;
+
+/// <summary>The background comparisons whose end has not been recorded yet, and the rules for starting another beside them.</summary>
+/// <remarks>
+/// A range move's comparisons are unthrottled and wait for no others. Those with a near peer run one at a time, which leaves
+/// processors and disks to clients. Those with a far peer mostly wait for round trips, so they overlap.
+/// </remarks>
+internal sealed class RunningComparisons
+{
+    private const int RunningMax = 4;
+    private const int FarMax = 16;
+
+    /// <summary>The pages of a copy can take a quarter as much memory as the block cache.</summary>
+    private const int FarCopiesMax = 2;
+
+    private readonly List<Comparison> _all = [];
+
+    public int Count => _all.Count;
+
+    public IEnumerable<Task> Tasks => _all.Select(static comparison => comparison.Task);
+
+    public void Add(Comparison comparison) => _all.Add(comparison);
+
+    /// <summary>Removes and returns a comparison that has ended; null if none has.</summary>
+    public Comparison? TakeEnded() =>
+        _all.Find(static comparison => comparison.Task.IsCompleted) is { } ended && _all.Remove(ended) ? ended : null;
+
+    public bool HasRoomFor(TargetClass kind) => kind switch
+    {
+        { IsAwaited: false } => _all.Count < RunningMax,
+        { IsFar: false } => !_all.Exists(static running => running.Class is { IsAwaited: true, IsFar: false }),
+        { IsCopy: true } => _all.Count(static running => running.Class is { IsAwaited: true, IsFar: true, IsCopy: true }) < FarCopiesMax,
+        _ => _all.Count(static running => running.Class is { IsAwaited: true, IsFar: true }) < FarMax,
+    };
+
+    /// <summary>A move compares the same rows with one peer at a time, since each result decides what else it needs. Otherwise, a table
+    /// has one comparison at a time.</summary>
+    public bool Admits(RepairTarget target, TargetClass kind) => !_all.Exists(running =>
+        !kind.IsAwaited ? running.Target.Table.StorageId == target.Table.StorageId
+        : running.Class.IsAwaited ? running.Target.TableRanges == target.TableRanges
+        : running.Target.Key == target.Key);
+}
+
+/// <param name="Class">The target's class when the comparison started.</param>
+internal sealed record Comparison(RepairTarget Target, TargetClass Class, PairMarks? MarksBefore, RepairPart Part, Task Task);

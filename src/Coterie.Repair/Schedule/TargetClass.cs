@@ -1,0 +1,19 @@
+namespace Coterie.Repair.Schedule;
+
+/// <summary>What decides whether and how urgently a target is compared, apart from its table and the time.</summary>
+/// <param name="Rank">The priority in a range move; lowest goes first. Null if no move is waiting for the comparison.</param>
+/// <param name="IsRelay">Whether the peer is the relay: another new replica, which fetches the rows for both nodes.</param>
+/// <param name="Relay">The relay from which this node has yet to copy the rows; null if there is none.</param>
+internal readonly record struct TargetClass(NodeId Peer, int? Rank, bool IsRelay, NodeId? Relay)
+{
+    /// <summary>Whether the peer is in another data centre.</summary>
+    public bool IsFar { get; init; }
+
+    /// <summary>Whether this node is a new replica that has yet to receive the rows.</summary>
+    public bool IsCopy { get; init; }
+
+    public bool IsAwaited => Rank is not null;
+
+    /// <summary>Whether these targets may be compared now. A live relay is compared before all other peers, and never again.</summary>
+    public bool HasTurn(Func<NodeId, bool> isAlive) => IsRelay == (Relay is { } relay && isAlive(relay));
+}

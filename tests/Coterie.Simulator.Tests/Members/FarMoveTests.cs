@@ -1,0 +1,46 @@
+using System.Net;
+using Coterie.Simulator.Client;
+using Coterie.Simulator.Cluster;
+using Coterie.Simulator.Kernel;
+using Coterie.Simulator.Workloads;
+
+namespace Coterie.Simulator.Tests.Members;
+
+/// <summary>A move needs a comparison for each table, replica group and peer, and each takes several round trips.</summary>
+public sealed class FarMoveTests
+{
+    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(30);
+
+    [Fact]
+    public void A_join_does_not_wait_for_each_round_trip_to_another_data_centre_in_turn()
+    {
+        var cluster = new SimulatedCluster(1, new SimulatedClusterOptions { Nodes = 6, Datacenters = 2 });
+        cluster.Start(Limit);
+        var client = new SimulatedMachine(cluster.Simulation, "c1", 101, IPAddress.Parse("10.0.1.1"), new SimulatedClock()).Start();
+        Must("CREATE KEYSPACE s WITH replication = {'class': 'NetworkTopologyStrategy', 'dc1': 2, 'dc2': 2}");
+        foreach (var table in "abcd")
+        {
+            Must($"CREATE TABLE s.{table} (k int PRIMARY KEY, v int)");
+        }
+
+        var began = cluster.Simulation.Now;
+        cluster.Join();
+        foreach (var from in cluster.Nodes)
+        {
+            foreach (var to in cluster.Nodes.Where(to => to.Datacenter != from.Datacenter))
+            {
+                cluster.Simulation.Network.Slow(from.Machine.Address, to.Machine.Address, TimeSpan.FromMilliseconds(70));
+            }
+        }
+
+        cluster.AwaitServing(Limit);
+
+        // Virtual time. It is 16 seconds, and 37 if far comparisons run one at a time.
+        Assert.InRange((cluster.Simulation.Now - began).TotalSeconds, 1, 24);
+
+        void Must(string statement) => Assert.Equal(
+            CqlOutcome.Ok,
+            cluster.Simulation.Insist(
+                client, [cluster.Nodes[0].Cql], new CqlRequest(statement, RegisterWorkloadOptions.All), Limit).Outcome);
+    }
+}
