@@ -27,6 +27,7 @@ internal sealed class LiveRowMutations(MergedRows entries, RowContent? content, 
     private const int MutationEntries = 1_000;
     private const int PartElementsMax = 10_000;
 
+    private readonly long _nowSeconds = now.Milliseconds / 1_000;
     private readonly PartitionPurge _purge = new();
     private readonly PooledBuffer _prefix = new();
     private readonly ArrayBufferWriter<byte> _partitionKey = new();
@@ -40,8 +41,11 @@ internal sealed class LiveRowMutations(MergedRows entries, RowContent? content, 
     private Token _token;
     private int _rows;
 
-    /// <summary>Whether data was left out of a row that was written with a TTL.</summary>
+    /// <summary>Whether expired data was left out.</summary>
     public bool HasDroppedExpiring { get; private set; }
+
+    /// <summary>Whether data was kept that expires within a day.</summary>
+    public bool HasKeptExpiringSoon { get; private set; }
 
     /// <summary>Returns the next mutation, or null if there are no more.</summary>
     /// <exception cref="MalformedDataException">The stored data cannot be decoded.</exception>
@@ -86,7 +90,7 @@ internal sealed class LiveRowMutations(MergedRows entries, RowContent? content, 
             default:
                 _left.Clear();
                 var action = _purge.Row(key, entries.Value, _left, out _);
-                HasDroppedExpiring = HasDroppedExpiring || (action != PurgeAction.Keep && HasExpiry(entries.Value));
+                HasDroppedExpiring = HasDroppedExpiring || (action != PurgeAction.Keep && ExpiresBy(entries.Value, _nowSeconds));
                 switch (action)
                 {
                     case PurgeAction.Keep:
@@ -101,20 +105,24 @@ internal sealed class LiveRowMutations(MergedRows entries, RowContent? content, 
         }
     }
 
-    private static bool HasExpiry(ReadOnlySpan<byte> row)
+    /// <summary>Whether any cell of the row expires by this Unix time in seconds.</summary>
+    private static bool ExpiresBy(ReadOnlySpan<byte> row, long time)
     {
         var reader = new RowReader(row);
-        var hasExpiry = reader.HasMarker && reader.Marker.Kind == CellKind.Expiring;
-        while (!hasExpiry && reader.MoveNext())
+        var expires = reader.HasMarker && Expires(reader.Marker);
+        while (!expires && reader.MoveNext())
         {
-            hasExpiry = reader.Part != RowPart.Collection && reader.Cell.Kind == CellKind.Expiring;
+            expires = reader.Part != RowPart.Collection && Expires(reader.Cell);
         }
 
-        return hasExpiry;
+        return expires;
+
+        bool Expires(in Cell cell) => cell.Kind == CellKind.Expiring && cell.ExpiresAtSeconds <= time;
     }
 
     private void Add(ReadOnlySpan<byte> key, ReadOnlySpan<byte> stored)
     {
+        HasKeptExpiringSoon = HasKeptExpiringSoon || ExpiresBy(stored, _nowSeconds + TimeSpan.SecondsPerDay);
         _changed.Clear();
         if (content?.Write(stored, _changed) == false)
         {

@@ -70,7 +70,9 @@ internal sealed class RestorePlan(RestoreRequest request, IReadOnlyList<BackupPa
         // A comment alone may be a user's text, or the marker of a table that was dropped and brought back with another id.
         where IsPartlyRestored(parts, table) || (RestoreMark.Of(table) is null && RestoreMark.InComment(table) is not null)
         select $"{WasHalf(table)}{(IsPartlyRestored(parts, table) ? "" : ", if its comment is right")}: "
-            + (isChosen ? "rows may be missing" : "it is left out");
+            + (isChosen ? "rows may be missing"
+                : RestoreMark.Of(table) is { Replaces: not null } && RestoreMark.IsFilling(table) ? "it is left out"
+                : $"it is left out. {WhereToFind(table)}");
 
     /// <summary>The highest of the parts' timestamp ceilings for the table; null if a part has none, as before format level 11.</summary>
     public WriteTimestamp? StampCeilingOf(TableSchema table)
@@ -86,12 +88,8 @@ internal sealed class RestorePlan(RestoreRequest request, IReadOnlyList<BackupPa
         if ((!request.Incomplete || request.Replace) && Tables.FirstOrDefault(table => IsPartlyRestored(parts, table.Schema))?.Schema is { } half)
         {
             throw new BackupException(
-                $"{WasHalf(half)}, so rows may be missing: restore it from "
-                + (RestoreMark.Of(half) is { } mark
-                    ? $"the backup {mark.Backup}, or from a later one that has all of it"
-                    : "another backup")
-                + " (--from ADDRESS/NAME). "
-                + (request.Tables.Count == 0 ? "You can restore the other tables with --incomplete" : "You can restore what this backup has with --incomplete, but never with --replace"));
+                $"{WasHalf(half)}, so rows may be missing. {WhereToFind(half)}. "
+                + "You can restore what this backup has with --incomplete, but never with --replace");
         }
     }
 
@@ -172,16 +170,21 @@ internal sealed class RestorePlan(RestoreRequest request, IReadOnlyList<BackupPa
 
     private string WasHalf(TableSchema table) => $"{table.Keyspace}.{table.Name} was still being restored when the backup {Backup} was taken";
 
+    private static string WhereToFind(TableSchema table) => "Restore it, and any tables that were to follow it, from "
+        + (RestoreMark.Of(table) is { } mark ? $"the backup {mark.Backup}, or from a later one that has all of it" : "another backup")
+        + " (--from ADDRESS/NAME)";
+
     /// <summary>Whether the table was only partly restored when any node wrote its part of the backup. Nodes write their parts at different times.</summary>
     private static bool IsPartlyRestored(IReadOnlyList<BackupPart> parts, TableSchema table) => RestoreMark.IsFilling(table) || parts.Any(part => part.IsBeforeRestored(table));
 
     /// <summary>A keyspace is named alone, or as <c>keyspace.*</c>.</summary>
     public static bool IsKeyspaceOf(TableSchema table, string name) => name == table.Keyspace || name == $"{table.Keyspace}.*";
 
+    /// <summary>A partly restored table is chosen only by its own name, so that it never keeps the rest of a backup from restoring.</summary>
     private static List<RestoredTable> Chosen(RestoreRequest request, IReadOnlyList<BackupPart> parts, ClusterMetadata metadata)
     {
         var all = RestoreMark.TablesOf(metadata).ToList();
-        var chosen = request.Tables.Count == 0 ? all.FindAll(table => !IsLeftOut(table)) : [.. request.Tables.SelectMany(Named).Distinct()];
+        var chosen = request.Tables.Count == 0 ? all.FindAll(table => !IsPartlyRestored(parts, table)) : [.. request.Tables.SelectMany(Named).Distinct()];
         return request.As is null || chosen.Count == 1
             ? chosen.ConvertAll(table => new RestoredTable(table, request.As ?? table.Name, CommentOf(table)))
             : throw new BackupException("only one table can be renamed: choose it with --table");
@@ -189,7 +192,7 @@ internal sealed class RestorePlan(RestoreRequest request, IReadOnlyList<BackupPa
         List<TableSchema> Named(string name)
         {
             var named = all.FindAll(table => name == $"{table.Keyspace}.{table.Name}"
-                || (IsKeyspaceOf(table, name) && !IsLeftOut(table)));
+                || (IsKeyspaceOf(table, name) && !IsPartlyRestored(parts, table)));
             return named.Count > 0 ? named : throw Unknown(name);
         }
 
@@ -199,9 +202,6 @@ internal sealed class RestorePlan(RestoreRequest request, IReadOnlyList<BackupPa
                 .OrderByDescending(other => other.AsSpan().CommonPrefixLength(name)).Take(SimilarNamesMax);
             return new($"the backup has no table {name}{(all.Count == 0 ? "" : $"; the closest names are {string.Join(", ", similar)}")}");
         }
-
-        // A partly restored table that was meant to replace another can safely be skipped, because the backup has that other table.
-        bool IsLeftOut(TableSchema table) => IsPartlyRestored(parts, table) && (request.Incomplete || (RestoreMark.IsFilling(table) && RestoreMark.Of(table)!.Replaces is not null));
 
         string CommentOf(TableSchema table) => IsPartlyRestored(parts, table) ? $"restored in part from the backup {parts[0].Description.Backup}"
             : RestoreMark.InComment(table) is null ? table.Options.Comment

@@ -16,9 +16,6 @@ internal sealed class RestoreSteps
 {
     private const int NamedMax = 10;
 
-    /// <summary>After so many tables in a row have failed, the cause is not in the tables, and the restore stops.</summary>
-    private const int FailuresInRowMax = 3;
-
     /// <summary>The name suffix of a replacement table while it is being filled. A number is appended if the name is taken.</summary>
     private const string BesideSuffix = "_restored";
 
@@ -139,56 +136,51 @@ internal sealed class RestoreSteps
         _plan.CheckParts();
     }
 
-    /// <exception cref="BackupException">The table's rows cannot be read with the keyspace's types.</exception>
+    /// <exception cref="TableRestoreException">The table's rows cannot be read with the keyspace's types.</exception>
     public static void CheckTypes(KeyspaceSchema keyspace, TableSchema table)
     {
         if (DroppedTypes.Problem(keyspace, table) is { } problem)
         {
-            throw new BackupException($"{table.Keyspace}.{table.Name} cannot be restored. {problem}");
+            throw new TableRestoreException($"{table.Keyspace}.{table.Name} cannot be restored. {problem}");
         }
     }
 
+    /// <summary>Runs all steps. A table that cannot be created, filled or finished does not stop the others.</summary>
     /// <param name="fill">Writes the rows of the step at the given index in <see cref="Left"/> to the given table.</param>
     /// <param name="finished">Called with the index of each step that finishes.</param>
-    /// <exception cref="BackupException">The cluster rejected a change.</exception>
+    /// <exception cref="BackupException">Some table has failed, or the schema cannot be changed now.</exception>
     public async Task RunAsync(RestoredSchema schema, Func<int, TableSchema, Task> fill, Action<int> finished, CancellationToken cancellationToken)
     {
+        var failures = new List<string>();
         foreach (var keyspace in _plan.Keyspaces.Except(_plan.Tables.Select(static table => table.Schema.Keyspace)))
         {
-            await schema.CreateKeyspaceAsync(_plan.Metadata.Keyspaces[keyspace], cancellationToken);
+            await TryAsync(() => schema.CreateKeyspaceAsync(_plan.Metadata.Keyspaces[keyspace], cancellationToken));
         }
 
-        var table = await CreateAsync(0);
-        var failures = new List<string>();
-        for (var (i, inRow) = (0, 0); i < _left.Count; i++)
+        var (place, table) = await CreateNextAsync(0);
+        while (place < _left.Count)
         {
-            // A table that cannot be filled stays marked, and does not stop the others.
-            inRow = table is null || await TryFillAsync(i, table) ? 0 : inRow + 1;
-            if (inRow == FailuresInRowMax)
+            var isFilled = table is null || await TryAsync(() => fill(place, table));
+            var next = await CreateNextAsync(place + 1);
+            if (isFilled && await TryAsync(() => schema.FinishAsync(_left[place], table, cancellationToken)))
             {
-                break;
+                finished(place);
             }
 
-            var next = await CreateAsync(i + 1);
-            if (inRow == 0)
-            {
-                await schema.FinishAsync(_left[i], table, cancellationToken);
-                finished(i);
-            }
-
-            table = next;
+            (place, table) = next;
         }
 
         if (failures.Count > 0)
         {
-            throw new BackupException(string.Join(". ", failures.Take(NamedMax)));
+            throw new BackupException(
+                string.Join(". ", failures.Take(NamedMax)) + (failures.Count > NamedMax ? $". {failures.Count - NamedMax} more failed" : ""));
         }
 
-        async Task<bool> TryFillAsync(int place, TableSchema created)
+        async Task<bool> TryAsync(Func<Task> change)
         {
             try
             {
-                await fill(place, created);
+                await change();
                 return true;
             }
             catch (TableRestoreException failure)
@@ -198,7 +190,24 @@ internal sealed class RestoreSteps
             }
         }
 
-        async Task<TableSchema?> CreateAsync(int place) => place < _left.Count && !_left[place].HasRows ? await schema.CreateAsync(_left[place], cancellationToken) : null;
+        // Returns the first step from this one on whose table exists afterwards, and that table unless it has its rows already.
+        async Task<(int Place, TableSchema? Table)> CreateNextAsync(int from)
+        {
+            for (; from < _left.Count && !_left[from].HasRows; from++)
+            {
+                try
+                {
+                    return (from, await schema.CreateAsync(_left[from], cancellationToken));
+                }
+                catch (TableRestoreException failure)
+                {
+                    // This may leave no marked table from which to resume.
+                    failures.Add($"{failure.Message.TrimEnd('.')}. Restore {_left[from].Table.FullName} with --table once that is mended");
+                }
+            }
+
+            return (from, null);
+        }
     }
 
     private TableSchema? Named(RestoredTable table) => _cluster.Table(table.Schema.Keyspace, table.Name);

@@ -50,7 +50,7 @@ internal sealed class RestoredSchema(
         var (table, name, comment) = step.Table;
         if (filled is not null && Current(step).StorageId != filled.StorageId)
         {
-            throw new BackupException($"{table.Keyspace}.{step.Target} was truncated in the meantime; run the same command to fill it again");
+            throw new TableRestoreException($"{table.Keyspace}.{step.Target} was truncated in the meantime; run the same command to fill it again");
         }
 
         if (filled is not null)
@@ -136,7 +136,7 @@ internal sealed class RestoredSchema(
     /// <exception cref="BackupException">The table with the target name is missing, or is not the one this step created.</exception>
     private TableSchema Current(RestoreStep step) => metadata().Table(step.Table.Schema.Keyspace, step.Target) is { } table && table.Id == step.Id
         ? table
-        : throw new BackupException($"{step.Table.Schema.Keyspace}.{step.Target} was dropped or created by someone else in the meantime");
+        : throw new TableRestoreException($"{step.Table.Schema.Keyspace}.{step.Target} was dropped or created by someone else in the meantime");
 
     /// <summary>Creates a keyspace and all its types, unless they exist.</summary>
     public async Task CreateKeyspaceAsync(KeyspaceSchema keyspace, CancellationToken cancellationToken)
@@ -163,7 +163,7 @@ internal sealed class RestoredSchema(
                 }
             }
 
-            missing = refused.Count < missing.Count ? refused : throw new BackupException(reason);
+            missing = refused.Count < missing.Count ? refused : throw new TableRestoreException(reason);
         }
     }
 
@@ -171,7 +171,7 @@ internal sealed class RestoredSchema(
     {
         if (await RefusalAsync(change, cancellationToken) is { } refusal)
         {
-            throw new BackupException(refusal);
+            throw new TableRestoreException(refusal);
         }
     }
 

@@ -67,6 +67,11 @@ internal sealed class SliceCopy(Slice slice, BackupContext node, Func<CreationTi
             {
                 backup.Note($"some rows of {table.Keyspace}.{table.Name} have expired, and are not restored");
             }
+
+            if (live.HasKeptExpiringSoon)
+            {
+                backup.Note($"some rows of {table.Keyspace}.{table.Name} expire within a day, at their original times");
+            }
         }
     }
 

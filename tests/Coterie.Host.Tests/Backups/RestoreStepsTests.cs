@@ -54,6 +54,22 @@ public sealed class RestoreStepsTests
         }
     }
 
+    [Theory]
+    [InlineData("a", "b c")]
+    [InlineData("b", "a c")]
+    [InlineData("c", "a b")]
+    public async Task A_table_that_cannot_be_created_does_not_stop_the_others(string refused, string others)
+    {
+        var cluster = new MadeUpCluster(Empty, Part("one", Shop)) { RefusedTable = refused };
+
+        Assert.EndsWith($"Restore shop.{refused} with --table once that is mended", await cluster.RefusalAsync(All), StringComparison.Ordinal);
+        Assert.Equal(others.Split(' ').Select(static name => $"{name}: of {name}"), Comments(cluster));
+
+        cluster.RefusedTable = null;
+        await cluster.RestoreAsync(All with { Tables = [$"shop.{refused}"] });
+        Assert.Equal(["a: of a", "b: of b", "c: of c"], Comments(cluster));
+    }
+
     [Fact]
     public async Task Tables_of_an_earlier_restore_are_replaced_like_any_others()
     {
@@ -124,9 +140,8 @@ public sealed class RestoreStepsTests
         var cluster = new MadeUpCluster(Empty, Part("two", source.Metadata));
         var half = All with { Tables = ["shop.x"], Incomplete = true };
 
-        Assert.EndsWith("You can restore the other tables with --incomplete", await cluster.RefusalAsync(All), StringComparison.Ordinal);
         Assert.EndsWith("never with --replace", await cluster.RefusalAsync(half with { Replace = true }), StringComparison.Ordinal);
-        Assert.EndsWith("it is left out", Assert.Single((await cluster.RestoreAsync(All with { Incomplete = true })).Notes), StringComparison.Ordinal);
+        Assert.Contains("it is left out. Restore it", Assert.Single((await cluster.RestoreAsync(All)).Notes), StringComparison.Ordinal);
         Assert.EndsWith("rows may be missing", Assert.Single((await cluster.RestoreAsync(half)).Notes), StringComparison.Ordinal);
         Assert.Equal(["a: of a", "b: of b", "c: of c", "x: restored in part from the backup two"], Comments(cluster));
     }
@@ -161,7 +176,7 @@ public sealed class RestoreStepsTests
         var cluster = new MadeUpCluster(Empty, Part("one", Shop)) { Meanwhile = new CreateTable(Table("b"), IfNotExists: true) };
 
         Assert.StartsWith("shop.b was dropped or created by someone else", await cluster.RefusalAsync(All), StringComparison.Ordinal);
-        Assert.Equal(["a"], cluster.Filled);
+        Assert.Equal(["a", "c"], cluster.Filled);
     }
 
     [Fact]
@@ -271,6 +286,8 @@ public sealed class RestoreStepsTests
 
         public int StepsLeft { get; set; } = int.MaxValue;
 
+        public string? RefusedTable { get; set; }
+
         /// <summary>A concurrent schema change, applied while a table is being filled.</summary>
         public MetadataChange? Meanwhile { get; init; }
 
@@ -297,7 +314,8 @@ public sealed class RestoreStepsTests
         public Task<ChangeResult> ChangeAsync(MetadataChange change, CancellationToken cancellationToken)
         {
             Step();
-            var outcome = MetadataTransition.Apply(Metadata, change);
+            var isRefused = change is CreateTable create && create.Table.Name == RefusedTable;
+            var outcome = MetadataTransition.Apply(Metadata, isRefused ? new DropTable("shop", "missing", IfExists: false) : change);
             Metadata = outcome.Metadata;
             return Task.FromResult(new ChangeResult(outcome, null));
         }

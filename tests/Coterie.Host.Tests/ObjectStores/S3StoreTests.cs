@@ -1,3 +1,4 @@
+using Amazon.S3.Model;
 using Coterie.Backups.Stores;
 using Coterie.Clients.Cql;
 using Coterie.Host.Certificates;
@@ -191,6 +192,20 @@ public sealed class S3StoreTests : ObjectStoreContract, IAsyncLifetime
         await Open(Options with { KmsKey = "alias/backups" }).WriteAsync("key", Bytes(length), default);
 
         AssertSame(Bytes(length), _server.Objects["prefix/key"]);
+    }
+
+    /// <summary>Signing an address sends no request, so the test needs no name lookup.</summary>
+    [Theory]
+    [InlineData(false, "https://s3.example/bucket/key?")]
+    [InlineData(true, "https://bucket.s3.example/key?")]
+    public async Task A_virtual_hosted_address_has_the_bucket_in_its_host(bool isVirtualHosted, string address)
+    {
+        var options = new S3Options { Endpoint = new Uri("https://s3.example"), IsVirtualHosted = isVirtualHosted };
+        var request = new GetPreSignedUrlRequest { BucketName = "bucket", Key = "key", Expires = DateTime.UtcNow.AddHours(1) };
+
+        var signed = await new S3Connection(options, new S3Http(options)).SendAsync((s3, _) => s3.GetPreSignedURLAsync(request), default);
+
+        Assert.StartsWith(address, signed, StringComparison.Ordinal);
     }
 
     [Fact]
