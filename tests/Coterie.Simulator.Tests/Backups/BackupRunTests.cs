@@ -26,5 +26,12 @@ public sealed class BackupRunTests
     [Fact]
     [Long]
     public void A_part_without_its_stamp_ceilings_is_found() =>
-        (Run with { Replica = BackupMistakes.CeilingsAreLost }).MustBeFound(Run, 5, "hides a later delete");
+        (Run with { Mistake = static own => own with { Replica = BackupMistakes.CeilingsAreLost } })
+        .MustBeFound(Run, 5, "hides a later delete");
+
+    [Fact]
+    [Long]
+    public void A_purge_of_files_that_later_backups_share_is_found() =>
+        (Run with { Mistake = static own => own with { Store = BucketMistakes.SharedFilesArePurged } })
+        .MustBeFound(Run, 5, "does not restore");
 }

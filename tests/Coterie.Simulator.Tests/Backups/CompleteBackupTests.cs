@@ -1,9 +1,13 @@
 using Coterie.Backups;
 using Coterie.Model.Metadata;
 using Coterie.Model.Schema;
+using Coterie.Node;
 using Coterie.Raft;
+using Coterie.Repair;
 using Coterie.Simulator.Backups;
 using Coterie.Simulator.Mistakes;
+using Coterie.Simulator.Runs;
+using Coterie.Simulator.Tests.Runs;
 using Coterie.Simulator.Workloads;
 using static Coterie.Simulator.Tests.Backups.BackupScripts;
 
@@ -70,6 +74,87 @@ public sealed class CompleteBackupTests
             script.MustRestore("one");
 
             Assert.Equal(waits ? [] : [1], script.Longs("SELECT k FROM g.t"));
+        });
+    }
+
+    /// <summary>The third node missed a delete, and is copied first. The others may then not sweep it before they are copied.</summary>
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_deleted_row_returns_unless_sweeps_pause_for_the_backup(bool pause)
+    {
+        var backups = new SimulatedBackups(new SimulatedBucket())
+        {
+            Replica = pause ? static own => own : BackupMistakes.SweepsGoOn,
+            CheckpointDelayMin = static number => TimeSpan.FromSeconds(number == 3 ? 0 : 50),
+        };
+        Run(new() { Backups = backups, Configure = WithoutHintsOrAntiEntropy }, (script, _) =>
+        {
+            var (network, nodes) = (script.Cluster.Simulation.Network, script.Cluster.Nodes);
+            nodes[2].Crash(silent: false);
+            script.Must("DELETE FROM s.t WHERE k = 1");
+            script.Wait(180);
+            nodes[2].Start();
+            script.Cluster.AwaitServing(Script.Limit);
+            foreach (var (node, round) in nodes.SelectMany(static _ => Enumerable.Range(1, 8), static (node, round) => (node, round)))
+            {
+                var repair = new RepairRun(keyspace: null, table: null, dryRun: false);
+                network.After(round * TimeSpan.FromSeconds(5), () => node.Machine.Process!.Post(() => node.Node!.Repair!.Begin(repair)));
+            }
+
+            script.MustBackUp("one");
+            script.MustRestore("one");
+
+            Assert.Equal(pause ? [] : [1], script.Longs("SELECT k FROM s.t WHERE k = 1"));
+        });
+
+        static NodeOptions WithoutHintsOrAntiEntropy(NodeOptions options) => Hurried.Repair(options) with
+        {
+            Hints = options.Hints with { Window = TimeSpan.Zero },
+            Repair = options.Repair with { Enabled = false },
+        };
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_backup_is_purged_while_it_is_read_unless_it_is_pinned(bool pins)
+    {
+        var backups = new SimulatedBackups(new SimulatedBucket()) { Store = pins ? static own => own : BucketMistakes.NothingIsPinned };
+        Run(new() { Backups = backups }, (script, bucket) =>
+        {
+            script.MustBackUp("one");
+            var (reader, context) = (script.Cluster.Nodes[1], script.Cluster.Nodes[1].Node!.Backups!.Context);
+            var process = reader.Machine.Process!;
+            var pin = process.Simulation.Run(
+                process, () => context.Pins.PinAsync(context.CatalogOf(SimulatedBucket.Address), "one", null, default), Script.Limit);
+            script.MustBackUp("two", keep: 1);
+            Assert.Equal(pins ? ["two", "one"] : ["two"], script.CompleteBackups());
+
+            process.Simulation.Run(process, () => pin!.DisposeAsync().AsTask(), Script.Limit);
+            script.MustBackUp("three", keep: 1);
+            Assert.Empty(bucket.KeysBelow("one/"));
+        });
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_damaged_backup_expires_the_last_good_one_unless_it_is_marked(bool marks)
+    {
+        var backups = new SimulatedBackups(new SimulatedBucket())
+        {
+            Store = marks ? static own => own : BucketMistakes.NothingIsMarkedUnusable,
+        };
+        Run(new() { Nodes = 1, Backups = backups }, (script, bucket) =>
+        {
+            script.MustBackUp("good");
+            script.MustBackUp("damaged");
+            bucket.Objects.Remove($"damaged/{script.Cluster.Nodes[0].Node!.Id}/metadata");
+            script.Cluster.Nodes[0].Verify("damaged");
+            script.MustBackUp("last", keep: 2);
+
+            Assert.Equal(["last", marks ? "good" : "damaged"], script.CompleteBackups());
         });
     }
 

@@ -1,6 +1,7 @@
 using Coterie.Host.Backups;
 using Coterie.Model.Formats;
 using Coterie.Model.Metadata;
+using Coterie.Model.Metadata.Access;
 using Coterie.Simulator.Backups;
 using Coterie.Simulator.Client;
 using Coterie.Simulator.Cluster;
@@ -62,15 +63,30 @@ public sealed class RestoredTableTests
     });
 
     [Fact]
-    public void A_restore_of_a_keyspace_names_the_unfinished_table_that_it_leaves_out() => Run(new(), static (script, bucket) =>
+    public void A_backup_that_was_taken_during_a_restore_restores_without_the_unfinished_table() => Run(new(), static (script, bucket) =>
     {
         BreakOff(script, bucket);
         script.MustBackUp("two");
         script.Must("DROP KEYSPACE s");
 
-        var restored = script.Cluster.Nodes[0].Restore(new($"{SimulatedBucket.Address}/two", ["s"], Incomplete: true));
+        var restored = script.MustRestore("two");
 
-        Assert.Contains("s.t was still being restored when the backup two was taken: it is left out", restored.Notes!);
+        Assert.Equal([7], script.Longs("SELECT k FROM s.z"));
+        const string Note = "^s.t was still being restored when the backup two was taken: it is left out. .* from the backup one";
+        Assert.Matches(Note, Assert.Single(restored.Notes!));
+    });
+
+    [Fact]
+    public void Many_damaged_tables_in_a_row_do_not_stop_the_last() => Run(new() { Nodes = 1 }, static (script, bucket) =>
+    {
+        foreach (var table in "abcd")
+        {
+            script.Must($"CREATE TABLE s.{table} (k bigint PRIMARY KEY)", $"INSERT INTO s.{table} (k) VALUES (1)");
+        }
+
+        BreakOff(script, bucket);
+
+        Assert.Equal([7], script.Longs("SELECT k FROM s.z"));
     });
 
     [Fact]
@@ -120,6 +136,45 @@ public sealed class RestoredTableTests
 
         Assert.Contains("s.t has a TTL, and its rows expire at their original times", script.MustRestore("one").Notes!);
     });
+
+    [Fact]
+    public void A_restore_names_the_tables_whose_rows_have_expired_or_soon_will() => Run(new() { Nodes = 1 }, static (script, _) =>
+    {
+        foreach (var (table, seconds) in new[] { ("gone", 20), ("soon", 3_600), ("later", 200_000) })
+        {
+            script.Must($"CREATE TABLE s.{table} (k int PRIMARY KEY)", $"INSERT INTO s.{table} (k) VALUES (1) USING TTL {seconds}");
+        }
+
+        script.MustBackUp("one");
+        script.Wait(30);
+
+        Assert.Equal(
+            ["some rows of s.gone have expired, and are not restored", "some rows of s.soon expire within a day, at their original times"],
+            script.MustRestore("one").Notes!);
+    });
+
+    [Theory]
+    [InlineData("KEYSPACE s", "s")]
+    [InlineData("TABLE s.t", "s.t")]
+    public void A_restore_names_the_command_that_brings_permissions_back(string resource, string name) =>
+        Run(new() { Nodes = 1, NeedsLogin = true }, (script, _) =>
+        {
+            var node = script.Cluster.Nodes[0];
+            var promotion = new AlterRole("client", new RoleSettings(null, IsSuperuser: true, null, script.Now), IfExists: false);
+            script.Cluster.Simulation.Run(
+                node.Machine.Process!, () => node.Node!.MetadataChanger!.ChangeAsync(promotion, default), Script.Limit);
+            script.Must("CREATE ROLE reader", $"GRANT SELECT ON {resource} TO reader");
+            script.MustBackUp("one");
+            script.Must($"DROP {resource}");
+
+            var note = Assert.Single(node.Restore(FromOne).Notes!);
+            Assert.EndsWith(
+                $"coterie restore --from {FromOne.From} --roles --without-tables --table {name}", note, StringComparison.Ordinal);
+            Assert.Empty(script.Cluster.Newest.Roles["reader"].Grants);
+
+            Assert.Null(node.Restore(FromOne with { Tables = [name], Roles = true, WithoutTables = true }).Failure);
+            Assert.Single(script.Cluster.Newest.Roles["reader"].Grants);
+        });
 
     /// <summary>Restores <c>s.t</c>, whose files are all damaged, and <c>s.z</c>.</summary>
     private static void BreakOff(Script script, SimulatedBucket bucket)

@@ -12,8 +12,8 @@ namespace Coterie.Simulator.Backups;
 /// One process's files for backups and restores. A checkpoint has a table file for each table, which keeps its name while the table does
 /// not change, so backups share files as they do with RocksDB.
 /// </summary>
-/// <param name="delayMax">How long a checkpoint may take to begin.</param>
-internal sealed class SimulatedBackupDisk(IStorageEngine engine, TimeProvider time, SeededRandom random, Func<TimeSpan> delayMax)
+/// <param name="delay">How long the next checkpoint takes to begin.</param>
+internal sealed class SimulatedBackupDisk(IStorageEngine engine, TimeProvider time, SeededRandom random, Func<TimeSpan> delay)
     : IBackupDisk
 {
     private const string Checkpoint = "checkpoint";
@@ -27,7 +27,7 @@ internal sealed class SimulatedBackupDisk(IStorageEngine engine, TimeProvider ti
 
     public async Task<string> MakeCheckpointAsync()
     {
-        await Task.Delay(random.Between(TimeSpan.Zero, delayMax()), time);
+        await Task.Delay(delay(), time);
         var rows = new List<(byte[] Key, byte[] Value)>();
         using (var cursor = engine.Scan(StorageArea.Data, [], [byte.MaxValue], reverse: false))
         {

@@ -1,4 +1,5 @@
 using Coterie.Backups.Context;
+using Coterie.Backups.Stores;
 using Coterie.Model.Messages;
 
 namespace Coterie.Simulator.Backups;
@@ -9,9 +10,15 @@ public sealed record SimulatedBackups(SimulatedBucket Bucket)
     /// <summary>How long the checkpoint of the node with this number may take to begin. Parts are so copied at different times.</summary>
     public Func<int, TimeSpan> CheckpointDelayMax { get; init; } = static _ => TimeSpan.FromSeconds(1);
 
+    /// <summary>A further delay of each of the node's checkpoints.</summary>
+    public Func<int, TimeSpan> CheckpointDelayMin { get; init; } = static _ => TimeSpan.Zero;
+
     /// <summary>Called with each step that a node is asked for.</summary>
     public Action<NodeQuestion>? Asked { get; init; }
 
     /// <summary>Wraps the replica that each node backs up, to plant a mistake.</summary>
     internal Func<IBackedUpReplica, IBackedUpReplica> Replica { get; init; } = static own => own;
+
+    /// <summary>Wraps each node's access to the bucket, to plant a mistake.</summary>
+    internal Func<IObjectStore, IObjectStore> Store { get; init; } = static own => own;
 }

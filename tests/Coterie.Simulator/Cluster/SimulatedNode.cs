@@ -400,8 +400,11 @@ public sealed class SimulatedNode
     };
 
     private BackupStorage StorageOf(SimulatedBackups backups, SimulatedProcess process, IStorageEngine engine) => new(
-        address => backups.Bucket.Open(address, process, _random),
-        new SimulatedBackupDisk(engine, process.Time, _random, () => backups.CheckpointDelayMax(Number)));
+        address => backups.Store(backups.Bucket.Open(address, process, _random)),
+        new SimulatedBackupDisk(engine, process.Time, _random, () => DrawCheckpointDelay(backups)));
+
+    private TimeSpan DrawCheckpointDelay(SimulatedBackups backups) =>
+        backups.CheckpointDelayMin(Number) + _random.Between(TimeSpan.Zero, backups.CheckpointDelayMax(Number));
 
     private NodeOptions Options() => new()
     {

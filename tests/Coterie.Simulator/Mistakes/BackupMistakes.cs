@@ -14,18 +14,23 @@ internal static class BackupMistakes
     /// <summary>The part does not record how high the timestamps of its rows are.</summary>
     public static IBackedUpReplica CeilingsAreLost(IBackedUpReplica own) => new Wrapped(own) { HasCeilings = false };
 
+    /// <summary>Tombstones are swept while the other nodes copy their stores.</summary>
+    public static IBackedUpReplica SweepsGoOn(IBackedUpReplica own) => new Wrapped(own) { HoldsSweeps = false };
+
     private sealed class Wrapped(IBackedUpReplica own) : IBackedUpReplica
     {
         public bool Waits { get; init; } = true;
 
         public bool HasCeilings { get; init; } = true;
 
+        public bool HoldsSweeps { get; init; } = true;
+
         public async Task<List<LackingRange>> FindLackingAsync(CancellationToken cancellationToken) =>
             Waits ? await own.FindLackingAsync(cancellationToken) : [];
 
-        public void HoldSweeps(TimeSpan maxWait) => own.HoldSweeps(maxWait);
+        public void HoldSweeps(TimeSpan maxWait) => own.HoldSweeps(HoldsSweeps ? maxWait : TimeSpan.Zero);
 
-        public bool ReleaseSweeps() => own.ReleaseSweeps();
+        public bool ReleaseSweeps() => own.ReleaseSweeps() || !HoldsSweeps;
 
         public WriteTimestamp StampCeilingOf(StorageId table) => HasCeilings ? own.StampCeilingOf(table) : new WriteTimestamp(1);
     }

@@ -2,7 +2,6 @@ using System.Net;
 using System.Text.Json;
 using Coterie.Backups;
 using Coterie.Backups.Catalog;
-using Coterie.Backups.Context;
 using Coterie.Backups.Writing;
 using Coterie.Model.Messages;
 using Coterie.Simulator.Backups;
@@ -42,8 +41,8 @@ public sealed record BackupRestoreRun : ClusterRun
     /// <summary>Whether the bucket loses or changes objects before the restores. They may then be refused, but must not be wrong.</summary>
     public bool LosesObjects { get; init; }
 
-    /// <summary>Wraps the replica that each node backs up, to plant a mistake.</summary>
-    internal Func<IBackedUpReplica, IBackedUpReplica> Replica { get; init; } = static own => own;
+    /// <summary>Plants a mistake in the cluster that is backed up.</summary>
+    internal Func<SimulatedBackups, SimulatedBackups> Mistake { get; init; } = static own => own;
 
     private Timeline Times { get; init; } = new();
 
@@ -52,7 +51,7 @@ public sealed record BackupRestoreRun : ClusterRun
     protected override ClusterRun For(ulong seed)
     {
         var times = new Timeline();
-        var backups = new SimulatedBackups(new SimulatedBucket { Written = times.Written }) { Asked = times.Asked, Replica = Replica };
+        var backups = Mistake(new SimulatedBackups(new SimulatedBucket { Written = times.Written }) { Asked = times.Asked });
         return this with
         {
             Times = times,
@@ -64,27 +63,32 @@ public sealed record BackupRestoreRun : ClusterRun
     {
         Times.Simulation = cluster.Simulation;
         var random = cluster.Simulation.RandomStream("backups");
+        var items = new BackedUpItems(cluster, HealLimit);
         var keys = new BackedUpKeys(cluster.Simulation, cluster.CqlAddresses, Replication.Three);
         var admin = NewClient(cluster);
         var began = cluster.Simulation.NowTicks;
         for (var phase = 0; phase < Phases; phase++)
         {
             (Bucket.FailChance, Bucket.HangChance) = random.Chance(0.5) ? (0.005, 0.002) : (0, 0);
-            var (tenant, node) = ($"tenant{phase}", cluster.CqlAddresses[0]);
-            cluster.Simulation.Network.After(random.Between(TimeSpan.Zero, Span / Phases), () => admin.Post(() => _ = AddTenantAsync()));
+            var (changes, node) = (SchemaChanges(phase), cluster.CqlAddresses[0]);
+            cluster.Simulation.Network.After(random.Between(TimeSpan.Zero, Span / Phases), () => admin.Post(() => _ = ChangeSchemaAsync()));
             faults.RunFor(Span / Phases);
 
-            async Task AddTenantAsync()
+            async Task ChangeSchemaAsync()
             {
                 var client = new CqlClient(admin, node);
-                await client.QueryAsync(new($"CREATE KEYSPACE {tenant} WITH replication = {Replication.Three}", 1), HealLimit);
-                await client.QueryAsync(new($"CREATE TABLE {tenant}.t (k int PRIMARY KEY)", 1), HealLimit);
+                foreach (var statement in changes)
+                {
+                    await client.QueryAsync(new(statement, 1), HealLimit);
+                    await Task.Delay(random.Between(TimeSpan.Zero, TimeSpan.FromSeconds(1)), admin.Time);
+                }
             }
         }
 
         faults.HealAll();
         (Bucket.FailChance, Bucket.HangChance) = (0, 0);
         keys.Clients.Stop(HealLimit);
+        items.Clients.Stop(HealLimit);
         cluster.AwaitServing(HealLimit);
         (report.Succeeded, report.Failed, report.Wrong) = (keys.Clients.Succeeded, keys.Clients.Failed, keys.Clients.Wrong);
         if (!cluster.Simulation.RunUntil(() => HasCompleteBackupSince(began), Schedule.Every + TimeSpan.FromMinutes(10)))
@@ -93,8 +97,22 @@ public sealed record BackupRestoreRun : ClusterRun
         }
 
         // The cluster is abandoned here, so its purges stop, perhaps in the middle of one.
-        report.Wrong ??= Restore(cluster, keys, began, random, report);
+        report.Wrong ??= Restore(cluster, keys, items, began, random, report);
     }
+
+    /// <summary>Any of these may fail. None changes the rows that are checked.</summary>
+    private static string[] SchemaChanges(int phase) =>
+    [
+        $"CREATE KEYSPACE tenant{phase} WITH replication = {Replication.Three}",
+        $"CREATE TYPE tenant{phase}.pair (a int, b int)",
+        $"CREATE TABLE tenant{phase}.t (k int PRIMARY KEY, v int, p frozen<pair>)",
+        $"INSERT INTO tenant{phase}.t (k, v, p) VALUES (1, 1, {{a: 1, b: 1}})",
+        $"CREATE INDEX ON tenant{phase}.t (v)",
+        $"ALTER TABLE {BackedUpTable.Stamped.Name} ADD x{phase} int",
+        $"ALTER TABLE {BackedUpTable.Stamped.Name} DROP x{Math.Max(0, phase - 1)}",
+        $"TRUNCATE tenant{Math.Max(0, phase - 1)}.t",
+        $"DROP KEYSPACE IF EXISTS tenant{(phase + 2) % Phases}",
+    ];
 
     private static SimulatedProcess NewClient(SimulatedCluster cluster) =>
         new SimulatedMachine(cluster.Simulation, "admin", 200, IPAddress.Parse("10.0.9.1"), new SimulatedClock()).Start();
@@ -102,13 +120,15 @@ public sealed record BackupRestoreRun : ClusterRun
     private bool HasCompleteBackupSince(long began) => Times.Complete.Exists(name => Times.Began[name] > began);
 
     /// <param name="since">Earlier backups may lack the tables.</param>
-    private string? Restore(SimulatedCluster source, BackedUpKeys keys, long since, SeededRandom random, RunReport report)
+    private string? Restore(
+        SimulatedCluster source, BackedUpKeys keys, BackedUpItems items, long since, SeededRandom random, RunReport report)
     {
         var sizes = Enumerable.Range(1, 5).Where(size => size != source.Nodes.Count).ToList();
         var options = new SimulatedClusterOptions { Nodes = sizes[random.Next(sizes.Count)], Backups = new SimulatedBackups(Bucket) };
         var target = new SimulatedCluster(source.Simulation.Seed, options);
         var (faults, client) = (new FaultPlan(target, new FaultOptions()), NewClient(target));
         target.Start(HealLimit);
+        var itemClients = new DynamoClients(target, random, count: 1);
         Bucket.Written = null;
         var complete = target.Nodes[0].ListBackups().Where(backup => backup.Complete && Times.Began[backup.Name] > since).ToList();
         for (var lost = LosesObjects ? 1 + random.Next(6) : 0; lost > 0; lost--)
@@ -130,7 +150,8 @@ public sealed record BackupRestoreRun : ClusterRun
             }
 
             report.Probes.Hit("a backup was restored");
-            if ((keys.Wrong(Times.Began[name], Times.Ended[name], Ask) ?? HiddenWrite(Ask)) is { } wrong)
+            var (began, ended) = (Times.Began[name], Times.Ended[name]);
+            if ((keys.Wrong(began, ended, Ask) ?? items.Wrong(began, ended, itemClients, HealLimit) ?? HiddenWrite(Ask)) is { } wrong)
             {
                 return $"after the restore of {name}, {wrong}\n{string.Join('\n', faults.Done)}\n{target.Log.Tail(30)}";
             }
@@ -172,12 +193,12 @@ public sealed record BackupRestoreRun : ClusterRun
     /// <summary>The new cluster's clocks are behind the backup, and its writes must still replace the restored rows.</summary>
     private static string? HiddenWrite(Func<string, CqlAnswer> ask)
     {
-        foreach (var key in BackedUpKeys.Read(ask, BackedUpKeys.StampedTable).Keys)
+        foreach (var key in BackedUpTable.Stamped.Read(ask).Keys)
         {
-            ask($"DELETE FROM {BackedUpKeys.StampedTable} WHERE k = {key}");
+            ask(BackedUpTable.Stamped.StatementFor(key, value: null, earlier: []));
         }
 
-        return BackedUpKeys.Read(ask, BackedUpKeys.StampedTable).Count > 0 ? "a restored row hides a later delete" : null;
+        return BackedUpTable.Stamped.Read(ask).Count > 0 ? "a restored row hides a later delete" : null;
     }
 
     private void LoseObject(SeededRandom random)
