@@ -24,7 +24,12 @@ internal sealed record BackedUpTable(string Name)
     [
         new("free.plain"),
         new("led.plain"),
-        new("free.counted") { Definition = "(k bigint PRIMARY KEY, v counter)", Set = "UPDATE $t SET v = v + 1 WHERE k = $k", IsCounter = true },
+        new("free.counted")
+        {
+            Definition = "(k bigint PRIMARY KEY, v counter)",
+            Set = "UPDATE $t SET v = v + 1 WHERE k = $k",
+            IsCounter = true,
+        },
         new("free.agreed") { Set = $"{SetPlain} IF v != -1", Delete = $"{DeletePlain} IF v != -1", HasOwnTimestamps = true },
         new("free.expiring") { Set = "UPDATE $t USING TTL 1000000 SET v = $v WHERE k = $k" },
         new("free.ranges")
