@@ -17,8 +17,9 @@ internal sealed class BackedUpItems
     public BackedUpItems(SimulatedCluster cluster, TimeSpan limit)
     {
         _random = cluster.Simulation.RandomStream("backed up items");
-        var modes = Enum.GetValues<TableMode>();
-        var mode = modes[_random.Next(modes.Length)];
+
+        // An eventual table is left out: it acknowledges writes that only one replica has, which no backup promises.
+        var mode = _random.Chance(0.5) ? TableMode.Global : TableMode.Agreed;
         (_history, _hasTransactions) = (new KeyHistory(cluster.Simulation, $"the {mode} table of items"), mode == TableMode.Global);
         Clients = new DynamoClients(cluster, _random, count: 1);
         Clients.Insist("CreateTable", CreateTable(mode, hasIndexes: false), limit, allowed: "ResourceInUseException");

@@ -378,7 +378,7 @@ internal static class MembershipCodec
     /// <summary>Writes each distinct tenure in order of first appearance, then the spans.</summary>
     private static void WriteTenures(IBufferWriter<byte> writer, TenureMap tenures)
     {
-        var distinct = tenures.Spans.Select(static span => span.Tenure).DistinctBy(static tenure => tenure.Name).ToList();
+        var distinct = tenures.Spans.Select(static span => span.Tenure).DistinctBy(static tenure => tenure.Identity).ToList();
         writer.WriteInt32(distinct.Count);
         foreach (var tenure in distinct)
         {
@@ -408,12 +408,12 @@ internal static class MembershipCodec
             }
         }
 
-        var places = distinct.Select(static (tenure, place) => (tenure.Name, place)).ToDictionary(static pair => pair.Name, static pair => pair.place);
+        var places = distinct.Select(static (tenure, place) => (tenure.Identity, place)).ToDictionary();
         writer.WriteInt32(tenures.Spans.Length);
         foreach (var span in tenures.Spans)
         {
             writer.WriteInt64(span.End.Value);
-            writer.WriteVariable((uint)places[span.Tenure.Name]);
+            writer.WriteVariable((uint)places[span.Tenure.Identity]);
         }
     }
 

@@ -21,6 +21,12 @@ public sealed record Tenure(UInt128 Name, Epoch Began, uint Table, ImmutableArra
     /// follow from the tokens.</summary>
     public RangeReplicas? HeldBack { get; init; }
 
+    /// <summary>
+    /// What tells tenures apart. The name alone does not: in a keyspace that was created during a ring change, ranges that were held back
+    /// still have the first tenure's name.
+    /// </summary>
+    internal (UInt128 Name, RangeReplicas? HeldBack) Identity => (Name, HeldBack);
+
     /// <summary>The tenure of all ranges that have never moved.</summary>
     public static Tenure First { get; } = new(0, Epoch.Zero, 0, [], ImmutableSortedDictionary<NodeId, Joining>.Empty);
 

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Coterie.Model.Formats;
 
 namespace Coterie.Model.Metadata.Ring;
 
@@ -8,6 +9,9 @@ namespace Coterie.Model.Metadata.Ring;
 /// </param>
 public sealed record TenureMap(ImmutableArray<TenureSpan> Spans)
 {
+    /// <summary>The first format level at which adjacent ranges are merged by <see cref="Tenure.Identity"/>.</summary>
+    private static readonly FormatLevel IdentitySince = new(11);
+
     public static TenureMap First { get; } = new([]);
 
     public IEnumerable<Token> Ends => Spans.Select(static span => span.End);
@@ -24,9 +28,8 @@ public sealed record TenureMap(ImmutableArray<TenureSpan> Spans)
     /// <summary>Computes the map after a metadata entry: a range whose replicas or their roles changed starts a new tenure.</summary>
     /// <param name="before">All ranges before the entry.</param>
     /// <param name="after">All ranges after the entry, with their new replicas but their old tenures.</param>
-    /// <param name="epoch">The entry's epoch.</param>
-    /// <param name="nextStorageId">The next unassigned storage id at that epoch.</param>
-    internal static TenureMap After(IReadOnlyList<PlacedRange> before, IReadOnlyList<PlacedRange> after, Epoch epoch, uint nextStorageId)
+    /// <param name="metadata">The metadata after the entry.</param>
+    internal static TenureMap After(IReadOnlyList<PlacedRange> before, IReadOnlyList<PlacedRange> after, ClusterMetadata metadata)
     {
         var next = new Dictionary<(UInt128, RangeReplicas, RangeReplicas), Tenure>();
         var spans = ImmutableArray.CreateBuilder<TenureSpan>();
@@ -43,10 +46,10 @@ public sealed record TenureMap(ImmutableArray<TenureSpan> Spans)
             {
                 // Ranges share a new tenure only if they shared the old one and make the same move.
                 var known = next.TryGetValue((tenure.Name, from, to), out var same);
-                tenure = known ? same! : next[(tenure.Name, from, to)] = tenure.Next(epoch, nextStorageId, from, to);
+                tenure = known ? same! : next[(tenure.Name, from, to)] = tenure.Next(metadata.Epoch, metadata.NextStorageId, from, to);
             }
 
-            if (spans.Count > 0 && spans[^1].Tenure.Name == tenure.Name)
+            if (spans.Count > 0 && AreSame(spans[^1].Tenure, tenure))
             {
                 spans[^1] = spans[^1] with { End = end };
             }
@@ -56,7 +59,10 @@ public sealed record TenureMap(ImmutableArray<TenureSpan> Spans)
             }
         }
 
-        return spans is [{ Tenure.Name: var only }] && only == 0 ? First : new TenureMap(spans.ToImmutable());
+        return spans is [var only] && AreSame(only.Tenure, Tenure.First) ? First : new TenureMap(spans.ToImmutable());
+
+        // Below that level, all nodes must reach the result of the versions that compare only names.
+        bool AreSame(Tenure one, Tenure other) => metadata.FormatLevel >= IdentitySince ? one.Identity == other.Identity : one.Name == other.Name;
     }
 }
 

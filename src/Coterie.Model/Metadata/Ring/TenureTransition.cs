@@ -16,7 +16,7 @@ internal static class TenureTransition
             Tenures = ForEach(
                 after,
                 keyspace => (PlacementInputs.Of(before, before.Stored[keyspace.Name]), PlacementInputs.Of(after, keyspace)),
-                keyspace => TenureMap.After(PlacedRange.AllOf(before, before.Stored[keyspace.Name]), PlacedRange.AllOf(after, keyspace), after.Epoch, after.NextStorageId)),
+                keyspace => TenureMap.After(PlacedRange.AllOf(before, before.Stored[keyspace.Name]), PlacedRange.AllOf(after, keyspace), after)),
         },
     };
 
