@@ -182,10 +182,13 @@ internal sealed class WriteOperation : IReplySink, IHintSink, IValueTaskSource<W
 
     /// <summary>
     /// Whether the write is a Paxos commit, and the replica takes part in that order. The commit of another data centre's proposal would
-    /// replace the pending proposal of the replica's own data centre, which may be decided.
+    /// replace the pending proposal of the replica's own data centre, which may be decided. A shared proposal is also in the local order
+    /// of the data centre that decided it, so the replicas of one that is being added get only its rows.
     /// </summary>
     private bool IsVoter(int slot, ReadOnlySpan<byte> proposal) =>
-        !proposal.IsEmpty && (!Proposal.IsLocalOf(proposal) || _replicas.LocalIndexes.Contains(slot));
+        !proposal.IsEmpty
+        && (!Proposal.IsLocalOf(proposal) || _replicas.LocalIndexes.Contains(slot))
+        && (!Proposal.IsSharedOf(proposal) || slot < _replicas.Present || _replicas.Datacenters[slot] == _replicas.Datacenters[0]);
 
     private void EndSending()
     {

@@ -54,6 +54,27 @@ public sealed class SerialLevelChangeTests
             Assert.Equal(0, CountAppliedTwice(script, LocalSerial, Partitions, away: 0, crashing: 2, remaining: 4));
         });
 
+    /// <summary>One new replica is complete before the other two, and would be the only one of them to take a commit.</summary>
+    [Fact]
+    public void Writes_while_a_data_centre_is_filled_do_not_undo_its_own_first_local_write() =>
+        Script.Run(new() { Nodes = 6, Datacenters = 2, HintWindow = TimeSpan.Zero }, static script =>
+        {
+            List<int> added = [1, 3, 5];
+            Create(script, new Replication(3, MindsRacks: true));
+            var stop = KeepWriting(script, Serial, Partitions);
+            script.Must($"ALTER KEYSPACE k WITH replication = {new Replication(3, Datacenters: 2)}");
+            script.Await(() => added.TrueForAll(IsIncomplete));
+            script.Await(() => !added.TrueForAll(IsIncomplete));
+            var (relay, others) = (added.Find(node => !IsIncomplete(node)), added.FindAll(IsIncomplete));
+            script.Wait(0.05);
+            stop();
+            script.Cluster.AwaitServing(Script.Limit);
+
+            Assert.Equal(0, CountAppliedTwice(script, LocalSerial, Partitions, away: relay, crashing: others[0], remaining: others[1]));
+
+            bool IsIncomplete(int node) => script.Cluster.Nodes[node].Node!.Deletes!.Index.Incomplete > 0;
+        });
+
     [Fact]
     public void A_busy_local_writer_does_not_hold_up_a_distant_write_at_SERIAL() =>
         Script.Run(new() { Nodes = 6, Datacenters = 2 }, static script =>

@@ -36,6 +36,9 @@ public sealed record Proposal(long After, long Stamp, Guid Id, ReadOnlyMemory<by
     /// <summary>Reads the data-centre-local flag of a serialized proposal without decoding the rest.</summary>
     public static bool IsLocalOf(ReadOnlySpan<byte> proposal) => (proposal[HeadBytes - 1] & LocalFlag) != 0;
 
+    /// <summary>Reads <see cref="IsShared"/> of a serialized proposal without decoding the rest.</summary>
+    public static bool IsSharedOf(ReadOnlySpan<byte> proposal) => (proposal[HeadBytes - 1] & SharedFlag) != 0;
+
     /// <summary>Returns a copy that belongs only to the order of this serial level.</summary>
     public Proposal OnlyAt(bool isLocal) => this with { IsLocal = isLocal, IsShared = false };
 
