@@ -50,6 +50,11 @@ public static class MetadataTransition
             outcome = outcome with { Metadata = GroupCopies.CompleteReplicationChanges(outcome.Metadata) };
         }
 
+        if (outcome.Changed && change is CreateKeyspace or AlterKeyspace)
+        {
+            outcome = outcome with { Metadata = TenureTransition.Placed(outcome.Metadata) };
+        }
+
         outcome = outcome with { Metadata = TableIds.Retire(metadata, outcome.Metadata) };
 
         // Refuse a change that makes the metadata too large for nodes to load at their next start. Below format level 4 the check is skipped, because

@@ -8,7 +8,7 @@ using static Coterie.Model.Tests.Ring.TestRing;
 namespace Coterie.Model.Tests.Ring;
 
 /// <summary>
-/// A keyspace that is created while ranges move has no tenures of its own, so ranges that are held back share theirs with others.
+/// A keyspace is created in the middle of a ring change that holds ranges back.
 /// </summary>
 public sealed class LateKeyspaceTests
 {

@@ -38,6 +38,7 @@ public sealed class RandomRingHistoryTests
                 Assert.True(after.SequenceEqual(Places(fromSnapshots)), $"{at}: a node with a snapshot has other ranges");
                 foreach (var (key, now) in after)
                 {
+                    Assert.False(now is { Replicas.Step: not null } && now.Tenure == 0, $"{at}: {key} moves under the first tenure");
                     if (before.TryGetValue(key, out var was) && !was.Replicas.Present.SequenceEqual(now.Replicas.Present))
                     {
                         var hasMoved = was.Replicas.Step == RingStep.Joint && was.Replicas.ToCome.SequenceEqual(now.Replicas.Present);

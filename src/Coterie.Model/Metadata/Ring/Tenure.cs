@@ -22,8 +22,8 @@ public sealed record Tenure(UInt128 Name, Epoch Began, uint Table, ImmutableArra
     public RangeReplicas? HeldBack { get; init; }
 
     /// <summary>
-    /// What tells tenures apart. The name alone does not: in a keyspace that was created during a ring change, ranges that were held back
-    /// still have the first tenure's name.
+    /// What tells tenures apart. Below <see cref="TenureMap.NamedSince"/> the name alone does not: in a keyspace that was created during a
+    /// ring change, ranges that were held back keep the first tenure's name.
     /// </summary>
     internal (UInt128 Name, RangeReplicas? HeldBack) Identity => (Name, HeldBack);
 

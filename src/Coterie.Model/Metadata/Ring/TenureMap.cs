@@ -9,8 +9,8 @@ namespace Coterie.Model.Metadata.Ring;
 /// </param>
 public sealed record TenureMap(ImmutableArray<TenureSpan> Spans)
 {
-    /// <summary>The first format level at which adjacent ranges are merged by <see cref="Tenure.Identity"/>.</summary>
-    private static readonly FormatLevel IdentitySince = new(11);
+    /// <summary>The first format level at which every moving range has a tenure of its own, also in a keyspace that is newer than the move.</summary>
+    internal static FormatLevel NamedSince { get; } = new(11);
 
     public static TenureMap First { get; } = new([]);
 
@@ -42,14 +42,14 @@ public sealed record TenureMap(ImmutableArray<TenureSpan> Spans)
             present += now.End == end ? 1 : 0;
             var (from, to) = (RangeReplicas.Of(was), RangeReplicas.Of(now));
             var tenure = now.Tenure;
-            if (!from.Equals(to))
+            if (!from.Equals(to) || (tenure.Name == 0 && to.Step is not null && metadata.FormatLevel >= NamedSince))
             {
                 // Ranges share a new tenure only if they shared the old one and make the same move.
                 var known = next.TryGetValue((tenure.Name, from, to), out var same);
                 tenure = known ? same! : next[(tenure.Name, from, to)] = tenure.Next(metadata.Epoch, metadata.NextStorageId, from, to);
             }
 
-            if (spans.Count > 0 && AreSame(spans[^1].Tenure, tenure))
+            if (spans.Count > 0 && spans[^1].Tenure.Name == tenure.Name)
             {
                 spans[^1] = spans[^1] with { End = end };
             }
@@ -59,10 +59,7 @@ public sealed record TenureMap(ImmutableArray<TenureSpan> Spans)
             }
         }
 
-        return spans is [var only] && AreSame(only.Tenure, Tenure.First) ? First : new TenureMap(spans.ToImmutable());
-
-        // Below that level, all nodes must reach the result of the versions that compare only names.
-        bool AreSame(Tenure one, Tenure other) => metadata.FormatLevel >= IdentitySince ? one.Identity == other.Identity : one.Name == other.Name;
+        return spans is [{ Tenure.Name: var only }] && only == 0 ? First : new TenureMap(spans.ToImmutable());
     }
 }
 

@@ -20,6 +20,25 @@ internal static class TenureTransition
         },
     };
 
+    /// <summary>Starts tenures for the moving ranges of the keyspaces that an entry has created, or placed anew, during a ring change.</summary>
+    /// <remarks>Otherwise ranges with different moves would share the first tenure, and so be taken for one replica group.</remarks>
+    public static ClusterMetadata Placed(ClusterMetadata after)
+    {
+        if (after.Ring.Change is null || after.FormatLevel < TenureMap.NamedSince)
+        {
+            return after;
+        }
+
+        var started =
+            from keyspace in after.Keyspaces.Values
+            where !keyspace.IsLeaderBased && !after.Ring.Tenures.ContainsKey(keyspace.Name)
+            let ranges = PlacedRange.AllOf(after, keyspace)
+            let tenures = TenureMap.After(ranges, ranges, after)
+            where !tenures.Spans.IsEmpty
+            select KeyValuePair.Create(keyspace.Name, tenures);
+        return started.ToList() is [_, ..] some ? after with { Ring = after.Ring with { Tenures = after.Ring.Tenures.AddRange(some) } } : after;
+    }
+
     /// <summary>Returns the tenures at the end of a ring change, recording the replicas of ranges that were deferred or went to a substitute.</summary>
     public static ImmutableSortedDictionary<string, TenureMap> HoldingBack(ClusterMetadata metadata) => ForEach(
         metadata,
