@@ -208,16 +208,23 @@ public sealed class RepairScheduleTests
     public void A_move_overlaps_only_its_comparisons_with_far_peers(int distance, RingStep step, int atOnce)
     {
         Update(At(0), [.. JoiningTables(20).Select(target => target with { Distance = distance, Group = target.Group with { Step = step } })]);
-        List<RepairTarget> started = [];
-        while (Next(At(0)) is { } next)
-        {
-            started.Add(next);
-            var part = new RepairPart("ks", next.Table.Name, next.Peer, new ExchangeFigures());
-            _running.Add(new Comparison(next, _schedule.ClassOf(next), null, part, Task.CompletedTask));
-        }
+        var started = StartAll();
 
         Assert.Equal(atOnce, started.Count);
         Assert.Distinct(started.Select(static target => target.TableRanges));
+    }
+
+    [Fact]
+    public void Rows_are_not_copied_from_a_far_peer_while_a_near_one_has_them()
+    {
+        var targets = JoiningTables(20).Select(static target => target with
+        {
+            Distance = target.Peer == Node(4) ? 0 : Neighbours.OtherDatacenter,
+            Group = target.Group with { Step = RingStep.Filling },
+        });
+        Update(At(0), [.. targets]);
+
+        Assert.Equal(Node(4), Assert.Single(StartAll()).Peer);
     }
 
     /// <summary>If each choice read all targets, this would take billions of steps.</summary>
@@ -261,6 +268,20 @@ public sealed class RepairScheduleTests
         }
 
         return peers;
+    }
+
+    /// <summary>Starts comparisons until there is no room for another, and ends none.</summary>
+    private List<RepairTarget> StartAll()
+    {
+        List<RepairTarget> started = [];
+        while (Next(At(0)) is { } next)
+        {
+            started.Add(next);
+            var part = new RepairPart("ks", next.Table.Name, next.Peer, new ExchangeFigures());
+            _running.Add(new Comparison(next, _schedule.ClassOf(next), null, part, Task.CompletedTask));
+        }
+
+        return started;
     }
 
     private RepairTarget? Next(TimeSpan now) => _schedule.Next(now, static _ => true, _running);

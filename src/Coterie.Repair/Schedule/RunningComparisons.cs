@@ -15,9 +15,12 @@ internal sealed class RunningComparisons
 
     private readonly List<Comparison> _all = [];
 
-    public int Count => _all.Count;
+    /// <summary>The number of comparisons, without a move's far ones, which take little of this node's time.</summary>
+    public int Count => _all.Count(static running => running.Class is not { IsAwaited: true, IsFar: true });
 
     public IEnumerable<Task> Tasks => _all.Select(static comparison => comparison.Task);
+
+    private bool HasNear => _all.Exists(static running => running.Class is { IsAwaited: true, IsFar: false });
 
     public void Add(Comparison comparison) => _all.Add(comparison);
 
@@ -27,8 +30,11 @@ internal sealed class RunningComparisons
 
     public bool HasRoomFor(TargetClass kind) => kind switch
     {
-        { IsAwaited: false } => _all.Count < RunningMax,
-        { IsFar: false } => !_all.Exists(static running => running.Class is { IsAwaited: true, IsFar: false }),
+        { IsAwaited: false } => Count < RunningMax,
+        { IsFar: false } => !HasNear,
+
+        // Rows that a near replica has must not come from a far one only because the near comparison is busy.
+        { IsCopy: true } when HasNear => false,
         { IsCopy: true } => _all.Count(static running => running.Class is { IsAwaited: true, IsFar: true, IsCopy: true }) < FarCopiesMax,
         _ => _all.Count(static running => running.Class is { IsAwaited: true, IsFar: true }) < FarMax,
     };
