@@ -36,11 +36,12 @@ internal sealed class RestorePlan(RestoreRequest request, IReadOnlyList<BackupPa
 
     public bool AllowsIncomplete => request.Incomplete;
 
-    /// <summary>The keyspaces to restore. Unless tables are chosen, these include the keyspaces that have none.</summary>
+    /// <summary>The keyspaces to restore. Unless single tables are chosen, these include the keyspaces that have none.</summary>
     public IEnumerable<string> Keyspaces =>
         request is { Tables: [], As: null }
             ? metadata.Keyspaces.Values.Where(static keyspace => !keyspace.IsStartCheck).Select(static keyspace => keyspace.Name)
-            : Tables.Select(static table => table.Schema.Keyspace).Distinct();
+            : Tables.Select(static table => table.Schema.Keyspace)
+                .Union(metadata.Keyspaces.Keys.Where(keyspace => request.Tables.Any(name => IsKeyspace(keyspace, name))));
 
     /// <summary>Notes about what the backup contains only partly, and about rows that will expire.</summary>
     public IEnumerable<string> Notes => [.. UnfinishedNotes, .. IncompleteNotes, .. DatacenterNotes, .. ExpiryNotes];
@@ -89,7 +90,9 @@ internal sealed class RestorePlan(RestoreRequest request, IReadOnlyList<BackupPa
         {
             throw new BackupException(
                 $"{WasHalf(half)}, so rows may be missing. {WhereToFind(half)}. "
-                + "You can restore what this backup has with --incomplete, but never with --replace");
+                + (request.Tables.Count == 0
+                    ? "You can restore the other tables with --incomplete"
+                    : "You can restore what this backup has with --incomplete, but never with --replace"));
         }
     }
 
@@ -178,13 +181,14 @@ internal sealed class RestorePlan(RestoreRequest request, IReadOnlyList<BackupPa
     private static bool IsPartlyRestored(IReadOnlyList<BackupPart> parts, TableSchema table) => RestoreMark.IsFilling(table) || parts.Any(part => part.IsBeforeRestored(table));
 
     /// <summary>A keyspace is named alone, or as <c>keyspace.*</c>.</summary>
-    public static bool IsKeyspaceOf(TableSchema table, string name) => name == table.Keyspace || name == $"{table.Keyspace}.*";
+    public static bool IsKeyspaceOf(TableSchema table, string name) => IsKeyspace(table.Keyspace, name);
 
-    /// <summary>A partly restored table is chosen only by its own name, so that it never keeps the rest of a backup from restoring.</summary>
+    private static bool IsKeyspace(string keyspace, string name) => name == keyspace || name == $"{keyspace}.*";
+
     private static List<RestoredTable> Chosen(RestoreRequest request, IReadOnlyList<BackupPart> parts, ClusterMetadata metadata)
     {
         var all = RestoreMark.TablesOf(metadata).ToList();
-        var chosen = request.Tables.Count == 0 ? all.FindAll(table => !IsPartlyRestored(parts, table)) : [.. request.Tables.SelectMany(Named).Distinct()];
+        var chosen = request.Tables.Count == 0 ? all.FindAll(table => !IsLeftOut(table)) : [.. request.Tables.SelectMany(Named).Distinct()];
         return request.As is null || chosen.Count == 1
             ? chosen.ConvertAll(table => new RestoredTable(table, request.As ?? table.Name, CommentOf(table)))
             : throw new BackupException("only one table can be renamed: choose it with --table");
@@ -192,8 +196,8 @@ internal sealed class RestorePlan(RestoreRequest request, IReadOnlyList<BackupPa
         List<TableSchema> Named(string name)
         {
             var named = all.FindAll(table => name == $"{table.Keyspace}.{table.Name}"
-                || (IsKeyspaceOf(table, name) && !IsPartlyRestored(parts, table)));
-            return named.Count > 0 ? named : throw Unknown(name);
+                || (IsKeyspaceOf(table, name) && !IsLeftOut(table)));
+            return named.Count > 0 || metadata.Keyspaces.Keys.Any(keyspace => IsKeyspace(keyspace, name)) ? named : throw Unknown(name);
         }
 
         BackupException Unknown(string name)
@@ -202,6 +206,13 @@ internal sealed class RestorePlan(RestoreRequest request, IReadOnlyList<BackupPa
                 .OrderByDescending(other => other.AsSpan().CommonPrefixLength(name)).Take(SimilarNamesMax);
             return new($"the backup has no table {name}{(all.Count == 0 ? "" : $"; the closest names are {string.Join(", ", similar)}")}");
         }
+
+        bool IsLeftOut(TableSchema table) => IsPartlyRestored(parts, table) && (request.Incomplete || HasNoPromisedWrites(table));
+
+        // The backup has the table that a replacement was meant for. Other tables refused writes, unless only their comment marked them.
+        bool HasNoPromisedWrites(TableSchema table) => (RestoreMark.IsFilling(table) && RestoreMark.Of(table)!.Replaces is not null)
+            || (parts.All(static part => part.Metadata.FormatLevel >= RestoreMark.TypedSince)
+                && (table.Options.Restore is not null || RestoreMark.Of(table) is null));
 
         string CommentOf(TableSchema table) => IsPartlyRestored(parts, table) ? $"restored in part from the backup {parts[0].Description.Backup}"
             : RestoreMark.InComment(table) is null ? table.Options.Comment

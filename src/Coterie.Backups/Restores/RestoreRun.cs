@@ -201,6 +201,7 @@ internal sealed class RestoreRun(RestoreRequest request, BackupContext node, Res
 
         Task AdvanceAsync()
         {
+            schema.CheckNotStopped(created);
             using (_lock.Enter())
             {
                 _tables[place] = _tables[place] with { Rows = slices.Rows, Fraction = slices.Fraction };

@@ -161,6 +161,11 @@ internal sealed class RestoreSteps
         while (place < _left.Count)
         {
             var isFilled = table is null || await TryAsync(() => fill(place, table));
+            if (table is not null)
+            {
+                schema.CheckNotStopped(table);
+            }
+
             var next = await CreateNextAsync(place + 1);
             if (isFilled && await TryAsync(() => schema.FinishAsync(_left[place], table, cancellationToken)))
             {

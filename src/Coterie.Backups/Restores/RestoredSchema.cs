@@ -74,6 +74,20 @@ internal sealed class RestoredSchema(
         }
     }
 
+    /// <summary>An operator stops the whole restore by dropping the table that is being filled, or by changing its comment.</summary>
+    /// <param name="created">The table as it was before its rows were written.</param>
+    /// <exception cref="BackupException">The restore was stopped.</exception>
+    public void CheckNotStopped(TableSchema created)
+    {
+        if (metadata().Table(created.Keyspace, created.Name) is not { } table || table.Id != created.Id
+            || (RestoreMark.IsFilling(created) && !RestoreMark.IsFilling(table)))
+        {
+            throw new BackupException(
+                $"{created.Keyspace}.{created.Name} is no longer being restored: it was dropped, finished or given another comment. "
+                + "That stops the restore");
+        }
+    }
+
     /// <summary>Records that the step's table has all rows up to the token. If the schema cannot be changed now, the rows go on.</summary>
     /// <exception cref="BackupException">The table was dropped.</exception>
     public async Task MarkAsync(RestoreStep step, string basis, Token done, CancellationToken cancellationToken)

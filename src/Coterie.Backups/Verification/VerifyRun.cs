@@ -85,6 +85,10 @@ internal sealed class VerifyRun(BackupStorage storage, BackupPins pins, string a
                 ? "its manifest is missing or damaged"
                 : "it is incomplete: it has too few intact replicas of some ranges");
         }
+        else
+        {
+            plan.CheckTables();
+        }
     }
 
     private async Task<IReadOnlyList<BackupPart>> ReadPartsAsync(

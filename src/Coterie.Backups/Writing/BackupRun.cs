@@ -113,6 +113,7 @@ internal sealed class BackupRun(BackupStep step, IBackupCluster cluster, BackupT
         await Task.WhenAll(reached.Select(node => RequireAsync(node, PartJobs.HoldPath, BackupJson.Default.RunBegun, MaxWait)));
         await TakePartsAsync(before);
         var checksums = step.Kind is null ? [] : await ConfirmPartsAsync();
+        CheckNothingWasReplaced(before);
 
         var (gaps, written) = (GapsSince(before), Written());
         var missing = gaps.Count == 0 ? JudgeSince(before, BackupCoverage.MissingDatacentersOf) : [];
@@ -143,6 +144,17 @@ internal sealed class BackupRun(BackupStep step, IBackupCluster cluster, BackupT
         }
 
         return gaps;
+    }
+
+    /// <summary>The newest part would have only the new table, and the earlier parts only some of its rows.</summary>
+    private void CheckNothingWasReplaced(ClusterMetadata before)
+    {
+        var replaced = RestoreMark.TablesOf(cluster.Metadata).FirstOrDefault(table =>
+            RestoreMark.WasUnfinished(table, before) && before.Table(table.Keyspace, table.Name) is { } old && !RestoreMark.IsFilling(old));
+        if (replaced is not null)
+        {
+            throw new BackupException($"a restore replaced {replaced.Keyspace}.{replaced.Name} while the backup was taken");
+        }
     }
 
     /// <returns>The highest sequence number in the store.</returns>

@@ -70,6 +70,44 @@ public sealed class RestoreStepsTests
         Assert.Equal(["a: of a", "b: of b", "c: of c"], Comments(cluster));
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Dropping_the_unfinished_table_or_changing_its_comment_stops_all_replacements(bool drops)
+    {
+        var comment = new SetTableOptions(new TableOptions { Comment = "stop" }, GivenOptions.Comment);
+        var cluster = new MadeUpCluster(Shop, Part("one", Shop))
+        {
+            Meanwhile = drops ? new DropTable("shop", "a_restored", IfExists: false) : new AlterTable("shop", "a_restored", false, comment),
+        };
+
+        Assert.EndsWith("That stops the restore", await cluster.RefusalAsync(All with { Replace = true }), StringComparison.Ordinal);
+        Assert.All(RestoreMark.TablesOf(Shop), table => Assert.Equal(table.Id, cluster.Metadata.Table("shop", table.Name)!.Id));
+        Assert.Equal(["a"], cluster.Filled);
+    }
+
+    [Fact]
+    public async Task An_unfinished_table_that_took_writes_is_left_out_only_on_request()
+    {
+        var source = new MadeUpCluster(Shop with { FormatLevel = new FormatLevel(10) }, Part("one", Shop));
+        await source.BreakOffAsync(All with { Tables = ["shop.a"], As = "x" }, steps: 1);
+        var cluster = new MadeUpCluster(Empty, Part("two", source.Metadata));
+
+        Assert.EndsWith("You can restore the other tables with --incomplete", await cluster.RefusalAsync(All), StringComparison.Ordinal);
+        await cluster.RestoreAsync(All with { Incomplete = true });
+        Assert.Equal(["a", "b", "c"], cluster.Filled);
+    }
+
+    [Fact]
+    public async Task A_keyspace_without_tables_is_restored_by_its_name()
+    {
+        var cluster = new MadeUpCluster(Empty, Part("one", With()));
+
+        await cluster.RestoreAsync(All with { Tables = ["shop"] });
+
+        Assert.Contains("shop", cluster.Metadata.Keyspaces.Keys);
+    }
+
     [Fact]
     public async Task Tables_of_an_earlier_restore_are_replaced_like_any_others()
     {

@@ -46,6 +46,28 @@ public sealed class CompleteBackupTests
         });
     }
 
+    [Fact]
+    public void A_backup_during_which_a_table_is_replaced_fails_and_expires_no_other()
+    {
+        var backups = new SimulatedBackups(new SimulatedBucket())
+        {
+            CheckpointDelayMin = static number => TimeSpan.FromSeconds(number == 3 ? 12 : 0),
+        };
+        Run(new() { Backups = backups }, static (script, _) =>
+        {
+            script.MustBackUp("one");
+            var contact = script.Cluster.Nodes[1];
+            var restore = contact.Node!.Backups!.NewRestore(BackupCommands.All("one"));
+            script.Cluster.Simulation.Network.After(
+                TimeSpan.FromSeconds(3), () => contact.Machine.Process!.Post(() => restore.RunAsync(CancellationToken.None)));
+
+            Assert.Null(script.Cluster.Nodes[0].BackUp("two", keep: 1));
+
+            Assert.Equal((true, null), (restore.Progress.Done, restore.Progress.Failure));
+            Assert.Equal(["one"], script.CompleteBackups());
+        });
+    }
+
     /// <summary>A restore reads a leader-based range from the latest part. Here that is of a follower whose disk is slow.</summary>
     [Theory]
     [InlineData(true)]

@@ -14,7 +14,7 @@ internal sealed class BackedUpKeys
     private const int OtherTables = 4;
 
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
-    private static readonly TimeSpan StillAfter = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan StillWrittenFor = TimeSpan.FromSeconds(5);
 
     private readonly Simulation _simulation;
     private readonly SeededRandom _random;
@@ -39,6 +39,9 @@ internal sealed class BackedUpKeys
         Clients.Start(ChangeAsync, TimeSpan.FromMilliseconds(300));
     }
 
+    /// <summary>How long after the start the last write to <see cref="BackedUpTable.Still"/> can be acknowledged.</summary>
+    public static TimeSpan StillAfter => StillWrittenFor + Timeout;
+
     public ClientPool Clients { get; }
 
     /// <inheritdoc cref="KeyHistory.Wrong"/>
@@ -49,7 +52,7 @@ internal sealed class BackedUpKeys
     {
         var (table, history) = _tables[client];
         return table == BackedUpTable.Still
-            && _simulation.Now > _began + StillAfter ? Task.CompletedTask : history.ChangeAsync(_random, SendAsync);
+            && _simulation.Now > _began + StillWrittenFor ? Task.CompletedTask : history.ChangeAsync(_random, SendAsync);
 
         async Task<bool> SendAsync(int key, long? value)
         {

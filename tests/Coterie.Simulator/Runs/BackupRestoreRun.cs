@@ -27,7 +27,7 @@ public sealed record BackupRestoreRun : ClusterRun
     public BackupRestoreRun()
     {
         Cluster = new() { Nodes = 4, Configure = Hurried.Repair };
-        Faults = new() { Away = 1, AwayMin = TimeSpan.FromSeconds(8), AwayMax = TimeSpan.FromSeconds(20), Repair = 20 };
+        Faults = new() { ClockAhead = 1, Away = 1, AwayMin = TimeSpan.FromSeconds(8), AwayMax = TimeSpan.FromSeconds(20), Repair = 20 };
         Span = TimeSpan.FromSeconds(100);
         HealLimit = TimeSpan.FromMinutes(3);
     }
@@ -35,7 +35,7 @@ public sealed record BackupRestoreRun : ClusterRun
     public static BackupRestoreRun Members { get; } = new()
     {
         Cluster = new() { Nodes = 4, Configure = static options => Hurried.Repair(Hurried.Members(options)) },
-        Faults = new() { Join = 4, Leave = 4, Keep = 1, Alter = 2, LoseStore = 2, Remove = 2, CopiesMin = 3, Repair = 30 },
+        Faults = new() { Join = 4, Leave = 4, Keep = 1, Alter = 2, LoseStore = 2, OldDisk = 1, Remove = 2, CopiesMin = 3, Repair = 30 },
     };
 
     /// <summary>Whether the bucket loses or changes objects before the restores. They may then be refused, but must not be wrong.</summary>
@@ -72,6 +72,7 @@ public sealed record BackupRestoreRun : ClusterRun
             (Bucket.FailChance, Bucket.HangChance) = random.Chance(0.5) ? (0.005, 0.002) : (0, 0);
             var (changes, node) = (SchemaChanges(phase), cluster.CqlAddresses[0]);
             cluster.Simulation.Network.After(random.Between(TimeSpan.Zero, Span / Phases), () => admin.Post(() => _ = ChangeSchemaAsync()));
+            cluster.Simulation.Network.After(random.Between(TimeSpan.Zero, Span / Phases), () => ReplaceStillTable(cluster, began, random));
             faults.RunFor(Span / Phases);
 
             async Task ChangeSchemaAsync()
@@ -87,11 +88,12 @@ public sealed record BackupRestoreRun : ClusterRun
 
         faults.HealAll();
         (Bucket.FailChance, Bucket.HangChance) = (0, 0);
+        var healed = cluster.Simulation.NowTicks;
         keys.Clients.Stop(HealLimit);
         items.Clients.Stop(HealLimit);
         cluster.AwaitServing(HealLimit);
         (report.Succeeded, report.Failed, report.Wrong) = (keys.Clients.Succeeded, keys.Clients.Failed, keys.Clients.Wrong);
-        if (!cluster.Simulation.RunUntil(() => HasCompleteBackupSince(began), Schedule.Every + TimeSpan.FromMinutes(10)))
+        if (!cluster.Simulation.RunUntil(() => HasCompleteBackupSince(healed), Schedule.Every + TimeSpan.FromMinutes(10)))
         {
             throw new SimulationViolationException("the schedule made no complete backup, although everything was healed");
         }
@@ -116,6 +118,17 @@ public sealed record BackupRestoreRun : ClusterRun
 
     private static SimulatedProcess NewClient(SimulatedCluster cluster) =>
         new SimulatedMachine(cluster.Simulation, "admin", 200, IPAddress.Parse("10.0.9.1"), new SimulatedClock()).Start();
+
+    /// <summary>Starts a restore beside the backups and purges. It may fail, and brings only rows that the table has anyway.</summary>
+    private void ReplaceStillTable(SimulatedCluster cluster, long began, SeededRandom random)
+    {
+        var name = Times.Complete.FindLast(one => Times.Began[one] > began + BackedUpKeys.StillAfter.Ticks);
+        if (name is not null && cluster.Nodes[random.Next(cluster.Nodes.Count)] is { IsServing: true, Node.Backups: { } backups } contact)
+        {
+            var request = BackupCommands.All(name) with { Tables = [BackedUpTable.Still.Name] };
+            contact.Machine.Process!.Post(() => _ = backups.NewRestore(request).RunAsync(CancellationToken.None));
+        }
+    }
 
     private bool HasCompleteBackupSince(long began) => Times.Complete.Exists(name => Times.Began[name] > began);
 
@@ -146,7 +159,10 @@ public sealed record BackupRestoreRun : ClusterRun
                 }
 
                 report.Probes.Hit("a restore was refused after a loss");
-                return null;
+                target.Nodes[0].Verify(name);
+                return target.Nodes[0].ListBackups().Any(backup => backup.Name == name && backup.Complete)
+                    ? $"{name} is listed as complete after its verification, but does not restore: {failure}"
+                    : null;
             }
 
             report.Probes.Hit("a backup was restored");
@@ -176,13 +192,13 @@ public sealed record BackupRestoreRun : ClusterRun
             await first.RunAsync(CancellationToken.None);
             hasEnded = true;
         });
-        Bucket.FailChance = 0.005;
+        (Bucket.FailChance, Bucket.HangChance) = (0.005, 0.002);
         faults.RunFor(random.Between(TimeSpan.Zero, TimeSpan.FromSeconds(6)));
         faults.HealAll();
-        Bucket.FailChance = 0;
+        (Bucket.FailChance, Bucket.HangChance) = (0, 0);
         if (!target.Simulation.RunUntil(() => hasEnded || !process.IsAlive, TimeSpan.FromMinutes(15)))
         {
-            return "the command does not end";
+            throw new SimulationViolationException($"the restore of {name} does not end\n{target.Log.Tail(30)}");
         }
 
         target.AwaitServing(HealLimit);
