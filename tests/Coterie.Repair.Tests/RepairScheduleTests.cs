@@ -227,6 +227,19 @@ public sealed class RepairScheduleTests
         Assert.Equal(Node(4), Assert.Single(StartAll()).Peer);
     }
 
+    [Fact]
+    public void Rows_that_only_far_peers_have_are_copied_beside_a_near_comparison()
+    {
+        var targets = JoiningTables(2).Select(static target => target with
+        {
+            Distance = target.Table.Name == "t1" ? 0 : Neighbours.OtherDatacenter,
+            Group = target.Group with { Step = RingStep.Filling },
+        });
+        Update(At(0), [.. targets]);
+
+        Assert.Equal(["t1", "t2"], StartAll().Select(static target => target.Table.Name));
+    }
+
     /// <summary>If each choice read all targets, this would take billions of steps.</summary>
     [Fact]
     public void A_move_with_very_many_targets_is_scheduled_to_its_end()

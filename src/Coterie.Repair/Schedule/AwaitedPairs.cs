@@ -9,6 +9,7 @@ internal sealed class AwaitedPairs(NodeId self)
 {
     private readonly Dictionary<(StorageId Table, UInt128 Group), ImmutableArray<NodeId>> _exchanged = [];
     private readonly Dictionary<(StorageId Table, UInt128 Group), NodeId> _relays = [];
+    private HashSet<(StorageId Table, UInt128 Group)> _withNearSource = [];
 
     public TargetClass ClassOf(RepairTarget target) => new(
         target.Peer,
@@ -18,6 +19,7 @@ internal sealed class AwaitedPairs(NodeId self)
     {
         IsFar = target.Distance == Neighbours.OtherDatacenter,
         IsCopy = IsFirst(target) && target.Group.Step == RingStep.Filling,
+        HasNearSource = _withNearSource.Contains(target.TableRanges),
     };
 
     /// <summary>Records a completed exchange with the peer that counts towards the move.</summary>
@@ -42,6 +44,8 @@ internal sealed class AwaitedPairs(NodeId self)
             _exchanged.Remove(gone);
         }
 
+        var near = targets.Where(static target => target is { Distance: < Neighbours.OtherDatacenter, IsRelay: false });
+        _withNearSource = [.. near.Select(static target => target.TableRanges)];
         _relays.Clear();
         foreach (var target in targets.Where(static target => target.IsRelay))
         {

@@ -2,8 +2,8 @@ namespace Coterie.Repair.Schedule;
 
 /// <summary>The background comparisons whose end has not been recorded yet, and the rules for starting another beside them.</summary>
 /// <remarks>
-/// A range move's comparisons are unthrottled and wait for no others. Those with a near peer run one at a time, which leaves
-/// processors and disks to clients. Those with a far peer mostly wait for round trips, so they overlap.
+/// A range move's comparisons are unthrottled, and background repair never delays them. Those with a near peer run one at a time,
+/// which leaves processors and disks to clients. Those with a far peer mostly wait for round trips, so they overlap.
 /// </remarks>
 internal sealed class RunningComparisons
 {
@@ -34,7 +34,7 @@ internal sealed class RunningComparisons
         { IsFar: false } => !HasNear,
 
         // Rows that a near replica has must not come from a far one only because the near comparison is busy.
-        { IsCopy: true } when HasNear => false,
+        { IsCopy: true, HasNearSource: true } when HasNear => false,
         { IsCopy: true } => _all.Count(static running => running.Class is { IsAwaited: true, IsFar: true, IsCopy: true }) < FarCopiesMax,
         _ => _all.Count(static running => running.Class is { IsAwaited: true, IsFar: true }) < FarMax,
     };

@@ -12,6 +12,9 @@ internal readonly record struct TargetClass(NodeId Peer, int? Rank, bool IsRelay
     /// <summary>Whether this node is a new replica that has yet to receive the rows.</summary>
     public bool IsCopy { get; init; }
 
+    /// <summary>Whether a present replica of the rows is in this data centre.</summary>
+    public bool HasNearSource { get; init; }
+
     public bool IsAwaited => Rank is not null;
 
     /// <summary>Whether these targets may be compared now. A live relay is compared before all other peers, and never again.</summary>
