@@ -48,11 +48,7 @@ public static class MetadataTransition
         if (outcome.Changed)
         {
             outcome = outcome with { Metadata = GroupCopies.CompleteReplicationChanges(outcome.Metadata) };
-        }
-
-        if (outcome.Changed && change is CreateKeyspace or AlterKeyspace)
-        {
-            outcome = outcome with { Metadata = TenureTransition.Placed(outcome.Metadata) };
+            outcome = outcome with { Metadata = TenureTransition.Placed(metadata, outcome.Metadata) };
         }
 
         outcome = outcome with { Metadata = TableIds.Retire(metadata, outcome.Metadata) };

@@ -22,7 +22,7 @@ internal static class TenureTransition
 
     /// <summary>Starts tenures for the moving ranges of the keyspaces that an entry has created, or placed anew, during a ring change.</summary>
     /// <remarks>Otherwise ranges with different moves would share the first tenure, and so be taken for one replica group.</remarks>
-    public static ClusterMetadata Placed(ClusterMetadata after)
+    public static ClusterMetadata Placed(ClusterMetadata before, ClusterMetadata after)
     {
         if (after.Ring.Change is null || after.FormatLevel < TenureMap.NamedSince)
         {
@@ -32,6 +32,8 @@ internal static class TenureTransition
         var started =
             from keyspace in after.Keyspaces.Values
             where !keyspace.IsLeaderBased && !after.Ring.Tenures.ContainsKey(keyspace.Name)
+            where before.Ring.Tenures.ContainsKey(keyspace.Name)
+                || before.Keyspaces.GetValueOrDefault(keyspace.Name)?.Replication != keyspace.Replication
             let ranges = PlacedRange.AllOf(after, keyspace)
             let tenures = TenureMap.After(ranges, ranges, after)
             where !tenures.Spans.IsEmpty
