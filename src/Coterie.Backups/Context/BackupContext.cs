@@ -58,6 +58,8 @@ internal sealed record BackupContext : IBackupCluster
     /// <exception cref="IOException">The address is invalid.</exception>
     public BackupCatalog CatalogOf(string address) => new(Storage.OpenStore(address));
 
+    public async Task CatchUpAsync() => await Cluster.CatchUpAsync();
+
     public bool IsAlive(NodeId member) => Liveness.IsAlive(member);
 
     public TimeSpan RandomPartOf(TimeSpan time) => time * (Ids.NextGuid().ToByteArray()[0] / 256.0);

@@ -10,6 +10,9 @@ internal interface IBackupCluster
 
     ClusterMetadata Metadata { get; }
 
+    /// <inheritdoc cref="Cluster.ClusterContext.CatchUpAsync"/>
+    Task CatchUpAsync();
+
     bool IsAlive(NodeId member);
 
     /// <summary>Returns a random part of the time, so that nodes that retry do not collide again.</summary>

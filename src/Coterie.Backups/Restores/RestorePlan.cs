@@ -90,7 +90,7 @@ internal sealed class RestorePlan(RestoreRequest request, IReadOnlyList<BackupPa
         {
             throw new BackupException(
                 $"{WasHalf(half)}, so rows may be missing. {WhereToFind(half)}. "
-                + (request.Tables.Count == 0
+                + (!request.Tables.Contains($"{half.Keyspace}.{half.Name}")
                     ? "You can restore the other tables with --incomplete"
                     : "You can restore what this backup has with --incomplete, but never with --replace"));
         }
@@ -185,6 +185,11 @@ internal sealed class RestorePlan(RestoreRequest request, IReadOnlyList<BackupPa
 
     private static bool IsKeyspace(string keyspace, string name) => name == keyspace || name == $"{keyspace}.*";
 
+    /// <summary>Whether the part shows no writable predecessor of a restored table: an older one, or itself with a marker in its comment.</summary>
+    private static bool TookNoWrites(TableSchema table, BackupPart part) => part.Metadata.FormatLevel >= RestoreMark.TypedSince
+        && (part.Metadata.Table(table.Keyspace, table.Name) is not { } then
+            || (then.Id == table.Id && (then.Options.Restore is not null || RestoreMark.Of(then) is null)));
+
     private static List<RestoredTable> Chosen(RestoreRequest request, IReadOnlyList<BackupPart> parts, ClusterMetadata metadata)
     {
         var all = RestoreMark.TablesOf(metadata).ToList();
@@ -209,10 +214,9 @@ internal sealed class RestorePlan(RestoreRequest request, IReadOnlyList<BackupPa
 
         bool IsLeftOut(TableSchema table) => IsPartlyRestored(parts, table) && (request.Incomplete || HasNoPromisedWrites(table));
 
-        // The backup has the table that a replacement was meant for. Other tables refused writes, unless only their comment marked them.
-        bool HasNoPromisedWrites(TableSchema table) => (RestoreMark.IsFilling(table) && RestoreMark.Of(table)!.Replaces is not null)
-            || (parts.All(static part => part.Metadata.FormatLevel >= RestoreMark.TypedSince)
-                && (table.Options.Restore is not null || RestoreMark.Of(table) is null));
+        // An unfinished replacement has taken no writes: they went to the table that it was to replace.
+        bool HasNoPromisedWrites(TableSchema table) =>
+            (RestoreMark.IsFilling(table) && RestoreMark.Of(table)!.Replaces is not null) || parts.All(part => TookNoWrites(table, part));
 
         string CommentOf(TableSchema table) => IsPartlyRestored(parts, table) ? $"restored in part from the backup {parts[0].Description.Backup}"
             : RestoreMark.InComment(table) is null ? table.Options.Comment

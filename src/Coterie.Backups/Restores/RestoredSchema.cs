@@ -61,6 +61,7 @@ internal sealed class RestoredSchema(
             }
 
             await (PreparedTable is null ? StartHistoryAsync(step, cancellationToken) : Task.CompletedTask);
+            CheckNotStopped(filled);
         }
 
         if (name != step.Target)

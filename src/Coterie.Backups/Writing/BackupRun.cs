@@ -113,6 +113,7 @@ internal sealed class BackupRun(BackupStep step, IBackupCluster cluster, BackupT
         await Task.WhenAll(reached.Select(node => RequireAsync(node, PartJobs.HoldPath, BackupJson.Default.RunBegun, MaxWait)));
         await TakePartsAsync(before);
         var checksums = step.Kind is null ? [] : await ConfirmPartsAsync();
+        await cluster.CatchUpAsync();
         CheckNothingWasReplaced(before);
 
         var (gaps, written) = (GapsSince(before), Written());
@@ -146,7 +147,7 @@ internal sealed class BackupRun(BackupStep step, IBackupCluster cluster, BackupT
         return gaps;
     }
 
-    /// <summary>The newest part would have only the new table, and the earlier parts only some of its rows.</summary>
+    /// <summary>Fails the backup if a restore has replaced a table meanwhile. The parts would have neither version whole.</summary>
     private void CheckNothingWasReplaced(ClusterMetadata before)
     {
         var replaced = RestoreMark.TablesOf(cluster.Metadata).FirstOrDefault(table =>

@@ -144,6 +144,8 @@ public sealed class BackupRunTests
 
         public ClusterMetadata Metadata { get; } = Members.Of(Members.Node(1), Members.Node(2), Members.Node(3)).WithShop(3, default, "t");
 
+        public Task CatchUpAsync() => Task.CompletedTask;
+
         public bool IsAlive(NodeId member) => true;
 
         public TimeSpan RandomPartOf(TimeSpan time) => time / 2;
