@@ -28,6 +28,22 @@ internal sealed class PartLevels(IReadOnlyList<PartFile> files)
         }
     }
 
+    /// <summary>The keys for which a scan opens the file: its own, and the gap after the previous file of its level.</summary>
+    /// <returns>Null if every scan opens it.</returns>
+    public FileRows? ReachOf(PartFile file)
+    {
+        if (file.Rows is not { Level: > 0 } rows)
+        {
+            return null;
+        }
+
+        var level = Array.Find(_levels, level => level[0].Rows!.Level == rows.Level)!;
+        var (table, token) = Array.IndexOf(level, file) is > 0 and var place ? LastOf(level[place - 1]) : (0, long.MinValue);
+        return (table, token) == FirstOf(file) ? rows
+            : token == long.MaxValue ? rows with { FirstTable = table + 1, FirstToken = long.MinValue }
+            : rows with { FirstTable = table, FirstToken = token + 1 };
+    }
+
     private static int FirstBeyond(PartFile[] level, (uint Table, long Token) position)
     {
         var (low, high) = (0, level.Length);

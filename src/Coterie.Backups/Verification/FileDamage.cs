@@ -5,7 +5,7 @@ using Coterie.Model.Schema;
 namespace Coterie.Backups.Verification;
 
 /// <summary>A damaged file of a node's part. As in a restore, it costs that part only the tokens for which the file is opened.</summary>
-/// <param name="Rows">Null for a file that every read opens, or if the whole part is damaged.</param>
+/// <param name="Rows">See <see cref="PartLevels.ReachOf"/>. Null for a file that every read opens, or if the whole part is damaged.</param>
 internal sealed record FileDamage(NodeId Node, FileRows? Rows)
 {
     /// <summary>Whether the other parts cover every damaged stretch of every table.</summary>
@@ -21,7 +21,7 @@ internal sealed record FileDamage(NodeId Node, FileRows? Rows)
     private (long First, long Last)? TokensOf(TableSchema table)
     {
         var id = table.StorageId.Value;
-        return Rows is not { Level: > 0 } ? (long.MinValue, long.MaxValue)
+        return Rows is null ? (long.MinValue, long.MaxValue)
             : id < Rows.FirstTable || id > Rows.LastTable ? null
             : (id == Rows.FirstTable ? Rows.FirstToken : long.MinValue, id == Rows.LastTable ? Rows.LastToken : long.MaxValue);
     }

@@ -64,9 +64,10 @@ internal sealed class VerifyRun(BackupStorage storage, BackupPins pins, string a
                 await ScanAsync(part, cancellationToken);
             }
 
+            var levels = new PartLevels(part.Description.Files ?? []);
             foreach (var file in part.Description.Files ?? [])
             {
-                await VerifyAsync(part, file, cancellationToken);
+                await VerifyAsync(part, levels, file, cancellationToken);
             }
         }
 
@@ -106,7 +107,7 @@ internal sealed class VerifyRun(BackupStorage storage, BackupPins pins, string a
         }
     }
 
-    private async Task VerifyAsync(BackupPart part, PartFile file, CancellationToken cancellationToken)
+    private async Task VerifyAsync(BackupPart part, PartLevels levels, PartFile file, CancellationToken cancellationToken)
     {
         try
         {
@@ -118,7 +119,7 @@ internal sealed class VerifyRun(BackupStorage storage, BackupPins pins, string a
         catch (Exception failure) when (failure is DamagedBackupException or IOException)
         {
             Report(failure.Message);
-            _damage.AddRange(failure is DamagedBackupException ? [new FileDamage(part.Node, file.Rows)] : []);
+            _damage.AddRange(failure is DamagedBackupException ? [new FileDamage(part.Node, levels.ReachOf(file))] : []);
 
             // The next backup copies the file again, also if it was only unreadable, as an archived object is.
             if (file.Id is not null)

@@ -5,6 +5,7 @@ using Coterie.Node;
 using Coterie.Raft;
 using Coterie.Repair;
 using Coterie.Simulator.Backups;
+using Coterie.Simulator.Cluster;
 using Coterie.Simulator.Mistakes;
 using Coterie.Simulator.Runs;
 using Coterie.Simulator.Tests.Runs;
@@ -129,12 +130,6 @@ public sealed class CompleteBackupTests
 
             Assert.Equal(pause ? [] : [1], script.Longs("SELECT k FROM s.t WHERE k = 1"));
         });
-
-        static NodeOptions WithoutHintsOrAntiEntropy(NodeOptions options) => Hurried.Repair(options) with
-        {
-            Hints = options.Hints with { Window = TimeSpan.Zero },
-            Repair = options.Repair with { Enabled = false },
-        };
     }
 
     [Theory]
@@ -228,6 +223,39 @@ public sealed class CompleteBackupTests
         script.MustRestore("one");
     });
 
+    /// <summary>
+    /// One part has lost the file of <c>s.y</c>. Another has no rows of that table, so its scan opens the file of <c>s.z</c>.
+    /// </summary>
+    [Fact]
+    public void Damage_to_the_next_file_that_a_scan_opens_counts_for_verification_too() =>
+        Run(new() { Configure = WithoutHintsOrAntiEntropy }, static (script, bucket) =>
+        {
+            var nodes = script.Cluster.Nodes;
+            script.Must("CREATE TABLE s.y (k bigint PRIMARY KEY)", "CREATE TABLE s.z (k bigint PRIMARY KEY)");
+            nodes[1].Crash(silent: false);
+            var ofY = FilesAfter("INSERT INTO s.y (k) VALUES (7)", nodes[0], "y");
+            nodes[1].Start();
+            script.Cluster.AwaitServing(Script.Limit);
+            var ofZ = FilesAfter("INSERT INTO s.z (k) VALUES (7)", nodes[1], "z");
+            ofY.Concat(ofZ).ToList().ForEach(key => bucket.Objects[key].Content[^1] ^= 1);
+
+            nodes[0].Verify("z");
+
+            Assert.Contains("too few intact copies of s.y", nodes[0].Restore(BackupCommands.All("z")).Failure, StringComparison.Ordinal);
+            Assert.DoesNotContain("z", script.CompleteBackups());
+
+            List<string> FilesAfter(string write, SimulatedNode node, string backup)
+            {
+                script.Wait(5);
+                script.MustBackUp($"before-{backup}");
+                var before = bucket.KeysBelow($".files/{node.Node!.Id}/");
+                script.Must(write);
+                script.Wait(5);
+                script.MustBackUp(backup);
+                return [.. bucket.KeysBelow($".files/{node.Node.Id}/").Except(before)];
+            }
+        });
+
     [Fact]
     public void A_backup_without_a_readable_part_is_not_complete() => Run(new() { Nodes = 1 }, static (script, bucket) =>
     {
@@ -306,4 +334,10 @@ public sealed class CompleteBackupTests
             Assert.DoesNotContain("one", script.CompleteBackups());
         });
     }
+
+    private static NodeOptions WithoutHintsOrAntiEntropy(NodeOptions options) => Hurried.Repair(options) with
+    {
+        Hints = options.Hints with { Window = TimeSpan.Zero },
+        Repair = options.Repair with { Enabled = false },
+    };
 }
