@@ -72,7 +72,7 @@ internal sealed class RestorePlan(RestoreRequest request, IReadOnlyList<BackupPa
         where IsPartlyRestored(parts, table) || (RestoreMark.Of(table) is null && RestoreMark.InComment(table) is not null)
         select $"{WasHalf(table)}{(IsPartlyRestored(parts, table) ? "" : ", if its comment is right")}: "
             + (isChosen ? "rows may be missing"
-                : RestoreMark.Of(table) is { Replaces: not null } && RestoreMark.IsFilling(table) ? "it is left out"
+                : IsUnfinishedReplacement(table) ? "it is left out"
                 : $"it is left out. {WhereToFind(table)}");
 
     /// <summary>The highest of the parts' timestamp ceilings for the table; null if a part has none, as before format level 11.</summary>
@@ -180,6 +180,9 @@ internal sealed class RestorePlan(RestoreRequest request, IReadOnlyList<BackupPa
     /// <summary>Whether the table was only partly restored when any node wrote its part of the backup. Nodes write their parts at different times.</summary>
     private static bool IsPartlyRestored(IReadOnlyList<BackupPart> parts, TableSchema table) => RestoreMark.IsFilling(table) || parts.Any(part => part.IsBeforeRestored(table));
 
+    /// <summary>Whether the table is being filled to replace another. Clients still write to that other table.</summary>
+    private static bool IsUnfinishedReplacement(TableSchema table) => RestoreMark.IsFilling(table) && RestoreMark.Of(table)!.Replaces is not null;
+
     /// <summary>A keyspace is named alone, or as <c>keyspace.*</c>.</summary>
     public static bool IsKeyspaceOf(TableSchema table, string name) => IsKeyspace(table.Keyspace, name);
 
@@ -214,9 +217,7 @@ internal sealed class RestorePlan(RestoreRequest request, IReadOnlyList<BackupPa
 
         bool IsLeftOut(TableSchema table) => IsPartlyRestored(parts, table) && (request.Incomplete || HasNoPromisedWrites(table));
 
-        // An unfinished replacement has taken no writes: they went to the table that it was to replace.
-        bool HasNoPromisedWrites(TableSchema table) =>
-            (RestoreMark.IsFilling(table) && RestoreMark.Of(table)!.Replaces is not null) || parts.All(part => TookNoWrites(table, part));
+        bool HasNoPromisedWrites(TableSchema table) => IsUnfinishedReplacement(table) || parts.All(part => TookNoWrites(table, part));
 
         string CommentOf(TableSchema table) => IsPartlyRestored(parts, table) ? $"restored in part from the backup {parts[0].Description.Backup}"
             : RestoreMark.InComment(table) is null ? table.Options.Comment

@@ -182,8 +182,8 @@ internal sealed class WriteOperation : IReplySink, IHintSink, IValueTaskSource<W
 
     /// <summary>
     /// Whether the write is a Paxos commit, and the replica takes part in that order. The commit of another data centre's proposal would
-    /// replace the pending proposal of the replica's own data centre, which may be decided. A shared proposal is also in the local order
-    /// of the data centre that decided it, so the replicas of one that is being added get only its rows.
+    /// replace the pending proposal of the replica's own data centre, which may be decided. A shared proposal also counts as a
+    /// LOCAL_SERIAL one of the data centre that decided it. So pending replicas in a new data centre get it as a plain write.
     /// </summary>
     private bool IsVoter(int slot, ReadOnlySpan<byte> proposal) =>
         !proposal.IsEmpty

@@ -1,6 +1,6 @@
 namespace Coterie.Repair.Schedule;
 
-/// <summary>What decides whether and how urgently a target is compared, apart from its table and the time.</summary>
+/// <summary>The key of a queue in <see cref="RepairSchedule"/>. Its targets have the same peer, priority and concurrency limit.</summary>
 /// <param name="Rank">The priority in a range move; lowest goes first. Null if no move is waiting for the comparison.</param>
 /// <param name="IsRelay">Whether the peer is the relay: another new replica, which fetches the rows for both nodes.</param>
 /// <param name="Relay">The relay from which this node has yet to copy the rows; null if there is none.</param>

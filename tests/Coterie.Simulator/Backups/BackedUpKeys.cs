@@ -51,8 +51,9 @@ internal sealed class BackedUpKeys
     private Task ChangeAsync(CqlClient connection, int client)
     {
         var (table, history) = _tables[client];
-        return table == BackedUpTable.Still
-            && _simulation.Now > _began + StillWrittenFor ? Task.CompletedTask : history.ChangeAsync(_random, SendAsync);
+        return table == BackedUpTable.Still && _simulation.Now > _began + StillWrittenFor
+            ? Task.CompletedTask
+            : history.ChangeAsync(_random, SendAsync);
 
         async Task<bool> SendAsync(int key, long? value)
         {

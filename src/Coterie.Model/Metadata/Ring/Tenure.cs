@@ -22,8 +22,8 @@ public sealed record Tenure(UInt128 Name, Epoch Began, uint Table, ImmutableArra
     public RangeReplicas? HeldBack { get; init; }
 
     /// <summary>
-    /// What tells tenures apart. Below <see cref="TenureMap.NamedSince"/> the name alone does not: in a keyspace that was created during a
-    /// ring change, ranges that were held back keep the first tenure's name.
+    /// The key by which snapshots deduplicate tenures. Below <see cref="TenureMap.NamedSince"/> the name is not unique: if a keyspace was
+    /// created during a ring change, its ranges whose move was deferred have name 0, like those that never moved.
     /// </summary>
     internal (UInt128 Name, RangeReplicas? HeldBack) Identity => (Name, HeldBack);
 
