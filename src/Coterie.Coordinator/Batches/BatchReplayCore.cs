@@ -44,19 +44,22 @@ internal static class BatchReplayCore
         return new BatchReplayOutcome(isSettled, isSettled || IsHopeless(replicas, isOld), isSettled && IsTooLate(replicas) ? 1 : 0);
     }
 
-    /// <summary>Whether the mutation will reach all replicas without the batch record. That holds if every replica has the mutation or a hint for it. It also
-    /// holds if one replica has the mutation and the hint limits left the others without hints, because repair then spreads it, as after any write.</summary>
+    /// <summary>
+    /// Whether the mutation will reach all replicas without the batch record. That holds if every replica has the mutation or a hint for
+    /// it. If the hint limits left some without, repair spreads the mutation from a replica that has it. A second copy is then needed too:
+    /// the batch record is on two disks, and deleting it must not leave the mutation on only one.
+    /// </summary>
     public static bool IsSettled(ReadOnlySpan<ReplicaReplayResult> replicas)
     {
         var everywhere = true;
-        var applied = false;
+        var copies = 0;
         foreach (var replica in replicas)
         {
             everywhere &= replica is not (ReplicaReplayResult.Missed or ReplicaReplayResult.Refused);
-            applied |= replica == ReplicaReplayResult.Applied;
+            copies += replica is ReplicaReplayResult.Applied or ReplicaReplayResult.Hinted ? 1 : 0;
         }
 
-        return everywhere || applied;
+        return everywhere || (copies >= 2 && replicas.Contains(ReplicaReplayResult.Applied));
     }
 
     /// <summary>

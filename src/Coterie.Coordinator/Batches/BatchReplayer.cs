@@ -219,10 +219,13 @@ public sealed class BatchReplayer(
 
         if (mayBeDeferred && ends.Contains(ReplicaReplayResult.Applied))
         {
-            var lacking = replicas.Nodes.Where((_, slot) => ends[slot] is ReplicaReplayResult.Missed or ReplicaReplayResult.Refused);
-            foreach (var replica in lacking)
+            for (var slot = 0; slot < ends.Length; slot++)
             {
-                await AwaitedHint.StoreAsync(hints, replica, mutation);
+                var lacks = ends[slot] is ReplicaReplayResult.Missed or ReplicaReplayResult.Refused;
+                if (lacks && await AwaitedHint.StoreAsync(hints, replicas.Nodes[slot], mutation))
+                {
+                    ends[slot] = ReplicaReplayResult.Hinted;
+                }
             }
         }
 

@@ -130,11 +130,14 @@ public sealed class BatchTests
     }
 
     [Fact]
-    public void A_mutation_is_done_if_applied_or_hinted_everywhere_or_applied_once_with_hints_over_their_limits()
+    public void A_mutation_is_done_if_applied_or_hinted_everywhere_or_on_two_disks_with_hints_over_their_limits()
     {
         Assert.True(BatchReplayCore.IsSettled([ReplicaReplayResult.Applied, ReplicaReplayResult.Hinted, ReplicaReplayResult.Gone]));
         Assert.True(BatchReplayCore.IsSettled([ReplicaReplayResult.Hinted, ReplicaReplayResult.Hinted]));
-        Assert.True(BatchReplayCore.IsSettled([ReplicaReplayResult.Applied, ReplicaReplayResult.Missed]));
+        Assert.True(BatchReplayCore.IsSettled([ReplicaReplayResult.Applied, ReplicaReplayResult.Applied, ReplicaReplayResult.Missed]));
+        Assert.True(BatchReplayCore.IsSettled([ReplicaReplayResult.Applied, ReplicaReplayResult.Hinted, ReplicaReplayResult.Missed]));
+        Assert.False(BatchReplayCore.IsSettled([ReplicaReplayResult.Applied, ReplicaReplayResult.Missed]));
+        Assert.False(BatchReplayCore.IsSettled([ReplicaReplayResult.Hinted, ReplicaReplayResult.Hinted, ReplicaReplayResult.Missed]));
         Assert.False(BatchReplayCore.IsSettled([ReplicaReplayResult.Hinted, ReplicaReplayResult.Missed]));
         Assert.False(BatchReplayCore.IsSettled([ReplicaReplayResult.Refused, ReplicaReplayResult.Refused]));
         Assert.True(BatchReplayCore.IsHopeless([ReplicaReplayResult.Refused, ReplicaReplayResult.Refused], isTooOld: true));
