@@ -128,7 +128,7 @@ public static class Limits
     /// <summary>Bytes of hints read at a time. A single hint may be larger.</summary>
     public const int HintChunkBytesMax = 1024 * 1024;
 
-    /// <summary>Hints that one node has in flight to their target replica.</summary>
+    /// <summary>Hints that one node has in flight to a replica in its own data centre.</summary>
     public const int HintsReplayingMax = 32;
 
     /// <summary>Bytes of one logged batch over several partitions.</summary>

@@ -1,3 +1,4 @@
+using Coterie.Model.Threading;
 using Coterie.Repair.Exchanges;
 
 namespace Coterie.Repair;
@@ -8,6 +9,7 @@ namespace Coterie.Repair;
 internal sealed class Pace(
     TimeProvider time, ExchangeFigures figures, Func<double>? rowsPerSecond, Func<bool> isNeeded, CancellationToken cancellationToken)
 {
+    private readonly TrackedLock _lock = new();
     private readonly long _started = time.GetTimestamp();
     private long _rowsBefore = figures.RowsRead;
     private Func<double>? _rowsPerSecond = rowsPerSecond;
@@ -36,12 +38,21 @@ internal sealed class Pace(
             return;
         }
 
-        _owed += TimeSpan.FromSeconds((figures.RowsRead - _rowsBefore) / rate());
-        _rowsBefore = figures.RowsRead;
-        var ahead = _owed - time.GetElapsedTime(_started);
+        var ahead = Charge(rate()) - time.GetElapsedTime(_started);
         if (ahead > TimeSpan.FromMilliseconds(1))
         {
             await Task.Delay(ahead, time, cancellationToken);
+        }
+    }
+
+    /// <summary>Adds the rows read since the last call of any lane, and returns the time owed.</summary>
+    private TimeSpan Charge(double rate)
+    {
+        using (_lock.Enter())
+        {
+            var rows = figures.RowsRead;
+            (_owed, _rowsBefore) = (_owed + TimeSpan.FromSeconds((rows - _rowsBefore) / rate), rows);
+            return _owed;
         }
     }
 }

@@ -134,7 +134,9 @@ public sealed class RepairService : BackgroundLoop
             var task = CompareAsync(target, part, dryRun: false, kind.IsAwaited ? null : ShareOfRate);
             _running.Add(new Comparison(target, kind, kind.IsAwaited ? null : MarksOf(target, marks), part, task));
             _ = SignalAfterAsync(task);
-            await WaitForTurnAsync(task);
+
+            // A comparison with a far peer mostly waits for round trips, so the next one starts at once.
+            await (kind is { IsFar: true, IsAwaited: false } ? RecordEndedAsync() : WaitForTurnAsync(task));
         }
     }
 
@@ -219,9 +221,13 @@ public sealed class RepairService : BackgroundLoop
             return marks;
         }
 
-        foreach (var node in _targets.Select(static target => target.Peer).Append(_parts.Cluster.Self).Distinct().Order().Where(_parts.Cluster.Liveness.IsAlive))
+        var nodes = _targets.Select(static target => target.Peer).Append(_parts.Cluster.Self).Distinct().Order();
+        var asked = nodes.Where(_parts.Cluster.Liveness.IsAlive)
+            .Select(node => (node, _parts.Cluster.Messenger.AskAsync(node, Verb.TreeMarks, [], MarksTimeout, Stopping)))
+            .ToList();
+        foreach (var (node, answer) in asked)
         {
-            var reply = await _parts.Cluster.Messenger.AskAsync(node, Verb.TreeMarks, [], MarksTimeout, Stopping);
+            var reply = await answer;
             try
             {
                 if (reply.Status == ReplyStatus.Ok)
@@ -256,8 +262,10 @@ public sealed class RepairService : BackgroundLoop
     private (RepairTarget Target, TargetClass Class)? Next()
     {
         Follow(_parts.Cluster.Metadata.Current);
+        var hints = _parts.HintsExchanged();
         using (_lock.Enter())
         {
+            _schedule.ObserveHints(hints, Now);
             return _schedule.Next(Now, _parts.Cluster.Liveness.IsAlive, _running) is { } next ? (next, _schedule.ClassOf(next)) : null;
         }
     }
@@ -339,7 +347,8 @@ public sealed class RepairService : BackgroundLoop
             var session = new ExchangeSession(
                 target.Table.StorageId, rules, target.Group, _parts.Cluster.Self, target.Peer, replicas, metadata.DigestForm, clock)
             {
-                HasTableCeilings = metadata.FormatLevel >= StampCeilings.Since,
+                Level = metadata.FormatLevel,
+                Overlap = _parts.Cluster.Distances.Overlap(_parts.Cluster.Self, target.Peer),
             };
             var ring = _parts.Cluster.Metadata.Current.Ring;
             var pace = new Pace(_parts.Cluster.Time, figures, rowsPerSecond, () => ReferenceEquals(ring, _parts.Cluster.Metadata.Current.Ring) || IsCurrent(target), Stopping);

@@ -15,6 +15,9 @@ public sealed class ReplicaCounters
 
     public long Served => Reads.Value + MutationsApplied.Value;
 
+    /// <summary>Hints and parts of logged batches that were received and accepted.</summary>
+    public Counter Replays { get; } = new();
+
     /// <summary>Reads that were not answered from the cache at once but went to the I/O pool.</summary>
     public Counter ReadsScheduled { get; } = new();
 

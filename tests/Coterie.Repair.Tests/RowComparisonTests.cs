@@ -10,7 +10,7 @@ public sealed class RowComparisonTests
     [Fact]
     public void A_row_is_sent_to_the_side_that_is_missing_it()
     {
-        var transfers = Compare([Row(A, 5), Row(B, 5)], [0, 1], [Row(C, 5)]);
+        var transfers = RowComparison.Compare([Row(A, 5), Row(B, 5)], [0, 1], [Row(C, 5)]);
         AssertNames([A, B], [C], [], transfers);
     }
 
@@ -19,22 +19,14 @@ public sealed class RowComparisonTests
     [InlineData(5, 9, false, true)]
     public void The_newer_version_is_sent_and_the_row_is_compared_again(long mine, long theirs, bool toPeer, bool toLocal)
     {
-        var transfers = Compare([Row(A, mine)], [0], [Row(A, theirs)]);
+        var transfers = RowComparison.Compare([Row(A, mine)], [0], [Row(A, theirs)]);
         AssertNames(toPeer ? [A] : [], toLocal ? [A] : [], [A], transfers);
     }
 
     [Fact]
     public void Versions_with_equal_timestamps_are_sent_in_both_directions()
     {
-        AssertNames([A], [A], [], Compare([Row(A, 5)], [0], [Row(A, 5)]));
-    }
-
-    [Theory]
-    [InlineData(9, 5)]
-    [InlineData(5, 9)]
-    public void The_second_comparison_sends_in_both_directions_and_is_the_last(long mine, long theirs)
-    {
-        AssertNames([A], [A], [], Compare([Row(A, mine)], [0], [Row(A, theirs)], again: true));
+        AssertNames([A], [A], [], RowComparison.Compare([Row(A, 5)], [0], [Row(A, 5)]));
     }
 
     [Theory]
@@ -42,13 +34,13 @@ public sealed class RowComparisonTests
     [InlineData(false, true)]
     public void A_row_recently_written_on_either_side_is_deferred(bool mineIsRecent, bool theirsIsRecent)
     {
-        AssertNames([], [], [], Compare([Row(A, 9, mineIsRecent)], [0], [Row(A, 5, theirsIsRecent)]), waiting: [A]);
+        AssertNames([], [], [], RowComparison.Compare([Row(A, 9, mineIsRecent)], [0], [Row(A, 5, theirsIsRecent)]), waiting: [A]);
     }
 
     [Fact]
     public void A_recent_row_missing_on_the_other_side_is_deferred()
     {
-        AssertNames([], [], [], Compare([Row(A, 9, isRecent: true)], [0], [Row(B, 9, isRecent: true)]), waiting: [A, B]);
+        AssertNames([], [], [], RowComparison.Compare([Row(A, 9, isRecent: true)], [0], [Row(B, 9, isRecent: true)]), waiting: [A, B]);
     }
 
     [Theory]
@@ -56,32 +48,22 @@ public sealed class RowComparisonTests
     [InlineData(false, true)]
     public void A_tombstone_from_before_the_cut_is_sent_even_in_a_recent_row(bool mine, bool theirs)
     {
-        var transfers = Compare([Row(A, 9, isRecent: true, hasOldTombstone: mine)], [0], [Row(A, 5, isRecent: true, hasOldTombstone: theirs)]);
+        var transfers = RowComparison.Compare([Row(A, 9, isRecent: true, hasOldTombstone: mine)], [0], [Row(A, 5, isRecent: true, hasOldTombstone: theirs)]);
         AssertNames([A], [], [A], transfers);
     }
 
     [Fact]
     public void A_tombstone_from_before_the_cut_is_sent_to_a_side_without_the_row()
     {
-        var transfers = Compare([Row(A, 9, isRecent: true, hasOldTombstone: true)], [0], [Row(B, 9, isRecent: true, hasOldTombstone: true)]);
+        var transfers = RowComparison.Compare([Row(A, 9, isRecent: true, hasOldTombstone: true)], [0], [Row(B, 9, isRecent: true, hasOldTombstone: true)]);
         AssertNames([A], [B], [], transfers);
     }
 
     [Fact]
     public void Identical_rows_are_not_sent()
     {
-        AssertNames([B], [], [], Compare([Row(A, 5), Row(B, 5), Row(C, 5)], [1], []));
+        AssertNames([B], [], [], RowComparison.Compare([Row(A, 5), Row(B, 5), Row(C, 5)], [1], []));
     }
-
-    [Fact]
-    public void The_second_comparison_does_not_defer_recent_rows()
-    {
-        var transfers = Compare([Row(A, 9, isRecent: true)], [0], [Row(A, 5, isRecent: true), Row(B, 5, isRecent: true)], again: true);
-        AssertNames([A], [A, B], [], transfers);
-    }
-
-    private static RowTransfers Compare(IReadOnlyList<RowSummary> local, IReadOnlyList<int> unknown, IReadOnlyList<RowSummary> others, bool again = false) =>
-        RowComparison.Compare(local, unknown, others, again);
 
     private static RowSummary Row(byte name, long newest, bool isRecent = false, bool hasOldTombstone = false) =>
         new([name], Digest: (ulong)((name * 100) + newest), newest, isRecent, hasOldTombstone);

@@ -9,6 +9,25 @@ namespace Coterie.Cluster.Membership;
 /// </summary>
 public readonly struct Distances(IMetadataView metadata, ILiveness liveness)
 {
+    private const int OverlapMax = 32;
+
+    /// <summary>About how long a request takes within a data centre.</summary>
+    private static readonly TimeSpan NearRequest = TimeSpan.FromMilliseconds(2);
+
+    /// <summary>By what factor bulk work with the peer must overlap its requests to be as fast as within a data centre.</summary>
+    public int Overlap(NodeId self, NodeId peer)
+    {
+        var nodes = metadata.Current.Nodes;
+        if (nodes.GetValueOrDefault(self)?.Datacenter == nodes.GetValueOrDefault(peer)?.Datacenter)
+        {
+            return 1;
+        }
+
+        // The round trip is unknown if this node sends the peer no heartbeats, as in a large cluster.
+        var trip = liveness.RoundTripTo(peer);
+        return trip == TimeSpan.Zero ? OverlapMax : (int)Math.Clamp(trip / NearRequest, 1, OverlapMax);
+    }
+
     /// <summary>The wait for work in which any member may take part.</summary>
     public TimeSpan Wait(TimeSpan work, int trips) => Wait(work, trips, [.. metadata.Current.Nodes.Keys]);
 

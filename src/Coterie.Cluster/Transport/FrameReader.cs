@@ -11,22 +11,29 @@ internal interface IFrameReceiver
     void OnFrame(in PeerFrameHeader header, ReadOnlySpan<byte> body);
 }
 
-/// <summary>
-/// Splits a connection's incoming bytes into frames. A contiguous frame is not copied. A large one is assembled as it arrives, so that the
-/// connection buffers little of it.
-/// </summary>
-internal sealed class FrameReader(PipeReader input, IFrameReceiver receiver, TransportCounters counters)
+/// <summary>The receiving half of a connection. It passes on each request or reply, also those inside compressed frames.</summary>
+internal sealed class FrameReader : IFrameReceiver
 {
-    /// <summary>How much of a frame must have arrived before a buffer of its declared size is allocated.</summary>
-    private const int GatheredBytesMin = 64 * 1024;
+    private readonly PipeReader _input;
+    private readonly IFrameReceiver _receiver;
+    private readonly TransportCounters _counters;
+    private readonly FrameSplitter _outer;
+    private readonly FrameSplitter _inner;
 
-    private byte[] _gathered = [];
-    private int _size;
-    private int _filled;
-    private long _largeBytes;
+    // The inflated bytes that the inner splitter has not taken yet.
+    private readonly PooledBuffer _inflated = new();
+    private readonly FrameInflater _inflater = new();
+    private int _frames;
 
-    /// <summary>The total bytes of frames received in several parts. Rises while such a frame is arriving.</summary>
-    public long LargeBytes => Volatile.Read(ref _largeBytes);
+    public FrameReader(PipeReader input, IFrameReceiver receiver, TransportCounters counters)
+    {
+        (_input, _receiver, _counters) = (input, receiver, counters);
+        _outer = new FrameSplitter(this);
+        _inner = new FrameSplitter(receiver);
+    }
+
+    /// <inheritdoc cref="FrameSplitter.LargeBytes"/>
+    public long LargeBytes => _outer.LargeBytes + _inner.LargeBytes;
 
     /// <summary>Runs until the connection ends.</summary>
     /// <exception cref="MalformedDataException">The bytes are not a valid frame; the connection is unusable.</exception>
@@ -36,12 +43,12 @@ internal sealed class FrameReader(PipeReader input, IFrameReceiver receiver, Tra
         {
             while (true)
             {
-                var read = await input.ReadAsync();
+                var read = await _input.ReadAsync();
                 var buffer = read.Buffer;
-                var before = buffer.Length;
-                var frames = TakeFrames(ref buffer);
-                counters.Received(frames, before - buffer.Length);
-                input.AdvanceTo(buffer.Start, buffer.End);
+                _frames = 0;
+                _outer.TakeFrames(ref buffer);
+                _counters.Received(_frames, read.Buffer.Length - buffer.Length);
+                _input.AdvanceTo(buffer.Start, buffer.End);
                 if (read.IsCompleted || read.IsCanceled)
                 {
                     return;
@@ -50,62 +57,27 @@ internal sealed class FrameReader(PipeReader input, IFrameReceiver receiver, Tra
         }
         finally
         {
-            PooledArray.Release(ref _gathered);
+            _outer.Release();
+            _inner.Release();
+            _inflated.Release();
+            _inflater.Dispose();
         }
     }
 
-    private int TakeFrames(ref ReadOnlySequence<byte> buffer)
+    public void OnFrame(in PeerFrameHeader header, ReadOnlySpan<byte> body)
     {
-        var frames = 0;
-        while (_size > 0 ? TryGather(ref buffer) : TryTake(ref buffer))
+        if (header.Kind != PeerFrameKind.Compressed)
         {
-            frames++;
+            _frames++;
+            _receiver.OnFrame(header, body);
+            return;
         }
 
-        return frames;
-    }
-
-    private bool TryTake(ref ReadOnlySequence<byte> buffer)
-    {
-        var size = PeerFrame.SizeOf(buffer);
-        if (size > 0 && buffer.FirstSpan.Length >= size)
-        {
-            Receive(buffer.FirstSpan[..size]);
-            buffer = buffer.Slice(size);
-            return true;
-        }
-
-        if (size == 0 || buffer.Length < Math.Min(size, GatheredBytesMin))
-        {
-            return false;
-        }
-
-        (_gathered, _size, _filled) = (PooledArray.Rent(size), size, 0);
-        return TryGather(ref buffer);
-    }
-
-    /// <summary>Returns false if the frame is still incomplete.</summary>
-    private bool TryGather(ref ReadOnlySequence<byte> buffer)
-    {
-        var part = buffer.Slice(0, Math.Min(buffer.Length, _size - _filled));
-        part.CopyTo(_gathered.AsSpan(_filled));
-        _filled += (int)part.Length;
-        Volatile.Write(ref _largeBytes, _largeBytes + part.Length);
-        buffer = buffer.Slice(part.End);
-        if (_filled < _size)
-        {
-            return false;
-        }
-
-        Receive(_gathered.AsSpan(0, _size));
-        _size = 0;
-        PooledArray.Release(ref _gathered);
-        return true;
-    }
-
-    private void Receive(ReadOnlySpan<byte> frame)
-    {
-        var header = PeerFrame.Read(frame, out var body);
-        receiver.OnFrame(header, body);
+        _inflater.Inflate(body, _inflated);
+        var rest = new ReadOnlySequence<byte>(_inflated.Memory);
+        _frames += _inner.TakeFrames(ref rest);
+        var unfinished = rest.ToArray();
+        _inflated.Release();
+        _inflated.Write(unfinished);
     }
 }

@@ -101,8 +101,9 @@ internal sealed class FrameSender(MonotonicClock clock, TransportCounters counte
     }
 
     /// <summary>Sends appended frames until <see cref="Close"/> is called or the connection ends.</summary>
-    public async Task RunAsync(PipeWriter output)
+    public async Task RunAsync(PipeWriter output, PeerRoute route)
     {
+        using var compressor = new FrameCompressor();
         while (true)
         {
             var (buffer, count, frames, closed) = Take();
@@ -117,10 +118,12 @@ internal sealed class FrameSender(MonotonicClock clock, TransportCounters counte
                 continue;
             }
 
-            counters.Flushed(frames, count);
+            counters.Flushed(frames);
+            var isCompressed = route.IsCompressed && count >= FrameCompressor.BytesMin;
             for (var sent = 0; sent < count; sent += Limits.FlushedBytesMax)
             {
-                output.Write(buffer.AsSpan(sent, Math.Min(count - sent, Limits.FlushedBytesMax)));
+                var piece = buffer.AsSpan(sent, Math.Min(count - sent, Limits.FlushedBytesMax));
+                route.CountSent(isCompressed ? compressor.Write(piece, output) : Copy(piece, output));
                 var flush = await output.FlushAsync();
                 if (flush.IsCompleted || flush.IsCanceled)
                 {
@@ -133,6 +136,12 @@ internal sealed class FrameSender(MonotonicClock clock, TransportCounters counte
 
             Flushed();
         }
+    }
+
+    private static int Copy(ReadOnlySpan<byte> piece, PipeWriter output)
+    {
+        output.Write(piece);
+        return piece.Length;
     }
 
     private (byte[] Buffer, int Count, int Frames, bool Closed) Take()

@@ -17,7 +17,8 @@ public interface IAddressBook
     /// <summary>The node's peer address; null if it is not a member.</summary>
     IPEndPoint? Find(NodeId node);
 
-    MemberName? NameOf(NodeId node) => null;
+    /// <summary>Null if the node is not a member.</summary>
+    NodeInfo? MemberOf(NodeId node) => null;
 
     /// <inheritdoc cref="NameResolver.Resolve"/>
     IPEndPoint? Resolve(MemberName name) => null;
@@ -32,7 +33,7 @@ public sealed class MetadataAddressBook(IMetadataView metadata, NameResolver nam
 
     public IPEndPoint? Find(NodeId node) => metadata.Current.Nodes.GetValueOrDefault(node)?.PeerAddress;
 
-    public MemberName? NameOf(NodeId node) => metadata.Current.Nodes.GetValueOrDefault(node)?.Name;
+    public NodeInfo? MemberOf(NodeId node) => metadata.Current.Nodes.GetValueOrDefault(node);
 
     public IPEndPoint? Resolve(MemberName name) => names.Resolve(name);
 }

@@ -208,7 +208,7 @@ internal sealed class IncomingConnection(
     {
         try
         {
-            await _writer.RunAsync(connection.Output);
+            await _writer.RunAsync(connection.Output, new PeerRoute(context, _theirs));
         }
         catch (Exception exception) when (exception is not BrokenInvariantException)
         {

@@ -83,7 +83,7 @@ public static class PeerFrame
 
         var kind = (PeerFrameKind)frame[8];
         var epoch = BinaryPrimitives.ReadInt64BigEndian(frame[18..]);
-        if (kind is not (PeerFrameKind.Request or PeerFrameKind.Reply) || epoch < 0)
+        if (kind is not (PeerFrameKind.Request or PeerFrameKind.Reply or PeerFrameKind.Compressed) || epoch < 0)
         {
             throw new MalformedDataException("A frame between nodes of an unknown kind.");
         }

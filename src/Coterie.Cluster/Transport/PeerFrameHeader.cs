@@ -1,10 +1,13 @@
 namespace Coterie.Cluster.Transport;
 
-/// <summary>Whether a frame is a request or a reply. Part of the wire format.</summary>
+/// <summary>What a frame holds. Part of the wire format.</summary>
 public enum PeerFrameKind : byte
 {
     Request = 1,
     Reply = 2,
+
+    /// <summary>A piece of a compressed stream of requests or replies. The other header fields are zero. Since format level 11.</summary>
+    Compressed = 3,
 }
 
 /// <summary>The header of a frame between nodes.</summary>

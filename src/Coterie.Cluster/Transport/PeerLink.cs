@@ -26,7 +26,7 @@ internal sealed class PeerLink(TransportContext context, ConnectionClass connect
     public NodeId? Expected => expected;
 
     /// <summary>The expected peer's name, if it has one.</summary>
-    public MemberName? Name => expected is { } node ? context.Addresses.NameOf(node) : null;
+    public MemberName? Name => expected is { } node ? context.Addresses.MemberOf(node)?.Name : null;
 
     public PeerSession? Session => Volatile.Read(ref _session);
 

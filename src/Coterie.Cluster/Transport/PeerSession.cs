@@ -250,7 +250,7 @@ internal sealed class PeerSession(TransportContext context, PeerLink link, IPEnd
     {
         try
         {
-            await _writer.RunAsync(connection.Output);
+            await _writer.RunAsync(connection.Output, new PeerRoute(context, Theirs));
         }
         catch (Exception exception) when (exception is not BrokenInvariantException)
         {

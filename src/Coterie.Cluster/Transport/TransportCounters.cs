@@ -1,11 +1,20 @@
+using System.Collections.Concurrent;
+
 namespace Coterie.Cluster.Transport;
 
 /// <summary>Transport statistics since startup, readable from any thread. Updated per flush or read where possible.</summary>
 public sealed class TransportCounters
 {
+    private readonly ConcurrentDictionary<(string Datacenter, string Rack), Counter> _bytesByRack = new();
+
     public Counter FramesSent { get; } = new();
 
+    /// <summary>Bytes of frames, after compression.</summary>
     public Counter BytesSent { get; } = new();
+
+    /// <summary>The part of <see cref="BytesSent"/> that went to the members in each rack.</summary>
+    public IEnumerable<(string Datacenter, string Rack, long Bytes)> BytesSentByRack =>
+        _bytesByRack.Select(static pair => (pair.Key.Datacenter, pair.Key.Rack, pair.Value.Value)).Order();
 
     /// <summary>The number of flushes. Frames per flush determine the throughput of small messages.</summary>
     public Counter Flushes { get; } = new();
@@ -44,10 +53,11 @@ public sealed class TransportCounters
     /// <summary>Handshakes refused, by either side.</summary>
     public Counter Refusals { get; } = new();
 
-    internal void Flushed(int frames, int bytes)
+    internal Counter BytesSentTo(string datacenter, string rack) => _bytesByRack.GetOrAdd((datacenter, rack), static _ => new Counter());
+
+    internal void Flushed(int frames)
     {
         FramesSent.Add(frames);
-        BytesSent.Add(bytes);
         Flushes.Increment();
     }
 

@@ -34,6 +34,9 @@ public sealed record TransportOptions
 
     public int HeldBytesMax { get; init; } = 32 * 1024 * 1024;
 
+    /// <summary>Whether the frames that this node sends to other data centres are compressed.</summary>
+    public bool CompressesBetweenDatacenters { get; init; } = true;
+
     /// <summary>A peer whose wall clock differs by more than this is refused. If null, skew is only measured.</summary>
     public TimeSpan? ClockSkewMax { get; init; } = TimeSpan.FromMinutes(10);
 }

@@ -84,6 +84,10 @@ public enum Verb : byte
     /// <summary>Releases a snapshot that a <see cref="Read"/> has opened. Since format level 10.</summary>
     ReadRelease = 31,
 
+    /// <summary>Forwards a mutation to the replicas of one data centre (<c>RelayedWrite</c>). Since format level 11.</summary>
+    [Message(IsPlaced = true)]
+    Relay = 32,
+
     /// <summary>Several small reads at once (<c>Coterie.Model.Reads.ManyReads</c>). Since format level 10.</summary>
     [Message(IsPlaced = true)]
     ReadMany = 38,
@@ -147,6 +151,10 @@ public enum Verb : byte
 
     /// <summary>Raises tables' timestamp ceilings, and asks for them. Since format level 11.</summary>
     StampCeilings = 56,
+
+    /// <summary>Fetches the digests of the rows with given keys, to check them after a repair. Since format level 11.</summary>
+    [Message(ConnectionClass.Bulk)]
+    RowRecheck = 57,
 
     /// <summary>Carries Raft messages. Acknowledged at once; Raft's own responses are sent as separate messages of this verb.</summary>
     Raft = 60,

@@ -12,12 +12,15 @@ using Microsoft.Extensions.Logging;
 namespace Coterie.Coordinator.Hints;
 
 /// <summary>
-/// Hinted handoff: replays hints to replicas that are up again. One loop serves them round-robin: it reads a chunk, sends it, and deletes
-/// the acknowledged hints. It sleeps while there are none.
+/// Hinted handoff: replays hints to replicas that are up again. For each of them at once, it reads a chunk, sends it, and
+/// deletes the acknowledged hints. It sleeps while there are none.
 /// </summary>
 /// <remarks>A hint is deleted only once the replica has it on disk. A crash in between just delivers it twice, harmlessly.</remarks>
 public sealed class HintReplayer : BackgroundLoop
 {
+    /// <summary>Bounds the memory for chunks.</summary>
+    private const int TargetsAtOnceMax = 16;
+
     private static readonly TimeSpan ReplyTimeout = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan StoreTimeout = TimeSpan.FromSeconds(30);
 
@@ -30,7 +33,10 @@ public sealed class HintReplayer : BackgroundLoop
     private readonly TableIndex _tables;
     private readonly ReplayPace _pace;
     private readonly long _begun;
+
+    // Used only by the loop. A running chunk has its target's progress to itself.
     private readonly Dictionary<NodeId, Progress> _progress = [];
+    private readonly Dictionary<NodeId, Task> _running = [];
     private NodeId _last;
 
     public HintReplayer(ClusterContext cluster, HintStore hints, ILogger<HintReplayer> logger)
@@ -70,19 +76,62 @@ public sealed class HintReplayer : BackgroundLoop
 
     protected override async Task RunAsync()
     {
-        while (!Stopping.IsCancellationRequested)
+        try
         {
-            TimeSpan? wait = null;
-            foreach (var target in TargetsRoundRobin())
+            while (!Stopping.IsCancellationRequested)
             {
-                var pause = await TryOneChunkAsync(target);
-                wait = wait is { } other && other < pause ? other : pause;
+                RecordEndedChunks();
+                await WaitAsync(StartChunks());
             }
+        }
+        finally
+        {
+            await Task.WhenAll(_running.Values);
+        }
+    }
 
-            if (wait != TimeSpan.Zero)
+    /// <summary>Starts a chunk for each target that is not paused. Returns the time until a pause ends; null if there is none.</summary>
+    private TimeSpan? StartChunks()
+    {
+        TimeSpan? wait = null;
+        foreach (var target in TargetsRoundRobin().Where(target => !_running.ContainsKey(target)))
+        {
+            var progress = ProgressOf(target);
+            var pause = (progress.PausedUntil > _pace.NextSendAt ? progress.PausedUntil : _pace.NextSendAt) - Now;
+            if (pause > TimeSpan.Zero)
             {
-                await WaitAsync(wait);
+                wait = wait < pause ? wait : pause;
             }
+            else if (_running.Count < TargetsAtOnceMax)
+            {
+                _last = target;
+                _ = SignalAfterAsync(_running[target] = TryReplayChunkAsync(target, progress));
+            }
+        }
+
+        return wait;
+    }
+
+    private async Task SignalAfterAsync(Task chunk)
+    {
+        await chunk;
+        Signal();
+    }
+
+    private void RecordEndedChunks()
+    {
+        foreach (var (target, _) in _running.Where(static running => running.Value.IsCompleted).ToList())
+        {
+            _running.Remove(target);
+            var progress = ProgressOf(target);
+            _pace.Spend(progress.SentBytes, Now);
+            progress.Pause = progress.End == ChunkEnd.Troubled ? ReplayPace.PauseAfter(progress.Pause) : TimeSpan.Zero;
+            progress.PausedUntil = Now + progress.End switch
+            {
+                ChunkEnd.Empty => EmptyPause,
+                ChunkEnd.Deferred => DeferredPause,
+                _ => progress.Pause,
+            };
         }
     }
 
@@ -104,32 +153,18 @@ public sealed class HintReplayer : BackgroundLoop
         return first <= 0 ? targets : [.. targets[first..], .. targets[..first]];
     }
 
-    /// <summary>Replays one chunk unless paused. Returns how long to wait before trying this replica again.</summary>
-    private async Task<TimeSpan> TryOneChunkAsync(NodeId target)
+    private async Task TryReplayChunkAsync(NodeId target, Progress progress)
     {
-        var progress = ProgressOf(target);
-        var until = progress.PausedUntil > _pace.NextSendAt ? progress.PausedUntil : _pace.NextSendAt;
-        if (Stopping.IsCancellationRequested || until > Now)
-        {
-            return until > Now ? until - Now : TimeSpan.Zero;
-        }
-
-        _last = target;
-        var end = ChunkEnd.Troubled;
         try
         {
-            (end, var sent) = await ReplayChunkAsync(target, progress);
-            _pace.Spend(sent, Now);
+            (progress.End, progress.SentBytes) = await ReplayChunkAsync(target, progress);
         }
         catch (Exception exception)
         {
             // Keep the loop running. Retrying loses nothing, because unacknowledged hints are never deleted.
             CoordinatorLog.ReplayFailed(_logger, target, exception);
+            (progress.End, progress.SentBytes) = (ChunkEnd.Troubled, 0);
         }
-
-        progress.Pause = end == ChunkEnd.Troubled ? ReplayPace.PauseAfter(progress.Pause) : TimeSpan.Zero;
-        progress.PausedUntil = Now + end switch { ChunkEnd.Empty => EmptyPause, ChunkEnd.Deferred => DeferredPause, _ => progress.Pause };
-        return progress.PausedUntil > Now ? progress.PausedUntil - Now : TimeSpan.Zero;
     }
 
     /// <returns>The chunk's outcome and the number of bytes sent.</returns>
@@ -160,7 +195,7 @@ public sealed class HintReplayer : BackgroundLoop
             return (ChunkEnd.Troubled, 0);
         }
 
-        progress.Core.Begin(hints);
+        progress.Core.Begin(hints, _cluster.Distances.Overlap(_cluster.Self, target));
         var operation = new ReplayOperation(_cluster.Messenger, target, progress.Core, mutations, _hints.Counters, ReplyTimeout);
         await operation.RunAsync();
         var end = progress.Core.End(out var refused);
@@ -335,6 +370,12 @@ public sealed class HintReplayer : BackgroundLoop
 
         /// <summary>Where the next pass begins; null unless a hint was deferred in this one.</summary>
         public ulong? KeptFrom { get; set; }
+
+        /// <summary>The outcome of the last chunk.</summary>
+        public ChunkEnd End { get; set; }
+
+        /// <summary>The bytes sent of the last chunk.</summary>
+        public long SentBytes { get; set; }
 
         public TimeSpan Pause { get; set; }
 

@@ -21,9 +21,10 @@ internal sealed class ReplayCore(int inFlightMax)
     private bool[] _done = [];
     private bool[] _refused = [];
     private int _next;
+    private int _overlap = 1;
     private bool _anyTaken;
 
-    /// <summary>The maximum number of hints in flight.</summary>
+    /// <summary>The maximum number of hints in flight to a near replica.</summary>
     public int Window { get; private set; } = Math.Max(1, inFlightMax / 4);
 
     public int InFlight { get; private set; }
@@ -36,8 +37,10 @@ internal sealed class ReplayCore(int inFlightMax)
 
     public bool IsEnded => InFlight == 0 && (MustBackOff || _next == _hints.Count);
 
-    public void Begin(IReadOnlyList<ReplayHint> hints)
+    /// <param name="overlap">The factor by which the replica's distance widens the window. The chunk's size limits the bytes.</param>
+    public void Begin(IReadOnlyList<ReplayHint> hints, int overlap = 1)
     {
+        _overlap = overlap;
         _hints = hints;
         _done = new bool[hints.Count];
         _refused = new bool[hints.Count];
@@ -56,7 +59,7 @@ internal sealed class ReplayCore(int inFlightMax)
             _done[_next++] = true;
         }
 
-        var may = !MustBackOff && _next < _hints.Count && InFlight < Window;
+        var may = !MustBackOff && _next < _hints.Count && InFlight < Window * _overlap;
         index = may ? _next++ : -1;
         InFlight += may ? 1 : 0;
         return may;

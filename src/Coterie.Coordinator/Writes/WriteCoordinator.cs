@@ -4,6 +4,7 @@ using Coterie.Cluster.Membership;
 using Coterie.Cluster.Ring;
 using Coterie.Cluster.Transport;
 using Coterie.Coordinator.Hints;
+using Coterie.Model.Messages;
 using Coterie.Model.Pooling;
 
 namespace Coterie.Coordinator.Writes;
@@ -45,6 +46,9 @@ public sealed class WriteCoordinator : IWriteCoordinator, IDisposable
     internal TimeProvider Time { get; }
 
     internal OwnReplica Own { get; }
+
+    /// <summary>Whether the cluster's format level lets a replica forward writes.</summary>
+    internal bool HasRelays => _cluster.Maps.Metadata.FormatLevel >= RelayedWrite.Since;
 
     /// <summary>The number of writes whose client is waiting.</summary>
     public int Unanswered => Volatile.Read(ref _unanswered);

@@ -66,6 +66,7 @@ internal sealed class WriteOperation : IReplySink, IHintSink, IValueTaskSource<W
         var verb = request.IsStampedByClock ? Verb.MutateStamped : Verb.Mutate;
         var answer = new ValueTask<WriteOutcome>(this, _completion.Version);
         var ordered = CurrentReplicasFirst.IsNeeded(replicas, request) ? new CurrentReplicasFirst(_owner, replicas, placed, this) : null;
+        var isRelayed = FarCopies.AreRelayed(replicas, request) && _owner.HasRelays;
         for (var slot = 0; slot < alive.Length; slot++)
         {
             if (!alive[slot])
@@ -77,10 +78,15 @@ internal sealed class WriteOperation : IReplySink, IHintSink, IValueTaskSource<W
                 var proposal = request.Proposal.Span;
                 _owner.Messenger.Send(replicas.Nodes[slot], Verb.PartitionCommit, proposal, request.Timeout, this, slot, placed);
             }
-            else if (ordered is null)
+            else if (ordered is null && (!isRelayed || replicas.LocalIndexes.Contains(slot)))
             {
                 _owner.Messenger.Send(replicas.Nodes[slot], verb, request.Mutation.Span, request.Timeout, this, slot, placed);
             }
+        }
+
+        if (isRelayed)
+        {
+            FarCopies.Send(_owner, replicas, _alive, request, placed, this);
         }
 
         ordered?.Send(verb, request.Mutation.Span, request.Timeout, _alive);

@@ -89,6 +89,9 @@ public sealed record HostOptions
     /// <summary>Allows bootstrapping a new cluster although this node was a member of another cluster. The old cluster's data is given up.</summary>
     public bool FormNewCluster { get; init; }
 
+    /// <summary>Whether the messages to other data centres are compressed.</summary>
+    public bool CompressesBetweenDatacenters { get; init; } = true;
+
     /// <summary>Lets the node serve clients even if it was down for a long time and can reach no other member.</summary>
     public bool ServesAlone { get; init; }
 

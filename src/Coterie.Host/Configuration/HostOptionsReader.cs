@@ -78,6 +78,7 @@ public static class HostOptionsReader
         var (joins, names) = (lists.Joins, lists.Initial);
         var replaces = settings.Text(ReplaceKey, "");
         var rejoinToken = settings.Text("RejoinToken", "");
+        var compresses = settings.Boolean("Peer:CompressBetweenDatacenters", true);
         var formNewCluster = settings.Boolean("FormNewCluster", false);
         var servesAlone = settings.Boolean("ServeAlone", false);
         var acceptsOldDisk = settings.Boolean("AcceptOldDisk", false);
@@ -173,6 +174,7 @@ public static class HostOptionsReader
             Joins = joins,
             Replaces = replaces,
             FormNewCluster = formNewCluster,
+            CompressesBetweenDatacenters = compresses,
             ServesAlone = servesAlone,
             AcceptsOldDisk = acceptsOldDisk,
             NeedsLogin = needsLogin,

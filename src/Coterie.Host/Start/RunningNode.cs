@@ -449,7 +449,7 @@ internal sealed partial class RunningNode : IAsyncDisposable
         RowCacheBytes = options.RowCacheBytes,
         Hints = options.Hints,
         Drops = options.Drops,
-        Transport = new TransportOptions { IncomingMax = descriptors.IncomingPeers },
+        Transport = new() { IncomingMax = descriptors.IncomingPeers, CompressesBetweenDatacenters = options.CompressesBetweenDatacenters },
         Repair = options.Repair,
         Trees = options.Trees,
         Leaves = new() { LeavesMax = CacheSizes.LeavesBeside(options.BlockCacheBytes) },

@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Buffers.Binary;
+using Coterie.Model.Formats;
 using Coterie.Model.Keys;
 using Coterie.Model.Rows;
 using Coterie.Model.Wire;
@@ -175,6 +176,28 @@ public sealed record RowDifference(IReadOnlyList<int> Unknown, RowSummaries Othe
 
         reader.ExpectEnd("the difference");
         return new RowDifference(unknown, others);
+    }
+}
+
+/// <summary>The salted digests of the rows that a <see cref="RowFetchRequest"/> names, in its order. Zero stands for no row.</summary>
+public sealed record KeyDigests(ulong[] Digests) : IWritable
+{
+    public static FormatLevel Since { get; } = new(11);
+
+    public void Write(IBufferWriter<byte> destination) => Array.ForEach(Digests, destination.WriteUInt64);
+
+    /// <exception cref="MalformedDataException">The reply has another number of digests.</exception>
+    public static KeyDigests Read(ReadOnlySpan<byte> body, int keys)
+    {
+        var reader = new ByteReader(body);
+        var digests = new ulong[keys];
+        for (var i = 0; i < keys; i++)
+        {
+            digests[i] = reader.ReadUInt64();
+        }
+
+        reader.ExpectEnd("the digests");
+        return new KeyDigests(digests);
     }
 }
 

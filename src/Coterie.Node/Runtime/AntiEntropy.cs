@@ -33,7 +33,8 @@ internal sealed class AntiEntropy : IAsyncDisposable
         _hasher = new LeafHasher(node.Engine, node.Writer, node.Leaves, tables, node.Time, counters, node.CreateLogger<LeafHasher>());
         var answers = new MerkleHandler(
             node.Engine, node.Leaves, _hasher, tables, node.Time, clientsFirst, counters, node.CreateLogger<MerkleHandler>());
-        messenger.Register(answers, Verb.TreeHash, Verb.TreeSplit, Verb.RowDigests, Verb.RowDifference, Verb.RowFetch, Verb.RowScan);
+        messenger.Register(
+            answers, Verb.TreeHash, Verb.TreeSplit, Verb.RowDigests, Verb.RowDifference, Verb.RowRecheck, Verb.RowFetch, Verb.RowScan);
         _sweep = new LeafSweep(new Sweeper(node.Engine, node.Writer, node.Leaves, horizons), node.Leaves, counters);
         Sweeps = new Sweeps(_sweep, node.Time, node.CreateLogger<Sweeps>());
         var exchanges = new ExchangeHandler(horizons, Sweeps, tables, counters, node.CreateLogger<ExchangeHandler>());
@@ -81,6 +82,7 @@ internal sealed class AntiEntropy : IAsyncDisposable
             Broken = _node.Fail,
             Backlog = _backlog,
             Groups = Groups,
+            HintsExchanged = () => _node.Counters.Hints.Replayed.Value + _node.Counters.Replica.Replays.Value,
             Options = _node.Options.Repair,
         });
         _node.Start(Repair);

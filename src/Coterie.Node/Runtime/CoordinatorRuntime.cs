@@ -36,6 +36,7 @@ internal sealed class CoordinatorRuntime : IAsyncDisposable
             context, hints, options.Timeouts.Write, () => replica.Batches.Held, node.CreateLogger<BatchReplayer>());
         _reads = new ReadCoordinator(context, counters, options.Coordinator, node.CreateLogger<ReadCoordinator>());
         _writes = new WriteCoordinator(context, hints, counters, options.Coordinator);
+        replica.Relays.Set(new RelayHandler(context.Messenger, context.Liveness, context.Time));
         _departure = new Departure(
             context, hints, _batchReplayer, () => _writes.Unanswered > 0 || replica.ExpectsBatches, cluster.Proposals, options.Ring);
         replica.Progress.KeepsForOthers = () => _departure.BlocksMove;

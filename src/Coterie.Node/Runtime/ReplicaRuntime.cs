@@ -50,6 +50,7 @@ internal sealed class ReplicaRuntime : IAsyncDisposable
         Counting = new CountingIdentity(node.State, deletes.Index);
         cluster.Messenger.Register(Counts, Verb.Count);
         cluster.Messenger.Register(Backlog, Verb.Backlog);
+        cluster.Messenger.Register(Relays, Verb.Relay);
         cluster.Messenger.Register(new WaitQueueHandler(node.Time, cluster.Context.Distances), Verb.WaitQueueJoin, Verb.WaitQueueLeave);
         var writes = new IndexWrites(node.Engine, _tables);
         Indexes = new IndexMaintainer(node.Engine, node.Writer, _tables, writes, node.Time, node.Options.Indexes, node.CreateLogger<IndexMaintainer>());
@@ -101,6 +102,9 @@ internal sealed class ReplicaRuntime : IAsyncDisposable
 
     /// <summary>Reports this node's oldest hint, batch or proposal, once the coordinator has counted the stored hints.</summary>
     public LateHandler Backlog { get; } = new();
+
+    /// <summary>Forwards writes from other data centres, once the coordinator is wired.</summary>
+    public LateHandler Relays { get; } = new();
 
     /// <summary>Offers this node's pending rows to the sequencers of their feeds.</summary>
     public FeedOutboxes Feeds { get; }

@@ -29,6 +29,12 @@ internal sealed record ExchangeTopic(
     bool DryRun,
     DigestForm Form)
 {
+    /// <summary>Whether the cluster's format level has <see cref="Verb.RowRecheck"/>.</summary>
+    public bool HasRecheck { get; init; } = true;
+
+    /// <summary>The number of exchanges that run side by side with a far peer. They share the memory of one.</summary>
+    public int Lanes { get; init; } = 1;
+
     public long IncarnationOf(NodeId node) => Incarnations[Group.Nodes.IndexOf(node)];
 }
 
@@ -42,9 +48,6 @@ internal sealed record ExchangeTopic(
 /// </remarks>
 internal sealed class Exchange
 {
-    /// <summary>The maximum number of a leaf's rows that are rechecked individually.</summary>
-    private const int OneByOneMax = 32;
-
     /// <summary>A range is copied instead of compared if one replica has at least this many times as many rows in it as the other.</summary>
     private const int CopyThresholdDivisor = 8;
 
@@ -65,6 +68,7 @@ internal sealed class Exchange
     private readonly RangeCopy _copy;
     private readonly Stack<Item> _left = new();
     private int _cutsForPeer;
+    private int _differentRanges;
 
     /// <param name="topic">The scope of the comparison.</param>
     /// <param name="replicas">Sends requests to the two replicas.</param>
@@ -85,16 +89,18 @@ internal sealed class Exchange
         _copy = new RangeCopy(replicas, figures, _head, _delivery, pace);
     }
 
+    /// <param name="differentRangesMax">The exchange stops early once it has found different rows in this many ranges.</param>
+    /// <returns>The first token that is not finished; null if all are.</returns>
     /// <exception cref="ExchangeFailedException">A replica did not reply, refused, or is not ready.</exception>
     /// <exception cref="MalformedDataException">A replica's reply was malformed.</exception>
-    public async Task RunAsync()
+    public async Task<Token?> RunAsync(int differentRangesMax = int.MaxValue)
     {
         foreach (var span in _topic.Group.Ranges.Reverse())
         {
             _left.Push(new Item(KeyRange.OfTokens(_topic.Table, span.Start, span.End)));
         }
 
-        while (_left.TryPeek(out var next))
+        while (_differentRanges < differentRangesMax && _left.TryPeek(out var next))
         {
             if (next.Busy is not null)
             {
@@ -114,6 +120,8 @@ internal sealed class Exchange
         }
 
         await SendMissingAsync();
+        return _left.Count == 0 ? null : _left.Min(static item =>
+            item.Range.Lower.Length < DataKey.TokenStartBytes ? Token.Minimum : DataKey.TokenOf(item.Range.Lower));
     }
 
     /// <summary>Pops the next batch of ranges that have not been compared yet.</summary>
@@ -245,6 +253,7 @@ internal sealed class Exchange
     /// <summary>Copies the range both ways, from the side with fewer rows first. In the other order, it would send back the rows it just got.</summary>
     private async Task CopyAsync(KeyRange range, NodeId one, RangeHash little, NodeId other, RangeHash much)
     {
+        _differentRanges++;
         if (!little.IsEmpty)
         {
             await _copy.RunAsync(range, one, other, little.Count);
@@ -276,13 +285,12 @@ internal sealed class Exchange
         }
         else
         {
-            await CompareRowsAsync(range, only: null);
+            await CompareRowsAsync(range);
         }
     }
 
     /// <param name="range">A range of at most one leaf.</param>
-    /// <param name="only">The keys to recheck in the second pass; null in the first pass.</param>
-    private async Task CompareRowsAsync(KeyRange range, HashSet<byte[]>? only)
+    private async Task CompareRowsAsync(KeyRange range)
     {
         var local = RowSummaries.Read(await _replicas.AskAsync(_topic.Driver, Verb.RowDigests, RangeRequest(range)), range);
         _figures.Count(rowsRead: local.RowsRead);
@@ -302,14 +310,10 @@ internal sealed class Exchange
             return;
         }
 
-        if (only is not null)
-        {
-            unknown = [.. unknown.Where(index => only.Contains(local.Rows[index].Key))];
-            others = others with { Rows = [.. others.Rows.Where(row => only.Contains(row.Key))] };
-        }
-
-        var transfers = RowComparison.Compare(local.Rows, unknown, others.Rows, again: only is not null);
-        _figures.Count(rowsDifferent: only is null ? DistinctKeys(transfers) : 0);
+        var transfers = RowComparison.Compare(local.Rows, unknown, others.Rows);
+        var different = DistinctKeys(transfers);
+        _figures.Count(rowsDifferent: different);
+        _differentRanges += different > 0 ? 1 : 0;
         for (var added = 0; added < transfers.Waiting.Count;)
         {
             added = await _onTheirWay.AddAsync(transfers.Waiting, added);
@@ -326,25 +330,29 @@ internal sealed class Exchange
 
         await SendAsync(transfers.ToPeer, _topic.Driver, _topic.Peer);
         await SendAsync(transfers.ToLocal, _topic.Peer, _topic.Driver);
-        if (transfers.LookAgain.Count > 0)
+        await RecheckAsync(transfers.LookAgain);
+    }
+
+    /// <summary>Compares rows again after one side's version was sent, and sends those that still differ both ways.</summary>
+    private async Task RecheckAsync(IReadOnlyList<byte[]> keys)
+    {
+        for (var done = 0; done < keys.Count;)
         {
-            await RecheckAsync(range, transfers.LookAgain);
+            var some = RowFetchRequest.NextBatch(keys, done);
+            done += some.Count;
+            var different = _topic.HasRecheck ? await StillDifferentAsync(some) : some;
+            await SendAsync(different, _topic.Driver, _topic.Peer);
+            await SendAsync(different, _topic.Peer, _topic.Driver);
         }
     }
 
-    /// <summary>Compares keys again after a repair. A few keys are checked one by one, to avoid rereading the whole leaf; many, together.</summary>
-    private async Task RecheckAsync(KeyRange range, IReadOnlyList<byte[]> keys)
+    private async Task<List<byte[]>> StillDifferentAsync(List<byte[]> keys)
     {
-        if (keys.Count > OneByOneMax)
-        {
-            await CompareRowsAsync(range, new HashSet<byte[]>(keys, KeyComparer.Instance));
-            return;
-        }
-
-        foreach (var key in keys)
-        {
-            await CompareRowsAsync(new KeyRange(key, [.. key, 0]), new HashSet<byte[]>([key], KeyComparer.Instance));
-        }
+        var request = new RowFetchRequest(_head, keys).ToBytes();
+        var (here, there) = await _replicas.AskBothAsync(_topic.Driver, _topic.Peer, Verb.RowRecheck, request);
+        var (local, peer) = (KeyDigests.Read(here, keys.Count).Digests, KeyDigests.Read(there, keys.Count).Digests);
+        _figures.Count(rowsRead: 2 * keys.Count);
+        return [.. keys.Where((_, index) => local[index] != peer[index])];
     }
 
     /// <summary>Waits for the rows that seemed to be in flight, and sends those that have not arrived.</summary>

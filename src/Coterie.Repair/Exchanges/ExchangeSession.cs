@@ -1,6 +1,8 @@
+using System.Collections.Immutable;
 using Coterie.Cluster.Ring;
 using Coterie.Cluster.Transport;
 using Coterie.Model.Deletes;
+using Coterie.Model.Formats;
 using Coterie.Model.Messages;
 using Coterie.Model.Rows;
 using Coterie.Model.Threading;
@@ -17,8 +19,15 @@ internal sealed class ExchangeSession(
     /// <summary>The number of parts that an unthrottled exchange runs in parallel.</summary>
     private const int LanesMax = 2;
 
-    /// <summary>Whether the cluster's format level has a timestamp ceiling for each table.</summary>
-    public bool HasTableCeilings { get; init; }
+    /// <summary>An exchange with a far peer splits into lanes once it has found different rows in this many ranges. Until then, lanes
+    /// would only cost reads, because their bounds cut through leaves.</summary>
+    private const int DifferentRangesOfOneLane = 3;
+
+    /// <summary>The cluster's format level.</summary>
+    public required FormatLevel Level { get; init; }
+
+    /// <inheritdoc cref="Cluster.Membership.Distances.Overlap"/>
+    public int Overlap { get; init; } = 1;
 
     /// <summary>Runs the exchange and returns its outcome.</summary>
     /// <param name="begun">The start time, by this node's clock.</param>
@@ -48,7 +57,7 @@ internal sealed class ExchangeSession(
         }
 
         await CompareAsync(topic, figures, salt, pace);
-        if (HasTableCeilings && (agreed.IsIncomplete || group.IsMoving))
+        if (Level >= StampCeilings.Since && (agreed.IsIncomplete || group.IsMoving))
         {
             await ShareCeilingAsync();
         }
@@ -70,8 +79,26 @@ internal sealed class ExchangeSession(
 
     private async Task CompareAsync(ExchangeTopic topic, ExchangeFigures figures, ulong salt, Pace pace)
     {
-        var parts = TokenLanes.Of(group.Ranges, pace.IsUnthrottled ? LanesMax : 1)
-            .ConvertAll(ranges => new Exchange(topic with { Group = group with { Ranges = ranges } }, replicas, figures, salt, pace.WaitAsync, clock).RunAsync());
+        topic = topic with { HasRecheck = Level >= KeyDigests.Since };
+
+        // Moves and refills copy large pages, and a move overlaps whole exchanges.
+        if (Overlap <= LanesMax || topic.WithRecent || group.IsMoving)
+        {
+            await InLanesAsync(group.Ranges, pace.IsUnthrottled ? LanesMax : 1, ranges => ExchangeOf(ranges).RunAsync());
+        }
+        else if (await ExchangeOf(group.Ranges).RunAsync(DifferentRangesOfOneLane) is { } rest)
+        {
+            topic = topic with { Lanes = Overlap };
+            await InLanesAsync(TokenLanes.From(group.Ranges, rest), Overlap, ranges => ExchangeOf(ranges).RunAsync());
+        }
+
+        Exchange ExchangeOf(ImmutableArray<TokenSpan> ranges) =>
+            new(topic with { Group = group with { Ranges = ranges } }, replicas, figures, salt, pace.WaitAsync, clock);
+    }
+
+    private static async Task InLanesAsync(ImmutableArray<TokenSpan> ranges, int lanes, Converter<ImmutableArray<TokenSpan>, Task> run)
+    {
+        var parts = TokenLanes.Of(ranges, lanes).ConvertAll(run);
         foreach (var part in parts)
         {
             await Tasks.EndOf(part);

@@ -29,7 +29,7 @@ internal sealed class InFlightRows(
     private TimeSpan _added;
 
     /// <summary>Whether the tracked rows must be resolved before more are added.</summary>
-    public bool IsFull => _held.Count >= RowsMax || _bytes >= BytesMax;
+    public bool IsFull => _held.Count >= RowsMax / topic.Lanes || _bytes >= BytesMax / topic.Lanes;
 
     /// <summary>Saves both sides' versions of the rows, from the given index until this tracker is full. Returns the index to continue at.</summary>
     public async Task<int> AddAsync(IReadOnlyList<byte[]> keys, int from)

@@ -11,8 +11,7 @@ internal static class RowComparison
     /// <param name="local">The driving replica's rows, in key order.</param>
     /// <param name="unknown">The indexes into <paramref name="local"/> of rows that are missing or different on the peer.</param>
     /// <param name="others">The peer's rows that are missing or different on the driving replica.</param>
-    /// <param name="again">True in the second pass, whose keys were already sent, so that recent rows need not wait.</param>
-    public static RowTransfers Compare(IReadOnlyList<RowSummary> local, IReadOnlyList<int> unknown, IReadOnlyList<RowSummary> others, bool again)
+    public static RowTransfers Compare(IReadOnlyList<RowSummary> local, IReadOnlyList<int> unknown, IReadOnlyList<RowSummary> others)
     {
         var theirs = others.ToDictionary(static row => row.Key, KeyComparer.Instance);
         var toPeer = new List<byte[]>();
@@ -23,23 +22,23 @@ internal static class RowComparison
         {
             var mine = local[index];
             var isThere = theirs.Remove(mine.Key, out var other);
-            if (!again && IsInFlight(mine, isThere ? other : null))
+            if (IsInFlight(mine, isThere ? other : null))
             {
                 waiting.Add(mine.Key);
                 continue;
             }
 
-            if (!isThere || again || mine.Newest >= other.Newest)
+            if (!isThere || mine.Newest >= other.Newest)
             {
                 toPeer.Add(mine.Key);
             }
 
-            if (isThere && (again || other.Newest >= mine.Newest))
+            if (isThere && other.Newest >= mine.Newest)
             {
                 toLocal.Add(mine.Key);
             }
 
-            if (isThere && !again && mine.Newest != other.Newest)
+            if (isThere && mine.Newest != other.Newest)
             {
                 lookAgain.Add(mine.Key);
             }
@@ -49,7 +48,7 @@ internal static class RowComparison
         {
             if (theirs.ContainsKey(other.Key))
             {
-                (again || !IsInFlight(other, null) ? toLocal : waiting).Add(other.Key);
+                (IsInFlight(other, null) ? waiting : toLocal).Add(other.Key);
             }
         }
 

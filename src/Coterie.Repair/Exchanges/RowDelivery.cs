@@ -11,7 +11,7 @@ internal sealed class RowDelivery(ExchangeTopic topic, ReplicaRequests replicas,
     private readonly Dictionary<NodeId, RowsStored> _answers = [];
 
     /// <summary>How many bytes of rows the target last asked to get at once.</summary>
-    public int WantedBytes(NodeId target) => _answers.GetValueOrDefault(target).WantedBytes;
+    public int WantedBytes(NodeId target) => _answers.GetValueOrDefault(target).WantedBytes / topic.Lanes;
 
     /// <summary>Completes when the rows are durable on the target.</summary>
     /// <exception cref="ExchangeFailedException">The target did not confirm that the rows are durable.</exception>

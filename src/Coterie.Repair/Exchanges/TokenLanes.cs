@@ -40,5 +40,13 @@ internal static class TokenLanes
         return parts;
     }
 
+    /// <summary>The parts of the ranges from the given token on.</summary>
+    public static ImmutableArray<TokenSpan> From(ImmutableArray<TokenSpan> ranges, Token first) =>
+    [
+        .. from span in ranges
+           where span.End.Value >= first.Value
+           select span.Start.Value < first.Value ? span with { Start = new Token(first.Value - 1) } : span,
+    ];
+
     private static UInt128 WidthOf(TokenSpan span) => (UInt128)((Int128)span.End.Value - span.Start.Value);
 }

@@ -12,6 +12,7 @@ internal sealed class RepairSchedule(NodeId self, RepairOptions options)
 
     private readonly Dictionary<TargetClass, SortedSet<Entry>> _queues = [];
     private readonly AwaitedPairs _awaited = new(self);
+    private readonly ReturnedPeers _returned = new();
     private Dictionary<string, Entry> _entries = [];
     private ILookup<(StorageId, UInt128), Entry> _byRanges = Array.Empty<Entry>().ToLookup(RangesOf);
 
@@ -38,7 +39,7 @@ internal sealed class RepairSchedule(NodeId self, RepairOptions options)
         Entry? best = null;
         foreach (var (kind, queue) in _queues)
         {
-            if (isAlive(kind.Peer) && kind.HasTurn(isAlive) && running.HasRoomFor(kind)
+            if (isAlive(kind.Peer) && kind.HasTurn(isAlive) && running.HasRoomFor(kind) && !_returned.Delays(kind)
                 && queue.TakeWhile(entry => entry.Turn <= now).FirstOrDefault(entry => running.Admits(entry.Target, kind)) is { } head
                 && (best is null || IsBefore(head, best)))
             {
@@ -75,9 +76,13 @@ internal sealed class RepairSchedule(NodeId self, RepairOptions options)
         }
     }
 
+    /// <inheritdoc cref="ReturnedPeers.Observe"/>
+    public void ObserveHints(long hints, TimeSpan now) => _returned.Observe(hints, now);
+
     /// <summary>Schedules all targets shared with a returning peer soon, since it has missed writes.</summary>
     public void Returned(NodeId peer, TimeSpan now)
     {
+        _returned.Returned(peer, now);
         var due = now + options.PauseAfterReturn;
         foreach (var entry in _entries.Values.Where(entry => entry.Target.Peer == peer && entry.Due > due))
         {

@@ -9,6 +9,7 @@ internal sealed class RunningComparisons
 {
     private const int RunningMax = 4;
     private const int FarMax = 16;
+    private const int FarBackgroundMax = 8;
 
     /// <summary>The pages of a copy can take a quarter as much memory as the block cache.</summary>
     private const int FarCopiesMax = 2;
@@ -30,7 +31,8 @@ internal sealed class RunningComparisons
 
     public bool HasRoomFor(TargetClass kind) => kind switch
     {
-        { IsAwaited: false } => Count < RunningMax,
+        { IsAwaited: false, IsFar: false } => _all.Count(static running => !running.Class.IsFar) < RunningMax,
+        { IsAwaited: false } => _all.Count(static running => running.Class is { IsAwaited: false, IsFar: true }) < FarBackgroundMax,
         { IsFar: false } => !HasNear,
 
         // Rows that a near replica has must not come from a far one only because the near comparison is busy.
@@ -40,9 +42,10 @@ internal sealed class RunningComparisons
     };
 
     /// <summary>A move compares the same rows with one peer at a time, since each result decides what else it needs. Otherwise, a table
-    /// has one comparison at a time.</summary>
+    /// has one comparison at a time, except that those of different ranges overlap if one of the peers is far.</summary>
     public bool Admits(RepairTarget target, TargetClass kind) => !_all.Exists(running =>
-        !kind.IsAwaited ? running.Target.Table.StorageId == target.Table.StorageId
+        !kind.IsAwaited && !kind.IsFar && !running.Class.IsFar ? running.Target.Table.StorageId == target.Table.StorageId
+        : !kind.IsAwaited ? running.Target.TableRanges == target.TableRanges
         : running.Class.IsAwaited ? running.Target.TableRanges == target.TableRanges
         : running.Target.Key == target.Key);
 }

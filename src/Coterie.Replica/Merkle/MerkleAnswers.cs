@@ -125,6 +125,22 @@ internal sealed class MerkleAnswers(IStorageEngine engine, MerkleLeaves leaves)
             : new RowSummaries(cutAt, [], rowsRead);
     }
 
+    public KeyDigests Digests(in TreeRequestHead head, IReadOnlyList<byte[]> keys)
+    {
+        var digests = new ulong[keys.Count];
+        var row = new ArrayBufferWriter<byte>();
+        for (var i = 0; i < digests.Length; i++)
+        {
+            row.ResetWrittenCount();
+            if (StoredRows.TryGet(engine, keys[i], row) && EntryHash.TryOf(head.Form, keys[i], row.WrittenSpan, out var hash))
+            {
+                digests[i] = EntryHash.Short(hash, head.Salt);
+            }
+        }
+
+        return new KeyDigests(digests);
+    }
+
     public RowDifference Difference(RowDifferenceRequest request)
     {
         var rowsRead = 0L;

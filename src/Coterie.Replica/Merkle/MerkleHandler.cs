@@ -121,6 +121,11 @@ public sealed class MerkleHandler(
                 counters.RowsRead.Add(difference.Others.RowsRead);
                 difference.Write(destination);
                 break;
+            case Verb.RowRecheck:
+                var recheck = RowFetchRequest.Read(body);
+                counters.RowsRead.Add(recheck.Keys.Count);
+                _answers.Digests(recheck.Head, recheck.Keys).Write(destination);
+                break;
             case Verb.RowFetch:
                 Fetch(RowFetchRequest.Read(body).Keys, destination);
                 break;

@@ -68,6 +68,11 @@ public sealed class MutationHandler : IRequestHandler
             }
             else
             {
+                if (request.Verb == Verb.Replay)
+                {
+                    _counters.Replays.Increment();
+                }
+
                 _outliers.Requests.Observe(mutation.Table, mutation.Token, mutation.PartitionKey);
                 Enqueue(body, request.Reply, repairedFrom, request.Verb == Verb.MutateStamped ? _stamps : null, PlacedBy(request));
             }

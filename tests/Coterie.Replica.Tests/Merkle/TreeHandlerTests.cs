@@ -12,7 +12,8 @@ public sealed class TreeHandlerTests : IAsyncDisposable
 {
     private readonly TreeFixture _replica = new();
 
-    public static TheoryData<Verb> Verbs => [Verb.TreeHash, Verb.TreeSplit, Verb.RowDigests, Verb.RowDifference, Verb.RowFetch, Verb.RowScan];
+    public static TheoryData<Verb> Verbs =>
+        [Verb.TreeHash, Verb.TreeSplit, Verb.RowDigests, Verb.RowDifference, Verb.RowRecheck, Verb.RowFetch, Verb.RowScan];
 
     public ValueTask DisposeAsync() => _replica.DisposeAsync();
 
@@ -193,7 +194,7 @@ public sealed class TreeHandlerTests : IAsyncDisposable
     {
         Verb.TreeHash => new TreeHashRequest(Head, [TreeFixture.Whole]).ToBytes(),
         Verb.RowDifference => new RowDifferenceRequest(Head, TreeFixture.Whole, [1]).ToBytes(),
-        Verb.RowFetch => new RowFetchRequest(Head, [Key(1), Key(2)]).ToBytes(),
+        Verb.RowFetch or Verb.RowRecheck => new RowFetchRequest(Head, [Key(1), Key(2)]).ToBytes(),
         _ => RangeBody(TreeFixture.Whole),
     };
 }

@@ -36,6 +36,14 @@ internal sealed class Script
         return script.Cluster.Simulation;
     });
 
+    /// <summary>Runs the steps as <see cref="Run"/> does, and returns the mean of their results.</summary>
+    public static double Measure(SimulatedClusterOptions options, Func<Script, double> steps)
+    {
+        var results = new List<double>();
+        Run(options, script => results.Add(steps(script)));
+        return results.Average();
+    }
+
     /// <summary>Repeats the request until it gets a definite answer.</summary>
     public CqlAnswer Ask(CqlRequest request, int node = 0) => Cluster.Simulation.Insist(_client, [Cluster.CqlAddresses[node]], request, Limit);
 

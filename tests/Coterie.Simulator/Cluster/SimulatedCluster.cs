@@ -38,6 +38,7 @@ public sealed class SimulatedCluster
         _needsLogin = options.NeedsLogin;
         _last = options.Nodes;
         Simulation = new Simulation(seed);
+        Simulation.Network.SiteDistance = options.Distance;
         if (options.Tampering is { } tampering)
         {
             Simulation.Network.Tampering = server => _nodes!.Find(node => node.Peer.Equals(server)) is { } node ? tampering(node) : null;

@@ -23,6 +23,12 @@ public sealed record SimulatedClusterOptions
     /// <summary>The number of data centres. Nodes are assigned to them round-robin.</summary>
     public int Datacenters { get; init; } = 1;
 
+    /// <summary>The time that bytes take from one data centre to another.</summary>
+    public TimeSpan Distance { get; init; }
+
+    /// <summary>The number of nodes in each data centre, which are numbered one after the other. Empty to use round-robin.</summary>
+    public IReadOnlyList<int> DatacenterSizes { get; init; } = [];
+
     /// <summary>The number of racks. Nodes are assigned to them round-robin.</summary>
     public int Racks { get; init; } = 1;
 
@@ -34,7 +40,13 @@ public sealed record SimulatedClusterOptions
 
     public string RackOf(int number) => $"rack{((number - 1) % Racks) + 1}";
 
-    public string DatacenterOf(int number) => $"dc{((number - 1) % Datacenters) + 1}";
+    public string DatacenterOf(int number) =>
+        DatacenterSizes.SelectMany(static (size, index) => Enumerable.Repeat($"dc{index + 1}", size)).ElementAtOrDefault(number - 1)
+        ?? $"dc{((number - 1) % Datacenters) + 1}";
+
+    /// <summary>A cluster with these numbers of nodes in data centres that are a round trip of 70 ms apart.</summary>
+    public static SimulatedClusterOptions Regions(params int[] sizes) =>
+        new() { Nodes = sizes.Sum(), Datacenters = sizes.Length, DatacenterSizes = sizes, Distance = TimeSpan.FromMilliseconds(35) };
 
     /// <summary>The maximum initial offset of a node's wall clock.</summary>
     public TimeSpan ClockOffsetMax { get; init; } = TimeSpan.FromMilliseconds(20);

@@ -158,6 +158,7 @@ public sealed class SimulatedNode
         }
 
         (HasStopped, Refused) = (false, null);
+        _simulation.Network.Place(Machine.Address, Datacenter);
         var process = Machine.Start();
         process.Post(() => _ = RunAsync(process));
     }

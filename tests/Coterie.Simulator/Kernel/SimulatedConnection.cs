@@ -151,7 +151,8 @@ internal sealed class SimulatedConnection
         }
     }
 
-    /// <summary>Carries bytes one way. At most one chunk is in flight, which preserves order. Bytes wait while the link is cut.</summary>
+    /// <summary>Carries bytes one way. They wait while the link is cut.</summary>
+    /// <remarks>One chunk at a time gets a random delay, and then all take equally long for the distance. That preserves order.</remarks>
     private sealed class Direction
     {
         private readonly SimulatedConnection _connection;
@@ -189,7 +190,7 @@ internal sealed class SimulatedConnection
                 if (_from.Outbound.IsCompleted)
                 {
                     _underWay = true;
-                    network.After(DrawDelay(), _to.ReceiveEnd);
+                    network.After(DrawDelay() + Distance, _to.ReceiveEnd);
                 }
 
                 return;
@@ -199,6 +200,8 @@ internal sealed class SimulatedConnection
             var chunk = _from.Outbound.Take(network.DrawChunk(_from.Outbound.Available));
             network.After(DrawDelay(), () => Deliver(chunk));
         }
+
+        private TimeSpan Distance => _connection._network.DistanceBetween(_from.LocalEndPoint.Address, _to.LocalEndPoint.Address);
 
         private TimeSpan DrawDelay() => _connection._network.DrawDelay(_from.LocalEndPoint.Address, _to.LocalEndPoint.Address);
 
@@ -211,9 +214,24 @@ internal sealed class SimulatedConnection
                 return;
             }
 
-            _connection._network.Simulation.Trace(chunk);
-            _to.Receive(_tamper is null ? chunk : _tamper(chunk));
+            if (Distance is { Ticks: > 0 } distance)
+            {
+                _connection._network.After(distance, () => Arrive(chunk));
+            }
+            else
+            {
+                Arrive(chunk);
+            }
+
             Pump();
+        }
+
+        private void Arrive(byte[] chunk)
+        {
+            var network = _connection._network;
+            network.Simulation.Trace(chunk);
+            network.BytesBetweenSites += network.AreApart(_from.LocalEndPoint.Address, _to.LocalEndPoint.Address) ? chunk.Length : 0;
+            _to.Receive(_tamper is null ? chunk : _tamper(chunk));
         }
     }
 }

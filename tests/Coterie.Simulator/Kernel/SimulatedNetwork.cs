@@ -23,6 +23,7 @@ public sealed class SimulatedNetwork
     private readonly HashSet<(IPAddress From, IPAddress To)> _cuts = [];
     private readonly Dictionary<(IPAddress From, IPAddress To), TimeSpan> _slow = [];
     private readonly Dictionary<(IPAddress From, IPAddress To), double> _lossy = [];
+    private readonly Dictionary<IPAddress, string> _sites = [];
     private readonly List<SimulatedConnection> _connections = [];
 
     // Connection resets that are held back by a cut link, each with the action that delivers it once the link is healed.
@@ -63,6 +64,27 @@ public sealed class SimulatedNetwork
 
     /// <summary>How long a connection attempt across a cut link takes to fail.</summary>
     public TimeSpan ConnectTimeout { get; set; } = TimeSpan.FromSeconds(1);
+
+    /// <summary>The time that bytes take from one site to another, beyond their usual delay. Set it before anything is sent.</summary>
+    public TimeSpan SiteDistance { get; set; }
+
+    /// <summary>The bytes that have arrived at one site from another.</summary>
+    public long BytesBetweenSites { get; internal set; }
+
+    /// <summary>Puts an address at a site. An address without a site is near all others.</summary>
+    public void Place(IPAddress address, string site) => _sites[address] = site;
+
+    /// <summary>Cuts all links between the addresses at this site and those at other sites.</summary>
+    public void CutOff(string site)
+    {
+        foreach (var (inside, _) in _sites.Where(pair => pair.Value == site))
+        {
+            foreach (var (outside, _) in _sites.Where(pair => pair.Value != site))
+            {
+                CutBothWays(inside, outside);
+            }
+        }
+    }
 
     /// <summary>Cuts the link in one direction only.</summary>
     public void Cut(IPAddress from, IPAddress to) => _cuts.Add((from, to));
@@ -116,6 +138,12 @@ public sealed class SimulatedNetwork
     internal Simulation Simulation => _simulation;
 
     internal bool IsCut(IPAddress from, IPAddress to) => _cuts.Count > 0 && _cuts.Contains((from, to));
+
+    internal bool AreApart(IPAddress one, IPAddress other) =>
+        _sites.TryGetValue(one, out var here) && _sites.TryGetValue(other, out var there) && here != there;
+
+    internal TimeSpan DistanceBetween(IPAddress one, IPAddress other) =>
+        SiteDistance > TimeSpan.Zero && AreApart(one, other) ? SiteDistance : TimeSpan.Zero;
 
     internal TimeSpan DrawDelay(IPAddress from, IPAddress to)
     {
@@ -178,7 +206,8 @@ public sealed class SimulatedNetwork
         var from = new IPEndPoint(local.Address, local.Port != 0 ? local.Port : _portNext);
         _portNext = _portNext == IPEndPoint.MaxPort ? FirstPort : _portNext + 1;
         var cut = IsCut(from.Address, remote.Address) || IsCut(remote.Address, from.Address);
-        await Task.Delay(cut ? ConnectTimeout : DrawDelay(from.Address, remote.Address), process.Time, cancellationToken);
+        var delay = cut ? ConnectTimeout : DrawDelay(from.Address, remote.Address) + (2 * DistanceBetween(from.Address, remote.Address));
+        await Task.Delay(delay, process.Time, cancellationToken);
         if (cut)
         {
             throw new IOException($"{remote} did not answer.");
@@ -204,7 +233,7 @@ public sealed class SimulatedNetwork
         }
         else
         {
-            After(DrawDelay(from, to), arrive);
+            After(DrawDelay(from, to) + DistanceBetween(from, to), arrive);
         }
     }
 

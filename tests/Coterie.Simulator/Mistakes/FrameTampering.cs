@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Diagnostics.CodeAnalysis;
 using System.Runtime.InteropServices;
 using Coterie.Cluster.Transport;
 using Coterie.Simulator.Kernel;
@@ -8,18 +9,21 @@ namespace Coterie.Simulator.Mistakes;
 /// <summary>Rewrites a frame between nodes. For a reply, <paramref name="verb"/> is the verb of its request.</summary>
 public delegate (PeerFrameHeader Header, byte[] Body) FrameChange(Verb verb, PeerFrameHeader header, byte[] body);
 
-/// <summary>Splits the byte stream between two nodes into frames and lets a mistake rewrite them. Handshakes pass unchanged.</summary>
+/// <summary>Splits the byte stream between two nodes into frames and lets a mistake rewrite them.</summary>
+/// <remarks>Handshakes pass unchanged, and compressed frames pass inflated.</remarks>
 public sealed class FrameTampering(FrameChange change) : IStreamTampering
 {
     private readonly Dictionary<ulong, Verb> _asked = [];
     private readonly Half _toServer = new();
     private readonly Half _toClient = new();
 
-    public byte[] ToServer(byte[] chunk) => _toServer.Pass(chunk, Change);
+    public byte[] ToServer(byte[] chunk) => _toServer.Pass(chunk, Rewrite);
 
-    public byte[] ToClient(byte[] chunk) => _toClient.Pass(chunk, Change);
+    public byte[] ToClient(byte[] chunk) => _toClient.Pass(chunk, Rewrite);
 
-    private (PeerFrameHeader Header, byte[] Body) Change(PeerFrameHeader header, byte[] body)
+    private delegate (PeerFrameHeader Header, byte[] Body) Change(PeerFrameHeader header, byte[] body);
+
+    private (PeerFrameHeader Header, byte[] Body) Rewrite(PeerFrameHeader header, byte[] body)
     {
         if (header.Kind == PeerFrameKind.Request)
         {
@@ -30,12 +34,15 @@ public sealed class FrameTampering(FrameChange change) : IStreamTampering
         return _asked.Remove(header.RequestId, out var verb) ? change(verb, header, body) : (header, body);
     }
 
+    [SuppressMessage("Design", "CA1001", Justification = "A connection has no end that a tampering sees. The inflater has a finalizer.")]
     private sealed class Half
     {
         private readonly List<byte> _waiting = [];
+        private readonly FrameInflater _inflater = new();
+        private Half? _inflated;
         private bool _greeted;
 
-        public byte[] Pass(byte[] chunk, Func<PeerFrameHeader, byte[], (PeerFrameHeader Header, byte[] Body)> change)
+        public byte[] Pass(byte[] chunk, Change change)
         {
             _waiting.AddRange(chunk);
             var passed = new ArrayBufferWriter<byte>();
@@ -45,9 +52,7 @@ public sealed class FrameTampering(FrameChange change) : IStreamTampering
                 _waiting.RemoveRange(0, size);
                 if (_greeted)
                 {
-                    var (header, body) = change(PeerFrame.Read(piece, out var content), content.ToArray());
-                    var written = PeerFrame.Write(passed.GetSpan(PeerFrame.HeaderBytes + body.Length), header, body);
-                    passed.Advance(written);
+                    PassFrame(piece, change, passed);
                 }
                 else
                 {
@@ -57,6 +62,22 @@ public sealed class FrameTampering(FrameChange change) : IStreamTampering
             }
 
             return passed.WrittenSpan.ToArray();
+        }
+
+        private void PassFrame(byte[] frame, Change change, ArrayBufferWriter<byte> passed)
+        {
+            var header = PeerFrame.Read(frame, out var content);
+            if (header.Kind == PeerFrameKind.Compressed)
+            {
+                var inflated = new ArrayBufferWriter<byte>();
+                _inflater.Inflate(content, inflated);
+                _inflated ??= new Half { _greeted = true };
+                passed.Write(_inflated.Pass(inflated.WrittenSpan.ToArray(), change));
+                return;
+            }
+
+            (header, var body) = change(header, content.ToArray());
+            passed.Advance(PeerFrame.Write(passed.GetSpan(PeerFrame.HeaderBytes + body.Length), header, body));
         }
 
         private int Size() => _greeted ? PeerFrame.SizeOf(new ReadOnlySequence<byte>(_waiting.ToArray())) : Handshake.SizeOf(CollectionsMarshal.AsSpan(_waiting));

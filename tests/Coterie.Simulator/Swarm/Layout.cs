@@ -26,4 +26,7 @@ public enum Layout : byte
     ClocksAgree,
     WithHints,
     WithoutHints,
+
+    /// <summary>The data centres are a round trip of 70 ms apart.</summary>
+    FarApart,
 }

@@ -23,6 +23,10 @@ public sealed class SwarmPlan
         Nodes = ChooseNodes();
         ChooseFeatures();
         ChooseFaults();
+        if (Datacenters > 1 && _random.Chance(0.5))
+        {
+            _traits.Add(Layout.FarApart);
+        }
     }
 
     /// <summary>All features, faults and layouts. No two have the same name.</summary>

@@ -139,6 +139,7 @@ public sealed record SwarmRun : ClusterRun
     {
         Nodes = plan.Nodes,
         Datacenters = plan.Datacenters,
+        Distance = TimeSpan.FromMilliseconds(plan.Has(Layout.FarApart) ? 35 : 0),
         // Nodes are assigned to racks and to data centres in turn, so equal numbers would give each data centre one rack.
         Racks = plan.Has(Layout.OneRack) ? 1 : plan.Datacenters == 3 ? 2 : 3,
         ClockOffsetMax = plan.Has(Layout.ClocksApart) ? ClockOffsetMax : Cluster.ClockOffsetMax,

@@ -204,6 +204,8 @@ internal sealed class NodeMeter : IDisposable
         Transport("transport_connections_lost", "Connections with peers that broke", counters => counters.ConnectionsLost.Value);
         Transport("transport_connect_failures", "Failed attempts to connect", counters => counters.ConnectFailures.Value);
         Transport("transport_refusals", "Handshakes refused", counters => counters.Refusals.Value);
+        _meter.CreateObservableCounter(
+            "coterie.transport_rack_bytes_sent", BytesByRack, description: "Bytes sent to the members in each data centre and rack");
     }
 
     private void Transport(string name, string description, Func<TransportCounters, long> read) =>
@@ -220,6 +222,9 @@ internal sealed class NodeMeter : IDisposable
 
     private void Gauge(string name, string description, Func<long> read) =>
         _meter.CreateObservableGauge($"coterie.{name}", read, null, description);
+
+    private IEnumerable<Measurement<long>> BytesByRack() => (_node.Messenger?.Counters.BytesSentByRack ?? []).Select(static one =>
+        new Measurement<long>(one.Bytes, new("datacenter", one.Datacenter), new("rack", one.Rack)));
 
     private IEnumerable<Measurement<long>> SickByCause() => Sicknesses.Causes.Select(one =>
         new Measurement<long>(_node.Sickness.HasFlag(one.Cause) ? 1 : 0, new KeyValuePair<string, object?>("cause", one.Name)));
