@@ -27,6 +27,12 @@ public sealed class CoterieClientOptions
     /// <summary>The data centre whose nodes the client uses. By default it is that of the contact points, which must then all be in one.</summary>
     public string? LocalDatacenter { get; set; }
 
+    /// <summary>
+    /// The rack, or zone, in which the client runs. Requests then go to a replica there unless it is slow or down, which saves traffic
+    /// between zones. By default they go to the least busy replica.
+    /// </summary>
+    public string? LocalRack { get; set; }
+
     /// <summary>The name that the cluster must have. By default, every node must have the name of the first one that answers.</summary>
     public string? ClusterName { get; set; }
 
@@ -137,6 +143,7 @@ public sealed class CoterieClientOptions
         "ADDRESSMAP" => AddressMap = AddressTranslation.Parse(value),
         "KEYSPACE" or "DEFAULTKEYSPACE" => Keyspace = value,
         "LOCALDATACENTER" => LocalDatacenter = value,
+        "LOCALRACK" => LocalRack = value,
         "CLUSTERNAME" => ClusterName = value,
         "USERNAME" => Username = value,
         "PASSWORD" => Password = value,

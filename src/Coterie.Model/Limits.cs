@@ -260,7 +260,7 @@ public static class Limits
     /// <summary>The highest replication factor that a keyspace can have.</summary>
     public const int ReplicationFactorMax = 100;
 
-    /// <summary>Voters of the metadata log: the first nodes of the initial list.</summary>
+    /// <summary>Voters of the metadata log.</summary>
     public const int VotersMax = 5;
 
     /// <summary>Tokens of one node.</summary>

@@ -66,7 +66,7 @@ public sealed class ClusterReportsTests
     [Fact]
     public void A_cluster_that_is_not_formed_is_not_ready()
     {
-        Assert.False(ClusterReports.SeesMajority(ClusterMetadata.Empty, new Opinion(3)));
+        Assert.False(MemberMajority.IsSeen(ClusterMetadata.Empty, new Opinion(3)));
     }
 
     [Fact]

@@ -24,18 +24,28 @@ internal static class TakeOverCommand
             Arity = ArgumentArity.ZeroOrMore,
         };
         var yes = new Option<bool>("--yes") { Description = "Do not ask before giving up data that only the lost disks may have" };
+        var datacenter = new Option<string?>("--datacenter")
+        {
+            Description = "Give up this data centre: remove all its nodes, and its copies from every keyspace",
+            HelpName = "NAME",
+        };
         var contact = new AdminContact();
-        var command = new Command("take-over", "Continue from the surviving copies after most nodes or disks are lost") { named, yes };
+        var command = new Command("take-over", "Continue from the surviving copies after most nodes or disks are lost")
+        {
+            named, datacenter, yes,
+        };
         contact.AddTo(command);
         command.SetAction((result, cancellationToken) => contact.RunAsync(
             result,
-            (client, admin) => RunAsync(client, admin, result.GetValue(named) ?? [], result.GetValue(yes), cancellationToken),
+            (client, admin) =>
+                RunAsync(client, admin, result.GetValue(named) ?? [], result.GetValue(datacenter), result.GetValue(yes), cancellationToken),
             cancellationToken,
             MaxWait));
         return command;
     }
 
-    private static async Task<int> RunAsync(AdminClient client, IPEndPoint contact, string[] named, bool isConfirmed, CancellationToken cancellationToken)
+    private static async Task<int> RunAsync(
+        AdminClient client, IPEndPoint contact, string[] named, string? datacenter, bool isConfirmed, CancellationToken cancellationToken)
     {
         var status = await client.GetAsync(contact, "/api/status", AdminJson.Default.StatusReport, cancellationToken);
         if (Array.Find(named, name => NamedNode.Find(status.Nodes, name) is null) is { } unknown)
@@ -43,8 +53,14 @@ internal static class TakeOverCommand
             return await Removal.RefuseAsync(NamedNode.Unknown(status.Nodes, unknown), ExitCodes.Failure);
         }
 
-        var gone = named.Select(name => NamedNode.Find(status.Nodes, name)!).Distinct().ToList();
-        var request = new RecoverRequest(gone.ConvertAll(static node => node.Id));
+        var lost = status.Nodes.Where(node => node.Datacenter == datacenter).ToList();
+        if (datacenter is not null && lost.Count == 0)
+        {
+            return await Removal.RefuseAsync($"the cluster has no node in data centre {datacenter}", ExitCodes.Usage);
+        }
+
+        var gone = named.Select(name => NamedNode.Find(status.Nodes, name)!).Union(lost).ToList();
+        var request = new RecoverRequest(gone.ConvertAll(static node => node.Id)) { Datacenter = datacenter };
         try
         {
             var restartsGroups = await RestartsGroupsAsync(client, contact, cancellationToken);
@@ -56,14 +72,14 @@ internal static class TakeOverCommand
             }
 
             var asked = await AskAsync(client, contact, request, restartsGroups, cancellationToken);
-            if (restartsGroups && asked is { Groups: 0, Unfenced.Count: 0 } && gone.TrueForAll(static node => node.Removed))
+            if (restartsGroups && datacenter is null && asked is { Groups: 0, Unfenced.Count: 0 } && gone.TrueForAll(static node => node.Removed))
             {
                 Console.WriteLine("There is nothing to take over: the metadata and every Raft group have a majority");
                 asked.LostTables.ToList().ForEach(static table => Console.WriteLine($"Rows of {table} may have had no copy left"));
                 return ExitCodes.Success;
             }
 
-            Console.WriteLine(string.Join(Environment.NewLine, TakeOverLosses.Of(asked, status.Nodes, gone)));
+            Console.WriteLine(string.Join(Environment.NewLine, TakeOverLosses.Of(asked, status.Nodes, gone, datacenter)));
             if (await Removal.ConfirmAsync(isConfirmed, "Continue without them?") is { } exitCode)
             {
                 return exitCode;

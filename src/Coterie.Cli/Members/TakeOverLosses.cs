@@ -7,13 +7,23 @@ namespace Coterie.Cli.Members;
 /// <summary>Says what a takeover does and what it may lose.</summary>
 internal static class TakeOverLosses
 {
-    public static IEnumerable<string> Of(RecoveryReport report, IReadOnlyList<PeerReport> nodes, IReadOnlyList<PeerReport> gone)
+    /// <param name="datacenter">The data centre that is given up; null if there is none.</param>
+    public static IEnumerable<string> Of(
+        RecoveryReport report, IReadOnlyList<PeerReport> nodes, IReadOnlyList<PeerReport> gone, string? datacenter = null)
     {
         if (gone.Count > 0)
         {
             yield return $"The other {nodes.Count - gone.Count} of {nodes.Count} nodes will continue without "
                 + $"{string.Join(", ", gone.Select(NamedNode.Describe))}.";
             yield return "These nodes will be removed for good: make sure they are off.";
+        }
+
+        if (datacenter is not null)
+        {
+            yield return $"Keyspaces will keep no copies in {datacenter}. One that has no others moves here, without its rows.";
+            yield return report.LacksVoters && 2 * gone.Count > nodes.Count
+                ? $"{datacenter} has most of the nodes and voters. If it returns, it is refused but goes on by itself: stop its nodes by hand."
+                : $"If {datacenter} returns, its nodes stop by themselves. Until then, they may acknowledge writes that will be lost.";
         }
 
         if (report.Unfenced.Count > 0)
@@ -29,6 +39,11 @@ internal static class TakeOverLosses
         yield return "Data that only the lost disks may have will be lost:";
         yield return "- writes that no other replica has acknowledged, hints that they kept for other nodes, "
             + "and schema changes that no other node has received";
+        if (datacenter is not null)
+        {
+            yield return $"- writes at LOCAL_QUORUM or below that {datacenter} has acknowledged and not yet sent here, and parts of batches";
+        }
+
         foreach (var line in OfTables(report))
         {
             yield return line;

@@ -8,7 +8,7 @@ using Coterie.Host.Start;
 
 namespace Coterie.Cli.Status;
 
-/// <summary><c>coterie ring</c>: which node owns which tokens, and how much of the ring that is.</summary>
+/// <summary><c>coterie ring</c>: which node owns which tokens, how much of the ring that is, and how much each stores.</summary>
 internal static class RingCommand
 {
     public static Command Create()
@@ -36,7 +36,10 @@ internal static class RingCommand
         Console.WriteLine($"Cluster {ring.Cluster}, metadata epoch {ring.Epoch}");
         ResultTable.Write(
             console,
-            [(first, false), ("dc", false), ("rack", false), ("up", false), ("tokens", true), ("owns", true), ("is", false), ("id", false)],
+            [
+                (first, false), ("dc", false), ("rack", false), ("up", false), ("tokens", true), ("owns", true), ("stores", true),
+                ("is", false), ("id", false),
+            ],
             [.. ring.Nodes.OrderBy(static node => node.ShortName, StringComparer.Ordinal).Select(Summary)]);
         var tokens = ring.Nodes.SelectMany(node => node.Tokens.Select(token => (Token: long.Parse(token, CultureInfo.InvariantCulture), Node: node)));
         ResultTable.Write(
@@ -54,9 +57,18 @@ internal static class RingCommand
         node.Up ? "yes" : "no",
         node.Tokens.Count.ToString(CultureInfo.InvariantCulture),
         (node.Ownership * 100).ToString("0.0", CultureInfo.InvariantCulture) + " %",
+        Stores(node),
         node.Membership,
         node.Id,
     ];
+
+    /// <summary>The share of the rows that the node stores, or its range if the keyspaces differ.</summary>
+    private static string Stores(RingNode node) => node.Stores?.Values.Select(static share => Math.Round(100 * share)).Order().ToList() switch
+    {
+        [var least, .., var most] when least < most => string.Create(CultureInfo.InvariantCulture, $"{least} to {most} %"),
+        [var all, ..] => string.Create(CultureInfo.InvariantCulture, $"{all} %"),
+        _ => "",
+    };
 
     private static string[] TokenRow(long token, RingNode node) => [token.ToString(CultureInfo.InvariantCulture), node.Label, node.Datacenter];
 }

@@ -19,18 +19,14 @@ internal static class StatusCommand
     {
         var json = new Option<bool>("--json") { Description = "Print JSON" };
         var ready = new Option<bool>("--ready") { Description = "Only check whether the contact node is ready; the exit status is non-zero if it is not" };
-        var canStop = new Option<string?>("--can-stop")
-        {
-            Description = "Only check whether that node, or else the contact node, can be stopped now; the exit status is 1 if it cannot",
-            HelpName = "NODE",
-            Arity = ArgumentArity.ZeroOrOne,
-        };
+        var canStop = new CanStopOptions();
         var contact = new AdminContact();
-        var command = new Command("status", "Show what is wrong, and the nodes as each node sees them") { json, ready, canStop };
+        var command = new Command("status", "Show what is wrong, and the nodes as each node sees them") { json, ready };
+        canStop.AddTo(command);
         contact.AddTo(command);
         command.Validators.Add(result =>
         {
-            if (result.GetResult(ready) is { Implicit: false } && result.GetResult(canStop) is not null)
+            if (result.GetResult(ready) is { Implicit: false } && canStop.IsAsked(result))
             {
                 result.AddError("--ready and --can-stop are separate checks: give one of them");
             }
@@ -38,11 +34,17 @@ internal static class StatusCommand
         command.SetAction((result, cancellationToken) => contact.RunAsync(
             result,
             (client, admin) => result.GetValue(ready) ? SayReadyAsync(client, admin, cancellationToken)
-                : result.GetResult(canStop) is null ? RunAsync(client, admin, result.GetValue(json), cancellationToken)
-                : SayCanStopAsync(client, admin, result.GetValue(canStop), result.GetValue(json), cancellationToken),
+                : canStop.IsAsked(result.CommandResult) ? SayCanStopAsync(result, client, admin, cancellationToken)
+                : RunAsync(client, admin, result.GetValue(json), cancellationToken),
             cancellationToken,
             AdminClient.UsualPatience));
         return command;
+
+        async Task<int> SayCanStopAsync(ParseResult result, AdminClient client, IPEndPoint admin, CancellationToken cancellationToken)
+        {
+            var (first, _, survey) = await SurveyAsync(client, admin, cancellationToken);
+            return await canStop.AnswerAsync(result, survey, first.Node, result.GetValue(json));
+        }
     }
 
     private static async Task<int> SayReadyAsync(AdminClient client, IPEndPoint contact, CancellationToken cancellationToken)
@@ -59,31 +61,6 @@ internal static class StatusCommand
         }
     }
 
-    /// <param name="named">Null for the contact node.</param>
-    private static async Task<int> SayCanStopAsync(
-        AdminClient client, IPEndPoint contact, string? named, bool json, CancellationToken cancellationToken)
-    {
-        var (first, _, survey) = await SurveyAsync(client, contact, cancellationToken);
-        var peers = survey.Newest!.Nodes;
-        if (NamedNode.Find(peers, named ?? first.Node) is not { } peer)
-        {
-            var problem = named is null ? "the contact node is not a member of a cluster yet" : NamedNode.Unknown(peers, named);
-            return await CqlContact.FailAsync(problem, named is null ? ExitCodes.Unavailable : ExitCodes.Usage);
-        }
-
-        var reasons = StopCheck.Of(survey, survey.ById[peer.Id]);
-        if (json)
-        {
-            Console.WriteLine(JsonSerializer.Serialize(new StopAnswer(peer.Id, reasons.Count == 0, reasons), StatusJson.Default.StopAnswer));
-        }
-        else
-        {
-            Print([reasons.Count == 0 ? $"{peer.Label} can be stopped now" : $"Do not stop {peer.Label} now", .. FindingLines.Of(reasons)]);
-        }
-
-        return reasons.Count == 0 ? ExitCodes.Success : ExitCodes.Failure;
-    }
-
     private static async Task<int> RunAsync(AdminClient client, IPEndPoint contact, bool json, CancellationToken cancellationToken)
     {
         var (first, views, survey) = await SurveyAsync(client, contact, cancellationToken);
@@ -92,7 +69,8 @@ internal static class StatusCommand
         if (json)
         {
             var status = new ClusterStatus(
-                first.Cluster, first.ClusterId, views, tables, groups, survey.Recovery, survey.Findings(), survey.Processors?.Processors);
+                first.Cluster, first.ClusterId, views, tables, groups, survey.Recovery, survey.Findings(), survey.Processors?.Processors,
+                survey.Advice());
             Console.WriteLine(JsonSerializer.Serialize(status, StatusJson.Default.ClusterStatus));
             return ExitCodes.Success;
         }
@@ -105,6 +83,7 @@ internal static class StatusCommand
         }
 
         // The findings come last, so that a long list of tables does not push them off the screen.
+        Print(FindingLines.OfAdvice(survey.Advice()));
         Print(FindingLines.Of(survey.Findings()).DefaultIfEmpty("No problems found"));
         return ExitCodes.Success;
     }
@@ -175,11 +154,7 @@ internal static class StatusCommand
 /// <summary>The report that <c>coterie status --json</c> prints.</summary>
 internal sealed record ClusterStatus(
     string Cluster, string ClusterId, IReadOnlyList<NodeView> Nodes, IReadOnlyList<TableEquality> Tables, IReadOnlyList<GroupView> Groups,
-    RecoveryReport? Recovery, IReadOnlyList<Finding> Findings, IReadOnlyList<ProcessorReport>? Processors);
-
-/// <summary>The report that <c>coterie status --can-stop --json</c> prints.</summary>
-/// <param name="Findings">The reasons not to stop the node.</param>
-internal sealed record StopAnswer(string Node, bool CanStop, IReadOnlyList<Finding> Findings);
+    RecoveryReport? Recovery, IReadOnlyList<Finding> Findings, IReadOnlyList<ProcessorReport>? Processors, IReadOnlyList<Finding> Advice);
 
 [JsonSourceGenerationOptions(JsonSerializerDefaults.Web, WriteIndented = true)]
 [JsonSerializable(typeof(ClusterStatus))]

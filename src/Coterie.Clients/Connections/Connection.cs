@@ -27,6 +27,7 @@ internal sealed class Connection(Stream stream, IPEndPoint address) : IDisposabl
     private bool _isSending;
     private bool _compresses;
     private volatile bool _hasProgressed;
+    private int _answers;
     private volatile Exception? _failure;
 
     public Streams Streams { get; } = new();
@@ -124,6 +125,9 @@ internal sealed class Connection(Stream stream, IPEndPoint address) : IDisposabl
     /// <summary>Returns whether bytes have arrived since the last call, or a large request has made progress.</summary>
     public bool TakeProgress() => Interlocked.Exchange(ref _hasProgressed, false);
 
+    /// <summary>Returns the number of frames that have arrived since the last call.</summary>
+    public int TakeAnswers() => Interlocked.Exchange(ref _answers, 0);
+
     public void Break(Exception reason)
     {
         _failure ??= reason;
@@ -207,6 +211,7 @@ internal sealed class Connection(Stream stream, IPEndPoint address) : IDisposabl
                         break;
                     }
 
+                    Interlocked.Increment(ref _answers);
                     Deliver(header.Value.Stream, new Response(header.Value, body).Decompressed());
                     (header, body, bodyBytes) = (null, [], 0);
                 }

@@ -25,6 +25,7 @@ internal sealed class ClusterNode(IPEndPoint address, Topology topology)
     private const int HeartbeatPasses = 5;
 
     private readonly Lock _lock = new();
+    private readonly Slowness _slowness = new();
     private Task _connecting = Task.CompletedTask;
     private volatile Connection? _connection;
     private volatile Connection? _withKeyspace;
@@ -47,6 +48,11 @@ internal sealed class ClusterNode(IPEndPoint address, Topology topology)
 
     /// <summary>Whether a heartbeat is overdue, or the node has just refused a request. New requests then prefer other nodes.</summary>
     public bool IsSuspect => _silentTicks >= SuspectAfterTicks || _ticksToAvoid > 0;
+
+    public bool IsInOwnRack { get; set; }
+
+    /// <summary>Whether requests prefer this node: it is in the client's rack, and has not been slow lately.</summary>
+    public bool IsNear => IsInOwnRack && !_slowness.IsSlow;
 
     /// <summary>Whether the node is connected, and no heartbeat is overdue.</summary>
     public bool IsAnswering => Connection is not null && _silentPasses < HeartbeatPasses;
@@ -89,6 +95,7 @@ internal sealed class ClusterNode(IPEndPoint address, Topology topology)
         }
 
         connection.Streams.Expire(now);
+        _slowness.OnTick(connection.InFlight, connection.TakeAnswers());
         (_silentTicks, _idleTicks) = connection.TakeProgress() ? (0, 0) : connection.InFlight > 0 ? (_silentTicks + 1, 0) : (0, _idleTicks + 1);
         _silentPasses = _silentTicks > HeartbeatAfterTicks ? _silentPasses + (endsPass ? 1 : 0) : 0;
         var isLate = (_silentTicks - HeartbeatAfterTicks) * Topology.Tick > topology.Options.ConnectionTimeout;

@@ -70,7 +70,10 @@ internal sealed class Topology : IDisposable
     /// <summary>False for Cassandra, and before the first connection.</summary>
     public bool IsCoterie { get; private set; }
 
-    /// <summary>Returns the connected replica with the fewest requests in flight, or else any such node. Null if all are excluded or down.</summary>
+    /// <summary>
+    /// Returns a connected replica, or else any connected node: one in the client's rack, and the one with the fewest requests in flight.
+    /// Null if all are excluded or down.
+    /// </summary>
     /// <param name="prefersFirst">Whether to take the replicas in ring order, so that all clients' conditional writes meet at one node.</param>
     public ClusterNode? Choose(string? keyspace, long? token, List<ClusterNode>? excluded, bool prefersFirst = false)
     {
@@ -134,8 +137,15 @@ internal sealed class Topology : IDisposable
         for (var i = 0; i < nodes.Length; i++)
         {
             var node = nodes[(first + i) % nodes.Length];
-            if (node.Connection is { } connection && excluded?.Contains(node) != true
-                && (prefersFirst ? 0 : connection.InFlight) + (node.IsSuspect ? Streams.InFlightMax : 0) is var load && load < least)
+            if (node.Connection is not { } connection || excluded?.Contains(node) == true)
+            {
+                continue;
+            }
+
+            // Each handicap outweighs all that follow it.
+            var load = node.IsSuspect ? 2 * Streams.InFlightMax : 0;
+            load += prefersFirst ? 0 : (node.IsNear ? 0 : Streams.InFlightMax) + connection.InFlight;
+            if (load < least)
             {
                 (best, least) = (node, load);
             }
@@ -315,6 +325,7 @@ internal sealed class Topology : IDisposable
             {
                 var node = row.DataCenter == datacenter ? NodeOf(row.HostId, address, known) : null;
                 members.Add(new TokenMap.Member(row, node));
+                node?.IsInOwnRack = Options.LocalRack is not null && row.Rack == Options.LocalRack;
                 known.AddRange(node is null ? [] : [node]);
                 if (node?.Connection is { } connection && !Identity.IsMember(node.HostId))
                 {

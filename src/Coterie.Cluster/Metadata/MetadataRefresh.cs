@@ -2,6 +2,7 @@ using System.Net;
 using Coterie.Cluster.Consensus;
 using Coterie.Cluster.Membership;
 using Coterie.Model.Consistency;
+using Coterie.Model.Metadata;
 
 namespace Coterie.Cluster.Metadata;
 
@@ -59,7 +60,20 @@ internal sealed class MetadataRefresh(
     /// <param name="applied">A voter counts only once it has applied this epoch.</param>
     public async Task<VoterCount> AskAsync(Epoch applied)
     {
-        var metadata = log.Current;
+        // The answers may show that others vote now. Those may have acknowledged changes that the earlier voters lack.
+        while (true)
+        {
+            var metadata = log.Current;
+            var count = await AskVotersOfAsync(metadata, applied);
+            if (metadata.Voters.SequenceEqual(log.Current.Voters))
+            {
+                return count;
+            }
+        }
+    }
+
+    private async Task<VoterCount> AskVotersOfAsync(ClusterMetadata metadata, Epoch applied)
+    {
         var others = metadata.Voters.Where(voter => !voter.Equals(self.NameIn(metadata))).ToList();
         var (own, majority) = (metadata.Voters.Length - others.Count, ReplicaCounts.Majority(metadata.Voters.Length));
         var answered = own;

@@ -24,6 +24,7 @@ public sealed class MetadataService : IMetadataView, IMetadataChanger, IEpochGat
 
     private readonly MetadataIdentity _self;
     private readonly VoterSurvey _voters;
+    private readonly ILiveness _liveness;
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
     private readonly MetadataLog _log;
@@ -54,6 +55,7 @@ public sealed class MetadataService : IMetadataView, IMetadataChanger, IEpochGat
         Check.That(initialVoters.Length <= Limits.VotersMax);
         _self = self;
         _voters = new VoterSurvey(io.Messenger, logger);
+        _liveness = liveness;
         _time = io.Time;
         _logger = logger;
         _log = new MetadataLog(self.Id, store, ClusterMetadata.Empty with { Voters = initialVoters }, options ?? new MetadataLogOptions());
@@ -89,7 +91,7 @@ public sealed class MetadataService : IMetadataView, IMetadataChanger, IEpochGat
 
     // A replacement sends no data requests before it has applied the entry, and the node that it replaced stops when it applies it.
     bool IEpochGate.IsFenced(NodeId sender, Epoch sent) =>
-        IsReplaced || (sent < Current.Epoch && sent < Current.Nodes.GetValueOrDefault(sender)?.ReplacedAt);
+        IsReplaced || (sent < Current.Epoch && (sent < Current.Nodes.GetValueOrDefault(sender)?.ReplacedAt || IsGivenUp(sender, sent)));
 
     public event Action<ClusterMetadata, ClusterMetadata>? Changed
     {
@@ -197,7 +199,9 @@ public sealed class MetadataService : IMetadataView, IMetadataChanger, IEpochGat
     {
         if (await _refresh.AskAsync(Epoch.Zero) is { IsMajority: false } before)
         {
-            throw new MetadataUnavailableException($"Nothing was changed, because {before}") { Unconfirmed = before };
+            return OutcomeOfRepeatedCreate(change) is { } known
+                ? new ChangeResult(known, $"It exists as far as this data centre knows, which may have missed changes, because {before}")
+                : throw new MetadataUnavailableException($"Nothing was changed, because {before}") { Unconfirmed = before };
         }
 
         // A change without an effect may repeat one that has not reached all nodes, so it announces the last entry again.
@@ -227,6 +231,22 @@ public sealed class MetadataService : IMetadataView, IMetadataChanger, IEpochGat
     private static bool ConcernsDead(MetadataChange change) =>
         change is RoleChange { MayRevokeAccess: true } or AlterTable { StartsFeed: true };
 
+    /// <summary>
+    /// The outcome of creating what exists, if this node's data centre works but is cut off; otherwise null. An application can then start
+    /// there. A node that is cut off alone refuses, so that its client asks another. See docs/decisions/0048-regions.md.
+    /// </summary>
+    private ChangeOutcome? OutcomeOfRepeatedCreate(MetadataChange change)
+    {
+        var metadata = _log.Current;
+        var isInWorkingDatacenter = metadata.Nodes.Values.DistinctBy(static node => node.Datacenter).Count() > 1
+            && MemberMajority.IsSeenBeside(_self.Id, metadata, _liveness);
+        return isInWorkingDatacenter
+            && (change is MadeBy owned ? owned.Change : change) is CreateKeyspace or CreateTable or CreateIndex or CreateType or CreateRole
+            && OutcomeIfNoEffect(metadata, change) is { Refusal: ChangeRefusal.None or ChangeRefusal.TableExists } outcome
+            ? outcome
+            : null;
+    }
+
     /// <summary>The outcome of a change that would leave everything but the epoch as it is; otherwise null.</summary>
     private ChangeOutcome? OutcomeIfNoEffect(ClusterMetadata metadata, MetadataChange change)
     {
@@ -241,6 +261,11 @@ public sealed class MetadataService : IMetadataView, IMetadataChanger, IEpochGat
         var isSame = !outcome.Changed || MetadataCodec.Encode(after).AsSpan().SequenceEqual(MetadataCodec.Encode(metadata));
         return isSame ? outcome with { Metadata = metadata } : null;
     }
+
+    /// <summary>Whether the sender has been removed. Below format level 11, a node that has left may still hand over hints.</summary>
+    private bool IsGivenUp(NodeId sender, Epoch sent) => Current is var metadata
+        && (metadata.FormatLevel >= FinishLeaving.Level || TakeOver.IsBetween(sent, metadata.Epoch))
+        && (!metadata.Nodes.ContainsKey(sender) || metadata.Ring.Gone.Contains(sender));
 
     private void StopIfReplaced()
     {

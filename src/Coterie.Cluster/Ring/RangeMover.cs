@@ -8,7 +8,7 @@ namespace Coterie.Cluster.Ring;
 
 /// <summary>
 /// Moves ranges to joining nodes and away from leaving ones, in steps that are each a metadata log entry. See
-/// docs/decisions/0022-moving-ranges.md.
+/// docs/decisions/0022-moving-ranges.md. While no range moves, it spreads the metadata's voters over the data centres.
 /// </summary>
 /// <param name="rack">The rack that this node was started with.</param>
 public sealed class RangeMover(ClusterContext cluster, string rack, RingProposals proposals, RingOptions options) : BackgroundLoop
@@ -49,7 +49,7 @@ public sealed class RangeMover(ClusterContext cluster, string rack, RingProposal
         var ring = current.Ring;
         if (ring.Change is not { } change)
         {
-            return Begin(current);
+            return Begin(current) ?? (MembershipChange?)await NextVoterAsync(current);
         }
 
         if (ring.Leaving.Overlaps(change.Tokens.Keys))
@@ -80,6 +80,18 @@ public sealed class RangeMover(ClusterContext cluster, string rack, RingProposal
             : null;
 
         bool Need(ImmutableSortedSet<NodeId> absent) => moving.Any(group => group.Keepers.IsBlockedBy(absent, ring.Gone, change.Absent));
+    }
+
+    private async Task<SetVoter?> NextVoterAsync(ClusterMetadata current)
+    {
+        if (VoterPlacement.NextStep(current, cluster.Liveness.IsHealthy) is not { } step)
+        {
+            return null;
+        }
+
+        // A node answers only once it has applied this epoch. So those that are to vote on the next one can.
+        var voters = step.IsVoter ? [step.Node] : current.Voters.Select(current.MemberAt).OfType<NodeId>().ToList();
+        return await AreReadyAsync(voters, current.Ring.Epoch) ? step : null;
     }
 
     private BeginRingChange? Begin(ClusterMetadata current)

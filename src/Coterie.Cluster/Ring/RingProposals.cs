@@ -34,6 +34,8 @@ public sealed partial class RingProposals(NodeId self, IMetadataView metadata, I
                     StepRingChange { Move: RingMove.Join } => "Ranges have reached their new replicas; old and new replicas answer together",
                     StepRingChange { Move: RingMove.GoBack } => "A new replica does not answer; the old ones answer alone again",
                     StepRingChange { Move: RingMove.Finish } => "Ranges have moved",
+                    SetVoter { IsVoter: false } => "One data centre had most of the metadata's voters, so one of them no longer votes",
+                    SetVoter => "Another node now votes on the metadata",
                     FinishLeaving => "Other nodes hold all hints and batches of this node, so it has left",
                     MoveRaftMembers => "Nodes are starting to take the places of others in leader-based groups",
                     DivideGroup => "A group that keeps leader-based keyspaces is divided, so that other nodes can take a part of it",

@@ -38,6 +38,9 @@ public sealed record ClusterReport(
     /// <summary>The findings, with outages first. Empty for a healthy cluster.</summary>
     public IReadOnlyList<Finding> Findings { get; init; } = [];
 
+    /// <summary>The weak points of the cluster's layout, which a healthy cluster can have too.</summary>
+    public IReadOnlyList<Finding> Advice { get; init; } = [];
+
     /// <summary>The requests to all nodes together; null until two polls are known.</summary>
     public ClientFigures? Clients { get; init; }
 

@@ -46,6 +46,7 @@ internal static class ClusterView
         {
             Moving = MovingRanges.Describe(reports),
             Findings = survey.Findings(),
+            Advice = survey.Advice(),
             Clients = Clients(moment.Answers, nodes),
             Backup = UpkeepFindings.LatestBackup(reports),
             Feeds = Feeds(reports, moment.Processors),

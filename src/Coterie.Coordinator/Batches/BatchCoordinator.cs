@@ -4,6 +4,7 @@ using Coterie.Cluster.Transport;
 using Coterie.Coordinator.Hints;
 using Coterie.Coordinator.Quorums;
 using Coterie.Coordinator.Writes;
+using Coterie.Model.Consistency;
 using Coterie.Model.Messages;
 using Coterie.Model.Wire;
 
@@ -91,8 +92,10 @@ public sealed class BatchCoordinator(ClusterContext cluster, IWriteCoordinator w
             throw new OverLimitException($"A logged batch of {size} bytes is too large: {Limits.BatchRecordBytesMax} are allowed");
         }
 
-        var candidates = cluster.Liveness.Preferred(
-            BatchHolders.Candidates(cluster.Metadata.Current, cluster.Self, cluster.Liveness.IsAlive, id.GetHashCode()));
+        // A batch at a local level must not wait for another data centre, even if this node is then its only holder.
+        var isLocal = requests.All(static request => request.Requirement.Scope == RequirementScope.LocalDatacenter);
+        var live = BatchHolders.Candidates(cluster.Metadata.Current, cluster.Self, cluster.Liveness.IsAlive, id.GetHashCode());
+        var candidates = cluster.Liveness.Preferred(isLocal ? live.Where(node => !cluster.IsFar(node)) : live);
         var own = cluster.Messenger.AskAsync(cluster.Self, Verb.BatchStore, Encoded(candidates.Count == 0 ? null : candidates[0]), timeout, CancellationToken.None);
         holders.Add(cluster.Self);
         var kept = candidates.Count == 0;

@@ -17,7 +17,7 @@ namespace Coterie.Coordinator.Counters;
 /// replicas.</remarks>
 public sealed class CounterCoordinator(ClusterContext cluster) : IWriteCoordinator
 {
-    private readonly ReplicaLatencies _latencies = new(cluster.Self, cluster.Liveness, cluster.Time);
+    private readonly ReplicaLatencies _latencies = new(cluster.Self, cluster.Metadata, cluster.Liveness, cluster.Time);
     private readonly BoundedPool<RequestState> _pool = new(
         Limits.ReplicaPooledMax,
         () => new RequestState(new SingleReply(cluster.Messenger), new PooledBuffer()));

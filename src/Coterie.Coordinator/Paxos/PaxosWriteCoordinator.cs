@@ -403,9 +403,9 @@ public sealed class PaxosWriteCoordinator : IConditionalWriteCoordinator
             }
 
             var stamped = new ArrayBufferWriter<byte>(mutation.Length + 64);
-            MutationShift.Write(
-                mutation.Span, NewestTimestamp.Later(new WriteTimestamp(_owner._cluster.Time.Microseconds()), overwritten.Next()),
-                _request.Table.Lists, stamped);
+            var least = new WriteTimestamp(Math.Min(overwritten.Next().Microseconds, long.MaxValue - _request.TimestampGap) + _request.TimestampGap);
+            var now = new WriteTimestamp(_owner._cluster.Time.Microseconds());
+            MutationShift.Write(mutation.Span, NewestTimestamp.Later(now, least), _request.Table.Lists, stamped);
             return stamped.WrittenMemory;
         }
     }

@@ -24,7 +24,7 @@ internal sealed class ReadRoundSender : IDisposable
         Liveness = cluster.Liveness;
         Time = cluster.Time;
         Counters = counters;
-        Latencies = new ReplicaLatencies(cluster.Self, cluster.Liveness, cluster.Time);
+        Latencies = new ReplicaLatencies(cluster.Self, cluster.Metadata, cluster.Liveness, cluster.Time);
         _options = options;
         _ticker = new ReadTicker(cluster.Time, options.SpeculationTick);
         _pool = new BoundedPool<ReadOperation>(options.ReadsHeldMax, Create);

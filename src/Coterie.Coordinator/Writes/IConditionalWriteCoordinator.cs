@@ -32,6 +32,9 @@ public readonly record struct ConditionalRequest(
     /// <summary>In a leaderless keyspace, whether the mutation keeps its own timestamps instead of having them shifted.</summary>
     public bool KeepsTimestamps { get; init; }
 
+    /// <summary>In a leaderless keyspace, how many timestamps stay unused above those that the mutation overwrites.</summary>
+    public int TimestampGap { get; init; }
+
     /// <summary>
     /// Awaited after each decision to write, before the write is sent. An exception ends the request, although an earlier attempt may still
     /// be applied.

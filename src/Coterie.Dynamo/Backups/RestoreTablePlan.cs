@@ -42,6 +42,7 @@ public sealed record RestoreTablePlan(
         var definition = new ItemTable(Target, DateTimeOffset.FromUnixTimeMilliseconds(scope.Now.ToUnixTimeMilliseconds()))
         {
             IsAgreed = source.IsAgreed,
+            IsRegional = source.IsRegional,
             Class = source.Class,
             Throughput = Billed(source.Throughput),
             Reported = source.Reported with { RecoveryDays = 0 },

@@ -37,7 +37,8 @@ internal static class CreateTableBinder
 
         var table = new ItemTable(name, DateTimeOffset.FromUnixTimeMilliseconds(scope.Now.ToUnixTimeMilliseconds()))
         {
-            IsAgreed = mode == TableMode.Agreed,
+            IsAgreed = mode is TableMode.Agreed or TableMode.Regional,
+            IsRegional = mode == TableMode.Regional,
             IsProtected = request["DeletionProtectionEnabled"]?.AsBoolean() ?? false,
             Class = TableParts.ClassOf(request) ?? TableClass.NotGiven,
             Throughput = Throughputs.Of(request, index: null, isProvisioned),

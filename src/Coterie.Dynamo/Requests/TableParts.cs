@@ -40,6 +40,11 @@ internal sealed class TableParts
     /// <summary>Validates the constraints that apply to a table's indexes as a whole.</summary>
     public static void CheckIndexes(ImmutableArray<ItemIndex> indexes, TableMode mode)
     {
+        if (mode == TableMode.Regional && !indexes.IsEmpty)
+        {
+            throw DynamoException.NotSupported("An index on a regional table", "an index needs one order of writes, as in a global table");
+        }
+
         if (mode != TableMode.Global && indexes.Any(static index => index.IsGlobal))
         {
             throw DynamoException.NotSupported("GlobalSecondaryIndexes on a leaderless table", "use a global table, or a local index");

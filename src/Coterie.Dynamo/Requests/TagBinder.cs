@@ -54,7 +54,8 @@ internal static class TagBinder
         "global" => TableMode.Global,
         "eventual" => TableMode.Eventual,
         "agreed" => TableMode.Agreed,
-        var other => throw ItemParser.Invalid($"The tag {ModeTag} is '{Quoted.Of(other)}'; it can be global, eventual or agreed"),
+        "regional" => TableMode.Regional,
+        var other => throw ItemParser.Invalid($"The tag {ModeTag} is '{Quoted.Of(other)}'; it can be global, eventual, agreed or regional"),
     };
 
     private static DynamoTable Resource(Fields request, DynamoScope scope)

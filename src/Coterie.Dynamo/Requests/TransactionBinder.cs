@@ -94,9 +94,12 @@ internal static class TransactionBinder
         }
 
         items.ForEach(item => UnsupportedFeatures.CheckNotEventual(item.Table, operation));
-        if (items.Find(static item => item.Table.Mode == TableMode.Agreed).Table is { } agreed && !items.TrueForAll(item => item.Key.Row.IsInPartitionOf(items[0].Key.Row)))
+        if (items.Find(static item => item.Table.UsesPaxos).Table is { } table
+            && !items.TrueForAll(item => item.Key.Row.IsInPartitionOf(items[0].Key.Row)))
         {
-            throw DynamoException.NotSupported($"{operation} over several partitions with the agreed table {agreed.Name}", "keep it to one partition, or use global tables");
+            throw DynamoException.NotSupported(
+                $"{operation} over several partitions with the {table.Mode.ToString().ToLowerInvariant()} table {table.Name}",
+                "keep it to one partition, or use global tables");
         }
     }
 }

@@ -65,6 +65,8 @@ internal sealed record StreamSettings(StreamImages? Images)
         var created = earlier.Select(static stream => stream.CreatedAt.ToUnixTimeMilliseconds() + 1).Append(scope.Now.ToUnixTimeMilliseconds()).Max();
         return mode == TableMode.Global
             ? new ItemStream(DateTimeOffset.FromUnixTimeMilliseconds(created), images)
-            : throw DynamoException.NotSupported($"{Specification} on an {mode.ToString().ToLowerInvariant()} table", "a stream needs the order of a global table's log");
+            : throw DynamoException.NotSupported(
+                $"{Specification} on {(mode == TableMode.Regional ? "a" : "an")} {mode.ToString().ToLowerInvariant()} table",
+                "a stream needs the order of a global table's log");
     }
 }

@@ -20,17 +20,23 @@ public enum TableMode : byte
 
     /// <summary>Leaderless: every write goes through Paxos among a majority of the replicas.</summary>
     Agreed,
+
+    /// <summary>Like <see cref="Agreed"/> within each data centre. Between data centres, the last write of a whole item wins.</summary>
+    Regional,
 }
 
 /// <summary>A table as DynamoDB clients see it, at one metadata epoch.</summary>
 public sealed class DynamoTable
 {
-
     /// <param name="entriesOf">Finds the table that stores an index's entries.</param>
     internal DynamoTable(KeyspaceSchema keyspace, TableSchema schema, Func<ItemEntries, TableSchema> entriesOf)
     {
         (Keyspace, Schema, Definition) = (keyspace, schema, (ItemTable)schema.Options.Items!);
         (Name, Key) = (ItemSchema.NameOf(schema), ItemSchema.KeyOf(schema));
+        Mode = keyspace.IsLeaderBased ? TableMode.Global
+            : Definition.IsRegional ? TableMode.Regional
+            : Definition.IsAgreed ? TableMode.Agreed
+            : TableMode.Eventual;
         Restore = TableRestore.Of(schema, Definition);
         IsBeingRestored = Restore is not null || RestoreMark.IsFilling(schema);
         Indexes = [.. Definition.Indexes.Select(index => new DynamoIndex(this, index, entriesOf(new ItemEntries(schema.Id, index.Name, index.Generation))))];
@@ -54,10 +60,21 @@ public sealed class DynamoTable
     /// <summary>Whether RestoreTableFromBackup or <c>coterie restore</c> has created the table and not finished it.</summary>
     public bool IsBeingRestored { get; }
 
-    public TableMode Mode => Keyspace.IsLeaderBased ? TableMode.Global : Definition.IsAgreed ? TableMode.Agreed : TableMode.Eventual;
+    public TableMode Mode { get; private set; }
+
+    /// <summary>Whether writes go through Paxos.</summary>
+    public bool UsesPaxos => Mode is TableMode.Agreed or TableMode.Regional;
 
     /// <summary>The resource on which permissions for this table are granted.</summary>
     public Resource Resource => Resource.OfTable(Schema.Keyspace, Schema.Name);
+
+    /// <summary>This agreed table, used as a regional one. That is for the records of transactions on regional tables.</summary>
+    public DynamoTable AsRegional()
+    {
+        var view = (DynamoTable)MemberwiseClone();
+        view.Mode = TableMode.Regional;
+        return view;
+    }
 
     public string ArnIn(string region) => ArnOf(Name, region);
 

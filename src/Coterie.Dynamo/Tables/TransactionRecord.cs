@@ -45,6 +45,9 @@ public sealed record TransactionRecord(string Name, Guid Attempt, TransactionSta
     /// <summary>Returns the record name for a transaction without a token. The name is longer than any token.</summary>
     public static string NameOf(Guid attempt) => $"attempt {attempt}";
 
+    /// <summary>Returns the record name for a transaction on a regional table. It is longer than any token.</summary>
+    public static string NameOf(string token, string datacenter) => $"transaction of the data centre {datacenter} with token {token}";
+
     /// <summary>Returns the key that represents a partition of a CQL table in <see cref="Items"/>.</summary>
     public static Item KeyOfPartition(ReadOnlyMemory<byte> key) => new(new() { [PartitionAttribute] = ItemValue.OfBytes(ItemKind.B, key) });
 

@@ -25,6 +25,12 @@ public sealed record ItemTable(string Name, DateTimeOffset CreatedAt) : ItemRole
     /// <summary>In a leaderless keyspace, whether every write goes through Paxos.</summary>
     public bool IsAgreed { get; init; }
 
+    /// <summary>Whether each data centre runs that Paxos by itself. Such a table is also <see cref="IsAgreed"/>.</summary>
+    public bool IsRegional { get; init; }
+
+    /// <summary>The format level that introduced regional tables.</summary>
+    public static FormatLevel RegionalSince { get; } = new(11);
+
     /// <summary>Whether deletion protection is enabled.</summary>
     public bool IsProtected { get; init; }
 
@@ -56,7 +62,8 @@ public sealed record ItemTable(string Name, DateTimeOffset CreatedAt) : ItemRole
     /// <summary>The latest <see cref="Generation"/> whose second backfill has finished, covering writes by nodes that learned of it late.</summary>
     public int Settled { get; init; }
 
-    public override FormatLevel LeastLevel => !Streams.IsEmpty ? FeedOptions.Since
+    public override FormatLevel LeastLevel => IsRegional ? RegionalSince
+        : !Streams.IsEmpty ? FeedOptions.Since
         : Reported != default ? ReportedSettings.Since
         : Indexes.Any(static index => index.Key.IsMultiAttribute) ? ItemKeySchema.MultiAttributeSince
         : Since;

@@ -15,6 +15,7 @@ internal static class ItemTableCodec
     private const int ClassMask = 0x06;
     private const int HasReported = 0x40;
     private const int HasStreams = 0x80;
+    private const int Regional = 0x20;
     private const int HasProvisioned = 0x01;
     private const int HasCeiling = 0x02;
     private const int HasWarm = 0x04;
@@ -62,8 +63,9 @@ internal static class ItemTableCodec
         writer.WriteInt32(table.Filled);
         writer.WriteInt32(table.Settled);
         writer.WriteBoolean(table.IsAgreed);
-        writer.WriteByte((byte)(
-            (table.IsProtected ? Protected : 0) | ((int)table.Class << ClassShift) | (table.Reported == default ? 0 : HasReported) | (table.Streams.IsEmpty ? 0 : HasStreams)));
+        var parts = (table.Reported == default ? 0 : HasReported) | (table.Streams.IsEmpty ? 0 : HasStreams);
+        var settings = (table.IsProtected ? Protected : 0) | (table.IsRegional ? Regional : 0) | ((int)table.Class << ClassShift);
+        writer.WriteByte((byte)(settings | parts));
         WriteThroughput(writer, table.Throughput);
         writer.WriteString(table.ExpiryAttribute ?? "");
         writer.WriteInt32(table.Tags.Count);
@@ -104,6 +106,7 @@ internal static class ItemTableCodec
         Settled = reader.ReadInt32(),
         IsAgreed = reader.ReadBoolean("agreed"),
         IsProtected = ReadProtected(ref reader, out var flags),
+        IsRegional = (flags & Regional) != 0,
         Class = (TableClass)((flags & ClassMask) >> ClassShift),
         Throughput = ReadThroughput(ref reader),
         ExpiryAttribute = ReadText(ref reader) is { Length: > 0 } attribute ? attribute : null,
@@ -121,7 +124,7 @@ internal static class ItemTableCodec
     private static bool ReadProtected(ref ByteReader reader, out byte flags)
     {
         flags = reader.ReadByte();
-        return Enum.IsDefined((TableClass)((flags & ~(HasReported | HasStreams)) >> ClassShift))
+        return Enum.IsDefined((TableClass)((flags & ~(HasReported | HasStreams | Regional)) >> ClassShift))
             ? (flags & Protected) != 0
             : throw new MalformedDataException($"a table with the flags {flags}");
     }

@@ -1,3 +1,4 @@
+using Coterie.Cluster.Ring;
 using Coterie.Cluster.Transport;
 using Coterie.Coordinator.Contention;
 using Coterie.Replica;
@@ -252,6 +253,7 @@ internal sealed class ReplicaRuntime : IAsyncDisposable
         var parts = new GroupParts
         {
             Self = _cluster.Self,
+            IsWitness = new Witnesses(_cluster.Metadata).Contains,
             Engine = _node.Engine,
             Writer = _node.Writer,
             Tables = _tables,

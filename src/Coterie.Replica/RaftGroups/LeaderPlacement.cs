@@ -23,7 +23,8 @@ internal sealed class LeaderPlacement(GroupId group, int self)
     /// <param name="isSick">True if it is sick or unfit. Requests suffer anyway then, so it tries at once and often.</param>
     /// <param name="members">The members that stay in the group, in order.</param>
     /// <param name="couldLead">Whether a member is healthy and caught up.</param>
-    public int? Next(bool isUnable, bool isSick, ImmutableArray<int> members, Func<int, bool> couldLead)
+    /// <param name="isWitness">Whether a member should lead only if no other can.</param>
+    public int? Next(bool isUnable, bool isSick, ImmutableArray<int> members, Func<int, bool> couldLead, Predicate<int>? isWitness = null)
     {
         _ticksUnable = isUnable ? _ticksUnable + 1 : 0;
         _ticksSinceAttempt = Math.Min(_ticksSinceAttempt + 1, TicksFirst);
@@ -33,7 +34,11 @@ internal sealed class LeaderPlacement(GroupId group, int self)
             return null;
         }
 
-        var target = Target(mustLeave: isSick || _ticksUnable >= TicksFirst, members, couldLead);
+        var mustLeave = isSick || _ticksUnable >= TicksFirst;
+        var regular = isWitness is null ? members : members.RemoveAll(isWitness);
+        var target = regular.IsEmpty || regular.Length == members.Length
+            ? Target(mustLeave, members, couldLead)
+            : Target(mustLeave || isWitness!(self), regular, couldLead) ?? (mustLeave ? Target(mustLeave, members, couldLead) : null);
         if (target is not null)
         {
             (_ticksToAttempt, _ticksSinceAttempt) = (TicksAfterAttempt, 0);

@@ -23,10 +23,11 @@ public sealed class MajorityRecovery(ClusterContext cluster, IMetadataChanger ch
     /// <param name="gone">The members that will not come back. Emptied members are found without being named.</param>
     /// <param name="isConfirmed">False only reports what may be lost.</param>
     /// <param name="accepted">The report that the operator has confirmed. No group restarts if more would be lost.</param>
+    /// <param name="datacenter">The lost data centre, if the members that are gone are all of its members. Keyspaces then drop it.</param>
     /// <returns>The possible data loss, and the reason if the takeover is refused.</returns>
     /// <exception cref="MetadataUnavailableException">The takeover did not finish in time. It may be repeated.</exception>
     public async Task<(RecoveryReport Report, string? Refusal)> TakeOverAsync(
-        ImmutableSortedSet<NodeId> gone, bool isConfirmed, RecoveryReport? accepted = null)
+        ImmutableSortedSet<NodeId> gone, bool isConfirmed, RecoveryReport? accepted = null, string? datacenter = null)
     {
         if (cluster.Metadata.Current.FormatLevel is var level && level < RestartGroups.Level)
         {
@@ -34,7 +35,7 @@ public sealed class MajorityRecovery(ClusterContext cluster, IMetadataChanger ch
         }
 
         var plan = await SurveyAsync(gone, isConfirmed: false);
-        var refusal = Refusal(plan);
+        var refusal = Refusal(plan, datacenter);
         if (refusal is not null || !isConfirmed)
         {
             return (plan.Report(), refusal);
@@ -44,7 +45,7 @@ public sealed class MajorityRecovery(ClusterContext cluster, IMetadataChanger ch
         accepted ??= plan.Report();
         while (plan.Awaited.Count > 0 || !plan.Report().LosesMoreThan(accepted))
         {
-            if (await StepAsync(plan) is not { } obstacle)
+            if (await StepAsync(plan, datacenter) is not { } obstacle)
             {
                 return (plan.Report(), null);
             }
@@ -61,7 +62,7 @@ public sealed class MajorityRecovery(ClusterContext cluster, IMetadataChanger ch
         return (plan.Report(), "more would be lost than you have confirmed, so no Raft group was restarted. Repeat the command to see it");
     }
 
-    private string? Refusal(RecoveryPlan plan)
+    private string? Refusal(RecoveryPlan plan, string? datacenter)
     {
         if (plan.Removal.Gone.Where(cluster.Liveness.IsAlive).ToList() is [_, ..] alive)
         {
@@ -74,18 +75,26 @@ public sealed class MajorityRecovery(ClusterContext cluster, IMetadataChanger ch
                 + "Start them, or name them too if they will not come back";
         }
 
-        var problem = plan.Removal.Gone.IsEmpty ? null : plan.Removal.Problem(cluster.Metadata.Current);
+        var problem = plan.Removal.Gone.IsEmpty || datacenter is not null ? null : plan.Removal.Problem(cluster.Metadata.Current);
         return problem is not null && plan.Report() is { Groups: > 0, LacksVoters: false }
             ? $"{problem}. Or start them with empty disks. Either way, then run take-over without names to restart the Raft groups"
             : problem;
     }
 
     /// <returns>Why another step is needed; null if the takeover is finished.</returns>
-    private async Task<string?> StepAsync(RecoveryPlan plan)
+    private async Task<string?> StepAsync(RecoveryPlan plan, string? datacenter)
     {
-        if (!plan.Removal.Gone.IsEmpty)
+        const string NotRestarted = "the Raft groups have not restarted yet";
+        var metadata = cluster.Metadata.Current;
+        if (!plan.Removal.Gone.IsEmpty && (datacenter is null || plan.Removal.Problem(metadata) is null))
         {
-            return await TryChangeAsync(plan.Removal) ?? "the Raft groups have not restarted yet";
+            return await TryChangeAsync(plan.Removal) ?? NotRestarted;
+        }
+
+        var heir = metadata.Nodes[cluster.Self].Datacenter;
+        if (datacenter is not null && DatacenterRemoval.Changes(metadata, datacenter, heir).ToList() is [_, ..] changes)
+        {
+            return await TryChangesAsync(changes) ?? NotRestarted;
         }
 
         if (plan.Awaited is [_, ..] awaited)
@@ -96,7 +105,21 @@ public sealed class MajorityRecovery(ClusterContext cluster, IMetadataChanger ch
         return plan.Restart() is { } restart ? await TryChangeAsync(restart) : null;
     }
 
-    private async Task<string?> TryChangeAsync(MembershipChange change)
+    /// <returns>Why one of the changes failed; null if none did.</returns>
+    private async Task<string?> TryChangesAsync(List<MetadataChange> changes)
+    {
+        foreach (var change in changes)
+        {
+            if (await TryChangeAsync(change) is { } problem)
+            {
+                return problem;
+            }
+        }
+
+        return null;
+    }
+
+    private async Task<string?> TryChangeAsync(MetadataChange change)
     {
         try
         {

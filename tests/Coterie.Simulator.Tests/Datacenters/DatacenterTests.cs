@@ -7,6 +7,9 @@ namespace Coterie.Simulator.Tests.Datacenters;
 public sealed class DatacenterTests
 {
     [Fact]
+    public void A_region_that_is_away_stops_only_what_needs_it_and_catches_up() => new RegionRun().MustHold(16, "region lost", "region cut off");
+
+    [Fact]
     [Quick]
     public void With_local_quorums_each_data_centre_is_linearizable_by_itself() =>
         RegisterRuns.LocalQuorums.MustHold(8, "fault: isolated", "mutation missed", "repair sent");

@@ -73,11 +73,11 @@ internal sealed class Script
     public List<long> Longs(string select, ushort level = RegisterWorkloadOptions.Quorum, int node = 0) =>
         [.. Must(new CqlRequest(select, level), node).Rows.Select(static row => BinaryPrimitives.ReadInt64BigEndian(row[0]))];
 
-    /// <summary>Sends a request of DynamoDB's API to the first node, once.</summary>
-    public DynamoReply AskDynamo(string operation, string json)
+    /// <summary>Sends a request of DynamoDB's API once.</summary>
+    public DynamoReply AskDynamo(string operation, string json, int node = 0)
     {
         var client = new DynamoClient(_client, Cluster.Simulation.RandomStream($"dynamo {Now.UtcTicks}"));
-        return Cluster.Simulation.Run(_client, () => client.AskAsync(Cluster.Nodes[0], operation, json, Limit), 2 * Limit);
+        return Cluster.Simulation.Run(_client, () => client.AskAsync(Cluster.Nodes[node], operation, json, Limit), 2 * Limit);
     }
 
     public void Wait(double seconds) => Cluster.Simulation.RunFor(TimeSpan.FromSeconds(seconds));

@@ -17,7 +17,11 @@ public enum RequestEnd
 
 /// <param name="Name">The name under which a report groups such requests.</param>
 /// <param name="IsPlain">Whether it is a plain leaderless read or write, which must succeed from the start of a fault.</param>
-public sealed record RequestClass(string Name, bool IsPlain = false);
+public sealed record RequestClass(string Name, bool IsPlain = false)
+{
+    /// <summary>Whether the request needs only the nodes of its own data centre.</summary>
+    public bool IsLocal { get; init; }
+}
 
 /// <param name="Node">The name of the node to which the request was sent.</param>
 /// <param name="Text">The error message, if the request did not succeed.</param>

@@ -26,6 +26,9 @@ public sealed partial class DotNetClients(SimulatedCluster cluster, ClientKind k
 {
     private readonly Dictionary<SimulatedProcess, CoterieClient> _clients = [];
 
+    /// <summary>Further settings of each client's connection string.</summary>
+    public string Settings { get; init; } = "";
+
     public async Task<CqlAnswer> QueryAsync(SimulatedProcess process, CqlRequest request, TimeSpan timeout)
     {
         // Compared numbers become bound values, so that statements are prepared and routed by token.
@@ -59,7 +62,7 @@ public sealed partial class DotNetClients(SimulatedCluster cluster, ClientKind k
     {
         if (!_clients.TryGetValue(process, out var client))
         {
-            var options = CoterieClientOptions.Parse($"Contact Points={string.Join(',', cluster.CqlAddresses.Take(3))};Connection Timeout=1");
+            var options = CoterieClientOptions.Parse($"Contact Points={string.Join(',', cluster.CqlAddresses.Take(3))};Connection Timeout=1;{Settings}");
             (options.Logging, options.Keyspace) = (new Situations(cluster.Probes), keyspace);
             _clients[process] = client = new CoterieClient(options, new ClientEnvironment(
                 process.Time,

@@ -44,9 +44,12 @@ public sealed record SimulatedClusterOptions
         DatacenterSizes.SelectMany(static (size, index) => Enumerable.Repeat($"dc{index + 1}", size)).ElementAtOrDefault(number - 1)
         ?? $"dc{((number - 1) % Datacenters) + 1}";
 
+    /// <inheritdoc cref="InRegions"/>
+    public static SimulatedClusterOptions Regions(params int[] sizes) => new SimulatedClusterOptions().InRegions(sizes);
+
     /// <summary>A cluster with these numbers of nodes in data centres that are a round trip of 70 ms apart.</summary>
-    public static SimulatedClusterOptions Regions(params int[] sizes) =>
-        new() { Nodes = sizes.Sum(), Datacenters = sizes.Length, DatacenterSizes = sizes, Distance = TimeSpan.FromMilliseconds(35) };
+    public SimulatedClusterOptions InRegions(params int[] sizes) =>
+        this with { Nodes = sizes.Sum(), Datacenters = sizes.Length, DatacenterSizes = sizes, Distance = TimeSpan.FromMilliseconds(35) };
 
     /// <summary>The maximum initial offset of a node's wall clock.</summary>
     public TimeSpan ClockOffsetMax { get; init; } = TimeSpan.FromMilliseconds(20);

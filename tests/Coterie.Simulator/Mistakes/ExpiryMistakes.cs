@@ -17,6 +17,15 @@ public static class ExpiryMistakes
     /// <summary>In an eventual table, a removal uses the current time instead of the timestamp of the expired version.</summary>
     public static Coordinators StampedByClock(SimulatedNode node, Coordinators own) => new FreshRemovals(node, own).All;
 
+    /// <summary>In a regional table, the node's own rewrites get a fresh timestamp, as a client's write does.</summary>
+    public static Coordinators RewritesGetFreshTimestamps(SimulatedNode node, Coordinators own) => new FreshRewrites(node, own).All;
+
+    private sealed class FreshRewrites(SimulatedNode node, Coordinators own) : WrappedCoordinators(node, own)
+    {
+        public override ValueTask<ConditionalOutcome> WriteAsync(ConditionalRequest request) =>
+            base.WriteAsync(request with { KeepsTimestamps = false });
+    }
+
     private sealed class TrustedSearch(SimulatedNode node, Coordinators own) : WrappedCoordinators(node, own)
     {
         private IReadOnlyList<PartitionRows> _due = [];

@@ -41,6 +41,7 @@ public static class RunCatalog
         ["registers-each-quorum"] = RegisterRuns.EachQuorumWrites,
         ["registers-logged-in"] = RegisterRuns.LoggedIn,
         ["registers-unsynced"] = RegisterRuns.Unsynced,
+        ["regions"] = new RegionRun(),
         ["leaders"] = new LeaderRun(),
         ["leaders-short-logs"] = LeaderRun.ShortLogs,
         ["leaders-lost-disks"] = LeaderRun.LostDisks,

@@ -16,6 +16,9 @@ internal sealed class PeerLatency
     private long _updated;
     private int _outstanding;
 
+    /// <summary>Where the replica is, cached for each read's ranking; null before the first.</summary>
+    public PeerPlace? Place { get; set; }
+
     public void Asked() => Interlocked.Increment(ref _outstanding);
 
     public void Answered(TimeSpan after, long timestamp, bool failed)
@@ -36,3 +39,6 @@ internal sealed class PeerLatency
         return faded * (1 + Volatile.Read(ref _outstanding));
     }
 }
+
+/// <param name="Members">The metadata's members from which this was computed.</param>
+internal sealed record PeerPlace(object Members, bool IsInOtherRack);

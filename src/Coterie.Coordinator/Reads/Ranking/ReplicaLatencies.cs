@@ -1,17 +1,21 @@
 using System.Collections.Concurrent;
 using Coterie.Cluster.Membership;
+using Coterie.Cluster.Metadata;
 using Coterie.Cluster.Ring;
 
 namespace Coterie.Coordinator.Reads.Ranking;
 
 /// <summary>
 /// Ranks replicas for reads by recent latency. The local replica comes first unless it is much slower, since it needs no network. Ties keep
-/// the placement order. Sick peers come last, however fast they read.
+/// the placement order. Replicas in other racks come next, because traffic between zones costs money, and sick peers come last.
 /// </summary>
-internal sealed class ReplicaLatencies(NodeId local, ILiveness liveness, TimeProvider time)
+internal sealed class ReplicaLatencies(NodeId local, IMetadataView metadata, ILiveness liveness, TimeProvider time)
 {
     /// <summary>How many times slower than another replica the local one may be and still rank first.</summary>
     private const double LocalAdvantage = 8;
+
+    /// <summary>By how many microseconds a replica in another rack must be faster to rank before one in this rack.</summary>
+    private const double OtherRackPenalty = 5_000;
 
     /// <summary>More than any latency, in microseconds.</summary>
     private const double SickPenalty = 1e12;
@@ -51,9 +55,22 @@ internal sealed class ReplicaLatencies(NodeId local, ILiveness liveness, TimePro
         ranked[place] = slot;
     }
 
+    private bool IsInOtherRack(NodeId node, PeerLatency peer)
+    {
+        var nodes = metadata.Current.Nodes;
+        if (peer.Place is not { } place || !ReferenceEquals(place.Members, nodes))
+        {
+            var (own, other) = (nodes.GetValueOrDefault(local), nodes.GetValueOrDefault(node));
+            peer.Place = place = new PeerPlace(nodes, (own?.Datacenter, own?.Rack) != (other?.Datacenter, other?.Rack));
+        }
+
+        return place.IsInOtherRack;
+    }
+
     private double Score(NodeId node, long now)
     {
-        var score = Of(node).Score(time, now);
+        var peer = Of(node);
+        var score = peer.Score(time, now) + (IsInOtherRack(node, peer) ? OtherRackPenalty : 0);
 
         // Subtracting 1 makes the local replica rank first when there are no samples yet.
         return node == local ? (score / LocalAdvantage) - 1 : liveness.IsHealthy(node) ? score : score + SickPenalty;

@@ -67,6 +67,9 @@ internal sealed class ClusterSurvey
             .Concat(UpkeepFindings.Of(this))
             .OrderByDescending(static finding => finding.Outage),
     ];
+
+    /// <summary>The weak points of the layout. They are kept apart, so that a healthy cluster has no findings.</summary>
+    public IReadOnlyList<Finding> Advice() => [.. LayoutAdvice.Of(this)];
 }
 
 /// <summary>The JSON context of the reports that only findings need.</summary>

@@ -54,5 +54,7 @@ internal static class FindingKinds
     public const string FeedBehind = "feed-behind";
     public const string ProcessorBehind = "processor-behind";
     public const string BackupsFail = "backups-fail";
+    public const string DatacenterNeeded = "datacenter-needed";
+    public const string UnevenRacks = "uneven-racks";
     public const string UnsafeToStop = "unsafe-to-stop";
 }

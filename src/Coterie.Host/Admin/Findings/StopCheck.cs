@@ -4,18 +4,19 @@ using static Coterie.Host.Admin.Findings.FindingText;
 
 namespace Coterie.Host.Admin.Findings;
 
-/// <summary>Answers "can I stop this node now?" with the findings that stopping it would cause.</summary>
+/// <summary>Answers "can I stop these nodes now?" with the findings that stopping them would cause.</summary>
 internal static class StopCheck
 {
-    /// <returns>The reasons not to stop the member; none if it is safe.</returns>
-    public static IReadOnlyList<Finding> Of(ClusterSurvey survey, Member member)
+    /// <returns>The reasons not to stop the members together; none if it is safe.</returns>
+    public static IReadOnlyList<Finding> Of(ClusterSurvey survey, params IReadOnlyList<Member> members)
     {
-        if (member.Peer.Removed)
+        var stopped = members.Where(static member => !member.Peer.Removed).ToHashSet();
+        if (stopped.Count == 0)
         {
             return [];
         }
 
-        if (member.Absence == Trouble.Down)
+        if (stopped.All(static member => member.Absence == Trouble.Down))
         {
             // A minority cannot tell dead nodes from the other side of a partition, which clients may still use.
             var owners = survey.Members.Where(static other => !other.Peer.Removed).ToList();
@@ -25,14 +26,18 @@ internal static class StopCheck
         }
 
         return survey.Placement is { } placement
-            ? [.. Quorums(survey, placement, member), .. Work(survey, member)]
+            ? [.. Quorums(survey, placement, stopped), .. Work(survey, stopped)]
             : [Reason("The effect is not known", "the contact node is starting, or runs a version before 0.11.0", "Ask another node.")];
     }
 
-    private static IEnumerable<Finding> Quorums(ClusterSurvey survey, PlacementReport placement, Member member)
+    private static IEnumerable<Finding> Quorums(ClusterSurvey survey, PlacementReport placement, HashSet<Member> stopped)
     {
+        // Requests at a local level go to a node of that data centre, so there are none once all of them are stopped.
+        var unused = survey.Members.GroupBy(static member => member.Peer.Datacenter)
+            .Where(same => same.Count() > 1 && stopped.IsSupersetOf(same)).Select(static same => PlacementReport.LocalLevelOf(same.Key));
         var lost =
             from layout in placement.Layouts
+            where !unused.Contains(layout.Level)
             let quorums = layout.Quorums.Where(IsLost).ToList()
             where quorums.Count > 0
             group layout by (layout.Level, Why: Explain(quorums)) into same
@@ -49,28 +54,29 @@ internal static class StopCheck
             yield return Reason("Changes of the schema, the roles and the members would fail", cause, next);
         }
 
-        bool IsLost(QuorumReport quorum) => quorum.Nodes.Contains(member.Peer.Id)
-            && QuorumFindings.Spare(survey, quorum, other => other == member ? Trouble.Down : TroubleOf(other)) < 0;
+        bool IsLost(QuorumReport quorum) => survey.MembersOf(quorum.Nodes).Exists(stopped.Contains)
+            && QuorumFindings.Spare(survey, quorum, other => stopped.Contains(other) ? Trouble.Down : TroubleOf(other)) < 0;
 
         (string Cause, string Next) Explain(List<QuorumReport> quorums) =>
             survey.MembersOf(quorums.SelectMany(static quorum => quorum.Nodes))
-                .FindAll(other => other != member && TroubleOf(other) is not null) is [_, ..] troubled
+                .FindAll(other => !stopped.Contains(other) && TroubleOf(other) is not null) is [_, ..] troubled
                 ? (Describe(troubled, TroubleOf), $"First mend or wait for {List(troubled)}.")
                 : ($"a quorum needs {quorums[0].Needed} of {Count(quorums[0].Nodes.Count, "node")}",
-                    "Keep three copies on at least three nodes, or accept the outage.");
+                    stopped.Count > 1 ? "Stop fewer nodes at a time, or accept the outage."
+                    : "Keep three copies on at least three nodes, or accept the outage.");
     }
 
-    /// <summary>Finds the work that needs the member, or that must end before the next node can be spared.</summary>
-    private static IEnumerable<Finding> Work(ClusterSurvey survey, Member member)
+    /// <summary>Finds the work that needs the members, or that must end before the next node can be spared.</summary>
+    private static IEnumerable<Finding> Work(ClusterSurvey survey, HashSet<Member> stopped)
     {
-        var others = survey.Members.Where(other => other != member && other.IsUp).ToList();
+        var others = survey.Members.Where(other => !stopped.Contains(other) && other.IsUp).ToList();
         if (others.FindAll(static other => other.IsRecovering) is [_, ..] incomplete)
         {
             var cause = Describe(incomplete, static _ => Trouble.Incomplete);
             yield return Reason("A recovery would pause, because it needs every other replica", cause, "Wait until it has ended.");
         }
 
-        if (survey.Newest!.Moving is not null && member.WriteTrouble is null)
+        if (survey.Newest!.Moving is not null && stopped.Any(static member => member.WriteTrouble is null))
         {
             yield return Reason("A move of data would pause", "nodes are joining or leaving, or replication is changing", "Wait for it.");
         }

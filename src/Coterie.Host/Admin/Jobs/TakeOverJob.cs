@@ -29,10 +29,14 @@ internal sealed class TakeOverJob(CoterieNode node)
             return AdminAnswer.NotReady;
         }
 
+        var members = node.Metadata.Nodes.Values.Where(member => member.Datacenter == request.Datacenter).Select(static one => one.Id);
         try
         {
             var (report, refusal) = await recovery.TakeOverAsync(
-                [.. named.Select(id => new NodeId(Guid.Parse(id)))], isConfirmed: request.Accepted is not null, request.Accepted);
+                [.. named.Select(id => new NodeId(Guid.Parse(id))), .. members],
+                isConfirmed: request.Accepted is not null,
+                request.Accepted,
+                request.Datacenter);
             return refusal is null ? Json(report) : AdminAnswer.Text(409, refusal);
         }
         catch (MetadataUnavailableException unavailable)
@@ -97,7 +101,12 @@ internal sealed class TakeOverJob(CoterieNode node)
 
 /// <param name="Accepted">The answer to an earlier request, which confirms its losses. Null only asks for them.</param>
 [JsonUnmappedMemberHandling(JsonUnmappedMemberHandling.Disallow)]
-internal sealed record RecoverRequest(IReadOnlyList<string> Gone, RecoveryReport? Accepted = null);
+internal sealed record RecoverRequest(IReadOnlyList<string> Gone, RecoveryReport? Accepted = null)
+{
+    /// <summary>A data centre to give up, with all its members. Left out if null, because nodes before 0.12.0 refuse it.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Datacenter { get; init; }
+}
 
 [JsonSourceGenerationOptions(JsonSerializerDefaults.Web, RespectNullableAnnotations = true, RespectRequiredConstructorParameters = true)]
 [JsonSerializable(typeof(RecoverRequest))]

@@ -41,7 +41,7 @@ internal static class ClusterReports
             metadata.Epoch.Value,
             self.ToString(),
             processId,
-            cqlOpen && SeesMajority(metadata, liveness),
+            cqlOpen && MemberMajority.IsSeen(metadata, liveness),
             uptime.TotalSeconds,
             loadBytes,
             nodes);
@@ -134,13 +134,6 @@ internal static class ClusterReports
             })
             .ToList();
         return new RingReport(metadata.ClusterName, metadata.Epoch.Value, nodes);
-    }
-
-    /// <summary>Whether a majority of the members is alive, counting only those that own tokens and are not removed.</summary>
-    public static bool SeesMajority(ClusterMetadata metadata, ILiveness liveness)
-    {
-        var members = metadata.Nodes.Values.Where(node => !node.Tokens.IsEmpty && !metadata.Ring.Gone.Contains(node.Id)).ToList();
-        return metadata.IsBootstrapped && members.Count(node => liveness.IsAlive(node.Id)) > members.Count / 2;
     }
 
     public static bool SeesAll(ClusterMetadata metadata, ILiveness liveness) =>

@@ -37,6 +37,17 @@ internal sealed record PlacementReport(string ClusterId, long Epoch, QuorumRepor
         };
     }
 
+    public static string LocalLevelOf(string datacenter) => $"LOCAL_QUORUM in {datacenter}";
+
+    /// <summary>For each keyspace with tables, the fraction of its keys that the node stores.</summary>
+    public SortedDictionary<string, double> SharesOf(string node) => new(
+        (from layout in Layouts
+         where layout.Level == "QUORUM"
+         let share = layout.ShareOf(node)
+         from keyspace in layout.Keyspaces
+         select (keyspace, share)).ToDictionary(StringComparer.Ordinal),
+        StringComparer.Ordinal);
+
     private static IEnumerable<(string Key, List<QuorumReport> Quorums)> QuorumsOf(KeyspaceSchema keyspace, ReplicaMap map) =>
         from range in map.Ranges
         let share = ((double)range.End.Value - range.Start.Value) / Math.ScaleB(1, 64)
@@ -52,7 +63,7 @@ internal sealed record PlacementReport(string ClusterId, long Epoch, QuorumRepor
         {
             foreach (var (datacenter, needed) in majorities)
             {
-                yield return ($"LOCAL_QUORUM in {datacenter}", Among(other => other == datacenter, needed));
+                yield return (LocalLevelOf(datacenter), Among(other => other == datacenter, needed));
             }
         }
 
@@ -69,7 +80,11 @@ internal sealed record PlacementReport(string ClusterId, long Epoch, QuorumRepor
 
 /// <summary>The quorums of keyspaces whose replicas are placed alike.</summary>
 /// <param name="Level">"QUORUM", or "LOCAL_QUORUM in" and a data centre.</param>
-internal sealed record LayoutReport(IReadOnlyList<string> Keyspaces, string Level, IReadOnlyList<QuorumReport> Quorums);
+internal sealed record LayoutReport(IReadOnlyList<string> Keyspaces, string Level, IReadOnlyList<QuorumReport> Quorums)
+{
+    /// <summary>The fraction of all keys for which the node is one of the replicas.</summary>
+    public double ShareOf(string node) => Math.Min(1, Quorums.Where(quorum => quorum.Nodes.Contains(node)).Sum(static quorum => quorum.Share));
+}
 
 /// <param name="Nodes">The ids of the replicas.</param>
 /// <param name="Needed">How many of them must answer.</param>

@@ -162,6 +162,9 @@ public sealed record RingNode(string Id, string Datacenter, string Rack, string 
     /// <summary>The node's membership state: one of the constants of <see cref="Admin.Membership"/>.</summary>
     public string Membership { get; init; } = Admin.Membership.Member;
 
+    /// <summary>The fraction of each keyspace's keys that the node stores, from 0 to 1. Null before version 0.12.0.</summary>
+    public IReadOnlyDictionary<string, double>? Stores { get; init; }
+
     /// <inheritdoc cref="PeerReport.Name"/>
     public string? Name { get; init; }
 

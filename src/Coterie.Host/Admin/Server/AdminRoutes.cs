@@ -12,6 +12,7 @@ using Coterie.Host.Admin.Trees;
 using Coterie.Host.Configuration;
 using Coterie.Host.Network;
 using Coterie.Host.Network.Tls;
+using Coterie.Model.Metadata;
 using Coterie.Node;
 using Coterie.Storage;
 using Microsoft.AspNetCore.Http;
@@ -51,8 +52,7 @@ internal static class AdminRoutes
             ["/api/format"] = (_, _) => new(new FormatJobs(node, engine).Report()),
             ["/api/dropped"] = (_, _) => new(new DropRoutes(node, engine, options.Drops.KeepFor).List()),
             ["/api/recovery"] = (_, _) => new TakeOverJob(node).InspectAsync(),
-            ["/api/ring"] = (_, _) => new(Json(
-                JsonSerializer.Serialize(ClusterReports.Ring(node.Metadata, LivenessOf(node)), AdminJson.Default.RingReport))),
+            ["/api/ring"] = (_, _) => new(Ring(node, options.Datacenter)),
             ["/api/replicas"] = (query, _) => new(Replicas(node, query, options.Datacenter)),
             [PlacementReport.Path] = (_, _) => new(Placement(node, options.Datacenter)),
             [ProcessorsReport.Path] = (_, _) => ProcessorsAsync(node),
@@ -145,14 +145,21 @@ internal static class AdminRoutes
     private static AdminAnswer Placement(CoterieNode node, string datacenter)
     {
         var metadata = node.Metadata;
-        if (!metadata.IsBootstrapped)
-        {
-            return AdminAnswer.NotReady;
-        }
-
-        var report = PlacementReport.Of(metadata, keyspace => node.Maps?.For(keyspace.Name) ?? ReplicaMap.Create(metadata, keyspace, datacenter));
-        return Json(JsonSerializer.Serialize(report, SurveyJson.Default.PlacementReport));
+        return metadata.IsBootstrapped
+            ? Json(JsonSerializer.Serialize(PlacementOf(node, metadata, datacenter), SurveyJson.Default.PlacementReport))
+            : AdminAnswer.NotReady;
     }
+
+    private static AdminAnswer Ring(CoterieNode node, string datacenter)
+    {
+        var metadata = node.Metadata;
+        var (ring, placement) = (ClusterReports.Ring(metadata, LivenessOf(node)), PlacementOf(node, metadata, datacenter));
+        var nodes = ring.Nodes.Select(one => one with { Stores = placement.SharesOf(one.Id) });
+        return Json(JsonSerializer.Serialize(ring with { Nodes = [.. nodes] }, AdminJson.Default.RingReport));
+    }
+
+    private static PlacementReport PlacementOf(CoterieNode node, ClusterMetadata metadata, string datacenter) =>
+        PlacementReport.Of(metadata, keyspace => node.Maps?.For(keyspace.Name) ?? ReplicaMap.Create(metadata, keyspace, datacenter));
 
     private static async ValueTask<AdminAnswer> ProcessorsAsync(CoterieNode node)
     {
@@ -171,9 +178,10 @@ internal static class AdminRoutes
     private static AdminAnswer Ready(CoterieNode node, IQueryCollection query)
     {
         var needsMajority = true;
-        if (query.TryGetValue("majority", out var given) && !bool.TryParse(given, out needsMajority))
+        var isLocal = query["majority"] == "local";
+        if (query.TryGetValue("majority", out var given) && !isLocal && !bool.TryParse(given, out needsMajority))
         {
-            return AdminAnswer.Text(400, "majority must be true or false");
+            return AdminAnswer.Text(400, "majority must be true, false or local");
         }
 
         if (node.Watchdog.Problem is not null)
@@ -204,9 +212,13 @@ internal static class AdminRoutes
             return AdminAnswer.Text(503, "not ready: this node has not recovered the Paxos state it lost");
         }
 
-        return !needsMajority || ClusterReports.SeesMajority(node.Metadata, LivenessOf(node))
+        var hasMajority = isLocal
+            ? MemberMajority.IsSeenBeside(node.Id, node.Metadata, LivenessOf(node))
+            : MemberMajority.IsSeen(node.Metadata, LivenessOf(node));
+        var nodes = isLocal ? "this data centre's nodes" : "the nodes";
+        return !needsMajority || hasMajority
             ? AdminAnswer.Text(200, "ready")
-            : AdminAnswer.Text(503, "not ready: fewer than a majority of the nodes are seen alive");
+            : AdminAnswer.Text(503, $"not ready: fewer than a majority of {nodes} are seen alive");
     }
 
     private static AdminAnswer Json(string body) => new(200, AdminAnswer.Json, body);

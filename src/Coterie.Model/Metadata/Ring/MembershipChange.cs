@@ -33,6 +33,15 @@ public sealed record FinishLeaving(NodeId Node) : MembershipChange
     public override FormatLevel LeastLevel => Level;
 }
 
+/// <summary>Adds a member to the voters, or removes one. Only a vacancy is filled, and only one of five voters is removed.</summary>
+public sealed record SetVoter(NodeId Node, bool IsVoter) : MembershipChange
+{
+    /// <summary>The format level from which voters are spread over data centres.</summary>
+    public static FormatLevel Level { get; } = new(11);
+
+    public override FormatLevel LeastLevel => Level;
+}
+
 /// <summary>Cancels a member's removal. Refused if it has already left or was declared permanently dead.</summary>
 public sealed record KeepNode(NodeId Node) : MembershipChange;
 

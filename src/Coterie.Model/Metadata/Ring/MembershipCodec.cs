@@ -25,6 +25,7 @@ internal static class MembershipCodec
         TakeOver = 12,
         RestartGroups = 13,
         FinishLeaving = 14,
+        SetVoter = 15,
     }
 
     public static void Write(IBufferWriter<byte> writer, MembershipChange change)
@@ -50,6 +51,11 @@ internal static class MembershipCodec
             case KeepNode keep:
                 writer.WriteByte((byte)Kind.KeepNode);
                 writer.WriteNode(keep.Node);
+                break;
+            case SetVoter voter:
+                writer.WriteByte((byte)Kind.SetVoter);
+                writer.WriteNode(voter.Node);
+                writer.WriteBoolean(voter.IsVoter);
                 break;
             case FinishLeaving finish:
                 writer.WriteByte((byte)Kind.FinishLeaving);
@@ -157,6 +163,8 @@ internal static class MembershipCodec
                 return new RemoveNode(node, reader.ReadBoolean("whether it is gone"));
             case Kind.KeepNode:
                 return new KeepNode(reader.ReadNode());
+            case Kind.SetVoter:
+                return new SetVoter(reader.ReadNode(), reader.ReadBoolean("is voter"));
             case Kind.FinishLeaving:
                 return new FinishLeaving(reader.ReadNode());
             case Kind.BeginRingChange:

@@ -13,6 +13,7 @@ internal static class MembershipTransition
         AddNode add => Add(metadata, add),
         RemoveNode remove => Remove(metadata, remove),
         FinishLeaving finish => Finish(metadata, finish),
+        SetVoter voter => VoterPlacement.Apply(metadata, voter),
         KeepNode keep => Keep(metadata, keep),
         BeginRingChange begin => Begin(metadata, begin),
         StepRingChange step => Step(metadata, step),
@@ -96,7 +97,7 @@ internal static class MembershipTransition
         ring = ring with { Leaving = ring.Leaving.Add(node.Id), Gone = remove.IsGone ? ring.Gone.Add(node.Id) : ring.Gone };
         return ring.Leaving.Count == metadata.Ring.Leaving.Count && ring.Gone.Count == metadata.Ring.Gone.Count
             ? new ChangeOutcome(metadata, false, ChangeRefusal.None, "")
-            : Done(WithVoters(WithoutIdle(metadata with { Ring = ring })));
+            : Done(VoterPlacement.Refilled(WithoutIdle(metadata with { Ring = ring })));
     }
 
     private static ChangeOutcome Remove(ClusterMetadata metadata, TakeOver taking)
@@ -104,7 +105,7 @@ internal static class MembershipTransition
         var gone = taking.Gone.Intersect(metadata.Nodes.Keys);
         var ring = metadata.Ring with { Leaving = metadata.Ring.Leaving.Union(gone), Gone = metadata.Ring.Gone.Union(gone) };
         var taken = Fence(metadata with { Epoch = taking.EpochAfter(metadata.Epoch), Ring = ring }, taking.Loss);
-        return Done(WithVoters(WithoutIdle(Joined(taken))));
+        return Done(VoterPlacement.Refilled(WithoutIdle(Joined(taken))));
     }
 
     private static ChangeOutcome Finish(ClusterMetadata metadata, FinishLeaving finish) =>
@@ -136,7 +137,8 @@ internal static class MembershipTransition
         // Cancel any move of ranges away from the node. If its ranges have already moved, the node later gets ranges as a new member would.
         ring = ring with { Leaving = ring.Leaving.Remove(node.Id), Departing = ring.Departing.Remove(node.Id) };
         var kept = metadata with { Ring = ring };
-        return Done(WithVoters(!node.Tokens.IsEmpty && ring.Change?.Tokens.ContainsKey(node.Id) == false ? Cancelled(kept) : kept));
+        var isMovingAway = !node.Tokens.IsEmpty && ring.Change?.Tokens.ContainsKey(node.Id) == false;
+        return Done(VoterPlacement.Refilled(isMovingAway ? Cancelled(kept) : kept));
     }
 
     private static ChangeOutcome Change(ClusterMetadata metadata, ChangeRack change)
@@ -292,7 +294,7 @@ internal static class MembershipTransition
         var heldBack = ring.Tenures.Values.SelectMany(static tenures => tenures.HeldBack).SelectMany(static tenure => tenure.HeldBack!.All).ToHashSet();
         var idle = ring.Leaving.Where(node => metadata.Nodes[node].Tokens.IsEmpty && !heldBack.Contains(node) && leaders?.Groups.Values.Any(roster => roster.Has(node)) != true).ToList();
         var marked = metadata with { Ring = ring with { Departing = [.. idle], Leaders = leaders } };
-        return WithVoters(Without(marked, metadata.FormatLevel < FinishLeaving.Level ? [.. idle] : ring.Gone.Intersect(idle)));
+        return VoterPlacement.Refilled(Without(marked, metadata.FormatLevel < FinishLeaving.Level ? [.. idle] : ring.Gone.Intersect(idle)));
     }
 
     /// <summary>Removes members that own no data.</summary>
@@ -311,29 +313,6 @@ internal static class MembershipTransition
                 Change = change is null ? null : change with { Absent = change.Absent.Except(nodes) },
             },
         };
-    }
-
-    /// <summary>Updates the metadata voters: keeps those that are neither gone nor departing, and adds more up to the limit, spread over racks. Only token owners are added, so
-    /// that a new node that never comes up cannot become a voter.</summary>
-    private static ClusterMetadata WithVoters(ClusterMetadata metadata)
-    {
-        var members = metadata.Nodes.Values.Where(node => !node.Tokens.IsEmpty && !metadata.Ring.Leaving.Contains(node.Id)).ToList();
-        var former = metadata.Ring.Gone.Union(metadata.Ring.Departing);
-        var voters = metadata.Voters.Where(voter => metadata.MemberAt(voter) is { } member && !former.Contains(member)).ToList();
-        while (voters.Count < Limits.VotersMax)
-        {
-            var next = members.Where(node => !voters.Contains(node.PeerAddress))
-                .OrderBy(node => members.Count(other => voters.Contains(other.PeerAddress) && other.Datacenter == node.Datacenter && other.Rack == node.Rack))
-                .ThenBy(static node => node.Id).FirstOrDefault();
-            if (next is null)
-            {
-                break;
-            }
-
-            voters.Add(next.PeerAddress);
-        }
-
-        return voters.SequenceEqual(metadata.Voters) ? metadata : metadata with { Voters = [.. voters] };
     }
 
     private static string? TokensProblem(ImmutableSortedDictionary<NodeId, ImmutableArray<Token>> tokens)

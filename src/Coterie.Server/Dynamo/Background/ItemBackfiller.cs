@@ -20,7 +20,7 @@ internal sealed class ItemBackfiller(LoopParts parts, TimeSpan longestWrite) : T
     protected override async Task VisitAsync(DynamoTable table)
     {
         var (id, generation, metadata) = (table.Schema.StorageId, table.Definition.Generation, Parts.Metadata.Current);
-        if (!Parts.IsFirstWorker())
+        if (!Parts.IsFirstWorker(table))
         {
             _progress.Remove(id);
             return;
@@ -49,7 +49,7 @@ internal sealed class ItemBackfiller(LoopParts parts, TimeSpan longestWrite) : T
             Table = table.Schema.StorageId, NowSeconds = Parts.Items.Rows.NowSeconds,
             Token = Token.Minimum, EndToken = new Token(long.MaxValue), Slices = [RowSlice.All], Limit = RowsAtOnce,
         };
-        var cursor = progress.Cursor ??= new RowCursor(Parts.Items.Rows, table, table.Schema, all, isConsistent: true);
+        var cursor = progress.Cursor ??= new RowCursor(Parts.Items.Rows, table, table.Schema, all, isConsistent: true) { SeesAllWrites = true };
         do
         {
             while (!cursor.IsAtEnd && !progress.HasEnough)

@@ -25,7 +25,7 @@ internal sealed class ItemExpiry(LoopParts parts, TimeProvider expiryTime) : Tab
 
     protected override async Task VisitAsync(DynamoTable table)
     {
-        var (workers, isOfRecords) = (Parts.Workers(), table.Schema.IsCompanion());
+        var (workers, isOfRecords) = (Parts.Workers(table), table.Schema.IsCompanion());
         if (!Parts.Time.IsConfirmed() || workers.IndexOf(Parts.Self) is not (>= 0 and var place))
         {
             return;

@@ -19,7 +19,15 @@ internal sealed class ItemRewriter(ItemWriter writer, DynamoTable table, Func<It
 
     private async Task ChangePartitionAsync(ItemRow[] seen)
     {
-        if (seen is [var only])
+        if (table.Mode == TableMode.Regional)
+        {
+            // Each item gets its own timestamp, so each has its own compare-and-set.
+            foreach (var row in seen)
+            {
+                await writer.AmendRegionalAsync(table, row.Key, change);
+            }
+        }
+        else if (seen is [var only])
         {
             await writer.ChangeAsync(table, only.Key, change);
         }

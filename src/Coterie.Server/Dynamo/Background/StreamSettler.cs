@@ -20,7 +20,7 @@ internal sealed class StreamSettler(LoopParts parts, TimeProvider expiryTime) : 
 
     protected override async Task VisitAsync(DynamoTable table)
     {
-        foreach (var stream in Parts.IsFirstWorker() ? DynamoStream.AllOf(table) : [])
+        foreach (var stream in Parts.IsFirstWorker(table) ? DynamoStream.AllOf(table) : [])
         {
             if (stream.Definition.SettledAt is not { } settled)
             {

@@ -17,11 +17,17 @@ internal sealed record LoopParts(ItemParts Items, IMetadataView Metadata, ILiven
     /// <summary>Cancels the node's schema changes when it stops, shortly before its loops are stopped.</summary>
     public required CancellationToken NodeStopping { get; init; }
 
-    /// <summary>The members that share the work, in order. If nodes disagree, some work is harmlessly done twice.</summary>
-    public List<NodeId> Workers() => Liveness.Preferred(Metadata.Current.Nodes.Keys);
+    /// <summary>The members that share a table's work, in order. If nodes disagree, some work is harmlessly done twice.</summary>
+    public List<NodeId> Workers(DynamoTable table) => Liveness.Preferred(
+        from node in Metadata.Current.Nodes.Values
+        where table.Mode != TableMode.Regional || HasCopiesIn(table, node.Datacenter)
+        select node.Id);
 
     /// <summary>Whether this node should do the work that needs only one.</summary>
-    public bool IsFirstWorker() => Workers() is [var first, ..] && first == Self;
+    public bool IsFirstWorker(DynamoTable table) => Workers(table) is [var first, ..] && first == Self;
+
+    private static bool HasCopiesIn(DynamoTable table, string datacenter) =>
+        table.Keyspace.Replication.FactorsSeenFrom(datacenter).GetValueOrDefault(datacenter) > 0;
 }
 
 /// <summary>Periodically visits the DynamoDB tables that need work. If no table needs work, the loop sleeps until the metadata changes.</summary>

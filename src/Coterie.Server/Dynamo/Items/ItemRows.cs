@@ -19,6 +19,9 @@ namespace Coterie.Server.Dynamo.Items;
 /// </summary>
 internal sealed class ItemRows(ExecutionServices services)
 {
+    /// <summary>A client's write to a regional table leaves room for this many amendments of the version that it replaces.</summary>
+    private const int AmendmentsMax = 7;
+
     private readonly ConditionalWeakTable<KeyspaceSchema, ReplicaRequirement[]> _requirements = [];
 
     public CreationTime Now => new(services.Time.GetUtcNow().ToUnixTimeMilliseconds());
@@ -29,9 +32,13 @@ internal sealed class ItemRows(ExecutionServices services)
         ItemRow.In((await ReadAsync(table, table.Schema, ItemRow.ReadOf([key], NowSeconds), isConsistent)).Partitions, key);
 
     /// <param name="rows">The table itself, or the entries of one of its indexes.</param>
-    /// <param name="isConsistent">True to read at the leader, SERIAL or QUORUM, by the table's mode. False for any replica.</param>
+    /// <param name="isConsistent">True to read at the leader, at a serial level or at a quorum, by the table's mode. False for any replica.</param>
     public ValueTask<ReadOutcome> ReadAsync(DynamoTable table, TableSchema rows, ReadCommand command, bool isConsistent) =>
         ReadAsync(table, rows, command, isConsistent ? ConsistencyLevel.Quorum : ConsistencyLevel.One);
+
+    /// <summary>Reads every acknowledged write of a range, which in a regional table needs a quorum of each data centre.</summary>
+    public ValueTask<ReadOutcome> ReadAllWritesAsync(DynamoTable table, ReadCommand command) =>
+        ReadAsync(table, table.Schema, command, table.Mode == TableMode.Regional ? ConsistencyLevel.EachQuorum : ConsistencyLevel.Quorum);
 
     /// <summary>Reads an item of a leaderless table from all replicas and merges the results.</summary>
     public async Task<ItemRow> ReadEverywhereAsync(DynamoTable table, ItemKey key) =>
@@ -51,7 +58,10 @@ internal sealed class ItemRows(ExecutionServices services)
 
     /// <param name="decide">Returns the mutation, or an empty one to write nothing. Called again if the rows change.</param>
     /// <param name="beforeWrite">Awaited between each decision to write and its write.</param>
-    public async Task CompareAndSetAsync(DynamoTable table, IReadOnlyList<ItemKey> keys, bool expectsNothing, Func<ItemRow[], ReadOnlyMemory<byte>> decide, Func<Task>? beforeWrite = null)
+    /// <param name="keepsTimestamps">Whether the mutation has its final timestamps. Only for a leaderless table.</param>
+    public async Task CompareAndSetAsync(
+        DynamoTable table, IReadOnlyList<ItemKey> keys, bool expectsNothing, Func<ItemRow[], ReadOnlyMemory<byte>> decide,
+        Func<Task>? beforeWrite = null, bool keepsTimestamps = false)
     {
         var (read, quorum) = (ItemRow.ReadOf(keys, NowSeconds), Required(table, ConsistencyLevel.Quorum));
         var request = new ConditionalRequest(table.Keyspace, table.Schema, read, Decide, expectsNothing, services.Timeouts.WriteOf(keys.Count * DynamoLimits.ItemBytesMax / 10))
@@ -59,6 +69,8 @@ internal sealed class ItemRows(ExecutionServices services)
             SerialRequirement = quorum,
             Requirement = quorum,
             BeforeWrite = beforeWrite,
+            KeepsTimestamps = keepsTimestamps,
+            TimestampGap = table.Mode == TableMode.Regional ? AmendmentsMax : 0,
         };
         var written = await services.Coordinators.ConditionalWrites.WriteAsync(request);
         if (written.IsTooLarge)
@@ -123,7 +135,7 @@ internal sealed class ItemRows(ExecutionServices services)
             new ReadRequest(table.Keyspace, rows, command, Required(table, level), isOfPartition ? services.Timeouts.Read : services.Timeouts.Range, WantReport: false)
             {
                 AnyReplica = level == ConsistencyLevel.One,
-                IsSerial = level == ConsistencyLevel.Quorum && isOfPartition && table.Mode == TableMode.Agreed && rows == table.Schema,
+                IsSerial = level == ConsistencyLevel.Quorum && isOfPartition && table.UsesPaxos && rows == table.Schema,
             });
         Check(read.Outcome);
         return read;
@@ -132,8 +144,17 @@ internal sealed class ItemRows(ExecutionServices services)
     private async Task WriteEntryAsync(DynamoTable table, RowKey entry, bool isRemoved) =>
         await WriteAsync(table, entry, ItemMutation.OfEntry(entry, isRemoved, new WriteTimestamp(services.Time.Microseconds()), Now));
 
-    private ReplicaRequirement Required(DynamoTable table, ConsistencyLevel level) =>
-        _requirements.GetOrAdd(table.Keyspace, static (keyspace, datacenter) => Requirements.Of(keyspace, datacenter), services.LocalDatacenter)[(int)level];
+    /// <summary>A regional table has the local form of each level.</summary>
+    private ReplicaRequirement Required(DynamoTable table, ConsistencyLevel level)
+    {
+        var all = _requirements.GetOrAdd(table.Keyspace, static (keyspace, here) => Requirements.Of(keyspace, here), services.LocalDatacenter);
+        return (table.Mode, level) switch
+        {
+            (TableMode.Regional, ConsistencyLevel.Quorum) => all[(int)ConsistencyLevel.LocalQuorum],
+            (TableMode.Regional, ConsistencyLevel.One) => all[(int)ConsistencyLevel.LocalOne],
+            _ => all[(int)level],
+        };
+    }
 
     /// <exception cref="DynamoException">The outcome is a failure.</exception>
     public static void Check(in RequestOutcome outcome)

@@ -18,7 +18,11 @@ internal sealed class ItemTables(ExecutionServices services)
     public DynamoCatalog Catalog => _catalog is { } known && ReferenceEquals(known.Metadata, services.Metadata.Current) ? known : _catalog = new DynamoCatalog(services.Metadata.Current);
 
     /// <summary>The table's current definition, which may have gained an index since the request was compiled.</summary>
-    public DynamoTable Current(DynamoTable table) => Catalog.Find(table.Schema.StorageId) ?? throw DynamoException.NotFound(table.Name);
+    public DynamoTable Current(DynamoTable table)
+    {
+        var current = Catalog.Find(table.Schema.StorageId) ?? throw DynamoException.NotFound(table.Name);
+        return current.Mode == table.Mode ? current : current.AsRegional();
+    }
 
     /// <summary>Finds a DynamoDB table. Null if the table was dropped or is a CQL table. Throws if this node does not know of the table yet.</summary>
     public async ValueTask<DynamoTable?> FindAsync(StorageId table)
@@ -63,7 +67,14 @@ internal sealed class ItemTables(ExecutionServices services)
         }
 
         var outcome = await ChangeAsync(login is null ? create : new MadeBy(create, login.Role), name);
-        return new DynamoCatalog(outcome.Metadata).Find(name)!;
+        var table = new DynamoCatalog(outcome.Metadata).Find(name)!;
+        if (table.Mode == TableMode.Regional)
+        {
+            // The first transaction could not create that table while the data centres are cut apart.
+            await RecordsOfAsync(table.Keyspace.Name);
+        }
+
+        return table;
     }
 
     /// <summary>Changes a table's definition. Returns null, changing nothing, if the table has changed since it was read.</summary>

@@ -50,6 +50,24 @@ internal sealed class ItemWriter(ExecutionServices services, ItemTables tables, 
     public Task AmendEventualAsync(DynamoTable table, ItemRow row, StoredItem next) => WriteBlindAsync(table, row, next, AmendmentOf(row.Version));
 
     /// <summary>
+    /// Changes a regional table's item atomically, just above the version that was read. A fresh timestamp would undo a later write
+    /// that has not arrived from another data centre yet.
+    /// </summary>
+    /// <param name="change">Returns the row's new content, or null to keep it. May run repeatedly; the last call counts.</param>
+    public Task AmendRegionalAsync(DynamoTable table, ItemKey key, Func<ItemRow, StoredItem?> change)
+    {
+        var current = tables.Current(table);
+        return rows.CompareAndSetAsync(current, [key], expectsNothing: false, Decide, keepsTimestamps: true);
+
+        ReadOnlyMemory<byte> Decide(ItemRow[] found)
+        {
+            var mutation = new ItemMutation(current, AmendmentOf(found[0].Version), rows.Now);
+            mutation.Add(found[0], change(found[0]));
+            return mutation.Finish();
+        }
+    }
+
+    /// <summary>
     /// Writes the changes, then those that were queued meanwhile, together in one compare-and-set. So the item's leader sees at most one
     /// contending write per node, however many clients there are. (Flat combining: Hendler, Incze, Shavit and Tzafrir, SPAA 2010.)
     /// Never throws: errors go to the changes' tasks.

@@ -15,7 +15,7 @@ internal sealed class ItemIntents(ExecutionServices services, ItemTables tables,
     /// <summary>A request gives up after finding a write intent on its item this many times.</summary>
     public const int ConflictsMax = 4;
 
-    private const int TokenSeconds = 10 * 60;
+    public const int TokenSeconds = 10 * 60;
 
     private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(1);
 

@@ -15,6 +15,12 @@ internal sealed class ItemTransactions(ExecutionServices services, ItemTables ta
     public async Task WriteAsync(TransactWritePlan plan)
     {
         var partitions = Partition.AllOf([.. plan.Actions.Select(static action => (action.Table, action.Key))]);
+        if (plan.Token is { } token && partitions[0].Table.Mode == TableMode.Regional)
+        {
+            await WriteRegionalAsync(plan, partitions, token);
+            return;
+        }
+
         if (plan.Token is null && partitions.Count == 1)
         {
             try
@@ -68,6 +74,34 @@ internal sealed class ItemTransactions(ExecutionServices services, ItemTables ta
         var second = partitions.Count == 1 ? first : await ReadAllAsync(partitions, first.Length);
         CancelIfAny([.. first.Zip(second, static (one, other) => one.Stored.Intent is null && one.Version == other.Version ? null : DynamoException.Conflict())]);
         return Array.ConvertAll(first, static row => row.Stored.Item);
+    }
+
+    /// <summary>
+    /// Writes one partition of a regional table at most once for its token, in this data centre. It places no write intents, which two
+    /// data centres could resolve differently. So if the outcome is unknown, the token stays in progress until it expires.
+    /// </summary>
+    private async Task WriteRegionalAsync(TransactWritePlan plan, List<Partition> partition, string token)
+    {
+        var records = (await tables.RecordsOfAsync(partition[0].Table.Keyspace.Name)).AsRegional();
+        var name = TransactionRecord.NameOf(token, services.LocalDatacenter);
+        var due = rows.NowSeconds + ItemIntents.TokenSeconds;
+        var record = new TransactionRecord(name, services.Cluster.Ids.NextGuid(), TransactionState.Pending, plan.Request, due, []);
+        if (!await BeginAsync(records, record))
+        {
+            return;
+        }
+
+        try
+        {
+            await ApplyAsync(plan, partition, record: null);
+        }
+        catch (DynamoException e) when (e.IsRefusal || !e.IsTransient)
+        {
+            await AbortAsync(records, record);
+            throw;
+        }
+
+        await TryFinishAsync(records, record with { State = TransactionState.Committed });
     }
 
     /// <summary>Writes the transaction record. Returns false if the same request has already committed under this token.</summary>
@@ -177,11 +211,14 @@ internal sealed class ItemTransactions(ExecutionServices services, ItemTables ta
     /// Aborts without recording a decision, which is safe because only the node that began a transaction can commit it. Intents that cannot
     /// be released now are released when the record is overdue.
     /// </summary>
-    private async Task AbortAsync(DynamoTable records, TransactionRecord record)
+    private Task AbortAsync(DynamoTable records, TransactionRecord record) =>
+        TryFinishAsync(records, record with { State = TransactionState.Aborted });
+
+    private async Task TryFinishAsync(DynamoTable records, TransactionRecord record)
     {
         try
         {
-            await intents.FinishAsync(records, record with { State = TransactionState.Aborted });
+            await intents.FinishAsync(records, record);
         }
         catch (DynamoException e) when (e.IsTransient)
         {

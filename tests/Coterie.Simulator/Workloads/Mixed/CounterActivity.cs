@@ -5,13 +5,13 @@ using Coterie.Simulator.Client;
 namespace Coterie.Simulator.Workloads.Mixed;
 
 /// <summary>Increments and reads a few counters. An increment with an id is sent twice, and must count once.</summary>
-internal sealed class CounterActivity(RecordingClient client) : IActivity
+internal sealed class CounterActivity(RecordingClient client, string table = "counters") : IActivity
 {
     private const int Counters = 8;
 
     private readonly CounterHistory _history = new();
 
-    public string Name => $"{MixedWorkload.Leaderless}.counters";
+    public string Name => $"{MixedWorkload.Leaderless}.{table}";
 
     public TimeSpan Interval => TimeSpan.FromMilliseconds(500);
 

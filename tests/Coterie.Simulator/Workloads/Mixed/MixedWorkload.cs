@@ -20,6 +20,8 @@ public sealed class MixedWorkload
 
     private readonly RecordingClient _client;
     private readonly IActivity[] _activities;
+    private readonly RecordingClient[] _localClients = [];
+    private readonly string _replication = Replication.Three.ToString();
     private bool _isStopping;
     private int _running;
 
@@ -28,6 +30,17 @@ public sealed class MixedWorkload
         _client = new RecordingClient(cluster);
         _activities = ActivitiesOf(_client);
     }
+
+    private MixedWorkload(SimulatedCluster cluster, List<KeyValuePair<string, int>> copies)
+    {
+        _client = new RecordingClient(cluster);
+        _localClients = [.. copies.Select(pair => _client.In(pair.Key))];
+        _activities = [.. GlobalActivitiesOf(_client), .. _localClients.SelectMany(LocalActivitiesOf)];
+        _replication = $"{{'class': 'NetworkTopologyStrategy', {string.Join(", ", copies.Select(static pair => $"'{pair.Key}': {pair.Value}"))}}}";
+    }
+
+    /// <summary>A workload with a copy on every node, and with clients at local levels in every data centre.</summary>
+    public static MixedWorkload InRegions(SimulatedCluster cluster) => new(cluster, [.. cluster.Nodes.CountBy(static node => node.Datacenter)]);
 
     public IReadOnlyList<RecordedRequest> Requests => _client.Requests;
 
@@ -54,6 +67,7 @@ public sealed class MixedWorkload
         _isStopping = true;
         Simulation.RunUntil(() => _running == 0, Limit);
         Simulation.RunFor(Settling);
+        Array.ForEach(_localClients, static client => client.LeaveDatacenter());
         return
         [
             .. from activity in _activities
@@ -94,10 +108,32 @@ public sealed class MixedWorkload
         new TombstoneActivity(client, LeaderBased),
     ];
 
+    /// <summary>What needs a majority of all regions.</summary>
+    private static IActivity[] GlobalActivitiesOf(RecordingClient client) =>
+    [
+        new RowActivity(client, Leaderless, "at_quorum"),
+        new RowActivity(client, Leaderless, "conditional") { IsConditional = true, ReadLevel = Serial },
+        new RowActivity(client, LeaderBased, "conditional") { IsConditional = true },
+        new ItemActivity(client, "global_items", TableMode.Global),
+        new FeedActivity(client, Leaderless),
+        new FeedActivity(client, LeaderBased),
+        new SchemaActivity(client),
+    ];
+
+    private static IActivity[] LocalActivitiesOf(RecordingClient client) =>
+    [
+        new RowActivity(client, Leaderless, $"rows_{client.Datacenter}") { TableOptions = "timestamps = 'server'" },
+        new RowActivity(client, Leaderless, $"indexed_{client.Datacenter}") { Access = RowAccess.Index },
+        new RowActivity(client, Leaderless, $"conditional_{client.Datacenter}") { IsConditional = true, ReadLevel = Serial },
+        new RowActivity(client, Leaderless, $"batches_{client.Datacenter}") { WritesTwoKeys = true },
+        new ItemActivity(client, $"regional_{client.Datacenter}", TableMode.Regional),
+        new CounterActivity(client, $"counters_{client.Datacenter}"),
+    ];
+
     private async Task PrepareAsync()
     {
-        await _client.PrepareAsync($"CREATE KEYSPACE {Leaderless} WITH replication = {Replication.Three}");
-        await _client.PrepareAsync($"CREATE KEYSPACE {LeaderBased} WITH replication = {Replication.Three} AND consistency = 'global'");
+        await _client.PrepareAsync($"CREATE KEYSPACE {Leaderless} WITH replication = {_replication}");
+        await _client.PrepareAsync($"CREATE KEYSPACE {LeaderBased} WITH replication = {_replication} AND consistency = 'global'");
         foreach (var activity in _activities)
         {
             await activity.PrepareAsync();

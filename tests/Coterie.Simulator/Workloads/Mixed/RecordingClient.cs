@@ -41,7 +41,25 @@ internal sealed class RecordingClient
 
     public TimeSpan Now => Cluster.Simulation.Now;
 
-    public SimulatedNode AnyNode() => Cluster.Nodes[Random.Next(Cluster.Nodes.Count)];
+    /// <summary>The data centre in which the client acts, at local levels; null if it uses all nodes.</summary>
+    public string? Datacenter { get; private set; }
+
+    /// <summary>Returns a client with the same process and records that acts in one data centre.</summary>
+    public RecordingClient In(string datacenter)
+    {
+        var local = (RecordingClient)MemberwiseClone();
+        local.Datacenter = datacenter;
+        return local;
+    }
+
+    public SimulatedNode AnyNode()
+    {
+        var nodes = Datacenter is null ? Cluster.Nodes : [.. Cluster.Nodes.Where(node => node.Datacenter == Datacenter)];
+        return nodes[Random.Next(nodes.Count)];
+    }
+
+    /// <summary>Ends the acting in one data centre, so that the final checks may use all nodes and levels.</summary>
+    public void LeaveDatacenter() => Datacenter = null;
 
     public Task PauseAsync(TimeSpan span) => Task.Delay(span, Process.Time);
 
@@ -57,7 +75,7 @@ internal sealed class RecordingClient
     public async Task<CqlAnswer> QueryAsync(RequestClass kind, CqlRequest request, SimulatedNode node)
     {
         var sent = Now;
-        var answer = await SendAsync(request, node);
+        var answer = await SendAsync(Datacenter is null ? request : AtLocalLevels(request), node);
         Record(kind, node, sent, answer.Text, answer.Outcome switch
         {
             CqlOutcome.Ok => RequestEnd.Succeeded,
@@ -83,7 +101,15 @@ internal sealed class RecordingClient
     }
 
     public void Record(RequestClass kind, SimulatedNode node, TimeSpan sent, string text, RequestEnd end) =>
-        Requests.Add(new RecordedRequest(kind, node.Machine.Name, sent, Now, end, text));
+        Requests.Add(new RecordedRequest(kind with { IsLocal = Datacenter is not null && kind != Setup }, node.Machine.Name, sent, Now, end, text));
+
+    private static CqlRequest AtLocalLevels(CqlRequest request) => request with
+    {
+        Consistency = request.Consistency == RegisterWorkloadOptions.Serial
+            ? RegisterWorkloadOptions.LocalSerial
+            : RegisterWorkloadOptions.LocalQuorum,
+        SerialConsistency = RegisterWorkloadOptions.LocalSerial,
+    };
 
     private async Task<CqlAnswer> SendAsync(CqlRequest request, SimulatedNode node)
     {

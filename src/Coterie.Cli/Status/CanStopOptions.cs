@@ -1,0 +1,99 @@
+using System.CommandLine;
+using System.CommandLine.Parsing;
+using System.Text.Json;
+using Coterie.Cli.Cql;
+using Coterie.Host.Admin;
+using Coterie.Host.Admin.Findings;
+using Coterie.Host.Start;
+
+namespace Coterie.Cli.Status;
+
+/// <summary><c>coterie status --can-stop</c>: whether some nodes, a rack or a data centre can be stopped now.</summary>
+internal sealed class CanStopOptions
+{
+    private readonly Option<string[]> _nodes = new("--can-stop")
+    {
+        Description = "Only check whether those nodes, or else the contact node, can be stopped now; the exit status is 1 if not",
+        HelpName = "NODE",
+        Arity = ArgumentArity.ZeroOrMore,
+        AllowMultipleArgumentsPerToken = true,
+    };
+
+    private readonly Option<string?> _datacenter = new("--datacenter")
+    {
+        Description = "With --can-stop: all nodes of this data centre",
+        HelpName = "NAME",
+    };
+
+    private readonly Option<string?> _rack = new("--rack")
+    {
+        Description = "With --can-stop: all nodes of this rack, in --datacenter or else in the contact node's",
+        HelpName = "NAME",
+    };
+
+    public void AddTo(Command command)
+    {
+        command.Add(_nodes);
+        command.Add(_datacenter);
+        command.Add(_rack);
+        command.Validators.Add(result =>
+        {
+            if (!IsAsked(result) && (result.GetResult(_datacenter) ?? result.GetResult(_rack)) is not null)
+            {
+                result.AddError("--datacenter and --rack name what --can-stop checks: add --can-stop");
+            }
+        });
+    }
+
+    public bool IsAsked(CommandResult result) => result.GetResult(_nodes) is not null;
+
+    /// <param name="contact">The contact node's id.</param>
+    /// <returns>The exit code.</returns>
+    public async Task<int> AnswerAsync(ParseResult result, ClusterSurvey survey, string contact, bool json)
+    {
+        var peers = survey.Newest!.Nodes;
+        var (names, datacenter, rack) = (result.GetValue(_nodes) ?? [], result.GetValue(_datacenter), result.GetValue(_rack));
+        if (Array.Find(names, name => NamedNode.Find(peers, name) is null) is { } unknown)
+        {
+            return await CqlContact.FailAsync(NamedNode.Unknown(peers, unknown), ExitCodes.Usage);
+        }
+
+        if (NamedNode.Find(peers, contact) is not { } own)
+        {
+            return await CqlContact.FailAsync("the contact node is not a member of a cluster yet", ExitCodes.Unavailable);
+        }
+
+        var chosen = names.Select(name => NamedNode.Find(peers, name)!).ToList();
+        if ((datacenter ?? rack) is not null)
+        {
+            datacenter ??= own.Datacenter;
+            var placed = peers.Where(peer => peer.Datacenter == datacenter && (rack is null || peer.Rack == rack)).ToList();
+            if (placed.Count == 0)
+            {
+                var place = rack is null ? $"data centre {datacenter}" : $"rack {rack} of {datacenter}";
+                return await CqlContact.FailAsync($"the cluster has no node in {place}", ExitCodes.Usage);
+            }
+
+            chosen.AddRange(placed);
+        }
+
+        return Print(survey, [.. chosen.DefaultIfEmpty(own).DistinctBy(static peer => peer.Id)], json);
+    }
+
+    private static int Print(ClusterSurvey survey, List<PeerReport> stopped, bool json)
+    {
+        var ids = stopped.ConvertAll(static peer => peer.Id);
+        var reasons = StopCheck.Of(survey, survey.MembersOf(ids));
+        var labels = FindingText.List(stopped.Select(static peer => peer.Label));
+        IEnumerable<string> lines = json
+            ? [JsonSerializer.Serialize(new StopAnswer(ids[0], reasons.Count == 0, reasons, ids), StatusJson.Default.StopAnswer)]
+            : [reasons.Count == 0 ? $"{labels} can be stopped now" : $"Do not stop {labels} now", .. FindingLines.Of(reasons)];
+        Console.WriteLine(string.Join(Environment.NewLine, lines));
+        return reasons.Count == 0 ? ExitCodes.Success : ExitCodes.Failure;
+    }
+}
+
+/// <summary>The report that <c>coterie status --can-stop --json</c> prints.</summary>
+/// <param name="Node">The first of the nodes.</param>
+/// <param name="Findings">The reasons not to stop the nodes.</param>
+internal sealed record StopAnswer(string Node, bool CanStop, IReadOnlyList<Finding> Findings, IReadOnlyList<string> Nodes);

@@ -1,0 +1,19 @@
+using Coterie.Model.Metadata;
+
+namespace Coterie.Cluster.Membership;
+
+/// <summary>Whether this node sees most members alive. Only those count that own tokens and are not removed.</summary>
+public static class MemberMajority
+{
+    public static bool IsSeen(ClusterMetadata metadata, ILiveness liveness) => IsSeenAmong(metadata, liveness, static _ => true);
+
+    /// <summary>Counts only the members in the data centre of the given one.</summary>
+    public static bool IsSeenBeside(NodeId self, ClusterMetadata metadata, ILiveness liveness) =>
+        metadata.Nodes.TryGetValue(self, out var own) && IsSeenAmong(metadata, liveness, node => node.Datacenter == own.Datacenter);
+
+    private static bool IsSeenAmong(ClusterMetadata metadata, ILiveness liveness, Func<NodeInfo, bool> counts)
+    {
+        var members = metadata.Nodes.Values.Where(node => !node.Tokens.IsEmpty && !metadata.Ring.Gone.Contains(node.Id) && counts(node));
+        return metadata.IsBootstrapped && members.Sum(node => liveness.IsAlive(node.Id) ? 1 : -1) > 0;
+    }
+}

@@ -1,0 +1,28 @@
+using Coterie.Cluster.Metadata;
+using Coterie.Model.Metadata;
+
+namespace Coterie.Cluster.Ring;
+
+/// <summary>
+/// Finds the members that are alone in their data centre, beside larger ones. Such a node is there to complete majorities, and is far from
+/// most clients, so it leads Raft groups only if it must.
+/// </summary>
+public sealed class Witnesses(IMetadataView metadata)
+{
+    private volatile Known? _known;
+
+    public bool Contains(NodeId node)
+    {
+        var current = metadata.Current;
+        if (_known is not { } known || !ReferenceEquals(known.Metadata, current))
+        {
+            var datacenters = current.Nodes.Values.GroupBy(static member => member.Datacenter, static member => member.Id).ToList();
+            var alone = datacenters.FindAll(static same => same.Count() == 1);
+            _known = known = new Known(current, alone.Count == datacenters.Count ? [] : [.. alone.Select(static same => same.Single())]);
+        }
+
+        return known.Nodes.Contains(node);
+    }
+
+    private sealed record Known(ClusterMetadata Metadata, HashSet<NodeId> Nodes);
+}

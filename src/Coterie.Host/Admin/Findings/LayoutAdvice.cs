@@ -1,0 +1,76 @@
+using static Coterie.Host.Admin.Findings.FindingText;
+
+namespace Coterie.Host.Admin.Findings;
+
+/// <summary>Finds the weak points of a cluster's layout. They hold for a healthy cluster too, so they are advice and no problems.</summary>
+internal static class LayoutAdvice
+{
+    /// <summary>A node is overloaded if it stores this many times the mean of its data centre.</summary>
+    private const double Overload = 1.2;
+
+    public static IEnumerable<Finding> Of(ClusterSurvey survey)
+    {
+        var datacenters = survey.Members.Where(static member => member.Peer is { Removed: false, Membership: Membership.Member })
+            .GroupBy(static member => member.Peer.Datacenter).OrderBy(static same => same.Key, StringComparer.Ordinal).ToList();
+        if (survey.Placement is not { } placement || survey.Newest!.Moving is not null)
+        {
+            return [];
+        }
+
+        var losses = datacenters.Count > 1 ? datacenters.Select(same => LossOf(survey, placement, same.Key)) : [];
+        return losses.Concat(datacenters.Select(same => UnevenRacks(placement, same.Key, [.. same]))).OfType<Finding>();
+    }
+
+    /// <summary>Says what would stop in the other data centres if this one were lost or cut off; null if nothing would.</summary>
+    private static Finding? LossOf(ClusterSurvey survey, PlacementReport placement, string datacenter)
+    {
+        var layouts = placement.Layouts.Where(static layout => layout.Level == "QUORUM").ToList();
+        var gone = KeyspacesWhere(quorum => Outside(quorum) == 0);
+        var stopped = KeyspacesWhere(quorum => Outside(quorum) < quorum.Needed).Except(gone).ToList();
+        var leaderless = stopped.Except(placement.LeaderBased).ToList();
+        var leaderBased = stopped.Intersect(placement.LeaderBased).ToList();
+        var hasVoters = Outside(placement.Voters) < placement.Voters.Needed;
+        string?[] effects =
+        [
+            gone.Count > 0 ? $"all requests for some or all keys of {List(gone)}" : null,
+            leaderBased.Count > 0 ? $"all writes to {List(leaderBased)}" : null,
+            leaderless.Count > 0 ? $"QUORUM, SERIAL and feeds in {List(leaderless)}" : null,
+            hasVoters ? "changes of the schema" : null,
+        ];
+        var what = gone.Count + stopped.Count == 0 ? "voters" : hasVoters ? "copies and of the voters" : "copies";
+        return Array.TrueForAll(effects, static effect => effect is null) ? null : new Finding
+        {
+            Kind = FindingKinds.DatacenterNeeded,
+            Effect = $"The loss of {datacenter} would stop {string.Join("; ", effects.OfType<string>())}",
+            Cause = $"it has half or more of the {what}",
+            Next = "To survive it, use three data centres, each with less than half of the nodes and copies. The third may be one node.",
+        };
+
+        int Outside(QuorumReport quorum) => survey.MembersOf(quorum.Nodes).Count(member => member.Peer.Datacenter != datacenter);
+
+        List<string> KeyspacesWhere(Func<QuorumReport, bool> holds) =>
+            [.. layouts.Where(layout => layout.Quorums.Any(holds)).SelectMany(static layout => layout.Keyspaces).Order(StringComparer.Ordinal)];
+    }
+
+    private static Finding? UnevenRacks(PlacementReport placement, string datacenter, List<Member> members)
+    {
+        var racks = members.CountBy(static member => member.Peer.Rack).OrderBy(static rack => rack.Key, StringComparer.Ordinal).ToList();
+        var worst = (
+            from layout in placement.Layouts
+            where layout.Level == "QUORUM" && racks.DistinctBy(static rack => rack.Value).Count() > 1
+            let mean = members.Average(member => layout.ShareOf(member.Peer.Id))
+            from member in members
+            let share = layout.ShareOf(member.Peer.Id)
+            where share > mean * Overload && racks.Single(rack => rack.Key == member.Peer.Rack).Value < racks.Max(static rack => rack.Value)
+            orderby share / mean descending
+            select (layout, member, share, mean)).FirstOrDefault();
+        return worst.member is null ? null : new Finding
+        {
+            Kind = FindingKinds.UnevenRacks,
+            Effect = $"{worst.member.Name} stores {Percent(worst.share)} of the rows of {List(worst.layout.Keyspaces)}, "
+                + $"where an even share is {Percent(worst.mean)}",
+            Cause = $"the racks of {datacenter} are uneven: {List(racks.Select(static rack => $"{rack.Key} has {Count(rack.Value, "node")}"))}",
+            Next = "Add nodes until all racks have equally many. `coterie ring` shows what each node stores.",
+        };
+    }
+}

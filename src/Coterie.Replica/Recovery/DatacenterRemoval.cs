@@ -1,0 +1,46 @@
+using Coterie.Model.Metadata;
+using Coterie.Model.Metadata.Ring;
+using Coterie.Model.Schema;
+
+namespace Coterie.Replica.Recovery;
+
+/// <summary>The ordinary metadata changes that give up a lost data centre. Pure. See docs/decisions/0048-regions.md.</summary>
+internal static class DatacenterRemoval
+{
+    /// <summary>The changes that are still needed: keyspaces stop keeping copies there, and then its members are removed.</summary>
+    /// <param name="heir">The data centre that gets the keyspaces which have copies nowhere else.</param>
+    public static IEnumerable<MetadataChange> Changes(ClusterMetadata metadata, string lost, string heir)
+    {
+        var staying = metadata.Nodes.Values.Where(node => node.Datacenter != lost && !metadata.Ring.Leaving.Contains(node.Id)).ToList();
+        foreach (var keyspace in metadata.Keyspaces.Values)
+        {
+            if (Without(keyspace.RequestedReplication, lost, heir, staying) is { } replication)
+            {
+                yield return new AlterKeyspace(keyspace.Name, IfExists: true, replication, null, null);
+            }
+        }
+
+        foreach (var node in metadata.Nodes.Values.Where(node => node.Datacenter == lost && !metadata.Ring.Gone.Contains(node.Id)))
+        {
+            yield return new RemoveNode(node.Id, IsGone: true);
+        }
+    }
+
+    /// <returns>Null if the replication can stay as it is.</returns>
+    private static ReplicationStrategy? Without(ReplicationStrategy replication, string lost, string heir, List<NodeInfo> staying)
+    {
+        if (replication is SimpleStrategy simple)
+        {
+            return simple.ReplicationFactor > staying.Count ? new SimpleStrategy(staying.Count) : null;
+        }
+
+        if (replication is not NetworkTopologyStrategy { ReplicationFactors: var factors } || !factors.TryGetValue(lost, out var copies))
+        {
+            return null;
+        }
+
+        var rest = factors.Remove(lost);
+        var room = staying.Count(node => node.Datacenter == heir);
+        return new NetworkTopologyStrategy(rest.Values.Sum() > 0 ? rest : rest.SetItem(heir, Math.Min(copies, room)));
+    }
+}
