@@ -14,7 +14,19 @@ public sealed record BackupOptions(string? To, TimeSpan Every, int Keep, int Kee
     /// <summary>The period in which the schedule reads every object of the complete backups. Zero for never.</summary>
     public TimeSpan VerifyWithin { get; init; } = TimeSpan.FromDays(7);
 
+    /// <summary>The nodes that take part in the backups at <see cref="To"/>.</summary>
+    public BackupScope Scope { get; init; }
+
     public bool IsScheduled => To is not null && Every > TimeSpan.Zero;
 
     public bool IsAt(string address) => Path.TrimEndingDirectorySeparator(address) == To;
+}
+
+public enum BackupScope
+{
+    /// <summary>All nodes. A complete backup has every write at QUORUM.</summary>
+    Cluster,
+
+    /// <summary>The nodes of one data centre. A complete backup has every write at LOCAL_QUORUM there.</summary>
+    Datacenter,
 }

@@ -17,6 +17,10 @@ public sealed record BackupProgress(string Name, bool Done, IReadOnlyList<NodeBa
     /// <summary>The data centres whose writes at LOCAL_QUORUM a complete backup may lack; null if there are none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? MissingDatacenters { get; init; }
+
+    /// <summary>The only data centre that takes part; null if all do. A complete backup then has its writes at LOCAL_QUORUM.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Datacenter { get; init; }
 }
 
 /// <param name="Node">The node's CQL address.</param>

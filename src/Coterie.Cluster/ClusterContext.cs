@@ -33,7 +33,5 @@ public sealed record ClusterContext
     public required IdSource Ids { get; init; }
 
     /// <summary>Whether the node is a member in another data centre than this node.</summary>
-    public bool IsFar(NodeId node) =>
-        Metadata.Current.Nodes is var nodes && nodes.TryGetValue(node, out var other) && nodes.TryGetValue(Self, out var own)
-        && other.Datacenter != own.Datacenter;
+    public bool IsFar(NodeId node) => Metadata.Current.AreFarApart(Self, node);
 }

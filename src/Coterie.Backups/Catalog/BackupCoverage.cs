@@ -50,6 +50,10 @@ internal static class BackupCoverage
     public static bool AreAllOfComplete(IReadOnlyList<BackupPart> parts) =>
         parts is [{ Manifest: { Complete: true } manifest }, ..] && manifest.Parts.Count == parts.Count;
 
+    /// <summary>The tables that the parts can have. A backup of one data centre lacks the keyspaces without copies there.</summary>
+    public static IEnumerable<TableSchema> TablesOf(ClusterMetadata metadata, IReadOnlyList<BackupPart> parts) => RestoreMark.TablesOf(metadata)
+        .Where(table => BackupPlacement.HasCopies(metadata.Keyspaces[table.Keyspace], parts[0].Manifest?.Datacenter));
+
     /// <summary>Whether the parts cover all ranges of all tables.</summary>
     public static bool IsComplete(IReadOnlyList<BackupPart> parts)
     {
@@ -61,7 +65,7 @@ internal static class BackupCoverage
         var metadata = parts.MaxBy(static part => part.Metadata.Epoch)!.Metadata;
         var moments = parts.Select(static part => part.Kept).DistinctBy(static one => one.Epoch).OrderBy(static one => one.Epoch).ToList();
         var byNode = parts.ToLookup(static part => part.Node);
-        return GapsOf(moments, metadata, RestoreMark.TablesOf(metadata), IsThere).Count == 0;
+        return GapsOf(moments, metadata, TablesOf(metadata, parts), IsThere).Count == 0;
 
         bool IsThere(NodeId node, TableSchema table, Token end) => byNode[node].Any(part => part.IsWhole(table.Keyspace, table.Name, end));
     }

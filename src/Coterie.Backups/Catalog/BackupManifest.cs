@@ -41,7 +41,7 @@ internal sealed record BackupManifest(
     /// <summary>The format level that introduced manifests, buckets and the schedule.</summary>
     public static FormatLevel Since { get; } = new(10);
 
-    /// <summary>The format level that introduced <see cref="Checksums"/> and <see cref="MissingDatacenters"/>.</summary>
+    /// <summary>The format level that introduced <see cref="Checksums"/> and the fields about data centres.</summary>
     public static FormatLevel ChecksumsSince { get; } = new(11);
 
     /// <summary>The checksum of each part's description, by node id. It tells a part from that of another backup.</summary>
@@ -51,6 +51,10 @@ internal sealed record BackupManifest(
     /// <summary>The data centres whose writes at LOCAL_QUORUM the backup may lack; null if there are none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? MissingDatacenters { get; init; }
+
+    /// <summary>The only data centre that took part; null if all did. <see cref="Complete"/> then speaks of its LOCAL_QUORUM.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Datacenter { get; init; }
 
     /// <summary>The backup's folder. It differs from the name if the operator has renamed or linked it.</summary>
     internal string Folder { get; init; } = Name;

@@ -16,7 +16,7 @@ internal sealed record BackupPart(IObjectStore Store, string Folder, NodeId Node
     private const int PieceBytes = 256 * 1024;
 
     /// <summary>The replica placement when the part was written.</summary>
-    public BackupPlacement Kept { get; } = new(Metadata);
+    public BackupPlacement Kept => field ??= new(Metadata, Manifest?.Datacenter);
 
     /// <summary>The manifest of the part's backup, if it has one.</summary>
     public BackupManifest? Manifest { get; init; }

@@ -1,14 +1,20 @@
 using Coterie.Model.Metadata;
 using Coterie.Model.Metadata.Ring;
+using Coterie.Model.Schema;
 
 namespace Coterie.Backups.Catalog;
 
 /// <summary>The replica placement at one moment of a backup. Ranges may move during a backup, so each node's part can have a different placement.</summary>
-internal sealed class BackupPlacement(ClusterMetadata metadata)
+/// <param name="datacenter">The only data centre whose replicas count; null for all.</param>
+internal sealed class BackupPlacement(ClusterMetadata metadata, string? datacenter = null)
 {
     private readonly Dictionary<string, PlacedRange[]> _ranges = new(StringComparer.Ordinal);
 
     public Epoch Epoch => metadata.Epoch;
+
+    /// <summary>Whether a backup of this data centre has the keyspace. Null stands for all data centres.</summary>
+    public static bool HasCopies(KeyspaceSchema keyspace, string? datacenter) =>
+        datacenter is null || keyspace.Replication.FactorsSeenFrom(datacenter).GetValueOrDefault(datacenter) > 0;
 
     /// <summary>Whether the node is a current replica of the token, not just a pending one.</summary>
     public bool Has(NodeId node, string keyspace, Token token) => Of(keyspace) is { Length: > 0 } ranges && At(ranges, token).Present.Any(replica => replica.Id == node);
@@ -23,10 +29,13 @@ internal sealed class BackupPlacement(ClusterMetadata metadata)
         var placed = moments.Select(moment => moment.Of(keyspace)).Where(static ranges => ranges.Length > 0).ToList();
         return placed.SelectMany(static ranges => ranges.Select(static range => range.End)).Distinct().Order().Select(end =>
         {
-            var replicas = placed.ConvertAll(ranges => At(ranges, end).Present);
+            var replicas = placed.ConvertAll(ranges => moments[0].Counted(At(ranges, end).Present));
             return new BackupRange(end, replicas[0], [.. replicas.SelectMany(static nodes => nodes).DistinctBy(static node => node.Id)]);
         });
     }
+
+    private IReadOnlyList<NodeInfo> Counted(IReadOnlyList<NodeInfo> replicas) =>
+        datacenter is null ? replicas : [.. replicas.Where(replica => replica.Datacenter == datacenter)];
 
     private PlacedRange[] Of(string keyspace)
     {

@@ -26,7 +26,12 @@ internal sealed record BackupStep(
     int? Keep = null,
     [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] BackupKind? Kind = null,
     [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] int KeepDaily = 0,
-    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] BackupManifest? Manifest = null);
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] BackupManifest? Manifest = null)
+{
+    /// <inheritdoc cref="BackupManifest.Datacenter"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Datacenter { get; init; }
+}
 
 /// <param name="Sequence">The highest sequence number among the backups that the node sees.</param>
 /// <param name="Exists">Whether one of them has the new backup's name.</param>

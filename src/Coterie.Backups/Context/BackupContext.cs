@@ -55,6 +55,13 @@ internal sealed record BackupContext : IBackupCluster
 
     public BackupPins Pins => new(Ids, Time);
 
+    /// <summary>The members that have this node's <see cref="BackupOptions.To"/>, in order.</summary>
+    public IEnumerable<NodeId> MembersOfAddress => Metadata.Nodes.Keys.Where(member => Options.Scope == BackupScope.Cluster || !Cluster.IsFar(member));
+
+    /// <summary>The only data centre that is backed up to this address; null if the whole cluster is.</summary>
+    public string? DatacenterAt(string address) =>
+        Options.Scope == BackupScope.Datacenter && Options.IsAt(address) ? Metadata.Nodes.GetValueOrDefault(Self)?.Datacenter : null;
+
     /// <exception cref="IOException">The address is invalid.</exception>
     public BackupCatalog CatalogOf(string address) => new(Storage.OpenStore(address));
 

@@ -7,7 +7,8 @@ namespace Coterie.Backups.Context;
 internal interface IBackedUpReplica
 {
     /// <summary>Waits until the tables have the writes that were acknowledged, and returns the ranges in which they may not.</summary>
-    Task<List<LackingRange>> FindLackingAsync(CancellationToken cancellationToken);
+    /// <param name="isOfDatacenter">Whether the backup promises only what has reached this data centre.</param>
+    Task<List<LackingRange>> FindLackingAsync(bool isOfDatacenter, CancellationToken cancellationToken);
 
     /// <summary>Pauses the removal of tombstones for at most this long.</summary>
     void HoldSweeps(TimeSpan maxWait);

@@ -46,9 +46,16 @@ internal sealed class RestorePlan(RestoreRequest request, IReadOnlyList<BackupPa
     /// <summary>Notes about what the backup contains only partly, and about rows that will expire.</summary>
     public IEnumerable<string> Notes => [.. UnfinishedNotes, .. IncompleteNotes, .. DatacenterNotes, .. ExpiryNotes];
 
-    private IEnumerable<string> DatacenterNotes =>
-        from datacenter in parts[0].Manifest?.MissingDatacenters ?? []
-        select $"the backup has too few parts of data centre {datacenter}: writes at LOCAL_QUORUM there may be missing";
+    private IEnumerable<string> DatacenterNotes => parts[0].Manifest is { Datacenter: { } only }
+        ?
+        [
+            $"this is a backup of data centre {only} alone: it has the writes at LOCAL_QUORUM there, and may lack others",
+            .. from keyspace in metadata.Keyspaces.Values
+               where !keyspace.IsStartCheck && !BackupPlacement.HasCopies(keyspace, only)
+               select $"the tables of {keyspace.Name} are left out: it has no copies in {only}",
+        ]
+        : from datacenter in parts[0].Manifest?.MissingDatacenters ?? []
+          select $"the backup has too few parts of data centre {datacenter}: writes at LOCAL_QUORUM there may be missing";
 
     private IEnumerable<string> ExpiryNotes =>
         from table in Tables
@@ -195,7 +202,7 @@ internal sealed class RestorePlan(RestoreRequest request, IReadOnlyList<BackupPa
 
     private static List<RestoredTable> Chosen(RestoreRequest request, IReadOnlyList<BackupPart> parts, ClusterMetadata metadata)
     {
-        var all = RestoreMark.TablesOf(metadata).ToList();
+        var all = BackupCoverage.TablesOf(metadata, parts).ToList();
         var chosen = request.Tables.Count == 0 ? all.FindAll(table => !IsLeftOut(table)) : [.. request.Tables.SelectMany(Named).Distinct()];
         return request.As is null || chosen.Count == 1
             ? chosen.ConvertAll(table => new RestoredTable(table, request.As ?? table.Name, CommentOf(table)))

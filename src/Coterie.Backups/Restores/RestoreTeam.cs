@@ -31,7 +31,7 @@ internal sealed class RestoreTeam(BackupContext node, RestoreWorker local, Resto
     public IReadOnlyList<NodeId> Members =>
     [
         node.Self,
-        .. node.Metadata.Nodes.Keys.Where(other => other != node.Self && node.Metadata.FormatLevel >= Since && IsHealthy(other)),
+        .. node.MembersOfAddress.Where(other => other != node.Self && node.Metadata.FormatLevel >= Since && IsHealthy(other)),
     ];
 
     public bool IsHealthy(NodeId worker) => node.Liveness.IsHealthy(worker);

@@ -23,7 +23,7 @@ internal sealed partial class VerifySchedule(BackupContext node) : BackgroundLoo
 
     private TimeSpan PassTime => node.Options.VerifyWithin / PassesInPeriod;
 
-    private bool IsFirst => node.Metadata.Nodes.Keys.FirstOrDefault(node.Liveness.IsHealthy) == node.Self;
+    private bool IsFirst => node.MembersOfAddress.FirstOrDefault(node.Liveness.IsHealthy) == node.Self;
 
     protected override async Task RunAsync()
     {

@@ -55,7 +55,11 @@ internal sealed class BackupRun(BackupStep step, IBackupCluster cluster, BackupT
                 {
                     Bytes = part.Bytes,
                 };
-            return new BackupProgress(step.Name, gaps is not null, [.. nodes], gaps ?? []) { MissingDatacenters = _missingDatacenters };
+            return new BackupProgress(step.Name, gaps is not null, [.. nodes], gaps ?? [])
+            {
+                MissingDatacenters = _missingDatacenters,
+                Datacenter = step.Datacenter,
+            };
         }
     }
 
@@ -72,7 +76,7 @@ internal sealed class BackupRun(BackupStep step, IBackupCluster cluster, BackupT
     public async Task<bool> TryRunAsync(CancellationToken cancellationToken)
     {
         _stopping = cancellationToken;
-        if (!await turn.TryTakeAsync(cancellationToken))
+        if (!await turn.TryTakeAsync(MembersIn(cluster.Metadata).Select(static node => node.Id), cancellationToken))
         {
             return false;
         }
@@ -86,7 +90,7 @@ internal sealed class BackupRun(BackupStep step, IBackupCluster cluster, BackupT
         catch (Exception exception)
         {
             // Whatever failed, the backup must not be reported as complete.
-            FailAll(before.Nodes.Values, exception is OperationCanceledException ? "the coordinating node is stopping" : exception.Message);
+            FailAll(MembersIn(before), exception is OperationCanceledException ? "the coordinating node is stopping" : exception.Message);
             gaps = GapsSince(before);
         }
         finally
@@ -101,7 +105,7 @@ internal sealed class BackupRun(BackupStep step, IBackupCluster cluster, BackupT
     private async Task<IReadOnlyList<RangeGap>> BackUpAsync(ClusterMetadata before)
     {
         var began = time.GetUtcNow();
-        foreach (var node in before.Nodes.Values)
+        foreach (var node in MembersIn(before))
         {
             _parts[node.Id] = (node, new PartProgress(false, null, 0, 0, []));
         }
@@ -130,7 +134,7 @@ internal sealed class BackupRun(BackupStep step, IBackupCluster cluster, BackupT
                 Labels);
             if (before.FormatLevel >= BackupManifest.ChecksumsSince)
             {
-                manifest = manifest with { Checksums = checksums, MissingDatacenters = _missingDatacenters };
+                manifest = manifest with { Checksums = checksums, MissingDatacenters = _missingDatacenters, Datacenter = step.Datacenter };
             }
 
             await CommitAsync(written, manifest);
@@ -282,15 +286,19 @@ internal sealed class BackupRun(BackupStep step, IBackupCluster cluster, BackupT
     private T JudgeSince<T>(ClusterMetadata before, CoverageRule<T> rule)
     {
         var after = cluster.Metadata;
-        var kept = new BackupPlacement(after);
-        var tables = after.Keyspaces.Values.Where(static one => !one.IsStartCheck).SelectMany(static one => one.Tables.Values);
-        return rule([new BackupPlacement(before), kept], after, tables, IsThere);
+        var kept = new BackupPlacement(after, step.Datacenter);
+        var tables = after.Keyspaces.Values.Where(one => !one.IsStartCheck && BackupPlacement.HasCopies(one, step.Datacenter))
+            .SelectMany(static one => one.Tables.Values);
+        return rule([new BackupPlacement(before, step.Datacenter), kept], after, tables, IsThere);
 
         bool IsThere(NodeId node, TableSchema table, Token end) =>
             _parts.GetValueOrDefault(node).Part is { Done: true, Problem: null } part
             && !part.Lacks.Any(lacking => lacking.Has(table.Keyspace, table.Name, end))
             && kept.Has(node, table.Keyspace, end);
     }
+
+    private IEnumerable<NodeInfo> MembersIn(ClusterMetadata metadata) =>
+        metadata.Nodes.Values.Where(node => step.Datacenter is null || node.Datacenter == step.Datacenter);
 
     private List<NodeInfo> UnderWay() => [.. from one in _parts.Values where !one.Part.Done orderby one.Node.Id select one.Node];
 

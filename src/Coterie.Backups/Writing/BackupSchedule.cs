@@ -71,7 +71,7 @@ internal sealed partial class BackupSchedule(BackupContext node, BackupService s
 
     /// <summary>A sick node comes after all healthy ones.</summary>
     private int Rank() =>
-        node.Metadata.Nodes.Keys.Where(node.Liveness.IsHealthy).TakeWhile(member => member != node.Self).Count();
+        node.MembersOfAddress.Where(node.Liveness.IsHealthy).TakeWhile(member => member != node.Self).Count();
 
     private Task PauseAsync(TimeSpan length) => Task.Delay(Min(length, PauseMax) + TimeSpan.FromMilliseconds(1), node.Time, Stopping);
 

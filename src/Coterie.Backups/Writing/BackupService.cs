@@ -25,6 +25,13 @@ internal sealed class BackupService(BackupContext node)
                 + "coterie format shows what keeps the cluster below it");
         }
 
+        step = step with { Datacenter = node.DatacenterAt(request.To) };
+        if (step.Datacenter is not null && node.Metadata.FormatLevel < BackupManifest.ChecksumsSince)
+        {
+            throw new BackupException($"Backup:Scope=datacenter needs format level {BackupManifest.ChecksumsSince}: "
+                + "coterie format shows what keeps the cluster below it");
+        }
+
         return new BackupRun(step, node, Turn, node.Time)
         {
             Labels = labels ?? ReadOnlyDictionary<string, string>.Empty,

@@ -22,7 +22,8 @@ internal sealed class BackupTurn(IBackupCluster cluster)
         Volatile.Read(ref _isTaken) ? NodeQuestionReply.Line(Locked, "this node coordinates a backup") : NodeQuestionReply.Line(
             200, "idle");
 
-    public async Task<bool> TryTakeAsync(CancellationToken cancellationToken)
+    /// <param name="members">The nodes that take part in the backup.</param>
+    public async Task<bool> TryTakeAsync(IEnumerable<NodeId> members, CancellationToken cancellationToken)
     {
         if (Interlocked.Exchange(ref _isTaken, true))
         {
@@ -32,7 +33,7 @@ internal sealed class BackupTurn(IBackupCluster cluster)
         var isFree = false;
         try
         {
-            var others = cluster.Metadata.Nodes.Keys.Where(member => member != cluster.Self && cluster.IsAlive(member));
+            var others = members.Where(member => member != cluster.Self && cluster.IsAlive(member));
             var answers =
                 await Task.WhenAll(others.Select(member => cluster.AskAsync(member, Path, [], Timeout, cancellationToken).AsTask()));
             isFree = answers.All(static answer => answer.Status != Locked);

@@ -126,6 +126,12 @@ internal sealed class PartJobs(BackupContext node) : IAsyncDisposable
         await catalog.CheckOwnerAsync(
             node.ClusterId, claims: step.Kind != BackupKind.Manual || catalog.Store is not ILocalStore, _stopping.Token);
         var backups = await node.Known.ListAsync(catalog, node.ClusterId, node.Self.ToString(), _stopping.Token);
+        if (step.Datacenter is not null && backups.FirstOrDefault(backup => (backup.Datacenter ?? step.Datacenter) != step.Datacenter) is { } other)
+        {
+            // Retention would count the two data centres' backups together.
+            throw new BackupException($"{step.To} has backups of data centre {other.Datacenter}: give each its own Backup:To");
+        }
+
         var answer =
             new BackupChecked(backups is [var newest, ..] ? newest.Sequence : 0, backups.Any(backup => backup.Folder == step.Name));
         return NodeQuestionReply.Json(answer, PartJson.Default.BackupChecked);
@@ -153,7 +159,8 @@ internal sealed class PartJobs(BackupContext node) : IAsyncDisposable
                 return Busy;
             }
 
-            var writer = new PartWriter(node, new PartUpload(Open(step).Catalog, node.Storage.Disk, step.Name, node.Self.ToString()));
+            var upload = new PartUpload(Open(step).Catalog, node.Storage.Disk, step.Name, node.Self.ToString());
+            var writer = new PartWriter(node, upload, isOfDatacenter: step.Datacenter is not null);
             _running = Tasks.RunAsync(async () =>
             {
                 await writer.RunAsync(_stopping.Token);

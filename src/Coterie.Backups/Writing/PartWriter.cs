@@ -9,7 +9,8 @@ using Coterie.Model.Schema;
 namespace Coterie.Backups.Writing;
 
 /// <summary>Writes this node's part of one backup: makes a checkpoint of the store, and uploads it. Each instance runs once.</summary>
-internal sealed class PartWriter(BackupContext node, PartUpload upload)
+/// <param name="isOfDatacenter">Whether only this data centre takes part in the backup.</param>
+internal sealed class PartWriter(BackupContext node, PartUpload upload, bool isOfDatacenter)
 {
     private volatile PartProgress? _result;
 
@@ -30,7 +31,7 @@ internal sealed class PartWriter(BackupContext node, PartUpload upload)
 
             // Find the lacking ranges before the checkpoint: a complete range might then be listed, but never the reverse.
             var before = node.Metadata;
-            var lacks = await node.Replica.FindLackingAsync(cancellationToken);
+            var lacks = await node.Replica.FindLackingAsync(isOfDatacenter, cancellationToken);
             var checkpoint = await Disk.MakeCheckpointAsync();
             try
             {

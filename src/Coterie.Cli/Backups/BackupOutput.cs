@@ -90,7 +90,8 @@ internal sealed class BackupOutput(bool json)
                     + $"tokens above {gap.After} up to {gap.End}: missing {string.Join(", ", gap.Missing.Select(labelAt))}"));
         }
 
-        var promise = backup.MissingDatacenters is { } missing
+        var promise = backup.Datacenter is { } only ? $"every write that was acknowledged at LOCAL_QUORUM in {only}, and may lack others"
+            : backup.MissingDatacenters is { } missing
             ? $"every write that was acknowledged at QUORUM, but may lack those at LOCAL_QUORUM in {string.Join(", ", missing)}"
             : "every write that was acknowledged before it began";
         Console.WriteLine(isComplete ? $"{backup.Name} is complete: it has {promise}"
@@ -110,6 +111,7 @@ internal sealed class BackupOutput(bool json)
         backup.Parts.Count.ToString(CultureInfo.InvariantCulture),
         backup.Bytes > 0 ? ByteSize.Describe(backup.Bytes) : "",
         !backup.Complete ? "incomplete"
+            : backup.Datacenter is { } only ? $"complete for {only}"
             : backup.MissingDatacenters is { } missing ? $"complete, without {string.Join(", ", missing)}"
             : "complete",
     ];

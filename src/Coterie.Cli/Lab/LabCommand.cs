@@ -35,6 +35,7 @@ internal static class LabCommand
             ShortFaults),
         CreateFault("slow-disk", "Repeatedly make each sync of the leader take three seconds", LabFaultKind.SlowDisk, LongFaults),
         CreateFault("wrong-clock", "Repeatedly step the leader's wall clock, and correct it", LabFaultKind.WrongClock, LongFaults),
+        RegionsLabCommand.Create(),
     };
 
     private static Command CreateFault(string name, string description, LabFaultKind? fault, Defaults defaults)

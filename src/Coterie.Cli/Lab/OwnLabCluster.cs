@@ -8,12 +8,11 @@ using Coterie.WebConsole;
 namespace Coterie.Cli.Lab;
 
 /// <summary>
-/// Three nodes that the lab starts in a temporary directory, on free loopback addresses. The directory is deleted at the end, unless <see
+/// The nodes that the lab starts in a temporary directory, on free loopback addresses. The directory is deleted at the end, unless <see
 /// cref="IsKept"/> is set.
 /// </summary>
 internal sealed class OwnLabCluster : ILabCluster
 {
-    private const int NodeCount = 3;
     private const int PlacesTried = 20;
 
     /// <summary>Added to the default ports if there is only 127.0.0.1, as on macOS. The sums stay below the ephemeral ports.</summary>
@@ -43,10 +42,11 @@ internal sealed class OwnLabCluster : ILabCluster
     public bool IsKept { get; set; }
 
     /// <exception cref="IOException">The cluster did not start.</exception>
-    public static async Task<OwnLabCluster> StartAsync(NodeFaults faults, Action<string> say, CancellationToken cancellationToken)
+    public static async Task<OwnLabCluster> StartAsync(
+        NodeFaults faults, Action<string> say, CancellationToken cancellationToken, int nodes = 3, int datacenters = 1)
     {
         var directory = System.IO.Directory.CreateTempSubdirectory("coterie-lab-").FullName;
-        var cluster = new OwnLabCluster(directory, await FreePlanAsync(directory, cancellationToken), faults);
+        var cluster = new OwnLabCluster(directory, await FreePlanAsync(nodes, datacenters, directory, cancellationToken), faults);
         try
         {
             foreach (var node in cluster._plan)
@@ -60,7 +60,7 @@ internal sealed class OwnLabCluster : ILabCluster
             }
 
             await new ReadyCheck(cluster._plan, cluster.ProcessOf, static _ => { }).RunAsync(cancellationToken);
-            say($"three nodes on {string.Join(", ", cluster.Nodes.Select(static node => node.Cql))}, in {directory}");
+            say($"{(nodes == 3 ? "three" : nodes)} nodes on {string.Join(", ", cluster.Nodes.Select(static node => node.Cql))}, in {directory}");
             return cluster;
         }
         catch (Exception e)
@@ -120,12 +120,13 @@ internal sealed class OwnLabCluster : ILabCluster
         }
     }
 
-    private static async Task<ImmutableArray<DevNode>> FreePlanAsync(string directory, CancellationToken cancellationToken)
+    private static async Task<ImmutableArray<DevNode>> FreePlanAsync(
+        int nodes, int datacenters, string directory, CancellationToken cancellationToken)
     {
         var problems = new List<string>();
         for (var place = 0; place < PlacesTried; place++)
         {
-            var plan = PlanAt(place * 10, directory);
+            var plan = PlanAt(place * 10, nodes, datacenters, directory);
             problems = await DevPorts.ProblemsAsync(plan, cancellationToken);
             if (problems.Count == 0)
             {
@@ -137,14 +138,14 @@ internal sealed class OwnLabCluster : ILabCluster
     }
 
     /// <param name="offset">Added to the addresses or, if there is only one address, to the ports.</param>
-    private static ImmutableArray<DevNode> PlanAt(int offset, string directory)
+    private static ImmutableArray<DevNode> PlanAt(int offset, int nodes, int datacenters, string directory)
     {
         if (PortCheck.ProblemWith(new IPEndPoint(FirstAddress, 0)) is null)
         {
-            return DevPlan.Create(NodeCount, 1, name: null, DevPlan.Following(FirstAddress, offset), oneAddress: false, directory);
+            return DevPlan.Create(nodes, datacenters, name: null, DevPlan.Following(FirstAddress, offset), oneAddress: false, directory);
         }
 
-        var plan = DevPlan.Create(NodeCount, 1, name: null, IPAddress.Loopback, oneAddress: true, directory);
+        var plan = DevPlan.Create(nodes, datacenters, name: null, IPAddress.Loopback, oneAddress: true, directory);
         return [.. plan.Select(node => node with { Cql = Shifted(node.Cql), Peer = Shifted(node.Peer), Admin = Shifted(node.Admin) })];
 
         IPEndPoint Shifted(IPEndPoint address) => new(address.Address, address.Port + PortShift + offset);

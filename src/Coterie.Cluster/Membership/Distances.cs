@@ -17,8 +17,7 @@ public readonly struct Distances(IMetadataView metadata, ILiveness liveness)
     /// <summary>By what factor bulk work with the peer must overlap its requests to be as fast as within a data centre.</summary>
     public int Overlap(NodeId self, NodeId peer)
     {
-        var nodes = metadata.Current.Nodes;
-        if (nodes.GetValueOrDefault(self)?.Datacenter == nodes.GetValueOrDefault(peer)?.Datacenter)
+        if (!metadata.Current.AreFarApart(self, peer))
         {
             return 1;
         }

@@ -12,7 +12,7 @@ public interface IEpochGate
     /// <summary>Replica requests from before this epoch are refused (<see cref="Model.Metadata.Ring.RingState.LeastPlaced"/>).</summary>
     Epoch LeastPlaced => Epoch.Zero;
 
-    /// <summary>Whether a request's sender or this node has been replaced, or the sender has been removed since it sent it.</summary>
+    /// <summary>Whether a request's sender or this node has been replaced, or the sender has been removed.</summary>
     bool IsFenced(NodeId sender, Epoch sent) => false;
 
     /// <summary>

@@ -17,11 +17,15 @@ internal sealed class MetadataCatchUp(
     private static readonly TimeSpan TotalTimeout = TimeSpan.FromSeconds(5);
     private readonly TakeOverCheck _takeOverCheck = new(self, new VoterSurvey(messenger, logger));
     private readonly TrackedLock _starting = new();
-    private Task? _running;
+
+    // The running pull from this data centre, and the one from another. A near node's caller must not wait for a far answer.
+    private readonly Task?[] _running = new Task?[2];
 
     /// <summary>Pulls from the given node, then from others, up to the target epoch. Always returns in bounded time.</summary>
     public async ValueTask ToAsync(NodeId from, Epoch target)
     {
+        var slot = log.Current.AreFarApart(self.Id, from) ? 1 : 0;
+
         // A running pull may have a lower target, so allow a second attempt.
         for (var attempt = 0; attempt < 2 && log.Current.Epoch < target && !stopping.IsCancellationRequested; attempt++)
         {
@@ -29,13 +33,13 @@ internal sealed class MetadataCatchUp(
             Task shared;
             using (_starting.Enter())
             {
-                if (_running is null)
+                if (_running[slot] is null)
                 {
                     mine = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-                    _running = mine.Task;
+                    _running[slot] = mine.Task;
                 }
 
-                shared = _running;
+                shared = _running[slot]!;
             }
 
             if (mine is not null)
@@ -48,7 +52,7 @@ internal sealed class MetadataCatchUp(
                 {
                     using (_starting.Enter())
                     {
-                        _running = null;
+                        _running[slot] = null;
                     }
 
                     mine.SetResult();
@@ -68,12 +72,12 @@ internal sealed class MetadataCatchUp(
         applied,
         cancellationToken);
 
-    /// <summary>Waits for the running pull. Call after <c>stopping</c> has been cancelled.</summary>
+    /// <summary>Waits for the running pulls. Call after <c>stopping</c> has been cancelled.</summary>
     public Task StoppedAsync()
     {
         using (_starting.Enter())
         {
-            return _running ?? Task.CompletedTask;
+            return Task.WhenAll(_running.OfType<Task>());
         }
     }
 

@@ -91,7 +91,8 @@ public sealed class MetadataService : IMetadataView, IMetadataChanger, IEpochGat
 
     // A replacement sends no data requests before it has applied the entry, and the node that it replaced stops when it applies it.
     bool IEpochGate.IsFenced(NodeId sender, Epoch sent) =>
-        IsReplaced || (sent < Current.Epoch && (sent < Current.Nodes.GetValueOrDefault(sender)?.ReplacedAt || IsGivenUp(sender, sent)));
+        IsReplaced || (sender != _self.Id && IsGivenUp(sender, sent))
+        || (sent < Current.Epoch && sent < Current.Nodes.GetValueOrDefault(sender)?.ReplacedAt);
 
     public event Action<ClusterMetadata, ClusterMetadata>? Changed
     {

@@ -7,7 +7,8 @@ namespace Coterie.Cluster.Transport;
 /// that needs no buffering, such as a heartbeat, carries a newer epoch.</summary>
 /// <remarks>One loop runs, and only while there is work. If the catch-up fails, the requests get <see cref="ReplyStatus.Failed"/>: applying them under an older
 /// schema could write to a dropped table. Invariant: <see cref="_bytes"/> is the total body size of <see cref="_waiting"/>.</remarks>
-internal sealed class HeldRequests(TransportContext context, VerbDispatcher dispatcher)
+/// <param name="far">Handles the senders in other data centres, so that a local request never waits for a pull from there.</param>
+internal sealed class HeldRequests(TransportContext context, VerbDispatcher dispatcher, HeldRequests? far = null)
 {
     private readonly TrackedLock _lock = new();
     private readonly List<Held> _waiting = [];
@@ -21,6 +22,12 @@ internal sealed class HeldRequests(TransportContext context, VerbDispatcher disp
     /// <summary>Starts a catch-up because a peer has sent a newer epoch.</summary>
     public void Seen(NodeId from, Epoch epoch)
     {
+        if (far is not null && context.IsFar(from))
+        {
+            far.Seen(from, epoch);
+            return;
+        }
+
         using (_lock.Enter())
         {
             if (_stopped || epoch <= _target)
@@ -37,6 +44,11 @@ internal sealed class HeldRequests(TransportContext context, VerbDispatcher disp
     /// <summary>Buffers a copy of the request until this node has caught up. Returns false if there is no room.</summary>
     public bool TryHold(in Request request, Epoch epoch)
     {
+        if (far is not null && context.IsFar(request.From))
+        {
+            return far.TryHold(request, epoch);
+        }
+
         using (_lock.Enter())
         {
             if (_stopped
@@ -67,6 +79,7 @@ internal sealed class HeldRequests(TransportContext context, VerbDispatcher disp
             loop = _loop;
         }
 
+        await (far?.StopAsync() ?? Task.CompletedTask);
         await loop;
     }
 

@@ -33,7 +33,7 @@ public sealed class Messenger : IMessenger, IPeerLinks, IAsyncDisposable
     {
         _context = new TransportContext(parts);
         _dispatcher = new VerbDispatcher(_context);
-        _held = new HeldRequests(_context, _dispatcher);
+        _held = new HeldRequests(_context, _dispatcher, far: new HeldRequests(_context, _dispatcher));
         _local = new LocalLink(_context, _dispatcher);
         _links = new LinkTable(_context, _held, OnLost);
         _refusals = new RefusalMemory(parts.Logger, parts.Time);

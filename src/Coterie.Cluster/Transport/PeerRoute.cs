@@ -32,11 +32,11 @@ internal sealed class PeerRoute(TransportContext context, Handshake theirs)
         }
 
         _epoch = epoch;
-        if (context.Addresses.MemberOf(theirs.NodeId) is { } peer && context.Addresses.MemberOf(context.Self) is { } self)
+        if (context.Addresses.MemberOf(theirs.NodeId) is { } peer)
         {
             _bytesSent = context.Counters.BytesSentTo(peer.Datacenter, peer.Rack);
             _isCompressed = context.Options.CompressesBetweenDatacenters
-                && peer.Datacenter != self.Datacenter
+                && context.IsFar(peer.Id)
                 && theirs.Reads >= FrameCompressor.Since;
         }
     }

@@ -70,6 +70,10 @@ internal sealed class TransportContext(MessengerParts parts)
     /// instead.</summary>
     public Handshake AsSent(in Handshake ours) => ours.ClusterId == ClusterId.None ? ours : ours with { VersionMin = Handshake.VersionOf(Addresses.FormatLevel) };
 
+    /// <summary>Whether the node is a member in another data centre.</summary>
+    public bool IsFar(NodeId node) =>
+        Addresses.MemberOf(node) is { } other && Addresses.MemberOf(Self) is { } own && other.Datacenter != own.Datacenter;
+
     /// <summary>Records the epoch and address from a peer's handshake.</summary>
     public void RecordHandshake(in Handshake theirs)
     {

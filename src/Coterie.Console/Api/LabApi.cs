@@ -14,6 +14,7 @@ internal static class LabApi
     public const string State = "/api/lab";
     public const string Stream = "/api/lab/stream";
     public const string Cart = "/api/lab/cart";
+    public const string Regions = "/api/lab/regions";
     public const string Node = "/api/lab/nodes/{name}/{action}";
 
     private static readonly string[] Actions = [.. Enum.GetNames<LabAction>().Select(static name => name.ToLowerInvariant())];
@@ -30,6 +31,7 @@ internal static class LabApi
         routes.MapDelete(Stream, stop.AnswerAsync);
         routes.MapPost(Node, act.AnswerAsync);
         routes.MapPost(Cart, cart.AnswerAsync);
+        routes.MapPost(Regions, new Change(service, RunRegionsAsync).AnswerAsync);
     }
 
     private static async Task ChangeAsync(HttpContext context, ILabService service, Func<HttpContext, ILabService, Task<Refusal?>> change)
@@ -59,6 +61,8 @@ internal static class LabApi
     private static async Task<Refusal?> StopAsync(HttpContext context, ILabService service) => Conflict(await service.StopAsync());
 
     private static async Task<Refusal?> RunCartAsync(HttpContext context, ILabService service) => Conflict(await service.RunCartAsync());
+
+    private static async Task<Refusal?> RunRegionsAsync(HttpContext context, ILabService service) => Conflict(await service.RunRegionsAsync());
 
     private static async Task<Refusal?> DoAsync(HttpContext context, ILabService service)
     {
@@ -103,6 +107,13 @@ internal static class LabApi
                 [("400", "There is no such action"), ("404", "There is no such node")],
                 OpenApiParts.Parameter("name", "path", true, "The name of the node, such as node2"),
                 OpenApiParts.Parameter("action", "path", true, "What to do to it", Actions)),
+        };
+        paths[Regions] = new JsonObject
+        {
+            ["post"] = DescribeChange(
+                "runRegions",
+                "Writes in each data centre while a distant link is up and while it is cut, and measures how they catch up",
+                []),
         };
         paths[Cart] = new JsonObject
         {

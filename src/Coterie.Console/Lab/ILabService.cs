@@ -21,4 +21,7 @@ public interface ILabService
 
     /// <summary>Runs <see cref="CartExperiment"/> to its end. Other commands wait for it.</summary>
     Task<string?> RunCartAsync();
+
+    /// <summary>Runs <see cref="RegionExperiment"/> to its end. Other commands wait for it.</summary>
+    Task<string?> RunRegionsAsync();
 }

@@ -1,5 +1,6 @@
 using System.Threading.Channels;
 using Coterie.Clients.Cql;
+using Coterie.Host.Admin;
 using Coterie.Model.Threading;
 using Coterie.Tools.Lab;
 using Coterie.Tools.Workloads;
@@ -45,6 +46,7 @@ internal sealed class LabService : ILabService, IAsyncDisposable
     private int _groups;
     private LabRun? _run;
     private CartReport? _cart;
+    private volatile RegionReport? _regions;
     private string? _problem;
     private TaskCompletionSource _someoneLooks = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private TaskCompletionSource _asked = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -81,6 +83,7 @@ internal sealed class LabService : ILabService, IAsyncDisposable
                 Conditional = _run?.Streams.Conditional.Report(_run.Now) ?? LabStreamReport.Nothing,
                 Warning = _run?.Warning,
                 Cart = _cart,
+                Regions = _regions,
             };
             return snapshot with { Sentence = LabSentence.Of(snapshot) };
         }
@@ -181,6 +184,26 @@ internal sealed class LabService : ILabService, IAsyncDisposable
         {
             SetCart(null);
             return $"The cart could not be run: {(e is OperationCanceledException ? "the cluster does not answer" : e.Message)}.";
+        }
+    });
+
+    public Task<string?> RunRegionsAsync() => AskAsync(async () =>
+    {
+        using var admin = new AdminClient(AdminClient.UsualPatience, _nodes.Places[0].Cql.Credentials);
+        try
+        {
+            if (!IsWhole() || await LabRegionCluster.OfAsync(_nodes.Places, admin, _ending.Token) is not { Regions.Count: > 1 } cluster)
+            {
+                return "This needs at least three nodes in two data centres, all up and connected: coterie dev --nodes 6 --datacenters 2.";
+            }
+
+            await new RegionExperiment(cluster, RegionSettings.Default, _time, state => _regions = state).RunAsync(_ending.Token);
+            return null;
+        }
+        catch (Exception e) when (e is IOException or CqlErrorException or OperationCanceledException)
+        {
+            _regions = null;
+            return $"The regions could not be run: {(e is OperationCanceledException ? "the cluster does not answer" : e.Message)}.";
         }
     });
 

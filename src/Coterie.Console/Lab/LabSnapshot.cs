@@ -28,6 +28,9 @@ public sealed record LabSnapshot(
     /// <summary>The latest run of the cart experiment; null before the first.</summary>
     public CartReport? Cart { get; init; }
 
+    /// <summary>The latest run of the experiment with regions; null before the first.</summary>
+    public RegionReport? Regions { get; init; }
+
     public LabStreamReport Of(LabStreamKind stream) => stream switch
     {
         LabStreamKind.Leaderless => Leaderless,

@@ -15,6 +15,7 @@ public sealed partial class LabPage
     private WorkloadKind _workload = WorkloadKind.Plain;
     private string? _problem;
     private string? _cartProblem;
+    private string? _regionsProblem;
     private string _announced = "";
     private bool _busy;
 
@@ -74,6 +75,13 @@ public sealed partial class LabPage
     {
         _cartProblem = null;
         _cartProblem = await _service!.RunCartAsync();
+        _lab = _service.Look();
+    }
+
+    private async Task RunRegionsAsync()
+    {
+        _regionsProblem = null;
+        _regionsProblem = await _service!.RunRegionsAsync();
         _lab = _service.Look();
     }
 

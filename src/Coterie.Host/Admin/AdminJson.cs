@@ -38,5 +38,6 @@ public sealed partial class AdminJson : JsonSerializerContext;
 [JsonSerializable(typeof(DivergeRequest))]
 [JsonSerializable(typeof(DivergeAnswer))]
 [JsonSerializable(typeof(CableState))]
+[JsonSerializable(typeof(LinkState))]
 [JsonSerializable(typeof(FaultSize))]
 public sealed partial class RepairJson : JsonSerializerContext;

@@ -27,7 +27,8 @@ internal static class BackupSettings
             settings.Report("Backup:VerifyWithin", "must be at least 1min, or 0s for never");
         }
 
-        return new BackupOptions(to, every, keep, daily) { VerifyWithin = within };
+        var scope = settings.Choice("Backup:Scope", BackupScope.Cluster);
+        return new BackupOptions(to, every, keep, daily) { VerifyWithin = within, Scope = scope };
     }
 
     /// <summary>An invalid address is not quoted, since it may contain a secret.</summary>

@@ -56,9 +56,16 @@ public class Cable(INetwork network, IPEndPoint listening) : INetwork
     public ValueTask<IAsyncDisposable> ListenAsync(IPEndPoint local, Func<INetworkConnection, Task> handler, CancellationToken cancellationToken) =>
         network.ListenAsync(local, local.Equals(listening) ? connection => handler(new FaultyConnection(this, connection)) : handler, cancellationToken);
 
-    /// <summary>Completes when the delay has elapsed or was changed, or on cancellation.</summary>
-    internal async ValueTask DelayAsync(CancellationToken cancellationToken) =>
-        await Volatile.Read(ref _delayChanged).Task.WaitAsync(Delay, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    /// <summary>Completes when the delay has elapsed since a chunk arrived, when it is changed, or on cancellation.</summary>
+    /// <param name="arrived">A timestamp of the system's clock.</param>
+    internal async ValueTask DelayAsync(long arrived, CancellationToken cancellationToken)
+    {
+        var changed = Volatile.Read(ref _delayChanged).Task;
+        if (Delay - TimeProvider.System.GetElapsedTime(arrived) is { Ticks: > 0 } left)
+        {
+            await changed.WaitAsync(left, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
 
     /// <summary>Completes when the network is connected.</summary>
     /// <exception cref="OperationCanceledException">The wait was cancelled.</exception>

@@ -1,6 +1,8 @@
+using System.Buffers;
 using System.IO.Pipelines;
 using System.Net;
 using System.Runtime.CompilerServices;
+using System.Threading.Channels;
 using Coterie.Cluster.Transport;
 
 namespace Coterie.Host.Network;
@@ -42,17 +44,12 @@ internal sealed class FaultyConnection : INetworkConnection
         return _connection.DisposeAsync();
     }
 
-    /// <returns>A task that completes when the delay is over and the network is connected, or the connection is aborted.</returns>
-    private static async ValueTask WaitAsync(Cable faults, bool isDelayed, CancellationToken broken, CancellationToken cancellationToken)
+    /// <returns>A task that completes when the network is connected, or the connection is aborted.</returns>
+    private static async ValueTask WaitAsync(Cable faults, CancellationToken broken, CancellationToken cancellationToken)
     {
         using var either = CancellationTokenSource.CreateLinkedTokenSource(broken, cancellationToken);
         try
         {
-            if (isDelayed)
-            {
-                await faults.DelayAsync(either.Token);
-            }
-
             await faults.WaitUntilConnectedAsync(either.Token);
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
@@ -63,6 +60,8 @@ internal sealed class FaultyConnection : INetworkConnection
 
     private sealed class FaultyReader(PipeReader inner, Cable faults, CancellationToken broken) : PipeReader
     {
+        private const int ChunksAheadMax = 4_096;
+
         private static readonly PipeOptions ReadAhead = new(pauseWriterThreshold: 1 << 20, useSynchronizationContext: false);
 
         private Task? _readingAhead;
@@ -81,18 +80,16 @@ internal sealed class FaultyConnection : INetworkConnection
         {
             if (_readingAhead is null && faults.Delay > TimeSpan.Zero)
             {
-                // Each read is delayed, so it must return all that has arrived meanwhile. Otherwise the delay would limit the bandwidth too.
                 var pipe = new Pipe(ReadAhead);
-                _readingAhead = CopyAsync(inner, pipe.Writer);
+                _readingAhead = DelayAsync(inner, pipe.Writer);
                 inner = pipe.Reader;
             }
 
             // Data received while disconnected is withheld until the network is reconnected.
             var result = await inner.ReadAsync(cancellationToken);
-            if (faults.IsOut || faults.Delay > TimeSpan.Zero)
+            if (faults.IsOut)
             {
-                // Only bytes are delayed, not the end of a connection.
-                await WaitAsync(faults, isDelayed: !result.IsCompleted && !result.IsCanceled, broken, cancellationToken);
+                await WaitAsync(faults, broken, cancellationToken);
             }
 
             return result;
@@ -104,16 +101,48 @@ internal sealed class FaultyConnection : INetworkConnection
             return !faults.IsOut && faults.Delay == TimeSpan.Zero && inner.TryRead(out result);
         }
 
-        private async Task CopyAsync(PipeReader from, PipeWriter to)
+        /// <summary>Reads ahead, and passes on each chunk when its own delay is over. So the delay does not limit the bandwidth.</summary>
+        private async Task DelayAsync(PipeReader from, PipeWriter to)
         {
+            var chunks = Channel.CreateBounded<(byte[] Bytes, long Arrived)>(ChunksAheadMax);
+            var reading = ReadAheadAsync(from, chunks.Writer);
             try
             {
-                await from.CopyToAsync(to, broken);
+                await foreach (var (bytes, arrived) in chunks.Reader.ReadAllAsync(broken))
+                {
+                    await faults.DelayAsync(arrived, broken);
+                    await to.WriteAsync(bytes, broken);
+                }
+
                 await to.CompleteAsync();
             }
             catch (Exception exception)
             {
                 await to.CompleteAsync(exception as IOException);
+            }
+
+            await reading;
+        }
+
+        private async Task ReadAheadAsync(PipeReader from, ChannelWriter<(byte[], long)> chunks)
+        {
+            try
+            {
+                for (var read = default(ReadResult); !read.IsCompleted && !read.IsCanceled;)
+                {
+                    read = await from.ReadAsync(broken);
+                    var bytes = read.Buffer.ToArray();
+                    from.AdvanceTo(read.Buffer.End);
+
+                    // Only bytes are delayed, not the end of a connection.
+                    await (bytes.Length > 0 ? chunks.WriteAsync((bytes, TimeProvider.System.GetTimestamp()), broken) : default);
+                }
+
+                chunks.Complete();
+            }
+            catch (Exception exception)
+            {
+                chunks.Complete(exception);
             }
         }
     }
@@ -139,7 +168,7 @@ internal sealed class FaultyConnection : INetworkConnection
 
         private async ValueTask<FlushResult> FlushLaterAsync(CancellationToken cancellationToken)
         {
-            await WaitAsync(faults, isDelayed: false, broken, cancellationToken);
+            await WaitAsync(faults, broken, cancellationToken);
             return await inner.FlushAsync(cancellationToken);
         }
     }

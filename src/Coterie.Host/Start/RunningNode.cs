@@ -113,6 +113,7 @@ internal sealed partial class RunningNode : IAsyncDisposable
         var peerNetwork = Secured(Bound(options.PeerListening), options.Tls);
         var clientNetwork = Secured(Bound(options.CqlListening), options.Tls with { Peers = PeerTls.Off });
         _peerFaults = options.IsLab || rig is not null ? new PeerCable(peerNetwork, options.PeerAddress) : null;
+        var farLink = options.IsLab ? new FarLink(_peerFaults!, options.PeerAddress, IsFar) : null;
         _clientFaults = rig is null ? null : new Cable(clientNetwork, options.CqlAddress);
         var traces = options.Telemetry is { } traced ? new TraceQueue(traced.TracesPerSecond) : null;
         _questions = new PeerAdminHandler(logging.CreateLogger<PeerAdminHandler>());
@@ -122,7 +123,7 @@ internal sealed partial class RunningNode : IAsyncDisposable
         {
             Time = machine.Time,
             ExpiryTime = rig?.Expiry,
-            Network = _peerFaults ?? peerNetwork,
+            Network = farLink ?? _peerFaults ?? peerNetwork,
             ClientNetwork = _clientFaults ?? clientNetwork,
             LookUp = name => new AddressName(name.Host, name.Port).ResolveAsync(options.LookUp),
             Engine = machine.Engine,
@@ -158,6 +159,7 @@ internal sealed partial class RunningNode : IAsyncDisposable
         var roles = new RoleSetting(_node, file, _hasher, audit, time);
         _firstRole = new FirstRole(options.FirstRoleFile, options.FirstRoleName, _node, roles, time, logging.CreateLogger<FirstRole>());
         var jobs = AdminRoutes.CreateJobs(_node, options, _engine, options.IsLab ? _peerFaults : null, roles, time);
+        jobs[LabLink.Path] = new AdminJob { Begin = new LabLink(farLink).SetAsync };
         new AccessKeyRoutes(_node, file, options.KeyFile, audit, time).AddTo(jobs);
         machine.AddTo(jobs);
         var peers = new PeerAdminProxy(() => _node.Metadata, () => _node.Messenger);
@@ -422,6 +424,8 @@ internal sealed partial class RunningNode : IAsyncDisposable
 
     [LoggerMessage(Level = LogLevel.Error, Message = "Could not record the state the store was left in: {Reason}")]
     private partial void LogStopNotNoted(string reason);
+
+    private bool IsFar(IPEndPoint peer) => _node.Metadata is var known && known.MemberAt(peer) is { } id && known.AreFarApart(_node.Id, id);
 
     private static NodeOptions Translate(HostOptions options, DescriptorBudget descriptors) => new()
     {

@@ -30,7 +30,7 @@ public sealed record ClusterMetadata
     /// <summary>The members, sorted by <see cref="NodeId"/>. Empty before bootstrap.</summary>
     public ImmutableSortedDictionary<NodeId, NodeInfo> Nodes { get; init; } = ImmutableSortedDictionary<NodeId, NodeInfo>.Empty;
 
-    /// <summary>The Paxos voters for the next log entry, at most <see cref="Limits.VotersMax"/>. Initially the first nodes of the bootstrap list.</summary>
+    /// <summary>The Paxos voters for the next log entry, at most <see cref="Limits.VotersMax"/>. See <see cref="VoterPlacement"/>.</summary>
     public ImmutableArray<IPEndPoint> Voters { get; init; } = [];
 
     /// <summary>The keyspaces visible to users. Code that stores, moves or compares rows uses <see cref="Stored"/> instead.</summary>
@@ -102,6 +102,10 @@ public sealed record ClusterMetadata
     public NodeInfo? MemberNamed(string name) => NodeNames.Find(
         Nodes.Values, name, static node => node.Id.ToString(), static node => node.Name?.ToString(),
         static node => [node.CqlAddress, node.PeerAddress, node.AdminAddress]);
+
+    /// <summary>Whether both nodes are members, in different data centres.</summary>
+    public bool AreFarApart(NodeId one, NodeId other) =>
+        Nodes.TryGetValue(one, out var first) && Nodes.TryGetValue(other, out var second) && first.Datacenter != second.Datacenter;
 
     /// <summary>The member with this peer address; null if there is none. <see cref="Voters"/> are listed by peer address.</summary>
     public NodeId? MemberAt(IPEndPoint peerAddress)

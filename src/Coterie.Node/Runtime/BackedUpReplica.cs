@@ -1,5 +1,6 @@
 using Coterie.Backups.Context;
 using Coterie.Cluster;
+using Coterie.Cluster.Membership;
 using Coterie.Cluster.Ring;
 using Coterie.Host.Backups;
 using Coterie.Model.Metadata;
@@ -27,10 +28,10 @@ internal sealed class BackedUpReplica(NodeContext node, ClusterContext cluster, 
 
     public WriteTimestamp StampCeilingOf(StorageId table) => node.Stamps.GreatestOf(table);
 
-    public async Task<List<LackingRange>> FindLackingAsync(CancellationToken cancellationToken)
+    public async Task<List<LackingRange>> FindLackingAsync(bool isOfDatacenter, CancellationToken cancellationToken)
     {
         var metadata = cluster.Metadata.Current;
-        var (undecided, behind) = (UndecidedAsync(metadata, cancellationToken), BehindAsync(metadata));
+        var (undecided, behind) = (UndecidedAsync(metadata, cancellationToken), BehindAsync(metadata, isOfDatacenter));
         return [.. Incomplete(metadata), .. await undecided, .. await behind];
     }
 
@@ -71,13 +72,20 @@ internal sealed class BackedUpReplica(NodeContext node, ClusterContext cluster, 
     /// Waits until this node has applied all committed Raft entries, and returns the ranges in which it cannot catch up. The wait is needed
     /// because a write is acknowledged before it is applied to the tables.
     /// </summary>
-    private async Task<IEnumerable<LackingRange>> BehindAsync(ClusterMetadata metadata)
+    private async Task<IEnumerable<LackingRange>> BehindAsync(ClusterMetadata metadata, bool isOfDatacenter)
     {
         var closed = replica.Groups.Status().Where(static group => group.IsClosed).Select(static group => group.Group.Id).ToHashSet();
         var ranges = metadata.Keyspaces.Values.Where(static keyspace => keyspace.IsLeaderBased)
             .SelectMany(keyspace => ReplicaMap.Create(metadata, keyspace, Datacenter).Ranges.Select(range => (keyspace.Name, Range: range)))
             .Where(one => one.Range.Replicas.Contains(cluster.Self)).ToList();
         var groups = ranges.Select(static one => one.Range.Replicas).DistinctBy(static members => members.Group).ToList();
+        if (isOfDatacenter && MemberMajority.IsSeenBeside(cluster.Self, metadata, cluster.Liveness))
+        {
+            // A data centre that is cut off from a group's majority backs up the entries that have reached it.
+            groups.RemoveAll(members => members.Nodes.Count(member => cluster.IsFar(member) && !cluster.Liveness.IsAlive(member))
+                > members.Count - members.Majority);
+        }
+
         var caughtUp = await Task.WhenAll(
             groups.Select(members => coordinator.Members.ConfirmAsync(members, cluster.Self, CatchUpTimeout)));
         closed.UnionWith(groups.Where((_, i) => !caughtUp[i]).Select(static members => members.Group));

@@ -53,6 +53,8 @@ internal sealed class FakeLabService : ILabService
 
     public Task<string?> RunCartAsync() => Ask("cart");
 
+    public Task<string?> RunRegionsAsync() => Ask("regions");
+
     private Task<string?> Ask(string what)
     {
         Asked.Add(what);

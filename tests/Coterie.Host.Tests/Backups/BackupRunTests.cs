@@ -98,10 +98,10 @@ public sealed class BackupRunTests
         _cluster.Fault = (_, path) => path == BackupTurn.Path ? other.Answer() : null;
         var own = new BackupTurn(_cluster);
 
-        Assert.True(await other.TryTakeAsync(CancellationToken.None));
-        Assert.False(await own.TryTakeAsync(CancellationToken.None));
+        Assert.True(await other.TryTakeAsync(_cluster.Metadata.Nodes.Keys, CancellationToken.None));
+        Assert.False(await own.TryTakeAsync(_cluster.Metadata.Nodes.Keys, CancellationToken.None));
         other.Release();
-        Assert.True(await own.TryTakeAsync(CancellationToken.None));
+        Assert.True(await own.TryTakeAsync(_cluster.Metadata.Nodes.Keys, CancellationToken.None));
     }
 
     [Fact]

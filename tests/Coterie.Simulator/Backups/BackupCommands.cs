@@ -11,24 +11,24 @@ internal static class BackupCommands
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(15);
 
     /// <returns>The manifest; null if the backup failed.</returns>
-    public static BackupManifest? BackUp(this SimulatedNode node, string name, int? keep = null)
+    public static BackupManifest? BackUp(this SimulatedNode node, string name, int? keep = null, string address = SimulatedBucket.Address)
     {
-        var run = node.Node!.Backups!.Service.NewRun(new BackupRequest(SimulatedBucket.Address, name, keep), BackupKind.Manual);
+        var run = node.Node!.Backups!.Service.NewRun(new BackupRequest(address, name, keep), BackupKind.Manual);
         Run(node, () => run.RunAsync(CancellationToken.None));
         return run.Manifest;
     }
 
-    public static IReadOnlyList<BackupManifest> ListBackups(this SimulatedNode node)
+    public static IReadOnlyList<BackupManifest> ListBackups(this SimulatedNode node, string address = SimulatedBucket.Address)
     {
-        var (process, catalog) = (node.Machine.Process!, node.Node!.Backups!.Context.CatalogOf(SimulatedBucket.Address));
+        var (process, catalog) = (node.Machine.Process!, node.Node!.Backups!.Context.CatalogOf(address));
         return process.Simulation.Run(process, () => catalog.ListAsync(CancellationToken.None), Limit);
     }
 
     /// <returns>The problems that were found.</returns>
-    public static IReadOnlyList<string> Verify(this SimulatedNode node, string name)
+    public static IReadOnlyList<string> Verify(this SimulatedNode node, string name, string address = SimulatedBucket.Address)
     {
         var context = node.Node!.Backups!.Context;
-        var run = new VerifyRun(context.Storage, context.Pins, SimulatedBucket.Address, name);
+        var run = new VerifyRun(context.Storage, context.Pins, address, name);
         Run(node, () => run.RunAsync(CancellationToken.None));
         return run.Progress.Problems;
     }

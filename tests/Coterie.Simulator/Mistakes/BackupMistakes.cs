@@ -25,8 +25,8 @@ internal static class BackupMistakes
 
         public bool HoldsSweeps { get; init; } = true;
 
-        public async Task<List<LackingRange>> FindLackingAsync(CancellationToken cancellationToken) =>
-            Waits ? await own.FindLackingAsync(cancellationToken) : [];
+        public async Task<List<LackingRange>> FindLackingAsync(bool isOfDatacenter, CancellationToken cancellationToken) =>
+            Waits ? await own.FindLackingAsync(isOfDatacenter, cancellationToken) : [];
 
         public void HoldSweeps(TimeSpan maxWait) => own.HoldSweeps(HoldsSweeps ? maxWait : TimeSpan.Zero);
 

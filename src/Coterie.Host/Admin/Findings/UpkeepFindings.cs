@@ -141,16 +141,20 @@ internal static class UpkeepFindings
 
     private static bool AreAllUp(ClusterSurvey survey) => survey.Members.All(static member => member.IsUp || member.Peer.Removed);
 
-    private static IEnumerable<Finding> Backups(ClusterSurvey survey)
+    /// <summary>Each data centre may have an address of its own, and one's backups must not hide that another's fail.</summary>
+    private static IEnumerable<Finding> Backups(ClusterSurvey survey) =>
+        survey.Answering.GroupBy(static one => one.Report.Backup?.To).SelectMany(static same => BackupsOf([.. same]));
+
+    private static IEnumerable<Finding> BackupsOf(List<(Member Member, StatusReport Report)> nodes)
     {
-        if (LatestBackup(survey.Answering.Select(static one => one.Report)) is not { } latest)
+        if (LatestBackup(nodes.Select(static one => one.Report)) is not { } latest)
         {
             yield break;
         }
 
         // The same bound as in the alert CoterieBackupOld.
         var isOld = latest.AgeSeconds > (2 * latest.EverySeconds) + 1_800;
-        var problems = survey.Answering.Where(static one => one.Report.Backup?.Problem is not null)
+        var problems = nodes.Where(static one => one.Report.Backup?.Problem is not null)
             .GroupBy(static one => one.Report.Backup!.Problem, static one => one.Member)
             .Select(static same => $"{same.Key} (seen by {List(same)})").ToList();
         if (isOld || problems.Count > 0)

@@ -16,3 +16,8 @@ public sealed record CableState(bool? Out = null);
 /// <summary>The request and response body of a POST to <c>/lab/disk</c> or <c>/lab/clock</c>.</summary>
 /// <param name="Seconds">The delay of each sync, or how far the wall clock is ahead. Zero ends the fault.</param>
 public sealed record FaultSize(double? Seconds = null);
+
+/// <summary>The request and response body of a POST to <c>/lab/link</c>.</summary>
+/// <param name="Out">True if the link to the other data centres is cut.</param>
+/// <param name="RoundTripSeconds">The delay that the link adds to each answer.</param>
+public sealed record LinkState(bool? Out = null, double? RoundTripSeconds = null);

@@ -1,0 +1,16 @@
+using Coterie.Clients.Cql;
+
+namespace Coterie.Tools.Lab;
+
+/// <summary>The cluster on which <see cref="RegionExperiment"/> runs.</summary>
+public interface IRegionCluster
+{
+    /// <summary>The nodes of each data centre, by its name.</summary>
+    ILookup<string, CqlServer> Regions { get; }
+
+    /// <summary>Sets the link between all data centres. It cannot be cancelled, so that the caller knows what to undo.</summary>
+    Task SetLinkAsync(TimeSpan roundTrip, bool isCut);
+
+    /// <summary>The bytes that all nodes have sent to other data centres so far.</summary>
+    Task<long> BytesOnLinkAsync(CancellationToken cancellationToken);
+}
