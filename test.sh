@@ -53,9 +53,9 @@ suites() {
         seq -f Soak.seeds.%g "$seed_parts"
         printf '%s\n' Packages.clone Soak.{day,crashes,lab}
         printf '%s\n' Bench.{allocation,client,messages,connections,rest,stop,failover,test-cluster,idle,conditional,dynamodb}
-        printf '%s\n' Bench.{sweep,expiry,count,memory,scale,anti-entropy,index,size,values,carts,feed,overload,disk,day}
+        printf '%s\n' Bench.{sweep,expiry,count,memory,scale,anti-entropy,index,size,values,carts,feed,overload,disk,day,regions}
         printf '%s\n' Backups.{drill,faults} Bench.upload
-        say Chart.kubernetes
+        printf '%s\n' Chart.{kubernetes,regions}
     fi
 }
 

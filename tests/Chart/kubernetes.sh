@@ -1,40 +1,12 @@
 # shellcheck shell=bash
 # The life of one release on a real cluster, beside a client that writes at QUORUM. Sourced by run.sh.
 source packaging/build.sh
+source tests/Chart/release.sh
 
-namespace="coterie-test-$RANDOM$RANDOM"
-image="${COTERIE_IMAGE:-localhost/coterie:${version:?}}"
-nodes=(--selector app.kubernetes.io/component=node)
-login=(--authority /secrets/ca.crt --user root --password-file /secrets/password)
 options=(--set "dynamodb.enabled=true,console.enabled=true,config.Timeouts.Write=20s,config.Timeouts.Read=20s")
-patience=300
 
-kube() { kubectl --namespace "$namespace" "$@"; }
-release() { helm --namespace "$namespace" "$1" coterie "${@:2}"; }
-install() { release install "${chart:?}" --set-string "image.repository=${image%:*},image.tag=${image##*:}" "$@"; }
-upgrade() { release upgrade "$chart" --reset-then-reuse-values "$@"; }
-uninstall() { release uninstall && eventually omits '^pod/' kube get pods "${nodes[@]}" --output name; }
-field() { kube get "${@:2}" --output "jsonpath=$1"; }
-coterie() { kube exec "coterie-$1" -- coterie "${@:2}"; }
-config() { field '{.data}' configmap/coterie; }
 secrets() { field '{.items[*].data}' secret coterie-{auth,authority,dynamodb,tls} | cksum; }
 containers() { field '{.items[*].status.containerStatuses[*].containerID}' pod coterie-{0,1,2}; }
-
-eventually() {
-    local end=$((SECONDS + patience))
-    until "$@" >/dev/null 2>&1; do
-        ((SECONDS < end)) || { "$@"; return; }
-        sleep 2
-    done
-}
-
-# Waits until there are $1 pods and as many members, all ready, and no ranges move.
-settled() {
-    kube rollout status statefulset/coterie --timeout "$((2 * patience))s" >/dev/null &&
-        eventually prints "^$1 $1\$" field '{.status.replicas} {.status.availableReplicas}' statefulset/coterie &&
-        eventually prints "$1 of $1 nodes ready" coterie 0 status &&
-        eventually omits 'joining|leaving' coterie 0 status
-}
 
 rounds() { kube logs client | grep -c '^acknowledged'; }
 has_rounds() { (($(rounds) >= $1)); }
@@ -54,21 +26,6 @@ failing_nothing() {
 restarting_nothing() {
     local before
     before="$(containers)" && failing_nothing "$@" && same "$before" "$(containers)"
-}
-
-# Each step builds on those before it, so the first failure ends the run.
-step() {
-    check_aloud "$@"
-    [[ ${failed:?} -ne 0 ]] || return 0
-    kube get pods --output wide
-    kube logs --selector app.kubernetes.io/name=coterie --all-containers --prefix --tail 60
-    kube logs client --timestamps | grep -v ' acknowledged ' | tail -n 20
-    finish
-}
-
-clean_up() {
-    release uninstall --ignore-not-found >/dev/null
-    kubectl delete namespace "$namespace"
 }
 
 first_install() {

@@ -45,4 +45,16 @@ check "an existing account runs the pods, may read zones, and is not created" sa
 for value in replicas=0 replicaCount=5 storage.size=big newCluster=maybe backup.every=5m backup.to=s3://id:secret@bucket; do
     check "the schema refuses $value" refuses "${value%%[.=]*}" render --set "$value"
 done
+joining=(--set "join={a:7000,b:7000},clusterName=shop")
+check "a second data centre lists the first one's nodes before its own" prints 'Join:.a:7000,b:7000,db-coterie-0' \
+    compact configmap "${joining[@]}"
+check "it cannot found a cluster" refuses 'cannot be combined' render "${own_secrets[@]}" "${joining[@]}" --set newCluster=true
+for value in clusterName auth.existingSecret tls.existingSecret dynamodb.existingSecret; do
+    check "it needs the cluster's $value" refuses "join needs.*$value" \
+        render "${own_secrets[@]}" "${joining[@]}" --set "dynamodb.enabled=true,$value="
+done
+check "an authority that cannot be read is not generated" refuses 'no secret shared' render --set tls.authoritySecret=shared
+check "a data centre can back up by itself" prints Scope:datacenter compact configmap "${everything[@]}" --set backup.scope=datacenter
+check "replicas must fill the zones evenly" refuses 'a multiple of zones.count, 3' render --set zones.count=3,replicas=5
+check "whole sets of zones are accepted" prints 'replicas: 6' only statefulset --set zones.count=3,replicas=6
 check "the chart's own keys cannot be configured" refuses 'config.InitialNodes cannot be set' render --set config.InitialNodes=a:7000

@@ -7,6 +7,10 @@ replicas: 3
 # `helm template` cannot see earlier installs, so there auto means false.
 newCluster: auto
 
+# Nodes of the cluster's other data centres, as HOST:7000. With them, this release joins that cluster and never founds one.
+# See docs/guide/kubernetes.md#a-second-data-centre.
+join: []
+
 # These three cannot change after the first install. The cluster's name defaults to NAME.NAMESPACE.
 clusterName: ""
 datacenter: dc1
@@ -32,6 +36,8 @@ auth:
 tls:
   # A secret with the keys `tls.crt`, `tls.key` and `ca.crt`. Without one, an authority and a certificate are generated.
   existingSecret: ""
+  # A secret with the keys `tls.crt` and `tls.key` of an authority. It signs the generated certificate instead of a new authority.
+  authoritySecret: ""
   # How long a generated certificate is valid. An upgrade in the second half of that time renews it.
   days: 730
   # Change this number to renew it now.
@@ -47,6 +53,8 @@ dynamodb:
 backup:
   # s3://BUCKET/PREFIX, or the path of a shared volume. It turns the schedule on. Every new cluster needs a new one.
   to: ""
+  # cluster, or datacenter: then this release backs up only its own copies, to its own address, also while it is cut off.
+  scope: cluster
   # 0s takes only the backups that a command asks for.
   every: 5min
   # How many of the latest backups stay. 0 keeps a day's worth.
@@ -95,6 +103,8 @@ zones:
   # Each node takes its host's zone as its rack. This needs a ClusterRole that reads Kubernetes' nodes.
   asRacks: true
   label: topology.kubernetes.io/zone
+  # How many zones there are. If it is set, replicas must be a multiple of it, because uneven zones load their nodes unevenly.
+  count: 0
 
 # ScheduleAnyway prefers an even spread, and DoNotSchedule requires it.
 spread:

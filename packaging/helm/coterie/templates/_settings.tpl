@@ -23,6 +23,9 @@ Metrics: { TokenFile: /secrets/token }
 {{- if .to }}
 Backup:
   To: {{ quote .to }}
+  {{- if eq (.scope | default "cluster") "datacenter" }}
+  Scope: datacenter
+  {{- end }}
   Every: {{ .every }}
   KeepDaily: {{ .keepDaily }}
   {{- with .keep }}
@@ -45,7 +48,7 @@ S3:
 
 {{/* All keys whose change restarts the pods, as JSON. The list of nodes is not among them, so scaling restarts none. */}}
 {{- define "coterie.settings" -}}
-{{- $instead := dict "initialnodes" "newCluster" "formnewcluster" "newCluster" "join" "replicas"
+{{- $instead := dict "initialnodes" "newCluster" "formnewcluster" "newCluster" "join" "join"
   "clustername" "clusterName" "datacenter" "datacenter" -}}
 {{- if .Values.zones.asRacks }}{{ $_ := set $instead "rack" "zones.asRacks" }}{{ end -}}
 {{- range $key, $_ := .Values.config -}}

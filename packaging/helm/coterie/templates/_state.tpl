@@ -22,16 +22,22 @@
 {{- lookup "v1" "ConfigMap" .Release.Namespace (include "coterie.name" .) | dig "data" "coterie.json" "{}" -}}
 {{- end -}}
 
-{{/* The members' names in that configuration, as JSON. */}}
-{{- define "coterie.lastNodes" -}}
+{{/* How many nodes of this release that configuration lists. */}}
+{{- define "coterie.lastReplicas" -}}
 {{- $last := include "coterie.lastConfig" . | fromJson -}}
-{{- $last.InitialNodes | default $last.Join | default list | toJson -}}
+{{- $count := 0 -}}
+{{- range $last.InitialNodes | default $last.Join | default list -}}
+  {{- if hasSuffix (printf ".%s:7000" (include "coterie.nodeDomain" $)) . }}{{ $count = add1 $count }}{{ end -}}
+{{- end -}}
+{{- $count -}}
 {{- end -}}
 
 {{- define "coterie.mayFound" -}}
 {{- $name := include "coterie.name" . -}}
 {{- $last := include "coterie.lastConfig" . | fromJson -}}
-{{- if kindIs "bool" .Values.newCluster -}}
+{{- if .Values.join -}}
+  {{- if eq (toString .Values.newCluster) "true" }}{{ fail "newCluster=true cannot be combined with join" }}{{ end -}}
+{{- else if kindIs "bool" .Values.newCluster -}}
   {{- if and .Values.newCluster (not (include "coterie.hasReadyPod" .)) }}true{{ end -}}
 {{- else if .Release.IsUpgrade -}}
   {{- /* An upgrade that repairs a failed first install keeps the permission, if it still lists every founder. */ -}}
@@ -47,11 +53,23 @@
 {{- end -}}
 {{- end -}}
 
+{{/* Refuses to generate what a new data centre must share with the cluster that it joins. */}}
+{{- define "coterie.checkJoin" -}}
+{{- if and .Values.join (not (include "coterie.lastConfig" . | fromJson)) -}}
+  {{- $shared := dict "clusterName" .Values.clusterName "auth.existingSecret" .Values.auth.existingSecret
+    "tls.authoritySecret or tls.existingSecret" (or .Values.tls.authoritySecret .Values.tls.existingSecret)
+    "dynamodb.existingSecret" (or .Values.dynamodb.existingSecret (not .Values.dynamodb.enabled)) -}}
+  {{- range $name, $value := $shared -}}
+    {{- if not $value }}{{ fail (printf "join needs %s, from the cluster that this release joins" $name) }}{{ end -}}
+  {{- end -}}
+{{- end -}}
+{{- end -}}
+
 {{/* Refuses values that do not fit the data on the volumes. */}}
 {{- define "coterie.checkAgainstData" -}}
 {{- $last := include "coterie.lastConfig" . | fromJson -}}
 {{- if and $last (include "coterie.hasClaims" .) -}}
-  {{- $count := include "coterie.lastNodes" . | fromJsonArray | len -}}
+  {{- $count := include "coterie.lastReplicas" . | int -}}
   {{- if and .Release.IsInstall (lt (int .Values.replicas) $count) -}}
     {{- fail (cat (printf "The retained volumes hold a cluster of %d nodes: install with replicas=%d, then scale down." $count $count)
       "If no cluster ever formed, delete the release's claims, secrets and ConfigMap instead") -}}

@@ -3,16 +3,23 @@
 {{- $namespace := .Release.Namespace }}
 
 {{- /* The authority has a secret of its own, which no pod mounts. */}}
-{{- $authorityName := printf "%s-authority" $name }}
+{{- $authorityName := .Values.tls.authoritySecret | default (printf "%s-authority" $name) }}
 {{- $authority := (lookup "v1" "Secret" $namespace $authorityName).data }}
-{{- if not $authority }}
+{{- if .Values.tls.authoritySecret }}
+  {{- if not (and (get ($authority | default dict) "tls.crt") (get $authority "tls.key")) }}
+    {{- fail (printf "tls.authoritySecret: no secret %s with tls.crt and tls.key was found. Under helm template, use tls.existingSecret"
+      $authorityName) }}
+  {{- end }}
+{{- else if not $authority }}
   {{- if lookup "v1" "Secret" $namespace (include "coterie.tlsSecret" .) }}
     {{- fail (printf "The secret %s is missing. Restore it, or set tls.existingSecret=%s-tls" $authorityName $name) }}
   {{- end }}
   {{- $made := genCA $authorityName 7300 }}
   {{- $authority = dict "tls.crt" (b64enc $made.Cert) "tls.key" (b64enc $made.Key) }}
 {{- end }}
+{{- if not .Values.tls.authoritySecret }}
 {{- include "coterie.secret" (dict "root" . "name" $authorityName "data" $authority) }}
+{{- end }}
 
 {{- $hosts := list (printf "*.%s" (include "coterie.nodeDomain" .)) (include "coterie.serviceHost" .) }}
 {{- $hosts = concat $hosts (list (printf "%s.%s.svc" $name $namespace) (printf "%s.%s" $name $namespace) $name "localhost") }}

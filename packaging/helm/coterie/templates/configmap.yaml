@@ -1,10 +1,16 @@
 {{- include "coterie.checkAgainstData" . -}}
-{{- $nodes := list -}}
+{{- include "coterie.checkJoin" . -}}
+{{- with int .Values.zones.count -}}
+  {{- if mod (int $.Values.replicas) . -}}
+    {{- fail (printf "replicas must be a multiple of zones.count, %d: a zone with fewer nodes puts more on each of them" .) -}}
+  {{- end -}}
+{{- end -}}
+{{- $nodes := .Values.join | default list -}}
 {{- range until (int .Values.replicas) -}}
   {{- $nodes = append $nodes (printf "%s-%d.%s:7000" (include "coterie.name" $) . (include "coterie.nodeDomain" $)) -}}
 {{- end -}}
 {{- $mayFound := eq (include "coterie.mayFound" .) "true" -}}
-{{- $config := set (include "coterie.settings" . | fromJson) (ternary "InitialNodes" "Join" $mayFound) $nodes -}}
+{{- $config := set (include "coterie.settings" . | fromJson) (ternary "InitialNodes" "Join" $mayFound) (uniq $nodes) -}}
 apiVersion: v1
 kind: ConfigMap
 metadata:

@@ -1,6 +1,6 @@
 {{- /* An upgrade that removes no pod must be able to repair a cluster in which no node answers. */ -}}
 {{- $isDown := and (include "coterie.canLookUp" .) (not (include "coterie.hasReadyPod" .)) -}}
-{{- $shrinks := lt (int .Values.replicas) (include "coterie.lastNodes" . | fromJsonArray | len) -}}
+{{- $shrinks := lt (int .Values.replicas) (include "coterie.lastReplicas" . | int) -}}
 {{- /* Tools that use `helm template` may run upgrade hooks before the first install too. */ -}}
 {{- if or (include "coterie.canLookUp" .) (not (include "coterie.mayFound" .)) -}}
 apiVersion: batch/v1
