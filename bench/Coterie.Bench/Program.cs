@@ -40,6 +40,9 @@ switch (args.FirstOrDefault())
     case "handoff":
         await HandoffCase.RunAsync(number ?? 100_000);
         break;
+    case "regions":
+        await RegionsCase.RunAsync(number ?? 100_000);
+        break;
     case "idle":
         await IdleCase.RunAsync(number ?? 20);
         break;
@@ -132,7 +135,7 @@ switch (args.FirstOrDefault())
             "cases: marks [PAIRS], survey, drift [ROWS], drift-one-partition [ROWS], refill [ROWS], join [ROWS], grow [ROWS], "
             + "restore [ROWS], ingest [ROWS], scale [ROWS], "
             + "steady [SECONDS], handoff [WRITES], idle [SECONDS], conditional [SECONDS [KIND ...]], sweep [ROWS], keeper [ROWS], "
-            + "anti-entropy [ROWS], expiry [ROWS [text]], upload [ROWS], "
+            + "anti-entropy [ROWS], expiry [ROWS [text]], upload [ROWS], regions [ROWS], "
             + "count [ROWS], memory [ROWS], index [ROWS], size, values, disk [ROWS], day [MINUTES], events [MINUTES], tls [SECONDS], dynamodb [SECONDS], "
             + "test-cluster [CLUSTERS], allocation, client [ROWS], messages, connections, rest, stop, failover, carts, feed [SECONDS], serial [ROWS], overload [SECONDS]");
         return 64;

@@ -1,9 +1,5 @@
-using System.Collections.Concurrent;
-using System.Net;
-using System.Net.Http.Json;
 using Coterie.Clients.Carts;
 using Coterie.Testing;
-using Shop;
 
 namespace Coterie.AspNetCore.Tests;
 
@@ -17,8 +13,7 @@ public sealed class TwoShopsTests : IDisposable
     private readonly DirectoryInfo _home = Directory.CreateTempSubdirectory();
     private readonly List<ShopProcess> _shops = [];
     private readonly List<Task> _devices = [];
-    private readonly ConcurrentBag<string> _added = [];
-    private readonly ConcurrentBag<CartLine> _removed = [];
+    private readonly ShopLedger _ledger = new();
     private readonly SemaphoreSlim _turns = new(0);
     private readonly SemaphoreSlim _checkouts = new(0);
     private volatile bool _isOver;
@@ -40,8 +35,9 @@ public sealed class TwoShopsTests : IDisposable
         _shops.AddRange(new(connection, _home.FullName), new(connection, _home.FullName));
         await _shops[0].StartAsync(_limit.Token);
         await _shops[1].StartAsync(_limit.Token);
-        var customers = Enumerable.Range(0, Customers).Select(static _ => NewBrowser()).ToList();
-        await Task.WhenAll(customers.Select(customer => GetAsync<CartLine[]>(customer, "/cart")));
+        var browsers = Enumerable.Range(0, Customers).Select(static _ => ShopDevice.NewCustomer()).ToList();
+        var customers = browsers.ConvertAll(browser => new ShopDevice(browser, _shops, _limit.Token));
+        await Task.WhenAll(customers.Select(static customer => customer.GetAsync<CartLine[]>("/cart")));
         _devices.AddRange(customers.Concat(customers).Select(ShopAsync));
 
         await WhileShoppingAsync(cluster.Nodes[0].KillAsync);
@@ -56,33 +52,9 @@ public sealed class TwoShopsTests : IDisposable
         _turns.Release(_devices.Count);
         await Task.WhenAll(_devices);
 
-        var (carts, ordered) = (new List<CartLine>(), new List<CartLine>());
-        foreach (var customer in customers)
-        {
-            carts.AddRange(await GetAsync<CartLine[]>(customer, "/cart"));
-            for (var page = new OrderPage([], ""); page.Next is not null;)
-            {
-                page = await GetAsync<OrderPage>(customer, $"/orders?page={page.Next}");
-                ordered.AddRange(page.Orders.SelectMany(
-                    static order => order.Lines, static (_, one) => new CartLine(one.Value.Product, one.Key)));
-            }
-        }
-
-        Assert.InRange(ordered.Count, CheckoutsOfStep, _added.Count);
-        Assert.Distinct(ordered.Concat(carts));
-        Assert.Empty(carts.Intersect(_removed));
-        Assert.Equal(_added.Order(), ordered.Union(carts).Union(_removed).Select(static line => line.Sku).Order());
-        var sold = ordered.CountBy(static line => line.Sku)
-            .Select(static one => new ProductSales(one.Key, one.Value, one.Value * Store.Prices[one.Key])).ToHashSet();
-        while (!sold.SetEquals(await GetAsync<ProductSales[]>(customers[0], "/sales")))
-        {
-            await Task.Delay(250, _limit.Token);
-        }
-
-        customers.ForEach(static customer => customer.Dispose());
+        await _ledger.AssertAddsUpAsync(customers, orderedMin: CheckoutsOfStep, _limit.Token);
+        browsers.ForEach(static browser => browser.Dispose());
     }
-
-    private static HttpClient NewBrowser() => new(new SocketsHttpHandler { UseProxy = false, AllowAutoRedirect = false });
 
     private async Task RestartAsync(ShopProcess shop)
     {
@@ -102,58 +74,13 @@ public sealed class TwoShopsTests : IDisposable
         }
     }
 
-    private async Task ShopAsync(HttpClient customer, int device)
+    private async Task ShopAsync(ShopDevice device, int seed)
     {
-        var random = new Random(device);
+        var random = new Random(seed);
         while (await _turns.WaitAsync(Timeout.Infinite, _limit.Token) && !_isOver)
         {
-            await AddAsync();
-            var seen = await GetAsync<CartLine[]>(customer, "/cart");
-            await AddAsync();
-            if (random.Next(3) == 0 && seen is [var line, ..])
-            {
-                await PostAsync(customer, $"/cart/{line.Sku}/less?line={line.Line}");
-                _removed.Add(line);
-            }
-
-            await PostAsync(customer, $"/checkout?id={Guid.NewGuid()}", seen);
+            await device.PostAsync($"/checkout?id={Guid.NewGuid()}", await _ledger.ShopAsync(device, random));
             _checkouts.Release();
-        }
-
-        Task AddAsync()
-        {
-            var product = Store.Prices.Keys.ElementAt(random.Next(Store.Prices.Count));
-            _added.Add(product);
-            return PostAsync(customer, $"/cart/{product}?id={Guid.NewGuid()}");
-        }
-    }
-
-    private async Task<T> GetAsync<T>(HttpClient customer, string path) =>
-        (await (await SendAsync(path, customer.GetAsync)).Content.ReadFromJsonAsync<T>())!;
-
-    private Task PostAsync(HttpClient customer, string path, params CartLine[] shown) => SendAsync(path, (url, stop) =>
-        customer.PostAsync(url, new FormUrlEncodedContent(shown.Select(static line => KeyValuePair.Create("line", $"{line.Line}"))), stop));
-
-    /// <summary>Repeats a request at the other instance, with growing patience, until one serves it.</summary>
-    private async Task<HttpResponseMessage> SendAsync(string path, Func<Uri, CancellationToken, Task<HttpResponseMessage>> send)
-    {
-        for (var (attempt, first) = (1, Random.Shared.Next(2)); ; attempt++)
-        {
-            _limit.Token.ThrowIfCancellationRequested();
-            using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(attempt));
-            try
-            {
-                var response = await send(new Uri(_shops[(first + attempt) % 2].Url, path), patience.Token);
-                if (response.StatusCode is not (HttpStatusCode.ServiceUnavailable or HttpStatusCode.GatewayTimeout))
-                {
-                    Assert.True(response.StatusCode is HttpStatusCode.OK or HttpStatusCode.Found, $"{path}: {response.StatusCode}");
-                    return response;
-                }
-            }
-            catch (Exception e) when (e is HttpRequestException or OperationCanceledException or System.Net.Sockets.SocketException)
-            {
-                // The instance is dead, frozen or slow.
-            }
         }
     }
 }
