@@ -32,7 +32,8 @@ internal sealed class TwoRegions : IAsyncDisposable
             await Task.WhenAll(regions._processes.Select(static process => process.LineAsync(" Up: ")));
             await using var db = new CoterieClient($"Contact Points={regions.East[0].Cql}");
             var replication = $"{{'class': 'NetworkTopologyStrategy', 'east': {nodesOfEach}, 'west': {nodesOfEach}}}";
-            await db.ExecuteAsync(CqlStatement.FromText($"CREATE KEYSPACE {keyspace} WITH replication = {replication}"));
+            var create = $"CREATE KEYSPACE {keyspace} WITH replication = {replication}";
+            await db.ExecuteAsync(CqlStatement.FromText(create));
             return regions;
         }
         catch
