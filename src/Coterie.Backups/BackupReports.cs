@@ -54,7 +54,17 @@ public sealed record PartProgress(bool Done, string? Problem, long BytesLinked, 
 /// <param name="Table">The table, or null for all tables of the keyspace.</param>
 public sealed record LackingRange(string Keyspace, string? Table, long After, long End)
 {
-    public bool Has(string keyspace, string table, Token token) =>
+    /// <summary>
+    /// Set in the backup of a data centre that is cut off from a Raft group's majority: the index of the last entry that the part has.
+    /// Only later writes are missing, so the range counts as present.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public long? LastEntry { get; init; }
+
+    /// <summary>Whether the part cannot be used for the table's token.</summary>
+    public bool Has(string keyspace, string table, Token token) => LastEntry is null && Covers(keyspace, table, token);
+
+    internal bool Covers(string keyspace, string table, Token token) =>
         Keyspace == keyspace && (Table is null || Table == table) && token.Value > After && token.Value <= End;
 }
 

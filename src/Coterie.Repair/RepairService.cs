@@ -38,6 +38,7 @@ public sealed class RepairService : BackgroundLoop
     // Changed only by the background loop.
     private readonly RunningComparisons _running = new();
     private readonly IdlePairs _resting = new();
+    private readonly PagePermits _pages = new();
     private ClusterMetadata? _followed;
     private List<RepairTarget> _targets = [];
 
@@ -100,6 +101,7 @@ public sealed class RepairService : BackgroundLoop
         await base.DisposeAsync();
         await Task.WhenAll(runs);
         await Tasks.EndOf(Task.WhenAll(_running.Tasks));
+        _pages.Dispose();
     }
 
     private List<RepairTarget> Targets() => RepairTarget.DrivenBy(_parts.Cluster.Self, _parts.Cluster.Metadata.Current, _parts.Cluster.Maps);
@@ -349,6 +351,7 @@ public sealed class RepairService : BackgroundLoop
             {
                 Level = metadata.FormatLevel,
                 Overlap = _parts.Cluster.Distances.Overlap(_parts.Cluster.Self, target.Peer),
+                Permits = _pages,
             };
             var ring = _parts.Cluster.Metadata.Current.Ring;
             var pace = new Pace(_parts.Cluster.Time, figures, rowsPerSecond, () => ReferenceEquals(ring, _parts.Cluster.Metadata.Current.Ring) || IsCurrent(target), Stopping);

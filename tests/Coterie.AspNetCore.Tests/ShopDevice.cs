@@ -15,7 +15,8 @@ internal sealed class ShopDevice(HttpClient customer, IReadOnlyList<ShopProcess>
         (await (await SendAsync(path, customer.GetAsync)).Content.ReadFromJsonAsync<T>(cancellation))!;
 
     /// <param name="shown">The lines that the page's form sends back.</param>
-    public Task PostAsync(string path, params CartLine[] shown) => SendAsync(path, (url, stop) => customer.PostAsync(url, FormOf(shown), stop));
+    public Task PostAsync(string path, params CartLine[] shown) =>
+        SendAsync(path, (url, stop) => customer.PostAsync(url, FormOf(shown), stop));
 
     /// <summary>Posts once, to the first instance, and returns the status.</summary>
     public async Task<HttpStatusCode> TryPostAsync(string path, CartLine[] shown)

@@ -79,7 +79,8 @@ public sealed class TwoRegionShopsTests : IDisposable
         }
     }
 
-    private List<ShopDevice> DevicesAt(ShopProcess shop) => _customers.ConvertAll(customer => new ShopDevice(customer, [shop], _limit.Token));
+    private List<ShopDevice> DevicesAt(ShopProcess shop) =>
+        _customers.ConvertAll(customer => new ShopDevice(customer, [shop], _limit.Token));
 
     private async Task<ShopProcess> StartShopAsync(NodeConfiguration contact)
     {

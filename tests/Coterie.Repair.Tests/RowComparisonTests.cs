@@ -48,14 +48,16 @@ public sealed class RowComparisonTests
     [InlineData(false, true)]
     public void A_tombstone_from_before_the_cut_is_sent_even_in_a_recent_row(bool mine, bool theirs)
     {
-        var transfers = RowComparison.Compare([Row(A, 9, isRecent: true, hasOldTombstone: mine)], [0], [Row(A, 5, isRecent: true, hasOldTombstone: theirs)]);
+        var transfers = RowComparison.Compare(
+            [Row(A, 9, isRecent: true, hasOldTombstone: mine)], [0], [Row(A, 5, isRecent: true, hasOldTombstone: theirs)]);
         AssertNames([A], [], [A], transfers);
     }
 
     [Fact]
     public void A_tombstone_from_before_the_cut_is_sent_to_a_side_without_the_row()
     {
-        var transfers = RowComparison.Compare([Row(A, 9, isRecent: true, hasOldTombstone: true)], [0], [Row(B, 9, isRecent: true, hasOldTombstone: true)]);
+        var transfers = RowComparison.Compare(
+            [Row(A, 9, isRecent: true, hasOldTombstone: true)], [0], [Row(B, 9, isRecent: true, hasOldTombstone: true)]);
         AssertNames([A], [B], [], transfers);
     }
 

@@ -51,8 +51,9 @@ internal static class BackupCoverage
         parts is [{ Manifest: { Complete: true } manifest }, ..] && manifest.Parts.Count == parts.Count;
 
     /// <summary>The tables that the parts can have. A backup of one data centre lacks the keyspaces without copies there.</summary>
-    public static IEnumerable<TableSchema> TablesOf(ClusterMetadata metadata, IReadOnlyList<BackupPart> parts) => RestoreMark.TablesOf(metadata)
-        .Where(table => BackupPlacement.HasCopies(metadata.Keyspaces[table.Keyspace], parts[0].Manifest?.Datacenter));
+    public static IEnumerable<TableSchema> TablesOf(ClusterMetadata metadata, IReadOnlyList<BackupPart> parts) =>
+        RestoreMark.TablesOf(metadata)
+            .Where(table => BackupPlacement.HasCopies(metadata.Keyspaces[table.Keyspace], parts[0].Manifest?.Datacenter));
 
     /// <summary>Whether the parts cover all ranges of all tables.</summary>
     public static bool IsComplete(IReadOnlyList<BackupPart> parts)

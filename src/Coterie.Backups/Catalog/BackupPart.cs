@@ -34,6 +34,10 @@ internal sealed record BackupPart(IObjectStore Store, string Folder, NodeId Node
         (Kept.Has(Node, keyspace, token) || !Metadata.Keyspaces.ContainsKey(keyspace))
         && !Description.Lacks.Any(lacking => lacking.Has(keyspace, table, token));
 
+    /// <summary>The index of the part's last Raft entry at a token; the greatest number if it has all committed ones.</summary>
+    public long LastEntryAt(TableSchema table, Token token) =>
+        Description.Lacks.FirstOrDefault(lacking => lacking.Covers(table.Keyspace, table.Name, token))?.LastEntry ?? long.MaxValue;
+
     /// <summary>Whether the part may be missing rows that an unfinished restore had yet to write to the table.</summary>
     public bool IsBeforeRestored(TableSchema table) => Description.Restoring?.Contains(table.Id) == true || RestoreMark.WasUnfinished(table, Metadata);
 

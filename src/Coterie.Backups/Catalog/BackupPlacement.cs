@@ -29,13 +29,16 @@ internal sealed class BackupPlacement(ClusterMetadata metadata, string? datacent
         var placed = moments.Select(moment => moment.Of(keyspace)).Where(static ranges => ranges.Length > 0).ToList();
         return placed.SelectMany(static ranges => ranges.Select(static range => range.End)).Distinct().Order().Select(end =>
         {
-            var replicas = placed.ConvertAll(ranges => moments[0].Counted(At(ranges, end).Present));
+            var replicas = placed.ConvertAll(ranges => moments[0].Counted(keyspace, At(ranges, end).Present));
             return new BackupRange(end, replicas[0], [.. replicas.SelectMany(static nodes => nodes).DistinctBy(static node => node.Id)]);
         });
     }
 
-    private IReadOnlyList<NodeInfo> Counted(IReadOnlyList<NodeInfo> replicas) =>
-        datacenter is null ? replicas : [.. replicas.Where(replica => replica.Datacenter == datacenter)];
+    /// <remarks>With SimpleStrategy, LOCAL_QUORUM is a majority of all replicas, so all of them count.</remarks>
+    private IReadOnlyList<NodeInfo> Counted(string keyspace, IReadOnlyList<NodeInfo> replicas) =>
+        datacenter is null || metadata.Keyspaces.GetValueOrDefault(keyspace)?.Replication is SimpleStrategy
+            ? replicas
+            : [.. replicas.Where(replica => replica.Datacenter == datacenter)];
 
     private PlacedRange[] Of(string keyspace)
     {

@@ -56,7 +56,8 @@ internal sealed record BackupContext : IBackupCluster
     public BackupPins Pins => new(Ids, Time);
 
     /// <summary>The members that have this node's <see cref="BackupOptions.To"/>, in order.</summary>
-    public IEnumerable<NodeId> MembersOfAddress => Metadata.Nodes.Keys.Where(member => Options.Scope == BackupScope.Cluster || !Cluster.IsFar(member));
+    public IEnumerable<NodeId> MembersOfAddress =>
+        Metadata.Nodes.Keys.Where(member => Options.Scope == BackupScope.Cluster || !Cluster.IsFar(member));
 
     /// <summary>The only data centre that is backed up to this address; null if the whole cluster is.</summary>
     public string? DatacenterAt(string address) =>

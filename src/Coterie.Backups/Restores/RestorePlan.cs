@@ -53,6 +53,9 @@ internal sealed class RestorePlan(RestoreRequest request, IReadOnlyList<BackupPa
             .. from keyspace in metadata.Keyspaces.Values
                where !keyspace.IsStartCheck && !BackupPlacement.HasCopies(keyspace, only)
                select $"the tables of {keyspace.Name} are left out: it has no copies in {only}",
+            .. from keyspace in Tables.Select(static table => table.Schema.Keyspace).Distinct()
+               where parts.Any(part => part.Description.Lacks.Any(range => range.Keyspace == keyspace && range.LastEntry is not null))
+               select $"{keyspace} is leader-based, and {only} was cut off: its last writes may be missing, at any level",
         ]
         : from datacenter in parts[0].Manifest?.MissingDatacenters ?? []
           select $"the backup has too few parts of data centre {datacenter}: writes at LOCAL_QUORUM there may be missing";
@@ -138,7 +141,7 @@ internal sealed class RestorePlan(RestoreRequest request, IReadOnlyList<BackupPa
 
     /// <summary>Returns the nodes whose rows are merged, each with its ranges. A leader-based range is read from only one replica: the Raft log keeps the
     /// replicas equal, and a second replica could bring back data that the first has swept.</summary>
-    /// <remarks>That replica is the one with the latest part, so that as many ranges as possible show the same moment.</remarks>
+    /// <remarks>That replica has the most entries, and then the latest part, so that most ranges show the same moment.</remarks>
     /// <param name="damaged">The nodes whose parts are left out.</param>
     public IEnumerable<PartRanges> SourcesOf(TableSchema table, IReadOnlyCollection<NodeId> damaged)
     {
@@ -148,7 +151,7 @@ internal sealed class RestorePlan(RestoreRequest request, IReadOnlyList<BackupPa
         foreach (var range in BackupPlacement.During(_moments, table.Keyspace))
         {
             var there = range.All.Select(static member => member.Id).Where(_parts.ContainsKey).Except(damaged)
-                .OrderByDescending(member => _parts[member].Description.Taken).ToList();
+                .OrderByDescending(member => (_parts[member].LastEntryAt(table, range.End), _parts[member].Description.Taken)).ToList();
             var whole = there.Where(member => IsThere(member, table, range.End)).ToList();
 
             // Without a whole part, any of them may be empty, so even a Raft group's are merged.

@@ -126,7 +126,8 @@ internal sealed class PartJobs(BackupContext node) : IAsyncDisposable
         await catalog.CheckOwnerAsync(
             node.ClusterId, claims: step.Kind != BackupKind.Manual || catalog.Store is not ILocalStore, _stopping.Token);
         var backups = await node.Known.ListAsync(catalog, node.ClusterId, node.Self.ToString(), _stopping.Token);
-        if (step.Datacenter is not null && backups.FirstOrDefault(backup => (backup.Datacenter ?? step.Datacenter) != step.Datacenter) is { } other)
+        if (step.Datacenter is not null
+            && backups.FirstOrDefault(backup => (backup.Datacenter ?? step.Datacenter) != step.Datacenter) is { } other)
         {
             // Retention would count the two data centres' backups together.
             throw new BackupException($"{step.To} has backups of data centre {other.Datacenter}: give each its own Backup:To");

@@ -90,7 +90,8 @@ internal sealed class BackupOutput(bool json)
                     + $"tokens above {gap.After} up to {gap.End}: missing {string.Join(", ", gap.Missing.Select(labelAt))}"));
         }
 
-        var promise = backup.Datacenter is { } only ? $"every write that was acknowledged at LOCAL_QUORUM in {only}, and may lack others"
+        var promise = backup.Datacenter is { } only
+            ? $"every leaderless write that was acknowledged at LOCAL_QUORUM in {only}, and may lack others"
             : backup.MissingDatacenters is { } missing
             ? $"every write that was acknowledged at QUORUM, but may lack those at LOCAL_QUORUM in {string.Join(", ", missing)}"
             : "every write that was acknowledged before it began";

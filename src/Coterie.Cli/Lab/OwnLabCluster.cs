@@ -60,7 +60,8 @@ internal sealed class OwnLabCluster : ILabCluster
             }
 
             await new ReadyCheck(cluster._plan, cluster.ProcessOf, static _ => { }).RunAsync(cancellationToken);
-            say($"{(nodes == 3 ? "three" : nodes)} nodes on {string.Join(", ", cluster.Nodes.Select(static node => node.Cql))}, in {directory}");
+            var addresses = string.Join(", ", cluster.Nodes.Select(static node => node.Cql));
+            say($"{(nodes == 3 ? "three" : nodes)} nodes on {addresses}, in {directory}");
             return cluster;
         }
         catch (Exception e)

@@ -19,7 +19,8 @@ internal static class RegionsLabCommand
     public static Command Create()
     {
         var usual = RegionSettings.Default;
-        var roundTrip = Number("--round-trip", "MS", "Milliseconds of a round trip between the regions", usual.RoundTrip.TotalMilliseconds, 0, 400);
+        var roundTrip = Number(
+            "--round-trip", "MS", "Milliseconds of a round trip between the regions", usual.RoundTrip.TotalMilliseconds, 0, 400);
         var rate = Number("--rate", "R", "Writes per second in each region, at each of the two levels", usual.Rate, 1, 5_000);
         var calm = Number("--calm", "S", "Seconds before the cut", usual.Calm.TotalSeconds, 0.1, 600);
         var down = Number("--down", "S", "Seconds that the cut lasts", usual.Down.TotalSeconds, 0.1, 600);

@@ -72,7 +72,8 @@ internal static class TakeOverCommand
             }
 
             var asked = await AskAsync(client, contact, request, restartsGroups, cancellationToken);
-            if (restartsGroups && datacenter is null && asked is { Groups: 0, Unfenced.Count: 0 } && gone.TrueForAll(static node => node.Removed))
+            if (restartsGroups && datacenter is null && asked is { Groups: 0, Unfenced.Count: 0 }
+                && gone.TrueForAll(static node => node.Removed))
             {
                 Console.WriteLine("There is nothing to take over: the metadata and every Raft group have a majority");
                 asked.LostTables.ToList().ForEach(static table => Console.WriteLine($"Rows of {table} may have had no copy left"));

@@ -21,8 +21,9 @@ internal static class TakeOverLosses
         if (datacenter is not null)
         {
             yield return $"Keyspaces will keep no copies in {datacenter}. One that has no others moves here, without its rows.";
-            yield return report.LacksVoters && 2 * gone.Count > nodes.Count
-                ? $"{datacenter} has most of the nodes and voters. If it returns, it is refused but goes on by itself: stop its nodes by hand."
+            yield return "Leader-based keyspaces that were dropped can no longer be brought back.";
+            yield return 2 * gone.Count > nodes.Count
+                ? $"{datacenter} has most of the nodes. If it returns, it is refused but may go on by itself: stop its nodes by hand."
                 : $"If {datacenter} returns, its nodes stop by themselves. Until then, they may acknowledge writes that will be lost.";
         }
 
@@ -41,7 +42,8 @@ internal static class TakeOverLosses
             + "and schema changes that no other node has received";
         if (datacenter is not null)
         {
-            yield return $"- writes at LOCAL_QUORUM or below that {datacenter} has acknowledged and not yet sent here, and parts of batches";
+            yield return $"- writes at LOCAL_QUORUM or below that {datacenter} has acknowledged and not yet sent here, "
+                + "and parts of batches";
         }
 
         foreach (var line in OfTables(report))

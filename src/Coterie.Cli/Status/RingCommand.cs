@@ -63,7 +63,7 @@ internal static class RingCommand
     ];
 
     /// <summary>The share of the rows that the node stores, or its range if the keyspaces differ.</summary>
-    private static string Stores(RingNode node) => node.Stores?.Values.Select(static share => Math.Round(100 * share)).Order().ToList() switch
+    private static string Stores(RingNode node) => node.Stores?.Values.Select(static one => Math.Round(100 * one)).Order().ToList() switch
     {
         [var least, .., var most] when least < most => string.Create(CultureInfo.InvariantCulture, $"{least} to {most} %"),
         [var all, ..] => string.Create(CultureInfo.InvariantCulture, $"{all} %"),

@@ -1,6 +1,8 @@
 namespace Coterie.Clients.Nodes;
 
-/// <summary>Judges whether a node answers slowly, without timing any request. Pure; one thread at a time calls <see cref="OnTick"/>.</summary>
+/// <summary>
+/// Judges whether a node answers slowly, without timing any request. Pure; one thread at a time calls <see cref="OnTick"/>.
+/// </summary>
 /// <remarks>
 /// By Little's law, the mean wait is the number of requests in flight, divided by the rate of answers. A tick is slow if that gives half a
 /// tick or more.

@@ -128,6 +128,14 @@ public sealed class MetadataService : IMetadataView, IMetadataChanger, IEpochGat
     /// <summary>Call before a node that lost its store resumes its id. The node then abstains from epochs in which it may already have voted.</summary>
     public static Task ForgetAsync(IMetadataStore store) => VoterRecovery.BeginAsync(store);
 
+    /// <summary>
+    /// Whether this node sees most of its data centre, which is one of several. Without most voters, it then still says that something
+    /// exists, so that applications can start. A node that is cut off alone refuses instead. See docs/decisions/0048-regions.md.
+    /// </summary>
+    public bool IsInWorkingDatacenter => _log.Current is var metadata
+        && metadata.Nodes.Values.DistinctBy(static node => node.Datacenter).Count() > 1
+        && MemberMajority.IsSeenBeside(_self.Id, metadata, _liveness);
+
     /// <summary>False while this node has lost its votes and does not yet know from which epoch it may vote again.</summary>
     public bool HasRecoveredVotes => !_recovery.IsUnresolved;
 
@@ -232,18 +240,12 @@ public sealed class MetadataService : IMetadataView, IMetadataChanger, IEpochGat
     private static bool ConcernsDead(MetadataChange change) =>
         change is RoleChange { MayRevokeAccess: true } or AlterTable { StartsFeed: true };
 
-    /// <summary>
-    /// The outcome of creating what exists, if this node's data centre works but is cut off; otherwise null. An application can then start
-    /// there. A node that is cut off alone refuses, so that its client asks another. See docs/decisions/0048-regions.md.
-    /// </summary>
+    /// <summary>The outcome of creating what exists, if <see cref="IsInWorkingDatacenter"/>; otherwise null.</summary>
     private ChangeOutcome? OutcomeOfRepeatedCreate(MetadataChange change)
     {
-        var metadata = _log.Current;
-        var isInWorkingDatacenter = metadata.Nodes.Values.DistinctBy(static node => node.Datacenter).Count() > 1
-            && MemberMajority.IsSeenBeside(_self.Id, metadata, _liveness);
-        return isInWorkingDatacenter
+        return IsInWorkingDatacenter
             && (change is MadeBy owned ? owned.Change : change) is CreateKeyspace or CreateTable or CreateIndex or CreateType or CreateRole
-            && OutcomeIfNoEffect(metadata, change) is { Refusal: ChangeRefusal.None or ChangeRefusal.TableExists } outcome
+            && OutcomeIfNoEffect(_log.Current, change) is { Refusal: ChangeRefusal.None or ChangeRefusal.TableExists } outcome
             ? outcome
             : null;
     }

@@ -62,7 +62,8 @@ internal static class LabApi
 
     private static async Task<Refusal?> RunCartAsync(HttpContext context, ILabService service) => Conflict(await service.RunCartAsync());
 
-    private static async Task<Refusal?> RunRegionsAsync(HttpContext context, ILabService service) => Conflict(await service.RunRegionsAsync());
+    private static async Task<Refusal?> RunRegionsAsync(HttpContext context, ILabService service) =>
+        Conflict(await service.RunRegionsAsync());
 
     private static async Task<Refusal?> DoAsync(HttpContext context, ILabService service)
     {

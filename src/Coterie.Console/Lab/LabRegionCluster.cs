@@ -23,7 +23,8 @@ public sealed class LabRegionCluster : IRegionCluster
 
     /// <summary>Asks each node for its data centre.</summary>
     /// <exception cref="IOException">A node does not answer.</exception>
-    public static async Task<LabRegionCluster> OfAsync(IEnumerable<ConsoleNode> places, AdminClient admin, CancellationToken cancellationToken)
+    public static async Task<LabRegionCluster> OfAsync(
+        IEnumerable<ConsoleNode> places, AdminClient admin, CancellationToken cancellationToken)
     {
         var nodes = new List<(ConsoleNode, string)>();
         foreach (var place in places)
@@ -39,7 +40,8 @@ public sealed class LabRegionCluster : IRegionCluster
     public Task SetLinkAsync(TimeSpan roundTrip, bool isCut)
     {
         var (state, json) = (new LinkState(isCut, roundTrip.TotalSeconds), RepairJson.Default.LinkState);
-        return Task.WhenAll(_nodes.Select(node => _admin.PostAsync(node.Place.Admin, LabLink.Path, state, json, json, CancellationToken.None)));
+        return Task.WhenAll(
+            _nodes.Select(node => _admin.PostAsync(node.Place.Admin, LabLink.Path, state, json, json, CancellationToken.None)));
     }
 
     public async Task<long> BytesOnLinkAsync(CancellationToken cancellationToken)

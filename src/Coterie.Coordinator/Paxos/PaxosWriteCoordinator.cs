@@ -403,7 +403,8 @@ public sealed class PaxosWriteCoordinator : IConditionalWriteCoordinator
             }
 
             var stamped = new ArrayBufferWriter<byte>(mutation.Length + 64);
-            var least = new WriteTimestamp(Math.Min(overwritten.Next().Microseconds, long.MaxValue - _request.TimestampGap) + _request.TimestampGap);
+            var gap = _request.TimestampGap;
+            var least = new WriteTimestamp(Math.Min(overwritten.Next().Microseconds, long.MaxValue - gap) + gap);
             var now = new WriteTimestamp(_owner._cluster.Time.Microseconds());
             MutationShift.Write(mutation.Span, NewestTimestamp.Later(now, least), _request.Table.Lists, stamped);
             return stamped.WrittenMemory;

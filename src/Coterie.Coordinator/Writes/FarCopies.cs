@@ -11,7 +11,9 @@ namespace Coterie.Coordinator.Writes;
 /// Sends a write to the replicas of another data centre as one message, which one of them forwards (<see cref="RelayHandler"/>).
 /// See docs/decisions/0048-regions.md.
 /// </summary>
-/// <remarks>The write's sink gets one reply for each replica. If the relay fails, they have all failed, and so they all get hints.</remarks>
+/// <remarks>
+/// The write's sink gets one reply for each replica. If the relay fails, they have all failed, and so they all get hints.
+/// </remarks>
 internal sealed class FarCopies(IReplySink sink, List<int> slots) : IReplySink
 {
     /// <summary>Only a write that waits for no far replica is relayed, so that no relay can delay or fail a request.</summary>
@@ -22,7 +24,8 @@ internal sealed class FarCopies(IReplySink sink, List<int> slots) : IReplySink
         && (request.Proposal.IsEmpty || Proposal.IsLocalOf(request.Proposal.Span));
 
     /// <summary>Sends the write to all live replicas outside this node's data centre.</summary>
-    public static void Send(WriteCoordinator owner, ReplicaSet replicas, bool[] alive, in WriteRequest request, Epoch placed, IReplySink sink)
+    public static void Send(
+        WriteCoordinator owner, ReplicaSet replicas, bool[] alive, in WriteRequest request, Epoch placed, IReplySink sink)
     {
         foreach (var slots in ByDatacenter(replicas, alive))
         {

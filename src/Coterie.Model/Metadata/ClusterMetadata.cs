@@ -30,7 +30,7 @@ public sealed record ClusterMetadata
     /// <summary>The members, sorted by <see cref="NodeId"/>. Empty before bootstrap.</summary>
     public ImmutableSortedDictionary<NodeId, NodeInfo> Nodes { get; init; } = ImmutableSortedDictionary<NodeId, NodeInfo>.Empty;
 
-    /// <summary>The Paxos voters for the next log entry, at most <see cref="Limits.VotersMax"/>. See <see cref="VoterPlacement"/>.</summary>
+    /// <summary>The voters for the next log entry, at most <see cref="Limits.VotersMax"/>. See <see cref="VoterPlacement"/>.</summary>
     public ImmutableArray<IPEndPoint> Voters { get; init; } = [];
 
     /// <summary>The keyspaces visible to users. Code that stores, moves or compares rows uses <see cref="Stored"/> instead.</summary>

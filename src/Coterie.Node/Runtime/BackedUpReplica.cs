@@ -31,7 +31,7 @@ internal sealed class BackedUpReplica(NodeContext node, ClusterContext cluster, 
     public async Task<List<LackingRange>> FindLackingAsync(bool isOfDatacenter, CancellationToken cancellationToken)
     {
         var metadata = cluster.Metadata.Current;
-        var (undecided, behind) = (UndecidedAsync(metadata, cancellationToken), BehindAsync(metadata, isOfDatacenter));
+        var (undecided, behind) = (UndecidedAsync(metadata, isOfDatacenter, cancellationToken), BehindAsync(metadata, isOfDatacenter));
         return [.. Incomplete(metadata), .. await undecided, .. await behind];
     }
 
@@ -49,14 +49,15 @@ internal sealed class BackedUpReplica(NodeContext node, ClusterContext cluster, 
     /// Waits for pending Paxos proposals to commit, and returns the ranges in which a proposal is still pending at the timeout. The wait is
     /// needed because a conditional write is acknowledged once all replicas have accepted it, just before it is written to their tables.
     /// </summary>
-    private async Task<IEnumerable<LackingRange>> UndecidedAsync(ClusterMetadata metadata, CancellationToken cancellationToken)
+    private async Task<IEnumerable<LackingRange>> UndecidedAsync(
+        ClusterMetadata metadata, bool isOfDatacenter, CancellationToken cancellationToken)
     {
         var began = node.Time.GetTimestamp();
-        var left = replica.PendingProposals.PendingSince(began);
+        var left = replica.PendingProposals.PendingSince(began, isOfDatacenter);
         while (left.Count > 0 && node.Time.GetElapsedTime(began) < CatchUpTimeout)
         {
             await Task.Delay(Pause, node.Time, cancellationToken);
-            left = replica.PendingProposals.PendingSince(began);
+            left = replica.PendingProposals.PendingSince(began, isOfDatacenter);
         }
 
         return left.SelectMany(pending =>
@@ -74,22 +75,29 @@ internal sealed class BackedUpReplica(NodeContext node, ClusterContext cluster, 
     /// </summary>
     private async Task<IEnumerable<LackingRange>> BehindAsync(ClusterMetadata metadata, bool isOfDatacenter)
     {
-        var closed = replica.Groups.Status().Where(static group => group.IsClosed).Select(static group => group.Group.Id).ToHashSet();
+        var statuses = replica.Groups.Status();
+        var closed = statuses.Where(static group => group.IsClosed).Select(static group => group.Group.Id).ToHashSet();
         var ranges = metadata.Keyspaces.Values.Where(static keyspace => keyspace.IsLeaderBased)
             .SelectMany(keyspace => ReplicaMap.Create(metadata, keyspace, Datacenter).Ranges.Select(range => (keyspace.Name, Range: range)))
             .Where(one => one.Range.Replicas.Contains(cluster.Self)).ToList();
         var groups = ranges.Select(static one => one.Range.Replicas).DistinctBy(static members => members.Group).ToList();
-        if (isOfDatacenter && MemberMajority.IsSeenBeside(cluster.Self, metadata, cluster.Liveness))
-        {
-            // A data centre that is cut off from a group's majority backs up the entries that have reached it.
-            groups.RemoveAll(members => members.Nodes.Count(member => cluster.IsFar(member) && !cluster.Liveness.IsAlive(member))
-                > members.Count - members.Majority);
-        }
 
+        // A data centre that is cut off from a group's majority backs up the entries that have reached it.
+        var isWorking = isOfDatacenter && MemberMajority.IsSeenBeside(cluster.Self, metadata, cluster.Liveness);
+        var lastEntries = statuses
+            .Where(status => isWorking && !status.IsClosed && groups.Exists(one => one.Group == status.Group.Id && IsCutOff(one)))
+            .ToDictionary(static status => status.Group.Id, static status => (long?)status.Applied);
+        groups.RemoveAll(members => lastEntries.ContainsKey(members.Group));
         var caughtUp = await Task.WhenAll(
             groups.Select(members => coordinator.Members.ConfirmAsync(members, cluster.Self, CatchUpTimeout)));
         closed.UnionWith(groups.Where((_, i) => !caughtUp[i]).Select(static members => members.Group));
-        return ranges.Where(one => closed.Contains(one.Range.Replicas.Group))
-            .Select(static one => new LackingRange(one.Name, null, one.Range.Start.Value, one.Range.End.Value));
+        return
+            from one in ranges
+            let lastEntry = lastEntries.GetValueOrDefault(one.Range.Replicas.Group)
+            where lastEntry is not null || closed.Contains(one.Range.Replicas.Group)
+            select new LackingRange(one.Name, null, one.Range.Start.Value, one.Range.End.Value) { LastEntry = lastEntry };
     }
+
+    private bool IsCutOff(ReplicaSet members) =>
+        members.Nodes.Count(member => cluster.IsFar(member) && !cluster.Liveness.IsAlive(member)) > members.Count - members.Majority;
 }

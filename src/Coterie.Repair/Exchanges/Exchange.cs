@@ -32,8 +32,11 @@ internal sealed record ExchangeTopic(
     /// <summary>Whether the cluster's format level has <see cref="Verb.RowRecheck"/>.</summary>
     public bool HasRecheck { get; init; } = true;
 
-    /// <summary>The number of exchanges that run side by side with a far peer. They share the memory of one.</summary>
+    /// <summary>The number of exchanges that run side by side with a far peer. They share the limits of one.</summary>
     public int Lanes { get; init; } = 1;
+
+    /// <summary>Set for those lanes, and null otherwise.</summary>
+    public PagePermits? Permits { get; init; }
 
     public long IncarnationOf(NodeId node) => Incarnations[Group.Nodes.IndexOf(node)];
 }
@@ -256,10 +259,10 @@ internal sealed class Exchange
         _differentRanges++;
         if (!little.IsEmpty)
         {
-            await _copy.RunAsync(range, one, other, little.Count);
+            await TransferAsync(() => _copy.RunAsync(range, one, other, little.Count));
         }
 
-        if (await _copy.RunAsync(range, other, one, much.IsKnown ? much.Count : null) is { } rest)
+        if (await TransferAsync(() => _copy.RunAsync(range, other, one, much.IsKnown ? much.Count : null)) is { } rest)
         {
             CutForPeer(1);
             _left.Push(new Item(rest));
@@ -372,11 +375,17 @@ internal sealed class Exchange
         for (var sent = 0; sent < keys.Count;)
         {
             var some = RowFetchRequest.NextBatch(keys, sent);
-            var fetched = FetchedRows.OfKeys(await _replicas.AskAsync(source, Verb.RowFetch, new RowFetchRequest(_head, some).ToBytes()), some);
-            await _delivery.SendAsync(target, fetched);
-            sent += fetched.Keys;
+            sent += await TransferAsync(async () =>
+            {
+                var page = await _replicas.AskAsync(source, Verb.RowFetch, new RowFetchRequest(_head, some).ToBytes());
+                var fetched = FetchedRows.OfKeys(page, some);
+                await _delivery.SendAsync(target, fetched);
+                return fetched.Keys;
+            });
         }
     }
+
+    private Task<T> TransferAsync<T>(Func<Task<T>> transfer) => _topic.Permits?.RunAsync(transfer) ?? transfer();
 
     private void CutForPeer(int cuts)
     {

@@ -29,6 +29,8 @@ internal sealed class ExchangeSession(
     /// <inheritdoc cref="Cluster.Membership.Distances.Overlap"/>
     public int Overlap { get; init; } = 1;
 
+    public PagePermits? Permits { get; init; }
+
     /// <summary>Runs the exchange and returns its outcome.</summary>
     /// <param name="begun">The start time, by this node's clock.</param>
     /// <param name="figures">The statistics to update.</param>
@@ -88,7 +90,7 @@ internal sealed class ExchangeSession(
         }
         else if (await ExchangeOf(group.Ranges).RunAsync(DifferentRangesOfOneLane) is { } rest)
         {
-            topic = topic with { Lanes = Overlap };
+            topic = topic with { Lanes = Overlap, Permits = Permits };
             await InLanesAsync(TokenLanes.From(group.Ranges, rest), Overlap, ranges => ExchangeOf(ranges).RunAsync());
         }
 

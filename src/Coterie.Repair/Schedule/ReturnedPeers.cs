@@ -16,7 +16,8 @@ internal sealed class ReturnedPeers
     private long _hints;
     private TimeSpan _lastHint;
 
-    public void Returned(NodeId peer, TimeSpan now) => _returnedAt[peer] = now;
+    /// <summary>A peer that returns again keeps its first time, so that a flapping link cannot prolong the delay.</summary>
+    public void Returned(NodeId peer, TimeSpan now) => _returnedAt.TryAdd(peer, now);
 
     /// <param name="hints">The number of hints that this node has delivered or received so far.</param>
     public void Observe(long hints, TimeSpan now)

@@ -1,4 +1,5 @@
 using Coterie.Model.Metadata;
+using Coterie.Model.Metadata.Drops;
 using Coterie.Model.Metadata.Ring;
 using Coterie.Model.Schema;
 
@@ -12,6 +13,14 @@ internal static class DatacenterRemoval
     public static IEnumerable<MetadataChange> Changes(ClusterMetadata metadata, string lost, string heir)
     {
         var staying = metadata.Nodes.Values.Where(node => node.Datacenter != lost && !metadata.Ring.Leaving.Contains(node.Id)).ToList();
+
+        // A dropped keyspace cannot be altered, and the members of its Raft groups could not be removed.
+        var dropped = metadata.Stored.Values.Where(keyspace => keyspace.IsLeaderBased && !metadata.Keyspaces.ContainsKey(keyspace.Name));
+        foreach (var keyspace in dropped.Where(keyspace => Without(keyspace.RequestedReplication, lost, heir, staying) is not null))
+        {
+            yield return new ForgetDropped([new DroppedName(keyspace.Name, null)]);
+        }
+
         foreach (var keyspace in metadata.Keyspaces.Values)
         {
             if (Without(keyspace.RequestedReplication, lost, heir, staying) is { } replication)

@@ -98,7 +98,7 @@ public sealed class DynamoFrontend
         catch (DynamoException e) when (e.DependsOnMetadata || request.Operation is "UpdateTable" or "UpdateTimeToLive")
         {
             // Those two operations are validated against the table's present settings.
-            await _services.Metadata.ConfirmAsync(e.Message);
+            await ConfirmAsync(request, e);
             if (ReferenceEquals(scope.Catalog, _parts.Tables.Catalog))
             {
                 throw;
@@ -106,6 +106,20 @@ public sealed class DynamoFrontend
         }
 
         return DynamoCompiler.Compile(request.Operation, request.Body, ScopeOf(request));
+    }
+
+    /// <summary>Confirms the metadata on which a refusal rests. A data centre that is cut off may still say that a table exists.</summary>
+    private async Task ConfirmAsync(DynamoRequest request, DynamoException refusal)
+    {
+        try
+        {
+            await _services.Metadata.ConfirmAsync(refusal.Message);
+        }
+        catch (MetadataUnavailableException) when (
+            (request.Operation, refusal.Type) is ("CreateTable", DynamoException.InUseType) && _services.Metadata.IsInWorkingDatacenter)
+        {
+            // Applications create their tables at every start, and expect this refusal.
+        }
     }
 
     /// <summary>Refreshes the metadata, which may lag the replicas'. Returns a not-found error if the request's table is deleted; else null.</summary>

@@ -39,7 +39,8 @@ public sealed record RegionResult(double ConvergedSeconds, int Missing, LinkTraf
     public IReadOnlyList<string> Sentences() =>
     [
         Missing == 0
-            ? string.Create(CultureInfo.InvariantCulture, $"{ConvergedSeconds:0.0} s after the cut, every node had every acknowledged write.")
+            ? string.Create(
+                CultureInfo.InvariantCulture, $"{ConvergedSeconds:0.0} s after the cut, every node had every acknowledged write.")
             : string.Create(CultureInfo.InvariantCulture, $"{ConvergedSeconds:0} s after the cut, nodes still lacked {Missing} writes."),
         $"While the link was up, {Live}.",
         $"To catch up, {CatchUp}.",

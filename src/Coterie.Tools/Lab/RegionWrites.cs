@@ -38,7 +38,8 @@ internal sealed class RegionWrites(int stream, string region, ConsistencyLevel l
         }
 
         var times = (await Task.WhenAll(writes)).OfType<double>().Order().ToList();
-        return new RegionLine(isCut, region, ConsistencyLevelNames.Format(level), writes.Count, writes.Count - times.Count, At(0.5), At(0.99));
+        return new RegionLine(
+            isCut, region, ConsistencyLevelNames.Format(level), writes.Count, writes.Count - times.Count, At(0.5), At(0.99));
 
         double? At(double share) => times.Count == 0 ? null : times[(int)(share * times.Count)];
     }

@@ -17,7 +17,8 @@ public sealed class CompressionTests
     {
         var random = new Random(1);
         int[] sizes = [0, 100, pieceBytes < 10 ? 500 : 700_000, 5];
-        var bodies = sizes.Select(size => random.GetItems<byte>([.. Enumerable.Range(0, 256).Select(static one => (byte)one)], size)).ToList();
+        var bodies = sizes.Select(
+            size => random.GetItems<byte>([.. Enumerable.Range(0, 256).Select(static one => (byte)one)], size)).ToList();
         var wire = new ArrayBufferWriter<byte>();
         using var compressor = new FrameCompressor();
         foreach (var piece in bodies.SelectMany(static body => Frame(PeerFrameKind.Request, body)).Chunk(pieceBytes))
@@ -45,7 +46,8 @@ public sealed class CompressionTests
 
     [Fact]
     public Task A_piece_that_is_no_Brotli_is_refused() =>
-        Assert.ThrowsAsync<MalformedDataException>(() => ReadAsync(Frame(PeerFrameKind.Compressed, [.. Enumerable.Repeat((byte)0x11, 50)])));
+        Assert.ThrowsAsync<MalformedDataException>(
+            () => ReadAsync(Frame(PeerFrameKind.Compressed, [.. Enumerable.Repeat((byte)0x11, 50)])));
 
     private static byte[] Frame(PeerFrameKind kind, byte[] body)
     {

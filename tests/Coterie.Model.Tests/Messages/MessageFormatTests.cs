@@ -148,6 +148,27 @@ public sealed class MessageFormatTests
     }
 
     [Fact]
+    public void The_reply_to_a_recheck_matches_its_golden_bytes()
+    {
+        var bytes = Golden("00000000000000BB 0000000000000000", new KeyDigests([0xBB, 0]).ToBytes());
+        Assert.Equal([0xBBUL, 0], KeyDigests.Read(bytes, keys: 2).Digests);
+        Assert.Throws<MalformedDataException>(() => KeyDigests.Read(bytes, keys: 1));
+    }
+
+    [Fact]
+    public void A_relayed_write_matches_its_golden_bytes()
+    {
+        var written = new ArrayBufferWriter<byte>();
+        new RelayedWrite(isStamped: true, [.. Nodes], [0xAA]).Write(written);
+        var read = RelayedWrite.Read(Golden($"01 02 {First} {Second} AA", written.WrittenSpan.ToArray()));
+
+        Assert.Equal((true, "AA"), (read.IsStamped, Convert.ToHexString(read.Mutation)));
+        Assert.Equal(Nodes, read.Targets);
+        Assert.All(["0100AA", $"0201{First}AA", $"0102{First}"], static bad =>
+            Assert.Throws<MalformedDataException>(() => RelayedWrite.Read(Convert.FromHexString(bad)).IsStamped));
+    }
+
+    [Fact]
     public void Hint_requests_and_replies_match_their_golden_bytes()
     {
         var read = new HintReadRequest(Nodes[0], 9);

@@ -108,6 +108,7 @@ internal static class TestSchema
         new ConfirmRaftMembers(ImmutableSortedDictionary<GroupId, ulong>.Empty.Add(new GroupId(7), 0b110)),
         new KeepNode(Node(3, "dc1", "r2").Id),
         new HoldRangesBack(new Epoch(8), [Node(1, "dc1", "r1").Id, Node(2, "dc1", "r1").Id]),
+        new SetVoter(Node(3, "dc1", "r2").Id, IsVoter: true),
         new TakeOver([Node(1, "dc1", "r1").Id, Node(2, "dc1", "r1").Id], [Node(3, "dc1", "r2").Id]) { Tie = 7 },
     ];
 

@@ -58,6 +58,19 @@ public sealed class ConsoleLabTests : IAsyncLifetime
             """{"ordinary":["sugar"],"addWins":["coffee","sugar"]}""", lab["cart"]!["steps"]!.AsArray()[^1]!["phone"]!.ToJsonString());
     }
 
+    [Fact]
+    [Long]
+    public async Task The_regions_need_two_data_centres_and_then_lose_nothing()
+    {
+        using var refused = await _console.Client.PostAsync(_console.Address("/api/lab/regions"), null, Cancel);
+        Assert.Contains("--datacenters 2", await refused.Content.ReadAsStringAsync(Cancel), StringComparison.Ordinal);
+
+        await using var two = await ConsoleOfCluster.StartAsync("/lab", "--nodes", "4", "--datacenters", "2");
+        await ChangeAsync(HttpMethod.Post, "regions", two);
+        var regions = (await LabAsync(two))["regions"]!;
+        Assert.Equal((8, 0), (regions["lines"]!.AsArray().Count, (int)regions["result"]!["missing"]!));
+    }
+
     /// <summary>Returns the leader once it has led for 100 writes. Leadership is rebalanced in a keyspace's first seconds.</summary>
     private async Task<string> SettledLeaderAsync()
     {

@@ -61,6 +61,20 @@ public sealed class LabTests
     }
 
     [Fact]
+    public async Task Regions_that_are_cut_apart_take_local_writes_and_catch_up()
+    {
+        var lab = await CoterieCommand.RunAsync("lab", "regions", "--calm", "1", "--down", "3", "--rate", "20", "--json");
+
+        Assert.True(lab.ExitCode == 0, lab.ToString());
+        var report = JsonNode.Parse(lab.Output)!;
+        var cut = report["lines"]!.AsArray().Where(static line => (bool)line!["isCut"]!).ToList();
+        Assert.Equal([0, 60, 0, 60], cut.Select(static line => (int)line!["failed"]!));
+        Assert.InRange((double)report["lines"]![1]!["medianMilliseconds"]!, 70, double.MaxValue);
+        Assert.Equal(0, (int)report["result"]!["missing"]!);
+        Assert.InRange((long)report["result"]!["catchUp"]!["crossed"]!, 1, long.MaxValue);
+    }
+
+    [Fact]
     public async Task Lab_pauses_the_leader_of_an_existing_cluster_and_shows_a_timeline()
     {
         await using var cluster = await DevCluster.StartAsync();

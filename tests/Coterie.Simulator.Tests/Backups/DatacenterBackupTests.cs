@@ -44,6 +44,53 @@ public sealed class DatacenterBackupTests
         Assert.Equal([5, 1, 1], new[] { "s", "g", "east" }.SelectMany(name => script.Longs($"SELECT count(*) FROM {name}.t", Quorum)));
     });
 
+    [Theory]
+    [InlineData(3)]
+    [InlineData(4)]
+    [InlineData(5)]
+    public void A_leader_based_keyspace_is_restored_from_the_member_with_the_most_entries(int stale) => Run(TimeSpan.Zero, script =>
+    {
+        script.Must(
+            "CREATE KEYSPACE g WITH replication = {'class': 'NetworkTopologyStrategy', 'dc1': 3, 'dc2': 3} AND consistency = 'global'",
+            "CREATE TABLE g.t (k int PRIMARY KEY)",
+            "INSERT INTO g.t (k) VALUES (1)");
+        script.Wait(2);
+        script.Cluster.Nodes[stale].Crash(silent: false);
+        script.Must("DELETE FROM g.t WHERE k = 1", "INSERT INTO g.t (k) VALUES (2)");
+        script.Wait(2);
+        script.Cluster.Simulation.Network.CutOff("dc2");
+        script.Cluster.Nodes[stale].Start();
+        script.Wait(20);
+        Assert.True(script.Cluster.Nodes[3].BackUp("cut", address: West) is { Complete: true, Parts.Count: 3 });
+
+        script.Heal();
+        script.Wait(15);
+        var restored = script.Cluster.Nodes[3].Restore(new RestoreRequest($"{West}/cut", ["g"], Replace: true));
+        Assert.Contains(restored.Notes, static note => note.StartsWith("g is leader-based", StringComparison.Ordinal));
+        Assert.Equal([2], script.Longs("SELECT CAST(k AS bigint) FROM g.t", Quorum));
+    });
+
+    [Fact]
+    public void A_serial_write_that_the_cut_leaves_undecided_does_not_stop_backups() => Run(TimeSpan.Zero, static script =>
+    {
+        var west = script.Cluster.Nodes[3];
+        script.Send("INSERT INTO s.t (k, c, v) VALUES (1, 0, 'v') IF NOT EXISTS", node: 0);
+        script.Await(() => script.Cluster.Nodes.Skip(3).All(static node => !node.Node!.PendingProposals!.IsEmpty));
+        script.CutOff("dc2");
+
+        Assert.False(west.Node!.PendingProposals!.IsEmpty);
+        Assert.True(west.BackUp("cut", address: West)!.Complete);
+    });
+
+    [Fact]
+    public void A_keyspace_that_ignores_data_centres_needs_a_majority_of_all_its_copies() => Run(TimeSpan.Zero, static script =>
+    {
+        script.Must(
+            "CREATE KEYSPACE wide WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 6}",
+            "CREATE TABLE wide.t (k int PRIMARY KEY)");
+        Assert.False(script.Cluster.Nodes[3].BackUp("half", address: West)!.Complete);
+    });
+
     [Fact]
     public void Both_schedules_go_on_during_a_cut() => Run(TimeSpan.FromSeconds(20), static script =>
     {
@@ -52,7 +99,8 @@ public sealed class DatacenterBackupTests
         script.Wait(70);
 
         Assert.All(new[] { (East, "dc1"), (West, "dc2") }, one => Assert.InRange(
-            script.Cluster.Nodes[0].ListBackups(one.Item1).Count(backup => backup.Complete && backup.Began > cut && backup.Datacenter == one.Item2),
+            script.Cluster.Nodes[0].ListBackups(one.Item1).Count(
+                backup => backup.Complete && backup.Began > cut && backup.Datacenter == one.Item2),
             2,
             4));
     });
@@ -84,7 +132,8 @@ public sealed class DatacenterBackupTests
             Backups = new SimulatedBackups(bucket),
             Configure = node => node with
             {
-                Backups = new(addressOf?.Invoke(node.Datacenter) ?? $"{SimulatedBucket.Address}/{node.Datacenter}", every, Keep: 9, KeepDaily: 0)
+                Backups = new(
+                    addressOf?.Invoke(node.Datacenter) ?? $"{SimulatedBucket.Address}/{node.Datacenter}", every, Keep: 9, KeepDaily: 0)
                 {
                     Scope = BackupScope.Datacenter,
                 },

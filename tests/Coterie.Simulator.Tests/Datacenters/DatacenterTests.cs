@@ -7,7 +7,8 @@ namespace Coterie.Simulator.Tests.Datacenters;
 public sealed class DatacenterTests
 {
     [Fact]
-    public void A_region_that_is_away_stops_only_what_needs_it_and_catches_up() => new RegionRun().MustHold(16, "region lost", "region cut off");
+    public void A_region_that_is_away_stops_only_what_needs_it_and_catches_up() =>
+        new RegionRun().MustHold(16, "region lost", "region cut off");
 
     [Fact]
     [Quick]

@@ -66,7 +66,9 @@ public sealed class LinkTests
         Script.Run(WithoutRepair with { Tampering = static _ => RelayMistakes.AcknowledgesForAll() }, static script =>
             Assert.Contains("replicas differ", DivergenceAfterOneReplicaWasCutOff(script), StringComparison.Ordinal));
 
-    /// <summary>Nodes take no processor time here, so the rate without a delay is no measure. <c>bench/regions</c> has that ratio.</summary>
+    /// <summary>
+    /// Nodes take no processor time here, so the rate without a delay is no measure. <c>bench/regions</c> has that ratio.
+    /// </summary>
     [Fact]
     public void Hints_reach_all_far_replicas_at_thousands_a_second() => Script.Run(WithoutRepair, static script =>
     {
@@ -142,7 +144,8 @@ public sealed class LinkTests
             Assert.Equal([(20 * 150) + 20], script.Longs("SELECT count(*) FROM s.t"));
         });
 
-    private static long RowsRepaired(Script script) => script.Cluster.Nodes.Sum(static node => node.Node!.Counters.Trees.RowsRepaired.Value);
+    private static long RowsRepaired(Script script) =>
+        script.Cluster.Nodes.Sum(static node => node.Node!.Counters.Trees.RowsRepaired.Value);
 
     /// <summary>Writes while one far replica is silent and not yet known to be down. For some tokens, it is the relay.</summary>
     private static string? DivergenceAfterOneReplicaWasCutOff(Script script)

@@ -19,7 +19,8 @@ public sealed class LostDatacenterTests
 
     [Fact]
     [Quick]
-    public void An_application_starts_without_most_voters() => Script.Run(SimulatedClusterOptions.Regions(3, 3) with { NeedsLogin = true }, static script =>
+    public void An_application_starts_without_most_voters() =>
+        Script.Run(SimulatedClusterOptions.Regions(3, 3) with { NeedsLogin = true }, static script =>
     {
         string[] schema =
         [
@@ -33,7 +34,8 @@ public sealed class LostDatacenterTests
 
         Assert.All(schema, statement => Assert.Equal(CqlOutcome.Ok, script.AskOnce(statement, node: 3).Outcome));
         Assert.Equal(CqlOutcome.Ok, script.AskOnce("INSERT INTO a.t (k) VALUES (1)", node: 3, LocalQuorum).Outcome);
-        string[] changes = ["CREATE TABLE IF NOT EXISTS a.other (k int PRIMARY KEY)", "DROP TABLE IF EXISTS a.other", "SELECT * FROM a.other"];
+        string[] changes =
+            ["CREATE TABLE IF NOT EXISTS a.other (k int PRIMARY KEY)", "DROP TABLE IF EXISTS a.other", "SELECT * FROM a.other"];
         Assert.All(changes, statement => Assert.Equal(CqlOutcome.Unavailable, script.AskOnce(statement, node: 3).Outcome));
 
         script.CutOff(script.Cluster.Nodes[3]);
@@ -42,11 +44,13 @@ public sealed class LostDatacenterTests
     });
 
     [Fact]
-    public void A_new_client_prepares_its_statements_without_most_voters() => Script.Run(SimulatedClusterOptions.Regions(2, 3), static script =>
+    public void A_new_client_prepares_its_statements_without_most_voters() =>
+        Script.Run(SimulatedClusterOptions.Regions(2, 3), static script =>
     {
         script.CreateTable();
         script.CutOff("dc1");
-        var (simulation, clients) = (script.Cluster.Simulation, new DotNetClients(script.Cluster, ClientKind.DotNet) { Settings = "Local Datacenter=dc1" });
+        var (simulation, clients) =
+            (script.Cluster.Simulation, new DotNetClients(script.Cluster, ClientKind.DotNet) { Settings = "Local Datacenter=dc1" });
         var app = new SimulatedMachine(simulation, "app", 101, new IPAddress([10, 0, 1, 2]), new SimulatedClock()).Start();
         simulation.Network.Place(app.Address, "dc1");
         simulation.Network.CutOff("dc1");
@@ -71,6 +75,9 @@ public sealed class LostDatacenterTests
                 $"CREATE KEYSPACE g WITH {Both} AND consistency = 'global'",
                 "CREATE TABLE g.t (k int PRIMARY KEY)",
                 "INSERT INTO g.t (k) VALUES (1)",
+                $"CREATE KEYSPACE dropped WITH {Both} AND consistency = 'global'",
+                "CREATE TABLE dropped.t (k int PRIMARY KEY)",
+                "DROP KEYSPACE dropped",
                 $"CREATE KEYSPACE far WITH replication = {{'class': 'NetworkTopologyStrategy', '{lost}': 3}}",
                 "CREATE TABLE far.t (k int PRIMARY KEY)",
                 "CREATE KEYSPACE wide WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 4}",

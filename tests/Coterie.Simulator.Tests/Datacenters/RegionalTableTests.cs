@@ -8,7 +8,9 @@ using static Coterie.Simulator.Workloads.ItemRequests;
 
 namespace Coterie.Simulator.Tests.Datacenters;
 
-/// <summary>DynamoDB tables that decide in each data centre. The first has most of the nodes, so only it confirms the time in a cut.</summary>
+/// <summary>
+/// DynamoDB tables that decide in each data centre. The first has most of the nodes, so only it confirms the time in a cut.
+/// </summary>
 public sealed class RegionalTableTests
 {
     private const int East = 0;
@@ -36,6 +38,26 @@ public sealed class RegionalTableTests
         Assert.Null(Do(script, East, "GetItem", $"'Key':{{{ItemKey}}}").Body["Item"]!["east"]);
     });
 
+    [Fact]
+    public void A_deletion_wins_over_an_earlier_write_that_has_not_arrived() => Run(Options, static script =>
+    {
+        script.CutOff("dc2");
+        Do(script, West, "PutItem", $"'Item':{{{ItemKey},'v':{Number(1)}}}");
+        script.Wait(1);
+        Do(script, East, "DeleteItem", $"'Key':{{{ItemKey}}}");
+        script.Heal();
+        script.Wait(15);
+        Assert.Equal((null, null), (ValueAt(script, East), ValueAt(script, West)));
+    });
+
+    [Fact]
+    public void An_application_that_creates_its_table_starts_without_most_voters() => Run(Options, static script =>
+    {
+        script.CutOff("dc2");
+        Assert.Equal("ResourceInUseException", script.AskDynamo("CreateTable", CreateTable(TableMode.Regional, false), West).Error);
+        Assert.True(script.AskDynamo("DescribeTable", $"{{{Named}}}", West).IsOk);
+    });
+
     [Theory]
     [InlineData(false, 2)]
     [InlineData(true, null)]
@@ -56,7 +78,8 @@ public sealed class RegionalTableTests
         });
 
     [Fact]
-    public void Items_that_only_one_data_centre_has_get_their_expiry_time() => Run(Options with { HintWindow = TimeSpan.Zero }, static script =>
+    public void Items_that_only_one_data_centre_has_get_their_expiry_time() =>
+        Run(Options with { HintWindow = TimeSpan.Zero }, static script =>
     {
         script.CutOff("dc2");
         Do(script, West, "PutItem", $"'Item':{{{ItemKey},'v':{Number(1)},'e':{Number(script.Now.ToUnixTimeSeconds())}}}");

@@ -51,10 +51,12 @@ public sealed class VoterTests
     });
 
     [Fact]
-    public void A_node_that_is_alone_in_its_data_centre_leads_only_if_it_must() => Script.Run(SimulatedClusterOptions.Regions(2, 2, 1), static script =>
+    public void A_node_that_is_alone_in_its_data_centre_leads_only_if_it_must() =>
+        Script.Run(SimulatedClusterOptions.Regions(2, 2, 1), static script =>
     {
         script.Must(
-            "CREATE KEYSPACE g WITH replication = {'class': 'NetworkTopologyStrategy', 'dc1': 1, 'dc2': 1, 'dc3': 1} AND consistency = 'global'",
+            "CREATE KEYSPACE g WITH replication = {'class': 'NetworkTopologyStrategy', 'dc1': 1, 'dc2': 1, 'dc3': 1} "
+                + "AND consistency = 'global'",
             "CREATE TABLE g.t (k int PRIMARY KEY)");
         var witness = script.Cluster.Nodes[4].Node!;
         script.Wait(15);

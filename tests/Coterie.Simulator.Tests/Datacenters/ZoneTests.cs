@@ -68,8 +68,10 @@ public sealed class ZoneTests
         script.Must(
             "CREATE KEYSPACE z WITH replication = {'class': 'NetworkTopologyStrategy', 'dc1': 3}",
             "CREATE TABLE z.t (k int PRIMARY KEY, v text)");
-        script.Must([.. Enumerable.Range(0, Reads).Select(static key => $"INSERT INTO z.t (k, v) VALUES ({key}, '{new('v', ValueBytes)}')")]);
-        var (simulation, clients) = (script.Cluster.Simulation, new DotNetClients(script.Cluster, ClientKind.DotNet) { Settings = settings });
+        script.Must(
+            [.. Enumerable.Range(0, Reads).Select(static key => $"INSERT INTO z.t (k, v) VALUES ({key}, '{new('v', ValueBytes)}')")]);
+        var (simulation, clients) =
+            (script.Cluster.Simulation, new DotNetClients(script.Cluster, ClientKind.DotNet) { Settings = settings });
         var app = new SimulatedMachine(simulation, "app", 101, new IPAddress([10, 0, 1, 2]), new SimulatedClock()).Start();
 
         // The client connects to all nodes, and prepares the statement on them.

@@ -47,6 +47,10 @@ internal sealed class Script
     /// <summary>Repeats the request until it gets a definite answer.</summary>
     public CqlAnswer Ask(CqlRequest request, int node = 0) => Cluster.Simulation.Insist(_client, [Cluster.CqlAddresses[node]], request, Limit);
 
+    /// <summary>Sends the statement, and does not wait for the answer.</summary>
+    public void Send(string statement, int node) => _client.Post(() => _ = new CqlClient(_client, Cluster.CqlAddresses[node])
+        .QueryAsync(new CqlRequest(statement, RegisterWorkloadOptions.Quorum), Limit));
+
     /// <summary>Sends the statement once, whatever the answer.</summary>
     public CqlAnswer AskOnce(string statement, int node, ushort level = RegisterWorkloadOptions.Quorum) =>
         AskOnce(statement, Cluster.CqlAddresses[node], level);

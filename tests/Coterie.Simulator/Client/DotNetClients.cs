@@ -62,7 +62,8 @@ public sealed partial class DotNetClients(SimulatedCluster cluster, ClientKind k
     {
         if (!_clients.TryGetValue(process, out var client))
         {
-            var options = CoterieClientOptions.Parse($"Contact Points={string.Join(',', cluster.CqlAddresses.Take(3))};Connection Timeout=1;{Settings}");
+            var options = CoterieClientOptions.Parse(
+                $"Contact Points={string.Join(',', cluster.CqlAddresses.Take(3))};Connection Timeout=1;{Settings}");
             (options.Logging, options.Keyspace) = (new Situations(cluster.Probes), keyspace);
             _clients[process] = client = new CoterieClient(options, new ClientEnvironment(
                 process.Time,

@@ -49,7 +49,9 @@ internal static class LayoutAdvice
         int Outside(QuorumReport quorum) => survey.MembersOf(quorum.Nodes).Count(member => member.Peer.Datacenter != datacenter);
 
         List<string> KeyspacesWhere(Func<QuorumReport, bool> holds) =>
-            [.. layouts.Where(layout => layout.Quorums.Any(holds)).SelectMany(static layout => layout.Keyspaces).Order(StringComparer.Ordinal)];
+        [
+            .. layouts.Where(layout => layout.Quorums.Any(holds)).SelectMany(static one => one.Keyspaces).Order(StringComparer.Ordinal),
+        ];
     }
 
     private static Finding? UnevenRacks(PlacementReport placement, string datacenter, List<Member> members)
@@ -69,7 +71,8 @@ internal static class LayoutAdvice
             Kind = FindingKinds.UnevenRacks,
             Effect = $"{worst.member.Name} stores {Percent(worst.share)} of the rows of {List(worst.layout.Keyspaces)}, "
                 + $"where an even share is {Percent(worst.mean)}",
-            Cause = $"the racks of {datacenter} are uneven: {List(racks.Select(static rack => $"{rack.Key} has {Count(rack.Value, "node")}"))}",
+            Cause =
+                $"the racks of {datacenter} are uneven: {List(racks.Select(static rack => $"{rack.Key} has {Count(rack.Value, "node")}"))}",
             Next = "Add nodes until all racks have equally many. `coterie ring` shows what each node stores.",
         };
     }

@@ -157,7 +157,8 @@ internal static class QuorumFindings
 
     private static string Restart(ClusterSurvey survey, List<Member> down)
     {
-        var datacenters = survey.Members.Where(static member => !member.Peer.Removed).GroupBy(static member => member.Peer.Datacenter).ToList();
+        var datacenters = survey.Members.Where(static member => !member.Peer.Removed).GroupBy(
+            static member => member.Peer.Datacenter).ToList();
         if (datacenters.Count > 1 && datacenters.Find(same => same.Count() > 1 && same.ToHashSet().SetEquals(down)) is { Key: var lost })
         {
             return $"All of {lost} is down or cut off, and it catches up by itself when it returns. "

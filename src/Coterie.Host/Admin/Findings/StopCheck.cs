@@ -33,8 +33,8 @@ internal static class StopCheck
     private static IEnumerable<Finding> Quorums(ClusterSurvey survey, PlacementReport placement, HashSet<Member> stopped)
     {
         // Requests at a local level go to a node of that data centre, so there are none once all of them are stopped.
-        var unused = survey.Members.GroupBy(static member => member.Peer.Datacenter)
-            .Where(same => same.Count() > 1 && stopped.IsSupersetOf(same)).Select(static same => PlacementReport.LocalLevelOf(same.Key));
+        var unused = survey.Members.Where(static member => !member.Peer.Removed).GroupBy(static member => member.Peer.Datacenter)
+            .Where(stopped.IsSupersetOf).Select(static same => PlacementReport.LocalLevelOf(same.Key));
         var lost =
             from layout in placement.Layouts
             where !unused.Contains(layout.Level)

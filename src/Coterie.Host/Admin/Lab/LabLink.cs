@@ -22,7 +22,7 @@ internal sealed class LabLink(FarLink? link)
         if (wanted is not { Out: { } isOut, RoundTripSeconds: >= 0 and <= RoundTripSecondsMax and { } seconds })
         {
             return new(AdminAnswer.Text(
-                400, $"not a state of the link: expected a JSON object with out, true or false, and a round trip of 0 to {RoundTripSecondsMax} s"));
+                400, $"not a state of the link: expected out, true or false, and round_trip_seconds from 0 to {RoundTripSecondsMax}"));
         }
 
         link.Cable.Delay = TimeSpan.FromSeconds(seconds);

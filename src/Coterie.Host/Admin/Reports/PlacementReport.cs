@@ -83,7 +83,8 @@ internal sealed record PlacementReport(string ClusterId, long Epoch, QuorumRepor
 internal sealed record LayoutReport(IReadOnlyList<string> Keyspaces, string Level, IReadOnlyList<QuorumReport> Quorums)
 {
     /// <summary>The fraction of all keys for which the node is one of the replicas.</summary>
-    public double ShareOf(string node) => Math.Min(1, Quorums.Where(quorum => quorum.Nodes.Contains(node)).Sum(static quorum => quorum.Share));
+    public double ShareOf(string node) =>
+        Math.Min(1, Quorums.Where(quorum => quorum.Nodes.Contains(node)).Sum(static quorum => quorum.Share));
 }
 
 /// <param name="Nodes">The ids of the replicas.</param>

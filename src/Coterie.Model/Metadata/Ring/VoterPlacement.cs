@@ -42,7 +42,8 @@ public static class VoterPlacement
         {
             // Every node must replay the entries of earlier format levels alike, and those ignored data centres.
             var counted = voters.FindAll(members.Contains);
-            voters.Add(metadata.FormatLevel < SetVoter.Level ? candidates.MinBy(node => InRack(node, counted))! : Best(candidates, counted));
+            voters.Add(
+                metadata.FormatLevel < SetVoter.Level ? candidates.MinBy(node => InRack(node, counted))! : Best(candidates, counted));
         }
 
         var addresses = voters.ConvertAll(static voter => voter.PeerAddress);

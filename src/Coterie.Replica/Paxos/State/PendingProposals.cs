@@ -161,7 +161,8 @@ public sealed class PendingProposals : IDisposable
 
     /// <summary>Returns the tokens whose proposals were pending at the given time (<see cref="TimeProvider.GetTimestamp"/>) and still are. This replica's rows
     /// at those tokens may lack an acknowledged write.</summary>
-    public IReadOnlyList<(StorageId Table, Token Token)> PendingSince(long moment)
+    /// <param name="isOfDatacenter">Leaves out proposals at SERIAL that cannot end, as when the other data centres are cut off.</param>
+    public IReadOnlyList<(StorageId Table, Token Token)> PendingSince(long moment, bool isOfDatacenter = false)
     {
         if (_isEmpty)
         {
@@ -170,8 +171,11 @@ public sealed class PendingProposals : IDisposable
 
         using (_lock.Enter())
         {
-            return [.. _pendingProposals.Where(one => one.Value.Partitions.Exists(accepted => accepted.Since <= moment)).Select(static one => one.Key)];
+            return [.. _pendingProposals.Where(one => one.Value.Partitions.Exists(Counts)).Select(static one => one.Key)];
         }
+
+        bool Counts(Accepted accepted) =>
+            accepted.Since <= moment && (!isOfDatacenter || accepted.IsLocal || HasMajority(accepted.Key, false));
     }
 
     /// <summary>Returns the pending proposals that block a read or have reached the given age, oldest first.</summary>

@@ -49,7 +49,8 @@ internal sealed class ItemBackfiller(LoopParts parts, TimeSpan longestWrite) : T
             Table = table.Schema.StorageId, NowSeconds = Parts.Items.Rows.NowSeconds,
             Token = Token.Minimum, EndToken = new Token(long.MaxValue), Slices = [RowSlice.All], Limit = RowsAtOnce,
         };
-        var cursor = progress.Cursor ??= new RowCursor(Parts.Items.Rows, table, table.Schema, all, isConsistent: true) { SeesAllWrites = true };
+        var cursor = progress.Cursor ??=
+            new RowCursor(Parts.Items.Rows, table, table.Schema, all, isConsistent: true) { SeesAllWrites = true };
         do
         {
             while (!cursor.IsAtEnd && !progress.HasEnough)

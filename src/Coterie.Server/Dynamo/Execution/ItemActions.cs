@@ -32,7 +32,10 @@ internal sealed class ItemActions(ItemTables tables, ItemWriter writer, ItemInte
                 {
                     (seen, isHeld) = (row, row.Stored.Intent is not null && !ReplacesIntents(action));
                     after = isHeld ? null : action.Apply(row.Stored.Item);
-                    return isHeld || (after is null && row.Stored.IsNothing) ? null : new StoredItem(after);
+
+                    // Another data centre may have an earlier write of a regional item, so its deletion always needs a tombstone.
+                    var isNeedless = after is null && row.Stored.IsNothing && action.Table.Mode != TableMode.Regional;
+                    return isHeld || isNeedless ? null : new StoredItem(after);
                 },
                 guesses);
             if (!isHeld)

@@ -32,7 +32,7 @@ internal sealed class ItemRows(ExecutionServices services)
         ItemRow.In((await ReadAsync(table, table.Schema, ItemRow.ReadOf([key], NowSeconds), isConsistent)).Partitions, key);
 
     /// <param name="rows">The table itself, or the entries of one of its indexes.</param>
-    /// <param name="isConsistent">True to read at the leader, at a serial level or at a quorum, by the table's mode. False for any replica.</param>
+    /// <param name="isConsistent">True to read at the leader, a serial level or a quorum, by the table's mode. False for any replica.</param>
     public ValueTask<ReadOutcome> ReadAsync(DynamoTable table, TableSchema rows, ReadCommand command, bool isConsistent) =>
         ReadAsync(table, rows, command, isConsistent ? ConsistencyLevel.Quorum : ConsistencyLevel.One);
 
@@ -147,7 +147,8 @@ internal sealed class ItemRows(ExecutionServices services)
     /// <summary>A regional table has the local form of each level.</summary>
     private ReplicaRequirement Required(DynamoTable table, ConsistencyLevel level)
     {
-        var all = _requirements.GetOrAdd(table.Keyspace, static (keyspace, here) => Requirements.Of(keyspace, here), services.LocalDatacenter);
+        var all = _requirements.GetOrAdd(
+            table.Keyspace, static (keyspace, here) => Requirements.Of(keyspace, here), services.LocalDatacenter);
         return (table.Mode, level) switch
         {
             (TableMode.Regional, ConsistencyLevel.Quorum) => all[(int)ConsistencyLevel.LocalQuorum],

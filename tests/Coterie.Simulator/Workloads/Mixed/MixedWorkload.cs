@@ -36,11 +36,13 @@ public sealed class MixedWorkload
         _client = new RecordingClient(cluster);
         _localClients = [.. copies.Select(pair => _client.In(pair.Key))];
         _activities = [.. GlobalActivitiesOf(_client), .. _localClients.SelectMany(LocalActivitiesOf)];
-        _replication = $"{{'class': 'NetworkTopologyStrategy', {string.Join(", ", copies.Select(static pair => $"'{pair.Key}': {pair.Value}"))}}}";
+        _replication =
+            $"{{'class': 'NetworkTopologyStrategy', {string.Join(", ", copies.Select(static pair => $"'{pair.Key}': {pair.Value}"))}}}";
     }
 
     /// <summary>A workload with a copy on every node, and with clients at local levels in every data centre.</summary>
-    public static MixedWorkload InRegions(SimulatedCluster cluster) => new(cluster, [.. cluster.Nodes.CountBy(static node => node.Datacenter)]);
+    public static MixedWorkload InRegions(SimulatedCluster cluster) =>
+        new(cluster, [.. cluster.Nodes.CountBy(static node => node.Datacenter)]);
 
     public IReadOnlyList<RecordedRequest> Requests => _client.Requests;
 

@@ -101,7 +101,8 @@ internal sealed class RecordingClient
     }
 
     public void Record(RequestClass kind, SimulatedNode node, TimeSpan sent, string text, RequestEnd end) =>
-        Requests.Add(new RecordedRequest(kind with { IsLocal = Datacenter is not null && kind != Setup }, node.Machine.Name, sent, Now, end, text));
+        Requests.Add(
+            new RecordedRequest(kind with { IsLocal = Datacenter is not null && kind != Setup }, node.Machine.Name, sent, Now, end, text));
 
     private static CqlRequest AtLocalLevels(CqlRequest request) => request with
     {
