@@ -15,6 +15,10 @@ public sealed class OutsideOfLabTests
     public Task A_node_is_not_cut_off_outside_of_a_lab() =>
         RefusedAsync("/lab/cable", new CableState(Out: true), RepairJson.Default.CableState, RepairJson.Default.CableState);
 
+    [Fact]
+    public Task The_link_to_other_data_centres_is_not_cut_outside_of_a_lab() =>
+        RefusedAsync("/lab/link", new LinkState(Out: true, 0), RepairJson.Default.LinkState, RepairJson.Default.LinkState);
+
     [Theory]
     [InlineData("/lab/disk")]
     [InlineData("/lab/clock")]

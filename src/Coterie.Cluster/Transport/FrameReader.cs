@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Diagnostics.CodeAnalysis;
 using System.IO.Pipelines;
 using Coterie.Model.Pooling;
 
@@ -12,6 +13,7 @@ internal interface IFrameReceiver
 }
 
 /// <summary>The receiving half of a connection. It passes on each request or reply, also those inside compressed frames.</summary>
+[SuppressMessage("Design", "CA1001", Justification = "RunAsync disposes of the inflater when the connection ends.")]
 internal sealed class FrameReader : IFrameReceiver
 {
     private readonly PipeReader _input;

@@ -194,7 +194,7 @@ internal sealed class LabService : ILabService, IAsyncDisposable
         {
             if (!IsWhole() || await LabRegionCluster.OfAsync(_nodes.Places, admin, _ending.Token) is not { Regions.Count: > 1 } cluster)
             {
-                return "This needs at least three nodes in two data centres, all up and connected: coterie dev --nodes 6 --datacenters 2.";
+                return "This needs at least three nodes in two data centres, all up and connected: coterie dev --dcs 2.";
             }
 
             await new RegionExperiment(cluster, RegionSettings.Default, _time, state => _regions = state).RunAsync(_ending.Token);

@@ -85,8 +85,14 @@ internal sealed class FaultyConnection : INetworkConnection
                 inner = pipe.Reader;
             }
 
-            // Data received while disconnected is withheld until the network is reconnected.
             var result = await inner.ReadAsync(cancellationToken);
+            if (_readingAhead is null && faults.Delay > TimeSpan.Zero && result is { IsCompleted: false, IsCanceled: false })
+            {
+                // This read began before the delay did.
+                await faults.DelayAsync(TimeProvider.System.GetTimestamp(), broken);
+            }
+
+            // Data received while disconnected is withheld until the network is reconnected.
             if (faults.IsOut)
             {
                 await WaitAsync(faults, broken, cancellationToken);

@@ -1,7 +1,6 @@
 using System.Buffers;
 using System.Collections.Immutable;
 using Coterie.Model.Formats;
-using Coterie.Model.Ids;
 using Coterie.Model.Wire;
 
 namespace Coterie.Model.Messages;

@@ -253,7 +253,7 @@ internal sealed class ReplicaRuntime : IAsyncDisposable
         var parts = new GroupParts
         {
             Self = _cluster.Self,
-            IsWitness = new Witnesses(_cluster.Metadata).Contains,
+            IsTiebreaker = new Tiebreakers(_cluster.Metadata).Contains,
             Engine = _node.Engine,
             Writer = _node.Writer,
             Tables = _tables,

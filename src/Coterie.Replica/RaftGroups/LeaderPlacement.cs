@@ -23,8 +23,8 @@ internal sealed class LeaderPlacement(GroupId group, int self)
     /// <param name="isSick">True if it is sick or unfit. Requests suffer anyway then, so it tries at once and often.</param>
     /// <param name="members">The members that stay in the group, in order.</param>
     /// <param name="couldLead">Whether a member is healthy and caught up.</param>
-    /// <param name="isWitness">Whether a member should lead only if no other can.</param>
-    public int? Next(bool isUnable, bool isSick, ImmutableArray<int> members, Func<int, bool> couldLead, Predicate<int>? isWitness = null)
+    /// <param name="isTiebreaker">Whether a member should lead only if no other can.</param>
+    public int? Next(bool isUnable, bool isSick, ImmutableArray<int> members, Func<int, bool> couldLead, Predicate<int>? isTiebreaker = null)
     {
         _ticksUnable = isUnable ? _ticksUnable + 1 : 0;
         _ticksSinceAttempt = Math.Min(_ticksSinceAttempt + 1, TicksFirst);
@@ -35,10 +35,10 @@ internal sealed class LeaderPlacement(GroupId group, int self)
         }
 
         var mustLeave = isSick || _ticksUnable >= TicksFirst;
-        var regular = isWitness is null ? members : members.RemoveAll(isWitness);
+        var regular = isTiebreaker is null ? members : members.RemoveAll(isTiebreaker);
         var target = regular.IsEmpty || regular.Length == members.Length
             ? Target(mustLeave, members, couldLead)
-            : Target(mustLeave || isWitness!(self), regular, couldLead) ?? (mustLeave ? Target(mustLeave, members, couldLead) : null);
+            : Target(mustLeave || isTiebreaker!(self), regular, couldLead) ?? (mustLeave ? Target(mustLeave, members, couldLead) : null);
         if (target is not null)
         {
             (_ticksToAttempt, _ticksSinceAttempt) = (TicksAfterAttempt, 0);

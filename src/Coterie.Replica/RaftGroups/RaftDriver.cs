@@ -83,7 +83,7 @@ internal sealed class RaftDriver(
 
     public void Tick()
     {
-        member.Core.AvoidsLeading = IsSick || member.IsUnfit || IsWitness(member.MemberId);
+        member.Core.AvoidsLeading = IsSick || member.IsUnfit || IsTiebreaker(member.MemberId);
         member.Core.Tick();
         if (_unsentLog is { } log)
         {
@@ -105,7 +105,7 @@ internal sealed class RaftDriver(
         var isUnable = _isDiskFull || _unsentLog is not null || member.IsClosed || state.IsStuck;
         var wanted = member.Group.Roster.Wanted;
         var staying = member.Core.Log.Membership.Voters.RemoveAll(memberId => (wanted >> memberId & 1) == 0);
-        if (!staying.IsEmpty && _placement.Next(isUnable, IsSick || member.IsUnfit, staying, CouldLead, IsWitness) is { } target)
+        if (!staying.IsEmpty && _placement.Next(isUnable, IsSick || member.IsUnfit, staying, CouldLead, IsTiebreaker) is { } target)
         {
             member.Core.TransferLeadership(target);
         }
@@ -159,7 +159,7 @@ internal sealed class RaftDriver(
         }
     }
 
-    private bool IsWitness(int other) => member.NodeAt(other) is { } node && member.Parts.IsWitness(node);
+    private bool IsTiebreaker(int other) => member.NodeAt(other) is { } node && member.Parts.IsTiebreaker(node);
 
     private bool CouldLead(int other) =>
         member.Core.IsCaughtUp(other) && (_unfit >> other & 1) == 0

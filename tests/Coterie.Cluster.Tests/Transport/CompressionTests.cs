@@ -3,7 +3,6 @@ using System.IO.Compression;
 using System.IO.Pipelines;
 using Coterie.Cluster.Transport;
 using Coterie.Model;
-using Coterie.Model.Wire;
 
 namespace Coterie.Cluster.Tests.Transport;
 

@@ -27,6 +27,7 @@ public sealed class LabApiTests : IAsyncLifetime
     [InlineData("POST", "/api/lab/nodes/node1/kill", "")]
     [InlineData("POST", "/api/lab/stream", null)]
     [InlineData("POST", "/api/lab/cart", null)]
+    [InlineData("POST", "/api/lab/regions", null)]
     [InlineData("DELETE", "/api/lab/stream", "0123456789abcde")]
     public async Task Nothing_is_changed_without_the_token(string method, string path, string? token)
     {
@@ -122,7 +123,7 @@ public sealed class LabApiTests : IAsyncLifetime
     {
         var paths = (await _console.SendAsync("GET", "/api/openapi.json", null)).Answer["paths"]!.AsObject();
         Assert.Equal(
-            ["/api/lab", "/api/lab/stream", "/api/lab/nodes/{name}/{action}", "/api/lab/cart"],
+            ["/api/lab", "/api/lab/stream", "/api/lab/nodes/{name}/{action}", "/api/lab/regions", "/api/lab/cart"],
             paths.Select(static path => path.Key).Where(static path => path.StartsWith("/api/lab", StringComparison.Ordinal)));
         Assert.Equal((await _console.DocumentAsync()).PropertiesOf("get", "/api/lab", 200), (await _console.SendAsync("GET", "/api/lab", null)).Answer.Select(static one => one.Key));
         foreach (var (change, statuses) in new[]
@@ -130,6 +131,7 @@ public sealed class LabApiTests : IAsyncLifetime
             (paths["/api/lab/stream"]!["post"]!, "200 403 409 400"),
             (paths["/api/lab/stream"]!["delete"]!, "200 403 409"),
             (paths["/api/lab/cart"]!["post"]!, "200 403 409"),
+            (paths["/api/lab/regions"]!["post"]!, "200 403 409"),
             (paths["/api/lab/nodes/{name}/{action}"]!["post"]!, "200 403 409 400 404"),
         })
         {

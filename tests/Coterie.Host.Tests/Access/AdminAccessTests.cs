@@ -65,6 +65,7 @@ public sealed class AdminAccessTests(GuardedNode guarded) : IClassFixture<Guarde
         ("POST", "/restore-slice", AdminNeed.Operating, "root"),
         ("POST", "/lab/diverge", AdminNeed.Operating, "root"),
         ("POST", "/lab/cable", AdminNeed.Operating, "root"),
+        ("POST", "/lab/link", AdminNeed.Operating, "root"),
         ("POST", "/lab/disk", AdminNeed.Operating, "root"),
         ("POST", "/lab/clock", AdminNeed.Operating, "root"),
 

@@ -63,9 +63,9 @@ public sealed class ConsoleLabTests : IAsyncLifetime
     public async Task The_regions_need_two_data_centres_and_then_lose_nothing()
     {
         using var refused = await _console.Client.PostAsync(_console.Address("/api/lab/regions"), null, Cancel);
-        Assert.Contains("--datacenters 2", await refused.Content.ReadAsStringAsync(Cancel), StringComparison.Ordinal);
+        Assert.Contains("--dcs 2", await refused.Content.ReadAsStringAsync(Cancel), StringComparison.Ordinal);
 
-        await using var two = await ConsoleOfCluster.StartAsync("/lab", "--nodes", "4", "--datacenters", "2");
+        await using var two = await ConsoleOfCluster.StartAsync("/lab", "--dcs", "2");
         await ChangeAsync(HttpMethod.Post, "regions", two);
         var regions = (await LabAsync(two))["regions"]!;
         Assert.Equal((8, 0), (regions["lines"]!.AsArray().Count, (int)regions["result"]!["missing"]!));

@@ -40,7 +40,9 @@ public sealed class CartReadTests
                 script.Must(Adding("shopper", passing), Removing("shopper", passing));
             }
 
-            script.Wait(1);
+            // Hashing the new rows for the Merkle trees would count as steps too.
+            script.Await(() => script.Cluster.Nodes.Select(static node => node.Node!.Leaves.Survey)
+                .All(static leaves => leaves.Tables().All(table => leaves.Describe(table).Dirty == 0)));
             var first = StepsPerRead(rounds: 1, static () => { });
             var same = StepsPerRead(rounds: 20, static () => { });
             var changing = StepsPerRead(rounds: 100, () =>

@@ -58,14 +58,14 @@ public sealed class VoterTests
             "CREATE KEYSPACE g WITH replication = {'class': 'NetworkTopologyStrategy', 'dc1': 1, 'dc2': 1, 'dc3': 1} "
                 + "AND consistency = 'global'",
             "CREATE TABLE g.t (k int PRIMARY KEY)");
-        var witness = script.Cluster.Nodes[4].Node!;
+        var tiebreaker = script.Cluster.Nodes[4].Node!;
         script.Wait(15);
-        Assert.InRange(witness.Groups.Count, 2, 100);
-        Assert.All(witness.Groups, static member => Assert.Equal(RaftRole.Follower, member.Role));
+        Assert.InRange(tiebreaker.Groups.Count, 2, 100);
+        Assert.All(tiebreaker.Groups, static member => Assert.Equal(RaftRole.Follower, member.Role));
 
         script.CutOff("dc1");
         script.Wait(15);
-        Assert.All(witness.Groups, static member => Assert.Equal(RaftRole.Follower, member.Role));
+        Assert.All(tiebreaker.Groups, static member => Assert.Equal(RaftRole.Follower, member.Role));
         Assert.Equal(CqlOutcome.Ok, script.AskOnce("INSERT INTO g.t (k) VALUES (1)", node: 2).Outcome);
     });
 

@@ -21,8 +21,8 @@ public sealed record GroupParts
 
     public required ILiveness Liveness { get; init; }
 
-    /// <summary>Whether a node should lead only if it must (<see cref="Cluster.Ring.Witnesses"/>).</summary>
-    public Func<NodeId, bool> IsWitness { get; init; } = static _ => false;
+    /// <summary>Whether a node should lead only if it must (<see cref="Cluster.Ring.Tiebreakers"/>).</summary>
+    public Func<NodeId, bool> IsTiebreaker { get; init; } = static _ => false;
 
     public required GroupTables GroupTables { get; init; }
 

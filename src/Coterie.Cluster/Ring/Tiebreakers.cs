@@ -7,7 +7,7 @@ namespace Coterie.Cluster.Ring;
 /// Finds the members that are alone in their data centre, beside larger ones. Such a node is there to complete majorities, and is far from
 /// most clients, so it leads Raft groups only if it must.
 /// </summary>
-public sealed class Witnesses(IMetadataView metadata)
+public sealed class Tiebreakers(IMetadataView metadata)
 {
     private volatile Known? _known;
 
