@@ -11,10 +11,6 @@ public sealed class DatacenterTests
         new RegionRun().MustHold(16, "region lost", "region cut off");
 
     [Fact]
-    [Long]
-    public void The_same_holds_where_nodes_watch_only_some_of_the_others() => new RegionRun { Layouts = [[17, 17, 1]] }.MustHold(3);
-
-    [Fact]
     [Quick]
     public void With_local_quorums_each_data_centre_is_linearizable_by_itself() =>
         RegisterRuns.LocalQuorums.MustHold(8, "fault: isolated", "mutation missed", "repair sent");

@@ -60,6 +60,32 @@ public sealed class LostDatacenterTests
         Assert.True(answer.Outcome == CqlOutcome.Ok, answer.Text);
     });
 
+    /// <summary>Above 32 nodes, each watches only some of the others, and hears of the rest by gossip.</summary>
+    [Fact]
+    [Long]
+    public void A_large_cluster_has_a_majority_within_fifteen_seconds() =>
+        Script.Run(SimulatedClusterOptions.Regions(16, 16, 1), static script =>
+    {
+        const string Copies = "replication = {'class': 'NetworkTopologyStrategy', 'dc1': 2, 'dc2': 2, 'dc3': 1}";
+        script.Must(
+            $"CREATE KEYSPACE s WITH {Copies}",
+            "CREATE TABLE s.t (k int PRIMARY KEY)",
+            $"CREATE KEYSPACE g WITH {Copies} AND consistency = 'global'",
+            "CREATE TABLE g.t (k int PRIMARY KEY)");
+        script.Wait(10);
+        script.Cluster.Simulation.Network.CutOff("dc1");
+        var cut = script.Now;
+        AssertSucceed(static key => $"INSERT INTO s.t (k) VALUES ({key})", LocalQuorum);
+
+        script.Wait(15 - (script.Now - cut).TotalSeconds);
+        AssertSucceed(static key => $"INSERT INTO g.t (k) VALUES ({key})", Quorum);
+        AssertSucceed(static key => $"DELETE FROM s.t WHERE k = {key} IF EXISTS", Quorum);
+        Assert.Equal(CqlOutcome.Ok, script.AskOnce("CREATE TABLE s.later (k int PRIMARY KEY)", node: 16).Outcome);
+
+        void AssertSucceed(Func<int, string> statement, ushort level) => Assert.All(Enumerable.Range(16, 16), node =>
+            Assert.Equal(CqlOutcome.Ok, script.AskOnce(statement(node), node, level).Outcome));
+    });
+
     /// <summary>The first data centre has three of the five voters.</summary>
     [Theory]
     [InlineData(3, "dc2")]

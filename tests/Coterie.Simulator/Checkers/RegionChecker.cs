@@ -7,11 +7,11 @@ namespace Coterie.Simulator.Checkers;
 /// <param name="RoundTrip">The round trip between regions. A request that takes this long has waited for a far node.</param>
 public sealed record RegionChecker(IReadOnlyList<string> Away, TimeSpan Began, TimeSpan Ended, TimeSpan RoundTrip)
 {
+    /// <summary>How long after the start of the fault requests that need a majority of all regions may fail.</summary>
+    public static readonly TimeSpan FailoverTime = TimeSpan.FromSeconds(5);
+
     /// <summary>How long after the end of the fault any request may fail.</summary>
     public static readonly TimeSpan RecoveryTime = TimeSpan.FromSeconds(15);
-
-    /// <summary>How long after the start of the fault requests that need a majority of all regions may fail.</summary>
-    public required TimeSpan FailoverTime { get; init; }
 
     /// <summary>Whether the region's nodes were down. Otherwise they ran on, and served their own clients.</summary>
     public bool WasLost { get; init; }

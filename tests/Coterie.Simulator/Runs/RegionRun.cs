@@ -11,6 +11,8 @@ namespace Coterie.Simulator.Runs;
 /// </summary>
 public sealed record RegionRun : ClusterRun
 {
+    private static readonly int[][] Layouts = [[3, 3, 1], [3, 3], [2, 2, 1], [3, 2, 2]];
+
     /// <summary>Long enough for the voters to be spread, and for tiebreakers to give up leading.</summary>
     private static readonly TimeSpan HealthySpan = TimeSpan.FromSeconds(8);
 
@@ -20,11 +22,8 @@ public sealed record RegionRun : ClusterRun
         Span = TimeSpan.FromSeconds(25);
     }
 
-    /// <summary>The nodes of each region. The seed chooses one of these layouts.</summary>
-    public IReadOnlyList<int[]> Layouts { get; init; } = [[3, 3, 1], [3, 3], [2, 2, 1], [3, 2, 2]];
-
     protected override ClusterRun For(ulong seed) =>
-        this with { Cluster = Cluster.InRegions(Layouts[(int)((seed - 1) % (ulong)Layouts.Count)]) };
+        this with { Cluster = Cluster.InRegions(Layouts[(int)((seed - 1) % (ulong)Layouts.Length)]) };
 
     protected override void Run(SimulatedCluster cluster, FaultPlan faults, RunReport report)
     {
@@ -39,7 +38,6 @@ public sealed record RegionRun : ClusterRun
             away.ConvertAll(static node => node.Machine.Name), simulation.Now, simulation.Now + Span, 2 * Cluster.Distance)
         {
             WasLost = random.Chance(0.3),
-            FailoverTime = TimeSpan.FromSeconds(cluster.Nodes.Count > 32 ? 15 : 5),
             HasMajority = 2 * away.Count < cluster.Nodes.Count,
         };
         var fault = $"{(checker.WasLost ? "lost" : "cut off")} {region} of {string.Join('+', Cluster.DatacenterSizes)} nodes";

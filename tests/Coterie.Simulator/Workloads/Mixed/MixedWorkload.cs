@@ -40,9 +40,9 @@ public sealed class MixedWorkload
             $"{{'class': 'NetworkTopologyStrategy', {string.Join(", ", copies.Select(static pair => $"'{pair.Key}': {pair.Value}"))}}}";
     }
 
-    /// <summary>A workload with up to three copies, and with clients at local levels, in every data centre.</summary>
+    /// <summary>A workload with a copy on every node, and with clients at local levels in every data centre.</summary>
     public static MixedWorkload InRegions(SimulatedCluster cluster) =>
-        new(cluster, [.. cluster.Nodes.AggregateBy(static node => node.Datacenter, 0, static (copies, _) => Math.Min(copies + 1, 3))]);
+        new(cluster, [.. cluster.Nodes.CountBy(static node => node.Datacenter)]);
 
     public IReadOnlyList<RecordedRequest> Requests => _client.Requests;
 
