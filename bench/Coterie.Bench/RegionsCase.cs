@@ -12,6 +12,10 @@ internal static class RegionsCase
     private const int RowsPerBatch = 50;
     private const int Writers = 4;
 
+    /// <summary>Of the far rate to the near one. Catching up one round trip at a time gives about a hundredth.</summary>
+    private const double ShareBound = 0.25;
+    private const double ShareAim = 0.5;
+
     private static readonly TimeSpan RoundTrip = TimeSpan.FromMilliseconds(70);
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
 
@@ -40,7 +44,7 @@ internal static class RegionsCase
         var (near, far) = (await RateAsync(TimeSpan.Zero), await RateAsync(RoundTrip));
         Console.WriteLine(string.Create(
             CultureInfo.InvariantCulture, $"{what}: {far:N0} rows/s at {RoundTrip.TotalMilliseconds} ms, {near:N0} without a delay"));
-        Verdict.AtLeast($"{what}, rate over the distant link as a share of that without a delay", far / near, bound: 0.25, aim: 0.5);
+        Verdict.AtLeast($"{what}, rate over the distant link as a share of that without a delay", far / near, ShareBound, ShareAim);
 
         async Task<double> RateAsync(TimeSpan roundTrip)
         {
