@@ -1,6 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using Coterie.AspNetCore;
 using Coterie.Clients;
+using Coterie.Clients.Events;
 using Coterie.Clients.Feeds;
 using Coterie.Clients.Mapping;
 using Microsoft.Extensions.Caching.Distributed;
@@ -69,6 +70,7 @@ public static class CoterieServiceCollectionExtensions
 
     /// <summary>
     /// Runs a feed processor as a hosted service, and creates its tables. Unless it has a policy, a record that fails is retried.
+    /// The processor is added as a service too, for its dead letters.
     /// </summary>
     /// <typeparam name="T">The type of the rows.</typeparam>
     /// <typeparam name="THandler">
@@ -85,9 +87,45 @@ public static class CoterieServiceCollectionExtensions
         where THandler : class, IFeedBatchHandler<T>
     {
         services.TryAddScoped<THandler>();
+        var processor = services.AddShared(provider => create(provider.GetRequiredKeyedService<CoterieClient>(client)));
 
         // AddHostedService would ignore a second processor with the same types.
-        return services.AddSingleton<IHostedService>(
-            provider => new FeedService<T, THandler>(create(provider.GetRequiredKeyedService<CoterieClient>(client)), provider));
+        return services.AddSingleton<IHostedService>(provider => new FeedService<T, THandler>(processor(provider), provider));
+    }
+
+    /// <summary>
+    /// Runs a subscription as a hosted service, and creates its tables. It is added as a service too, also keyed by its name. A health
+    /// check called <c>coterie:subscription:NAME</c> is degraded while it has parked streams.
+    /// </summary>
+    /// <typeparam name="T">The base type of the events.</typeparam>
+    /// <typeparam name="THandler">The handler. It is added as a scoped service.</typeparam>
+    /// <param name="services">The services.</param>
+    /// <param name="name">The subscription's name.</param>
+    /// <param name="create">Makes the subscription from its store and its name; null for the default options.</param>
+    /// <remarks>The services must have the <see cref="EventStore{T}"/>, and its table must exist.</remarks>
+    public static IServiceCollection AddCoterieSubscription<
+        T, [DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicConstructors)] THandler>(
+        this IServiceCollection services, string name, Func<EventStore<T>, string, EventSubscription<T>>? create = null)
+        where THandler : class, IEventHandler<T>
+    {
+        ArgumentException.ThrowIfNullOrEmpty(name);
+        create ??= static (store, named) => new(store, named);
+        services.TryAddScoped<THandler>();
+        var subscription = services.AddShared(provider => create(provider.GetRequiredService<EventStore<T>>(), name), name);
+        services.AddHealthChecks().Add(new HealthCheckRegistration(
+            $"coterie:subscription:{name}", provider => new ParkedStreamsCheck<T>(subscription(provider)), null, ["coterie"]));
+        return services.AddSingleton<IHostedService>(provider => new SubscriptionService<T, THandler>(subscription(provider), provider));
+    }
+
+    /// <summary>Adds a singleton. Returns a function that finds it among others of its type.</summary>
+    private static Func<IServiceProvider, TService> AddShared<TService>(
+        this IServiceCollection services, Func<IServiceProvider, TService> create, object? key = null)
+        where TService : class
+    {
+        key ??= new object();
+        services.AddKeyedSingleton(key, (provider, _) => create(provider)).AddSingleton(Find);
+        return Find;
+
+        TService Find(IServiceProvider provider) => provider.GetRequiredKeyedService<TService>(key);
     }
 }

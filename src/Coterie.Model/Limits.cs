@@ -308,6 +308,9 @@ public static class Limits
     /// <summary>Bytes of statement text in a node's prepared statement cache.</summary>
     public const long PreparedStatementBytesMax = 64L * 1024 * 1024;
 
+    /// <summary>The bytes of prepared statements that a node keeps across a restart.</summary>
+    public const int SavedStatementBytesMax = 1024 * 1024;
+
     /// <summary>Request traces that a node keeps; the oldest are discarded.</summary>
     public const int TracesMax = 200;
 

@@ -28,6 +28,7 @@ public sealed class FeedServiceTests
         await host.StartAsync();
 
         Assert.Equal(["1", "1", "2", "batch of 2"], await scopes.Reader.ReadAllAsync(limit.Token).Take(4).Order().ToListAsync());
+        Assert.Equal(2, host.Services.GetServices<FeedProcessor<Row>>().Distinct().Count());
         await host.StopAsync();
     }
 

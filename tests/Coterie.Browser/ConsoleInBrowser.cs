@@ -39,6 +39,8 @@ public sealed class ConsoleInBrowser : IAsyncLifetime
     /// <summary>Raises request timeouts for busy machines. Turn it off if a test waits for writes to a cut-off node to fail.</summary>
     public bool HasLongTimeouts { get; init; } = true;
 
+    public int Datacenters { get; init; } = 1;
+
     public string Address => $"http://{_first}:9080/";
 
     /// <summary>The screenshot directory from <c>COTERIE_PICTURES</c>; null if no screenshots are wanted.</summary>
@@ -48,7 +50,7 @@ public sealed class ConsoleInBrowser : IAsyncLifetime
     {
         // Turn off background repair, which could fix the replica differences that tests create before the tests look at them.
         Environment.SetEnvironmentVariable("COTERIE__Repair__Enabled", "false");
-        string[] arguments = ["dev", "--exit-with-parent", "--address", _first.ToString(), "--data", _directory.Path];
+        string[] arguments = ["dev", "--exit-with-parent", "--address", $"{_first}", "--data", _directory.Path, "--dcs", $"{Datacenters}"];
         var start = CoterieCommand.StartInfo(CoterieCommand.Path, NeedsLogin ? [.. arguments, "--auth"] : arguments);
         if (HasLongTimeouts)
         {

@@ -28,6 +28,25 @@ public sealed class SchemaMigratorTests(Database database)
         Assert.Empty(await ApplyAsync(Create));
     }
 
+    [Theory]
+    [InlineData("")]
+    [InlineData("if not exists")]
+    public async Task The_first_script_can_create_its_keyspace_while_instances_start_together(string condition)
+    {
+        var options = database.Options();
+        options.Keyspace = $"own_{Guid.NewGuid():N}";
+        var replication = "{'class': 'SimpleStrategy', 'replication_factor': 1}";
+        var first = Create with { Text = $"-- Start\ncreate keyspace {condition} {options.Keyspace} WITH replication = {replication};{Create.Text}" };
+
+        var applied = await Task.WhenAll(Enumerable.Range(0, 4).Select(async _ =>
+        {
+            await using var db = new CoterieClient(options);
+            return await new SchemaMigrator(db).ApplyAsync([first, Count]);
+        }));
+
+        Assert.Equal(["count", "create"], applied.SelectMany(static names => names).Order());
+    }
+
     [Fact]
     public async Task A_changed_or_inserted_script_is_an_error_but_other_spaces_and_comments_are_not()
     {

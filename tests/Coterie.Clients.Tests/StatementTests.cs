@@ -7,6 +7,26 @@ public sealed class StatementTests(Database database)
     private readonly CoterieClient _db = database.Client;
 
     [Fact]
+    public async Task A_TTL_can_be_a_TimeSpan_and_never_becomes_none()
+    {
+        var (db, table) = (database.Client, await database.TableAsync("(id int PRIMARY KEY, v int)"));
+        await db.ExecuteAsync($"INSERT INTO {table} (id, v) VALUES (1, 1) USING TTL {TimeSpan.FromDays(2)}");
+        await db.ExecuteAsync($"INSERT INTO {table} (id, v) VALUES (2, 1) USING TTL {TimeSpan.FromMilliseconds(1)}");
+
+        Assert.InRange(await db.QueryFirstOrDefaultAsync<int>($"SELECT TTL(v) FROM {table} WHERE id = 1"), 86_400, 172_800);
+        Assert.DoesNotContain(null, await db.QueryAsync<int?>($"SELECT TTL(v) FROM {table}").ToListAsync());
+        await Assert.ThrowsAsync<ConversionException>(() => db.ExecuteAsync($"UPDATE {table} USING TTL {TimeSpan.Zero} SET v = 2 WHERE id = 1"));
+    }
+
+    [Fact]
+    public async Task An_unknown_column_with_capitals_is_quoted()
+    {
+        var table = await database.TableAsync("(id int PRIMARY KEY)");
+        var error = await Assert.ThrowsAsync<InvalidRequestException>(() => database.Client.ExecuteAsync($"SELECT \"Id\" FROM {table}"));
+        Assert.Contains("Undefined column name \"Id\" in table", error.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Parts_keep_their_values_bound_and_in_order()
     {
         const string Hostile = "a', 'b";

@@ -42,10 +42,18 @@ public sealed class PartiQLTests
     [InlineData("\"a.\"\"b\" = '-- ?'", true)]
     [InlineData("size IS STRING AND size(size) = 2 AND n IS NOT BOOL", true)]
     [InlineData("BEGINS_WITH(size, 'x') = FALSE", false)]
+    [InlineData("(n > 5) = FALSE AND (n > 5) <> TRUE AND TRUE = (n = 5)", true)]
+    [InlineData("(n > 5) = (n < 5) AND (n = 5) <> begins_with(size, 'y')", true)]
+    [InlineData("NOT (n = 5) = NOT (n > 1)", true)]
+    [InlineData("off = (n > 5) AND (n = 5) <> off AND off = ((n = 5) <> TRUE)", true)]
+    [InlineData("n = (n > 5) OR absent = (n > 5)", false)]
     [InlineData("attribute_exists(n) AND attribute_not_exists(m) AND n IS NOT MISSING", true)]
     public void A_condition_means_what_it_does_in_SQL(string condition, bool holds)
     {
-        var item = new Item(new() { ["n"] = ItemValue.Of(5), ["size"] = ItemValue.Of("xl"), ["a.\"b"] = ItemValue.Of("-- ?") });
+        var item = new Item(new()
+        {
+            ["n"] = ItemValue.Of(5), ["size"] = ItemValue.Of("xl"), ["a.\"b"] = ItemValue.Of("-- ?"), ["off"] = ItemValue.Of(false),
+        });
         Assert.Equal(holds, Select($"SELECT * FROM global WHERE {condition}").Parts[0].Filter!.Holds(item));
     }
 
@@ -64,6 +72,8 @@ public sealed class PartiQLTests
     [InlineData("SELECT * FROM a.b.c", "at most 2 components")]
     [InlineData("SELECT * FROM global WHERE a = MISSING", "MISSING must be compared using IS operator")]
     [InlineData("SELECT * FROM global WHERE a < TRUE", "operator or function: <, operand type: BOOL")]
+    [InlineData("SELECT * FROM global WHERE (a = 1) < TRUE", "A condition can be compared only by = or <>")]
+    [InlineData("SELECT * FROM global WHERE 1 = (a = 1)", "A condition can be compared only with TRUE or FALSE")]
     [InlineData("SELECT * FROM global WHERE a = 1e999", "Number overflow")]
     [InlineData("SELECT * FROM global WHERE a = ?", "Number of parameters in request and statement don't match.")]
     [InlineData("SELECT * FROM global ORDER BY c", "Must have WHERE clause")]

@@ -2,10 +2,24 @@ namespace Coterie.Clients.Feeds;
 
 internal delegate Task BatchHandler<T>(ArraySegment<FeedRecord<T>> records, CancellationToken stop);
 
+/// <summary>Passes a shard's records to a handler, until it is stopped or fails.</summary>
+internal delegate Task ShardFollower<T>(BatchHandler<T> handle, CancellationToken stop);
+
+/// <summary>Runs while an instance holds a shard, and follows it. It may keep state for that long.</summary>
+internal delegate Task ShardHolder<T>(int shard, ShardFollower<T> follow, CancellationToken stop);
+
 /// <summary>The application's code for one run of a processor. A handler of single records has batches of one.</summary>
 /// <param name="Rebuild">Null if the processor cannot start again from the table.</param>
 internal sealed record FeedHandling<T>(
-    BatchHandler<T> Handle,
+    ShardHolder<T> Hold,
     int BatchSize,
     Func<IAsyncEnumerable<T>, CancellationToken, Task>? Rebuild,
-    FeedFailurePolicy OnFailure);
+    FeedFailurePolicy OnFailure)
+{
+    /// <summary>For one handler of all shards.</summary>
+    public FeedHandling(
+        BatchHandler<T> handle, int batchSize, Func<IAsyncEnumerable<T>, CancellationToken, Task>? rebuild, FeedFailurePolicy onFailure)
+        : this((_, follow, stop) => follow(handle, stop), batchSize, rebuild, onFailure)
+    {
+    }
+}

@@ -106,6 +106,14 @@ public sealed class FeedProcessor<[DynamicallyAccessedMembers(TypeShape.Members)
     public Task RunBatchesAsync(Func<IReadOnlyList<FeedRecord<T>>, CancellationToken, Task> handle, CancellationToken cancellationToken) =>
         RunWithAsync(Handling((records, stop) => handle(records, stop), BatchSize), cancellationToken);
 
+    /// <summary>Makes the instances that can rebuild do so, as after a break. A processor without checkpoints rebuilds anyway.</summary>
+    internal async Task RequestRebuildAsync(CancellationToken cancellationToken)
+    {
+        await Scheduling.LeaveContext();
+        var tableId = await feed.KnownTableIdAsync(cancellationToken);
+        await new LeaseTable(feed.Db, Leases, name, tableId, Guid.Empty).RequestRebuildAsync(cancellationToken);
+    }
+
     internal async Task RunWithAsync(FeedHandling<T> handling, CancellationToken cancellationToken)
     {
         Validate();

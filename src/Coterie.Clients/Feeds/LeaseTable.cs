@@ -82,6 +82,10 @@ internal sealed class LeaseTable(CoterieClient db, CqlName table, string process
     /// <summary>Asks for a rebuild, if this instance owns the shard.</summary>
     public Task<bool> InvalidateAsync(int shard) => WriteAsync(Reset(shard, Lease.NeedsRebuild));
 
+    /// <summary>Asks for a rebuild, whoever owns the shards.</summary>
+    public Task RequestRebuildAsync(CancellationToken cancellationToken) => db.ExecuteAsync(
+        $"UPDATE {table} SET checkpoint = {Lease.NeedsRebuild} {Partition} AND shard = 0 IF EXISTS", cancellationToken);
+
     /// <summary>Ends a rebuild: sets all checkpoints at once, if this instance still owns all shards.</summary>
     public Task<bool> RestartAsync(IEnumerable<FeedShard> shards, CancellationToken cancellationToken) => db.RetryAsync(
         () => WriteAsync(CqlStatement.UnloggedBatch([.. shards.Select(shard => Reset(shard.Shard, shard.Newest))])), cancellationToken);

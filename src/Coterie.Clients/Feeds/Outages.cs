@@ -6,6 +6,14 @@ namespace Coterie.Clients.Feeds;
 /// <summary>Repeats a feed's requests for as long as the cluster is unavailable, overloaded or too slow.</summary>
 internal static class Outages
 {
+    public static Task RetryAsync(this CoterieClient db, Func<Task> request, CancellationToken cancellationToken) => db.RetryAsync(
+        async () =>
+        {
+            await request();
+            return true;
+        },
+        cancellationToken);
+
     public static async Task<T> RetryAsync<T>(this CoterieClient db, Func<Task<T>> request, CancellationToken cancellationToken)
     {
         await Scheduling.LeaveContext();

@@ -23,9 +23,12 @@ internal sealed class RecordDelivery<[DynamicallyAccessedMembers(TypeShape.Membe
     /// A policy that continues after failures keeps each row's bytes, and maps them at delivery. A row that does not fit its type then
     /// fails only its own record, and can be set aside.
     /// </remarks>
-    public Task FollowAsync(ShardWorker worker, CancellationToken stop) => handling.OnFailure == FeedFailurePolicy.Stop
-        ? FollowAsync(_feed, handling.Handle, worker, stop)
-        : FollowAsync(_feed.Unmapped(), MapAndHandleAsync, worker, stop);
+    public Task FollowAsync(ShardWorker worker, CancellationToken stop) => handling.Hold(
+        worker.Shard,
+        (handle, end) => handling.OnFailure == FeedFailurePolicy.Stop
+            ? FollowAsync(_feed, handle, worker, end)
+            : FollowAsync(_feed.Unmapped(), (batch, token) => handle(Map(batch), token), worker, end),
+        stop);
 
     /// <inheritdoc cref="FeedReader{T}.CheckTableAsync"/>
     public Task CheckTableAsync(CancellationToken stop) => _feed.CheckTableAsync(tableId, stop);
@@ -114,7 +117,7 @@ internal sealed class RecordDelivery<[DynamicallyAccessedMembers(TypeShape.Membe
         }
     }
 
-    private Task MapAndHandleAsync(ArraySegment<FeedRecord<RawRow>> batch, CancellationToken stop)
+    private FeedRecord<T>[] Map(ArraySegment<FeedRecord<RawRow>> batch)
     {
         var records = new FeedRecord<T>[batch.Count];
         for (var i = 0; i < records.Length; i++)
@@ -123,7 +126,7 @@ internal sealed class RecordDelivery<[DynamicallyAccessedMembers(TypeShape.Membe
             records[i] = new FeedRecord<T>(raw.Shard, raw.Number, raw.Id, raw.Operation, raw.Timestamp, raw.Row.As<T>(_layouts));
         }
 
-        return handling.Handle(records, stop);
+        return records;
     }
 
     private async Task SetAsideAsync(FeedRecord<RawRow> record, Exception error, CancellationToken stop)

@@ -25,7 +25,7 @@ internal static class ValueWriter
             }
             else
             {
-                Write(frame, marker.Type, value);
+                Write(frame, marker.Type, value is TimeSpan span && marker.Name == "[ttl]" ? SecondsOf(span) : value);
             }
         }
         catch (Exception e) when (Scalars.IsMisfit(e) || e is ClientErrorException)
@@ -33,6 +33,11 @@ internal static class ValueWriter
             throw new ConversionException(marker.Name, e is ClientErrorException ? "The value is too large for a request" : e.Message, e);
         }
     }
+
+    /// <summary>Rounds a TTL up, because 0 would mean that the values never expire.</summary>
+    private static long SecondsOf(TimeSpan ttl) => ttl > TimeSpan.Zero
+        ? (long)Math.Ceiling(ttl.TotalSeconds)
+        : throw new OverflowException("A TTL must be positive. For none, bind the number 0");
 
     private static void Write(FrameWriter frame, WireType type, object? value)
     {

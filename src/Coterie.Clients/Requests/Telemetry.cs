@@ -134,6 +134,9 @@ internal static partial class Telemetry
     [LoggerMessage(13, LogLevel.Warning, "The schema script {Script} is being applied, but {Surprise}")]
     public static partial void SurprisingScript(this ILogger log, string script, string surprise);
 
+    [LoggerMessage(14, LogLevel.Error, "The subscription {Subscription} has parked the stream {Stream} after version {Version}")]
+    public static partial void StreamParked(this ILogger log, Exception error, string subscription, string stream, long version);
+
     [LoggerMessage(5, LogLevel.Warning, "The server warns: {Warning}")]
     private static partial void ServerWarned(this ILogger log, string warning);
 

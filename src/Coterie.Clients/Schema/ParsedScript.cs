@@ -19,6 +19,16 @@ internal sealed class ParsedScript(string text, string keyspace)
     public string Checksum => field ??= Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(string.Join(
         ';', Statements.Select(static statement => string.Join(' ', StatementShape.TokensOf(statement.Text)).ReplaceLineEndings("\n"))))));
 
+    /// <summary>
+    /// The first statement with IF NOT EXISTS, if it creates the default keyspace; otherwise null. Every instance may run it, since the
+    /// table that decides who applies a script is in that keyspace.
+    /// </summary>
+    public string? KeyspaceCreation => Statements is [{ Text: var first }, ..] && StatementShape.TokensOf(first) is var tokens
+        && tokens.Select(static token => token.Value.ToUpperInvariant()).Take(5).ToList() is ["CREATE", "KEYSPACE", _, _, _] words
+        && tokens[words[2..] is ["IF", "NOT", "EXISTS"] && tokens.Count > 5 ? 5 : 2] is var name && IsName(keyspace, name.Value)
+            ? $"CREATE KEYSPACE IF NOT EXISTS {first[name.Index..]}"
+            : null;
+
     /// <summary>Finds a mistake that would certainly leave the script half applied; null if there is none.</summary>
     public string? FindProblem()
     {
@@ -37,5 +47,8 @@ internal sealed class ParsedScript(string text, string keyspace)
     private static bool IsUseOf(string keyspace, ScriptStatement statement) =>
         StatementShape.TokensOf(statement.Text) is [var first, { Value: var name }]
         && first.Value.Equals("USE", StringComparison.OrdinalIgnoreCase)
-        && (name is ['"', .. var quoted, '"'] ? quoted : name.ToLowerInvariant()) == keyspace;
+        && IsName(keyspace, name);
+
+    private static bool IsName(string keyspace, string token) =>
+        (token is ['"', .. var quoted, '"'] ? quoted : token.ToLowerInvariant()) == keyspace;
 }

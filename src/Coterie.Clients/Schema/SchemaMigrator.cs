@@ -3,7 +3,7 @@ using Coterie.Clients.Connections;
 namespace Coterie.Clients.Schema;
 
 /// <summary>Applies schema scripts once and in order, however many instances of an application start together.</summary>
-/// <param name="db">The client. Its default keyspace must exist.</param>
+/// <param name="db">The client. Its default keyspace must exist, unless the first statement of the first script creates it.</param>
 /// <param name="table">The table that records the scripts. It is created in that keyspace.</param>
 public sealed class SchemaMigrator(CoterieClient db, string table = "schema_scripts")
 {

@@ -80,7 +80,8 @@ internal sealed class ScriptRun(CoterieClient db, CqlName table, int position, S
             await UpdateAsync($"done = {done}");
             try
             {
-                await RetryAsync(() => db.ExecuteAsync(CqlStatement.FromText(statement.Text)), new StatementShape(statement.Text).OnlyAdds);
+                var text = (position, done) is (1, 0) ? _parsed.KeyspaceCreation ?? statement.Text : statement.Text;
+                await RetryAsync(() => db.ExecuteAsync(CqlStatement.FromText(text)), new StatementShape(text).OnlyAdds);
             }
             catch (CoterieException e) when (done == 0 && e is not UnknownOutcomeException)
             {
@@ -107,6 +108,11 @@ internal sealed class ScriptRun(CoterieClient db, CqlName table, int position, S
         }
         catch (InvalidRequestException e) when (e.IsMissingTable())
         {
+            if (position == 1 && _parsed.KeyspaceCreation is { } creation && _parsed.FindProblem() is null)
+            {
+                await WriteAsync(CqlStatement.FromText(creation));
+            }
+
             await WriteAsync($"""
                 CREATE TABLE IF NOT EXISTS {table} (
                     position int PRIMARY KEY, name text, checksum text, owner uuid, done int, finished boolean, error text)

@@ -7,5 +7,5 @@ internal static class RequiredColumns
     /// <exception cref="CqlInvalidException">The table has no such column.</exception>
     public static ColumnSchema RequiredColumn(this TableSchema table, string name) =>
         table.Column(name)
-            ?? throw CqlInvalidException.MissingIn(table, $"Undefined column name {name} in table {table.Keyspace}.{table.Name}");
+            ?? throw CqlInvalidException.MissingIn(table, table.UndefinedColumn(name));
 }

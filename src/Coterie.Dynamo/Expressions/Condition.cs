@@ -34,6 +34,14 @@ internal sealed record Not(Condition Inner) : Condition
     public override bool Holds(Item item) => !Inner.Holds(item);
 }
 
+/// <summary>Holds if both conditions hold, or neither does.</summary>
+internal sealed record Equivalence(Condition Left, Condition Right) : Condition
+{
+    public override IEnumerable<AttributePath> Paths => Left.Paths.Concat(Right.Paths);
+
+    public override bool Holds(Item item) => Left.Holds(item) == Right.Holds(item);
+}
+
 internal enum Comparator : byte
 {
     Equal,

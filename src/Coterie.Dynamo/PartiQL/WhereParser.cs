@@ -17,6 +17,8 @@ internal sealed class WhereParser(StatementReader reader, ValueParser values)
 
     private static readonly (string Word, ItemKind Kind)[] Types = [("NULL", ItemKind.NULL), ("BOOL", ItemKind.BOOL), ("STRING", ItemKind.S)];
 
+    private bool BeginsCondition => reader.Token == "(" || reader.Is("NOT") || (reader.IsCall && !reader.Is("size"));
+
     public static Comparison Compare(Comparator comparator, Operand subject, params ImmutableArray<Operand> others) =>
         Comparison.Of(comparator, subject, others, DynamoException.Validation);
 
@@ -33,6 +35,20 @@ internal sealed class WhereParser(StatementReader reader, ValueParser values)
 
     private static Condition NegatedIf(bool isNegated, Condition condition) => isNegated ? new Not(condition) : condition;
 
+    private static Condition WithSign(Comparator sign, Condition equality) => sign is Comparator.Equal or Comparator.Unequal
+        ? NegatedIf(sign == Comparator.Unequal, equality)
+        : throw DynamoException.Validation("A condition can be compared only by = or <>");
+
+    /// <summary>Holds if the operand is a Boolean with the condition's value.</summary>
+    private static Condition Equal(Operand operand, Condition condition) => operand switch
+    {
+        Constant { Value: { Kind: ItemKind.BOOL } value } => NegatedIf(!value.IsTrue, condition),
+        Constant or SizeOf => throw DynamoException.Validation("A condition can be compared only with TRUE or FALSE"),
+        _ => new And(
+            Compare(Comparator.HasType, operand, new Constant(ItemValue.Of(nameof(ItemKind.BOOL)))),
+            new Equivalence(Compare(Comparator.Equal, operand, new Constant(ItemValue.Of(true))), condition)),
+    };
+
     private Condition Conjunction()
     {
         var condition = Negation();
@@ -46,9 +62,12 @@ internal sealed class WhereParser(StatementReader reader, ValueParser values)
 
     private Condition Negation() =>
         reader.TryTakeOperator("NOT") ? new Not(Negation())
-        : reader.Token == "(" ? reader.Enclosed(Alternatives)
-        : reader.IsCall && !reader.Is("size") ? ComparedWithBoolean(Function())
+        : BeginsCondition ? Compared(EnclosedOrFunction())
         : Operator(Operand());
+
+    /// <summary>Parses a condition that is one side of a comparison.</summary>
+    private Condition EnclosedOrFunction() =>
+        reader.TryTakeOperator("NOT") ? new Not(EnclosedOrFunction()) : reader.Token == "(" ? reader.Enclosed(Alternatives) : Function();
 
     private Condition Function() =>
         reader.TryTakeOperator("attribute_exists") ? Compare(Comparator.Exists, reader.Enclosed(reader.Path))
@@ -60,18 +79,19 @@ internal sealed class WhereParser(StatementReader reader, ValueParser values)
 
     private Comparison OfTwo(Comparator comparator) => reader.Enclosed(() => Compare(comparator, Operand(), reader.After(",", Operand)));
 
-    /// <summary>Parses the <c>= TRUE</c> or <c>= FALSE</c> that may follow a function.</summary>
-    private Condition ComparedWithBoolean(Condition function) =>
-        !reader.TryTakeOperator("=") ? function
-        : values.Value() is { Kind: ItemKind.BOOL } value ? NegatedIf(!value.IsTrue, function)
-        : throw DynamoException.Validation("A condition can be compared only with TRUE or FALSE");
+    /// <summary>Parses the comparison that may follow a condition.</summary>
+    private Condition Compared(Condition condition) => Array.Find(Signs, one => reader.TryTakeOperator(one.Sign)) is (not null, var sign, _)
+        ? WithSign(sign, BeginsCondition ? new Equivalence(condition, EnclosedOrFunction()) : Equal(Operand(), condition))
+        : condition;
 
     /// <summary>Parses an operator and its other operands. A constant on the left changes sides, so that key conditions have one form.</summary>
     private Condition Operator(Operand subject)
     {
         if (Array.Find(Signs, sign => reader.TryTakeOperator(sign.Sign)) is (not null, var comparator, var swapped))
         {
-            return subject is Constant ? Compare(swapped, Operand(), subject) : Compare(comparator, subject, Operand());
+            return BeginsCondition ? WithSign(comparator, Equal(subject, EnclosedOrFunction()))
+                : subject is Constant ? Compare(swapped, Operand(), subject)
+                : Compare(comparator, subject, Operand());
         }
 
         return reader.TryTakeOperator("IS") ? NegatedIf(reader.TryTakeOperator("NOT"), TypeTest(subject)) : NegatedIf(reader.TryTakeOperator("NOT"), BetweenOrIn(subject));

@@ -59,7 +59,10 @@ public sealed class Feed
     }
 
     /// <summary>The shard of a partition. Shards divide the tokens into equal ranges, whatever the ring is.</summary>
-    public int ShardOf(Token token) => (int)Math.BigMul((ulong)(token.Value ^ long.MinValue), (ulong)Options.Shards, out _);
+    public int ShardOf(Token token) => ShardOf(token, Options.Shards);
+
+    /// <inheritdoc cref="ShardOf(Token)"/>
+    public static int ShardOf(Token token, int shards) => (int)Math.BigMul((ulong)(token.Value ^ long.MinValue), (ulong)shards, out _);
 
     /// <summary>The tokens of a shard: those above <c>After</c>, up to <c>Last</c>.</summary>
     public (Token After, Token Last) TokensOf(int shard) => (shard == 0 ? Token.Minimum : LastOf(shard - 1), LastOf(shard));

@@ -24,7 +24,7 @@ internal static class IndexChanges
 
         if (table.Column(index.Column) is not { } column)
         {
-            return (table, $"Undefined column name {Quoted.Of(index.Column)} in table {table.Keyspace}.{table.Name}");
+            return (table, table.UndefinedColumn(index.Column));
         }
 
         index = index.Name.Length > 0 ? index : index with { Name = NameOf(keyspace, table, column) };

@@ -114,7 +114,7 @@ internal static class TableAlterations
         {
             if (columns.FirstOrDefault(column => column.Name == from) is not { } column)
             {
-                return (table, $"Undefined column name {Quoted.Of(from)} in table {table.Keyspace}.{table.Name}");
+                return (table, table.UndefinedColumn(from));
             }
 
             if (!column.IsKey)

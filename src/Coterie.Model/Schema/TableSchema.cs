@@ -107,6 +107,9 @@ public sealed class TableSchema
 
     public ColumnSchema? Column(string name) => _byName.GetValueOrDefault(name);
 
+    /// <summary>The error for a column that the table lacks. It quotes the name as CQL would, which shows a mistake in its case.</summary>
+    public string UndefinedColumn(string name) => $"Undefined column name {Quoted.Of(CqlText.Name(name))} in table {Keyspace}.{Name}";
+
     /// <summary>Whether the id is a dropped column's or a write intent's. Such cells are ignored and keep no row alive.</summary>
     public bool IsDropped(ColumnId column) => column.Value < _isDropped.Length ? _isDropped[column.Value] : column == PartitionIntent.Column && CanBeHeld;
 

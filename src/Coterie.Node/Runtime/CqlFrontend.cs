@@ -17,6 +17,7 @@ internal sealed class CqlFrontend : IAsyncDisposable
     private readonly CqlListener _listener;
     private readonly EventPublisher _events;
     private readonly MemberSchemas _schemas;
+    private readonly PreparedStatementSaver _saver;
 
     /// <param name="stopping">Cancelled at shutdown, once no client is waiting.</param>
     public CqlFrontend(
@@ -36,6 +37,10 @@ internal sealed class CqlFrontend : IAsyncDisposable
             : null;
         Shares = new RoleLimiters(cluster.Metadata, node.Time, node.CreateLogger<RoleLimiters>());
         var compiler = new StatementCompiler(cluster.Metadata, systemTables, node.Parts.Ids, node.Options.Datacenter);
+        _saver = new PreparedStatementSaver(Prepared, node.State.SetPreparedStatementsAsync, node.Time);
+        Prepared.Load(SavedStatement.Decode(node.State.PreparedStatements()), compiler);
+        Prepared.Changed = _saver.NoteChange;
+        node.Start(_saver);
         var execution = new CqlServices(compiler, Prepared, systemTables, replica.Traces, coordinator.Batches)
         {
             Cluster = cluster.Context,
@@ -103,6 +108,7 @@ internal sealed class CqlFrontend : IAsyncDisposable
     {
         await _listener.DisposeAsync();
         await _events.DisposeAsync();
+        await _saver.DisposeAsync();
         _schemas.Dispose();
     }
 }

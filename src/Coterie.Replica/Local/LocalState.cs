@@ -84,6 +84,12 @@ public sealed class LocalState(IStorageEngine engine, IStorageWriter writer)
 
     internal Task SetRememberedStoresAsync(byte[] stores) => _area.PutAsync("remembered-stores", stores);
 
+    /// <summary>The encoded statements that clients have prepared; empty before the first.</summary>
+    public byte[] PreparedStatements() => _area.Get("prepared-statements") ?? [];
+
+    /// <exception cref="IOException">The statements could not be made durable.</exception>
+    public Task SetPreparedStatementsAsync(byte[] statements) => _area.PutAsync("prepared-statements", statements);
+
     /// <summary>The epoch of the last reset of floors that the hybrid clock reflects.</summary>
     /// <exception cref="MalformedDataException">The stored epoch is corrupt.</exception>
     public long ClockReset() => Number("clock-reset", "epoch of the clock's reset") ?? 0;

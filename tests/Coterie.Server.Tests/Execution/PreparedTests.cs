@@ -94,6 +94,45 @@ public sealed class PreparedTests
     }
 
     [Fact]
+    public async Task Statements_outlast_restarts_unless_their_bind_types_have_changed()
+    {
+        await using var cluster = await TestCluster.StartAsync();
+        await using var before = await cluster.ConnectAsync();
+        await Schema.CreateAsync(before);
+        var select = await before.PrepareAsync("SELECT * FROM k.t WHERE id = ?");
+        var insert = await before.PrepareAsync("INSERT INTO k.t (id, v) VALUES (?, ?)");
+        var ofDropped = await before.PrepareAsync("SELECT v FROM k.w WHERE p = ?");
+        var ofRole = await before.PrepareAsync("CREATE ROLE ann WITH PASSWORD = 'a long secret'");
+        await before.QueryAsync("DROP TABLE k.w");
+        await before.QueryAsync("DROP TABLE k.t");
+        await before.QueryAsync("CREATE TABLE k.t (id int PRIMARY KEY, v blob)");
+
+        await cluster.RestartAsync(0);
+        await using var between = await cluster.ConnectAsync();
+        var other = await between.PrepareAsync("SELECT id FROM k.t WHERE id = ?");
+        await cluster.RestartAsync(0);
+
+        await using var after = await cluster.ConnectAsync();
+        Assert.False((await SelectAsync(after, other)).HasMetadata);
+        Assert.True((await SelectAsync(after, select)).HasMetadata);
+        Assert.Equal(ErrorCode.Unprepared, (await after.ExecuteAsync(insert, Int(1), Text("x"))).Error().Code);
+        Assert.Equal(ErrorCode.Unprepared, (await after.ExecuteAsync(ofDropped, Int(1))).Error().Code);
+        Assert.Equal(ErrorCode.Unprepared, (await after.ExecuteAsync(ofRole)).Error().Code);
+    }
+
+    [Fact]
+    public void Saved_statements_have_a_limit_and_damaged_ones_are_ignored()
+    {
+        var small = new SavedStatement(new PreparedId(1, 2), "k", "é", Markers: 3, Columns: 4);
+        var large = small with { Keyspace = null, Text = new string('x', 600_000) };
+        var bytes = SavedStatement.Encode([large, large, small]);
+
+        Assert.Equal([large, small], SavedStatement.Decode(bytes));
+        Assert.Empty(SavedStatement.Decode(bytes.AsSpan(..^1)));
+        Assert.Empty(SavedStatement.Decode([]));
+    }
+
+    [Fact]
     public async Task A_statement_whose_bind_types_changed_must_be_prepared_again()
     {
         await using var cluster = await TestCluster.StartAsync();

@@ -70,19 +70,27 @@ internal sealed class TestCluster : IAsyncDisposable
     }
 
     /// <summary>Stops a node and starts it again on an empty store.</summary>
-    public async Task LoseStoreAsync(int index)
+    public Task LoseStoreAsync(int index) => RestartAsync(index, engine: null);
+
+    /// <summary>Stops a node and starts it again on its first store.</summary>
+    public Task RestartAsync(int index) => RestartAsync(index, _engines[index]);
+
+    private async Task RestartAsync(int index, MemoryEngine? engine)
     {
         await _nodes[index].StopAsync().WaitAsync(TimeSpan.FromSeconds(60));
-        _nodes[index] = Create(index, _nodes.Count, options => options, TimeProvider.System);
+        _nodes[index] = Create(index, _nodes.Count, options => options, TimeProvider.System, engine);
         await _nodes[index].StartAsync(CancellationToken.None).WaitAsync(TimeSpan.FromSeconds(60));
     }
 
     private void Add(int index, int count, Func<NodeOptions, NodeOptions> configure, TimeProvider time) => _nodes.Add(Create(index, count, configure, time));
 
-    private CoterieNode Create(int index, int count, Func<NodeOptions, NodeOptions> configure, TimeProvider time)
+    private CoterieNode Create(int index, int count, Func<NodeOptions, NodeOptions> configure, TimeProvider time, MemoryEngine? engine = null)
     {
-        var engine = new MemoryEngine(new MemoryDisk(), time, () => TimeSpan.Zero, RowMerge.Merge);
-        _engines.Add(engine);
+        if (engine is null)
+        {
+            _engines.Add(engine = new MemoryEngine(new MemoryDisk(), time, () => TimeSpan.Zero, RowMerge.Merge));
+        }
+
         return new CoterieNode(new NodeParts
         {
             Time = time,

@@ -97,6 +97,8 @@ public static class RunCatalog
         ["carts-swept"] = CartRun.Swept,
         ["carts-lost-disks"] = CartRun.LostDisks,
         ["checkouts"] = new CheckoutRun(),
+        ["events"] = new EventRun(),
+        ["events-leader-based"] = new EventRun { IsLeaderBased = true },
         ["feed"] = new FeedRun(),
         ["feed-single-copies"] = FeedRun.SingleCopies,
         ["feed-two-datacenters"] = FeedRun.TwoDatacenters,

@@ -323,6 +323,7 @@ internal sealed class RequestDispatcher : IRequestDispatcher
         id.Write(idBytes);
         var prepared = _services.Prepared.Add(new PreparedStatement(id, keyspace, text, fresh));
         var compiled = prepared.ForPreparation(_services.Compiler);
+        _services.Prepared.Changed?.Invoke();
         request.Trace?.Execute(
             "Preparing CQL3 query", "The statement is compiled", new TraceSubject("PREPARE", keyspace, null, null),
             new SortedDictionary<string, string> { ["query"] = TraceParameters.Cut(PasswordText.Hide(text, compiled.Plan)) });

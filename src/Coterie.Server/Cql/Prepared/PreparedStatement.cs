@@ -1,3 +1,4 @@
+using Coterie.Cql.Plans;
 using Coterie.Server.Cql.Messages;
 
 namespace Coterie.Server.Cql.Prepared;
@@ -47,6 +48,14 @@ internal sealed class PreparedStatement(PreparedId id, string? keyspace, string 
         _sentMarkers = current.Markers;
         return current;
     }
+
+    /// <summary>Notes that clients may have the result columns from before a restart.</summary>
+    public void Continue(SavedStatement saved) => _columnsChanged |= saved.Columns != SavedStatement.IdOf(_firstColumns);
+
+    /// <summary>Null unless the statement reads or writes rows. Others are seldom repeated, and may contain a password.</summary>
+    public SavedStatement? ToSaved() => _compiled.Plan is SelectPlan or ModificationPlan or BatchPlan
+        ? new(Id, Keyspace, Text, SavedStatement.IdOf(_sentMarkers), _columnsChanged ? 0 : SavedStatement.IdOf(_firstColumns))
+        : null;
 
     private CompiledStatement Refresh(StatementCompiler compiler)
     {

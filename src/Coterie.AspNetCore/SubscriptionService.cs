@@ -1,0 +1,22 @@
+using Coterie.Clients.Events;
+using Microsoft.Extensions.Hosting;
+
+namespace Coterie.AspNetCore;
+
+/// <summary>Runs one instance of a subscription for as long as the application runs, with a new scope for each call.</summary>
+internal sealed class SubscriptionService<T, THandler>(EventSubscription<T> subscription, IServiceProvider services) : BackgroundService
+    where THandler : IEventHandler<T>
+{
+    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    {
+        await HostedWork.CreateTablesAsync(subscription.Db, subscription.CreateTablesAsync, stoppingToken);
+        await subscription.RunWithAsync(
+            (stored, stop) => services.InScopeAsync<THandler>(handler => handler.HandleAsync(stored, stop)), ResetAsync, stoppingToken);
+    }
+
+    private async Task ResetAsync(CancellationToken stop)
+    {
+        await (subscription.Reset?.Invoke(stop) ?? Task.CompletedTask);
+        await services.InScopeAsync<THandler>(handler => handler.ResetAsync(stop));
+    }
+}

@@ -1,0 +1,89 @@
+namespace Coterie.Clients.Events;
+
+/// <summary>The last handled version of a stream. A position from before a rebuild has a lower generation, and counts as 0.</summary>
+internal sealed record StreamPosition(long? Generation, long? Version)
+{
+    public long VersionIn(long generation) => Generation == generation ? Version ?? 0 : 0;
+}
+
+/// <summary>A subscription's statements on its positions, and on the partition that has its generation and its parked streams.</summary>
+/// <remarks>Every write is conditional, so no clock matters, and an instance that has lost its lease cannot lower a position.</remarks>
+internal sealed class SubscriptionTables(CoterieClient db, string prefix, string name)
+{
+    private const int ErrorLengthMax = 2_000;
+
+    private static readonly RequestOptions Serial = new() { Consistency = Consistency.Serial };
+    private static readonly RequestOptions Quorum = new() { Consistency = Consistency.Quorum };
+
+    private readonly CqlName _positions = new($"{prefix}_positions");
+    private readonly CqlName _parked = new($"{prefix}_parked");
+
+    public CqlStatement[] Definitions =>
+    [
+        $"""
+        CREATE TABLE IF NOT EXISTS {_positions} (subscription text, stream text, generation bigint, version bigint,
+            PRIMARY KEY ((subscription, stream)))
+        """,
+        $"""
+        CREATE TABLE IF NOT EXISTS {_parked} (subscription text, stream text, version bigint, error text, generation bigint STATIC,
+            PRIMARY KEY (subscription, stream))
+        """,
+    ];
+
+    /// <summary>The number of rebuilds that have begun.</summary>
+    public async Task<long> GenerationAsync(CancellationToken cancellationToken) => await db.QueryFirstOrDefaultAsync<long?>(
+        $"SELECT DISTINCT generation FROM {_parked} WHERE subscription = {name}", Serial, cancellationToken) ?? 0;
+
+    /// <summary>Begins a rebuild: voids all positions, and clears the parked streams. Returns the new generation.</summary>
+    public async Task<long> RestartAsync(CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            var last = await GenerationAsync(cancellationToken);
+            var batch = CqlStatement.UnloggedBatch(
+                $"UPDATE {_parked} SET generation = {last + 1} WHERE subscription = {name} IF generation = {(last == 0 ? null : last)}",
+                $"DELETE FROM {_parked} WHERE subscription = {name} AND stream > ''");
+            if ((await db.ExecuteAsync(batch, Quorum, cancellationToken)).Applied)
+            {
+                return last + 1;
+            }
+        }
+    }
+
+    public async Task<StreamPosition> PositionAsync(string stream, CancellationToken cancellationToken) =>
+        await db.QueryFirstOrDefaultAsync<StreamPosition>($"SELECT * FROM {_positions} {Of(stream)}", Quorum, cancellationToken)
+        ?? new StreamPosition(null, null);
+
+    /// <summary>Raises a position, unless it is as high already.</summary>
+    /// <param name="seen">The position as it was read.</param>
+    public async Task AdvanceAsync(string stream, StreamPosition seen, long generation, long version)
+    {
+        while ((seen.Generation ?? 0, seen.Version ?? 0).CompareTo((generation, version)) < 0)
+        {
+            CqlStatement update = $"""
+                UPDATE {_positions} SET generation = {generation}, version = {version} {Of(stream)}
+                IF generation = {seen.Generation} AND version = {seen.Version}
+                """;
+            var result = await db.ExecuteIfAsync<StreamPosition>(update, Quorum);
+            seen = result.Applied ? new(generation, version) : result.Current ?? new(null, null);
+        }
+    }
+
+    public IAsyncEnumerable<ParkedStream> ParkedAsync(CancellationToken cancellationToken) =>
+        db.QueryAsync<ParkedStream>($"SELECT * FROM {_parked} WHERE subscription = {name} AND stream > ''", Quorum, cancellationToken);
+
+    public Task ParkAsync(ParkedStream parked, long generation, CancellationToken cancellationToken) => db.ExecuteAsync(
+        $"""
+        UPDATE {_parked} SET version = {parked.Version}, error = {Shortened(parked.Error)} {Of(parked.Stream)} IF generation = {generation}
+        """,
+        Quorum,
+        cancellationToken);
+
+    /// <param name="handled">The stream's position. A delayed attempt cannot remove a later entry, which has at least that version.</param>
+    public Task UnparkAsync(string stream, long handled, long generation, CancellationToken cancellationToken) => db.ExecuteAsync(
+        $"DELETE FROM {_parked} {Of(stream)} IF version < {handled} AND generation = {generation}", Quorum, cancellationToken);
+
+    private static string Shortened(string error) => string.Concat(error.EnumerateRunes().Take(ErrorLengthMax));
+
+    private CqlStatement Of(string stream) => $"WHERE subscription = {name} AND stream = {stream}";
+}

@@ -1,0 +1,68 @@
+using System.Security.Cryptography;
+using Coterie.Testing;
+using Microsoft.AspNetCore.DataProtection;
+using Microsoft.AspNetCore.DataProtection.KeyManagement;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Coterie.AspNetCore.Tests;
+
+public sealed class DataProtectionTests : IAsyncLifetime
+{
+    private readonly List<ServiceProvider> _instances = [];
+    private CoterieCluster _cluster = null!;
+
+    public async ValueTask InitializeAsync()
+    {
+        _cluster = await PatientCluster.StartAsync(new CoterieClusterOptions { Nodes = 1, InMemory = true, Keyspace = "k" });
+        await _cluster.ExecuteScriptAsync("CREATE KEYSPACE k WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 1}");
+    }
+
+    public ValueTask DisposeAsync()
+    {
+        _instances.ForEach(static instance => instance.Dispose());
+        return _cluster.DisposeAsync();
+    }
+
+    [Fact]
+    public void Instances_that_start_together_agree_on_one_key()
+    {
+        var (first, second) = (Start("shop"), Start("shop"));
+        Assert.Empty(KeysOf(first).GetAllKeys().Concat(KeysOf(second).GetAllKeys()));
+
+        // Each has found no key, and makes one as the framework does.
+        var made = new[] { first, second }.Select(static one => NewKey(one, TimeSpan.Zero)).ToList();
+
+        Assert.All([first, second, Start("shop")], one => Assert.Equal(made[0].KeyId, Assert.Single(KeysOf(one).GetAllKeys()).KeyId));
+        Assert.Equal("tea", ProtectorOf(first).Unprotect(ProtectorOf(second).Protect("tea")));
+    }
+
+    [Fact]
+    public void Later_keys_and_revocations_are_all_kept_and_other_applications_have_their_own()
+    {
+        var (first, second) = (Start("shop"), Start("shop"));
+        var cookie = ProtectorOf(first).Protect("tea");
+        Assert.Equal("tea", ProtectorOf(second).Unprotect(cookie));
+        Assert.Throws<CryptographicException>(() => ProtectorOf(Start("bank")).Unprotect(cookie));
+
+        var next = NewKey(first, TimeSpan.FromDays(2));
+        NewKey(second, TimeSpan.FromDays(2));
+        KeysOf(first).RevokeKey(next.KeyId);
+
+        Assert.Equal([false, true, false], KeysOf(Start("shop")).GetAllKeys().OrderBy(static key => key.CreationDate).Select(static key => key.IsRevoked));
+    }
+
+    private static IKeyManager KeysOf(IServiceProvider instance) => instance.GetRequiredService<IKeyManager>();
+
+    private static IDataProtector ProtectorOf(IServiceProvider instance) => instance.GetDataProtector("cookies");
+
+    private static IKey NewKey(IServiceProvider instance, TimeSpan delay) =>
+        KeysOf(instance).CreateNewKey(DateTimeOffset.UtcNow + delay, DateTimeOffset.UtcNow.AddDays(90));
+
+    private ServiceProvider Start(string application)
+    {
+        var services = new ServiceCollection().AddSingleton(_ => new Clients.CoterieClient($"{_cluster.ConnectionString};Timeout=90"));
+        services.AddDataProtection().PersistKeysToCoterie(application);
+        _instances.Add(services.BuildServiceProvider());
+        return _instances[^1];
+    }
+}

@@ -1,0 +1,84 @@
+using Coterie.Clients.Events;
+using static Coterie.Clients.Tests.Database;
+
+namespace Coterie.Clients.Tests;
+
+public sealed class LeaderlessEventStoreTests(Database database) : EventStoreTests(database, isLeaderBased: false);
+
+public sealed class LeaderBasedEventStoreTests(Database database) : EventStoreTests(database, isLeaderBased: true);
+
+public abstract class EventStoreTests(Database database, bool isLeaderBased) : EventFixture(database, isLeaderBased)
+{
+    [Fact]
+    public async Task Events_are_read_forwards_and_backwards_and_folded()
+    {
+        Assert.Equal(2, await Store.AppendAsync("a", [new Paid(5), new Paid(7)], expectedVersion: 0));
+        Assert.Equal(3, await Store.AppendAsync("a", [new Closed()], expectedVersion: 2));
+
+        Assert.Equal([new Paid(7), new Closed()], await Store.ReadAsync("a", from: 2).Select(static one => one.Data).ToListAsync());
+        Assert.Equal([3, 2, 1], await Store.ReadBackwardsAsync("a").Select(static one => one.Version).ToListAsync());
+        Assert.Equal([2, 1], await Store.ReadBackwardsAsync("a", from: 2).Select(static one => one.Version).ToListAsync());
+        Assert.Equal((12, 3), await Store.FoldAsync("a", 0, Add));
+        Assert.Equal((107, 3), await Store.FoldAsync("a", 100, Add, after: 1));
+        Assert.Equal((0, 0), await Store.FoldAsync("none", 0, Add));
+        Assert.Empty(await Store.ReadBackwardsAsync("none").ToListAsync());
+
+        static int Add(int sum, AccountEvent next) => sum + ((next as Paid)?.Amount ?? 0);
+    }
+
+    [Theory]
+    [InlineData("a", 0, 2)]
+    [InlineData("a", 1, 2)]
+    [InlineData("a", 3, 2)]
+    [InlineData("none", 1, 0)]
+    public async Task A_wrong_version_is_a_conflict_that_has_the_current_one(string stream, long expected, long current)
+    {
+        await PayAsync("a", 1, 2);
+
+        var conflict = await Assert.ThrowsAsync<VersionConflictException>(() => Store.AppendAsync(stream, [new Closed()], expected));
+        Assert.Equal((current, current), (conflict.CurrentVersion, await Store.VersionAsync(stream)));
+    }
+
+    [Theory]
+    [InlineData(1L)]
+    [InlineData(null)]
+    public async Task A_repeated_append_stores_nothing_and_has_the_same_result(long? expected)
+    {
+        var id = Guid.NewGuid();
+        await PayAsync("a", 1);
+        Assert.Equal(3, await Store.AppendAsync("a", [new Paid(2), new Paid(3)], expected, id));
+        await PayAsync("a", 4);
+
+        Assert.Equal(3, await Store.AppendAsync("a", [new Paid(2), new Paid(3)], expected, id));
+        Assert.Equal([false, true, true, false], await Store.ReadAsync("a").Select(one => one.AppendId == id).ToListAsync());
+    }
+
+    [Fact]
+    public async Task Concurrent_appends_without_a_version_all_succeed()
+    {
+        var versions = await Task.WhenAll(Enumerable.Range(1, 20).Select(amount => PayAsync("a", amount)));
+
+        var stored = await Store.ReadAsync("a").ToListAsync();
+        Assert.Equal(Enumerable.Range(1, 20), versions.Select(version => ((Paid)stored[(int)version - 1].Data).Amount));
+    }
+
+    [Fact]
+    public async Task An_append_has_from_one_to_a_thousand_events()
+    {
+        await Assert.ThrowsAsync<ArgumentException>(() => PayAsync("a"));
+        await Assert.ThrowsAsync<ArgumentException>(() => PayAsync("a", new int[1_001]));
+        await Assert.ThrowsAsync<ArgumentException>(() => PayAsync("", 1));
+        Assert.Equal((1_000, 2_000), (await PayAsync("a", new int[1_000]), await PayAsync("a", new int[1_000])));
+        Assert.Equal(2_000, await Store.ReadBackwardsAsync("a").CountAsync());
+    }
+
+    [Fact]
+    public async Task A_deleted_event_is_an_error_and_no_silent_gap()
+    {
+        await PayAsync("a", 1, 2, 3);
+        await Db.ExecuteAsync($"DELETE FROM events WHERE stream = 'a' AND version = 1");
+
+        await Assert.ThrowsAsync<InvalidDataException>(() => Store.ReadAsync("a").ToListAsync().AsTask());
+        await Assert.ThrowsAsync<InvalidDataException>(() => Store.ReadBackwardsAsync("a").ToListAsync().AsTask());
+    }
+}

@@ -1,0 +1,150 @@
+using System.Collections.Concurrent;
+using Coterie.Clients.Events;
+
+namespace Coterie.Clients.Tests;
+
+public sealed class LeaderlessSubscriptionTests(Database database) : EventSubscriptionTests(database, isLeaderBased: false);
+
+public sealed class LeaderBasedSubscriptionTests(Database database) : EventSubscriptionTests(database, isLeaderBased: true);
+
+public abstract class EventSubscriptionTests(Database database, bool isLeaderBased) : EventFixture(database, isLeaderBased)
+{
+    private static readonly TimeSpan Often = TimeSpan.FromMilliseconds(25);
+
+    private readonly CancellationTokenSource _stop = new(TimeSpan.FromMinutes(3));
+    private readonly ConcurrentQueue<(string Stream, long Version)> _handled = [];
+    private readonly ConcurrentDictionary<int, int> _failing = [];
+    private EventSubscription<AccountEvent> _subscription = null!;
+    private Task _run = Task.CompletedTask;
+    private int _resets;
+
+    public override async ValueTask DisposeAsync()
+    {
+        await _stop.CancelAsync();
+        await _run;
+        _stop.Dispose();
+        await base.DisposeAsync();
+        GC.SuppressFinalize(this);
+    }
+
+    [Fact]
+    public async Task Earlier_and_later_events_come_in_order_and_a_rebuild_repeats_them()
+    {
+        await PayAsync("a", 1, 2);
+        await StartAsync();
+        await WaitAsync("a", 2);
+        await WaitAsync("a", await PayAsync("a", 3));
+        Assert.Equal([1, 2, 3], VersionsOf("a"));
+
+        await _subscription.RequestRebuildAsync();
+        await UntilAsync(() => _resets == 2);
+        await WaitAsync("a", 3);
+        Assert.Equal([1, 2, 3], VersionsOf("a"));
+    }
+
+    [Fact]
+    public async Task A_failed_event_holds_back_only_its_own_stream_which_resumes_in_order()
+    {
+        await StartAsync();
+        _failing[13] = 0;
+        await PayAsync("a", 1, 13, 3);
+        await UntilAsync(() => _failing[13] > 3);
+        await PayAsync("a", 4);
+        await WaitAsync("b", await PayAsync("b", 1));
+
+        Assert.Equal([1], VersionsOf("a"));
+        var parked = Assert.Single(await _subscription.ParkedAsync().ToListAsync());
+        Assert.Equal(("a", 1), (parked.Stream, parked.Version));
+        Assert.Contains("unlucky", parked.Error, StringComparison.Ordinal);
+
+        _failing.Clear();
+        await WaitAsync("a", 4);
+        Assert.Equal([1, 2, 3, 4], VersionsOf("a"));
+        await UntilAsync(async () => !await _subscription.ParkedAsync().AnyAsync());
+    }
+
+    [Fact]
+    public async Task At_the_limit_the_shard_waits_until_a_parked_stream_has_resumed()
+    {
+        await StartAsync(parkedMax: 1);
+        await WaitAsync("c", await PayAsync("c", 1));
+        (_failing[13], _failing[14]) = (0, 0);
+        await PayAsync("a", 13);
+        await UntilAsync(async () => await _subscription.ParkedAsync().AnyAsync());
+        await PayAsync("b", 14);
+        await UntilAsync(() => _failing[14] > 6);
+        Assert.Equal("a", Assert.Single(await _subscription.ParkedAsync().ToListAsync()).Stream);
+
+        _failing.TryRemove(13, out _);
+        await WaitAsync("c", await PayAsync("c", 2));
+        Assert.Equal([1], VersionsOf("a"));
+        Assert.Equal("b", Assert.Single(await _subscription.ParkedAsync().ToListAsync()).Stream);
+    }
+
+    [Fact]
+    public async Task An_unknown_type_of_event_parks_its_stream_until_a_rebuild()
+    {
+        await PayAsync("a", 1);
+        var id = (await Store.ReadAsync("a").SingleAsync()).AppendId;
+        await SetDataAsync("""{"$type": "later"}""");
+        await StartAsync(resumeInterval: TimeSpan.FromDays(1));
+        await UntilAsync(async () => await _subscription.ParkedAsync().AnyAsync());
+        await UntilAsync(async () => await Db.QueryFirstOrDefaultAsync<long>($"SELECT checkpoint FROM feed_leases") >= 0);
+
+        await SetDataAsync("""{"$type": "closed"}""");
+        await _subscription.RequestRebuildAsync();
+        await UntilAsync(() => _resets == 2);
+        await WaitAsync("a", 1);
+        Assert.Empty(await _subscription.ParkedAsync().ToListAsync());
+
+        Task SetDataAsync(string data) =>
+            Db.ExecuteAsync($"UPDATE events SET data = {data} WHERE stream = 'a' AND version = 1 AND append_id = {id} IF EXISTS");
+    }
+
+    private async Task StartAsync(int parkedMax = 10, TimeSpan? resumeInterval = null)
+    {
+        _subscription = new EventSubscription<AccountEvent>(Store, "s")
+        {
+            Interval = Often,
+            LeaseDuration = TimeSpan.FromDays(1),
+            RetryDelay = TimeSpan.FromMilliseconds(1),
+            ResumeInterval = resumeInterval ?? Often,
+            MaxParked = parkedMax,
+            Reset = _ =>
+            {
+                _handled.Clear();
+                return Task.FromResult(Interlocked.Increment(ref _resets));
+            },
+        };
+        await _subscription.CreateTablesAsync();
+        _run = _subscription.RunAsync(HandleAsync, _stop.Token);
+    }
+
+    private Task HandleAsync(StoredEvent<AccountEvent> stored, CancellationToken stop)
+    {
+        if (stored.Data is Paid { Amount: var amount } && _failing.TryGetValue(amount, out var failures))
+        {
+            _failing.TryUpdate(amount, failures + 1, failures);
+            throw new FormatException("unlucky");
+        }
+
+        _handled.Enqueue((stored.Stream, stored.Version));
+        return Task.CompletedTask;
+    }
+
+    private IEnumerable<long> VersionsOf(string stream) => _handled.Where(one => one.Stream == stream).Select(static one => one.Version);
+
+    private async Task WaitAsync(string stream, long version) =>
+        await await Task.WhenAny(_subscription.WaitAsync(stream, version, _stop.Token), _run);
+
+    private Task UntilAsync(Func<bool> condition) => UntilAsync(() => Task.FromResult(condition()));
+
+    private async Task UntilAsync(Func<Task<bool>> condition)
+    {
+        while (!await condition())
+        {
+            await await Task.WhenAny(Task.Delay(Often, _stop.Token), _run);
+            _stop.Token.ThrowIfCancellationRequested();
+        }
+    }
+}
