@@ -36,7 +36,7 @@ public sealed class RangeCleaner(
             // A change of the nodes also triggers a cleanup, since adding a node during a cleanup rebuilds the ranges' entries in the horizon index.
             var current = metadata.Current;
             var isFollowed = ReferenceEquals(current.Ring, _followed.Ring) && ReferenceEquals(current.Nodes, _followed.Nodes);
-            if (!isFollowed && current.Ring.Epoch > Epoch.Zero && await TryFollowAsync())
+            if (!isFollowed && (current.Ring.Epoch == Epoch.Zero || await TryFollowAsync()))
             {
                 _followed = current;
             }

@@ -46,6 +46,18 @@ public sealed class FeedRowTests
             Assert.Equal(isMistaken ? [] : [1], script.Longs(Rows, node: 1));
         });
 
+    [Fact]
+    public void A_node_can_leave_before_any_range_has_moved() => Script.Run(new(), static script =>
+    {
+        script.Must(Keyspace, Table);
+        var joining = script.Cluster.Join();
+        script.Await(() => joining.Node?.Metadata.Nodes.ContainsKey(joining.Node.Id) == true);
+        Assert.True(script.Cluster.Leave(joining));
+
+        script.Await(() => script.Cluster.Nodes[0].Node!.Metadata.Nodes.Count == 3);
+        Assert.Equal(0, script.Cluster.Newest.Ring.Epoch.Value);
+    });
+
     [Theory]
     [InlineData(10, false)]
     [InlineData(11, true)]
