@@ -53,7 +53,7 @@ suites() {
         seq -f Soak.seeds.%g "$seed_parts"
         printf '%s\n' Packages.clone Soak.{day,crashes,lab}
         printf '%s\n' Bench.{allocation,client,messages,connections,rest,stop,failover,test-cluster,idle,conditional,dynamodb}
-        printf '%s\n' Bench.{sweep,expiry,count,memory,scale,anti-entropy,index,size,values,carts,feed,overload,disk,day,regions}
+        printf '%s\n' Bench.{sweep,expiry,count,memory,scale,anti-entropy,index,size,values,carts,feed,overload,disk,day,regions,appends}
         printf '%s\n' Backups.{drill,faults} Bench.upload
         printf '%s\n' Chart.{kubernetes,regions}
     fi

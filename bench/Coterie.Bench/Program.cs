@@ -121,6 +121,9 @@ switch (args.FirstOrDefault())
     case "carts":
         await CartsCase.RunAsync();
         break;
+    case "appends":
+        await AppendsCase.RunAsync();
+        break;
     case "feed":
         await FeedCase.RunAsync(Math.Max(1, number ?? 2));
         break;
@@ -135,7 +138,7 @@ switch (args.FirstOrDefault())
             "cases: marks [PAIRS], survey, drift [ROWS], drift-one-partition [ROWS], refill [ROWS], join [ROWS], grow [ROWS], "
             + "restore [ROWS], ingest [ROWS], scale [ROWS], "
             + "steady [SECONDS], handoff [WRITES], idle [SECONDS], conditional [SECONDS [KIND ...]], sweep [ROWS], keeper [ROWS], "
-            + "anti-entropy [ROWS], expiry [ROWS [text]], upload [ROWS], regions [ROWS], "
+            + "anti-entropy [ROWS], expiry [ROWS [text]], upload [ROWS], regions [ROWS], appends, "
             + "count [ROWS], memory [ROWS], index [ROWS], size, values, disk [ROWS], day [MINUTES], events [MINUTES], tls [SECONDS], dynamodb [SECONDS], "
             + "test-cluster [CLUSTERS], allocation, client [ROWS], messages, connections, rest, stop, failover, carts, feed [SECONDS], serial [ROWS], overload [SECONDS]");
         return 64;

@@ -13,7 +13,7 @@ public static class CoterieDataProtectionExtensions
     /// The keys are stored unencrypted, unless you also call a <c>ProtectKeysWith</c> method.
     /// </summary>
     /// <param name="builder">The result of <c>AddDataProtection</c>.</param>
-    /// <param name="application">The application's name, which is also given to <c>SetApplicationName</c>. Each name has its own keys.</param>
+    /// <param name="application">The application's name, as for <c>SetApplicationName</c>. Each name has its own keys.</param>
     /// <param name="table">The table's name, in the client's default keyspace.</param>
     public static IDataProtectionBuilder PersistKeysToCoterie(
         this IDataProtectionBuilder builder, string application, string table = "data_protection_keys")

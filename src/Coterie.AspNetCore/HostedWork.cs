@@ -7,7 +7,9 @@ namespace Coterie.AspNetCore;
 /// <summary>The steps that hosted processors and subscriptions share.</summary>
 internal static class HostedWork
 {
-    /// <summary>Waits through outages. A role that may not create tables can use those that exist; the first request reports any other.</summary>
+    /// <summary>
+    /// Waits through outages. A role that may not create tables can use those that exist; the first request reports any other.
+    /// </summary>
     public static async Task CreateTablesAsync(CoterieClient db, Func<CancellationToken, Task> create, CancellationToken stop)
     {
         try

@@ -35,11 +35,20 @@ internal sealed class KeyRepository(CoterieClient db, CqlName table, string ring
     {
         lock (_lock)
         {
-            StoreAsync(element).GetAwaiter().GetResult();
+            try
+            {
+                StoreAsync(element).GetAwaiter().GetResult();
+            }
+            catch (CoterieException e) when (e.IsOutage() && element.Name == "key" && !IsImmediateKey(element))
+            {
+                // An error would leave a starting instance without the present key. The framework makes the next one again later.
+            }
         }
     }
 
-    /// <summary>Whether the element is a key that is used at once. One that is made ahead of time reaches all instances before that.</summary>
+    /// <summary>
+    /// Whether the element is a key that is used at once. One that is made ahead of time reaches all instances before that.
+    /// </summary>
     private static bool IsImmediateKey(XElement element) => element.Name == "key"
         && (DateTimeOffset?)element.Element("activationDate") <= (DateTimeOffset?)element.Element("creationDate") + TimeSpan.FromMinutes(1);
 

@@ -48,7 +48,19 @@ public sealed class DataProtectionTests : IAsyncLifetime
         NewKey(second, TimeSpan.FromDays(2));
         KeysOf(first).RevokeKey(next.KeyId);
 
-        Assert.Equal([false, true, false], KeysOf(Start("shop")).GetAllKeys().OrderBy(static key => key.CreationDate).Select(static key => key.IsRevoked));
+        var keys = KeysOf(Start("shop")).GetAllKeys().OrderBy(static key => key.CreationDate);
+        Assert.Equal([false, true, false], keys.Select(static key => key.IsRevoked));
+    }
+
+    [Fact]
+    public async Task In_an_outage_only_a_key_that_is_needed_at_once_fails()
+    {
+        var instance = Start("shop", "Timeout=2");
+        await Processes.Fixtures.Until.TrueAsync("the table exists", () => Record.Exception(KeysOf(instance).GetAllKeys) is null);
+        await _cluster.Nodes[0].KillAsync();
+
+        Assert.Null(Record.Exception(() => NewKey(instance, TimeSpan.FromDays(2))));
+        Assert.ThrowsAny<Clients.CoterieException>(() => NewKey(instance, TimeSpan.Zero));
     }
 
     private static IKeyManager KeysOf(IServiceProvider instance) => instance.GetRequiredService<IKeyManager>();
@@ -58,9 +70,9 @@ public sealed class DataProtectionTests : IAsyncLifetime
     private static IKey NewKey(IServiceProvider instance, TimeSpan delay) =>
         KeysOf(instance).CreateNewKey(DateTimeOffset.UtcNow + delay, DateTimeOffset.UtcNow.AddDays(90));
 
-    private ServiceProvider Start(string application)
+    private ServiceProvider Start(string application, string settings = "Timeout=90")
     {
-        var services = new ServiceCollection().AddSingleton(_ => new Clients.CoterieClient($"{_cluster.ConnectionString};Timeout=90"));
+        var services = new ServiceCollection().AddSingleton(_ => new Clients.CoterieClient($"{_cluster.ConnectionString};{settings}"));
         services.AddDataProtection().PersistKeysToCoterie(application);
         _instances.Add(services.BuildServiceProvider());
         return _instances[^1];

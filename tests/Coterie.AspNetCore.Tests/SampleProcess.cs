@@ -1,12 +1,12 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
-using Shop;
 
 namespace Coterie.AspNetCore.Tests;
 
-/// <summary>One instance of samples/Shop, as a process that can be killed or frozen.</summary>
-/// <param name="home">Where the instances share the keys of their cookies.</param>
-internal sealed class ShopProcess(string connectionString, string home) : IDisposable
+/// <summary>One instance of a sample application, as a process that can be killed or frozen.</summary>
+/// <param name="sample">A type of the application. Its namespace is also the name of the connection string.</param>
+/// <param name="home">The working directory.</param>
+internal sealed class SampleProcess(Type sample, string connectionString, string home) : IDisposable
 {
     private Process? _process;
 
@@ -14,18 +14,19 @@ internal sealed class ShopProcess(string connectionString, string home) : IDispo
 
     public async Task StartAsync(CancellationToken cancellation)
     {
-        string[] arguments = [typeof(Store).Assembly.Location, "--urls=http://127.0.0.1:0", $"--ConnectionStrings:shop={connectionString}"];
+        string[] arguments =
+            [sample.Assembly.Location, "--urls=http://127.0.0.1:0", $"--ConnectionStrings:{sample.Namespace}={connectionString}"];
         var (url, output) = (new TaskCompletionSource<Uri>(), new ConcurrentQueue<string>());
         _process = Process.Start(new ProcessStartInfo("dotnet", arguments)
         {
-            RedirectStandardOutput = true, WorkingDirectory = home, Environment = { ["HOME"] = home, ["LOCALAPPDATA"] = home },
+            RedirectStandardOutput = true, WorkingDirectory = home,
         })!;
         _process.OutputDataReceived += (_, line) =>
         {
             output.Enqueue(line.Data ?? "");
             if (line.Data is null)
             {
-                url.TrySetException(new IOException($"The shop has ended: {string.Join('\n', output)}"));
+                url.TrySetException(new IOException($"The application has ended: {string.Join('\n', output)}"));
             }
             else if (line.Data.Split("Now listening on: ") is [_, var address])
             {
@@ -43,7 +44,14 @@ internal sealed class ShopProcess(string connectionString, string home) : IDispo
         await kill.WaitForExitAsync();
     }
 
-    /// <summary>Kills the process. The instance can be started again.</summary>
+    public async Task RestartAsync(CancellationToken cancellation)
+    {
+        await SignalAsync("KILL");
+        Dispose();
+        await StartAsync(cancellation);
+    }
+
+    /// <summary>Kills the process.</summary>
     public void Dispose()
     {
         _process?.Kill();

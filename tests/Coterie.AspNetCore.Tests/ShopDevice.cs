@@ -4,10 +4,10 @@ using Coterie.Clients.Carts;
 
 namespace Coterie.AspNetCore.Tests;
 
-/// <summary>A browser that sends requests to instances of samples/Shop.</summary>
+/// <summary>A browser that sends requests to instances of a sample application.</summary>
 /// <param name="customer">Holds the session's cookie. The devices of one customer share it.</param>
 /// <param name="shops">A request that fails is repeated at the next of several instances. With one instance, it must succeed.</param>
-internal sealed class ShopDevice(HttpClient customer, IReadOnlyList<ShopProcess> shops, CancellationToken cancellation)
+internal sealed class ShopDevice(HttpClient customer, IReadOnlyList<SampleProcess> shops, CancellationToken cancellation)
 {
     public static HttpClient NewCustomer() => new(new SocketsHttpHandler { UseProxy = false, AllowAutoRedirect = false });
 
@@ -15,7 +15,7 @@ internal sealed class ShopDevice(HttpClient customer, IReadOnlyList<ShopProcess>
         (await (await SendAsync(path, customer.GetAsync)).Content.ReadFromJsonAsync<T>(cancellation))!;
 
     /// <param name="shown">The lines that the page's form sends back.</param>
-    public Task PostAsync(string path, params CartLine[] shown) =>
+    public Task<HttpResponseMessage> PostAsync(string path, params CartLine[] shown) =>
         SendAsync(path, (url, stop) => customer.PostAsync(url, FormOf(shown), stop));
 
     /// <summary>Posts once, to the first instance, and returns the status.</summary>

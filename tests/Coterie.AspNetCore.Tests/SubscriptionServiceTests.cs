@@ -30,7 +30,8 @@ public sealed class SubscriptionServiceTests
         await host.StartAsync();
 
         await events.AppendAsync("a", [13]);
-        await Until.TrueAsync("the stream is parked", async () => (await CheckAsync()).Description?.EndsWith("parked streams: 1", StringComparison.Ordinal) == true);
+        await Until.TrueAsync("the stream is parked", async () =>
+            (await CheckAsync()).Description?.EndsWith("parked streams: 1", StringComparison.Ordinal) == true);
         Assert.Equal(HealthStatus.Degraded, (await CheckAsync()).Status);
 
         refused.Clear();

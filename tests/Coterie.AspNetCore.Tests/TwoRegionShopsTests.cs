@@ -42,8 +42,7 @@ public sealed class TwoRegionShopsTests : IDisposable
 
         await regions.SetLinkAsync(RoundTrip, isCut: true);
         await Task.WhenAll(devices.Select(ShopThroughHalfOfCutAsync));
-        west.Dispose();
-        await west.StartAsync(_limit.Token);
+        await west.RestartAsync(_limit.Token);
         var refused = await Task.WhenAll(devices.Select(FailToCheckOutAsync));
         await Task.WhenAll(devices.Select(ShopThroughHalfOfCutAsync));
 
@@ -79,12 +78,12 @@ public sealed class TwoRegionShopsTests : IDisposable
         }
     }
 
-    private List<ShopDevice> DevicesAt(ShopProcess shop) =>
+    private List<ShopDevice> DevicesAt(SampleProcess shop) =>
         _customers.ConvertAll(customer => new ShopDevice(customer, [shop], _limit.Token));
 
-    private async Task<ShopProcess> StartShopAsync(NodeConfiguration contact)
+    private async Task<SampleProcess> StartShopAsync(NodeConfiguration contact)
     {
-        var shop = new ShopProcess($"Contact Points={contact.Cql};Timeout=60", _home.Path);
+        var shop = new SampleProcess(typeof(Shop.Store), $"Contact Points={contact.Cql};Timeout=60", _home.Path);
         await shop.StartAsync(_limit.Token);
         return shop;
     }

@@ -1,5 +1,6 @@
 using Coterie.Clients.Carts;
 using Coterie.Testing;
+using Shop;
 
 namespace Coterie.AspNetCore.Tests;
 
@@ -11,7 +12,7 @@ public sealed class TwoShopsTests : IDisposable
 
     private readonly CancellationTokenSource _limit = new(TimeSpan.FromMinutes(15));
     private readonly DirectoryInfo _home = Directory.CreateTempSubdirectory();
-    private readonly List<ShopProcess> _shops = [];
+    private readonly List<SampleProcess> _shops = [];
     private readonly List<Task> _devices = [];
     private readonly ShopLedger _ledger = new();
     private readonly SemaphoreSlim _turns = new(0);
@@ -32,7 +33,7 @@ public sealed class TwoShopsTests : IDisposable
     {
         await using var cluster = await CoterieCluster.StartAsync(3);
         var connection = $"{cluster.ConnectionString};Timeout=90;Max Attempts=100";
-        _shops.AddRange(new(connection, _home.FullName), new(connection, _home.FullName));
+        _shops.AddRange(new(typeof(Store), connection, _home.FullName), new(typeof(Store), connection, _home.FullName));
         await _shops[0].StartAsync(_limit.Token);
         await _shops[1].StartAsync(_limit.Token);
         var browsers = Enumerable.Range(0, Customers).Select(static _ => ShopDevice.NewCustomer()).ToList();
@@ -41,10 +42,10 @@ public sealed class TwoShopsTests : IDisposable
         _devices.AddRange(customers.Concat(customers).Select(ShopAsync));
 
         await WhileShoppingAsync(cluster.Nodes[0].KillAsync);
-        await WhileShoppingAsync(() => RestartAsync(_shops[0]));
+        await WhileShoppingAsync(() => _shops[0].RestartAsync(_limit.Token));
         await WhileShoppingAsync(() => cluster.Nodes[0].StartAsync());
         await WhileShoppingAsync(cluster.Nodes[1].CutOffAsync);
-        await WhileShoppingAsync(() => RestartAsync(_shops[1]));
+        await WhileShoppingAsync(() => _shops[1].RestartAsync(_limit.Token));
         await WhileShoppingAsync(cluster.Nodes[1].ReconnectAsync);
         await WhileShoppingAsync(() => _shops[0].SignalAsync("STOP"));
         await WhileShoppingAsync(() => _shops[0].SignalAsync("CONT"));
@@ -54,13 +55,6 @@ public sealed class TwoShopsTests : IDisposable
 
         await _ledger.AssertAddsUpAsync(customers, orderedMin: CheckoutsOfStep, _limit.Token);
         browsers.ForEach(static browser => browser.Dispose());
-    }
-
-    private async Task RestartAsync(ShopProcess shop)
-    {
-        await shop.SignalAsync("KILL");
-        shop.Dispose();
-        await shop.StartAsync(_limit.Token);
     }
 
     /// <summary>Causes the fault while requests are running, and returns when a fixed number of checkouts has succeeded.</summary>

@@ -1,5 +1,4 @@
 using Coterie.Clients.Events;
-using static Coterie.Clients.Tests.Database;
 
 namespace Coterie.Clients.Tests;
 
@@ -54,9 +53,11 @@ public abstract class EventStoreTests(Database database, bool isLeaderBased) : E
     }
 
     [Fact]
-    public async Task Concurrent_appends_without_a_version_all_succeed()
+    public async Task Concurrent_appends_without_a_version_or_a_timeout_all_succeed()
     {
-        var versions = await Task.WhenAll(Enumerable.Range(1, 20).Select(amount => PayAsync("a", amount)));
+        var options = new RequestOptions { Timeout = Timeout.InfiniteTimeSpan };
+        var patient = new EventStore<AccountEvent>(Db, AccountJson.Default.AccountEvent, options: options);
+        var versions = await Task.WhenAll(Enumerable.Range(1, 20).Select(amount => patient.AppendAsync("a", [new Paid(amount)])));
 
         var stored = await Store.ReadAsync("a").ToListAsync();
         Assert.Equal(Enumerable.Range(1, 20), versions.Select(version => ((Paid)stored[(int)version - 1].Data).Amount));
@@ -68,6 +69,7 @@ public abstract class EventStoreTests(Database database, bool isLeaderBased) : E
         await Assert.ThrowsAsync<ArgumentException>(() => PayAsync("a"));
         await Assert.ThrowsAsync<ArgumentException>(() => PayAsync("a", new int[1_001]));
         await Assert.ThrowsAsync<ArgumentException>(() => PayAsync("", 1));
+        await Assert.ThrowsAsync<ArgumentOutOfRangeException>(() => PayAsync(new string('x', 1_025), 1));
         Assert.Equal((1_000, 2_000), (await PayAsync("a", new int[1_000]), await PayAsync("a", new int[1_000])));
         Assert.Equal(2_000, await Store.ReadBackwardsAsync("a").CountAsync());
     }

@@ -36,7 +36,8 @@ public sealed class SchemaMigratorTests(Database database)
         var options = database.Options();
         options.Keyspace = $"own_{Guid.NewGuid():N}";
         var replication = "{'class': 'SimpleStrategy', 'replication_factor': 1}";
-        var first = Create with { Text = $"-- Start\ncreate keyspace {condition} {options.Keyspace} WITH replication = {replication};{Create.Text}" };
+        var keyspace = $"create keyspace {condition} {options.Keyspace} WITH replication = {replication}";
+        var first = Create with { Text = $"-- Start\n{keyspace};{Create.Text}" };
 
         var applied = await Task.WhenAll(Enumerable.Range(0, 4).Select(async _ =>
         {

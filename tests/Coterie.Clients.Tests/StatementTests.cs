@@ -15,7 +15,8 @@ public sealed class StatementTests(Database database)
 
         Assert.InRange(await db.QueryFirstOrDefaultAsync<int>($"SELECT TTL(v) FROM {table} WHERE id = 1"), 86_400, 172_800);
         Assert.DoesNotContain(null, await db.QueryAsync<int?>($"SELECT TTL(v) FROM {table}").ToListAsync());
-        await Assert.ThrowsAsync<ConversionException>(() => db.ExecuteAsync($"UPDATE {table} USING TTL {TimeSpan.Zero} SET v = 2 WHERE id = 1"));
+        await Assert.ThrowsAsync<ConversionException>(
+            () => db.ExecuteAsync($"UPDATE {table} USING TTL {TimeSpan.Zero} SET v = 2 WHERE id = 1"));
     }
 
     [Fact]

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Builds the C# examples of README.md, docs/guide/dotnet.md and the console from the packages, and runs them against 127.0.91.1.
-# In the long tier, the guide's program is also published with native AOT.
+# Builds the C# examples of README.md, docs/guide/{dotnet,events}.md and the console from the packages, and runs them against 127.0.91.1.
+# In the long tier, the guides' programs are also published with native AOT.
 # usage: dotnet-guide.sh ROOT FOLDER VERSION      FOLDER has a package cache in cache/, and the command in tool/
 set -euo pipefail
 root=$1 folder=$2 version=$3
@@ -68,7 +68,14 @@ trap 'kill $!' EXIT
 within 60 curl --silent --fail --noproxy '*' http://127.0.91.1:5080/health
 prints '[]' curl --silent --fail --noproxy '*' http://127.0.91.1:5080/orders/nobody
 
+events="$root/docs/guide/events.md"
+for block in 1 3 2; do code "$events" csharp "$block"; done | project events Microsoft.NET.Sdk Coterie.Clients
+handled=$'withdrew from 15, now at version 3\nhandled up to version 3'
+prints "$handled" dotnet run --project events
+
 if [[ ${COTERIE_TIER:-} == long ]]; then
+    dotnet publish events -p:PublishAot=true -p:TrimmerSingleWarn=false --output native --verbosity quiet
+    prints "$handled" native/events
     dotnet publish guide -p:PublishAot=true -p:TrimmerSingleWarn=false --output native --verbosity quiet
     prints "$expected" native/guide
 fi

@@ -20,12 +20,17 @@ public sealed class EventStore<T>(CoterieClient db, JsonTypeInfo<T> json, string
     /// <summary>The most events of one append.</summary>
     public const int EventsMax = 1_000;
 
+    /// <summary>The most characters of a stream's name. It must also fit into the keys of subscriptions.</summary>
+    public const int NameLengthMax = 1_024;
+
     private const int PauseMillisecondsMax = 100;
 
     private readonly RequestOptions _reads =
         new() { Consistency = options?.Consistency ?? Consistency.Quorum, Timeout = options?.Timeout, PageSize = options?.PageSize };
 
-    /// <summary>The number of shards of the feed, if the table is created here. It limits the instances that share a subscription.</summary>
+    /// <summary>
+    /// The number of shards of the feed, if the table is created here. It limits the instances that share a subscription.
+    /// </summary>
     public int Shards { get; init; } = 4;
 
     internal EventTable Table => field ??= new EventTable(db, new CqlName(table), _reads);
@@ -44,11 +49,12 @@ public sealed class EventStore<T>(CoterieClient db, JsonTypeInfo<T> json, string
     /// <param name="cancellationToken">Cancels the wait. The events may still be stored.</param>
     /// <returns>The version of the last of the events.</returns>
     /// <exception cref="VersionConflictException">The stream has another version.</exception>
-    /// <exception cref="UnknownOutcomeException">No majority answered before the timeout. Call again with the same id.</exception>
+    /// <exception cref="UnknownOutcomeException">The events may be stored. A call that had an id can be repeated.</exception>
     public async Task<long> AppendAsync(
         string stream, IEnumerable<T> events, long? expectedVersion = null, Guid? id = null, CancellationToken cancellationToken = default)
     {
         ArgumentException.ThrowIfNullOrEmpty(stream);
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(stream.Length, NameLengthMax, nameof(stream));
         ArgumentOutOfRangeException.ThrowIfNegative(expectedVersion ?? 0, nameof(expectedVersion));
         string[] texts = [.. events.Take(EventsMax + 1).Select(one => JsonSerializer.Serialize(one, json))];
         if (texts.Length is 0 or > EventsMax)
@@ -107,7 +113,7 @@ public sealed class EventStore<T>(CoterieClient db, JsonTypeInfo<T> json, string
     }
 
     /// <summary>Repeats the append until its id is stored, or it is certain that no attempt can store it.</summary>
-    /// <param name="isExpected">Whether the caller has chosen the version. Otherwise a conflict is followed by an attempt at the next.</param>
+    /// <param name="isExpected">Whether the caller has chosen the version. Otherwise it tries again after a conflict.</param>
     private async Task<long> SettleAsync(
         string stream, string[] events, long after, bool isExpected, Guid id, CancellationToken cancellationToken)
     {
@@ -138,7 +144,7 @@ public sealed class EventStore<T>(CoterieClient db, JsonTypeInfo<T> json, string
                 after = isExpected ? throw (mayArrive ? Unknown(failure) : failure) : current;
             }
 
-            if (time.GetElapsedTime(began) >= timeout)
+            if (timeout != Timeout.InfiniteTimeSpan && time.GetElapsedTime(began) >= timeout)
             {
                 throw mayArrive ? Unknown(failure!) : new NotAppliedException($"Other appends to {stream} kept coming first", failure);
             }

@@ -1,6 +1,5 @@
 using Coterie.Clients.Connections;
 using Coterie.Clients.Feeds;
-using Coterie.Clients.Requests;
 
 namespace Coterie.Clients.Events;
 
@@ -23,7 +22,9 @@ public sealed class EventSubscription<T>(EventStore<T> store, string name)
     /// <summary>The subscription's name.</summary>
     public string Name => name;
 
-    /// <summary>Empties the projection. It is called on one instance, before all events are handled: at first, and in each rebuild.</summary>
+    /// <summary>
+    /// Empties the projection. It is called on one instance, before all events are handled: at first, and in each rebuild.
+    /// </summary>
     public Func<CancellationToken, Task>? Reset { get; init; }
 
     /// <summary>How often an event is tried before its stream is parked. The default is 3.</summary>
@@ -35,7 +36,9 @@ public sealed class EventSubscription<T>(EventStore<T> store, string name)
     /// <summary>How often parked streams are tried again. The default is 30 seconds.</summary>
     public TimeSpan ResumeInterval { get; init; } = TimeSpan.FromSeconds(30);
 
-    /// <summary>The most parked streams of one shard. At that limit, the shard waits for its next failed event. The default is 1,000.</summary>
+    /// <summary>
+    /// The most parked streams of one shard. At that limit, the shard waits for its next failed event. The default is 1,000.
+    /// </summary>
     public int MaxParked { get; init; } = 1_000;
 
     /// <inheritdoc cref="FeedProcessor{T}.Interval"/>
@@ -81,9 +84,10 @@ public sealed class EventSubscription<T>(EventStore<T> store, string name)
     public async Task WaitAsync(string stream, long version, CancellationToken cancellationToken)
     {
         await Scheduling.LeaveContext();
-        for (var pause = FirstPoll; !await Db.RetryAsync(IsHandledAsync, cancellationToken); pause = pause < PollMax / 2 ? 2 * pause : PollMax)
+        for (var pause = FirstPoll; !await Db.RetryAsync(IsHandledAsync, cancellationToken);)
         {
             await Task.Delay(pause, Time, cancellationToken);
+            pause = pause < PollMax / 2 ? 2 * pause : PollMax;
         }
 
         async Task<bool> IsHandledAsync() => await Tables.PositionAsync(stream, cancellationToken) is var position
@@ -91,7 +95,8 @@ public sealed class EventSubscription<T>(EventStore<T> store, string name)
     }
 
     /// <summary>Lists the parked streams, by name.</summary>
-    public IAsyncEnumerable<ParkedStream> ParkedAsync(CancellationToken cancellationToken = default) => Tables.ParkedAsync(cancellationToken);
+    public IAsyncEnumerable<ParkedStream> ParkedAsync(CancellationToken cancellationToken = default) =>
+        Tables.ParkedAsync(cancellationToken);
 
     /// <summary>
     /// Asks the running instances, or the next that starts, to call <see cref="Reset"/> and handle all events again. That also clears the
@@ -101,6 +106,7 @@ public sealed class EventSubscription<T>(EventStore<T> store, string name)
 
     internal Task RunWithAsync(EventCallback<T> handle, Func<CancellationToken, Task>? reset, CancellationToken cancellationToken)
     {
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(name.Length, EventStore<T>.NameLengthMax);
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(MaxAttempts);
         ArgumentOutOfRangeException.ThrowIfNegative(MaxParked);
         ArgumentOutOfRangeException.ThrowIfLessThan(ResumeInterval, TimeSpan.FromMilliseconds(1));
@@ -133,7 +139,8 @@ public sealed class EventSubscription<T>(EventStore<T> store, string name)
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(stop);
         Task[] both =
         [
-            follow((records, _) => InTurnAsync(() => delivery.DeliverAsync(records.Select(static one => one.Row), ended.Token)), ended.Token),
+            follow(
+                (records, _) => InTurnAsync(() => delivery.DeliverAsync(records.Select(static one => one.Row), ended.Token)), ended.Token),
             ResumeAsync(ended.Token),
         ];
         var first = await Task.WhenAny(both);

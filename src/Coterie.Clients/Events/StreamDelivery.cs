@@ -23,7 +23,7 @@ internal sealed class StreamDelivery<T>(EventSubscription<T> subscription, Event
     /// <exception cref="InvalidOperationException">An event has failed, and its shard has too many parked streams.</exception>
     public Task DeliverAsync(IEnumerable<EventRow> rows, CancellationToken stop) => Task.WhenAll(
         rows.Where(row => row.Data is not null && !IsParked(row.Stream)).GroupBy(static row => row.Stream)
-            .Select(same => DeliverStreamAsync(same.Key, [.. same.DistinctBy(static row => row.Version).OrderBy(static row => row.Version)], stop))
+            .Select(same => DeliverStreamAsync(same.Key, same, stop))
             .ToList());
 
     /// <summary>Adds the shard's stored parked streams to those that are known, and returns them all.</summary>
@@ -43,19 +43,22 @@ internal sealed class StreamDelivery<T>(EventSubscription<T> subscription, Event
         var position = await _tables.PositionAsync(stream, stop);
         if (await HandleAsync(stream, position, Unhandled(stream, position, stop), attemptsMax: 1, stop) is { } handled)
         {
-            await _tables.UnparkAsync(stream, handled, generation, stop);
+            // Records must not be skipped once the entry may be gone. If it stays, the stream is only resumed once more.
             lock (_parked)
             {
                 _parked[ShardOf(stream)].Remove(stream);
             }
+
+            await _tables.UnparkAsync(stream, handled, generation, stop);
         }
     }
 
-    private async Task DeliverStreamAsync(string stream, List<EventRow> rows, CancellationToken stop)
+    private async Task DeliverStreamAsync(string stream, IEnumerable<EventRow> received, CancellationToken stop)
     {
         var position = await _tables.PositionAsync(stream, stop);
         var version = position.VersionIn(generation);
-        rows.RemoveAll(row => row.Version <= version);
+        var rows = received.Where(row => row.Version > version)
+            .DistinctBy(static row => row.Version).OrderBy(static row => row.Version).ToList();
         if (rows.Count > 0)
         {
             // A leaderless feed may give later events first.

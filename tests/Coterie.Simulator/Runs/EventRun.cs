@@ -4,7 +4,9 @@ using Coterie.Simulator.Workloads;
 
 namespace Coterie.Simulator.Runs;
 
-/// <summary>Services append events under faults. Versions are dense, each acknowledged event is there once, and the projection agrees.</summary>
+/// <summary>
+/// Services append events under faults. Versions are dense, each acknowledged event is there once, and the projection agrees.
+/// </summary>
 public sealed record EventRun : ClusterRun
 {
     public bool IsLeaderBased { get; init; }

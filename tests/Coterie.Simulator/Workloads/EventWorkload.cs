@@ -67,7 +67,8 @@ public sealed class EventWorkload(SimulatedCluster cluster, bool isLeaderBased, 
         [
             .. _violations,
             .. places.Where(static same => same.Count() > 1).Select(static same => $"event {same.Key} is stored twice"),
-            .. _acknowledged.Where(one => !places[one.Key].Contains(one.Value)).Select(static one => $"event {one.Key} is not at {one.Value}"),
+            .. _acknowledged.Where(one => !places[one.Key].Contains(one.Value)).Select(
+                static one => $"event {one.Key} is not at {one.Value}"),
             .. _refused.Where(places.Contains).Select(static data => $"event {data} was refused, and is stored"),
             .. Streams.Where(stream => !IsProjected(stream)).Select(static stream => $"the projection of {stream} differs from its events"),
         ];
@@ -102,7 +103,8 @@ public sealed class EventWorkload(SimulatedCluster cluster, bool isLeaderBased, 
     private async Task CreateAsync()
     {
         var settings = Replication.Three + (isLeaderBased ? " AND consistency = 'global'" : "");
-        await _clients.Of(_supervisor).ExecuteAsync($"CREATE KEYSPACE IF NOT EXISTS sim WITH replication = {CqlStatement.FromText(settings)}");
+        await _clients.Of(_supervisor).ExecuteAsync(
+            $"CREATE KEYSPACE IF NOT EXISTS sim WITH replication = {CqlStatement.FromText(settings)}");
         await StoreOf(_supervisor).CreateTableAsync();
         await SubscriptionOf(_supervisor).CreateTablesAsync();
     }

@@ -40,7 +40,9 @@ internal sealed class PreparedStatements(int countMax, long bytesMax)
         }
     }
 
-    /// <summary>The statements to keep across a restart: the newest first, and last those that were not used since the previous one.</summary>
+    /// <summary>
+    /// The statements to keep across a restart: the newest first, and last those that were not used since the previous one.
+    /// </summary>
     public List<SavedStatement> ToSave()
     {
         PreparedStatement[] cached;

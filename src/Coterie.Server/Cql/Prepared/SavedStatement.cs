@@ -40,7 +40,8 @@ internal sealed record SavedStatement(PreparedId Id, string? Keyspace, string Te
             var reader = new ByteReader(bytes);
             for (var isKnown = reader.ReadByte() == Version; isKnown && reader.Position < bytes.Length;)
             {
-                var (id, markers, columns) = (PreparedId.Read(reader.ReadBytes(PreparedId.Size)), reader.ReadUInt128(), reader.ReadUInt128());
+                var (id, markers, columns) =
+                    (PreparedId.Read(reader.ReadBytes(PreparedId.Size)), reader.ReadUInt128(), reader.ReadUInt128());
                 var keyspace = Encoding.UTF8.GetString(reader.ReadBlock(Limits.SavedStatementBytesMax, "keyspace"));
                 var text = Encoding.UTF8.GetString(reader.ReadBlock(Limits.SavedStatementBytesMax, "statement"));
                 statements.Add(new SavedStatement(id, keyspace.Length == 0 ? null : keyspace, text, markers, columns));

@@ -1,0 +1,37 @@
+using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
+using Coterie.Clients;
+using Coterie.Clients.Events;
+
+namespace Coterie.Cli.Tests.Manual;
+
+public sealed class GuideStatementsTests
+{
+    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task The_statements_of_the_guides_run_and_the_event_store_continues_their_stream()
+    {
+        await using var cluster = await PatientCluster.StartAsync(1);
+        await cluster.ExecuteScriptAsync(
+            $"""
+            CREATE KEYSPACE k WITH replication = {"{'class': 'SimpleStrategy', 'replication_factor': 1}"};
+            USE k;
+            {StatementsOf("tables")}
+            {StatementsOf("events")}
+            """,
+            Cancel);
+
+        await using var db = new CoterieClient($"{cluster.ConnectionString};Default Keyspace=k;Timeout=90");
+        var store = new EventStore<JsonElement>(
+            db, (JsonTypeInfo<JsonElement>)JsonSerializerOptions.Default.GetTypeInfo(typeof(JsonElement)));
+        var first = await store.ReadAsync("ann", 1, Cancel).SingleAsync(Cancel);
+        Assert.Equal(1, await store.AppendAsync("ann", [first.Data], null, first.AppendId, Cancel));
+        Assert.Equal(2, await store.AppendAsync("ann", [first.Data], expectedVersion: 1, null, Cancel));
+        Assert.Equal(7, await db.QueryFirstOrDefaultAsync<decimal>($"SELECT total FROM orders_by_customer WHERE customer = 'ann'", Cancel));
+    }
+
+    private static string StatementsOf(string guide) => string.Concat(
+        File.ReadAllText(RepositoryFiles.PathOf($"docs/guide/{guide}.md")).Split("```sql").Skip(1).Select(
+            static rest => rest.Split("```")[0]));
+}
