@@ -30,7 +30,12 @@ internal sealed class FrameCompressor : IDisposable
     {
         if (!_hasEncoder)
         {
+            // Brotli does not copy a small first input to the end of its ring buffer, and later hashes the uninitialized bytes there.
+            // The output would be valid, but would differ between runs of the simulator. One byte is too short for that.
             (_encoder, _hasEncoder) = (new BrotliEncoder(Quality, WindowBits), true);
+            _encoder.Compress(piece[..1], stackalloc byte[1], out var taken, out var none, isFinalBlock: false);
+            Check.That(taken == 1 && none == 0);
+            piece = piece[1..];
         }
 
         var body = PooledArray.Rent(BrotliEncoder.GetMaxCompressedLength(piece.Length) + BytesMin);

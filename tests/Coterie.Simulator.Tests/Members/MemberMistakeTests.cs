@@ -41,10 +41,12 @@ public sealed class MemberMistakeTests
     [Fact]
     public void A_read_answered_by_a_non_replica_is_found() => Mistaken(Stalled, MemberMistakes.AnyoneAnswers).MustBeFound(Stalled, 20, Older);
 
+    /// <summary>From format level 11, members also refuse a removed sender, which would hide this mistake.</summary>
     [Fact]
     public void A_removed_node_that_returns_and_counts_in_a_quorum_is_found()
     {
         var run = new RemovedNodeRun();
+        run = run with { Cluster = run.Cluster with { Program = new(10) } };
         (run with { Cluster = run.Cluster with { Tampering = MemberMistakes.EarlierRingsCount } }).MustBeFound(run, 10, "a quorum gives");
     }
 

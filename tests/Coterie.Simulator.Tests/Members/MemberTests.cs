@@ -35,7 +35,7 @@ public sealed class MemberTests
 
     [Fact]
     public void Batches_are_whole_while_dead_nodes_are_removed() =>
-        MemberRuns.BatchRemovals.MustHold(2, "given up while ranges move", "batch replayed");
+        MemberRuns.BatchRemovals.MustHold(4, "given up while ranges move", "batch replayed");
 
     [Fact]
     public void Raft_groups_keep_working_while_dead_members_are_removed() =>
