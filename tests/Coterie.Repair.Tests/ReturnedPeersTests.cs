@@ -16,7 +16,7 @@ public sealed class ReturnedPeersTests
         _peers.Observe(hints: 10, TimeSpan.FromSeconds(5));
         Assert.Equal((true, false), (_peers.Delays(Far), _peers.Delays(Far with { IsFar = false })));
 
-        _peers.Observe(hints: 10, TimeSpan.FromSeconds(7));
+        _peers.Observe(hints: 10, TimeSpan.FromSeconds(11));
         Assert.False(_peers.Delays(Far));
     }
 

@@ -6,8 +6,8 @@ namespace Coterie.Repair.Schedule;
 /// </summary>
 internal sealed class ReturnedPeers
 {
-    /// <summary>Replay has ended once no hint was sent or received for this long.</summary>
-    private static readonly TimeSpan Quiet = TimeSpan.FromSeconds(2);
+    /// <summary>Replay has ended once no hint was exchanged for this long. It pauses for up to five seconds after a failure.</summary>
+    private static readonly TimeSpan Quiet = TimeSpan.FromSeconds(6);
 
     /// <summary>A replica that keeps missing writes keeps getting hints, and must still be repaired.</summary>
     private static readonly TimeSpan DelayMax = TimeSpan.FromMinutes(10);

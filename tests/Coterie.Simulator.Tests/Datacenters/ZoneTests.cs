@@ -43,13 +43,17 @@ public sealed class ZoneTests
 
     [Fact]
     public void A_coordinator_without_a_copy_reads_in_its_own_zone() => Run("", static (script, _) =>
+    {
+        // Otherwise the slowest read in a hundred is also sent to a second replica, which is in another zone.
+        script.Must("ALTER TABLE z.t WITH speculative_retry = 'NONE'");
         Assert.Equal(0, ReadsOutside(script, () =>
         {
             for (var key = 0; key < Reads; key++)
             {
                 script.Must(new CqlRequest($"SELECT v FROM z.t WHERE k = {key}", LocalOne));
             }
-        })));
+        }));
+    });
 
     [Fact]
     public void A_client_leaves_its_zone_while_the_nodes_there_are_slow() => Run("Local Rack=rack1", static (script, read) =>

@@ -8,10 +8,10 @@ using Coterie.Simulator.Workloads;
 
 namespace Coterie.Simulator.Tests.Networks;
 
-/// <summary>Two data centres are 70 ms apart on average. That makes requests slower by their round trips, and does no other harm.</summary>
+/// <summary>Two data centres are 70 ms apart. That makes requests slower by their round trips, and does no other harm.</summary>
 public sealed class FarNodesTests
 {
-    private static readonly SimulatedClusterOptions Options = new() { Nodes = 4, Datacenters = 2 };
+    private static readonly SimulatedClusterOptions Options = SimulatedClusterOptions.Regions(2, 2);
 
     [Fact]
     public void Readers_neither_fail_nor_stall_conditional_writes() => Script.Run(Options, static script => Assert.Null(HarmOf(script)));
@@ -34,37 +34,29 @@ public sealed class FarNodesTests
         script.Must(
             "CREATE KEYSPACE s WITH replication = {'class': 'NetworkTopologyStrategy', 'dc1': 2, 'dc2': 2}",
             "CREATE TABLE s.t (k int PRIMARY KEY, v int)");
-        foreach (var from in nodes)
-        {
-            foreach (var to in nodes.Where(to => to.Datacenter != from.Datacenter))
-            {
-                simulation.Network.Slow(from.Machine.Address, to.Machine.Address, TimeSpan.FromMilliseconds(66));
-            }
-        }
-
         script.Wait(5);
         var client = new SimulatedMachine(simulation, "readers", 101, new IPAddress([10, 0, 1, 2]), new SimulatedClock()).Start();
-        client.Post(() => _ = Task.WhenAll(ReadAsync(nodes[1].Cql), ReadAsync(nodes[2].Cql)));
 
+        // Both times are of one row, because the distance to the replica that queues a row's writes depends on its key.
         var failures = new List<string>();
-        var withoutReaders = TimeOfWrites(key: 0);
+        var withoutReaders = TimeOfWrites();
         Assert.Empty(failures);
-        reads = 0;
-        var withReaders = TimeOfWrites(key: 1);
+        client.Post(() => _ = Task.WhenAll(ReadAsync(nodes[1].Cql), ReadAsync(nodes[2].Cql)));
+        var withReaders = TimeOfWrites();
 
         Assert.True(reads > 30, $"{reads} reads");
         return failures.FirstOrDefault()
             ?? (withReaders < 1.5 * withoutReaders ? null : $"{withReaders} with readers, {withoutReaders} without");
 
-        TimeSpan TimeOfWrites(int key)
+        TimeSpan TimeOfWrites()
         {
             var began = simulation.Now;
             for (var value = 0; value < 60; value++)
             {
-                var answer = script.AskOnce($"UPDATE s.t SET v = {value} WHERE k = {key} IF v != -1", node: 0);
+                var answer = script.AskOnce($"UPDATE s.t SET v = {value} WHERE k = 1 IF v != -1", node: 0);
                 if (answer.Outcome != CqlOutcome.Ok)
                 {
-                    failures.Add($"Write {value} to row {key}: {answer.Text}");
+                    failures.Add($"Write {value}: {answer.Text}");
                 }
             }
 
