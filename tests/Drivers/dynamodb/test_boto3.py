@@ -56,7 +56,7 @@ def test_an_eventual_table_takes_whole_puts_and_refuses_by_name_what_needs_the_o
 
 
 def test_an_unknown_kind_of_table_is_refused(cluster):
-    with pytest.raises(ClientError, match="global, eventual or agreed") as refusal:
+    with pytest.raises(ClientError, match="global, eventual, agreed or regional") as refusal:
         create_table(cluster.nodes[0], "Strong", "strong")
     assert code_of(refusal.value) == "ValidationException"
 
