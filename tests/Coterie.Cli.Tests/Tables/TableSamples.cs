@@ -58,6 +58,7 @@ internal static class TableSamples
         new("dynamodb", "global", null),
         new("dynamodb_leaderless", "agreed", null),
         new("dynamodb_leaderless", "eventual", null),
+        new("dynamodb_leaderless", "regional", null),
     ];
 
     /// <summary>The requests that create a table of DynamoDB's API, whose name is its kind, and write one item.</summary>
