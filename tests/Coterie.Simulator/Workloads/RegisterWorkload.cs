@@ -117,7 +117,7 @@ public sealed class RegisterWorkload
         for (var key = 0; key < _options.Keys; key++)
         {
             var history = _histories[key];
-            if (rule is RegisterRule.Recency or RegisterRule.Real)
+            if (rule is RegisterRule.Recency or RegisterRule.Real || _options.Timestamps == TimestampSource.Server)
             {
                 LearnLostTimestamps(history);
             }
@@ -136,7 +136,10 @@ public sealed class RegisterWorkload
         return LostRow;
     }
 
-    /// <summary>Where reads may go backwards, a failed write can be read and then lost with a disk. Only reads have its timestamp.</summary>
+    /// <summary>
+    /// A failed write can be read and then lose its own row with a disk, since read repair copies only the register. Only reads then have
+    /// its timestamp.
+    /// </summary>
     private static void LearnLostTimestamps(RegisterHistory history)
     {
         foreach (var write in history.Writes.Where(static write => write is { Timestamp: null, Acknowledged: null }))
