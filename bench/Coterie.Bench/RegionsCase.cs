@@ -12,7 +12,7 @@ internal static class RegionsCase
     private const int RowsPerBatch = 50;
     private const int Writers = 4;
 
-    /// <summary>Of the far rate to the near one. Catching up one round trip at a time gives about a hundredth.</summary>
+    /// <summary>The least ratio of the rate with a delay to the rate without. Sequential round trips would fall far below it.</summary>
     private const double ShareBound = 0.25;
     private const double ShareAim = 0.5;
 

@@ -82,7 +82,7 @@ internal sealed class LeaseTable(CoterieClient db, CqlName table, string process
     /// <summary>Asks for a rebuild, if this instance owns the shard.</summary>
     public Task<bool> InvalidateAsync(int shard) => WriteAsync(Reset(shard, Lease.NeedsRebuild));
 
-    /// <summary>Asks for a rebuild, whoever owns the shards.</summary>
+    /// <summary>Marks the first shard as needing a rebuild. The caller need not hold its lease.</summary>
     public Task RequestRebuildAsync(CancellationToken cancellationToken) => db.ExecuteAsync(
         $"UPDATE {table} SET checkpoint = {Lease.NeedsRebuild} {Partition} AND shard = 0 IF EXISTS", cancellationToken);
 

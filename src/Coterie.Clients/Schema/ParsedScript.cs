@@ -21,7 +21,7 @@ internal sealed class ParsedScript(string text, string keyspace)
 
     /// <summary>
     /// The first statement with IF NOT EXISTS, if it creates the default keyspace; otherwise null. Every instance may run it, since the
-    /// table that decides who applies a script is in that keyspace.
+    /// table that locks and records the scripts cannot be created before its keyspace.
     /// </summary>
     public string? KeyspaceCreation => Statements is [{ Text: var first }, ..] && StatementShape.TokensOf(first) is var tokens
         && tokens.Select(static token => token.Value.ToUpperInvariant()).Take(5).ToList() is ["CREATE", "KEYSPACE", _, _, _] words

@@ -1,6 +1,6 @@
 namespace Coterie.Cluster.Transport;
 
-/// <summary>What a frame holds. Part of the wire format.</summary>
+/// <summary>The type of a frame's content. Part of the wire format.</summary>
 public enum PeerFrameKind : byte
 {
     Request = 1,

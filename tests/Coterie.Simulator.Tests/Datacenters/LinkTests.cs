@@ -6,7 +6,7 @@ using static Coterie.Simulator.Tests.Datacenters.RegionScripts;
 
 namespace Coterie.Simulator.Tests.Datacenters;
 
-/// <summary>What crosses the link between data centres, and how a data centre catches up over it. All times are virtual.</summary>
+/// <summary>Tests relayed writes, compression, hint replay and repair between data centres. All times are virtual.</summary>
 public sealed class LinkTests
 {
     private static readonly SimulatedClusterOptions OneAndThree = SimulatedClusterOptions.Regions(1, 3);

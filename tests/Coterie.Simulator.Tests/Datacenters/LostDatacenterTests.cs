@@ -10,7 +10,7 @@ using static Coterie.Simulator.Workloads.RegisterWorkloadOptions;
 
 namespace Coterie.Simulator.Tests.Datacenters;
 
-/// <summary>What a data centre can do without the other one: start applications, and give the other up.</summary>
+/// <summary>Tests that applications start while another data centre is unreachable, and that a takeover removes it.</summary>
 public sealed class LostDatacenterTests
 {
     private const string Both = "replication = {'class': 'NetworkTopologyStrategy', 'dc1': 2, 'dc2': 2}";
@@ -60,7 +60,7 @@ public sealed class LostDatacenterTests
         Assert.True(answer.Outcome == CqlOutcome.Ok, answer.Text);
     });
 
-    /// <summary>Above 32 nodes, each watches only some of the others, and hears of the rest by gossip.</summary>
+    /// <summary>Above 32 nodes, each node monitors only some peers by heartbeats, and learns of other failures by gossip.</summary>
     [Fact]
     [Long]
     public void A_large_cluster_has_a_majority_within_fifteen_seconds() =>

@@ -14,7 +14,7 @@ public enum EventMistake
 {
     None,
 
-    /// <summary>A writer that is told of an unknown outcome appends again under a new id.</summary>
+    /// <summary>After an UnknownOutcomeException, the writer retries with a new append id instead of the same one.</summary>
     RepeatsWithNewId,
 }
 

@@ -110,7 +110,7 @@ public sealed class MixedWorkload
         new TombstoneActivity(client, LeaderBased),
     ];
 
-    /// <summary>What needs a majority of all regions.</summary>
+    /// <summary>The activities whose requests need a majority of the replicas of all data centres.</summary>
     private static IActivity[] GlobalActivitiesOf(RecordingClient client) =>
     [
         new RowActivity(client, Leaderless, "at_quorum"),
