@@ -180,6 +180,9 @@ public sealed class CoterieNode : IAsyncDisposable
     /// <summary>For each feed, the writes on this node that are not in it yet.</summary>
     public IReadOnlyList<FeedBacklog> FeedBacklogs => _replica?.Feeds.Backlogs() ?? [];
 
+    /// <summary>The tables whose sweeps on this node wait for members that are down.</summary>
+    public IReadOnlyList<HeldSweep> HeldSweeps => IsServing ? _replica?.AntiEntropy.HeldSweeps.Find() ?? [] : [];
+
     /// <summary>Finds the processors of feeds, and their lag. Null unless the node is serving.</summary>
     public ProcessorSurvey? Processors => IsServing ? _frontend?.Processors : null;
 

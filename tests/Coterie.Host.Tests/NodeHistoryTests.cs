@@ -44,6 +44,22 @@ public sealed class NodeHistoryTests
     }
 
     [Fact]
+    public async Task The_growth_of_the_store_is_known_after_a_minute()
+    {
+        await using var history = new NodeHistory(() => _reading, _time);
+        var rates = new List<double?>();
+        for (var sample = 0; sample < 8; sample++)
+        {
+            _reading = _reading with { DiskBytes = sample * 5_000 };
+            history.Sample();
+            rates.Add(history.DiskGrowth());
+            _time.Advance(NodeHistory.Period);
+        }
+
+        Assert.Equal([null, null, null, null, null, null, null, 500], rates);
+    }
+
+    [Fact]
     public async Task Only_the_last_quarter_of_an_hour_is_kept()
     {
         await using var history = new NodeHistory(() => _reading, _time);

@@ -16,6 +16,9 @@ public sealed class ClusterClock(TimeProvider machine, TimeSpan tolerance, TimeS
     private const long None = long.MinValue;
     private const long SampleAgeMax = 5 * TimeSpan.MicrosecondsPerSecond;
 
+    /// <summary>The fewest nodes that confirm the time without being a majority of the members. Two could not outvote a wrong clock.</summary>
+    private const int ConfirmingMin = 3;
+
     /// <summary>The range of plausible readings ends a year before the calendar does.</summary>
     private static readonly long ReadingMax = DateTimeOffset.MaxValue.AddYears(-1).Microseconds();
 
@@ -25,8 +28,9 @@ public sealed class ClusterClock(TimeProvider machine, TimeSpan tolerance, TimeS
     private readonly TrackedLock _lock = new();
     private readonly Dictionary<NodeId, ClockSample> _samples = [];
 
-    // The other members whose clocks count; null until this node is a member.
-    private IReadOnlySet<NodeId>? _peers;
+    // The other members whose clocks count, with their data centres; null until this node is a member.
+    private IReadOnlyDictionary<NodeId, string>? _peers;
+    private string _datacenter = "";
 
     // The offset of the agreed time. None before the first confirmation and in a cluster of one: the wall clock is then all there is.
     private long _agreed = None;
@@ -35,9 +39,16 @@ public sealed class ClusterClock(TimeProvider machine, TimeSpan tolerance, TimeS
     private long _wall;
     private long _steppedAt = None;
     private volatile bool _isConfirmed;
+    private volatile bool _isConfirmedInReach;
 
     /// <summary>Whether a majority of the members has lately had the same time as this node.</summary>
     public bool IsConfirmed => _isConfirmed;
+
+    /// <summary>
+    /// Whether the time <see cref="IsConfirmed"/>, or else is that of at least three nodes and of a majority in each data centre that
+    /// answers. This also holds in a region that is cut off.
+    /// </summary>
+    public bool IsConfirmedInReach => _isConfirmedInReach;
 
     /// <summary>How far the machine's wall clock is ahead of the median of the members' times; negative if it is behind.</summary>
     public TimeSpan WallClockError { get; private set; }
@@ -78,12 +89,12 @@ public sealed class ClusterClock(TimeProvider machine, TimeSpan tolerance, TimeS
 
     internal ClockReading Read() => new(this.Microseconds(), machine.Microseconds(), WasConfirmed);
 
-    /// <summary>Sets the other members whose clocks count.</summary>
-    internal void Follow(IReadOnlySet<NodeId> peers)
+    /// <summary>Sets this node's data centre, and the other members whose clocks count, each with its data centre.</summary>
+    internal void Follow(string datacenter, IReadOnlyDictionary<NodeId, string> peers)
     {
         using (_lock.Enter())
         {
-            _peers = peers;
+            (_datacenter, _peers) = (datacenter, peers);
         }
 
         Update();
@@ -101,7 +112,7 @@ public sealed class ClusterClock(TimeProvider machine, TimeSpan tolerance, TimeS
         using (_lock.Enter())
         {
             var (asked, now) = (machine.GetElapsedTime(_start, askedAt).Ticks / TimeSpan.TicksPerMicrosecond, Monotonic);
-            if (_peers?.Contains(peer) == true)
+            if (_peers?.ContainsKey(peer) == true)
             {
                 _samples[peer] = new ClockSample(reading, Math.Min(asked, now), now);
             }
@@ -119,7 +130,7 @@ public sealed class ClusterClock(TimeProvider machine, TimeSpan tolerance, TimeS
             if (_peers is not { Count: > 0 })
             {
                 Volatile.Write(ref _agreed, None);
-                (_isConfirmed, WallClockError) = (_peers is not null, TimeSpan.Zero);
+                (_isConfirmed, _isConfirmedInReach, WallClockError) = (_peers is not null, _peers is not null, TimeSpan.Zero);
                 return;
             }
 
@@ -133,7 +144,7 @@ public sealed class ClusterClock(TimeProvider machine, TimeSpan tolerance, TimeS
             Volatile.Write(ref _wall, own.WallOffsetMax);
             foreach (var (peer, sample) in _samples)
             {
-                if (own.AnsweredAt - sample.AnsweredAt > SampleAgeMax || !_peers.Contains(peer))
+                if (own.AnsweredAt - sample.AnsweredAt > SampleAgeMax || !_peers.ContainsKey(peer))
                 {
                     _samples.Remove(peer);
                 }
@@ -168,17 +179,30 @@ public sealed class ClusterClock(TimeProvider machine, TimeSpan tolerance, TimeS
         }
 
         // Without a confirmed time to continue, clocks that differ need the vote of the others: either of them may be the wrong one.
-        var alike = 1 + _samples.Values.Count(sample => Math.Abs(sample.TimeOffsetNearest(offset) - offset) <= _skewMax);
+        var alike = 1 + _samples.Values.Count(sample => IsAlike(sample, offset));
         if (continued is not null || (alike >= majority && (isDecided || _samples.Count == _peers!.Count)))
         {
             Volatile.Write(ref _agreed, offset);
         }
 
         _isConfirmed = WasConfirmed && alike >= majority;
+        _isConfirmedInReach = _isConfirmed || (alike >= ConfirmingMin && HasMajorityInEachDatacenter(offset));
         if (isDecided || _steppedAt < own.AnsweredAt - (long)DoubtMax.TotalMicroseconds)
         {
             Volatile.Write(ref _steppedAt, None);
         }
+    }
+
+    private bool IsAlike(ClockSample sample, long offset) => Math.Abs(sample.TimeOffsetNearest(offset) - offset) <= _skewMax;
+
+    /// <summary>Whether most members of each data centre that answers have this time.</summary>
+    private bool HasMajorityInEachDatacenter(long offset)
+    {
+        var members = _peers!.Values.Append(_datacenter).CountBy(static datacenter => datacenter).ToDictionary();
+        return _samples.Select(sample => (Datacenter: _peers[sample.Key], IsAlike: IsAlike(sample.Value, offset)))
+            .Append((Datacenter: _datacenter, IsAlike: true))
+            .GroupBy(static vote => vote.Datacenter)
+            .All(votes => votes.Count(static vote => vote.IsAlike) >= ReplicaCounts.Majority(members[votes.Key]));
     }
 
     /// <summary>The offset of a confirmed time that a peer continues; null if no peer has one.</summary>

@@ -552,7 +552,9 @@ public sealed class LivenessMonitor : ILiveness, IRequestHandler, IAsyncDisposab
 
             if (metadata.IsBootstrapped)
             {
-                _parts.Time.Follow(watched.Except(metadata.Ring.Gone).ToHashSet());
+                _parts.Time.Follow(
+                    metadata.Nodes.GetValueOrDefault(_parts.Self)?.Datacenter ?? "",
+                    watched.Except(metadata.Ring.Gone).ToDictionary(static node => node, node => metadata.Nodes[node].Datacenter));
             }
 
             if (metadata.IsBootstrapped && peers.Count == 0)

@@ -39,19 +39,27 @@ internal static class TableOptionsBinder
 
     /// <summary>
     /// Binds the options of a new table. With a default TTL it sweeps early, unless it names a grace period. DESCRIBE always names one, so
-    /// a table that is created from a description behaves like the original.
+    /// a table that is created from a description behaves like the original. The default TTL of a table with <c>max_ttl</c> is that
+    /// limit, unless it names another.
     /// </summary>
     public static TableOptions BindNew(ImmutableArray<OptionSyntax> options, FormatLevel level, out Guid? id)
     {
         var bound = Bind(options, out id);
+        if (!Names("default_time_to_live"))
+        {
+            bound = bound with { DefaultTimeToLiveSeconds = bound.MaxTimeToLiveSeconds };
+        }
+
         var sweepsEarly = bound is { DefaultTimeToLiveSeconds: > 0, SweepExpired: ExpirySweep.Unset, Conflicts: ConflictRule.LastWriteWins }
             && level >= TableOptions.SweepExpiredSince
-            && !options.Any(static option => option.Name == "gc_grace_seconds");
+            && !Names("gc_grace_seconds");
         return bound with
         {
             Feed = bound.Feed is { IsOn: true } ? bound.Feed : null,
             SweepExpired = sweepsEarly ? ExpirySweep.Early : bound.SweepExpired,
         };
+
+        bool Names(string name) => options.Any(option => option.Name == name);
     }
 
     private static TableOptions Apply(TableOptions bound, OptionSyntax option) => TableOption.Named(option.Name)?.Name switch
@@ -59,6 +67,7 @@ internal static class TableOptionsBinder
         "comment" => bound with { Comment = OptionValues.Constant(option) },
         "gc_grace_seconds" => bound with { GcGrace = TimeSpan.FromSeconds(OptionValues.Integer(option, 0)) },
         "default_time_to_live" => bound with { DefaultTimeToLiveSeconds = OptionValues.Integer(option, 0, StampTerms.TimeToLiveSecondsMax) },
+        "max_ttl" => bound with { MaxTimeToLiveSeconds = OptionValues.Integer(option, 1, StampTerms.TimeToLiveSecondsMax) },
         "read_repair" => bound with { ReadRepair = ReadRepairOf(option) },
         "timestamps" => bound with { Timestamps = TimestampsOf(option) },
         "conflicts" => bound with { Conflicts = ConflictsOf(option) },

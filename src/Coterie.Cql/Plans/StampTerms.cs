@@ -20,6 +20,11 @@ internal sealed class StampTerms(BoundTerm? timestamp, BoundTerm? timeToLive, Ta
     public CellStamp Evaluate(scoped in TermContext context, scoped in StampContext stamp)
     {
         var seconds = TimeToLive(context);
+        if (!table.AllowsTimeToLive(seconds))
+        {
+            throw new CqlInvalidException($"A TTL must be from 1 to the table's max_ttl of {table.MaxTimeToLiveSeconds}, but was {seconds}");
+        }
+
         var given = Timestamp(timestamp, context);
         return new CellStamp(stamp.IsConditional ? stamp.Timestamp : given ?? stamp.Timestamp, stamp.Created, seconds, ExpiresAt(seconds, stamp))
         {

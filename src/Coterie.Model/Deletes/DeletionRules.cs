@@ -49,6 +49,12 @@ public readonly record struct DeletionRules
 
     private long EarlyStepMilliseconds { get; init; }
 
+    /// <summary>Whether time alone moves the table's horizon, because no cell outlives its <c>max_ttl</c>.</summary>
+    public bool IsTimed => MaxTimeToLiveMilliseconds > 0;
+
+    /// <summary>The table's <c>max_ttl</c>, but at least the minimum grace period; 0 if it has none.</summary>
+    private long MaxTimeToLiveMilliseconds { get; init; }
+
     /// <summary>How far a cut lags behind its exchange, before it is rounded.</summary>
     private long LagMilliseconds => AgeMaxMilliseconds + RetryMilliseconds + (2 * _skewMaxMilliseconds);
 
@@ -59,11 +65,18 @@ public readonly record struct DeletionRules
 
     /// <summary>
     /// The rules of a table. In an <see cref="AddWins"/> table, a deletion must also shadow an insert that is retried up to a grace period
-    /// later. That retry may wait in a hint for the maximum age, so the cut lags by a second grace period.
+    /// later. That retry may wait in a hint for the maximum age, so the cut lags by a second grace period. A <c>max_ttl</c> limits the
+    /// grace period, since an older mutation has no live cell.
     /// </summary>
     public static DeletionRules Of(TableSchema table, TimeSpan skewMax)
     {
-        var rules = new DeletionRules(table.Options.GcGrace, skewMax);
+        var (grace, maxTtl) = (table.Options.GcGrace, TimeSpan.FromSeconds(table.Options.MaxTimeToLiveSeconds));
+        var rules = maxTtl == TimeSpan.Zero
+            ? new DeletionRules(grace, skewMax)
+            : new DeletionRules(grace < maxTtl ? grace : maxTtl, skewMax)
+            {
+                MaxTimeToLiveMilliseconds = (long)(maxTtl < GraceMin ? GraceMin : maxTtl).TotalMilliseconds,
+            };
         var earlyStep = Math.Min(rules.StepMilliseconds, (long)EarlyStepOf(table.Options).TotalMilliseconds);
         return table.IsAddWins ? rules with { RetryMilliseconds = rules.AgeMaxMilliseconds - rules._skewMaxMilliseconds }
             : table.Options.SweepExpired == ExpirySweep.Unset ? rules
@@ -102,11 +115,31 @@ public readonly record struct DeletionRules
         return new CreationTime(cut - (cut % StepMilliseconds));
     }
 
+    /// <summary>
+    /// The horizon that time alone gives a table with <c>max_ttl</c>, and its floor. Whatever an older deletion shadows has expired by
+    /// every node's clock. They are the cut and the floor of an exchange with that TTL as its grace period, in an early cut's steps.
+    /// </summary>
+    public (CreationTime Horizon, CreationTime Floor) BoundsByTime(CreationTime now)
+    {
+        Check.Request(IsTimed);
+        var step = Math.Max(MaxTimeToLiveMilliseconds / StepsPerTimeToLive, Early.LagMilliseconds / StepsBehind);
+        var latest = Math.Max(0, now.Milliseconds - MaxTimeToLiveMilliseconds - (3 * _skewMaxMilliseconds));
+        var horizon = latest - (latest % step);
+        return horizon == 0 ? default : (new CreationTime(horizon), new CreationTime(horizon + (2 * _skewMaxMilliseconds)));
+    }
+
+    /// <summary>Whether the table has a <c>max_ttl</c>, and that time has passed since the mutation was created.</summary>
+    public bool HasExpired(CreationTime created, long nowMilliseconds) =>
+        IsTimed && nowMilliseconds - created.Milliseconds >= MaxTimeToLiveMilliseconds;
+
     public bool IsTooOld(CreationTime created, long nowMilliseconds) => nowMilliseconds - created.Milliseconds > AgeMaxMilliseconds;
 
-    /// <summary>Whether an early horizon rules a mutation out. The floor does so too, unless it was lost with the store.</summary>
+    /// <summary>
+    /// Whether an early or timed horizon rules a mutation out. The floor does so too, unless it was lost with the store, or the horizon
+    /// was adopted from another replica.
+    /// </summary>
     public bool IsBehindHorizon(CreationTime created, GroupDeletes group) =>
-        HasEarlyCuts && group.Horizon != default && MayBeSwept(created, group.Horizon);
+        (HasEarlyCuts || IsTimed) && group.Horizon != default && MayBeSwept(created, group.Horizon);
 
     /// <summary>Whether a mutation may be behind an early horizon that this replica has lost, or has not received yet.</summary>
     public bool MustWait(CreationTime created, GroupDeletes group, long nowMilliseconds) =>

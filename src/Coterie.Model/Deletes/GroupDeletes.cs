@@ -23,6 +23,9 @@ public sealed record GroupDeletes(PairCuts Cuts, CreationTime Horizon, CreationT
     /// <see cref="IsIncomplete"/> is true, <see cref="Swept"/> rises with the horizon.</summary>
     public GroupDeletes Learn(PairCuts theirCuts, CreationTime theirHorizon) => WithCuts(Cuts.Merge(theirCuts), theirHorizon);
 
+    /// <summary>Raises the horizon without a cut: to another replica's, or to the one that time gives a table with <c>max_ttl</c>.</summary>
+    public GroupDeletes Reached(CreationTime horizon) => WithCuts(Cuts, horizon);
+
     /// <summary>Records that repair gave two replicas the same deletions up to a time. Ignored if any replica lost writes during the exchange.</summary>
     public GroupDeletes Exchanged(int left, int right, CreationTime cut, ImmutableArray<long> incarnations) =>
         Cuts.Incarnations().AsSpan().SequenceEqual(incarnations.AsSpan()) ? WithCuts(Cuts.Raise(left, right, cut), default) : this;

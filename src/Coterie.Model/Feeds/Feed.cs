@@ -23,8 +23,12 @@ public sealed class Feed
     internal Feed(TableSchema table, FeedOptions options, string infix = "")
     {
         (Table, Options) = (table, options);
-        Pending = Derive($"{infix}:pending", options.Id, [.. table.PartitionKey.Select(Numbered), .. PendingRow.Columns]);
-        Log = Derive($"{infix}:log", new StorageId(options.Id.Value + 1), FeedLogKeys.Columns);
+
+        // With max_ttl, time moves the hidden tables' horizons too, although pending rows and positions never expire. A pending row's
+        // tombstone must outlast the hints of its write, or each of them would cause a repeat. The log has no deletions to protect.
+        var maxTtl = table.Options.MaxTimeToLiveSeconds;
+        Pending = Derive($"{infix}:pending", options.Id, [.. table.PartitionKey.Select(Numbered), .. PendingRow.Columns], maxTtl);
+        Log = Derive($"{infix}:log", new StorageId(options.Id.Value + 1), FeedLogKeys.Columns, Math.Min(maxTtl, (int)GraceMax.TotalSeconds));
 
         static ColumnSchema Numbered(ColumnSchema column) => column with { Name = $"key{column.Position + 1}" };
     }
@@ -67,10 +71,14 @@ public sealed class Feed
     /// <summary>The tokens of a shard: those above <c>After</c>, up to <c>Last</c>.</summary>
     public (Token After, Token Last) TokensOf(int shard) => (shard == 0 ? Token.Minimum : LastOf(shard - 1), LastOf(shard));
 
-    internal TableSchema Derive(string suffix, StorageId storageId, ImmutableArray<ColumnSchema> columns)
+    internal TableSchema Derive(string suffix, StorageId storageId, ImmutableArray<ColumnSchema> columns, int maxTtl = 0)
     {
         var id = new Guid(XxHash128.Hash([.. Table.Id.ToByteArray(bigEndian: true), .. Encoding.UTF8.GetBytes(suffix)]), bigEndian: true);
-        var options = new TableOptions { GcGrace = Table.Options.GcGrace < GraceMax ? Table.Options.GcGrace : GraceMax };
+        var options = new TableOptions
+        {
+            GcGrace = Table.Options.GcGrace < GraceMax ? Table.Options.GcGrace : GraceMax,
+            MaxTimeToLiveSeconds = maxTtl,
+        };
         return new TableSchema(Table.Keyspace, Table.Name + suffix, id, storageId, columns, options) { PartOf = this };
     }
 

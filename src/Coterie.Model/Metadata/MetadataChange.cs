@@ -72,6 +72,7 @@ public sealed record DropKeyspace(string Name, bool IfExists) : DroppingChange;
 public sealed record CreateTable(TableSchema Table, bool IfNotExists) : MetadataChange
 {
     public override FormatLevel LeastLevel => Table.Options.Restore is not null ? RestoreMark.TypedSince
+        : Table.Options.MaxTimeToLiveSeconds > 0 ? TableOptions.MaxTimeToLiveSince
         : Table.Options.SweepExpired != ExpirySweep.Unset ? TableOptions.SweepExpiredSince
         : Table.IsAddWins ? AddWins.Since
         : Table.Feed is not null ? FeedOptions.Since

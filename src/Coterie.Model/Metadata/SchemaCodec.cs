@@ -36,6 +36,9 @@ internal static class SchemaCodec
 
     /// <summary>Set in the timestamps byte, from format level 11, if the marker of a restore comes last.</summary>
     private const byte RestoreFlag = 0x08;
+
+    /// <summary>Set in the same byte, from format level 11, if the longest TTL follows all of those.</summary>
+    private const byte MaxTimeToLiveFlag = 0x04;
     private const int LeastColumnBytes = 12;
     private const int LeastTableBytes = 48;
     private const int LeastDroppedBytes = 19;
@@ -343,7 +346,8 @@ internal static class SchemaCodec
         writer.WriteByte((byte)options.ReadRepair);
         writer.WriteByte((byte)((byte)options.Timestamps | (options.Items is null ? 0 : ItemsFlag)
             | (options.Conflicts == ConflictRule.AddWins ? AddWinsFlag : 0) | (options.Feed is null ? 0 : FeedFlag)
-            | (options.SweepExpired == ExpirySweep.Unset ? 0 : SweepFlag) | (options.Restore is null ? 0 : RestoreFlag)));
+            | (options.SweepExpired == ExpirySweep.Unset ? 0 : SweepFlag) | (options.Restore is null ? 0 : RestoreFlag)
+            | (options.MaxTimeToLiveSeconds == 0 ? 0 : MaxTimeToLiveFlag)));
         writer.WriteByte((byte)options.SpeculativeRetry.Kind);
         writer.WriteInt64(BitConverter.DoubleToInt64Bits(options.SpeculativeRetry.Value));
         writer.WriteInt32(options.Extra.Count);
@@ -365,6 +369,10 @@ internal static class SchemaCodec
         }
 
         options.Restore?.Write(writer);
+        if (options.MaxTimeToLiveSeconds != 0)
+        {
+            writer.WriteInt32(options.MaxTimeToLiveSeconds);
+        }
     }
 
     internal static TableOptions ReadOptions(ref ByteReader reader)
@@ -377,7 +385,7 @@ internal static class SchemaCodec
             DefaultTimeToLiveSeconds = reader.ReadInt32(),
             ReadRepair = (ReadRepair)AtMost(reader.ReadByte(), (byte)ReadRepair.None, "read repair"),
             Timestamps = (TimestampSource)AtMost(
-                (byte)((timestamps = reader.ReadByte()) & ~(ItemsFlag | AddWinsFlag | FeedFlag | SweepFlag | RestoreFlag)),
+                (byte)((timestamps = reader.ReadByte()) & ~(ItemsFlag | AddWinsFlag | FeedFlag | SweepFlag | RestoreFlag | MaxTimeToLiveFlag)),
                 (byte)TimestampSource.Server,
                 "timestamps"),
             Conflicts = (timestamps & AddWinsFlag) == 0 ? ConflictRule.LastWriteWins : ConflictRule.AddWins,
@@ -401,7 +409,15 @@ internal static class SchemaCodec
             Feed = (timestamps & FeedFlag) == 0 ? null : FeedOptions.Read(ref reader),
             SweepExpired = (timestamps & SweepFlag) == 0 ? ExpirySweep.Unset : ReadSweep(ref reader),
             Restore = (timestamps & RestoreFlag) == 0 ? null : RestoreMark.Read(ref reader),
+            MaxTimeToLiveSeconds = (timestamps & MaxTimeToLiveFlag) == 0 ? 0 : ReadMaxTimeToLive(ref reader),
         };
+    }
+
+    private static int ReadMaxTimeToLive(ref ByteReader reader)
+    {
+        var seconds = reader.ReadInt32();
+        Require(seconds > 0, "a max_ttl that is not positive");
+        return seconds;
     }
 
     private static ExpirySweep ReadSweep(ref ByteReader reader)

@@ -114,6 +114,7 @@ internal static class SchemaDigest
         properties.Add("comment", options.Comment, defaults.Comment);
         properties.Add("gc_grace", options.GcGrace, defaults.GcGrace);
         properties.Add("default_time_to_live", options.DefaultTimeToLiveSeconds, defaults.DefaultTimeToLiveSeconds);
+        properties.Add("max_ttl", options.MaxTimeToLiveSeconds, defaults.MaxTimeToLiveSeconds);
         properties.Add("read_repair", options.ReadRepair, defaults.ReadRepair);
         properties.Add("timestamps", options.Timestamps, defaults.Timestamps);
         properties.Add("conflicts", options.Conflicts, defaults.Conflicts);

@@ -54,7 +54,7 @@ internal static class SchemaRules
             return problem;
         }
 
-        return table.Columns.Select(ColumnProblem).FirstOrDefault(problem => problem is not null);
+        return TimeToLiveProblem(table.Options) ?? table.Columns.Select(ColumnProblem).FirstOrDefault(problem => problem is not null);
     }
 
     /// <summary>Rejects counters in a leader-based keyspace: each replica must write its own sum, which Raft replicas cannot do.</summary>
@@ -62,9 +62,16 @@ internal static class SchemaRules
         ? $"Counters need a leaderless keyspace, and {keyspace.Name} is leader-based"
         : null;
 
+    private static string? TimeToLiveProblem(TableOptions options) =>
+        options.AllowsTimeToLive(options.DefaultTimeToLiveSeconds)
+            ? null
+            : $"default_time_to_live must be from 1 to the table's max_ttl of {options.MaxTimeToLiveSeconds}, "
+                + $"but was {options.DefaultTimeToLiveSeconds}";
+
     private static string? CounterProblem(TableSchema table) =>
         table.Columns.FirstOrDefault(static column => !column.IsKey && !column.IsCounter) is { } other
             ? $"Cannot have a non counter column (\"{Quoted.Of(other.Name)}\") in counter table '{table.Name}'"
+        : table.Options.MaxTimeToLiveSeconds > 0 ? "Cannot set max_ttl on a table with counters, which never expire"
         : table.Options.DefaultTimeToLiveSeconds > 0 ? "Cannot set default_time_to_live on a table with counters"
         : table.SweepsEarly ? "Cannot set sweep_expired = 'early' on a table with counters, which never expire"
         : !table.Indexes.IsEmpty ? "Secondary indexes on counter tables aren't supported"

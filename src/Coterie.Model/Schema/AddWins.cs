@@ -36,6 +36,8 @@ public static class AddWins
                     + "a deleted key cannot be inserted again, so each row needs a new tag"
             : table.Options.Timestamps == TimestampSource.Server
                 ? "cannot have timestamps = 'server': its timestamps are constants, so that no clock decides a conflict"
+            : table.Options.MaxTimeToLiveSeconds > 0
+                ? "cannot have max_ttl: a retried insert starts its TTL again, so it could outlive its deletion"
             : table.SweepsEarly
                 ? "cannot have sweep_expired = 'early': an insert may be retried for the whole grace period"
             : table.Statics.Concat(table.Regulars).Select(ColumnProblem).FirstOrDefault(static problem => problem is not null);

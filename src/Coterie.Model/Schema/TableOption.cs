@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Globalization;
 using Coterie.Model.Metadata;
 
 namespace Coterie.Model.Schema;
@@ -34,6 +35,13 @@ public sealed record TableOption(string Name, GivenOptions Flag)
             WhyFixed = "the stored rows have the timestamps of the rule that they were written under. Create another table and copy them",
             Extension = static options => options.Conflicts == ConflictRule.AddWins ? "add_wins" : null,
         },
+        new("max_ttl", GivenOptions.None)
+        {
+            WhyFixed = "replicas sweep deletions by it, even while they are cut off from the others. Create another table",
+            Extension = static options =>
+                options.MaxTimeToLiveSeconds is > 0 and var seconds ? seconds.ToString(CultureInfo.InvariantCulture) : null,
+            IsText = false,
+        },
         new("sweep_expired", GivenOptions.None)
         {
             Alter = static (now, given) => given.SweepExpired == ExpirySweep.Unset ? now : now with { SweepExpired = given.SweepExpired },
@@ -49,7 +57,7 @@ public sealed record TableOption(string Name, GivenOptions Flag)
             Alter = static (now, given) =>
                 given.Feed is { } feed ? now with { Feed = now.Feed?.With(feed) ?? (feed.IsOn ? feed : null) } : now,
             Extension = static options => options.Feed is { IsOn: true } feed ? feed.Text : null,
-            IsMap = true,
+            IsText = false,
         },
     ];
 
@@ -65,7 +73,8 @@ public sealed record TableOption(string Name, GivenOptions Flag)
     /// <summary>Returns the value for the <c>extensions</c> column, or null if the option has its default.</summary>
     private Func<TableOptions, string?>? Extension { get; init; }
 
-    private bool IsMap { get; init; }
+    /// <summary>Whether CQL gives the value in quotes.</summary>
+    private bool IsText { get; init; } = true;
 
     public static TableOption? Named(string name) => All.FirstOrDefault(option => option.Name == name);
 
@@ -81,7 +90,7 @@ public sealed record TableOption(string Name, GivenOptions Flag)
         from option in All
         where option.IsOwn
         join extension in extensions on option.Name equals extension.Key
-        select (option.Name, option.IsMap ? extension.Value : CqlText.Text(extension.Value));
+        select (option.Name, option.IsText ? CqlText.Text(extension.Value) : extension.Value);
 
     /// <summary>Returns the options with those overwritten that ALTER TABLE gives.</summary>
     internal static TableOptions Merge(TableOptions options, SetTableOptions set)

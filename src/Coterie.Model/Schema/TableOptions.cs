@@ -68,12 +68,21 @@ public sealed record TableOptions
     /// <summary>The format level that introduced <see cref="SweepExpired"/>.</summary>
     public static FormatLevel SweepExpiredSince { get; } = new(10);
 
+    /// <summary>The format level that introduced <see cref="MaxTimeToLiveSeconds"/>.</summary>
+    public static FormatLevel MaxTimeToLiveSince { get; } = new(11);
+
     public string Comment { get; init; } = "";
 
     public TimeSpan GcGrace { get; init; } = TimeSpan.FromDays(10);
 
     /// <summary>The TTL of writes that specify none. Zero means that they do not expire.</summary>
     public int DefaultTimeToLiveSeconds { get; init; }
+
+    /// <summary>
+    /// The option <c>max_ttl</c>: no cell lives longer. Zero means no limit. Set when the table is created, and never changed. See
+    /// docs/decisions/0050-max-ttl.md.
+    /// </summary>
+    public int MaxTimeToLiveSeconds { get; init; }
 
     public ExpirySweep SweepExpired { get; init; }
 
@@ -96,4 +105,7 @@ public sealed record TableOptions
     public Metadata.RestoreMark? Restore { get; init; }
 
     public ImmutableSortedDictionary<string, string> Extra { get; init; } = ImmutableSortedDictionary.Create<string, string>(StringComparer.Ordinal);
+
+    /// <summary>Whether a cell may have this TTL. Zero means that it does not expire.</summary>
+    public bool AllowsTimeToLive(int seconds) => MaxTimeToLiveSeconds == 0 || (seconds > 0 && seconds <= MaxTimeToLiveSeconds);
 }

@@ -20,6 +20,7 @@ internal sealed class AntiEntropy : IAsyncDisposable
     private readonly LeafHasher _hasher;
     private readonly MerkleTreeBuilder _builder;
     private readonly LeafSweep _sweep;
+    private readonly TimedSweeps _timedSweeps;
     private GroupSweeps? _groupSweeps;
     private BacklogWatch? _backlog;
 
@@ -37,6 +38,8 @@ internal sealed class AntiEntropy : IAsyncDisposable
             answers, Verb.TreeHash, Verb.TreeSplit, Verb.RowDigests, Verb.RowDifference, Verb.RowRecheck, Verb.RowFetch, Verb.RowScan);
         _sweep = new LeafSweep(new Sweeper(node.Engine, node.Writer, node.Leaves, horizons), node.Leaves, counters);
         Sweeps = new Sweeps(_sweep, node.Time, node.CreateLogger<Sweeps>());
+        _timedSweeps = new TimedSweeps(horizons, Sweeps, node.Time, node.CreateLogger<TimedSweeps>());
+        HeldSweeps = new HeldSweeps(cluster.Context, horizons.Index, node.Leaves.Survey, node.ClockSkewMax);
         var exchanges = new ExchangeHandler(horizons, Sweeps, tables, counters, node.CreateLogger<ExchangeHandler>());
         messenger.Register(exchanges, Verb.TreeBegin, Verb.TreeBarrier, Verb.TreeEnd);
         var allClients = new ClientsFirst(node.Time, () => node.Counters.Replica.Served + node.Counters.Replica.ConsensusBatches.Value);
@@ -60,10 +63,13 @@ internal sealed class AntiEntropy : IAsyncDisposable
     /// <summary>The tombstone sweeps of leaderless replica groups.</summary>
     public Sweeps Sweeps { get; }
 
+    public HeldSweeps HeldSweeps { get; }
+
     /// <summary>Starts the background work. Call it once the node is a member.</summary>
     public void Start(GroupMembers groups)
     {
         _node.Start(_builder);
+        _node.Start(_timedSweeps);
         _groupSweeps = new GroupSweeps(groups, _sweep, GroupSweepsParts(), _node.CreateLogger<GroupSweeps>());
         _node.Start(_groupSweeps);
         _backlog = new BacklogWatch(_cluster.Context, _node.ClockSkewMax);
@@ -110,6 +116,7 @@ internal sealed class AntiEntropy : IAsyncDisposable
             await groups.DisposeAsync();
         }
 
+        await _timedSweeps.DisposeAsync();
         await Sweeps.DisposeAsync();
         await _hasher.DisposeAsync();
         await _builder.DisposeAsync();

@@ -139,7 +139,7 @@ public sealed class ExchangeLedger
         using (_index.Gate.Enter())
         {
             var state = entry.State;
-            var learned = state.Deletes.Learn(PairCuts.None(state.Nodes.Length), horizon);
+            var learned = state.Deletes.Reached(horizon);
             if (!ReferenceEquals(learned, state.Deletes))
             {
                 _ = HorizonStore.ObserveAsync(_index.Publish(entry, state with { Deletes = learned }));

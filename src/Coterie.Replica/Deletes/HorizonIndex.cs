@@ -93,15 +93,17 @@ public sealed class HorizonIndex
     public bool MayBeTooOld(StorageId table, Token token, CreationTime created) =>
         DefersMutation(table, token, created) || RefusesMutation(table, token, created);
 
-    /// <summary>Whether a tombstone that shadows the mutation may be gone from this replica. No clock is consulted.</summary>
+    /// <summary>Whether the mutation may have live cells, and a tombstone that shadows them may be gone from this replica.</summary>
     public bool MayResurrect(StorageId table, Token token, CreationTime created) =>
         Of(table) is { } deletes
+        && !deletes.Rules.HasExpired(created, Now)
         && (created.CompareTo(deletes.Floor) < 0 || deletes.IsBehindHorizon(token, created))
         && (created.CompareTo(deletes.Reset.Floor) < 0 || deletes.Rules.MayBeSwept(created, HorizonOf(table, token)));
 
     /// <summary>
     /// The time before which this replica has every mutation that any replica of the partition has. Those mutations were refused from the
-    /// start of its last exchange with each peer. Unlike the horizon, it follows the floor without a lag.
+    /// start of its last exchange with each peer. Unlike the horizon, it follows the floor without a lag. In a table with <c>max_ttl</c>,
+    /// no mutation from before the horizon is missed either, since all its cells have expired.
     /// </summary>
     public CreationTime CompleteBefore(StorageId table, Token token)
     {
@@ -112,9 +114,10 @@ public sealed class HorizonIndex
 
         using (Gate.Enter())
         {
-            return entry.Group.Nodes.Length == 1
+            var compared = entry.Group.Nodes.Length == 1
                 ? new CreationTime(Math.Max(deletes.Floor.Milliseconds, deletes.Rules.FloorOf(new CreationTime(Now)).Milliseconds))
                 : entry.Group.Nodes.Where(node => node != _self).Min(peer => entry.ComparedBefore.GetValueOrDefault(peer));
+            return deletes.Rules.IsTimed && entry.State.Deletes.Horizon.CompareTo(compared) > 0 ? entry.State.Deletes.Horizon : compared;
         }
     }
 
@@ -191,6 +194,9 @@ public sealed class HorizonIndex
             return [.. Entries()];
         }
     }
+
+    /// <summary>The groups of this node whose horizons move by time (<see cref="DeletionRules.IsTimed"/>).</summary>
+    internal List<GroupEntry> Timed() => Members().FindAll(entry => entry.IsOpen && Of(entry.Table) is { Rules.IsTimed: true });
 
     /// <summary>Lets a newly joined group accept writes and streamed rows. Called once this node's old data in the group's ranges is deleted.</summary>
     /// <exception cref="IOException">The state could not be made durable.</exception>

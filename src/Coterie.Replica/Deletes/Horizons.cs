@@ -54,6 +54,30 @@ public sealed class Horizons
         return horizon;
     }
 
+    /// <summary>Raises the horizon and the floor of a table with <c>max_ttl</c> as far as the time allows. Returns the durable state.</summary>
+    /// <exception cref="IOException">The state could not be made durable.</exception>
+    /// <exception cref="MalformedDataException">This node does not have the table or the group any more.</exception>
+    public async Task<GroupState> AdvanceByTimeAsync(StorageId table, ReplicaGroup group, CreationTime now)
+    {
+        var (entry, deletes) = Index.Member(table, group);
+        var (horizon, floor) = deletes.Rules.BoundsByTime(now);
+        var durable = Task.CompletedTask;
+        GroupState state;
+        using (Index.Gate.Enter())
+        {
+            state = entry.State;
+            if (horizon.CompareTo(state.Deletes.Horizon) > 0)
+            {
+                state = state with { Deletes = state.Deletes.Reached(horizon), Floor = floor.CompareTo(state.Floor) > 0 ? floor : state.Floor };
+                durable = Index.Publish(entry, state);
+                deletes.RaiseFloor(state.Floor);
+            }
+        }
+
+        await durable;
+        return state;
+    }
+
     /// <summary>
     /// Records that this node has lost writes in all tables. Called at startup, before any request is served. The incarnation is raised
     /// above all earlier ones if the clock is behind. The record is durable on completion, so it survives a crash.

@@ -6,8 +6,8 @@ using Microsoft.Extensions.Logging;
 
 namespace Coterie.Replica.Deletes;
 
-/// <summary>Sweeps each leaderless replica group once per horizon. A sweep starts when an exchange begins, because only exchanges raise horizons, and the
-/// replicas cannot be compared until the sweep is done.</summary>
+/// <summary>Sweeps each leaderless replica group once per horizon. A sweep starts when an exchange begins, because exchanges raise horizons, and the
+/// replicas cannot be compared until the sweep is done. <see cref="TimedSweeps"/> starts those that need no exchange.</summary>
 /// <remarks>One sweep per horizon suffices: afterwards the node accepts no data, from any source, that is purgeable under that horizon.</remarks>
 public sealed class Sweeps(LeafSweep sweep, TimeProvider time, ILogger<Sweeps> logger) : IAsyncDisposable
 {

@@ -65,6 +65,8 @@ public sealed partial class RocksEngine : IStorageEngine
 
     public bool IsRunningFull => _space.IsRunningOut;
 
+    public long? FreeBytes => _space.Free() is < long.MaxValue and var free ? free : null;
+
     public int IngestedBytes => _options.IngestedBytes;
 
     public bool IsFull

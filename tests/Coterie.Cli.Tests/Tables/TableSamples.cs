@@ -20,6 +20,7 @@ internal static class TableSamples
         // Alone, a default TTL turns early sweeps on in CREATE, but not in ALTER.
         ["default_time_to_live"] = "900000 AND sweep_expired = 'after_grace'",
         ["gc_grace_seconds"] = "7000",
+        ["max_ttl"] = "900000",
         ["read_repair"] = "'ASYNC'",
         ["speculative_retry"] = "'MIN(90p,50ms)'",
         ["timestamps"] = "'server'",

@@ -149,7 +149,34 @@ public sealed class ClusterClockTests
         Assert.Equal((expected, true), (_clock.WallClockError.TotalSeconds, _clock.IsConfirmed));
     }
 
-    private void Follow(int peers) => _clock.Follow(Enumerable.Range(2, peers).Select(TestNode.IdOf).ToHashSet());
+    /// <param name="peers">A letter for each peer's data centre. This node is in a.</param>
+    /// <param name="answers">For each peer: = if it has this node's time, x if it is a month off, and - if it is silent.</param>
+    [Theory]
+    [InlineData("aabbb", "==---", true)]
+    [InlineData("aabbb", "=----", false)]
+    [InlineData("aabbb", "=x---", false)]
+    [InlineData("aabbb", "==xx-", false)]
+    [InlineData("abbb", "=---", false)]
+    [InlineData("bbb", "---", false)]
+    [InlineData("aaaaaa", "==----", false)]
+    [InlineData("aabbbccc", "=-==----", true)]
+    [InlineData("aabbbccc", "===-----", false)]
+    public void Without_a_majority_the_time_needs_three_nodes_and_most_of_each_data_centre_that_answers(
+        string peers, string answers, bool expected)
+    {
+        _clock.Follow("a", peers.Index().ToDictionary(peer => TestNode.IdOf(peer.Index + 2), peer => $"{peer.Item}"));
+        foreach (var (peer, answer) in answers.Index().Where(peer => peer.Item != '-'))
+        {
+            Record(peer, answer == '=' ? 0 : Month, answer == '=' ? 0 : Month, wasConfirmed: false);
+        }
+
+        Assert.Equal((false, expected), (_clock.IsConfirmed, _clock.IsConfirmedInReach));
+        _machine.True += TimeSpan.FromSeconds(6);
+        _clock.Update();
+        Assert.False(_clock.IsConfirmedInReach);
+    }
+
+    private void Follow(int peers) => _clock.Follow("a", Enumerable.Range(2, peers).ToDictionary(TestNode.IdOf, _ => "a"));
 
     /// <summary>Meets peers that work by their own wall clocks.</summary>
     private void Join(params int[] wallClocks)

@@ -65,6 +65,21 @@ public sealed partial class FaultFindingsTests
     public static TheoryData<string> Names => [.. Cases.Keys];
 
     [Theory]
+    [InlineData(1_000.0, ", and at the present rate the disk of node2 is full in 2h 0min")]
+    [InlineData(0.001, "")]
+    [InlineData(0.0, "")]
+    [InlineData(-1_000.0, "")]
+    [InlineData(null, "")]
+    public void Held_sweeps_name_the_node_that_they_wait_for_and_the_first_disk_to_fill(double? growth, string forecast)
+    {
+        var cluster = new FakeCluster().Kill(3)
+            .ChangeAll(r => r with { HeldSweeps = [new("shop", "log", ["id3"])], FreeBytes = 72_000_000, GrowthBytesPerSecond = growth })
+            .Change(2, static r => r with { FreeBytes = 7_200_000 });
+
+        Assert.Contains($"Expired and deleted rows of shop.log stay on disk{forecast}: their sweeps are held up by node3", cluster.Headlines);
+    }
+
+    [Theory]
     [MemberData(nameof(Names))]
     public void A_fault_has_one_finding_and_a_healthy_state_has_none(string name)
     {

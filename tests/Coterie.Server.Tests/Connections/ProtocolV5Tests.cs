@@ -177,6 +177,13 @@ public sealed class ProtocolV5Tests
         Assert.Equal(ErrorCode.Invalid, code);
         Assert.Contains("would have expired", message, StringComparison.Ordinal);
 
+        await AskAsync("CREATE TABLE k.events (id int PRIMARY KEY) WITH max_ttl = 10", null);
+        foreach (var condition in new[] { "", "IF NOT EXISTS" })
+        {
+            (_, message) = (await AskAsync($"INSERT INTO k.events (id) VALUES (1) {condition}", now + 5_000)).Error();
+            Assert.Contains("cannot set now_in_seconds", message, StringComparison.Ordinal);
+        }
+
         async Task<string> IdsAsync(int? at)
         {
             var rows = (await AskAsync("SELECT id FROM k.t", at)).Rows();

@@ -1,5 +1,6 @@
 using Coterie.Model.Formats;
 using Coterie.Model.Schema;
+using Coterie.Simulator.Client;
 using Coterie.Simulator.Tests.Runs;
 using Coterie.Simulator.Workloads;
 
@@ -37,6 +38,51 @@ public sealed class SweepOptionTests
         Assert.Equal(ExpirySweep.Unset, After(script, "CREATE", "a", Expiring));
         AssertRefused(script, $"ALTER TABLE s.a WITH {Early}", "needs format level 10");
         AssertRefused(script, $"CREATE TABLE s.b {Expiring} AND {Early}", "needs format level 10");
+    });
+
+    [Theory]
+    [InlineData("")]
+    [InlineData("AND consistency = 'global'")]
+    public void A_table_with_max_ttl_refuses_every_cell_that_could_live_longer(string kind) => Script.Run(new(), script =>
+    {
+        const string Columns = "(k int PRIMARY KEY, v int, l list<int>)";
+        const string Limit = "from 1 to the table's max_ttl of 60";
+        script.Must($"CREATE KEYSPACE s WITH replication = {Replication.Three} {kind}");
+        Assert.Equal(ExpirySweep.Early, After(script, "CREATE", "t", $"{Columns} WITH max_ttl = 60"));
+        Assert.Equal(60, script.Cluster.Nodes[0].LastMetadata.Table("s", "t")!.Options.DefaultTimeToLiveSeconds);
+        script.Must("INSERT INTO s.t (k) VALUES (1) USING TTL 60", "DELETE FROM s.t WHERE k = 1");
+        script.Must("ALTER TABLE s.t WITH default_time_to_live = 9");
+        string[] refused =
+        [
+            "INSERT INTO s.t (k) VALUES (1) USING TTL 61",
+            "INSERT INTO s.t (k) VALUES (1) USING TTL 0",
+            "INSERT INTO s.t JSON '{\"k\": 1}' USING TTL 0",
+            "INSERT INTO s.t (k) VALUES (1) IF NOT EXISTS USING TTL 61",
+            "UPDATE s.t USING TTL 0 SET l = l + [1] WHERE k = 1",
+            "BEGIN BATCH INSERT INTO s.t (k) VALUES (1); INSERT INTO s.t (k) VALUES (2) USING TTL 61; APPLY BATCH",
+            "ALTER TABLE s.t WITH default_time_to_live = 0",
+            "ALTER TABLE s.t WITH default_time_to_live = 61",
+            $"CREATE TABLE s.u {Columns} WITH max_ttl = 60 AND default_time_to_live = 0",
+        ];
+        Assert.All(refused, statement => AssertRefused(script, statement, Limit));
+        Assert.Empty(script.Must(new CqlRequest("SELECT k FROM s.t", RegisterWorkloadOptions.Quorum)).Rows);
+    });
+
+    [Fact]
+    public void Only_a_new_table_whose_rows_can_be_overwritten_and_expire_gets_max_ttl() => Script.Run(new(), script =>
+    {
+        script.Must($"CREATE KEYSPACE s WITH replication = {Replication.Three}", $"CREATE TABLE s.a {Expiring}");
+        AssertRefused(script, "ALTER TABLE s.a WITH max_ttl = 60", "Cannot alter the option 'max_ttl'");
+        AssertRefused(script, $"CREATE TABLE s.b {Expiring} AND max_ttl = 0", "max_ttl");
+        AssertRefused(script, $"CREATE TABLE s.b {Expiring} AND max_ttl = 60 AND conflicts = 'add_wins'", "could outlive its deletion");
+        AssertRefused(script, "CREATE TABLE s.b (k int PRIMARY KEY, n counter) WITH max_ttl = 60", "Cannot set max_ttl");
+    });
+
+    [Fact]
+    public void Below_its_format_level_max_ttl_is_refused() => Script.Run(new() { Program = new FormatLevel(10) }, script =>
+    {
+        script.Must($"CREATE KEYSPACE s WITH replication = {Replication.Three}");
+        AssertRefused(script, $"CREATE TABLE s.a {Expiring} AND max_ttl = 60", "needs format level 11");
     });
 
     private static ExpirySweep After(Script script, string verb, string table, string rest)

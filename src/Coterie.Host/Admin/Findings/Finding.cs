@@ -51,6 +51,7 @@ internal static class FindingKinds
     public const string MoveStuck = "move-stuck";
     public const string NotCompared = "replicas-not-compared";
     public const string ReplicasDiffer = "replicas-differ";
+    public const string SweepsHeld = "sweeps-held-up";
     public const string FeedBehind = "feed-behind";
     public const string ProcessorBehind = "processor-behind";
     public const string BackupsFail = "backups-fail";

@@ -2,7 +2,7 @@ using static Coterie.Host.Admin.Findings.FindingText;
 
 namespace Coterie.Host.Admin.Findings;
 
-/// <summary>Finds background work that has stalled: range moves, anti-entropy, feeds and their processors, and backups.</summary>
+/// <summary>Finds background work that has stalled: range moves, anti-entropy, sweeps, feeds and their processors, and backups.</summary>
 internal static class UpkeepFindings
 {
     /// <summary>The delay from which a feed or a processor is behind. Under load, both always lag by a moment.</summary>
@@ -10,8 +10,8 @@ internal static class UpkeepFindings
 
     public static IEnumerable<Finding> Of(ClusterSurvey survey) =>
     [
-        .. Move(survey), .. Comparisons(survey), .. Differences(survey), .. Feeds(survey), .. Processors(survey), .. UnreadLeases(survey),
-        .. Backups(survey),
+        .. Move(survey), .. Comparisons(survey), .. Differences(survey), .. Sweeps(survey), .. Feeds(survey), .. Processors(survey),
+        .. UnreadLeases(survey), .. Backups(survey),
     ];
 
     /// <summary>The report of the latest complete backup or, if none is known, of the node that has waited longest for one.</summary>
@@ -93,6 +93,32 @@ internal static class UpkeepFindings
         let seconds = Math.Min(pair.SecondsSinceEqual ?? pair.SecondsSinceCreated ?? 0, peer.Report!.UptimeSeconds)
         where seconds > 600 + (5 * report.RepairIntervalSeconds) && (report.Moving is null || pair.Failure is not null)
         select new OverduePair(table.Keyspace, table.Table, $"{member.Name} and {peer.Name}", seconds, pair.Failure);
+
+    /// <summary>Leaves out nodes that are cut off themselves: the others name them, and two findings would contradict each other.</summary>
+    private static IEnumerable<Finding> Sweeps(ClusterSurvey survey)
+    {
+        var nodes = survey.Answering.Where(static one => one.Member.IsUp && one.Report.HeldSweeps is [_, ..]).ToList();
+        var held = nodes.SelectMany(static one => one.Report.HeldSweeps!).ToList();
+        if (survey.MembersOf(held.SelectMany(static table => table.Awaited)) is not [_, ..] awaited)
+        {
+            yield break;
+        }
+
+        var (first, seconds) = nodes.Select(static one => (one.Member, Seconds: SecondsUntilFull(one.Report)))
+            .MinBy(static one => one.Seconds ?? double.MaxValue);
+        yield return new Finding
+        {
+            Kind = FindingKinds.SweepsHeld,
+            Effect = $"Expired and deleted rows of {List(held.Select(static table => $"{table.Keyspace}.{table.Table}"))} stay on disk"
+                + (seconds is { } left ? $", and at the present rate the disk of {first.Name} is full in {Age(left)}" : ""),
+            Cause = $"their sweeps are held up by {List(awaited)}",
+            Next = $"Bring {List(awaited)} back. For a node that is lost for good: `coterie replace` or `coterie remove`.",
+        };
+    }
+
+    /// <summary>Null if the disk does not fill within ten years.</summary>
+    private static double? SecondsUntilFull(StatusReport report) =>
+        report.FreeBytes / report.GrowthBytesPerSecond is >= 0 and < 3_650.0 * TimeSpan.SecondsPerDay and var seconds ? seconds : null;
 
     private static IEnumerable<Finding> Feeds(ClusterSurvey survey) =>
         from one in survey.Answering

@@ -14,6 +14,9 @@ internal sealed class NodeHistory(Func<NodeReading> read, TimeProvider time) : B
 {
     public static readonly TimeSpan Period = TimeSpan.FromSeconds(10);
 
+    /// <summary>The store grows in steps, so a rate needs samples over at least this time.</summary>
+    private const double GrowthSecondsMin = 60;
+
     private readonly TrackedLock _gate = new();
     private readonly Queue<(long At, HistorySample Sample)> _samples = new();
     private (long At, NodeReading Reading)? _before;
@@ -32,6 +35,11 @@ internal sealed class NodeHistory(Func<NodeReading> read, TimeProvider time) : B
             return new HistoryReport(Period.TotalSeconds, [.. _samples.Select(one => one.Sample with { SecondsAgo = Math.Round(time.GetElapsedTime(one.At).TotalSeconds, 1) })]);
         }
     }
+
+    /// <summary>The growth of the store over the whole history, in bytes a second. Null while the history is too short.</summary>
+    public double? DiskGrowth() => Report().Samples is [var first, .., var last] && first.SecondsAgo - last.SecondsAgo >= GrowthSecondsMin
+        ? Math.Round((last.DiskBytes - first.DiskBytes) / (first.SecondsAgo - last.SecondsAgo))
+        : null;
 
     /// <summary>Records a sample. The first call records nothing: it only reads the counters as a baseline for the next call.</summary>
     internal void Sample()

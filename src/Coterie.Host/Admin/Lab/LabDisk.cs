@@ -15,6 +15,8 @@ internal sealed class LabDisk(IStorageEngine engine, TimeProvider time) : IStora
 
     public bool IsRunningFull => engine.IsRunningFull;
 
+    public long? FreeBytes => engine.FreeBytes;
+
     public bool IsFull => engine.IsFull;
 
     /// <summary>Sets the delay of each later sync. A sync that has begun keeps its delay.</summary>

@@ -63,7 +63,7 @@ internal sealed class NodeMeter : IDisposable
             "coterie.clock_offset_seconds", () => node.Time.WallClockError.TotalSeconds, null,
             "How far this node's clock is ahead of the other nodes' clocks; negative if it is behind");
         Gauge("floors_ahead", "Tables that refuse writes until coterie reset-floors is run", () => node.Deletes?.Index.FloorsAhead ?? 0);
-        Gauge("time_confirmed", "1 while a majority confirms this node's time; otherwise it sweeps nothing", () => node.Time.IsConfirmed ? 1 : 0);
+        Gauge("time_confirmed", "1 while a majority confirms this node's time; otherwise most sweeps stop", () => node.Time.IsConfirmed ? 1 : 0);
         _meter.CreateObservableGauge("coterie.sick", SickByCause, null, "1 while this node is sick for that cause");
         Gauge("metadata_epoch", "Epoch of the cluster metadata that this node has", () => node.Metadata.Epoch.Value);
         _meter.CreateObservableGauge("coterie.node.up", NodesUp, null, "Whether this node sees the other node as alive");

@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using Coterie.Replica.Deletes;
 
 namespace Coterie.Host.Admin;
 
@@ -44,6 +45,15 @@ public sealed record StatusReport(
 
     /// <summary>The reporting node's disk: "nearly full" or "full"; null if it has room.</summary>
     public string? Disk { get; init; }
+
+    /// <summary>The free space on the reporting node's disk. Null if it is unknown, and from versions up to 0.11.0.</summary>
+    public long? FreeBytes { get; init; }
+
+    /// <summary>How fast the node's store has grown in the last 15 minutes. Null in its first minute, and from versions up to 0.11.0.</summary>
+    public double? GrowthBytesPerSecond { get; init; }
+
+    /// <summary>The tables whose sweeps wait for members that are down. Null from versions up to 0.11.0.</summary>
+    public IReadOnlyList<HeldSweepReport>? HeldSweeps { get; init; }
 
     /// <summary>When the reporting node's certificate or one of its issuers expires. Null if it has no certificate.</summary>
     public DateTimeOffset? CertificateEnds { get; init; }
@@ -125,6 +135,14 @@ public sealed record HintsReport(long Count, long Bytes, double OldestSeconds);
 /// <summary>The writes that the reporting node has stored and that are not in their table's change feed yet.</summary>
 /// <param name="OldestSeconds">How long the oldest has waited, at most since the node's start. 0 if there are none.</param>
 public sealed record FeedReport(string Keyspace, string Table, long Writes, double OldestSeconds);
+
+/// <summary>A table in which the reporting node keeps expired or deleted data that it would otherwise have removed.</summary>
+/// <param name="Awaited">The ids of the members that the sweeps wait for.</param>
+public sealed record HeldSweepReport(string Keyspace, string Table, IReadOnlyList<string> Awaited)
+{
+    internal static HeldSweepReport Of(HeldSweep held) =>
+        new(held.Keyspace, held.Table, [.. held.Awaited.Select(static node => node.ToString())]);
+}
 
 public sealed record TableReport(string Keyspace, string Table, IReadOnlyList<PairReport> Pairs);
 

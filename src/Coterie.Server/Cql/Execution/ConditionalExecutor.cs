@@ -36,6 +36,7 @@ internal sealed class ConditionalExecutor(CqlServices services)
         foreach (var (plan, values) in statements)
         {
             LeaderBasedRules.CheckStatement(keyspace, plan.GivesTimestamp(values));
+            CqlServices.CheckTimeOfWrite(request.Parameters, plan.Table);
             values.BeginExecution(services.Time.GetUtcNow());
         }
 

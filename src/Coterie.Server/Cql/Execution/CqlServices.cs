@@ -1,4 +1,6 @@
 using Coterie.Coordinator.Batches;
+using Coterie.Model.Schema;
+using Coterie.Protocol;
 using Coterie.Server.Cql.Connections;
 using Coterie.Server.Cql.Messages;
 using Coterie.Server.Cql.Prepared;
@@ -16,6 +18,15 @@ internal sealed record CqlServices(
 
     /// <summary>The time, in seconds, against which this request evaluates TTLs. Null to use the node's clock.</summary>
     public int? NowSecondsOf(QueryParameters parameters) => parameters.NowInSeconds ?? (int?)ExpiryTime?.GetUtcNow().ToUnixTimeSeconds();
+
+    /// <summary>Refuses a write to a table with <c>max_ttl</c> that brings its own time, by which its cells could live longer.</summary>
+    public static void CheckTimeOfWrite(QueryParameters parameters, TableSchema table)
+    {
+        if (parameters.NowInSeconds is not null && table.Options.MaxTimeToLiveSeconds > 0)
+        {
+            throw ClientErrorException.Invalid($"A write to {table.Keyspace}.{table.Name} cannot set now_in_seconds: the table has max_ttl");
+        }
+    }
 
     /// <summary>Compiles a statement. A large plan is charged to the request, first by an estimate, then by its actual size.</summary>
     public CompiledStatement Compile(string text, string? keyspace, ClientRequest request)

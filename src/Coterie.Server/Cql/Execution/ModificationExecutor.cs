@@ -38,6 +38,7 @@ internal sealed class ModificationExecutor(CqlServices services, ConditionalExec
         var plan = (ModificationPlan)compiled.Plan;
         var keyspace = KeyspaceOf(compiled);
         LeaderBasedRules.CheckStatement(keyspace, plan.GivesTimestamp(values));
+        CqlServices.CheckTimeOfWrite(request.Parameters, plan.Table);
         values.BeginExecution(services.Time.GetUtcNow());
         List<PartitionRows>? prior = null;
         foreach (var command in PriorReads(request, plan, values))

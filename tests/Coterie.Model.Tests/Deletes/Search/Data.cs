@@ -17,8 +17,11 @@ internal sealed class Data
     /// <summary>Whether the data contains the delete.</summary>
     public required bool HasDelete { get; init; }
 
-    /// <summary>Whether a read of this replica alone would return the deleted value.</summary>
-    public required bool ShowsDeleted { get; init; }
+    /// <summary>Whether a read of this replica alone would return the deleted value, unless that has expired.</summary>
+    public bool ShowsDeleted => ShowsDeletedUntil > 0;
+
+    /// <summary>The time in milliseconds until which such a read returns the deleted value; 0 if it never does.</summary>
+    public required long ShowsDeletedUntil { get; init; }
 
     public required long OldestPurgeable { get; init; }
 
@@ -44,9 +47,12 @@ internal sealed class DataTable
 
     public Data Nothing { get; }
 
-    public Data Value(byte value) => Of([], Row((ref RowWriter writer) => writer.SimpleColumn(new ColumnId(0), new Cell
+    /// <param name="expiry">The default value if it does not expire.</param>
+    public Data Value(byte value, CreationTime expiry = default) => Of([], Row((ref RowWriter writer) => writer.SimpleColumn(new ColumnId(0), new Cell
     {
-        Kind = CellKind.Plain,
+        Kind = expiry == default ? CellKind.Plain : CellKind.Expiring,
+        ExpiresAtSeconds = expiry.Milliseconds / 1000,
+        TtlSeconds = expiry == default ? 0 : 1,
         Timestamp = new WriteTimestamp(DeletedTimestamp),
         Value = [value],
     })));
@@ -166,19 +172,22 @@ internal sealed class DataTable
     {
         var deletion = header.Length == 0 ? Deletion.None : new RowReader(header).RowDeletion;
         var hasDelete = !deletion.IsNone;
-        var shows = false;
+        var showsUntil = 0L;
         if (row.Length > 0)
         {
             var reader = new RowReader(row);
             while (reader.MoveNext())
             {
                 hasDelete |= reader.Cell.Timestamp.Microseconds == DeleteTimestamp;
-                shows |= reader.Cell.Kind == CellKind.Plain && reader.Cell.Value[0] == DeletedValue && !deletion.Shadows(reader.Cell.Timestamp);
+                if (reader.Cell.Value is [DeletedValue] && !deletion.Shadows(reader.Cell.Timestamp))
+                {
+                    showsUntil = reader.Cell.Kind == CellKind.Plain ? long.MaxValue : reader.Cell.ExpiresAtSeconds * 1000;
+                }
             }
         }
 
         var oldest = Math.Min(header.Length == 0 ? long.MaxValue : RowPurge.OldestPurgeable(header), row.Length == 0 ? long.MaxValue : RowPurge.OldestPurgeable(row));
-        return new Data { Header = header, Row = row, HasDelete = hasDelete, ShowsDeleted = shows, OldestPurgeable = oldest };
+        return new Data { Header = header, Row = row, HasDelete = hasDelete, ShowsDeletedUntil = showsUntil, OldestPurgeable = oldest };
     }
 
     private delegate void WriteRow(ref RowWriter writer);

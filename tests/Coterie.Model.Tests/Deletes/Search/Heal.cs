@@ -8,8 +8,8 @@ internal static class Heal
 
     public static string? Wrong(World world, State state, Scene scene)
     {
-        // Check only between exchanges, and only after the delete has been created.
-        if (state.Session is not null || state.DeleteFormed < 0)
+        // Check only between exchanges, and only after the delete has been created and any proposal applied.
+        if (state.Session is not null || state.DeleteFormed < 0 || state.HoldsProposal)
         {
             return null;
         }

@@ -125,4 +125,19 @@ public enum Rule
 
     /// <summary>In a table that sweeps early, tombstones are postdated by the grace period.</summary>
     EarlyPostdates,
+
+    /// <summary>A table with <c>max_ttl</c> refuses a value without a TTL.</summary>
+    TimedNeedsTtl,
+
+    /// <summary><c>max_ttl</c> never changes, so no part of the cluster accepts a value with a longer TTL.</summary>
+    TimedNeverChanges,
+
+    /// <summary>A timed horizon lags by the clock skews, as well as by <c>max_ttl</c>.</summary>
+    TimedSkews,
+
+    /// <summary>Only a confirmed time moves a horizon.</summary>
+    TimedNeedsConfirmedTime,
+
+    /// <summary>A pending proposal does not hold a timed floor back, so it is applied behind that floor once it has expired.</summary>
+    TimedAppliesProposals,
 }

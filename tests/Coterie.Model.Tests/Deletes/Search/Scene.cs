@@ -48,6 +48,12 @@ public sealed record Scene(string Name)
     /// <summary>The value is part of a logged batch, which is held until a replica has taken the value.</summary>
     public bool Batch { get; init; }
 
+    /// <summary>The table has a <c>max_ttl</c>, with which the value is written. Each replica may move its horizon by time.</summary>
+    public bool Timed { get; init; }
+
+    /// <summary>The value is a decided conditional write, which the first replica has accepted and has yet to apply.</summary>
+    public bool Proposal { get; init; }
+
     /// <summary>The hours at which events happen. Hours at which nothing new can happen are omitted.</summary>
     public IReadOnlyList<int> Hours { get; init; } = [0, 1, 5, 6];
 

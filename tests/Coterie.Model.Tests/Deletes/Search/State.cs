@@ -55,6 +55,9 @@ internal sealed record State(Replica First, Replica Second, Replica Third)
     /// <summary>Whether a member holds the value in a logged batch.</summary>
     public bool HoldsBatch { get; init; }
 
+    /// <summary>Whether the first replica holds the value as a pending proposal, which keeps its exchanges from raising cuts.</summary>
+    public bool HoldsProposal { get; init; }
+
     public Session? Session { get; init; }
 
     public Carried? ReadRepair { get; init; }

@@ -19,6 +19,7 @@ internal sealed class World(Scene scene, Rule leftOut)
     private const int WrongHour = 10;
     private const int ResetHour = 1;
     private const int LongGraceHours = 10;
+    private const int MaxTtlHours = 2;
 
     private static readonly TableOptions OrdinaryTable = new() { GcGrace = TimeSpan.FromMilliseconds(Hour) };
 
@@ -33,10 +34,14 @@ internal sealed class World(Scene scene, Rule leftOut)
 
     public DataTable Data => _data;
 
-    private DeletionRules Rules { get; } = DeletionRules.Of(
-        new TableSchema("k", "t", Guid.Empty, default, [], scene.Early ? EarlyTable : OrdinaryTable), TimeSpan.FromMilliseconds(Hour));
+    private DeletionRules Rules { get; } = RulesOf(scene, skewHours: 1);
 
     private int ValueFormed => scene.FastClock ? 1 : scene.ValueFormed;
+
+    /// <summary>The value that is deleted.</summary>
+    private Data Value => field ??= !scene.Timed || leftOut == Rule.TimedNeedsTtl
+        ? _data.Value(DataTable.DeletedValue)
+        : _data.Value(DataTable.DeletedValue, Time(ValueFormed + (leftOut == Rule.TimedNeverChanges ? LongGraceHours : MaxTtlHours)));
 
     public State Start()
     {
@@ -47,6 +52,7 @@ internal sealed class World(Scene scene, Rule leftOut)
             Broken = scene.Broken,
             Losses = scene.Losses,
             HoldsBatch = scene.Batch,
+            HoldsProposal = scene.Proposal,
         };
     }
 
@@ -70,6 +76,11 @@ internal sealed class World(Scene scene, Rule leftOut)
             if (Sweep(state, replica) is { } swept)
             {
                 yield return ($"{replica} sweeps", swept);
+            }
+
+            if (scene.Timed)
+            {
+                yield return ($"{replica} moves its horizon by time", AdvanceByTime(state, replica));
             }
 
             if (scene.Reset && state.Hour >= ResetHour)
@@ -100,9 +111,16 @@ internal sealed class World(Scene scene, Rule leftOut)
             return "a logged batch is refused within the grace period";
         }
 
+        if (state.HoldsProposal && IsProposalRefused(state))
+        {
+            return "a decided conditional write is refused";
+        }
+
+        // The slowest clock shows the state's hour.
+        var now = state.Hour * Hour;
         for (var i = 0; i < Replicas; i++)
         {
-            if (state.Swept && state[i].Data.ShowsDeleted)
+            if (state.Swept && state[i].Data.ShowsDeletedUntil > now)
             {
                 return $"the delete has been swept, and the value is visible at {i}";
             }
@@ -114,7 +132,7 @@ internal sealed class World(Scene scene, Rule leftOut)
 
             for (var j = i + 1; j < Replicas && BitOperations.PopCount((uint)state.Acknowledged) >= 2; j++)
             {
-                if (Answers(state[i]) && Answers(state[j]) && _data.Merge(Seen(state[i]), Seen(state[j])).ShowsDeleted)
+                if (Answers(state[i]) && Answers(state[j]) && _data.Merge(Seen(state[i]), Seen(state[j])).ShowsDeletedUntil > now)
                 {
                     return $"the delete was acknowledged, and a read of {i} and {j} finds the value";
                 }
@@ -166,6 +184,26 @@ internal sealed class World(Scene scene, Rule leftOut)
     };
 
     public State ResetAll(State state) => scene.Reset ? Enumerable.Range(0, Replicas).Aggregate(state, Reset) : state;
+
+    private static DeletionRules RulesOf(Scene scene, int skewHours)
+    {
+        var options = scene.Early ? EarlyTable : OrdinaryTable;
+        options = scene.Timed ? options with { GcGrace = EarlyTable.GcGrace, MaxTimeToLiveSeconds = (int)(MaxTtlHours * Hour / 1000) } : options;
+        return DeletionRules.Of(new TableSchema("k", "t", Guid.Empty, default, [], options), TimeSpan.FromMilliseconds(skewHours * Hour));
+    }
+
+    private State AdvanceByTime(State state, int replica)
+    {
+        var before = state[replica];
+        var now = Time(leftOut == Rule.TimedNeedsConfirmedTime ? WrongHour : Clock(state, replica));
+        var (horizon, floor) = (leftOut == Rule.TimedSkews ? RulesOf(scene, skewHours: 0) : Rules).BoundsByTime(now);
+        return state.With(replica, before with { Group = before.Group.Reached(horizon), Floor = Math.Max(before.Floor, floor.Milliseconds / Hour) });
+    }
+
+    /// <summary>The check of <c>HorizonIndex.MayResurrect</c>.</summary>
+    private bool IsProposalRefused(State state) =>
+        (leftOut == Rule.TimedAppliesProposals || !Rules.HasExpired(Time(ValueFormed), Clock(state, ValueCoordinator) * Hour))
+        && Rules.IsBehindHorizon(Time(ValueFormed), state[ValueCoordinator].Group);
 
     private State Reset(State state, int replica)
     {
@@ -227,9 +265,15 @@ internal sealed class World(Scene scene, Rule leftOut)
             yield return ("another value is written, with an old timestamp", state with { LaterFormed = Clock(state, ValueCoordinator) });
         }
 
+        if (state.HoldsProposal)
+        {
+            var applied = state[ValueCoordinator] with { Data = _data.Merge(state[ValueCoordinator].Data, Value) };
+            yield return ("the proposal is applied", state.With(ValueCoordinator, applied) with { HoldsProposal = false });
+        }
+
         for (var replica = 0; replica < Replicas; replica++)
         {
-            if (Deliver(state, replica, _data.Value(DataTable.DeletedValue), ValueFormed) is { } written)
+            if (Deliver(state, replica, Value, ValueFormed) is { } written)
             {
                 yield return ($"{replica} takes the value", written with { HoldsBatch = false });
             }
@@ -490,6 +534,11 @@ internal sealed class World(Scene scene, Rule leftOut)
         if (leftOut == Rule.FloorFirst)
         {
             state = RaiseFloor(RaiseFloor(state, session.Driver, session.Begun), session.Peer, session.Begun);
+        }
+
+        if (state.HoldsProposal && (session.Driver == ValueCoordinator || session.Peer == ValueCoordinator))
+        {
+            return state with { Session = null };
         }
 
         state = Ended(Ended(state, session.Driver, session.Peer, session), session.Peer, session.Driver, session);
