@@ -95,6 +95,20 @@ public sealed class LeafTrackingTests
     }
 
     [Fact]
+    public async Task A_sweep_supplies_no_hash_for_a_leaf_that_was_joined_since_it_was_chosen()
+    {
+        await using var replica = await HashedAsync();
+        var views = replica.Leaves.Survey.From(Key(7), 2);
+        await WriteAsync(replica, new LeafJoin(replica.Leaves, [views[0].Leaf, views[1].Leaf]));
+
+        var sweep = new Sweep(replica, 7, views[0]);
+        await WriteAsync(replica, sweep);
+
+        AssertHashIsTrue(replica);
+        Assert.False(sweep.WasUnchanged);
+    }
+
+    [Fact]
     public async Task A_write_that_a_full_disk_refused_changes_no_hash()
     {
         await using var replica = await HashedAsync();
@@ -298,10 +312,14 @@ public sealed class LeafTrackingTests
     }
 
     /// <summary>Removes a row and, like a sweep, supplies its leaf's new hash.</summary>
-    private sealed class Sweep(TreeFixture replica, int id)
-        : OptimisticWrite(replica.Leaves, replica.Leaves.Survey.BasisOf(Key(id), [.. Key(id), 0]))
+    /// <param name="view">The row's leaf. The basis and the new hash both come from it, since a join may replace it at any time.</param>
+    private sealed class Sweep(TreeFixture replica, int id, LeafView view)
+        : OptimisticWrite(replica.Leaves, new LeafBasis([(view.Leaf, view.LastBatch)]))
     {
-        private readonly Leaf _leaf = LeafOf(replica, id).Leaf;
+        public Sweep(TreeFixture replica, int id)
+            : this(replica, id, LeafOf(replica, id))
+        {
+        }
 
         public override int Bytes => 1;
 
@@ -310,7 +328,7 @@ public sealed class LeafTrackingTests
             var row = new System.Buffers.ArrayBufferWriter<byte>();
             if (StoredRows.TryGet(replica.Engine, Key(id), row))
             {
-                var remainder = new LeafRemainder(_leaf);
+                var remainder = new LeafRemainder(view.Leaf);
                 remainder.Replace(Key(id), row.WrittenSpan, []);
                 batch.Delete(StorageArea.Data, Key(id));
                 LeafAfter = remainder.ToLeaf();
