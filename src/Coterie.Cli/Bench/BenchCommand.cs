@@ -20,13 +20,13 @@ internal static class BenchCommand
             DefaultValueFactory = _ => BenchWorkload.Write,
         };
         var consistency = new Option<string>("--consistency") { Description = "The consistency level", HelpName = "LEVEL", DefaultValueFactory = _ => "QUORUM" };
-        var connections = new Option<int>("--connections") { Description = "Connections, spread over all nodes", HelpName = "C", DefaultValueFactory = _ => 12 };
-        var inFlight = new Option<int>("--in-flight") { Description = "Requests in flight on each connection", HelpName = "K", DefaultValueFactory = _ => 32 };
+        var connections = NumberOption.Of("--connections", "C", "Connections, spread over all nodes", 12, 1, 10_000);
+        var inFlight = NumberOption.Of("--in-flight", "K", "Requests in flight on each connection", 32, 1, short.MaxValue);
         var rate = new Option<string>("--rate") { Description = "Requests per second across all connections, or max", HelpName = "R", DefaultValueFactory = _ => Max };
-        var seconds = new Option<double>("--seconds") { Description = "How long to measure", HelpName = "S", DefaultValueFactory = _ => 10 };
-        var warmup = new Option<double>("--warmup") { Description = "Seconds of the same load before measuring", HelpName = "S", DefaultValueFactory = _ => 3 };
-        var valueBytes = new Option<int>("--value-bytes") { Description = "The size of each value in bytes", HelpName = "N", DefaultValueFactory = _ => 100 };
-        var rows = new Option<long>("--rows") { Description = "How many rows to write or read, chosen uniformly", HelpName = "N", DefaultValueFactory = _ => 10_000 };
+        var seconds = NumberOption.Of("--seconds", "S", "How long to measure", 10.0, 0.1, 86_400);
+        var warmup = NumberOption.Of("--warmup", "S", "Seconds of the same load before measuring", 3.0, 0, 3_600);
+        var valueBytes = NumberOption.Of("--value-bytes", "N", "The size of each value in bytes", 100, 1, 1_000_000);
+        var rows = NumberOption.Of("--rows", "N", "How many rows to write or read, chosen uniformly", 10_000L, 1, 1_000_000_000);
         var leaderBased = new Option<bool>("--leader-based") { Description = "Use a leader-based keyspace" };
         var contact = new Option<string>("--contact") { Description = "Any node", HelpName = "HOST[:PORT]", DefaultValueFactory = _ => "127.0.0.1" };
         var json = new Option<bool>("--json") { Description = "Print JSON" };
@@ -43,13 +43,13 @@ internal static class BenchCommand
             var settings = new BenchSettings(
                 result.GetValue(workload),
                 ConsistencyLevelNames.TryParse(result.GetValue(consistency)!, out var level) ? level : Bad<ConsistencyLevel>(problems, "--consistency", ConsistencyLevelNames.All),
-                InRange(problems, "--connections", result.GetValue(connections), 1, 10_000),
-                InRange(problems, "--in-flight", result.GetValue(inFlight), 1, short.MaxValue),
+                result.GetValue(connections),
+                result.GetValue(inFlight),
                 ParseRate(problems, result.GetValue(rate)!),
-                TimeSpan.FromSeconds(InRange(problems, "--seconds", result.GetValue(seconds), 0.1, 86_400)),
-                TimeSpan.FromSeconds(InRange(problems, "--warmup", result.GetValue(warmup), 0, 3_600)),
-                InRange(problems, "--value-bytes", result.GetValue(valueBytes), 1, 1_000_000),
-                InRange(problems, "--rows", result.GetValue(rows), 1L, 1_000_000_000L),
+                TimeSpan.FromSeconds(result.GetValue(seconds)),
+                TimeSpan.FromSeconds(result.GetValue(warmup)),
+                result.GetValue(valueBytes),
+                result.GetValue(rows),
                 result.GetValue(leaderBased),
                 result.GetValue(contact)!) { Credentials = Login(server, result, problems) };
             if (result.GetValue(limit) && (settings.LeaderBased || settings.Workload.Checked() is not null))
@@ -91,23 +91,13 @@ internal static class BenchCommand
 
     private static double? ParseRate(List<string> problems, string text) =>
         text == Max ? null
-        : double.TryParse(text, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var rate) ? InRange(problems, "--rate", rate, 0.1, 100_000_000)
-        : Bad<double?>(problems, "--rate", $"a number, or {Max}");
+        : double.TryParse(text, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var rate)
+            && rate is >= 0.1 and <= 100_000_000 ? rate
+        : Bad<double?>(problems, "--rate", $"a number from 0.1 to 100000000, or {Max}");
 
     private static T? Bad<T>(List<string> problems, string option, string expected)
     {
         problems.Add($"{option} must be one of: {expected}");
         return default;
-    }
-
-    private static T InRange<T>(List<string> problems, string option, T value, T least, T most)
-        where T : IComparable<T>
-    {
-        if (value.CompareTo(least) < 0 || value.CompareTo(most) > 0)
-        {
-            problems.Add($"{option} must be from {least} to {most}");
-        }
-
-        return value;
     }
 }

@@ -19,11 +19,11 @@ internal static class RegionsLabCommand
     public static Command Create()
     {
         var usual = RegionSettings.Default;
-        var roundTrip = Number(
+        var roundTrip = NumberOption.Of(
             "--round-trip", "MS", "Milliseconds of a round trip between the regions", usual.RoundTrip.TotalMilliseconds, 0, 400);
-        var rate = Number("--rate", "R", "Writes per second in each region, at each of the two levels", usual.Rate, 1, 5_000);
-        var calm = Number("--calm", "S", "Seconds before the cut", usual.Calm.TotalSeconds, 0.1, 600);
-        var down = Number("--down", "S", "Seconds that the cut lasts", usual.Down.TotalSeconds, 0.1, 600);
+        var rate = NumberOption.Of("--rate", "R", "Writes per second in each region, at each of the two levels", usual.Rate, 1, 5_000);
+        var calm = NumberOption.Of("--calm", "S", "Seconds before the cut", usual.Calm.TotalSeconds, 0.1, 600);
+        var down = NumberOption.Of("--down", "S", "Seconds that the cut lasts", usual.Down.TotalSeconds, 0.1, 600);
         var json = new Option<bool>("--json") { Description = "Print JSON" };
         var command = new Command("regions", "Cut two distant regions apart under local and global writes, and let them catch up")
         {
@@ -37,19 +37,6 @@ internal static class RegionsLabCommand
                 TimeSpan.FromSeconds(result.GetValue(down))),
             result.GetValue(json)));
         return command;
-    }
-
-    private static Option<double> Number(string name, string helpName, string description, double usual, double least, double most)
-    {
-        var option = new Option<double>(name) { Description = description, HelpName = helpName, DefaultValueFactory = _ => usual };
-        option.Validators.Add(result =>
-        {
-            if (result.Tokens is [var token] && double.TryParse(token.Value, out var value) && !(value >= least && value <= most))
-            {
-                result.AddError(FormattableString.Invariant($"{name} must be from {least} to {most}"));
-            }
-        });
-        return option;
     }
 
     private static async Task<int> RunAsync(RegionSettings settings, bool json)
