@@ -213,28 +213,8 @@ internal sealed class BenchCluster : IAsyncDisposable
     }
 
     /// <summary>The sum of a metric over all its labels and all running nodes, or the given one.</summary>
-    public async Task<double> MetricAsync(string name, int? node = null)
-    {
-        var sum = 0.0;
-        for (var i = 0; i < 3; i++)
-        {
-            if (_processes[i] is null || (node ?? i) != i)
-            {
-                continue;
-            }
-
-            var text = await _http.GetStringAsync($"http://{_nodes[i].Admin}/metrics");
-            foreach (var line in text.Split('\n'))
-            {
-                if (line.StartsWith(name, StringComparison.Ordinal) && line[name.Length] is ' ' or '{')
-                {
-                    sum += double.Parse(line[(line.LastIndexOf(' ') + 1)..], CultureInfo.InvariantCulture);
-                }
-            }
-        }
-
-        return sum;
-    }
+    public Task<double> MetricAsync(string name, int? node = null) =>
+        NodeMetrics.SumAsync(_http, _nodes.Where((_, i) => _processes[i] is not null && (node ?? i) == i), name);
 
     /// <summary>Waits until no node has a dirty Merkle tree leaf (one written to since it was last hashed).</summary>
     public async Task SettleAsync()

@@ -35,6 +35,13 @@ internal static class NodeMetrics
         }
     }
 
+    /// <summary>The sum of a metric over all its labels and these nodes.</summary>
+    public static async Task<double> SumAsync(HttpClient http, IEnumerable<NodeConfiguration> nodes, string name) =>
+        (await Task.WhenAll(nodes.Select(node => http.GetStringAsync($"http://{node.Admin}/metrics"))))
+            .SelectMany(static page => page.Split('\n'))
+            .Where(line => line.StartsWith(name, StringComparison.Ordinal) && line[name.Length] is ' ' or '{')
+            .Sum(static line => double.Parse(line.AsSpan(line.LastIndexOf(' ')), CultureInfo.InvariantCulture));
+
     /// <summary>Waits until a running node passes its readiness probe.</summary>
     public static Task ReadyAsync(NodeConfiguration node) => Until.TrueAsync($"{node.Admin} is ready", async () =>
     {

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.Globalization;
 using System.Net.Http.Json;
 using System.Text.Json.Nodes;
 using Coterie.Clients;
@@ -51,11 +50,7 @@ internal sealed class TwoRegions : IAsyncDisposable
     }));
 
     /// <summary>The sum of a metric over all its labels and all nodes.</summary>
-    public async Task<double> MetricAsync(string name) =>
-        (await Task.WhenAll(_nodes.Select(node => _http.GetStringAsync($"http://{node.Admin}/metrics"))))
-            .SelectMany(static page => page.Split('\n'))
-            .Where(line => line.StartsWith(name, StringComparison.Ordinal) && line[name.Length] is ' ' or '{')
-            .Sum(static line => double.Parse(line.AsSpan(line.LastIndexOf(' ')), CultureInfo.InvariantCulture));
+    public Task<double> MetricAsync(string name) => NodeMetrics.SumAsync(_http, _nodes, name);
 
     public async ValueTask DisposeAsync()
     {
