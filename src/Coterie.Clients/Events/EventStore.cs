@@ -64,7 +64,8 @@ public sealed class EventStore<T>(CoterieClient db, JsonTypeInfo<T> json, string
 
         await Scheduling.LeaveContext();
         var after = expectedVersion ?? await Table.VersionAsync(stream, cancellationToken);
-        return await SettleAsync(stream, texts, after, isExpected: expectedVersion is not null, id ?? NewId(), cancellationToken);
+        id ??= db.Runner.Topology.Environment.NewId();
+        return await SettleAsync(stream, texts, after, isExpected: expectedVersion is not null, id.Value, cancellationToken);
     }
 
     /// <summary>Returns the version of a stream's last event; 0 if it has none.</summary>
@@ -155,12 +156,5 @@ public sealed class EventStore<T>(CoterieClient db, JsonTypeInfo<T> json, string
 
         UnknownOutcomeException Unknown(Exception cause) =>
             new($"The events may be stored; repeat the call with the id {id}. {cause.Message}", cause);
-    }
-
-    private Guid NewId()
-    {
-        Span<byte> bytes = stackalloc byte[16];
-        db.Runner.Topology.Environment.Random.NextBytes(bytes);
-        return new Guid(bytes);
     }
 }

@@ -182,9 +182,8 @@ public sealed class FeedProcessor<[DynamicallyAccessedMembers(TypeShape.Members)
     private async Task<LeaseTable> OpenAsync(bool rebuilds, bool hasRun, CancellationToken cancellationToken)
     {
         var shards = await feed.ShardsAsync(cancellationToken);
-        var id = new byte[16];
-        Topology.Environment.Random.NextBytes(id);
-        var leases = new LeaseTable(feed.Db, Leases, name, await feed.KnownTableIdAsync(cancellationToken), new Guid(id));
+        var id = Topology.Environment.NewId();
+        var leases = new LeaseTable(feed.Db, Leases, name, await feed.KnownTableIdAsync(cancellationToken), id);
         var stored = await leases.ReadAsync(cancellationToken);
         var hasNames = await HasNamesAsync(cancellationToken);
         var earlier = stored.Count == 0 ? await leases.FindEarlierAsync(Followed, hasNames, cancellationToken) : null;

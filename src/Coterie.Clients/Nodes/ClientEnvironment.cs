@@ -34,6 +34,14 @@ internal sealed record ClientEnvironment(TimeProvider Time, Random Random, Func<
     public static (string Host, int Port) Split(string text, int defaultPort) =>
         text.Split(':') is [var host, var digits] && ushort.TryParse(digits, out var port) ? (host, port) : (text, defaultPort);
 
+    /// <summary>Returns a random id. It is drawn from <see cref="Random"/>, so that a simulation's seed decides it.</summary>
+    public Guid NewId()
+    {
+        Span<byte> bytes = stackalloc byte[16];
+        Random.NextBytes(bytes);
+        return new Guid(bytes);
+    }
+
     /// <summary>Returns the addresses of a contact point. Those of a host name carry that name, for the check of certificates.</summary>
     /// <exception cref="IOException">The name does not resolve.</exception>
     public async Task<IPEndPoint[]> ResolveAsync(string contactPoint, int port, CancellationToken cancellationToken)

@@ -249,9 +249,7 @@ internal sealed class Execution
         if (Request.IsIncrement && _history?.Id is null && !MayBeApplied && Topology.IsCoterie && _options.SafeToRepeat != false
             && Request.IsOfOnePartition(token) && !_runner.HotRows.Has(Request.Shape.Tables[0], token))
         {
-            Span<byte> id = stackalloc byte[16];
-            Topology.Environment.Random.NextBytes(id);
-            (Past.Id, Past.Token) = (new Guid(id), token);
+            (Past.Id, Past.Token) = (Topology.Environment.NewId(), token);
             frame.Clear();
             Request.Write(frame, parameters with { Payload = parameters.Payload with { Id = Past.Id } });
         }
