@@ -9,7 +9,7 @@ internal static class TakeOverLosses
 {
     /// <param name="datacenter">The data centre that is given up; null if there is none.</param>
     public static IEnumerable<string> Of(
-        RecoveryReport report, IReadOnlyList<PeerReport> nodes, IReadOnlyList<PeerReport> gone, string? datacenter = null)
+        RecoveryReport report, IReadOnlyList<PeerReport> nodes, IReadOnlyList<PeerReport> gone, string? datacenter)
     {
         if (gone.Count > 0)
         {

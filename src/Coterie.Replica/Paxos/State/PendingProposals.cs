@@ -162,7 +162,7 @@ public sealed class PendingProposals : IDisposable
     /// <summary>Returns the tokens whose proposals were pending at the given time (<see cref="TimeProvider.GetTimestamp"/>) and still are. This replica's rows
     /// at those tokens may lack an acknowledged write.</summary>
     /// <param name="isOfDatacenter">Leaves out proposals at SERIAL that cannot end, as when the other data centres are cut off.</param>
-    public IReadOnlyList<(StorageId Table, Token Token)> PendingSince(long moment, bool isOfDatacenter = false)
+    public IReadOnlyList<(StorageId Table, Token Token)> PendingSince(long moment, bool isOfDatacenter)
     {
         if (_isEmpty)
         {
