@@ -18,6 +18,9 @@ internal sealed partial class AccountJson : JsonSerializerContext;
 /// <summary>Gives each test an event store in a keyspace of its own.</summary>
 public abstract class EventFixture(Database database, bool isLeaderBased) : IAsyncLifetime
 {
+    /// <summary>The options of <see cref="Db"/>, for further clients of its keyspace.</summary>
+    protected CoterieClientOptions Options { get; } = database.Options();
+
     protected CoterieClient Db { get; private set; } = null!;
 
     protected EventStore<AccountEvent> Store { get; private set; } = null!;
@@ -25,10 +28,9 @@ public abstract class EventFixture(Database database, bool isLeaderBased) : IAsy
     public async ValueTask InitializeAsync()
     {
         Assert.SkipUnless(database.IsCoterie, "Only Coterie has feeds");
-        var options = database.Options();
-        options.Keyspace = $"events_{Guid.NewGuid():N}";
-        Db = new CoterieClient(options);
-        var create = $"CREATE KEYSPACE {options.Keyspace} WITH replication = {{'class': 'SimpleStrategy', 'replication_factor': 1}}";
+        Options.Keyspace = $"events_{Guid.NewGuid():N}";
+        Db = new CoterieClient(Options);
+        var create = $"CREATE KEYSPACE {Options.Keyspace} WITH replication = {{'class': 'SimpleStrategy', 'replication_factor': 1}}";
         await Db.ExecuteAsync(CqlStatement.FromText(create + (isLeaderBased ? " AND consistency = 'global'" : "")), Cancel);
         Store = new EventStore<AccountEvent>(Db, AccountJson.Default.AccountEvent) { Shards = 1 };
         await Store.CreateTableAsync(Cancel);

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Coterie.Clients.Events;
+using Coterie.Clients.Feeds;
 
 namespace Coterie.Clients.Tests;
 
@@ -61,6 +62,46 @@ public abstract class EventSubscriptionTests(Database database, bool isLeaderBas
         await WaitAsync("a", 4);
         Assert.Equal([1, 2, 3, 4], VersionsOf("a"));
         await UntilAsync(async () => !await _subscription.ParkedAsync().AnyAsync());
+    }
+
+    [Fact]
+    public async Task A_stream_that_is_no_longer_listed_as_parked_skips_no_record_although_the_answer_was_lost()
+    {
+        var link = new FaultyLink();
+        await using var db = link.Connect(Options);
+        var store = new EventStore<AccountEvent>(db, AccountJson.Default.AccountEvent);
+        var subscription = new EventSubscription<AccountEvent>(store, "s") { MaxAttempts = 1 };
+        await subscription.CreateTablesAsync();
+        var delivery = new StreamDelivery<AccountEvent>(
+            subscription, HandleAndLoseAnswerAsync, await subscription.Tables.RestartAsync(_stop.Token), shards: 1);
+        _failing[13] = 0;
+        await DeliverAsync(await PayAsync("a", 13));
+        Assert.Single(await subscription.ParkedAsync().ToListAsync());
+
+        _failing.Clear();
+        await Assert.ThrowsAsync<UnknownOutcomeException>(() => delivery.ResumeAsync("a", _stop.Token));
+        Assert.False(await db.RetryAsync(async () => await subscription.ParkedAsync().AnyAsync(), _stop.Token));
+
+        // The checkpoint passes this record, and the shard's next holder would find no entry that makes it resume the stream.
+        await DeliverAsync(await PayAsync("a", 2));
+        Assert.Equal([1, 2], VersionsOf("a"));
+
+        async Task HandleAndLoseAnswerAsync(StoredEvent<AccountEvent> stored, CancellationToken stop)
+        {
+            await HandleAsync(stored, stop);
+            if (stored.Version == 1)
+            {
+                // The next request stores the position, and the one after it removes the entry.
+                link.ReplaceNext(answer =>
+                {
+                    link.ReplaceNext(static _ => null);
+                    return answer;
+                });
+            }
+        }
+
+        async Task DeliverAsync(long version) => await delivery.DeliverAsync(
+            await Store.Table.ReadAsync("a", version, isBackwards: false, Store.Table.Serial, _stop.Token).ToListAsync(), _stop.Token);
     }
 
     [Fact]
