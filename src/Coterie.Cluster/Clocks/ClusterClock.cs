@@ -16,7 +16,9 @@ public sealed class ClusterClock(TimeProvider machine, TimeSpan tolerance, TimeS
     private const long None = long.MinValue;
     private const long SampleAgeMax = 5 * TimeSpan.MicrosecondsPerSecond;
 
-    /// <summary>The fewest nodes that confirm the time without being a majority of the members. Two could not outvote a wrong clock.</summary>
+    /// <summary>
+    /// The fewest nodes that confirm the time without being a majority of the members. Two could not outvote a wrong clock.
+    /// </summary>
     private const int ConfirmingMin = 3;
 
     /// <summary>The range of plausible readings ends a year before the calendar does.</summary>

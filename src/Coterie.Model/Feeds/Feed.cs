@@ -28,7 +28,8 @@ public sealed class Feed
         // tombstone must outlast the hints of its write, or each of them would cause a repeat. The log has no deletions to protect.
         var maxTtl = table.Options.MaxTimeToLiveSeconds;
         Pending = Derive($"{infix}:pending", options.Id, [.. table.PartitionKey.Select(Numbered), .. PendingRow.Columns], maxTtl);
-        Log = Derive($"{infix}:log", new StorageId(options.Id.Value + 1), FeedLogKeys.Columns, Math.Min(maxTtl, (int)GraceMax.TotalSeconds));
+        Log = Derive(
+            $"{infix}:log", new StorageId(options.Id.Value + 1), FeedLogKeys.Columns, Math.Min(maxTtl, (int)GraceMax.TotalSeconds));
 
         static ColumnSchema Numbered(ColumnSchema column) => column with { Name = $"key{column.Position + 1}" };
     }

@@ -76,7 +76,8 @@ public sealed partial class FaultFindingsTests
             .ChangeAll(r => r with { HeldSweeps = [new("shop", "log", ["id3"])], FreeBytes = 72_000_000, GrowthBytesPerSecond = growth })
             .Change(2, static r => r with { FreeBytes = 7_200_000 });
 
-        Assert.Contains($"Expired and deleted rows of shop.log stay on disk{forecast}: their sweeps are held up by node3", cluster.Headlines);
+        Assert.Contains(
+            $"Expired and deleted rows of shop.log stay on disk{forecast}: their sweeps are held up by node3", cluster.Headlines);
     }
 
     [Theory]

@@ -27,7 +27,8 @@ public sealed class TimedSweepTests(ITestOutputHelper output)
     private static readonly SimulatedClusterOptions Options = new() { Configure = Hurried.Sweeps };
 
     [Fact]
-    public void While_a_member_is_away_only_a_table_with_the_option_stops_growing_and_the_other_is_reported() => Script.Run(Options, script =>
+    public void While_a_member_is_away_only_a_table_with_the_option_stops_growing_and_the_other_is_reported() =>
+        Script.Run(Options, script =>
     {
         const int PerDay = 24;
         var days = Tier.Count(3, 21);

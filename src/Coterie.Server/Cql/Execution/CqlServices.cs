@@ -24,7 +24,8 @@ internal sealed record CqlServices(
     {
         if (parameters.NowInSeconds is not null && table.Options.MaxTimeToLiveSeconds > 0)
         {
-            throw ClientErrorException.Invalid($"A write to {table.Keyspace}.{table.Name} cannot set now_in_seconds: the table has max_ttl");
+            throw ClientErrorException.Invalid(
+                $"A write to {table.Keyspace}.{table.Name} cannot set now_in_seconds: the table has max_ttl");
         }
     }
 
