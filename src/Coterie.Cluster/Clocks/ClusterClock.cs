@@ -1,4 +1,5 @@
 using Coterie.Model.Consistency;
+using Coterie.Model.Metadata;
 using Coterie.Model.Threading;
 using Coterie.Model.Time;
 
@@ -17,7 +18,7 @@ public sealed class ClusterClock(TimeProvider machine, TimeSpan tolerance, TimeS
     private const long SampleAgeMax = 5 * TimeSpan.MicrosecondsPerSecond;
 
     /// <summary>
-    /// The fewest nodes that confirm the time without being a majority of the members. Two could not outvote a wrong clock.
+    /// The fewest machines that confirm the time without being a majority. Two could not outvote a wrong clock.
     /// </summary>
     private const int ConfirmingMin = 3;
 
@@ -28,10 +29,13 @@ public sealed class ClusterClock(TimeProvider machine, TimeSpan tolerance, TimeS
     private readonly long _tolerance = tolerance.Ticks / TimeSpan.TicksPerMicrosecond;
     private readonly long _skewMax = (skewMax ?? TimeSpan.MaxValue).Ticks / TimeSpan.TicksPerMicrosecond;
     private readonly TrackedLock _lock = new();
+
+    // The latest reading from each other machine. Its nodes share one clock, so it has one vote.
     private readonly Dictionary<NodeId, ClockSample> _samples = [];
 
-    // The other members whose clocks count, with their data centres; null until this node is a member.
-    private IReadOnlyDictionary<NodeId, string>? _peers;
+    // The other machines whose clocks count, with their data centres; null until this node is a member.
+    private Dictionary<NodeId, string>? _peers;
+    private Dictionary<NodeId, NodeId> _machineOf = [];
     private string _datacenter = "";
 
     // The offset of the agreed time. None before the first confirmation and in a cluster of one: the wall clock is then all there is.
@@ -47,7 +51,7 @@ public sealed class ClusterClock(TimeProvider machine, TimeSpan tolerance, TimeS
     public bool IsConfirmed => _isConfirmed;
 
     /// <summary>
-    /// Whether the time <see cref="IsConfirmed"/>, or else is that of at least three nodes and of a majority in each data centre that
+    /// Whether the time <see cref="IsConfirmed"/>, or else is that of at least three machines and of a majority in each data centre that
     /// answers. This also holds in a region that is cut off.
     /// </summary>
     public bool IsConfirmedInReach => _isConfirmedInReach;
@@ -91,12 +95,15 @@ public sealed class ClusterClock(TimeProvider machine, TimeSpan tolerance, TimeS
 
     internal ClockReading Read() => new(this.Microseconds(), machine.Microseconds(), WasConfirmed);
 
-    /// <summary>Sets this node's data centre, and the other members whose clocks count, each with its data centre.</summary>
-    internal void Follow(string datacenter, IReadOnlyDictionary<NodeId, string> peers)
+    /// <summary>Sets this node's data centre, and the members on other machines whose clocks count.</summary>
+    internal void Follow(string datacenter, IReadOnlyList<NodeInfo> peers)
     {
         using (_lock.Enter())
         {
-            (_datacenter, _peers) = (datacenter, peers);
+            _datacenter = datacenter;
+            _machineOf = peers.ToDictionary(static peer => peer.Id, static peer => peer.Machine);
+            _peers = peers.DistinctBy(static peer => peer.Machine).ToDictionary(
+                static peer => peer.Machine, static peer => peer.Datacenter);
         }
 
         Update();
@@ -114,9 +121,9 @@ public sealed class ClusterClock(TimeProvider machine, TimeSpan tolerance, TimeS
         using (_lock.Enter())
         {
             var (asked, now) = (machine.GetElapsedTime(_start, askedAt).Ticks / TimeSpan.TicksPerMicrosecond, Monotonic);
-            if (_peers?.ContainsKey(peer) == true)
+            if (_machineOf.TryGetValue(peer, out var itsMachine))
             {
-                _samples[peer] = new ClockSample(reading, Math.Min(asked, now), now);
+                _samples[itsMachine] = new ClockSample(reading, Math.Min(asked, now), now);
             }
         }
 
@@ -197,7 +204,7 @@ public sealed class ClusterClock(TimeProvider machine, TimeSpan tolerance, TimeS
 
     private bool IsAlike(ClockSample sample, long offset) => Math.Abs(sample.TimeOffsetNearest(offset) - offset) <= _skewMax;
 
-    /// <summary>Whether most members of each data centre that answers have this time.</summary>
+    /// <summary>Whether most machines of each data centre that answers have this time.</summary>
     private bool HasMajorityInEachDatacenter(long offset)
     {
         var members = _peers!.Values.Append(_datacenter).CountBy(static datacenter => datacenter).ToDictionary();

@@ -5,7 +5,7 @@ namespace Coterie.Cluster.Health;
 
 /// <summary>
 /// Decides whether this node is sick, by comparing it with its peers. A common cause, such as overload, makes none of the nodes
-/// sick, because no other node would do their work better. Pure.
+/// sick, because no other node would do their work better. Each other machine counts as one peer. Pure.
 /// </summary>
 /// <param name="slowAfter">The delay from which a disk is too slow to serve clients.</param>
 internal sealed class Diagnosis(TimeSpan slowAfter)

@@ -20,7 +20,12 @@ internal readonly record struct TimerSample(TimeSpan Delay, bool IsBusy);
 /// <param name="ReportAge">The time since this node sent the heartbeat that the report answered.</param>
 /// <param name="ServesClients">False for a member that is joining or departing.</param>
 internal readonly record struct PeerSigns(
-    LinkState Link, HealthReport? Report, bool IsLocal, TimeSpan ReportAge = default, bool ServesClients = true);
+    LinkState Link, HealthReport? Report, bool IsLocal, TimeSpan ReportAge = default, bool ServesClients = true)
+{
+    /// <summary>The signs of a machine: those of its healthiest node. A fault of one process says nothing about the machine.</summary>
+    public static PeerSigns Best(IEnumerable<PeerSigns> nodes) => nodes.MinBy(static node =>
+        (node.Link, !node.ServesClients, node.Report?.MayRefuse, node.Report?.Sickness.DelaysRequests(), node.Report?.BadLinks, node.ReportAge));
+}
 
 internal enum LinkState : byte
 {

@@ -344,8 +344,17 @@ public sealed class LivenessMonitor : ILiveness, IRequestHandler, IAsyncDisposab
         }
 
         _lastPass = now;
-        Traffic.Update(now, _peers.Count, hasPromptPeer: Array.Exists(peers, peer => peer.IsPrompt(now)));
-        List<PeerSigns> signs = [.. peers.Where(static peer => peer.IsWatched).Select(peer => peer.Signs(now))];
+
+        // Nodes on this machine share its disk and its network, so only other machines can show that it is sick.
+        var others = Array.FindAll(peers, static peer => peer.OtherMachine is not null);
+        Traffic.Update(now, _peers.Count, hasPromptPeer: Array.Exists(others, peer => peer.IsPrompt(now)));
+        List<PeerSigns> signs =
+        [
+            .. from peer in others
+               where peer.IsWatched
+               group peer.Signs(now) by peer.OtherMachine into machine
+               select PeerSigns.Best(machine),
+        ];
         Health.Update(now, _parts.Time.WallClockError, new TimerSample(late, Traffic.IsBusy), signs, _watchesAll);
     }
 
@@ -527,13 +536,15 @@ public sealed class LivenessMonitor : ILiveness, IRequestHandler, IAsyncDisposab
             _gossip.State.Follow(metadata);
             var watched = _watched = WatchPlan.Of(metadata, _parts.Self);
             var peers = new Dictionary<NodeId, Peer>(metadata.Nodes.Count);
+            var own = metadata.Nodes.GetValueOrDefault(_parts.Self);
             var hasNew = false;
             foreach (var node in metadata.Nodes.Keys)
             {
                 if (node != _parts.Self)
                 {
                     var peer = Find(node) ?? new Peer(this, node, _parts.Options, _parts.SlowAfter);
-                    peer.IsLocal = metadata.Nodes[node].Datacenter == metadata.Nodes.GetValueOrDefault(_parts.Self)?.Datacenter;
+                    peer.IsLocal = metadata.Nodes[node].Datacenter == own?.Datacenter;
+                    peer.OtherMachine = metadata.Nodes[node].Machine == own?.Machine ? null : metadata.Nodes[node].Machine;
                     peer.ServesClients = !metadata.Nodes[node].Tokens.IsEmpty;
                     peer.IsWatched = watched.Contains(node);
                     hasNew |= peer.IsWatched && peer.StartProbing(now, TimeSpan.Zero);
@@ -552,9 +563,8 @@ public sealed class LivenessMonitor : ILiveness, IRequestHandler, IAsyncDisposab
 
             if (metadata.IsBootstrapped)
             {
-                _parts.Time.Follow(
-                    metadata.Nodes.GetValueOrDefault(_parts.Self)?.Datacenter ?? "",
-                    watched.Except(metadata.Ring.Gone).ToDictionary(static node => node, node => metadata.Nodes[node].Datacenter));
+                var voting = watched.Except(metadata.Ring.Gone).Select(node => metadata.Nodes[node]);
+                _parts.Time.Follow(own?.Datacenter ?? "", [.. voting.Where(node => node.Machine != own?.Machine)]);
             }
 
             if (metadata.IsBootstrapped && peers.Count == 0)

@@ -2,7 +2,7 @@ using Coterie.Model.Metadata;
 
 namespace Coterie.Cluster.Membership;
 
-/// <summary>Whether this node sees most members alive. Only those count that own tokens and are not removed.</summary>
+/// <summary>Whether this node sees a live member on most machines. Only members count that own tokens and are not removed.</summary>
 public static class MemberMajority
 {
     public static bool IsSeen(ClusterMetadata metadata, ILiveness liveness) => IsSeenAmong(metadata, liveness, static _ => true);
@@ -14,6 +14,7 @@ public static class MemberMajority
     private static bool IsSeenAmong(ClusterMetadata metadata, ILiveness liveness, Func<NodeInfo, bool> counts)
     {
         var members = metadata.Nodes.Values.Where(node => !node.Tokens.IsEmpty && !metadata.Ring.Gone.Contains(node.Id) && counts(node));
-        return metadata.IsBootstrapped && members.Sum(node => liveness.IsAlive(node.Id) ? 1 : -1) > 0;
+        var machines = members.GroupBy(static node => node.Machine, static node => node.Id);
+        return metadata.IsBootstrapped && machines.Sum(nodes => nodes.Any(liveness.IsAlive) ? 1 : -1) > 0;
     }
 }

@@ -51,6 +51,9 @@ internal sealed class Peer(LivenessMonitor owner, NodeId id, FailureDetectionOpt
     /// <summary>Whether this node always probes the peer.</summary>
     public bool IsWatched { get; set; }
 
+    /// <summary>The member's machine; null if it is this node's.</summary>
+    public NodeId? OtherMachine { get; set; }
+
     /// <summary>Whether this node currently sends the peer heartbeats.</summary>
     public bool IsProbed => _isProbed;
 

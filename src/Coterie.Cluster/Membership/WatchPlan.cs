@@ -16,15 +16,19 @@ namespace Coterie.Cluster.Membership;
 /// </remarks>
 internal static class WatchPlan
 {
-    /// <summary>The largest cluster in which every member watches all others.</summary>
+    /// <summary>The most machines of a cluster in which every member watches all others.</summary>
     public const int FullMeshMax = 32;
+
+    /// <summary>The most members of such a cluster. Nodes that share a machine have the cores for more heartbeats.</summary>
+    private const int FullMeshNodesMax = 6 * FullMeshMax;
 
     public const int Circles = 8;
 
     /// <summary>The first format level that supports <see cref="Transport.Verb.Hearsay"/>.</summary>
     public static FormatLevel FirstLevel { get; } = new(7);
 
-    public static bool IsFullMesh(ClusterMetadata metadata) => metadata.Nodes.Count <= FullMeshMax || metadata.FormatLevel < FirstLevel;
+    public static bool IsFullMesh(ClusterMetadata metadata) => metadata.FormatLevel < FirstLevel
+        || (metadata.Nodes.Count <= FullMeshNodesMax && metadata.Nodes.Values.DistinctBy(static node => node.Machine).Count() <= FullMeshMax);
 
     /// <summary>The members that the given member watches.</summary>
     public static HashSet<NodeId> Of(ClusterMetadata metadata, NodeId self)

@@ -22,11 +22,12 @@ public sealed class Admission(MetadataService metadata, MemberSearch search, ILo
             var reader = new ByteReader(request.Body);
             var node = MetadataCodec.ReadNode(ref reader);
             var replaced = reader.ReadString(ProblemBytesMax, "the node that is replaced");
+            var beside = ReadBeside(ref reader);
             node = node with { Name = reader.ReadTrailingName() };
             reader.ExpectEnd("the request to join");
 
             // The task always finishes in bounded time and sends a reply.
-            _ = AnswerAsync(node, replaced, request.Reply);
+            _ = AnswerAsync(node, replaced, beside, request.Reply);
         }
         catch (MalformedDataException problem)
         {
@@ -36,11 +37,18 @@ public sealed class Admission(MetadataService metadata, MemberSearch search, ILo
     }
 
     /// <param name="replaced">The id or address of the node to replace; empty for none.</param>
-    internal static byte[] Encode(NodeInfo node, string replaced)
+    /// <param name="beside">The id or address of a member on the node's machine; empty for none.</param>
+    internal static byte[] Encode(NodeInfo node, string replaced, string beside = "")
     {
         var body = new System.Buffers.ArrayBufferWriter<byte>();
         MetadataCodec.WriteNode(body, node);
         body.WriteString(replaced);
+        if (beside.Length > 0)
+        {
+            body.WriteString("");
+            body.WriteString(beside);
+        }
+
         body.WriteTrailingName(node.Name);
         return body.WrittenSpan.ToArray();
     }
@@ -62,14 +70,34 @@ public sealed class Admission(MetadataService metadata, MemberSearch search, ILo
         return (null, problem, isFinal);
     }
 
-    private async Task AnswerAsync(NodeInfo node, string replaced, ReplyTo reply)
+    /// <summary>An empty string, which no name begins with, announces the member on the node's machine.</summary>
+    private static string ReadBeside(ref ByteReader reader)
     {
+        var ahead = reader;
+        if (ahead.Remaining == 0 || ahead.ReadString(ProblemBytesMax, "member name").Length > 0)
+        {
+            return "";
+        }
+
+        reader = ahead;
+        return reader.ReadString(ProblemBytesMax, "the member on the same machine");
+    }
+
+    private async Task AnswerAsync(NodeInfo node, string replaced, string beside, ReplyTo reply)
+    {
+        var neighbour = beside.Length > 0 ? metadata.Current.MemberNamed(beside) : null;
+        node = node with { Machine = neighbour?.Machine ?? node.Id };
         node = metadata.Current.FormatLevel < MemberName.Since ? node with { Name = null } : node;
         string? problem;
         var isFinal = false;
         try
         {
             (var gone, problem, isFinal) = await ReplacedAsync(node, replaced);
+            if (beside.Length > 0 && neighbour is null)
+            {
+                problem ??= $"{beside}, which is on the same machine, must become a member first";
+            }
+
             if (problem is null && MetadataTransition.Apply(metadata.Current, new AddNode(node, gone)) is { Changed: false, Refusal: ChangeRefusal.None })
             {
                 // A retry from a node that was already admitted. Committing it again would waste an epoch.

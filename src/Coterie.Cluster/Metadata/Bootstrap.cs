@@ -172,7 +172,7 @@ public sealed class Bootstrap(
     private async Task TryJoinAsync(IPEndPoint member, CancellationToken cancellationToken)
     {
         var reply = await io.Messenger.IntroduceAsync(
-            settings.Self, member, Verb.Join, node => Admission.Encode(node, settings.Replaces), JoinTimeout, cancellationToken);
+            settings.Self, member, Verb.Join, node => Admission.Encode(node, settings.Replaces, settings.Beside), JoinTimeout, cancellationToken);
         if (reply.Status != ReplyStatus.Ok)
         {
             return;

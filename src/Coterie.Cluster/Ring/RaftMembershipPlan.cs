@@ -9,7 +9,7 @@ namespace Coterie.Cluster.Ring;
 /// Plans Raft group membership for leader-based keyspaces: replaces leaving and overloaded nodes, and adds or removes members when the
 /// replication factor changes. Does no I/O.
 /// </summary>
-/// <remarks>A replacement is in the same data centre. An unused rack is preferred, then the lowest load.</remarks>
+/// <remarks>A replacement is in the same data centre. An unused machine is preferred, then an unused rack, then the lowest load.</remarks>
 public sealed class RaftMembershipPlan
 {
     /// <summary>The maximum number of groups that get a new member at once. It is limited because each new member copies the group's rows.</summary>
@@ -61,7 +61,8 @@ public sealed class RaftMembershipPlan
         var division = plan._moves.Count == 0 ? plan.Resize() : null;
         if (division is null && plan._moves.Count == 0 && layout.Groups.Values.All(static roster => roster.IsAtRest))
         {
-            division = plan.Division();
+            plan.Spread();
+            division = plan._moves.Count == 0 ? plan.Division() : null;
             if (division is null)
             {
                 plan.Balance();
@@ -114,15 +115,15 @@ public sealed class RaftMembershipPlan
     {
         var roster = _groups[group];
         return _loads.Keys.Except(roster.In(roster.Wanted)).Where(node => place.Has(_metadata.Nodes[node]))
-            .OrderBy(node => RackmatesOf(roster, node, node)).ThenBy(node => _loads[node]).ThenBy(static node => node).Select(static node => (NodeId?)node).FirstOrDefault();
+            .OrderBy(node => MatesOf(roster, node, node)).ThenBy(node => _loads[node]).ThenBy(static node => node).Select(static node => (NodeId?)node).FirstOrDefault();
     }
 
-    /// <summary>Picks the member to remove: a leaving or dead one, else the one that shares its rack with most members, else the most loaded.</summary>
+    /// <summary>Picks the member to remove: a leaving or dead one, else the one that shares a machine or rack with most, else the most loaded.</summary>
     private NodeId MostDispensable(GroupId group, CopyPlace place)
     {
         var roster = _groups[group];
         return roster.In(roster.Wanted).Where(node => place.Has(_metadata.Nodes[node]))
-            .OrderBy(_loads.ContainsKey).ThenByDescending(node => RackmatesOf(roster, node, node)).ThenByDescending(node => _loads.GetValueOrDefault(node)).ThenBy(static node => node).First();
+            .OrderBy(_loads.ContainsKey).ThenByDescending(node => MatesOf(roster, node, node)).ThenByDescending(node => _loads.GetValueOrDefault(node)).ThenBy(static node => node).First();
     }
 
     /// <summary>Plans a split of the largest group if node loads are uneven and moving that group whole could not balance them.</summary>
@@ -185,6 +186,25 @@ public sealed class RaftMembershipPlan
         }
     }
 
+    /// <summary>Moves a member of each group that has several on one machine, if another machine has become free.</summary>
+    private void Spread()
+    {
+        foreach (var (id, roster) in _groups.ToList())
+        {
+            var moves =
+                from member in roster.In(roster.Present).Where(_loads.ContainsKey)
+                let mates = MatesOf(roster, member, member).OnMachine
+                where mates > 0
+                let successor = SuccessorOf(id, member)
+                where successor is { } free && MatesOf(roster, member, free).OnMachine < mates
+                select new MemberMove(id, member, successor);
+            if (_moves.Count < MovesMax && moves.ToList() is [var move, ..])
+            {
+                Move(id, move.From, move.To);
+            }
+        }
+    }
+
     /// <summary>Moves groups from the most loaded nodes to the least loaded, as long as that improves the balance.</summary>
     private void Balance()
     {
@@ -203,7 +223,7 @@ public sealed class RaftMembershipPlan
             foreach (var from in roster.In(roster.Present).Where(_loads.ContainsKey))
             {
                 // The gain is half the reduction in the sum of squared loads.
-                if (SuccessorOf(group, from) is { } to && RackmatesOf(roster, from, to) <= RackmatesOf(roster, from, from)
+                if (SuccessorOf(group, from) is { } to && MatesOf(roster, from, to).CompareTo(MatesOf(roster, from, from)) <= 0
                     && weight * (_loads[from] - _loads[to] - weight) is var gain && gain > 1e-9 && (best is null || gain > best.Value.Gain))
                 {
                     best = (gain, new MemberMove(group, from, to));
@@ -238,19 +258,25 @@ public sealed class RaftMembershipPlan
     {
         var roster = _groups[group];
         var datacenter = _metadata.Nodes[node].Datacenter;
-        var free = _loads.Keys.Except(roster.In(roster.Wanted)).ToList();
-        var near = free.Where(other => _metadata.Nodes[other].Datacenter == datacenter).ToList();
-        var candidates = near.Count > 0 || KeepsToDatacenters(group) ? near : free;
-        return candidates.Count == 0 ? null : candidates.OrderBy(other => RackmatesOf(roster, node, other)).ThenBy(other => _loads[other]).ThenBy(static other => other).First();
+        var mayLeaveDatacenter = !KeepsToDatacenters(group);
+        var candidates =
+            from other in _loads.Keys.Except(roster.In(roster.Wanted))
+            let isFar = _metadata.Nodes[other].Datacenter != datacenter
+            where !isFar || mayLeaveDatacenter
+            let mates = MatesOf(roster, node, other)
+            orderby mates.OnMachine, isFar, mates.InRack, _loads[other], other
+            select (NodeId?)other;
+        return candidates.FirstOrDefault();
     }
 
     private bool KeepsToDatacenters(GroupId group) => _layout.Keyspaces.Any(pair =>
         _metadata.Stored.GetValueOrDefault(pair.Key)?.Replication is NetworkTopologyStrategy && pair.Value.Any(span => span.Group == group));
 
-    /// <summary>How many group members would share a rack with the node if it replaced the given member.</summary>
-    private int RackmatesOf(RaftRoster roster, NodeId replaced, NodeId node)
+    /// <summary>How many group members would share a machine with the node if it replaced the given member, and how many a rack.</summary>
+    private (int OnMachine, int InRack) MatesOf(RaftRoster roster, NodeId replaced, NodeId node)
     {
-        var (datacenter, rack) = (_metadata.Nodes[node].Datacenter, _metadata.Nodes[node].Rack);
-        return roster.In(roster.Wanted).Count(other => other != replaced && other != node && _metadata.Nodes[other].Datacenter == datacenter && _metadata.Nodes[other].Rack == rack);
+        var own = _metadata.Nodes[node];
+        var others = roster.In(roster.Wanted).Where(other => other != replaced && other != node).Select(other => _metadata.Nodes[other]).ToList();
+        return (others.Count(other => other.Machine == own.Machine), others.Count(other => (other.Datacenter, other.Rack) == (own.Datacenter, own.Rack)));
     }
 }

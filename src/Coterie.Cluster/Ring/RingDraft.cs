@@ -20,6 +20,7 @@ internal sealed class RingDraft
     private readonly List<(long Token, int Node)> _ring = [];
     private readonly int[] _datacenters;
     private readonly int[] _racks;
+    private readonly int[] _machines;
     private readonly bool[] _present;
     private readonly bool[] _new;
     private readonly List<Rule> _rules = [];
@@ -36,6 +37,8 @@ internal sealed class RingDraft
         var racks = nodes.Select(node => (node.Datacenter, node.Rack)).Distinct().ToList();
         _datacenters = [.. nodes.Select(node => datacenters.IndexOf(node.Datacenter))];
         _racks = [.. nodes.Select(node => racks.IndexOf((node.Datacenter, node.Rack)))];
+        var machines = nodes.Select(node => node.Machine).Distinct().Index().ToDictionary(one => one.Item, one => one.Index);
+        _machines = [.. nodes.Select(node => machines[node.Machine])];
         _present = [.. nodes.Select(node => !node.Tokens.IsEmpty)];
         _new = new bool[nodes.Count];
         _whole = new double[nodes.Count];
@@ -340,7 +343,8 @@ internal sealed class RingDraft
         {
             var members = Enumerable.Range(0, _present.Length).Where(node => _present[node] && rule.Concerns(_datacenters[node])).ToList();
             var racks = members.CountBy(node => _racks[node]).ToList();
-            rule.Copies = Math.Min(rule.Factor, members.Count);
+            var machines = members.CountBy(node => _machines[node]).ToDictionary();
+            rule.Copies = Math.Min(rule.Factor, machines.Count);
             rule.RackRepeats = rule.Factor - racks.Count;
             Array.Clear(rule.Shares);
             for (var index = 0; index < _ring.Count; index++)
@@ -351,9 +355,9 @@ internal sealed class RingDraft
                 }
             }
 
-            // Racks of different sizes cannot be balanced against each other.
+            // Racks of different sizes cannot be balanced against each other, and neither can machines that each take one of several copies.
             var byRack = rule.HasRacks && racks.Any(rack => rack.Value != racks[0].Value);
-            foreach (var peers in members.GroupBy(node => byRack ? _racks[node] : _datacenters[node]))
+            foreach (var peers in members.GroupBy(node => (byRack ? _racks[node] : _datacenters[node], rule.Copies > 1 ? machines[_machines[node]] : 0)))
             {
                 var mean = peers.Sum(node => rule.Shares[node]) / peers.Count();
                 foreach (var node in peers)
@@ -401,7 +405,7 @@ internal sealed class RingDraft
         var isRepeat = false;
         for (var i = 0; i < count; i++)
         {
-            if (replicas[i] == node)
+            if (_machines[replicas[i]] == _machines[node])
             {
                 return;
             }
@@ -422,7 +426,8 @@ internal sealed class RingDraft
 
         public int Factor => factor;
 
-        /// <summary>The number of replicas per key: the replication factor, or the number of nodes if that is smaller.</summary>
+        /// <summary>The number of replicas per key: the replication factor, or the number of machines if that is smaller.</summary>
+        /// <remarks>Further replicas, which share a machine, are not balanced.</remarks>
         public int Copies { get; set; }
 
         /// <summary>How many replicas may be placed on a rack that already has one.</summary>

@@ -4,7 +4,7 @@ using Coterie.Model.Metadata;
 namespace Coterie.Cluster.Ring;
 
 /// <summary>
-/// Finds the members that are alone in their data centre, beside larger ones. Such a node is there to complete majorities, and is far from
+/// Finds the members whose machine is alone in its data centre, beside larger ones. Such a node is there to complete majorities, and is far from
 /// most clients, so it leads Raft groups only if it must.
 /// </summary>
 public sealed class Tiebreakers(IMetadataView metadata)
@@ -16,9 +16,10 @@ public sealed class Tiebreakers(IMetadataView metadata)
         var current = metadata.Current;
         if (_known is not { } known || !ReferenceEquals(known.Metadata, current))
         {
-            var datacenters = current.Nodes.Values.GroupBy(static member => member.Datacenter, static member => member.Id).ToList();
-            var alone = datacenters.FindAll(static same => same.Count() == 1);
-            _known = known = new Known(current, alone.Count == datacenters.Count ? [] : [.. alone.Select(static same => same.Single())]);
+            var datacenters = current.Nodes.Values.GroupBy(static member => member.Datacenter).ToList();
+            var alone = datacenters.FindAll(static same => same.DistinctBy(static member => member.Machine).Count() == 1);
+            var nodes = alone.SelectMany(static same => same).Select(static member => member.Id);
+            _known = known = new Known(current, alone.Count == datacenters.Count ? [] : [.. nodes]);
         }
 
         return known.Nodes.Contains(node);

@@ -4,7 +4,7 @@ namespace Coterie.Coordinator.Batches;
 
 /// <summary>
 /// Chooses the node that stores a logged batch besides its coordinator. It prefers a live node in the same data centre and another rack, so
-/// that one failure does not lose both copies. Joining and leaving nodes come last. Pure.
+/// that one failure does not lose both copies. Joining and leaving nodes come late, and those on the coordinator's machine last. Pure.
 /// </summary>
 internal static class BatchHolders
 {
@@ -18,7 +18,8 @@ internal static class BatchHolders
             .ToList();
         var turn = others.Count == 0 ? 0 : (int)((uint)seed % (uint)others.Count);
         return [.. others.Select((node, i) => (Node: node, Turn: (i + others.Count - turn) % others.Count))
-            .OrderBy(one => one.Node.Tokens.IsEmpty || metadata.Ring.Leaving.Contains(one.Node.Id))
+            .OrderBy(one => one.Node.Machine == own?.Machine)
+            .ThenBy(one => one.Node.Tokens.IsEmpty || metadata.Ring.Leaving.Contains(one.Node.Id))
             .ThenBy(one => Distance(own, one.Node)).ThenBy(one => one.Turn).Select(one => one.Node.Id)];
     }
 
@@ -28,6 +29,13 @@ internal static class BatchHolders
         .. metadata.Nodes.Values.Where(node => node.Id != self && !node.Tokens.IsEmpty && !metadata.Ring.Leaving.Contains(node.Id) && isAlive(node.Id))
             .Select(static node => node.Id).OrderBy(node => node.CompareTo(self) < 0).ThenBy(static node => node),
     ];
+
+    /// <summary>The <see cref="HandoverTargets"/> for one batch, starting with those on a machine that will have no other copy.</summary>
+    public static IEnumerable<NodeId> Heirs(ClusterMetadata metadata, NodeId self, Func<NodeId, bool> isAlive, IReadOnlyList<NodeId> holders)
+    {
+        var taken = holders.Where(holder => holder != self).Select(holder => metadata.Nodes.GetValueOrDefault(holder)?.Machine).ToList();
+        return HandoverTargets(metadata, self, isAlive).OrderBy(node => (holders.Contains(node), taken.Contains(metadata.Nodes[node].Machine)));
+    }
 
     private static int Distance(NodeInfo? own, NodeInfo other) =>
         own is null || !string.Equals(own.Datacenter, other.Datacenter, StringComparison.Ordinal) ? 2

@@ -133,7 +133,7 @@ public sealed class BatchReplayer(
     /// <summary>Moves the batch to another member, preferably one without a copy. Returns false if this node still holds it.</summary>
     private async Task<bool> TryHandOverAsync(BatchRecord batch)
     {
-        foreach (var heir in BatchHolders.HandoverTargets(cluster.Metadata.Current, cluster.Self, cluster.Liveness.IsAlive).OrderBy(batch.Holders.Contains))
+        foreach (var heir in BatchHolders.Heirs(cluster.Metadata.Current, cluster.Self, cluster.Liveness.IsAlive, batch.Holders))
         {
             var given = batch with { Holders = [.. batch.Holders.Where(holder => holder != cluster.Self && holder != heir).Take(1), heir] };
             if ((await cluster.Messenger.AskAsync(heir, Verb.BatchStore, given.ToBytes(), ReplyTimeout, CancellationToken.None)).Status == ReplyStatus.Ok)

@@ -5,12 +5,14 @@ using Coterie.Model.Wire;
 namespace Coterie.Model.Metadata;
 
 /// <summary>
-/// Encodes members' names. They come last in a record and are left out if there are none, so records without names keep the bytes of
-/// earlier format levels.
+/// Encodes members' names and machines. They come last in a record and are left out if there are none, so records without them keep the
+/// bytes of earlier format levels.
 /// </summary>
 public static class MemberNameCodec
 {
     private const int HostBytesMax = 253;
+    private const byte NameFlag = 1;
+    private const byte MachineFlag = 2;
 
     public static void WriteTrailingName(this IBufferWriter<byte> writer, MemberName? name)
     {
@@ -24,7 +26,7 @@ public static class MemberNameCodec
     /// <exception cref="MalformedDataException">The remaining bytes do not begin with a name.</exception>
     public static MemberName? ReadTrailingName(this ref ByteReader reader) => reader.Remaining == 0 ? null : ReadName(ref reader);
 
-    /// <summary>Writes each node's name and epoch of replacement, unless no node has either.</summary>
+    /// <summary>Writes each node's name, machine and epoch of replacement, unless no node has any.</summary>
     internal static void WriteAll(IBufferWriter<byte> writer, ImmutableArray<NodeInfo> nodes)
     {
         if (!nodes.Any(HasTrailer))
@@ -35,8 +37,12 @@ public static class MemberNameCodec
         foreach (var node in nodes)
         {
             writer.WriteInt64(node.ReplacedAt.Value);
-            writer.WriteBoolean(node.Name is not null);
+            writer.WriteByte((byte)((node.Name is null ? 0 : NameFlag) | (node.Machine == node.Id ? 0 : MachineFlag)));
             writer.WriteTrailingName(node.Name);
+            if (node.Machine != node.Id)
+            {
+                writer.WriteNode(node.Machine);
+            }
         }
     }
 
@@ -52,13 +58,27 @@ public static class MemberNameCodec
         foreach (var node in nodes)
         {
             var replacedAt = new Epoch(reader.ReadInt64());
-            named.Add(node with { ReplacedAt = replacedAt, Name = reader.ReadBoolean("has a name") ? ReadName(ref reader) : null });
+            var flags = reader.ReadByte();
+            if (flags > (NameFlag | MachineFlag))
+            {
+                throw new MalformedDataException($"member names: flags {flags} are not known");
+            }
+
+            var name = (flags & NameFlag) == 0 ? null : ReadName(ref reader);
+            var machine = (flags & MachineFlag) == 0 ? node.Id : ReadMachine(ref reader, node);
+            named.Add(node with { ReplacedAt = replacedAt, Name = name, Machine = machine });
         }
 
         return named.Exists(HasTrailer) ? [.. named] : throw new MalformedDataException("member names: an empty list is not written");
     }
 
-    private static bool HasTrailer(NodeInfo node) => node.Name is not null || node.ReplacedAt != Epoch.Zero;
+    /// <summary>Reads the machine of a node that was not the first one there.</summary>
+    internal static NodeId ReadMachine(ref ByteReader reader, NodeInfo node) =>
+        reader.ReadNode() is var machine && machine != default && machine != node.Id
+            ? machine
+            : throw new MalformedDataException("a member's machine: its own id is not written");
+
+    private static bool HasTrailer(NodeInfo node) => node.Name is not null || node.ReplacedAt != Epoch.Zero || node.Machine != node.Id;
 
     private static MemberName ReadName(ref ByteReader reader)
     {

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Net;
+using Coterie.Model.Formats;
 
 namespace Coterie.Model.Metadata;
 
@@ -13,6 +14,19 @@ public sealed record NodeInfo(
     string Rack,
     ImmutableArray<Token> Tokens)
 {
+    /// <summary>The format level from which members can share a <see cref="Machine"/>.</summary>
+    public static FormatLevel MachinesSince { get; } = new(11);
+
+    /// <summary>
+    /// Identifies the machine, which is the unit that fails. It is the id of the first member that ran there, and never changes.
+    /// See docs/decisions/0051-machines.md.
+    /// </summary>
+    public NodeId Machine
+    {
+        get => field == default ? Id : field;
+        init => field = value == Id ? default : value;
+    }
+
     /// <summary>Null if the member is configured with an IP address, and below format level 10.</summary>
     public MemberName? Name { get; init; }
 

@@ -358,6 +358,7 @@ internal sealed class ClusterRuntime : IAsyncDisposable
             HasBeenMember = options.HasBeenMember,
             Joins = options.Joins,
             Replaces = options.Replaces,
+            Beside = options.Beside,
         };
     }
 

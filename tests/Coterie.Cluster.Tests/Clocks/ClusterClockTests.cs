@@ -1,5 +1,7 @@
+using System.Net;
 using Coterie.Cluster.Clocks;
 using Coterie.Cluster.Tests.Transport;
+using Coterie.Model.Metadata;
 using Coterie.Model.Time;
 
 namespace Coterie.Cluster.Tests.Clocks;
@@ -164,7 +166,7 @@ public sealed class ClusterClockTests
     public void Without_a_majority_the_time_needs_three_nodes_and_most_of_each_data_centre_that_answers(
         string peers, string answers, bool expected)
     {
-        _clock.Follow("a", peers.Index().ToDictionary(peer => TestNode.IdOf(peer.Index + 2), peer => $"{peer.Item}"));
+        _clock.Follow("a", [.. peers.Index().Select(peer => Peer(peer.Index) with { Datacenter = $"{peer.Item}" })]);
         foreach (var (peer, answer) in answers.Index().Where(peer => peer.Item != '-'))
         {
             Record(peer, answer == '=' ? 0 : Month, answer == '=' ? 0 : Month, wasConfirmed: false);
@@ -176,7 +178,22 @@ public sealed class ClusterClockTests
         Assert.False(_clock.IsConfirmedInReach);
     }
 
-    private void Follow(int peers) => _clock.Follow("a", Enumerable.Range(2, peers).ToDictionary(TestNode.IdOf, _ => "a"));
+    [Fact]
+    public void The_nodes_of_one_machine_cannot_move_the_time()
+    {
+        _clock.Follow("a", [Peer(0), .. Enumerable.Range(1, 6).Select(peer => Peer(peer) with { Machine = Peer(1).Id })]);
+        Hear(0, 0, 0, 0, 0, 0, 0);
+        Hear(0, Month, Month, Month, Month, Month, Month);
+        Assert.Equal((0, true), (Time, _clock.IsConfirmed));
+    }
+
+    private static NodeInfo Peer(int index)
+    {
+        var address = new IPEndPoint(IPAddress.Loopback, index);
+        return new NodeInfo(TestNode.IdOf(index + 2), address, address, address, "a", "rack1", []);
+    }
+
+    private void Follow(int peers) => _clock.Follow("a", [.. Enumerable.Range(0, peers).Select(Peer)]);
 
     /// <summary>Meets peers that work by their own wall clocks.</summary>
     private void Join(params int[] wallClocks)

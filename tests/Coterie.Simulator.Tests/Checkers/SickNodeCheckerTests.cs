@@ -5,7 +5,7 @@ namespace Coterie.Simulator.Tests.Checkers;
 [Quick]
 public sealed class SickNodeCheckerTests
 {
-    private static readonly SickNodeChecker Checker = new("sick", TimeSpan.FromSeconds(10), TimeSpan.FromSeconds(30));
+    private static readonly SickNodeChecker Checker = new(["sick"], TimeSpan.FromSeconds(10), TimeSpan.FromSeconds(30));
 
     [Theory]
     [InlineData("sick", 5, false, RequestEnd.Retryable, "failed before the fault")]

@@ -34,6 +34,16 @@ public sealed class SickNodeTests
     [InlineData(SicknessKind.OneWayCut)]
     public void The_other_sicknesses_and_a_dead_node_pass_the_same_checks(SicknessKind kind) => new SickNodeRun { Kind = kind }.MustHold(4);
 
+    [Theory]
+    [InlineData(SicknessKind.Dead)]
+    [InlineData(SicknessKind.HungSyncs)]
+    public void A_dead_or_sick_machine_with_three_nodes_does_no_more_harm_than_a_dead_node(SicknessKind kind) =>
+        new SickNodeRun { Kind = kind }.WithMachines().MustHold(2);
+
+    [Fact]
+    [Long]
+    public void Any_sickness_of_a_machine_does_no_more_harm_than_a_dead_node() => new SickNodeRun().WithMachines().MustHold(12);
+
     [Fact]
     [Long]
     public void One_sick_node_of_five_does_no_more_harm_than_a_dead_one() => new SickNodeRun().WithFiveNodes().MustHold(8);

@@ -4,23 +4,27 @@ using Coterie.Simulator.Cluster;
 namespace Coterie.Simulator.Checkers;
 
 /// <summary>Samples what the nodes report as sick. They must name the sick node and the cause, and no healthy node.</summary>
+/// <param name="victims">The nodes on the sick machine.</param>
 /// <param name="affected">The nodes that may report a sickness.</param>
-internal sealed class DiagnosisWatch(SimulatedCluster cluster, SimulatedNode victim, IReadOnlyList<SimulatedNode> affected)
+internal sealed class DiagnosisWatch(SimulatedCluster cluster, IReadOnlyList<SimulatedNode> victims, IReadOnlyList<SimulatedNode> affected)
 {
     private static readonly TimeSpan SampledEvery = TimeSpan.FromMilliseconds(250);
 
     /// <summary>While only one of the sick node's links is known to be bad, its two ends cannot be told apart.</summary>
     private static readonly TimeSpan SharedBlameMax = SickNodeChecker.DetectionTime;
 
+    private readonly Sickness[] _reported = new Sickness[victims.Count];
+    private readonly bool[] _hasRefused = new bool[victims.Count];
     private TimeSpan _sharedBlame;
-    private Sickness _reported;
     private bool _wasReportedDown;
     private string? _falseAlarm;
     private TimeSpan? _firstReport;
     private TimeSpan? _firstRefusal;
 
-    /// <summary>When the sick node first reported a sickness, or began to refuse clients soon after that; null if it has not.</summary>
-    /// <remarks>Before it refuses, it needs its peers' consent, which crosses the same bad links.</remarks>
+    /// <summary>
+    /// When all sick nodes had reported a sickness, or had begun to refuse clients soon after that; null if they have not.
+    /// </summary>
+    /// <remarks>Before a node refuses, it needs its peers' consent, which crosses the same bad links.</remarks>
     public TimeSpan? KnownFrom =>
         _firstRefusal > _firstReport && _firstRefusal <= _firstReport + SickNodeChecker.DetectionTime ? _firstRefusal : _firstReport;
 
@@ -40,8 +44,9 @@ internal sealed class DiagnosisWatch(SimulatedCluster cluster, SimulatedNode vic
         if (cause != Sickness.None && !(cause == Sickness.BadNetwork && _wasReportedDown))
         {
             var log = cluster.Log.Tail(int.MaxValue);
-            string[] lines = [$"This node is sick: {cause.Describe()}", $"{victim.Cql} is sick: {cause.Describe()}"];
-            if (!_reported.HasFlag(cause) || !lines.All(line => log.Contains(line, StringComparison.Ordinal)))
+            var lines = victims.Select(static node => $"{node.Cql}").Append("This node").Select(
+                who => $"{who} is sick: {cause.Describe()}");
+            if (!_reported.All(reported => reported.HasFlag(cause)) || !lines.All(line => log.Contains(line, StringComparison.Ordinal)))
             {
                 yield return $"not reported and logged by the node and its peers: {cause.Describe()}";
             }
@@ -62,10 +67,16 @@ internal sealed class DiagnosisWatch(SimulatedCluster cluster, SimulatedNode vic
 
     private void Sample()
     {
-        _reported |= SicknessOf(victim);
-        _firstReport ??= _reported == Sickness.None ? null : cluster.Simulation.Now;
-        _firstRefusal ??= victim.Node?.RefusesClients == true ? cluster.Simulation.Now : null;
-        _wasReportedDown |= victim.Node is { } sick && cluster.Nodes.All(node => node == victim || !node.Node!.Liveness!.IsAlive(sick.Id));
+        foreach (var (index, victim) in victims.Index())
+        {
+            _reported[index] |= SicknessOf(victim);
+            _hasRefused[index] |= victim.Node?.RefusesClients == true;
+        }
+
+        _firstReport ??= _reported.Contains(Sickness.None) ? null : cluster.Simulation.Now;
+        _firstRefusal ??= _hasRefused.Contains(false) ? null : cluster.Simulation.Now;
+        _wasReportedDown |= victims.All(victim =>
+            victim.Node is { } sick && cluster.Nodes.Except(victims).All(node => !node.Node!.Liveness!.IsAlive(sick.Id)));
         if (cluster.Nodes.Except(affected).FirstOrDefault(static node => SicknessOf(node) != Sickness.None) is { } healthy)
         {
             _sharedBlame += SampledEvery;

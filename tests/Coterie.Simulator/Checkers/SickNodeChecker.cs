@@ -3,8 +3,8 @@ using System.Globalization;
 namespace Coterie.Simulator.Checkers;
 
 /// <summary>Checks which requests failed before, during and after one node's fault. Other checkers judge the values in answers.</summary>
-/// <param name="Victim">The name of the sick node.</param>
-public sealed record SickNodeChecker(string Victim, TimeSpan Began, TimeSpan Ended)
+/// <param name="Victims">The names of the nodes on the sick machine.</param>
+public sealed record SickNodeChecker(IReadOnlyList<string> Victims, TimeSpan Began, TimeSpan Ended)
 {
     /// <summary>How long after the start of a fault requests through other nodes may fail, unless they are plain.</summary>
     public static readonly TimeSpan DetectionTime = TimeSpan.FromSeconds(5);
@@ -31,7 +31,7 @@ public sealed record SickNodeChecker(string Victim, TimeSpan Began, TimeSpan End
             select $"{same.Key}: {Describe([.. same.OrderBy(static one => one.Sent)])}";
         var delayed =
             from request in requests
-            where request.Node != Victim && request.Sent >= Began + DetectionTime && request.Sent < Ended
+            where !Victims.Contains(request.Node) && request.Sent >= Began + DetectionTime && request.Sent < Ended
             group request by request.Class.Name into same
             let slow = same.Where(static one => one.End == RequestEnd.Succeeded && one.Ended - one.Sent > Slow).ToList()
             where slow.Count > Math.Max(1, same.Count() / 2)
@@ -49,7 +49,7 @@ public sealed record SickNodeChecker(string Victim, TimeSpan Began, TimeSpan End
             { End: RequestEnd.Invalid } => "rejected as invalid",
             _ when request.Ended < Began => "failed before the fault",
             _ when request.Sent >= Ended + RecoveryTime => "failed after the fault",
-            _ when request.Node != Victim => isDetected || request.Class.IsPlain ? "failed through a healthy node" : null,
+            _ when !Victims.Contains(request.Node) => isDetected || request.Class.IsPlain ? "failed through a healthy node" : null,
             { End: RequestEnd.Failed } when isKnown => "neither answered nor refused by the sick node",
             _ => null,
         };

@@ -78,6 +78,16 @@ public sealed class SimulatedCluster
         _nodes.ForEach(static node => node.Start());
         Watch();
         AwaitServing(limit);
+        if (_options.NodesPerMachine > 1)
+        {
+            foreach (var first in _nodes.SelectMany(node => Enumerable.Repeat(node, _options.NodesPerMachine - 1)).ToList())
+            {
+                JoinBeside(first);
+            }
+
+            AwaitServing(limit);
+        }
+
         if (_needsLogin)
         {
             Simulation.Run(_nodes[0].Machine.Process!, () => SimulatedRole.MakeAsync(_nodes[0].Node!.MetadataChanger!), limit);
@@ -99,6 +109,25 @@ public sealed class SimulatedCluster
         node.Start();
         return node;
     }
+
+    /// <summary>Starts another node on the physical machine of the given one. It has the same time, and an address of its own.</summary>
+    public SimulatedNode JoinBeside(SimulatedNode other)
+    {
+        var node = new SimulatedNode(Simulation, _options, Log, Probes, ++_last, left => _nodes.Remove(left))
+        {
+            Beside = other.Beside ?? other,
+            Datacenter = other.Datacenter,
+            Rack = other.Rack,
+        };
+        node.Machine.Clock.Offset = other.Machine.Clock.Offset;
+        _nodes.Add(node);
+        node.Start();
+        return node;
+    }
+
+    /// <summary>The nodes on the physical machine of the given one, which comes first.</summary>
+    public List<SimulatedNode> SharingWith(SimulatedNode node) =>
+        [node, .. _nodes.Where(other => other != node && (other.Beside ?? other) == (node.Beside ?? node))];
 
     /// <summary>Starts an empty node with the name of one that may still run, and puts it in that one's place in the list.</summary>
     public SimulatedNode StartNamesake(SimulatedNode old)

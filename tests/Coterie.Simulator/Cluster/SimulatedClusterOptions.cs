@@ -14,6 +14,9 @@ public sealed record SimulatedClusterOptions
 {
     public int Nodes { get; init; } = 3;
 
+    /// <summary>With more than one, further nodes join beside each of the first <see cref="Nodes"/> when the cluster starts.</summary>
+    public int NodesPerMachine { get; init; } = 1;
+
     /// <summary>Whether nodes are configured with host names. Each start then publishes the node's address in the simulated DNS.</summary>
     public bool HasNames { get; init; }
 

@@ -97,6 +97,9 @@ public sealed class SimulatedNode
     /// <summary>The peer address of the dead node that this one replaces when it joins, or null if it replaces none.</summary>
     public IPEndPoint? Replaces { get; set; }
 
+    /// <summary>The first node of this node's physical machine, or null if that is this node.</summary>
+    public SimulatedNode? Beside { get; init; }
+
     /// <summary>True if the node was asked to leave. It may still stay, if the request was refused or cancelled.</summary>
     public bool WasToldToLeave { get; set; }
 
@@ -424,6 +427,7 @@ public sealed class SimulatedNode
         AcceptsOldDisk = AcceptsOldDisk,
         Joins = Number > _options.Nodes,
         Replaces = Replaces?.ToString() ?? "",
+        Beside = Beside?.Peer.ToString() ?? "",
     };
 
     private TimeSpan DrawSyncLatency() => _random.Between(TimeSpan.FromMicroseconds(50), SyncLatencyMax ?? _options.SyncLatencyMax);

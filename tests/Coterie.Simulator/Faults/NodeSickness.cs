@@ -1,12 +1,13 @@
+using System.Net;
 using Coterie.Cluster.Health;
 using Coterie.Simulator.Cluster;
 using Coterie.Simulator.Kernel;
 
 namespace Coterie.Simulator.Faults;
 
-/// <summary>Gives one node one lasting fault, and ends it.</summary>
+/// <summary>Gives the nodes of one machine one lasting fault, and ends it.</summary>
 /// <param name="size">The clock step, disk delay or longest pause. Null draws one.</param>
-internal sealed class NodeSickness(SimulatedCluster cluster, SimulatedNode victim, SicknessKind kind, TimeSpan? size)
+internal sealed class NodeSickness(SimulatedCluster cluster, List<SimulatedNode> victims, SicknessKind kind, TimeSpan? size)
 {
     private const int MildLossMax = 10;
 
@@ -22,23 +23,24 @@ internal sealed class NodeSickness(SimulatedCluster cluster, SimulatedNode victi
     private static readonly TimeSpan MildDelayMax = TimeSpan.FromMilliseconds(500);
 
     private readonly SeededRandom _random = cluster.Simulation.RandomStream("sickness");
-    private readonly TimeSpan _healthyOffset = victim.Machine.Clock.Offset;
-    private readonly Func<bool>? _healthyCache = victim.Disk.IsCold;
+    private readonly TimeSpan _healthyOffset = victims[0].Machine.Clock.Offset;
+    private readonly Func<bool>? _healthyCache = victims[0].Disk.IsCold;
     private bool _hasEnded;
 
     /// <summary>The cause that the cluster must report. None if the fault is so mild that it may go unnoticed.</summary>
     public Sickness Cause { get; private set; }
 
     /// <summary>The nodes that may count as sick. In a partial cut, both ends of a cut link may report it.</summary>
-    public IReadOnlyList<SimulatedNode> Affected { get; private set; } = [victim];
+    public IReadOnlyList<SimulatedNode> Affected { get; private set; } = victims;
 
     private SimulatedNetwork Network => cluster.Simulation.Network;
 
     /// <returns>A description of the fault.</returns>
     public string Begin()
     {
-        var peers = cluster.Nodes.Where(node => node != victim).ToArray();
-        _random.Shuffle(peers);
+        var machines = cluster.Nodes.Except(victims).GroupBy(static node => node.Beside ?? node).ToArray();
+        _random.Shuffle(machines);
+        SimulatedNode[] peers = [.. machines.SelectMany(static nodes => nodes)];
         var coin = _random.Chance(0.5);
         return kind switch
         {
@@ -53,7 +55,7 @@ internal sealed class NodeSickness(SimulatedCluster cluster, SimulatedNode victi
             SicknessKind.PacketLoss => LosePackets(peers, LossPercentages[_random.Next(LossPercentages.Length)]),
             SicknessKind.CutOff => Cut(peers),
             SicknessKind.OneWayCut => CutOneWay(peers, isOutgoing: coin),
-            SicknessKind.PartialCut => Cut(peers[.._random.Next(1, peers.Length)]),
+            SicknessKind.PartialCut => Cut([.. machines[.._random.Next(1, machines.Length)].SelectMany(static nodes => nodes)]),
             _ => throw new InvalidOperationException($"The sickness {kind} is not known."),
         };
     }
@@ -62,66 +64,71 @@ internal sealed class NodeSickness(SimulatedCluster cluster, SimulatedNode victi
     {
         _hasEnded = true;
         Network.HealAll();
-        victim.HealMachine();
-        victim.Machine.Clock.Offset = _healthyOffset;
-        victim.Disk.IsCold = _healthyCache;
-        if (victim.Machine.Process is null)
+        foreach (var victim in victims)
         {
-            victim.Start();
+            victim.HealMachine();
+            victim.Machine.Clock.Offset = _healthyOffset;
+            victim.Disk.IsCold = _healthyCache;
+            if (victim.Machine.Process is null)
+            {
+                victim.Start();
+            }
         }
     }
 
     /// <summary>Returns between once and twice one of the sizes.</summary>
     private TimeSpan Draw(TimeSpan[] sizes) => size ?? (sizes[_random.Next(sizes.Length)] * (1 + _random.NextDouble()));
 
+    private List<(IPAddress Victim, IPAddress Peer)> LinksTo(SimulatedNode[] peers) =>
+        [.. from victim in victims from peer in peers select (victim.Machine.Address, peer.Machine.Address)];
+
     private string Kill(bool silent)
     {
-        victim.Crash(silent);
+        victims.ForEach(victim => victim.Crash(silent));
         return silent ? "lost power" : "was killed";
     }
 
     private string StepClock(TimeSpan step)
     {
-        victim.Machine.Clock.Offset += step;
+        victims.ForEach(victim => victim.Machine.Clock.Offset += step);
         Cause = Sickness.WrongClock;
         return $"has a clock that is off by {step}";
     }
 
     private string Restart(TimeSpan step)
     {
-        victim.Crash(silent: false);
+        Kill(silent: false);
         var stepped = StepClock(step);
-        victim.Start();
+        victims.ForEach(static victim => victim.Start());
         return $"restarts and {stepped}";
     }
 
     private string DelaySyncs(TimeSpan delay)
     {
-        victim.SlowDisk.SyncDelay = delay;
+        victims.ForEach(victim => victim.SlowDisk.SyncDelay = delay);
         Cause = delay > MildDelayMax ? Sickness.SlowDisk : Sickness.None;
         return delay == TimeSpan.MaxValue ? "has a hung disk" : $"needs {delay} for a sync";
     }
 
     private string DelayReads(TimeSpan delay)
     {
-        victim.SlowDisk.ReadDelay = delay;
-        victim.Disk.IsCold = () => _random.Chance(0.5);
+        victims.ForEach(victim => (victim.SlowDisk.ReadDelay, victim.Disk.IsCold) = (delay, () => _random.Chance(0.5)));
         Cause = delay > MildDelayMax ? Sickness.SlowDisk : Sickness.None;
         return $"needs {delay} for a read from its disk";
     }
 
     private string Throttle(TimeSpan pauseMax)
     {
-        Starvation.Begin(victim.Machine.Process!, _random, pauseMax, () => _hasEnded);
+        victims.ForEach(victim => Starvation.Begin(victim.Machine.Process!, _random, pauseMax, () => _hasEnded));
         return $"runs for {Starvation.TimeSlice} between pauses of up to {pauseMax}";
     }
 
     private string LosePackets(SimulatedNode[] peers, int percentage)
     {
-        foreach (var peer in peers)
+        foreach (var (victim, peer) in LinksTo(peers))
         {
-            Network.LosePackets(victim.Machine.Address, peer.Machine.Address, percentage / 100.0);
-            Network.LosePackets(peer.Machine.Address, victim.Machine.Address, percentage / 100.0);
+            Network.LosePackets(victim, peer, percentage / 100.0);
+            Network.LosePackets(peer, victim, percentage / 100.0);
         }
 
         Cause = percentage > MildLossMax ? Sickness.BadNetwork : Sickness.None;
@@ -130,18 +137,18 @@ internal sealed class NodeSickness(SimulatedCluster cluster, SimulatedNode victi
 
     private string Cut(SimulatedNode[] peers)
     {
-        Array.ForEach(peers, peer => Network.CutBothWays(victim.Machine.Address, peer.Machine.Address));
+        LinksTo(peers).ForEach(link => Network.CutBothWays(link.Victim, link.Peer));
         Cause = Sickness.BadNetwork;
-        Affected = kind == SicknessKind.PartialCut ? [victim, .. peers] : [victim];
+        Affected = kind == SicknessKind.PartialCut ? [.. victims, .. peers] : victims;
         return $"is cut off from {string.Join(", ", peers.Select(static peer => peer.Machine.Name))}";
     }
 
     private string CutOneWay(SimulatedNode[] peers, bool isOutgoing)
     {
-        foreach (var peer in peers)
+        foreach (var (victim, peer) in LinksTo(peers))
         {
             var (from, to) = isOutgoing ? (victim, peer) : (peer, victim);
-            Network.Cut(from.Machine.Address, to.Machine.Address);
+            Network.Cut(from, to);
         }
 
         Cause = Sickness.BadNetwork;

@@ -7,7 +7,7 @@ using Coterie.Simulator.Workloads.Mixed;
 
 namespace Coterie.Simulator.Runs;
 
-/// <summary>One node has one lasting fault while every kind of request runs. It must do no more harm than a dead node.</summary>
+/// <summary>One machine has one lasting fault while every kind of request runs. It must do no more harm than a dead node.</summary>
 public sealed record SickNodeRun : ClusterRun
 {
     /// <summary>How long requests run at least before the fault, and after the recovery from it.</summary>
@@ -20,12 +20,19 @@ public sealed record SickNodeRun : ClusterRun
         Span = TimeSpan.FromSeconds(25);
     }
 
-    /// <summary>The runs with a random sickness and with each single one, on three and on five nodes.</summary>
+    /// <summary>
+    /// The runs with a random sickness and with each single one, on three and five nodes, and on three machines of three.
+    /// </summary>
     public static IEnumerable<KeyValuePair<string, ClusterRun>> Catalog =>
         from kind in Enum.GetValues<SicknessKind>().Cast<SicknessKind?>().Prepend(null)
         let name = JsonNamingPolicy.KebabCaseLower.ConvertName($"SickNode{kind}")
         let run = new SickNodeRun { Kind = kind }
-        from entry in new Dictionary<string, ClusterRun> { [name] = run, [$"{name}-five-nodes"] = run.WithFiveNodes() }
+        from entry in new Dictionary<string, ClusterRun>
+        {
+            [name] = run,
+            [$"{name}-five-nodes"] = run.WithFiveNodes(),
+            [$"{name}-machines"] = run.WithMachines(),
+        }
         select entry;
 
     /// <summary>The sickness. Null draws one.</summary>
@@ -43,6 +50,8 @@ public sealed record SickNodeRun : ClusterRun
 
     public SickNodeRun WithFiveNodes() => this with { Cluster = Cluster with { Nodes = 5 } };
 
+    public SickNodeRun WithMachines() => this with { Cluster = Cluster with { NodesPerMachine = 3 } };
+
     protected override void Run(SimulatedCluster cluster, FaultPlan faults, RunReport report)
     {
         var (simulation, random) = (cluster.Simulation, cluster.Simulation.RandomStream("sick node"));
@@ -54,12 +63,13 @@ public sealed record SickNodeRun : ClusterRun
         var victim = Victim?.Invoke(cluster) ?? (simulation.Seed % 2 == 1 ? Leader(cluster) : anyNode);
         var kind = Kind ?? (SicknessKind)random.Next(1, Enum.GetValues<SicknessKind>().Length);
         var role = victim == Leader(cluster) ? "leader" : "node";
-        var sickness = new NodeSickness(cluster, victim, kind, Size);
-        var checker = new SickNodeChecker(victim.Machine.Name, simulation.Now, simulation.Now + Span);
+        var victims = cluster.SharingWith(victim);
+        var sickness = new NodeSickness(cluster, victims, kind, Size);
+        var checker = new SickNodeChecker(victims.ConvertAll(static node => node.Machine.Name), simulation.Now, simulation.Now + Span);
         var fault = $"{role} {victim.Machine.Name} {sickness.Begin()}";
         faults.Note($"sickened a node: {fault}");
         cluster.Probes.Hit($"sickness: {kind}");
-        var diagnosis = new DiagnosisWatch(cluster, victim, sickness.Affected);
+        var diagnosis = new DiagnosisWatch(cluster, victims, sickness.Affected);
 
         // Schema changes mostly start late. A node that cannot store a new epoch stops answering, which hides the harm of a slow disk.
         workload.ChangesSchema = simulation.Seed % 4 == 0;

@@ -26,6 +26,7 @@ internal static class MembershipCodec
         RestartGroups = 13,
         FinishLeaving = 14,
         SetVoter = 15,
+        AddNodeToMachine = 16,
     }
 
     public static void Write(IBufferWriter<byte> writer, MembershipChange change)
@@ -33,8 +34,13 @@ internal static class MembershipCodec
         switch (change)
         {
             case AddNode add:
-                writer.WriteByte((byte)Kind.AddNode);
+                writer.WriteByte((byte)(add.SharesMachine ? Kind.AddNodeToMachine : Kind.AddNode));
                 MetadataCodec.WriteNode(writer, add.Node);
+                if (add.SharesMachine)
+                {
+                    writer.WriteNode(add.Node.Machine);
+                }
+
                 writer.WriteBoolean(add.Replaces is not null);
                 if (add.Replaces is { } replaced)
                 {
@@ -154,8 +160,9 @@ internal static class MembershipCodec
         var kind = (Kind)reader.ReadByte();
         switch (kind)
         {
-            case Kind.AddNode:
+            case Kind.AddNode or Kind.AddNodeToMachine:
                 var added = MetadataCodec.ReadNode(ref reader);
+                added = kind == Kind.AddNode ? added : added with { Machine = MemberNameCodec.ReadMachine(ref reader, added) };
                 NodeId? replaced = reader.ReadBoolean("whether it replaces another") ? reader.ReadNode() : null;
                 return new AddNode(added with { Name = reader.ReadTrailingName() }, replaced);
             case Kind.RemoveNode:

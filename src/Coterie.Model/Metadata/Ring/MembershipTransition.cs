@@ -57,11 +57,19 @@ internal static class MembershipTransition
             return isRetry ? NothingToDo(metadata) : Refused(metadata, $"{node.Id} is a member already, at {same.PeerAddress}");
         }
 
-        return AddressTransition.Conflict(metadata, node) is { } conflict ? Refused(metadata, conflict)
+        return (AddressTransition.Conflict(metadata, node) ?? MachineProblem(metadata, node)) is { } conflict ? Refused(metadata, conflict)
             : !node.Tokens.IsEmpty ? Refused(metadata, "A new member has no tokens yet")
             : metadata.Nodes.Count >= Limits.NodesMax ? new ChangeOutcome(metadata, false, ChangeRefusal.LimitReached, $"The cluster has {Limits.NodesMax} nodes already, the most allowed")
             : Replace(metadata, AddressTransition.Record(metadata, node), add.Replaces);
     }
+
+    /// <summary>Why the node cannot be on its machine, which lies within one rack; null if it can.</summary>
+    private static string? MachineProblem(ClusterMetadata metadata, NodeInfo node) => metadata.Nodes.Values
+        .Where(other => other.Machine == node.Machine)
+        .Select(other => (other.Label, other.Datacenter, Rack: metadata.Ring.Racks.GetValueOrDefault(other.Id, other.Rack)))
+        .Where(other => (other.Datacenter, other.Rack) != (node.Datacenter, node.Rack))
+        .Select(static other => $"A node on the machine of {other.Label} must be in its rack, {other.Datacenter}/{other.Rack}")
+        .FirstOrDefault();
 
     /// <summary>At the member's recorded address nothing changes: the entry's epoch only marks when the member may vote again.</summary>
     private static ClusterMetadata Fence(ClusterMetadata metadata, LoseVotes? loss) =>

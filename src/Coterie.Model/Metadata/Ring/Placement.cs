@@ -12,23 +12,28 @@ namespace Coterie.Model.Metadata.Ring;
 /// SimpleStrategy takes the next distinct nodes. NetworkTopologyStrategy fills each data centre up to its replication factor and skips
 /// racks that are already used. With fewer racks than replicas, it accepts as many repeats as there are racks missing, in ring order.
 /// (These are the rules of Cassandra's <c>org.apache.cassandra.locator</c>.)
+/// In addition, a machine gets a second replica only when every machine has one. With enough racks, that changes nothing.
 /// </remarks>
 public sealed class Placement
 {
-    private readonly ReplicationStrategy _strategy;
-    private readonly List<Quota> _quotas = [];
+    private readonly List<Quota> _quotas;
 
     /// <param name="nodes">The members. Those without tokens get no replicas.</param>
     /// <param name="strategy">The keyspace's replication strategy.</param>
     public Placement(IEnumerable<NodeInfo> nodes, ReplicationStrategy strategy)
     {
-        _strategy = strategy;
         Ring = [.. nodes.SelectMany(static node => node.Tokens.Select(token => (token, node))).OrderBy(static pair => pair.token).ThenBy(static pair => pair.node.Id)];
-        if (strategy is NetworkTopologyStrategy topology)
+        var members = Ring.Select(static place => place.Node).DistinctBy(static node => node.Id).ToList();
+        _quotas = strategy switch
         {
-            var members = Ring.Select(static place => place.Node).DistinctBy(static node => node.Id).ToLookup(static node => node.Datacenter, StringComparer.Ordinal);
-            _quotas = [.. topology.ReplicationFactors.Select(pair => Quota.Of(pair.Key, pair.Value, [.. members[pair.Key]]))];
-        }
+            SimpleStrategy { ReplicationFactor: var factor } => [new Quota(null, Math.Min(factor, members.Count), RackRepeats: factor)],
+            NetworkTopologyStrategy topology =>
+            [
+                .. topology.ReplicationFactors.Select(pair =>
+                    Quota.Of(pair.Key, pair.Value, members.FindAll(node => node.Datacenter == pair.Key))),
+            ],
+            _ => throw new InvalidOperationException($"The strategy {strategy.GetType().Name} is not known."),
+        };
     }
 
     /// <summary>Every token with its node, in token order.</summary>
@@ -38,71 +43,65 @@ public sealed class Placement
     public int PlaceOf(Token token) => token.FindRange(Ring.AsSpan(), static place => place.Token) is var at && at < Ring.Length ? at : 0;
 
     /// <summary>The replicas of the range that ends at this ring index, in placement order.</summary>
-    public List<NodeInfo> ReplicasAt(int place) => _strategy switch
+    public List<NodeInfo> ReplicasAt(int place)
     {
-        SimpleStrategy simple => Next(place, simple.ReplicationFactor),
-        NetworkTopologyStrategy => NextByDatacenter(place),
-        _ => throw new InvalidOperationException($"The strategy {_strategy.GetType().Name} is not known."),
-    };
+        var quotas = _quotas.ConvertAll(static quota => new OpenQuota(quota));
+        var chosen = new List<NodeInfo>();
 
-    private List<NodeInfo> Next(int start, int count)
-    {
-        var chosen = new List<NodeInfo>(count);
-        for (var step = 0; step < Ring.Length && chosen.Count < count; step++)
+        // The first walk fills all quotas, unless nodes share machines. The second walk of a round matters only while the nodes of a
+        // machine change their rack one by one.
+        for (var perMachine = 1; quotas.Exists(static quota => !quota.IsFull); perMachine++)
         {
-            var node = Ring[(start + step) % Ring.Length].Node;
-            if (!Has(chosen, node))
-            {
-                chosen.Add(node);
-            }
+            Walk(place, quotas, chosen, perMachine, mindsRacks: true);
+            Walk(place, quotas, chosen, perMachine, mindsRacks: false);
         }
 
         return chosen;
     }
 
-    private List<NodeInfo> NextByDatacenter(int start)
+    /// <summary>Goes round the ring once at most, and adds the nodes that the quotas accept.</summary>
+    /// <param name="perMachine">The most replicas that a machine may have.</param>
+    private void Walk(int start, List<OpenQuota> quotas, List<NodeInfo> chosen, int perMachine, bool mindsRacks)
     {
-        var quotas = _quotas.ConvertAll(static quota => new OpenQuota(quota));
         var open = quotas.Count(static quota => !quota.IsFull);
-        var chosen = new List<NodeInfo>();
         for (var step = 0; step < Ring.Length && open > 0; step++)
         {
             var node = Ring[(start + step) % Ring.Length].Node;
-            if (quotas.Find(quota => quota.Datacenter == node.Datacenter) is { IsFull: false } quota && !Has(chosen, node) && quota.TryTake(node))
+            if (quotas.Find(quota => quota.Covers(node)) is { IsFull: false } quota
+                && !chosen.Exists(other => other.Id == node.Id)
+                && chosen.Count(other => other.Machine == node.Machine) < perMachine
+                && quota.TryTake(node, mindsRacks))
             {
                 chosen.Add(node);
                 open -= quota.IsFull ? 1 : 0;
             }
         }
-
-        return chosen;
     }
 
-    private static bool Has(List<NodeInfo> chosen, NodeInfo node) => chosen.Exists(other => other.Id == node.Id);
-
     /// <summary>The replica quota of one data centre, the same for every range.</summary>
-    /// <param name="Replicas">The replication factor, capped at the data centre's node count.</param>
+    /// <param name="Datacenter">Null for SimpleStrategy, whose one quota covers all nodes.</param>
+    /// <param name="Replicas">The replication factor, capped at the node count.</param>
     /// <param name="RackRepeats">How many replicas may share a rack with an earlier one.</param>
-    private sealed record Quota(string Datacenter, int Replicas, int RackRepeats)
+    private sealed record Quota(string? Datacenter, int Replicas, int RackRepeats)
     {
         public static Quota Of(string datacenter, int factor, IReadOnlyList<NodeInfo> members) =>
             new(datacenter, Math.Min(factor, members.Count), factor - members.Select(static node => node.Rack).Distinct(StringComparer.Ordinal).Count());
     }
 
-    /// <summary>The unfilled part of a data centre's quota during one walk of the ring.</summary>
+    /// <summary>The unfilled part of a quota while the replicas of one range are chosen.</summary>
     private sealed class OpenQuota(Quota quota)
     {
         private readonly HashSet<string> _racksMet = new(StringComparer.Ordinal);
         private int _left = quota.Replicas;
         private int _rackRepeatsLeft = quota.RackRepeats;
 
-        public string Datacenter => quota.Datacenter;
-
         public bool IsFull => _left <= 0;
 
-        public bool TryTake(NodeInfo node)
+        public bool Covers(NodeInfo node) => quota.Datacenter is null || quota.Datacenter == node.Datacenter;
+
+        public bool TryTake(NodeInfo node, bool mindsRacks)
         {
-            if (!_racksMet.Add(node.Rack) && _rackRepeatsLeft-- <= 0)
+            if (!_racksMet.Add(node.Rack) && _rackRepeatsLeft-- <= 0 && mindsRacks)
             {
                 return false;
             }

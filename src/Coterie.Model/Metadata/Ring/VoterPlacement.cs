@@ -2,7 +2,10 @@ using Coterie.Model.Consistency;
 
 namespace Coterie.Model.Metadata.Ring;
 
-/// <summary>Chooses the voters of the metadata log, so that the loss of a data centre or a rack takes as few as possible. Pure.</summary>
+/// <summary>
+/// Chooses the voters of the metadata log, so that the loss of a data centre or a rack takes as few as possible. A machine has at most one.
+/// Pure.
+/// </summary>
 public static class VoterPlacement
 {
     /// <summary>
@@ -13,7 +16,7 @@ public static class VoterPlacement
     public static SetVoter? NextStep(ClusterMetadata metadata, Func<NodeId, bool> isHealthy)
     {
         var voters = VotersOf(metadata);
-        var candidates = Candidates(metadata).FindAll(node => !voters.Contains(node) && isHealthy(node.Id));
+        var candidates = Candidates(metadata).FindAll(node => IsFree(node, voters) && isHealthy(node.Id));
         if (metadata.FormatLevel < SetVoter.Level || candidates.Count == 0)
         {
             return null;
@@ -26,7 +29,8 @@ public static class VoterPlacement
 
         var minority = voters.Count - ReplicaCounts.Majority(voters.Count);
         var largest = voters.GroupBy(static voter => voter.Datacenter).MaxBy(static same => same.Count())!;
-        var seats = voters.Concat(candidates).CountBy(static node => node.Datacenter).Sum(pair => Math.Min(pair.Value, minority));
+        var seats = voters.Concat(candidates).DistinctBy(static node => node.Machine).CountBy(static node => node.Datacenter)
+            .Sum(pair => Math.Min(pair.Value, minority));
         return largest.Count() > minority && seats >= voters.Count && voters.TrueForAll(voter => isHealthy(voter.Id))
             ? new SetVoter(largest.MaxBy(voter => largest.Count(other => other.Rack == voter.Rack))!.Id, IsVoter: false)
             : null;
@@ -38,7 +42,7 @@ public static class VoterPlacement
         var former = metadata.Ring.Gone.Union(metadata.Ring.Departing);
         var voters = VotersOf(metadata).FindAll(voter => !former.Contains(voter.Id));
         var members = Candidates(metadata);
-        while (voters.Count < Limits.VotersMax && members.FindAll(node => !voters.Contains(node)) is [_, ..] candidates)
+        while (voters.Count < Limits.VotersMax && members.FindAll(node => IsFree(node, voters)) is [_, ..] candidates)
         {
             // Every node must replay the entries of earlier format levels alike, and those ignored data centres.
             var counted = voters.FindAll(members.Contains);
@@ -55,7 +59,8 @@ public static class VoterPlacement
         var voters = metadata.Voters;
         return (change.IsVoter, metadata.Nodes.GetValueOrDefault(change.Node)) switch
         {
-            (true, { } node) when voters.Length < Limits.VotersMax && Candidates(metadata).Except(VotersOf(metadata)).Contains(node) =>
+            (true, { } node) when voters.Length < Limits.VotersMax && Candidates(metadata).Contains(node)
+                && IsFree(node, VotersOf(metadata)) =>
                 ChangeOutcome.Done(metadata with { Voters = voters.Add(node.PeerAddress) }),
             (false, { } node) when voters.Length == Limits.VotersMax && voters.Contains(node.PeerAddress) =>
                 ChangeOutcome.Done(metadata with { Voters = voters.Remove(node.PeerAddress) }),
@@ -69,6 +74,9 @@ public static class VoterPlacement
     /// <summary>The members that may vote, by id. They must own tokens, so that a new node that never comes up is none.</summary>
     private static List<NodeInfo> Candidates(ClusterMetadata metadata) =>
         [.. metadata.Nodes.Values.Where(node => !node.Tokens.IsEmpty && !metadata.Ring.Leaving.Contains(node.Id))];
+
+    /// <summary>Whether neither the node nor another one on its machine is a voter.</summary>
+    private static bool IsFree(NodeInfo node, List<NodeInfo> voters) => !voters.Exists(voter => voter.Machine == node.Machine);
 
     private static NodeInfo Best(List<NodeInfo> candidates, List<NodeInfo> voters) =>
         candidates.MinBy(node => (voters.Count(voter => voter.Datacenter == node.Datacenter), InRack(node, voters)))!;

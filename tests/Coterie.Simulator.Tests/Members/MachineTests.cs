@@ -1,0 +1,133 @@
+using Coterie.Model.Metadata;
+using Coterie.Model.Metadata.Ring;
+using Coterie.Simulator.Client;
+using Coterie.Simulator.Cluster;
+using Coterie.Simulator.Tests.Runs;
+using Coterie.Simulator.Workloads;
+using static Coterie.Simulator.Workloads.RegisterWorkloadOptions;
+
+namespace Coterie.Simulator.Tests.Members;
+
+/// <summary>Machines with several nodes. The keyspace l is leaderless, and g is leader-based.</summary>
+public sealed class MachineTests
+{
+    private const int Rows = 40;
+
+    private static readonly TimeSpan MoveLimit = TimeSpan.FromMinutes(20);
+
+    [Fact]
+    public void Machines_gain_and_lose_nodes_and_each_keeps_one_copy() => Script.Run(new(), script =>
+    {
+        Fill(script);
+        var firsts = script.Cluster.Nodes.ToList();
+        script.Cluster.JoinBeside(firsts[0]);
+        script.Cluster.JoinBeside(firsts[0]);
+        AssertApart(script);
+        AssertSurvivesWithout(script, firsts[0]);
+
+        script.Cluster.JoinBeside(firsts[1]);
+        Assert.True(script.Cluster.Leave(firsts[0]));
+        script.Wait(5);
+        AssertApart(script);
+        Assert.Equal(5, script.Cluster.Newest.Nodes.Count);
+        AssertSurvivesWithout(script, script.Cluster.Nodes.First(node => node.Beside == firsts[0]));
+    });
+
+    [Fact]
+    public void Copies_that_had_to_share_a_machine_move_to_new_machines() => Script.Run(new() { Nodes = 1, NodesPerMachine = 3 }, script =>
+    {
+        Fill(script);
+        var first = script.Cluster.Nodes[0];
+        script.Cluster.Join();
+        script.Cluster.Join();
+        AssertApart(script);
+        AssertSurvivesWithout(script, first);
+    });
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_machine_whose_disk_is_empty_or_old_is_refilled(bool isOld) => Script.Run(new() { NodesPerMachine = 2 }, script =>
+    {
+        var machine = script.Cluster.SharingWith(script.Cluster.Nodes[2]);
+        var copies = machine.ConvertAll(static node => node.CopyDisk());
+        Fill(script);
+        script.Wait(10);
+        foreach (var (node, copy) in machine.Zip(copies))
+        {
+            node.Crash(silent: true);
+            if (isOld)
+            {
+                node.RestoreDisk(copy);
+            }
+            else
+            {
+                node.LoseStore();
+            }
+        }
+
+        machine.ForEach(static node => node.Start());
+        Assert.True(script.Cluster.Simulation.RunUntil(() => machine.TrueForAll(static node => node is { StoresLost: 1, IsWhole: true }), MoveLimit));
+        AssertApart(script);
+        AssertSurvivesWithout(script, script.Cluster.Nodes[0]);
+    });
+
+    [Fact]
+    public void A_node_is_not_admitted_to_a_machine_in_another_rack() => Script.Run(new() { Racks = 3 }, script =>
+    {
+        var stray = script.Cluster.JoinBeside(script.Cluster.Nodes[0]);
+        stray.Rack = "rack2";
+        script.Await(() => stray.Node?.JoinObstacle?.Contains("must be in its rack, dc1/rack1", StringComparison.Ordinal) == true);
+        Assert.Equal(3, script.Cluster.Newest.Nodes.Count);
+    });
+
+    [Fact]
+    public void Below_its_format_level_no_node_joins_a_machine() => Script.Run(new() { Program = new(10) }, script =>
+    {
+        var early = script.Cluster.JoinBeside(script.Cluster.Nodes[0]);
+        script.Await(() => early.Node?.JoinObstacle?.Contains("format level 11", StringComparison.Ordinal) == true);
+        Assert.Equal(3, script.Cluster.Newest.Nodes.Count);
+    });
+
+    private static void Fill(Script script)
+    {
+        foreach (var (keyspace, kind) in new[] { ("l", ""), ("g", "AND consistency = 'global'") })
+        {
+            script.Must(
+                $"CREATE KEYSPACE {keyspace} WITH replication = {Replication.Three} {kind}", $"CREATE TABLE {keyspace}.t (k bigint PRIMARY KEY)");
+            script.Must([.. Enumerable.Range(0, Rows).Select(k => $"INSERT INTO {keyspace}.t (k) VALUES ({k})")]);
+        }
+    }
+
+    /// <summary>Waits until nothing has moved for a while, since Raft groups follow the ring in several steps.</summary>
+    private static void AssertApart(Script script)
+    {
+        ClusterMetadata metadata;
+        do
+        {
+            script.Cluster.AwaitServing(MoveLimit);
+            metadata = script.Cluster.Newest;
+            script.Wait(15);
+        }
+        while (script.Cluster.Newest.Epoch != metadata.Epoch);
+
+        Assert.All(
+            metadata.Keyspaces.Values.SelectMany(keyspace => PlacedRange.AllOf(metadata, keyspace)),
+            static range => Assert.Equal(3, range.Present.DistinctBy(static node => node.Machine).Count()));
+        Assert.Equal(3, metadata.Voters.Length);
+        Assert.Equal(3, metadata.Voters.DistinctBy(voter => metadata.Nodes[metadata.MemberAt(voter)!.Value].Machine).Count());
+    }
+
+    private static void AssertSurvivesWithout(Script script, SimulatedNode victim)
+    {
+        var machine = script.Cluster.SharingWith(victim);
+        machine.ForEach(static node => node.Crash(silent: true));
+        script.Wait(10);
+        var live = script.Cluster.Nodes.Index().First(static node => node.Item.IsServing).Index;
+        script.Must(new CqlRequest($"CREATE TABLE l.without{victim.Number} (k int PRIMARY KEY)", Quorum), live);
+        Assert.Equal(Rows, script.Longs("SELECT k FROM l.t", node: live).Count);
+        Assert.Equal(Rows, script.Longs("SELECT k FROM g.t", node: live).Count);
+        machine.ForEach(static node => node.Start());
+        script.Cluster.AwaitServing(MoveLimit);
+    }
+}
