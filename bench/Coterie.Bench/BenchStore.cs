@@ -27,10 +27,11 @@ internal sealed class BenchStore : IAsyncDisposable
     private readonly OneTable _table = new();
 
     /// <param name="path">The directory of an existing store; null for a new one.</param>
-    public BenchStore(string? path = null)
+    /// <param name="change">Changes the engine's default options.</param>
+    public BenchStore(string? path = null, Func<RocksOptions, RocksOptions>? change = null)
     {
-        Engine = RocksEngine.Open(
-            new RocksOptions { Path = path ?? _directory["store"] }, RowMerge.Merge, NullLogger<RocksEngine>.Instance);
+        var options = new RocksOptions { Path = path ?? _directory["store"] };
+        Engine = RocksEngine.Open(change?.Invoke(options) ?? options, RowMerge.Merge, NullLogger<RocksEngine>.Instance);
         Leaves = new MerkleLeaves(Engine, TimeProvider.System, new MerkleLeavesOptions(), NullLogger<MerkleLeaves>.Instance);
         Writer = new StorageWriter(Engine, new StorageWriterOptions(), NullLogger<StorageWriter>.Instance, Leaves);
         Writer.Start();
@@ -62,6 +63,15 @@ internal sealed class BenchStore : IAsyncDisposable
         for (var i = 0; i < InFlight; i++)
         {
             await free.WaitAsync();
+        }
+    }
+
+    /// <summary>Waits until this process has written nothing for a second.</summary>
+    public static async Task CompactedAsync()
+    {
+        for (var before = -1L; ProcessFigures.BytesWritten(Environment.ProcessId) is var now && now != before; before = now)
+        {
+            await Task.Delay(TimeSpan.FromSeconds(1));
         }
     }
 

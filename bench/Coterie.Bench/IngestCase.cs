@@ -66,7 +66,7 @@ internal static class IngestCase
             pauses.Add((file is null ? watch.Elapsed : Ingest(store.Engine, file, scratch["rows"])).TotalMilliseconds);
         }
 
-        await CompactedAsync();
+        await BenchStore.CompactedAsync();
         Console.WriteLine(string.Create(CultureInfo.InvariantCulture,
             $"{(pagesPerFile is null ? "log" : $"files of {pagesPerFile * RowsPerPage} rows")}, {writes} writes a page: "
             + $"{(Environment.CpuUsage.TotalTime - cpu).TotalMicroseconds / rows:F2} us of CPU time and "
@@ -93,14 +93,5 @@ internal static class IngestCase
         var writer = new RowWriter(row);
         writer.SimpleColumn(new ColumnId(1), new Cell { Kind = CellKind.Plain, Timestamp = default, Value = value });
         writer.Finish();
-    }
-
-    /// <summary>Waits until this process has written nothing for a second.</summary>
-    private static async Task CompactedAsync()
-    {
-        for (var before = -1L; ProcessFigures.BytesWritten(Environment.ProcessId) is var now && now != before; before = now)
-        {
-            await Task.Delay(TimeSpan.FromSeconds(1));
-        }
     }
 }

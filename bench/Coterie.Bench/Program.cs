@@ -85,6 +85,9 @@ switch (args.FirstOrDefault())
     case "expiry":
         await ExpiryCase.RunAsync(number ?? 600_000, isText: args.Contains("text"));
         break;
+    case "compression":
+        await CompressionCase.RunAsync(number ?? 2_000_000, isText: !args.Contains("random"));
+        break;
     case "day":
         await DayCase.RunAsync(number ?? 60);
         break;
@@ -138,7 +141,7 @@ switch (args.FirstOrDefault())
             "cases: marks [PAIRS], survey, drift [ROWS], drift-one-partition [ROWS], refill [ROWS], join [ROWS], grow [ROWS], "
             + "restore [ROWS], ingest [ROWS], scale [ROWS], "
             + "steady [SECONDS], handoff [WRITES], idle [SECONDS], conditional [SECONDS [KIND ...]], sweep [ROWS], keeper [ROWS], "
-            + "anti-entropy [ROWS], expiry [ROWS [text]], upload [ROWS], regions [ROWS], appends, "
+            + "anti-entropy [ROWS], expiry [ROWS [text]], upload [ROWS], regions [ROWS], appends, compression [ROWS [random]], "
             + "count [ROWS], memory [ROWS], index [ROWS], size, values, disk [ROWS], day [MINUTES], events [MINUTES], tls [SECONDS], dynamodb [SECONDS], "
             + "test-cluster [CLUSTERS], allocation, client [ROWS], messages, connections, rest, stop, failover, carts, feed [SECONDS], serial [ROWS], overload [SECONDS]");
         return 64;

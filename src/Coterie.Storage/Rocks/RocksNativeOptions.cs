@@ -102,6 +102,13 @@ internal static unsafe partial class RocksNativeOptions
     internal static partial void rocksdb_options_set_compression(nint options, int compression);
 
     [LibraryImport(Library)]
+    internal static partial void rocksdb_options_set_bottommost_compression(nint options, int compression);
+
+    [LibraryImport(Library)]
+    internal static partial void rocksdb_options_set_bottommost_compression_options(
+        nint options, int windowBits, int level, int strategy, int dictionaryBytes, byte enabled);
+
+    [LibraryImport(Library)]
     internal static partial void rocksdb_options_add_compact_on_deletion_collector_factory_del_ratio(
         nint options, nuint window, nuint deletions, double ratio);
 

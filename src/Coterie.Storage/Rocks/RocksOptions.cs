@@ -27,6 +27,9 @@ public sealed record RocksOptions
     /// <summary>The size of a batch that is ingested as a file. It is in memory several times, so it follows the cache's size.</summary>
     internal int IngestedBytes => (int)Math.Clamp(BlockCacheBytes / 16, 2 * Limits.WriterBatchBytesMax, RowsStored.WantedBytesMax);
 
+    /// <summary>Zstandard's level for rows in the last level of files; null for LZ4. Level 3 makes JSON no smaller than 1.</summary>
+    internal int? ZstandardLevel { get; init; } = 1;
+
     /// <summary>The log size that forces a flush, and so the most that a restart has to replay.</summary>
     public long LogBytesMax { get; init; } = 128L * 1024 * 1024;
 

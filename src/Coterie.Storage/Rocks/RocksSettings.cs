@@ -13,7 +13,11 @@ internal sealed class RocksSettings : IDisposable
     private const int TolerateCorruptedTailRecords = 0;
     private const int PointInTime = 2;
     private const int Lz4 = 4;
+    private const int Zstandard = 7;
     private const int Warn = 2;
+
+    // rocksdb/compression_type.h: CompressionOptions.
+    private const int DefaultWindowBits = -14;
 
     // rocksdb/table.h: PrepopulateBlockCache.
     private const int NothingWritten = 0;
@@ -52,6 +56,15 @@ internal sealed class RocksSettings : IDisposable
 
         // A sweep's deletions are small, so by their size they would stay above the rows that they remove. Compacts such files at once.
         rocksdb_options_add_compact_on_deletion_collector_factory_del_ratio(Families[(int)StorageArea.Data], 0, 0, DeletionShareMax);
+
+        // Zstandard for the last level, which holds most rows, and so for ingested files. JSON takes a third less space than with LZ4.
+        // Each block names its compression, and every version's library reads both, so this needs no format level.
+        if (options.ZstandardLevel is { } level)
+        {
+            var rows = Families[(int)StorageArea.Data];
+            rocksdb_options_set_bottommost_compression(rows, Zstandard);
+            rocksdb_options_set_bottommost_compression_options(rows, DefaultWindowBits, level, strategy: 0, dictionaryBytes: 0, enabled: 1);
+        }
     }
 
     public nint Database { get; }
