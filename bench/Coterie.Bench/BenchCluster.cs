@@ -25,14 +25,15 @@ internal sealed class BenchCluster : IAsyncDisposable
     private readonly TemporaryDirectory _directory;
     private readonly ImmutableArray<NodeConfiguration> _nodes;
     private readonly ImmutableArray<NodeConfiguration> _joining;
-    private readonly CoterieProcess?[] _processes = new CoterieProcess?[6];
+    private readonly CoterieProcess?[] _processes;
     private readonly HttpClient _http = new(new SocketsHttpHandler { UseProxy = false }) { Timeout = TimeSpan.FromMinutes(10) };
 
-    private BenchCluster(TemporaryDirectory directory, ImmutableArray<NodeConfiguration> nodes)
+    private BenchCluster(TemporaryDirectory directory, ImmutableArray<NodeConfiguration> nodes, int members)
     {
         _directory = directory;
-        _nodes = nodes[..3];
-        _joining = nodes[3..];
+        _nodes = nodes[..members];
+        _joining = nodes[members..];
+        _processes = new CoterieProcess?[nodes.Length];
     }
 
     /// <summary>Starts the cluster. Each node's heap is limited as in a container of <see cref="MemoryOfNode"/> bytes.</summary>
@@ -40,11 +41,18 @@ internal sealed class BenchCluster : IAsyncDisposable
     public static Task<BenchCluster> StartAsync(params string[] settings) => StartAsync((_, _) => settings);
 
     /// <param name="settings">Returns the settings, given the nodes and a directory that lives as long as they do.</param>
-    public static async Task<BenchCluster> StartAsync(Func<IReadOnlyList<NodeConfiguration>, string, string[]> settings)
+    public static Task<BenchCluster> StartAsync(Func<IReadOnlyList<NodeConfiguration>, string, string[]> settings) =>
+        StartAsync(members: 3, settings);
+
+    /// <summary>Starts a cluster in which each of the three first nodes shares its machine with further ones.</summary>
+    public static Task<BenchCluster> StartMachinesAsync(int nodesPerMachine, params string[] settings) =>
+        StartAsync(3 * nodesPerMachine, (_, _) => settings);
+
+    private static async Task<BenchCluster> StartAsync(int members, Func<IReadOnlyList<NodeConfiguration>, string, string[]> settings)
     {
         Environment.SetEnvironmentVariable("DOTNET_GCHeapHardLimit", ((long)(MemoryOfNode * ShareOfHeap)).ToString("x", CultureInfo.InvariantCulture));
         var directory = new TemporaryDirectory();
-        var cluster = new BenchCluster(directory, NodeConfiguration.Growing(directory.Path, 3, 3));
+        var cluster = new BenchCluster(directory, NodeConfiguration.Growing(directory.Path, 3, members), members);
         var told = settings(cluster._nodes, directory.Path);
         for (var i = 0; i < 3; i++)
         {
@@ -52,6 +60,17 @@ internal sealed class BenchCluster : IAsyncDisposable
         }
 
         foreach (var process in cluster._processes[..3])
+        {
+            await process!.LineAsync(" Up: ");
+        }
+
+        for (var i = 3; i < members; i++)
+        {
+            var first = cluster._nodes[i % 3].Peer;
+            cluster._processes[i] = cluster._nodes[i].Start([.. told, "--join", first.ToString(), $"--Beside={first}"]);
+        }
+
+        foreach (var process in cluster._processes[3..members])
         {
             await process!.LineAsync(" Up: ");
         }

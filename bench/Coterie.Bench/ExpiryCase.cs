@@ -17,13 +17,22 @@ internal static class ExpiryCase
 {
     /// <summary>Measured: 1.11. It is 1.8 if swept files are left to RocksDB's own compactions.</summary>
     private const double RatioBound = 1.5;
+
+    /// <summary>What the manual promises for a table with <c>max_ttl</c>.</summary>
+    private const double RatioBoundWhileAway = 2.5;
     private const int Sweeps = 8;
     private const int TimeToLiveSeconds = 86_400;
 
     /// <param name="isText">Whether the values compress.</param>
-    public static async Task RunAsync(int liveRows, bool isText)
+    /// <param name="isReplicaAway">Whether only time moves the horizon. Sweeps then begin to remove rows a TTL later.</param>
+    public static async Task RunAsync(int liveRows, bool isText, bool isReplicaAway)
     {
-        var options = new TableOptions { DefaultTimeToLiveSeconds = TimeToLiveSeconds, SweepExpired = ExpirySweep.Early };
+        var options = new TableOptions
+        {
+            DefaultTimeToLiveSeconds = TimeToLiveSeconds,
+            MaxTimeToLiveSeconds = TimeToLiveSeconds,
+            SweepExpired = ExpirySweep.Early,
+        };
         var table = new TableSchema("k", "t", Guid.Empty, new StorageId(1), [], options);
         var rules = DeletionRules.Of(table, new HorizonsOptions().ClockSkewMax).Early;
         var bursts = Math.Max(1, liveRows / EventBurst.Devices);
@@ -45,15 +54,15 @@ internal static class ExpiryCase
         var sweep = new LeafSweep(sweeper, store.Leaves, new MerkleCounters());
         var sizes = new List<double>();
         var rows = 0L;
-        for (var round = 0; round < Sweeps; round++)
+        for (var round = 0; round < (isReplicaAway ? 3 * Sweeps : Sweeps); round++)
         {
-            for (var cut = rules.CutOf(now); cut == rules.CutOf(now); rows += EventBurst.Devices)
+            for (var horizon = Horizon(); horizon == Horizon(); rows += EventBurst.Devices)
             {
                 await AppendAsync(store);
             }
 
             sizes.Add(await SettledBytesAsync(directory.Path));
-            while (!await sweep.SweepAsync(new FixedRule(rules.CutOf(now)), KeyRange.Of(table.StorageId), CancellationToken.None))
+            while (!await sweep.SweepAsync(new FixedRule(Horizon()), KeyRange.Of(table.StorageId), CancellationToken.None))
             {
             }
 
@@ -63,10 +72,12 @@ internal static class ExpiryCase
 
         cpu = ProcessFigures.CpuSeconds(Environment.ProcessId) - cpu;
         written = ProcessFigures.BytesWritten(Environment.ProcessId) - written;
-        var (median, most) = (Figures.Median(sizes.Skip(Sweeps)), sizes.Max());
+        var (median, most) = (Figures.Median(sizes.TakeLast(Sweeps)), sizes.Max());
         Console.WriteLine(FormattableString.Invariant($"live {live / 1e6:F0} MB; median x {median / live:F2}, most x {most / live:F2}"));
         Console.WriteLine(FormattableString.Invariant($"for each row: {cpu * 1e6 / rows:F1} µs of CPU, {written / rows} bytes written"));
-        Verdict.AtMost("size of the table files, against the live data", most / live, RatioBound);
+        Verdict.AtMost("size of the table files, against the live data", most / live, isReplicaAway ? RatioBoundWhileAway : RatioBound);
+
+        CreationTime Horizon() => isReplicaAway ? rules.BoundsByTime(now).Horizon : rules.CutOf(now);
 
         Task AppendAsync(BenchStore target)
         {

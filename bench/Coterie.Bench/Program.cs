@@ -83,7 +83,7 @@ switch (args.FirstOrDefault())
         await EventsCase.RunAsync(number ?? 60);
         break;
     case "expiry":
-        await ExpiryCase.RunAsync(number ?? 600_000, isText: args.Contains("text"));
+        await ExpiryCase.RunAsync(number ?? 600_000, isText: args.Contains("text"), isReplicaAway: args.Contains("away"));
         break;
     case "compression":
         await CompressionCase.RunAsync(number ?? 2_000_000, isText: !args.Contains("random"));
@@ -130,6 +130,9 @@ switch (args.FirstOrDefault())
     case "feed":
         await FeedCase.RunAsync(Math.Max(1, number ?? 2));
         break;
+    case "machines":
+        await MachinesCase.RunAsync(number ?? 6);
+        break;
     case "serial":
         await SerialCase.RunAsync(number ?? 300_000);
         break;
@@ -141,7 +144,8 @@ switch (args.FirstOrDefault())
             "cases: marks [PAIRS], survey, drift [ROWS], drift-one-partition [ROWS], refill [ROWS], join [ROWS], grow [ROWS], "
             + "restore [ROWS], ingest [ROWS], scale [ROWS], "
             + "steady [SECONDS], handoff [WRITES], idle [SECONDS], conditional [SECONDS [KIND ...]], sweep [ROWS], keeper [ROWS], "
-            + "anti-entropy [ROWS], expiry [ROWS [text]], upload [ROWS], regions [ROWS], appends, compression [ROWS [random]], "
+            + "anti-entropy [ROWS], expiry [ROWS [text] [away]], upload [ROWS], regions [ROWS], appends, "
+            + "compression [ROWS [random]], machines [NODES], "
             + "count [ROWS], memory [ROWS], index [ROWS], size, values, disk [ROWS], day [MINUTES], events [MINUTES], tls [SECONDS], dynamodb [SECONDS], "
             + "test-cluster [CLUSTERS], allocation, client [ROWS], messages, connections, rest, stop, failover, carts, feed [SECONDS], serial [ROWS], overload [SECONDS]");
         return 64;

@@ -23,8 +23,13 @@ internal readonly record struct PeerSigns(
     LinkState Link, HealthReport? Report, bool IsLocal, TimeSpan ReportAge = default, bool ServesClients = true)
 {
     /// <summary>The signs of a machine: those of its healthiest node. A fault of one process says nothing about the machine.</summary>
-    public static PeerSigns Best(IEnumerable<PeerSigns> nodes) => nodes.MinBy(static node =>
-        (node.Link, !node.ServesClients, node.Report?.MayRefuse, node.Report?.Sickness.DelaysRequests(), node.Report?.BadLinks, node.ReportAge));
+    public static PeerSigns Best(IEnumerable<PeerSigns> nodes) => nodes.MinBy(static node => (
+        node.Link,
+        !node.ServesClients,
+        node.Report?.MayRefuse,
+        node.Report?.Sickness.DelaysRequests(),
+        node.Report?.BadLinks,
+        node.ReportAge));
 }
 
 internal enum LinkState : byte

@@ -91,6 +91,28 @@ public sealed class PlacementTests
     public void A_data_centre_without_nodes_or_without_copies_gets_nothing() =>
         Assert.Equal("3 4", Replicas(FourNodes, TestStrategies.Topology(("dc1", 2), ("gone", 3), ("none", 0)), 250));
 
+    /// <param name="machines">A letter for each node in ring order.</param>
+    /// <param name="racks">Likewise; empty for SimpleStrategy.</param>
+    [Theory]
+    [InlineData("aabbcc", "", 3, "1 3 5")]
+    [InlineData("aaabbb", "", 3, "1 4 2")]
+    [InlineData("aaaabbc", "", 5, "1 5 7 2 6")]
+    [InlineData("aaa", "", 5, "1 2 3")]
+    [InlineData("aabbcc", "xxxxxx", 3, "1 3 5")]
+    [InlineData("aabbcc", "xxxxyy", 3, "1 3 5")]
+    [InlineData("aabbccdd", "xxxxyyzz", 3, "1 5 7")]
+    [InlineData("aabc", "xyxx", 3, "1 3 4")]
+    public void A_machine_gets_another_copy_only_when_all_have_as_many(string machines, string racks, int factor, string expected)
+    {
+        var nodes = machines.Select((machine, i) => TestNodes.Node(i + 1, "dc1", $"r{racks.ElementAtOrDefault(i)}", 100 * (i + 1)) with
+        {
+            Machine = TestNodes.Id(machines.IndexOf(machine, StringComparison.Ordinal) + 1),
+        });
+        ReplicationStrategy strategy = racks.Length == 0 ? new SimpleStrategy(factor) : TestStrategies.Topology(("dc1", factor));
+
+        Assert.Equal(expected, Replicas([.. nodes], strategy, 5));
+    }
+
     private static string Replicas(NodeInfo[] nodes, ReplicationStrategy strategy, long token) =>
         string.Join(' ', ReplicaMap.Create(nodes, strategy, "dc1").Lookup(new Token(token)).Nodes.Select(NumberOf));
 

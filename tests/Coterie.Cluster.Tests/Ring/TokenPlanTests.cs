@@ -35,6 +35,28 @@ public sealed class TokenPlanTests
         }
     }
 
+    /// <param name="steps">The numbers of machines that gain their further nodes at the same time.</param>
+    [Theory]
+    [InlineData(6, 3)]
+    [InlineData(6, 1, 1, 1)]
+    [InlineData(3, 1, 1, 1, 1)]
+    [InlineData(2, 5)]
+    public void Ownership_is_even_once_all_machines_have_their_nodes(int nodesPerMachine, params int[] steps)
+    {
+        var nodes = Sized([], steps.Sum(), racks: 1);
+        var firsts = new Queue<NodeInfo>(nodes);
+        foreach (var step in steps)
+        {
+            var joining = Enumerable.Range(0, step).SelectMany(_ => Enumerable.Repeat(firsts.Dequeue(), nodesPerMachine - 1))
+                .Select((first, i) => TestNodes.Node(nodes.Length + i + 1, rack: first.Rack) with { Machine = first.Id });
+            List<NodeInfo> all = [.. nodes, .. joining];
+            var tokens = TokenPlan.After(all, NoOne);
+            nodes = [.. all.Select(node => node with { Tokens = tokens[node.Id] })];
+        }
+
+        AssertEven(nodes, new SimpleStrategy(3), 0.1);
+    }
+
     [Fact]
     public void Random_growing_and_shrinking_keeps_the_ring_even() => Gen.Select(Gen.Int[1, 8].Array[2, 5], Gen.Bool).ForAll(
         (sizes, hasRacks) =>

@@ -80,6 +80,17 @@ public sealed class MemberNameTests
     }
 
     [Fact]
+    public void A_machine_is_kept_in_the_entry_that_adds_its_node_and_in_a_snapshot()
+    {
+        var node = Node(5) with { Tokens = [], Rack = Node(1).Rack, Machine = Node(1).Id };
+        var bytes = MetadataCodec.Encode(new AddNode(node));
+        var metadata = TestSchema.After(Formed with { FormatLevel = NodeInfo.MachinesSince }, MetadataCodec.DecodeChange(bytes));
+
+        Assert.EndsWith($"{Node(1).Id.Value:N}00000000026E351B58", Convert.ToHexString(bytes), StringComparison.OrdinalIgnoreCase);
+        Assert.Equal(node, MetadataCodec.DecodeMetadata(MetadataCodec.Encode(metadata)).Nodes[node.Id] with { Tokens = [] });
+    }
+
+    [Fact]
     public void A_snapshot_keeps_names_replacements_and_missing_addresses()
     {
         var metadata = TestSchema.After(Formed, new LoseVotes(Node(1).Id, Node(2).PeerAddress), Move(1, to: 2));

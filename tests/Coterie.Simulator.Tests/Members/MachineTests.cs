@@ -2,6 +2,7 @@ using Coterie.Model.Metadata;
 using Coterie.Model.Metadata.Ring;
 using Coterie.Simulator.Client;
 using Coterie.Simulator.Cluster;
+using Coterie.Simulator.Runs;
 using Coterie.Simulator.Tests.Runs;
 using Coterie.Simulator.Workloads;
 using static Coterie.Simulator.Workloads.RegisterWorkloadOptions;
@@ -67,7 +68,8 @@ public sealed class MachineTests
         }
 
         machine.ForEach(static node => node.Start());
-        Assert.True(script.Cluster.Simulation.RunUntil(() => machine.TrueForAll(static node => node is { StoresLost: 1, IsWhole: true }), MoveLimit));
+        script.Cluster.Simulation.RunUntil(() => machine.TrueForAll(static node => node is { StoresLost: 1, IsWhole: true }), MoveLimit);
+        Assert.All(machine, static node => Assert.Equal((1, true), (node.StoresLost, node.IsWhole)));
         AssertApart(script);
         AssertSurvivesWithout(script, script.Cluster.Nodes[0]);
     });
@@ -89,12 +91,21 @@ public sealed class MachineTests
         Assert.Equal(3, script.Cluster.Newest.Nodes.Count);
     });
 
+    [Fact]
+    [Long]
+    public void Registers_keep_their_guarantees_while_nodes_of_machines_fail_and_leave() => MemberRuns.MachineRegisters.MustHold(4);
+
+    [Fact]
+    [Long]
+    public void Raft_groups_stay_linearizable_while_nodes_of_machines_fail_and_leave() => MemberRuns.MachineLeaders.MustHold(4);
+
     private static void Fill(Script script)
     {
         foreach (var (keyspace, kind) in new[] { ("l", ""), ("g", "AND consistency = 'global'") })
         {
             script.Must(
-                $"CREATE KEYSPACE {keyspace} WITH replication = {Replication.Three} {kind}", $"CREATE TABLE {keyspace}.t (k bigint PRIMARY KEY)");
+                $"CREATE KEYSPACE {keyspace} WITH replication = {Replication.Three} {kind}",
+                $"CREATE TABLE {keyspace}.t (k bigint PRIMARY KEY)");
             script.Must([.. Enumerable.Range(0, Rows).Select(k => $"INSERT INTO {keyspace}.t (k) VALUES ({k})")]);
         }
     }

@@ -58,6 +58,12 @@ public static class MemberRuns
     /// <summary>Starts with three nodes and one Raft group, which splits as soon as more nodes join.</summary>
     public static LeaderRun DividedLeaders { get; } = WithLostDisks(Of(new LeaderRun()));
 
+    /// <summary>Starts with three machines of two nodes, so that placement skips nodes.</summary>
+    public static RegisterRun MachineRegisters { get; } = Registers with { Cluster = Registers.Cluster with { Nodes = 3, NodesPerMachine = 2 } };
+
+    /// <inheritdoc cref="MachineRegisters"/>
+    public static LeaderRun MachineLeaders { get; } = DividedLeaders with { Cluster = DividedLeaders.Cluster with { NodesPerMachine = 2 } };
+
     /// <summary>Membership changes without faults. No write may fail or take half a second.</summary>
     public static LeaderRun SteadyLeaders { get; } = DividedLeaders with
     {

@@ -159,6 +159,8 @@ public static class RunCatalog
         ["members-leaders-short-logs"] = MemberRuns.LeadersShortLogs,
         ["members-leader-batches"] = MemberRuns.LeaderBatches,
         ["members-leader-deletes"] = MemberRuns.LeaderDeletes,
+        ["members-registers-machines"] = MemberRuns.MachineRegisters,
+        ["members-leaders-machines"] = MemberRuns.MachineLeaders,
         ["members-items"] = MemberRuns.Items,
         ["members-item-streams"] = MemberRuns.Streams,
         ["members-items-agreed"] = MemberRuns.AgreedItems,
