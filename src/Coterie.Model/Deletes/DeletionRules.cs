@@ -65,18 +65,15 @@ public readonly record struct DeletionRules
 
     /// <summary>
     /// The rules of a table. In an <see cref="AddWins"/> table, a deletion must also shadow an insert that is retried up to a grace period
-    /// later. That retry may wait in a hint for the maximum age, so the cut lags by a second grace period. A <c>max_ttl</c> limits the
-    /// grace period, since an older mutation has no live cell.
+    /// later. That retry may wait in a hint for the maximum age, so the cut lags by a second grace period.
     /// </summary>
     public static DeletionRules Of(TableSchema table, TimeSpan skewMax)
     {
-        var (grace, maxTtl) = (table.Options.GcGrace, TimeSpan.FromSeconds(table.Options.MaxTimeToLiveSeconds));
-        var rules = maxTtl == TimeSpan.Zero
-            ? new DeletionRules(grace, skewMax)
-            : new DeletionRules(grace < maxTtl ? grace : maxTtl, skewMax)
-            {
-                MaxTimeToLiveMilliseconds = (long)(maxTtl < GraceMin ? GraceMin : maxTtl).TotalMilliseconds,
-            };
+        var maxTtl = table.Options.MaxTimeToLiveSeconds * 1000L;
+        var rules = new DeletionRules(table.Options.GcGrace, skewMax)
+        {
+            MaxTimeToLiveMilliseconds = maxTtl == 0 ? 0 : Math.Max(maxTtl, (long)GraceMin.TotalMilliseconds),
+        };
         var earlyStep = Math.Min(rules.StepMilliseconds, (long)EarlyStepOf(table.Options).TotalMilliseconds);
         return table.IsAddWins ? rules with { RetryMilliseconds = rules.AgeMaxMilliseconds - rules._skewMaxMilliseconds }
             : table.Options.SweepExpired == ExpirySweep.Unset ? rules
@@ -89,7 +86,7 @@ public readonly record struct DeletionRules
 
     /// <summary>
     /// The creation time to store in a new tombstone. An early horizon does not lag by the grace period, so the tombstone is postdated by
-    /// it instead. A later date is always safe: it only delays the sweep.
+    /// it instead, but by no more than a <c>max_ttl</c>. A later date is always safe: it only delays the sweep.
     /// </summary>
     /// <param name="insertSeconds">The TTL of an INSERT, whose nulls and collection deletions leave with its values; otherwise 0.</param>
     public static CreationTime TombstoneDate(TableOptions table, CreationTime created, int insertSeconds)
@@ -100,7 +97,8 @@ public readonly record struct DeletionRules
         }
 
         var delay = Math.Max(0, (long)(table.GcGrace - GraceMin).TotalMilliseconds);
-        return new CreationTime(created.Milliseconds + (insertSeconds > 0 ? Math.Min(delay, insertSeconds * 1000L) : delay));
+        var limitSeconds = insertSeconds > 0 ? insertSeconds : table.MaxTimeToLiveSeconds;
+        return new CreationTime(created.Milliseconds + (limitSeconds > 0 ? Math.Min(delay, limitSeconds * 1000L) : delay));
     }
 
     /// <summary>The floor (oldest accepted mutation creation time) that both replicas set when a repair exchange begins.</summary>
@@ -117,20 +115,24 @@ public readonly record struct DeletionRules
 
     /// <summary>
     /// The horizon that time alone gives a table with <c>max_ttl</c>, and its floor. Whatever an older deletion shadows has expired by
-    /// every node's clock. They are the cut and the floor of an exchange with that TTL as its grace period, in an early cut's steps.
+    /// every node's clock. They rise in the steps of an early cut.
     /// </summary>
+    /// <remarks>
+    /// The floor is two skews above the horizon, as after an exchange. What it refuses <see cref="HasExpired"/>, which takes a third skew,
+    /// even on a replica whose clock is behind, which takes the fourth.
+    /// </remarks>
     public (CreationTime Horizon, CreationTime Floor) BoundsByTime(CreationTime now)
     {
         Check.Request(IsTimed);
         var step = Math.Max(MaxTimeToLiveMilliseconds / StepsPerTimeToLive, Early.LagMilliseconds / StepsBehind);
-        var latest = Math.Max(0, now.Milliseconds - MaxTimeToLiveMilliseconds - (3 * _skewMaxMilliseconds));
+        var latest = Math.Max(0, now.Milliseconds - MaxTimeToLiveMilliseconds - (4 * _skewMaxMilliseconds));
         var horizon = latest - (latest % step);
         return horizon == 0 ? default : (new CreationTime(horizon), new CreationTime(horizon + (2 * _skewMaxMilliseconds)));
     }
 
-    /// <summary>Whether the table has a <c>max_ttl</c>, and that time has passed since the mutation was created.</summary>
+    /// <summary>Whether the table has a <c>max_ttl</c>, and all cells of the mutation have expired by every node's clock.</summary>
     public bool HasExpired(CreationTime created, long nowMilliseconds) =>
-        IsTimed && nowMilliseconds - created.Milliseconds >= MaxTimeToLiveMilliseconds;
+        IsTimed && nowMilliseconds - created.Milliseconds >= MaxTimeToLiveMilliseconds + _skewMaxMilliseconds;
 
     public bool IsTooOld(CreationTime created, long nowMilliseconds) => nowMilliseconds - created.Milliseconds > AgeMaxMilliseconds;
 

@@ -38,7 +38,7 @@ internal sealed class AntiEntropy : IAsyncDisposable
             answers, Verb.TreeHash, Verb.TreeSplit, Verb.RowDigests, Verb.RowDifference, Verb.RowRecheck, Verb.RowFetch, Verb.RowScan);
         _sweep = new LeafSweep(new Sweeper(node.Engine, node.Writer, node.Leaves, horizons), node.Leaves, counters);
         Sweeps = new Sweeps(_sweep, node.Time, node.CreateLogger<Sweeps>());
-        _timedSweeps = new TimedSweeps(horizons, Sweeps, node.Time, node.CreateLogger<TimedSweeps>());
+        _timedSweeps = new TimedSweeps(horizons, Sweeps, node.Time, cluster.Liveness, node.CreateLogger<TimedSweeps>());
         HeldSweeps = new HeldSweeps(cluster.Context, horizons.Index, node.Leaves.Survey, node.ClockSkewMax);
         var exchanges = new ExchangeHandler(horizons, Sweeps, tables, counters, node.CreateLogger<ExchangeHandler>());
         messenger.Register(exchanges, Verb.TreeBegin, Verb.TreeBarrier, Verb.TreeEnd);

@@ -89,6 +89,9 @@ public sealed class HorizonIndex
         && deletes.Of(token) is { } entry
         && deletes.Rules.MustWait(created, entry.State.Deletes, Now);
 
+    /// <inheritdoc cref="DeletionRules.HasExpired"/>
+    public bool HasExpired(StorageId table, CreationTime created) => Of(table)?.Rules.HasExpired(created, Now) == true;
+
     /// <summary>Whether the mutation is refused or deferred, for callers that answer both alike.</summary>
     public bool MayBeTooOld(StorageId table, Token token, CreationTime created) =>
         DefersMutation(table, token, created) || RefusesMutation(table, token, created);

@@ -13,6 +13,9 @@ namespace Coterie.Replica.Deletes;
 /// so using a value before it is durable is harmless. A caller that needs durability awaits the returned task.</remarks>
 public sealed class Horizons
 {
+    /// <summary>How long exchanges can hold a timed horizon back. A longer one begins again, and skips what it has copied.</summary>
+    private static readonly TimeSpan ExchangeTimeMax = TimeSpan.FromHours(3);
+
     private readonly NodeId _self;
     private readonly HorizonStore _store;
     private readonly DataLossState _losses;
@@ -54,23 +57,32 @@ public sealed class Horizons
         return horizon;
     }
 
-    /// <summary>Raises the horizon and the floor of a table with <c>max_ttl</c> as far as the time allows. Returns the durable state.</summary>
+    /// <summary>Raises the horizon and the floor of a table with <c>max_ttl</c> as far as the time allows.</summary>
+    /// <returns>The durable state. Null if the step is put off, since it would make a running exchange begin again.</returns>
     /// <exception cref="IOException">The state could not be made durable.</exception>
     /// <exception cref="MalformedDataException">This node does not have the table or the group any more.</exception>
-    public async Task<GroupState> AdvanceByTimeAsync(StorageId table, ReplicaGroup group, CreationTime now)
+    public async Task<GroupState?> AdvanceByTimeAsync(StorageId table, ReplicaGroup group, CreationTime now, Func<NodeId, bool> isAlive)
     {
         var (entry, deletes) = Index.Member(table, group);
         var (horizon, floor) = deletes.Rules.BoundsByTime(now);
+        var livePeers = group.Nodes.Where(isAlive).ToList();
         var durable = Task.CompletedTask;
         GroupState state;
         using (Index.Gate.Enter())
         {
             state = entry.State;
-            if (horizon.CompareTo(state.Deletes.Horizon) > 0)
+            var step = TimeSpan.FromMilliseconds(horizon.Milliseconds - state.Deletes.Horizon.Milliseconds);
+            if (step < ExchangeTimeMax && livePeers.Exists(entry.Begun.ContainsKey))
             {
-                state = state with { Deletes = state.Deletes.Reached(horizon), Floor = floor.CompareTo(state.Floor) > 0 ? floor : state.Floor };
+                return null;
+            }
+
+            if (step > TimeSpan.Zero)
+            {
+                floor = floor.CompareTo(state.Floor) > 0 ? floor : state.Floor;
+                state = state with { Deletes = state.Deletes.Reached(horizon), Floor = floor };
                 durable = Index.Publish(entry, state);
-                deletes.RaiseFloor(state.Floor);
+                deletes.RaiseFloor(floor);
             }
         }
 

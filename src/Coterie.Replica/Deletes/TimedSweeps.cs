@@ -1,4 +1,5 @@
 using Coterie.Cluster.Clocks;
+using Coterie.Cluster.Membership;
 using Coterie.Model.Time;
 using Microsoft.Extensions.Logging;
 
@@ -8,7 +9,8 @@ namespace Coterie.Replica.Deletes;
 /// Moves the horizons of leaderless tables with <c>max_ttl</c> by time, and sweeps them. It needs no other replica, so these tables do not
 /// grow while one is away. See docs/decisions/0050-max-ttl.md.
 /// </summary>
-public sealed class TimedSweeps(Horizons horizons, Sweeps sweeps, ClusterClock time, ILogger<TimedSweeps> logger) : BackgroundLoop
+public sealed class TimedSweeps(Horizons horizons, Sweeps sweeps, ClusterClock time, ILiveness liveness, ILogger<TimedSweeps> logger)
+    : BackgroundLoop
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(15);
 
@@ -30,8 +32,10 @@ public sealed class TimedSweeps(Horizons horizons, Sweeps sweeps, ClusterClock t
         try
         {
             var now = new CreationTime(time.IsConfirmedInReach ? time.GetUtcNow().ToUnixTimeMilliseconds() : 0);
-            var state = await horizons.AdvanceByTimeAsync(entry.Table, entry.Group, now);
-            await sweeps.IsSweptAsync(entry.Table, entry.Group, state.Deletes.Horizon, state.ResetAt);
+            if (await horizons.AdvanceByTimeAsync(entry.Table, entry.Group, now, liveness.IsAlive) is { } state)
+            {
+                await sweeps.IsSweptAsync(entry.Table, entry.Group, state.Deletes.Horizon, state.ResetAt);
+            }
         }
         catch (MalformedDataException)
         {

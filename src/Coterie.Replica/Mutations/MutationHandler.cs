@@ -106,6 +106,11 @@ public sealed class MutationHandler : IRequestHandler
                 return ReplyStatus.Stale;
             }
         }
+        else if (placed == Replayed && _horizons.HasExpired(mutation.Table, mutation.Created))
+        {
+            // It can bring nothing back, and a part of a logged batch must still get its record in the table's feed.
+            return null;
+        }
         else if (_horizons.DefersMutation(mutation.Table, mutation.Token, mutation.Created))
         {
             // The sender keeps its hint or logged batch, and tries again.

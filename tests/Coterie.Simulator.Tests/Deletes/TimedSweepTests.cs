@@ -123,7 +123,7 @@ public sealed class TimedSweepTests(ITestOutputHelper output)
             script.Wait(120);
             Assert.All(script.Cluster.Nodes, node => Assert.Equal(1, Stored(node, TableOf(node))));
 
-            script.Wait(60);
+            script.Wait(65);
             Assert.All(script.Cluster.Nodes, node => Assert.Equal(left, Stored(node, TableOf(node))));
         });
 
@@ -216,6 +216,81 @@ public sealed class TimedSweepTests(ITestOutputHelper output)
         isBlocked = false;
         script.Wait(60);
         Assert.Equal([1], script.Longs(Records));
+    });
+
+    [Fact]
+    public void The_expired_part_of_an_interrupted_batch_gets_its_record() =>
+        Script.Run(Options with { Nodes = 6, Datacenters = 2 }, script =>
+    {
+        script.Must("CREATE KEYSPACE s WITH replication = {'class': 'NetworkTopologyStrategy', 'dc2': 3}", WithFeed);
+        script.Must($"CREATE TABLE s.orders {Columns}");
+        var isBlocked = true;
+        script.Reconnect(_ => new FrameTampering((verb, header, body) =>
+            (header, isBlocked && verb is Verb.Mutate or Verb.MutateStamped or Verb.Replay ? [] : body)));
+        script.Wait(5);
+        script.AskOnce("BEGIN BATCH INSERT INTO s.orders (k) VALUES (1); INSERT INTO s.t (k) VALUES (2); APPLY BATCH", node: 0);
+        var holders = script.Cluster.Nodes.Where(static node => node.Node!.BatchesHeld > 0).ToList();
+        holders.ForEach(static node => node.Crash(silent: false));
+        isBlocked = false;
+        Pass(script, 3 * Day, seconds: 20);
+        holders.ForEach(static node => node.Start());
+        script.Wait(90);
+        Assert.Equal([1], script.Longs("SELECT k FROM s.orders"));
+        Assert.Equal([2], script.Longs(Records).Distinct());
+    });
+
+    [Fact]
+    public void A_deletion_leaves_after_twice_the_longest_TTL() => Script.Run(Options, script =>
+    {
+        script.Must(Keyspace, Table);
+        var near = script.Cluster.Nodes[0];
+        script.Cluster.Nodes[2].Crash(silent: false);
+        script.Must("DELETE FROM s.t WHERE k = 1");
+        Pass(script, 1.9 * Day, seconds: 20);
+        Assert.Equal(1, Stored(near, TableOf(near)));
+        Pass(script, 0.3 * Day, seconds: 20);
+        Assert.Equal(0, Stored(near, TableOf(near)));
+    });
+
+    /// <summary>The exchanges of the two live replicas begin, and never end.</summary>
+    [Fact]
+    public void An_exchange_holds_the_horizon_back_for_three_hours_at_most() => Script.Run(Options, script =>
+    {
+        script.Must(Keyspace, $"CREATE TABLE s.t {Columns} WITH max_ttl = 60");
+        var near = script.Cluster.Nodes[0];
+        script.Cluster.Nodes[2].Crash(silent: false);
+        script.Wait(20);
+        script.Reconnect(_ => new FrameTampering((verb, header, body) => (header, verb == Verb.TreeBarrier ? [] : body)));
+        script.Must("INSERT INTO s.t (k) VALUES (1)");
+        script.Wait(40);
+        Pass(script, TimeSpan.FromHours(2), seconds: 20);
+        Assert.Equal(1, Stored(near, TableOf(near)));
+        Pass(script, TimeSpan.FromHours(2), seconds: 20);
+        Assert.Equal(0, Stored(near, TableOf(near)));
+    });
+
+    [Fact]
+    public void A_node_is_refilled_and_another_joins_while_the_horizon_rises() => Script.Run(new() { Configure = Hurried.Repair }, script =>
+    {
+        script.Must(Keyspace, $"CREATE TABLE s.t {Columns} WITH max_ttl = 60 AND feed = {{'shards': 1}}");
+        var (emptied, written) = (script.Cluster.Nodes[2], 0);
+        WriteUntil(() => written == 150);
+        emptied.LoseStore();
+        emptied.Start();
+        WriteUntil(() => emptied.IsWhole);
+        var joined = script.Cluster.Join();
+        WriteUntil(() => joined.IsServing);
+        Assert.Equal(Enumerable.Range(written - 50, 50), script.Longs("SELECT k FROM s.t", All).Order().TakeLast(50).Select(k => (int)k));
+
+        void WriteUntil(Func<bool> isDone)
+        {
+            while (!isDone())
+            {
+                Assert.InRange(written, 0, 600);
+                script.Must($"INSERT INTO s.t (k) VALUES ({written++})");
+                script.Wait(1);
+            }
+        }
     });
 
     [Fact]

@@ -188,7 +188,8 @@ internal sealed class World(Scene scene, Rule leftOut)
     private static DeletionRules RulesOf(Scene scene, int skewHours)
     {
         var options = scene.Early ? EarlyTable : OrdinaryTable;
-        options = scene.Timed ? options with { GcGrace = EarlyTable.GcGrace, MaxTimeToLiveSeconds = (int)(MaxTtlHours * Hour / 1000) } : options;
+        var grace = scene.Early ? options.GcGrace : TimeSpan.FromMilliseconds(MaxTtlHours * Hour);
+        options = scene.Timed ? options with { GcGrace = grace, MaxTimeToLiveSeconds = (int)(MaxTtlHours * Hour / 1000) } : options;
         return DeletionRules.Of(new TableSchema("k", "t", Guid.Empty, default, [], options), TimeSpan.FromMilliseconds(skewHours * Hour));
     }
 
@@ -307,7 +308,8 @@ internal sealed class World(Scene scene, Rule leftOut)
             || (leftOut != Rule.EarlyIncompleteWaits && Rules.MustWait(Time(formed), there.Group, Clock(state, replica) * Hour))
             || (leftOut != Rule.ResetRefusesFuture && there.IsReset && Rules.IsFromFuture(Time(formed), Clock(state, replica) * Hour))
             || (leftOut != Rule.Age && Rules.IsTooOld(Time(formed), Clock(state, replica) * Hour));
-        return refused ? null : state.With(replica, there with { Data = _data.Merge(there.Data, data) });
+        var isApplied = !refused || Rules.HasExpired(Time(formed), Clock(state, replica) * Hour);
+        return isApplied ? state.With(replica, there with { Data = _data.Merge(there.Data, data) }) : null;
     }
 
     /// <summary>A repair is read from two replicas at different times, and reaches any replica late, twice or never.</summary>
