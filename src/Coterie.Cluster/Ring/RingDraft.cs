@@ -15,6 +15,9 @@ internal sealed class RingDraft
 {
     private const int FactorMax = 3;
 
+    /// <summary>A shorter arc is not split. Shifts can shrink one until it has no room for another token.</summary>
+    private const double ArcMin = 1e-15;
+
     private static readonly double RingSize = Math.ScaleB(1, 64);
 
     private readonly List<(long Token, int Node)> _ring = [];
@@ -140,7 +143,7 @@ internal sealed class RingDraft
         for (var index = _ring.Count % stride; index < _ring.Count; index += stride)
         {
             var (cost, where) = Try(index, node, part);
-            if (cost < best.Cost)
+            if (cost < best.Cost && ArcAt(index) >= ArcMin)
             {
                 best = (cost, index, where);
             }

@@ -30,14 +30,14 @@ public sealed class DeleteSearchTests(ITestOutputHelper output)
         new("early, a loss") { Early = true, Shape = DeleteShape.Expiry, Losses = 1, Hours = [0, 5, 6] },
         new("early, a loss, a slow clock") { Early = true, Shape = DeleteShape.Expiry, Losses = 1, FastClock = true, Hours = [0, 3, 4] },
         new("early, a deletion") { Early = true, Hours = [0, 5, 14] },
-        new("timed, a slow clock") { Timed = true, FastClock = true, Hours = [0, 2, 6] },
+        new("timed, a slow clock") { Timed = true, Replays = true, FastClock = true, Hours = [0, 2, 6] },
         new("timed, a partition's deletion") { Timed = true, Shape = DeleteShape.Partition, FastClock = true, Hours = [0, 2, 6] },
         new("timed, an expiry") { Timed = true, Shape = DeleteShape.Expiry, Hours = [0, 1, 7] },
         new("timed, a read repair") { Timed = true, ReadRepairs = 1, Hours = [0, 7] },
         new("timed, a broken exchange") { Timed = true, Broken = 1, Hours = [0, 7] },
         new("timed, a loss") { Timed = true, Losses = 1, Hours = [0, 7] },
         new("timed, a proposal") { Timed = true, Proposal = true, Hours = [0, 1, 7] },
-        new("timed and early") { Timed = true, Early = true, Shape = DeleteShape.Expiry, Hours = [0, 1, 7] },
+        new("timed and early") { Timed = true, Replays = true, Early = true, Shape = DeleteShape.Expiry, Hours = [0, 1, 7] },
     ];
 
     /// <summary>The scenes to search exhaustively. All of them take minutes, so outside the long tier only two are used.</summary>

@@ -54,6 +54,9 @@ public sealed record Scene(string Name)
     /// <summary>The value is a decided conditional write, which the first replica has accepted and has yet to apply.</summary>
     public bool Proposal { get; init; }
 
+    /// <summary>Writes arrive as hints or logged batches, which are applied at any age once they have expired.</summary>
+    public bool Replays { get; init; }
+
     /// <summary>The hours at which events happen. Hours at which nothing new can happen are omitted.</summary>
     public IReadOnlyList<int> Hours { get; init; } = [0, 1, 5, 6];
 

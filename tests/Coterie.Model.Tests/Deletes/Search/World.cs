@@ -308,7 +308,7 @@ internal sealed class World(Scene scene, Rule leftOut)
             || (leftOut != Rule.EarlyIncompleteWaits && Rules.MustWait(Time(formed), there.Group, Clock(state, replica) * Hour))
             || (leftOut != Rule.ResetRefusesFuture && there.IsReset && Rules.IsFromFuture(Time(formed), Clock(state, replica) * Hour))
             || (leftOut != Rule.Age && Rules.IsTooOld(Time(formed), Clock(state, replica) * Hour));
-        var isApplied = !refused || Rules.HasExpired(Time(formed), Clock(state, replica) * Hour);
+        var isApplied = !refused || (scene.Replays && Rules.HasExpired(Time(formed), Clock(state, replica) * Hour));
         return isApplied ? state.With(replica, there with { Data = _data.Merge(there.Data, data) }) : null;
     }
 
