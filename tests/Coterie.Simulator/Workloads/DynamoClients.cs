@@ -15,6 +15,9 @@ internal sealed class DynamoClients
 
     /// <summary>The request timeout. It is shorter than a transaction can take, so that a retry can overlap the first attempt.</summary>
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(3);
+
+    /// <summary>The timeout on a healed cluster. It is a node's own for a scan, which can take seconds over a long link.</summary>
+    private static readonly TimeSpan HealedTimeout = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(200);
 
     private static readonly string[] Expected = [Cancelled, InProgress, DynamoException.ConditionFailedType, DynamoException.ConflictType, DynamoException.ThrottlingType, DynamoReply.NotConnected];
@@ -70,9 +73,10 @@ internal sealed class DynamoClients
     /// <summary>Sends a request, and fails the simulation on an error that no fault explains.</summary>
     /// <param name="node">The node to send the request to, or null for a random one.</param>
     /// <param name="allowed">An additional error type that is acceptable for this request.</param>
-    public async Task<DynamoReply> AskAsync(DynamoClient client, string operation, string json, SimulatedNode? node = null, string? allowed = null)
+    public async Task<DynamoReply> AskAsync(
+        DynamoClient client, string operation, string json, SimulatedNode? node = null, string? allowed = null, TimeSpan? timeout = null)
     {
-        var reply = await client.AskAsync(node ?? AnyNode(), operation, json, Timeout);
+        var reply = await client.AskAsync(node ?? AnyNode(), operation, json, timeout ?? Timeout);
         (Succeeded, Failed) = reply.IsOk ? (Succeeded + 1, Failed) : (Succeeded, Failed + 1);
         if (!reply.IsOk)
         {
@@ -97,7 +101,7 @@ internal sealed class DynamoClients
         var end = _cluster.Simulation.Now + limit;
         while (true)
         {
-            var reply = Run(client => AskAsync(client, operation, json, allowed: allowed));
+            var reply = Run(client => AskAsync(client, operation, json, allowed: allowed, timeout: HealedTimeout));
             if (reply.IsOk || (allowed is not null && reply.Error == allowed))
             {
                 return reply;
