@@ -8,7 +8,8 @@ namespace Coterie.Cli;
 internal static class OwnProcess
 {
     /// <summary>Starts the child with all three standard streams redirected. When its input ends, it stops: on request, or because its parent died.</summary>
-    public static Process Start(IEnumerable<string> arguments)
+    /// <param name="environment">Changes to the inherited variables. A null value removes one.</param>
+    public static Process Start(IEnumerable<string> arguments, IReadOnlyDictionary<string, string?>? environment = null)
     {
         var start = new ProcessStartInfo
         {
@@ -28,6 +29,11 @@ internal static class OwnProcess
         foreach (var argument in arguments)
         {
             start.ArgumentList.Add(argument);
+        }
+
+        foreach (var (name, value) in environment ?? new Dictionary<string, string?>())
+        {
+            start.Environment[name] = value;
         }
 
         return Process.Start(start)!;

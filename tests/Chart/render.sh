@@ -58,3 +58,20 @@ check "a data centre can back up by itself" prints Scope:datacenter compact conf
 check "replicas must fill the zones evenly" refuses 'a multiple of zones.count, 3' render --set zones.count=3,replicas=5
 check "whole sets of zones are accepted" prints 'replicas: 6' only statefulset --set zones.count=3,replicas=6
 check "the chart's own keys cannot be configured" refuses 'config.InitialNodes cannot be set' render --set config.InitialNodes=a:7000
+several=(--set nodesPerPod=3)
+check "one node in a pod needs no key and no further port" omits 'Nodes"|machine=true|cql-2' render "${own_secrets[@]}"
+check "several nodes in a pod become a key" prints ',Nodes:3,' compact configmap "${several[@]}"
+check "only the first node of each pod is listed" omits ':7001' only configmap "${several[@]}"
+check "more nodes restart the pods" prints yes restarts "${several[@]}"
+check "the pod has each node's ports, and is ready when all nodes are" prints \
+    'cql-3,containerPort:9044.*peer-3,containerPort:7002.*admin-3,containerPort:9182.*majority=false&machine=true' \
+    compact statefulset "${several[@]}"
+check "the services have each node's ports" prints 'peer-3,port:7002.*cql-3,port:9044.*dynamodb-3,port:8002' \
+    compact services "${everything[@]}" "${several[@]}"
+check "each node is scraped as an instance of its own" prints 'port:admin-2.*/node2.*port:admin-3.*/node3' \
+    compact prometheus "${everything[@]}" "${several[@]}"
+check "the hook counts pods" prints 'shrink---to=5-' compact shrink-hook --set replicas=5 "${several[@]}"
+for value in nodesPerPod=0 nodesPerPod=33; do
+    check "the schema refuses $value" refuses nodesPerPod render --set "$value"
+done
+check "the number of nodes is not configured as a key" refuses 'the value nodesPerPod decides it' render --set config.Nodes=2

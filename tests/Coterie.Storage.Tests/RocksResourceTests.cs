@@ -7,6 +7,19 @@ namespace Coterie.Storage.Tests;
 public sealed class RocksResourceTests
 {
     [Fact]
+    public void Stores_that_share_a_disk_leave_room_for_all_their_reserves()
+    {
+        const long Reserve = 1 << 20;
+        var directory = Directory.CreateTempSubdirectory("coterie-space-");
+        var shared = new SpaceGuard(directory.FullName, Reserve, static () => Reserve, stores: 3);
+
+        Assert.Null(new SpaceGuard(directory.FullName, Reserve, static () => Reserve).Problem(known: 5 * Reserve));
+        Assert.NotNull(shared.Problem(known: 5 * Reserve));
+        Assert.Null(shared.Problem(known: 6 * Reserve));
+        directory.Delete();
+    }
+
+    [Fact]
     public async Task A_merge_is_retried_when_out_of_memory_and_a_failed_merge_is_not_corruption()
     {
         await using var store = new TemporaryStore();

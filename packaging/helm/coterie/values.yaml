@@ -1,7 +1,10 @@
 # The guide is docs/guide/kubernetes.md.
 
-# The number of nodes. Change it with `helm upgrade`, so that nodes hand over their data before their pods go.
+# The number of pods. Change it with `helm upgrade`, so that nodes hand over their data before their pods go.
 replicas: 3
+
+# The nodes in each pod: one for every four to six cores. They share its resources and its volume. It can be raised, but not lowered.
+nodesPerPod: 1
 
 # Whether empty nodes may found a cluster: true, false, or auto, which allows it only at the first install.
 # `helm template` cannot see earlier installs, so there auto means false.

@@ -1,142 +1,75 @@
-using System.Diagnostics;
-using Coterie.Host.Start;
-
 namespace Coterie.Cli.Dev;
 
-/// <summary>
-/// Runs a node as a child process, so that it can really be killed. The node exits when its standard input closes, which happens both on a
-/// stop request and when the parent process is killed.
-/// </summary>
-internal sealed class NodeProcess : IAsyncDisposable
+/// <summary>A node of a development cluster, with its log. It is a child process, so that it can really be killed.</summary>
+internal sealed class NodeProcess : ChildNode
 {
-    private const int LastLinesMax = 5;
+    private readonly NodeLog _log;
 
-    private readonly Process _process;
-    private readonly StreamWriter _log;
-    private readonly Queue<string> _lastLines = new();
-    private readonly Lock _gate = new();
-
-    private NodeProcess(DevNode node, Process process)
-    {
-        Node = node;
-        _process = process;
-        _log = new StreamWriter(new FileStream(node.LogPath, FileMode.Append, FileAccess.Write, FileShare.ReadWrite | FileShare.Delete)) { AutoFlush = true };
-        Ended = WaitAsync();
-    }
+    private NodeProcess(DevNode node, NodeLog log)
+        : base(["--config", node.ConfigPath, $"--Storage:NodesOnMachine={node.NodesOnMachine}"], log.Add, log.Add) =>
+        (Node, _log) = (node, log);
 
     public DevNode Node { get; }
 
-    public int Id => _process.Id;
+    public static NodeProcess Start(DevNode node) => new(node, new NodeLog(node.LogPath));
 
-    public bool StopRequested { get; private set; }
+    public IReadOnlyList<string> LastLines() => _log.LastLines();
 
-    /// <summary>Completes after the process has ended and all of its output is in its log.</summary>
-    public Task Ended { get; }
-
-    public bool HasEnded => Ended.IsCompleted;
-
-    public static NodeProcess Start(DevNode node) =>
-        new(node, OwnProcess.Start(["start", "--exit-with-parent", "--config", node.ConfigPath, $"--Storage:NodesOnMachine={node.NodesOnMachine}"]));
-
-    /// <summary>Asks the node to drain and stop.</summary>
-    public void RequestStop()
+    public override async ValueTask DisposeAsync()
     {
-        StopRequested = true;
-        try
-        {
-            _process.StandardInput.Close();
-        }
-        catch (IOException)
-        {
-            // The process has already exited.
-        }
+        await base.DisposeAsync();
+        await _log.DisposeAsync();
     }
 
-    public void Kill()
+    /// <summary>Appends lines to a file, and keeps the most recent ones in memory.</summary>
+    private sealed class NodeLog(string path) : IAsyncDisposable
     {
-        StopRequested = true;
-        _process.Kill();
-    }
+        private const int LastLinesMax = 5;
 
-    /// <summary>Whether the node exited with a configuration error, so that restarting it is pointless.</summary>
-    public bool HasRefused => HasEnded && _process.ExitCode == ExitCodes.Configuration;
+        private readonly Queue<string> _lastLines = new();
+        private readonly Lock _gate = new();
+        private readonly StreamWriter _file =
+            new(new FileStream(path, FileMode.Append, FileAccess.Write, FileShare.ReadWrite | FileShare.Delete)) { AutoFlush = true };
 
-    /// <summary>Describes how the process ended: the signal or the exit code.</summary>
-    public string DescribeEnd() => _process.ExitCode > 128 && !OperatingSystem.IsWindows()
-        ? $"was killed by {SignalName(_process.ExitCode - 128)}"
-        : $"exited with code {_process.ExitCode}";
-
-    public IReadOnlyList<string> LastLines()
-    {
-        lock (_gate)
-        {
-            return [.. _lastLines];
-        }
-    }
-
-    public async ValueTask DisposeAsync()
-    {
-        if (!HasEnded)
-        {
-            Kill();
-        }
-
-        await Ended;
-        _process.Dispose();
-        try
-        {
-            await _log.DisposeAsync();
-        }
-        catch (IOException)
-        {
-            // The disk is full. Ignore it, as WriteLog does.
-        }
-    }
-
-    private static string SignalName(int signal) => signal switch
-    {
-        1 => "SIGHUP (1)",
-        2 => "SIGINT (2)",
-        3 => "SIGQUIT (3)",
-        4 => "SIGILL (4)",
-        6 => "SIGABRT (6)",
-        7 when OperatingSystem.IsLinux() => "SIGBUS (7)",
-        9 => "SIGKILL (9)",
-        11 => "SIGSEGV (11)",
-        13 => "SIGPIPE (13)",
-        15 => "SIGTERM (15)",
-        _ => $"signal {signal}",
-    };
-
-    private async Task WaitAsync() =>
-        await Task.WhenAll(CopyAsync(_process.StandardOutput), CopyAsync(_process.StandardError), _process.WaitForExitAsync());
-
-    private async Task CopyAsync(StreamReader output)
-    {
-        while (await output.ReadLineAsync() is { } line)
+        public void Add(string line)
         {
             lock (_gate)
             {
-                WriteLog(line);
                 _lastLines.Enqueue(line);
                 if (_lastLines.Count > LastLinesMax)
                 {
                     _lastLines.Dequeue();
                 }
+
+                try
+                {
+                    _file.WriteLine(line);
+                }
+                catch (IOException)
+                {
+                    // The disk is full. The line is still among those in memory.
+                }
             }
         }
-    }
 
-    /// <summary>Writes a line to the log, or drops the line if the disk is full: the node would block if its output were no longer read.</summary>
-    private void WriteLog(string line)
-    {
-        try
+        public IReadOnlyList<string> LastLines()
         {
-            _log.WriteLine(line);
+            lock (_gate)
+            {
+                return [.. _lastLines];
+            }
         }
-        catch (IOException)
+
+        public async ValueTask DisposeAsync()
         {
-            // The line is still among the most recent lines that are kept in memory.
+            try
+            {
+                await _file.DisposeAsync();
+            }
+            catch (IOException)
+            {
+                // The disk is full.
+            }
         }
     }
 }

@@ -47,9 +47,14 @@ internal static class LeaveCommand
 
     private static async Task<int> LeaveAsync(AdminClient client, IPEndPoint contact, bool waits, CancellationToken cancellationToken)
     {
+        var status = await client.TryGetAsync(contact, "/api/status", AdminJson.Default.StatusReport, cancellationToken);
+        var isShared = status?.Nodes.FirstOrDefault(node => node.Id == status.Node) is { } own && Machines.Of(status.Nodes, own).Count > 1;
+
+        // The first node's data directory holds those of its neighbours.
+        var next = isShared ? "Keep its data directory if it holds those of other nodes" : "Its data directory can be removed";
         var answer = await AskAsync(client, contact, new LeaveRequest(), cancellationToken);
         return await new Departure(client, contact, answer.Node).RunAsync(
-            waits, "The node is leaving", "The node has left, and its process is exiting. Its data directory can be removed", cancellationToken);
+            waits, "The node is leaving", $"The node has left, and its process is exiting. {next}", cancellationToken);
     }
 
     /// <param name="named">The id or address of the node whose departure to cancel, or null for the contact node.</param>

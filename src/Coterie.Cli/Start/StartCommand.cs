@@ -6,7 +6,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Coterie.Cli.Start;
 
-/// <summary><c>coterie start</c>: runs one node in the foreground, as a service manager would.</summary>
+/// <summary><c>coterie start</c>: runs a node, or a machine's nodes, in the foreground, as a service manager would.</summary>
 internal static class StartCommand
 {
     public static Command Create()
@@ -15,7 +15,7 @@ internal static class StartCommand
         {
             Description = "With --join: replace a dead node that will not come back, given by id, name or address", HelpName = "NODE",
         };
-        var command = Create("start", "Run one node in the foreground; any setting can be given as --Key=Value or COTERIE__Key", result => result.GetValue(replaced));
+        var command = Create("start", "Run one node, or as many as the setting Nodes says, in the foreground; any setting can be given as --Key=Value or COTERIE__Key", result => result.GetValue(replaced));
         command.Add(replaced);
         return command;
     }
@@ -69,7 +69,8 @@ internal static class StartCommand
         {
             Description = "Join the cluster of the node at this peer address; can be repeated", HelpName = "ADDRESS",
         };
-        var command = new Command(name, description) { config, join, withParent, insecure };
+        var number = new Option<int?>(MachineSupervisor.NumberOption) { Description = "Run only this one of Nodes", Hidden = true };
+        var command = new Command(name, description) { config, join, withParent, insecure, number };
         command.TreatUnmatchedTokensAsErrors = false;
         command.SetAction(result =>
         {
@@ -89,7 +90,11 @@ internal static class StartCommand
                 settings = settings.Append($"--{HostOptionsReader.ReplaceKey}={gone}");
             }
 
-            return NodeHost.RunAsync(new NodeArguments(result.GetValue(config), [.. settings], result.GetValue(withParent)), StartConsoleAsync);
+            var arguments = new NodeArguments(result.GetValue(config), [.. settings], result.GetValue(withParent))
+            {
+                Number = result.GetValue(number),
+            };
+            return NodeHost.RunAsync(arguments, StartConsoleAsync, nodes => MachineSupervisor.RunAsync(arguments, nodes));
         });
         return command;
     }

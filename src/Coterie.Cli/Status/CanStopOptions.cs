@@ -8,12 +8,14 @@ using Coterie.Host.Start;
 
 namespace Coterie.Cli.Status;
 
-/// <summary><c>coterie status --can-stop</c>: whether some nodes, a rack or a data centre can be stopped now.</summary>
-internal sealed class CanStopOptions
+/// <summary><c>coterie status --can-stop</c>: whether some nodes, a machine, a rack or a data centre can be stopped now.</summary>
+/// <param name="machine">Extends each named node to its machine.</param>
+internal sealed class CanStopOptions(Option<bool> machine)
 {
     private readonly Option<string[]> _nodes = new("--can-stop")
     {
-        Description = "Only check whether those nodes, or else the contact node, can be stopped now; the exit status is 1 if not",
+        Description = "Only check whether those nodes or hosts, or else the contact node's machine, can be stopped now; "
+            + "the exit status is 1 if not",
         HelpName = "NODE",
         Arity = ArgumentArity.ZeroOrMore,
         AllowMultipleArgumentsPerToken = true,
@@ -53,7 +55,7 @@ internal sealed class CanStopOptions
     {
         var peers = survey.Newest!.Nodes;
         var (names, datacenter, rack) = (result.GetValue(_nodes) ?? [], result.GetValue(_datacenter), result.GetValue(_rack));
-        if (Array.Find(names, name => NamedNode.Find(peers, name) is null) is { } unknown)
+        if (Array.Find(names, name => Named(peers, name, isMachine: false).Count == 0) is { } unknown)
         {
             return await CqlContact.FailAsync(NamedNode.Unknown(peers, unknown), ExitCodes.Usage);
         }
@@ -63,7 +65,7 @@ internal sealed class CanStopOptions
             return await CqlContact.FailAsync("the contact node is not a member of a cluster yet", ExitCodes.Unavailable);
         }
 
-        var chosen = names.Select(name => NamedNode.Find(peers, name)!).ToList();
+        var chosen = names.SelectMany(name => Named(peers, name, result.GetValue(machine))).ToList();
         if ((datacenter ?? rack) is not null)
         {
             datacenter ??= own.Datacenter;
@@ -77,8 +79,16 @@ internal sealed class CanStopOptions
             chosen.AddRange(placed);
         }
 
-        return Print(survey, [.. chosen.DefaultIfEmpty(own).DistinctBy(static peer => peer.Id)], json);
+        // Without names, the question comes before a stop of the service, which runs all nodes of the machine.
+        return Print(survey, [.. (chosen.Count > 0 ? chosen : Machines.Of(peers, own).Prepend(own)).DistinctBy(static peer => peer.Id)], json);
     }
+
+    /// <summary>The nodes that a name stands for: one node, or all nodes of a machine. Empty if it is unknown.</summary>
+    /// <param name="isMachine">Whether a node's name stands for its machine. A bare host always does.</param>
+    internal static List<PeerReport> Named(IReadOnlyList<PeerReport> peers, string name, bool isMachine) =>
+        Machines.At(peers, name) is [_, ..] atHost ? atHost
+        : NamedNode.Find(peers, name) is not { } node ? []
+        : isMachine ? Machines.Of(peers, node) : [node];
 
     private static int Print(ClusterSurvey survey, List<PeerReport> stopped, bool json)
     {

@@ -21,8 +21,15 @@ internal static class NodeTable
         // Where the first column has names, the addresses get a column of their own.
         var hasNames = views.Any(static view => view.Node.Name is not null);
         var columns = hasNames ? [.. Columns[..^1], ("cql", false), Columns[^1]] : Columns;
-        var ordered = views.OrderBy(static view => view.Node.ShortName, StringComparer.Ordinal);
-        List<string[]> rows = [.. ordered.Select(view => Row(view, views, hasNames))];
+        var machines = Machines.Labels([.. views.Select(static view => view.Node)]);
+        var ordered = views.OrderBy(view => machines.GetValueOrDefault(view.Node.Id), StringComparer.Ordinal)
+            .ThenBy(view => machines.Count > 0 ? view.Node.Label : view.Node.ShortName, StringComparer.Ordinal).ToList();
+        var rows = ordered.ConvertAll(view => Row(view, views, hasNames));
+        if (machines.Count > 0)
+        {
+            columns = [("machine", false), .. columns];
+            rows = [.. ordered.Zip(rows, string[] (view, row) => [machines[view.Node.Id], .. row])];
+        }
 
         // A narrow window loses columns from the right. The ids go first: commands take a node's label too.
         var count = columns.Length;

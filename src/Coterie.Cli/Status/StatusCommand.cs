@@ -19,9 +19,10 @@ internal static class StatusCommand
     {
         var json = new Option<bool>("--json") { Description = "Print JSON" };
         var ready = new Option<bool>("--ready") { Description = "Only check whether the contact node is ready; the exit status is non-zero if it is not" };
-        var canStop = new CanStopOptions();
+        var machine = new Option<bool>("--machine") { Description = "With --ready or --can-stop: include all nodes of the same machine" };
+        var canStop = new CanStopOptions(machine);
         var contact = new AdminContact();
-        var command = new Command("status", "Show what is wrong, and the nodes as each node sees them") { json, ready };
+        var command = new Command("status", "Show what is wrong, and the nodes as each node sees them") { json, ready, machine };
         canStop.AddTo(command);
         contact.AddTo(command);
         command.Validators.Add(result =>
@@ -30,10 +31,15 @@ internal static class StatusCommand
             {
                 result.AddError("--ready and --can-stop are separate checks: give one of them");
             }
+            else if (result.GetResult(machine) is { Implicit: false } && result.GetResult(ready) is not { Implicit: false }
+                && !canStop.IsAsked(result))
+            {
+                result.AddError("--machine says what --ready or --can-stop checks: add one of them");
+            }
         });
         command.SetAction((result, cancellationToken) => contact.RunAsync(
             result,
-            (client, admin) => result.GetValue(ready) ? SayReadyAsync(client, admin, cancellationToken)
+            (client, admin) => result.GetValue(ready) ? SayReadyAsync(client, admin, result.GetValue(machine), cancellationToken)
                 : canStop.IsAsked(result.CommandResult) ? SayCanStopAsync(result, client, admin, cancellationToken)
                 : RunAsync(client, admin, result.GetValue(json), cancellationToken),
             cancellationToken,
@@ -47,11 +53,11 @@ internal static class StatusCommand
         }
     }
 
-    private static async Task<int> SayReadyAsync(AdminClient client, IPEndPoint contact, CancellationToken cancellationToken)
+    private static async Task<int> SayReadyAsync(AdminClient client, IPEndPoint contact, bool ofMachine, CancellationToken cancellationToken)
     {
         try
         {
-            Console.Write(await client.GetTextAsync(contact, "/readyz", cancellationToken));
+            Console.Write(await client.GetTextAsync(contact, ofMachine ? "/readyz?machine=true" : "/readyz", cancellationToken));
             return ExitCodes.Success;
         }
         catch (AdminRefusedException refusal)
@@ -112,7 +118,9 @@ internal static class StatusCommand
     private static void Show(StatusReport first, NodeView[] views, ClusterSurvey survey)
     {
         var ready = views.Count(static view => view.Report is { Ready: true, IsRecovering: false, FloorsAhead: 0 });
-        Console.WriteLine($"Cluster {first.Cluster} ({first.ClusterId}): {ready} of {views.Length} nodes ready");
+        var machines = first.Nodes.DistinctBy(static node => node.MachineId).Count();
+        var shared = machines < views.Length ? $", on {FindingText.Count(machines, "machine")}" : "";
+        Console.WriteLine($"Cluster {first.Cluster} ({first.ClusterId}): {ready} of {views.Length} nodes ready{shared}");
         NodeTable.Write(ResultTable.CreateConsole(!Console.IsOutputRedirected), views);
         if (MovingRanges.Describe(survey.Reports) is { } moving)
         {

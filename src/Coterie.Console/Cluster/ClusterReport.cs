@@ -90,6 +90,12 @@ public sealed record ClusterNode(
     /// <summary>The node's membership state: "member", "joining" or "leaving".</summary>
     public string Membership { get; init; } = Host.Admin.Membership.Member;
 
+    /// <summary>The name of the node's machine. Null unless some machine has several nodes.</summary>
+    public string? Machine { get; init; }
+
+    /// <summary>The reasons not to stop all nodes of <see cref="Machine"/> now; null if that is not known.</summary>
+    public IReadOnlyList<Finding>? MachineStopFindings { get; init; }
+
     /// <summary>The state of the node's disk: "nearly full" or "full"; null if the disk has room.</summary>
     public string? Disk { get; init; }
 

@@ -111,12 +111,16 @@ internal static class ClusterView
         ClusterSnapshot moment, ClusterSurvey survey, StatusReport? newest, IReadOnlyList<Ring> rings, GroupLeaders leaders)
     {
         var owners = rings.SelectMany(static ring => ring.Owners).ToDictionary(static owner => owner.Node, StringComparer.Ordinal);
+        var machines = Machines.Labels(newest?.Nodes ?? []);
+        var machineStops = machines.Where(_ => moment.NotAsked == 0).GroupBy(static node => node.Value, static node => node.Key)
+            .ToDictionary(static same => same.Key, same => StopCheck.Of(survey, survey.MembersOf(same)), StringComparer.Ordinal);
         return [.. moment.Answers.Select((answer, number) =>
         {
             var id = IdOf(answer, newest);
             var known = newest?.Nodes.FirstOrDefault(node => node.Id == id);
             var owner = id is null ? null : owners.GetValueOrDefault(id);
             var report = answer.Status;
+            var machine = machines.GetValueOrDefault(id ?? "");
             return new ClusterNode(
                 answer.Name,
                 id,
@@ -137,6 +141,8 @@ internal static class ClusterView
                 owner?.Tokens)
             {
                 Membership = known?.Membership ?? Membership.Member,
+                Machine = machine,
+                MachineStopFindings = machineStops.GetValueOrDefault(machine ?? ""),
                 Disk = report?.Disk,
                 Sickness = report?.Sickness ?? (known is { Up: true } ? known.Sickness : null) ?? [],
                 ErrorsPerSecond = Rate(answer, Errors),

@@ -83,6 +83,14 @@ public sealed record HostOptions
     /// <summary>The id or address of a permanently lost node that this one replaces when it joins. Empty for none.</summary>
     public string Replaces { get; init; } = "";
 
+    /// <summary>The id, name or address of a member on this node's machine, or empty. It matters only when the node joins.</summary>
+    internal string Beside { get; init; } = "";
+
+    /// <summary>All nodes that <c>Nodes</c> asks for, with this one. Empty if it asks for one.</summary>
+    internal ImmutableArray<MachineNode> Machine { get; init; } = [];
+
+    internal int Nodes => Math.Max(1, Machine.Length);
+
     /// <summary>True if the cluster has other nodes, which may hold replicas of this node's data.</summary>
     public bool HasOthers => Math.Max(InitialNodes.Length, InitialNames.Length) + FurtherNames.Length > (Joins ? 0 : 1);
 

@@ -45,6 +45,17 @@ public static class HostOptionsReader
         IEnumerable<string> arguments,
         List<string> problems,
         out StartTargets targets,
+        Func<string, IEnumerable<IPAddress>>? lookUp = null) => ReadNode(1, file, environment, arguments, problems, out targets, lookUp);
+
+    /// <summary>Reads the options of one of the nodes that <c>Nodes</c> asks for.</summary>
+    /// <param name="number">Counts from 1.</param>
+    internal static HostOptions? ReadNode(
+        int number,
+        string? file,
+        IDictionary environment,
+        IEnumerable<string> arguments,
+        List<string> problems,
+        out StartTargets targets,
         Func<string, IEnumerable<IPAddress>>? lookUp = null)
     {
         targets = new StartTargets(null, null, null, null, null, null);
@@ -62,12 +73,14 @@ public static class HostOptionsReader
 
         sources.AddEnvironment(environment);
         sources.AddCommandLine(arguments.Select(argument => argument == InsecureFlag ? $"--{InsecureKey}=true" : argument));
-        return Read(sources, lookUp ?? AddressName.LookUp, problems, out targets);
+        return Read(number, sources, lookUp ?? AddressName.LookUp, problems, out targets);
     }
 
-    private static HostOptions? Read(SettingSources sources, Func<string, IEnumerable<IPAddress>> lookUp, List<string> problems, out StartTargets targets)
+    private static HostOptions? Read(
+        int number, SettingSources sources, Func<string, IEnumerable<IPAddress>> lookUp, List<string> problems, out StartTargets targets)
     {
         var settings = new SettingReader(sources.All, problems, lookUp);
+        var machine = new MachineSettings(settings, sources.All).Select(number);
         var clusterName = settings.RequiredText("ClusterName");
         var dataDirectory = settings.RequiredText("DataDirectory");
         var datacenter = settings.Text("Datacenter", "dc1");
@@ -77,6 +90,7 @@ public static class HostOptionsReader
         var lists = PeerLists.Read(settings, peer, lookUp);
         var (joins, names) = (lists.Joins, lists.Initial);
         var replaces = settings.Text(ReplaceKey, "");
+        var beside = settings.Text(MachineSettings.BesideKey, "");
         var rejoinToken = settings.Text("RejoinToken", "");
         var compresses = settings.Boolean("Peer:CompressBetweenDatacenters", true);
         var formNewCluster = settings.Boolean("FormNewCluster", false);
@@ -136,6 +150,11 @@ public static class HostOptionsReader
             settings.Report(ReplaceKey, "needs Join: a node replaces another by joining its cluster");
         }
 
+        if (beside.Length > 0 && !joins && machine.IsEmpty)
+        {
+            settings.Report(MachineSettings.BesideKey, "needs Join, and a node that is not in InitialNodes: only a node that joins can share a machine");
+        }
+
         CheckTokenFile(settings, metricsToken);
         CheckAuditFile(settings, audit);
         targets = new StartTargets(clusterName, dataDirectory, addresses.Cql, addresses.Peer, localAdmin, addresses.Console)
@@ -173,6 +192,8 @@ public static class HostOptionsReader
             LookUp = lookUp,
             Joins = joins,
             Replaces = replaces,
+            Beside = beside,
+            Machine = machine,
             FormNewCluster = formNewCluster,
             CompressesBetweenDatacenters = compresses,
             ServesAlone = servesAlone,

@@ -18,11 +18,11 @@ internal sealed class DataDirectory : IDisposable
     private const string LockName = "coterie.lock";
     private const string PidName = "coterie.pid";
     private const string OwnerName = "coterie.node";
-    private const string StoreName = "store";
+    private const string StoreName = NodeFiles.Store;
     private const string SyncMarkName = "coterie.unsynced";
-    private const string MemberName = "coterie.member";
-    private const string LeftName = "coterie.left";
-    private const string TokenName = "coterie.token";
+    private const string MemberName = NodeFiles.Member;
+    private const string LeftName = NodeFiles.Left;
+    private const string TokenName = NodeFiles.Token;
     private const string ScrubName = "coterie.scrubbed";
     private const string AsideInfix = ".corrupt-";
     private const string SecondClusterInfix = ".second-cluster-";
@@ -34,7 +34,11 @@ internal sealed class DataDirectory : IDisposable
     public static readonly TimeSpan BetweenSetAsides = TimeSpan.FromMinutes(10);
 
     /// <summary>The file names that may already exist in a data directory in which no node has started yet.</summary>
-    private static readonly string[] HarmlessNames = [LockName, PidName, OwnerName, "coterie.json", "coterie.log", "lost+found"];
+    private static readonly string[] HarmlessNames =
+    [
+        LockName, PidName, OwnerName, "coterie.json", "coterie.log", "lost+found",
+        .. Enumerable.Range(2, MachineSettings.NodesMax - 1).Select(MachineSettings.NameOf),
+    ];
 
     private readonly string _path;
     private readonly FileStream _lock;
@@ -125,6 +129,19 @@ internal sealed class DataDirectory : IDisposable
     /// <exception cref="IOException">The file could not be written.</exception>
     public void NoteMember(string clusterId) => WriteIfChanged(Path.Combine(_path, MemberName), System.Text.Encoding.UTF8.GetBytes(clusterId + "\n"));
 
+    /// <summary>Tells the machine's other nodes that this store is a member's. A full disk must not keep the node from starting.</summary>
+    public void NoteJoined()
+    {
+        try
+        {
+            WriteIfChanged(NodeFiles.JoinedPath(_path), []);
+        }
+        catch (IOException e) when (IsOutOfSpace(e))
+        {
+            // It is recorded at the next start.
+        }
+    }
+
     /// <summary>Records that this node left its cluster, so that it never serves again, even if no member is reachable.</summary>
     public void NoteLeft() => File.WriteAllBytes(Path.Combine(_path, LeftName), []);
 
@@ -145,7 +162,7 @@ internal sealed class DataDirectory : IDisposable
     }
 
     /// <summary>Whether the cluster has confirmed that this node left, and the token has changed since it last ran as a member.</summary>
-    public bool MayRejoin(string token) => HasLeft(_path) && IsNewToken(_path, token);
+    public bool MayRejoin(string token) => NodeFiles.HasLeft(_path) && NodeFiles.IsNewToken(_path, token);
 
     /// <summary>Moves aside the store of a node that has left, so that it can join as a new member. Returns the new path.</summary>
     /// <exception cref="IOException">The store cannot be moved.</exception>
@@ -264,15 +281,7 @@ internal sealed class DataDirectory : IDisposable
     }
 
     private static string? DepartureProblem(string path, string token) =>
-        HasLeft(path) && !IsNewToken(path, token) ? $"{path}: {new LeftClusterException().Message}" : null;
-
-    private static bool HasLeft(string path) => File.Exists(Path.Combine(path, LeftName));
-
-    private static bool IsNewToken(string path, string token)
-    {
-        var file = Path.Combine(path, TokenName);
-        return token.Length > 0 && (!File.Exists(file) || File.ReadAllText(file) != token);
-    }
+        NodeFiles.StaysOut(path, token) ? $"{path}: {new LeftClusterException().Message}" : null;
 
     private static Owner? ReadOwner(string path)
     {

@@ -31,6 +31,11 @@ public sealed class EmbeddedNode
     {
         var problems = new List<string>();
         var options = HostOptionsReader.Read(file: null, new Hashtable(), settings, problems, out _);
+        if (options is { Nodes: > 1 })
+        {
+            throw new InvalidOperationException(NodeHost.OnlyOneNode);
+        }
+
         var directory = options is null ? null : DataDirectory.TryOpen(options, problems);
         if (options is null || directory is null)
         {

@@ -21,12 +21,13 @@ internal sealed partial class KnownPeers(string path, HostOptions options, ILogg
     public HostOptions Options() => !options.HasOthers && !options.FormNewCluster && Read() is [_, ..] peers ? options with { Joins = true, InitialNames = [.. peers], InitialNodes = [] } : options;
 
     /// <summary>Saves the peers' addresses if they changed. A failure is logged, and retried at the next call.</summary>
-    public void Update(IReadOnlyList<EndPoint> peers)
+    /// <param name="machines">How many machines the cluster has. The lists need to name only one node of each.</param>
+    public void Update(IReadOnlyList<EndPoint> peers, int machines)
     {
         using (_lock.Enter())
         {
             var listed = options.InitialNames.Length + options.FurtherNames.Length;
-            if (!options.Joins && peers.Count >= listed && !_hasWarned)
+            if (!options.Joins && machines > listed && !_hasWarned)
             {
                 _hasWarned = true;
                 Action<ILogger> warn = options.HasOthers ? LogOutgrown : LogAlone;

@@ -16,12 +16,17 @@ namespace Coterie.Host.Start;
 /// </summary>
 public static partial class NodeHost
 {
+    internal const string OnlyOneNode = "Nodes must be 1 here: only 'coterie start' can run several nodes";
+
     /// <param name="console">Starts the web console at <c>Console:Address</c>, alongside the node.</param>
-    public static async Task<int> RunAsync(NodeArguments arguments, StartConsole console)
+    public static Task<int> RunAsync(NodeArguments arguments, StartConsole console) => RunAsync(arguments, console, supervise: null);
+
+    /// <param name="supervise">Runs the nodes as child processes if <c>Nodes</c> asks for several, and returns the exit code.</param>
+    internal static async Task<int> RunAsync(NodeArguments arguments, StartConsole console, Func<List<HostOptions>, Task<int>>? supervise)
     {
         try
         {
-            return await OpenAndRunAsync(arguments, console);
+            return await OpenAndRunAsync(arguments, console, supervise);
         }
         catch (IOException e) when (DataDirectory.IsOutOfSpace(e))
         {
@@ -30,18 +35,30 @@ public static partial class NodeHost
         }
     }
 
-    private static async Task<int> OpenAndRunAsync(NodeArguments arguments, StartConsole console)
+    private static async Task<int> OpenAndRunAsync(
+        NodeArguments arguments, StartConsole console, Func<List<HostOptions>, Task<int>>? supervise)
     {
         var problems = new List<string>();
-        var options = HostOptionsReader.Read(
-            arguments.ConfigFile, Environment.GetEnvironmentVariables(), arguments.Settings, problems, out var targets);
-        CheckEnvironment(targets, problems);
+        var nodes = ReadNodes(arguments, problems);
+        var (options, targets) = nodes[0];
+        nodes.ForEach(node => CheckEnvironment(node.Targets, problems));
+        if (nodes.Count > 1)
+        {
+            MachineChecks.CheckMemory(nodes.Count, GC.GetGCMemoryInfo().TotalAvailableMemoryBytes, problems);
+            if (supervise is null)
+            {
+                problems.Add(OnlyOneNode);
+            }
+            else if (problems.Count == 0)
+            {
+                return await supervise(nodes.ConvertAll(static node => node.Options!));
+            }
+        }
+
         using var directory = options is not null && problems.Count == 0 ? DataDirectory.TryOpen(options, problems) : null;
         if (options is null || directory is null)
         {
-            problems.AddRange(targets.Doubts);
-            problems.ForEach(problem => Console.Error.WriteLine($"coterie: {problem}"));
-            return ExitCodes.Configuration;
+            return Report(problems, nodes);
         }
 
         directory.WritePid();
@@ -90,10 +107,34 @@ public static partial class NodeHost
     public static int Check(NodeArguments arguments)
     {
         var problems = new List<string>();
-        HostOptionsReader.Read(arguments.ConfigFile, Environment.GetEnvironmentVariables(), arguments.Settings, problems, out var targets);
-        problems.AddRange(targets.Doubts);
-        problems.ForEach(problem => Console.Error.WriteLine($"coterie: {problem}"));
-        return problems.Count == 0 ? ExitCodes.Success : ExitCodes.Configuration;
+        return Report(problems, ReadNodes(arguments, problems));
+    }
+
+    /// <summary>Reads the options of all nodes that the process is to run or supervise. If the first has problems, only its own.</summary>
+    private static List<(HostOptions? Options, StartTargets Targets)> ReadNodes(NodeArguments arguments, List<string> problems)
+    {
+        List<(HostOptions? Options, StartTargets Targets)> nodes = [Read(arguments.Number ?? 1)];
+        if (arguments.Number is null && nodes[0].Options is { } first)
+        {
+            nodes.AddRange(Enumerable.Range(2, first.Nodes - 1).Select(Read));
+            MachineChecks.CheckApart(nodes.ConvertAll(static node => node.Targets), problems);
+            MachineChecks.CheckNoneForgotten(first.DataDirectory, first.Nodes, problems);
+        }
+
+        return nodes;
+
+        (HostOptions?, StartTargets) Read(int number) => (
+            HostOptionsReader.ReadNode(
+                number, arguments.ConfigFile, Environment.GetEnvironmentVariables(), arguments.Settings, problems, out var targets),
+            targets);
+    }
+
+    /// <summary>Prints the problems and the nodes' warnings, and returns the exit code.</summary>
+    private static int Report(List<string> problems, List<(HostOptions? Options, StartTargets Targets)> nodes)
+    {
+        var lines = problems.Union(nodes.SelectMany(static node => node.Targets.Doubts)).ToList();
+        lines.ForEach(static line => Console.Error.WriteLine($"coterie: {line}"));
+        return lines.Count == 0 ? ExitCodes.Success : ExitCodes.Configuration;
     }
 
     private static void CheckEnvironment(StartTargets targets, List<string> problems)
@@ -103,13 +144,11 @@ public static partial class NodeHost
             problems.Add($"the limit on open files (ulimit -n) is {limit}; a node needs at least {DescriptorBudget.LeastLimit}");
         }
 
-        PortCheck.Run("Cql:Address", targets.CqlAddress, problems);
-        PortCheck.Run("Peer:Address", targets.PeerAddress, problems);
-        PortCheck.Run("Admin:Address", targets.AdminAddress, problems);
-        PortCheck.Run("Admin:Address", targets.RemoteAdminAddress, problems);
-        PortCheck.Run("Console:Address", targets.ConsoleAddress, problems);
-        PortCheck.Run("Metrics:Address", targets.MetricsAddress, problems);
-        PortCheck.Run("DynamoDb:Address", targets.DynamoAddress, problems);
+        foreach (var (key, address) in MachineChecks.AddressesOf(targets))
+        {
+            PortCheck.Run(key, address, problems);
+        }
+
         DataDirectory.Check(targets, problems);
     }
 
@@ -127,8 +166,9 @@ public static partial class NodeHost
                 return (ExitCodes.Success, []);
             }
 
-            // The node has just found that it was removed while it was down.
-            if (directory.MayRejoin(options.RejoinToken) && failure is BootstrapException)
+            // The node has just found that it was removed while it was down. One of several exits instead, because its neighbours may
+            // have been removed too: its next start chooses anew which of them to join beside.
+            if (options.Nodes == 1 && directory.MayRejoin(options.RejoinToken) && failure is BootstrapException)
             {
                 continue;
             }
@@ -291,4 +331,8 @@ public static partial class NodeHost
 /// <summary>The arguments of <c>coterie start</c>.</summary>
 /// <param name="Settings">The settings as typed: <c>--Key=Value</c>.</param>
 /// <param name="ExitWithParent">True to stop when standard input closes, which happens when the parent process exits.</param>
-public sealed record NodeArguments(string? ConfigFile, IReadOnlyList<string> Settings, bool ExitWithParent);
+public sealed record NodeArguments(string? ConfigFile, IReadOnlyList<string> Settings, bool ExitWithParent)
+{
+    /// <summary>Which of <c>Nodes</c> a supervised process runs, counting from 1. Null in the process that the operator started.</summary>
+    internal int? Number { get; init; }
+}

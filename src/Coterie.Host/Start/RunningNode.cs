@@ -95,6 +95,7 @@ internal sealed partial class RunningNode : IAsyncDisposable
                 BlockCacheBytes = options.BlockCacheBytes,
                 OpenFilesMax = descriptors.OpenTables,
                 Cores = options.Cores,
+                StoresOnDisk = options.Nodes,
             },
             RowMerge.Merge,
             logging.CreateLogger<RocksEngine>());
@@ -142,9 +143,9 @@ internal sealed partial class RunningNode : IAsyncDisposable
             Passwords = _hasher,
             Audit = audit,
             Traces = traces,
-            Joined = cluster => directory.NoteMember(cluster.ToString()),
+            Joined = cluster => NoteMember(cluster.ToString(), sharesMachine: options.Nodes > 1),
             Confirmed = () => directory.NoteToken(options.RejoinToken),
-            PeersChanged = _peers.Update,
+            PeersChanged = NotePeers,
             Options = nodeOptions with { HasBeenMember = directory.HasBeenMember && !options.FormNewCluster },
         });
 
@@ -356,6 +357,17 @@ internal sealed partial class RunningNode : IAsyncDisposable
         }
     }
 
+    private void NoteMember(string cluster, bool sharesMachine)
+    {
+        _directory.NoteMember(cluster);
+        if (sharesMachine)
+        {
+            _directory.NoteJoined();
+        }
+    }
+
+    private void NotePeers(IReadOnlyList<EndPoint> peers) => _peers.Update(peers, ClusterReports.MachinesOf(_node.Metadata));
+
     private IEnumerable<string> PeerNames(NodeOptions options) => _node.Metadata.Nodes.Values.Select(static node => node.PeerEndPoint)
         .Concat(options.InitialNodes).Concat(options.FurtherNodes).OfType<MemberName>().Select(static name => name.Host);
 
@@ -440,6 +452,7 @@ internal sealed partial class RunningNode : IAsyncDisposable
         FurtherNodes = [.. options.FurtherNames.Select(static name => name.ToEndPoint())],
         Joins = options.Joins,
         Replaces = options.Replaces,
+        Beside = options.Beside,
         FormsNewCluster = options.FormNewCluster,
         ServesAlone = options.ServesAlone,
         AcceptsOldDisk = options.AcceptsOldDisk,

@@ -10,6 +10,7 @@ public sealed class StopSignals : IDisposable
     private readonly PosixSignalRegistration[] _registrations;
     private readonly TrackedLock _gate = new();
     private bool _disposed;
+    private int _signals;
 
     public StopSignals() => _registrations =
     [
@@ -67,7 +68,8 @@ public sealed class StopSignals : IDisposable
 
     private void Handle(PosixSignalContext context)
     {
-        if (!_stop.IsCancellationRequested)
+        // A signal to a whole process group can reach a node after its parent has asked it to stop. It is still the first.
+        if (Interlocked.Increment(ref _signals) == 1)
         {
             context.Cancel = true;
             Request();

@@ -45,8 +45,8 @@ public sealed partial class RocksEngine : IStorageEngine
         _reader = new RocksReader(db, _families, _gate, ReadFailure, snapshot: 0);
         _reads = new ReadPool(options.ReadThreads, options.QueuedReadsMax);
         _probedFile = Path.Combine(options.Path, "CURRENT");
-        _space = new SpaceGuard(options.Path, options.FreeBytesMin, () => Opened.Sum(Unflushed));
-        _compactions = new RocksCompactions(db, settings.TableFiles, _families, _space, options.FreeBytesMin, () => Flush());
+        _space = new SpaceGuard(options.Path, options.FreeBytesMin, () => Opened.Sum(Unflushed), options.StoresOnDisk);
+        _compactions = new RocksCompactions(db, settings.TableFiles, _families, _space, _space.ReserveBytes, () => Flush());
         Ingestion = new RocksIngestion(db, Family(StorageArea.Data), settings.Families[(int)StorageArea.Data], options);
         Ingestion.TryClear();
         _writer = new RocksWriter(db, _families, options.StallMax, _space, Ingestion, _compactions);

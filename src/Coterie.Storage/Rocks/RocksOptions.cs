@@ -36,6 +36,9 @@ public sealed record RocksOptions
     /// <summary>The free disk space below which writes are rejected, so that RocksDB still has room to flush its memtables.</summary>
     public long FreeBytesMin { get; init; } = 64L * 1024 * 1024;
 
+    /// <summary>How many stores share the disk. Each of them needs a reserve of its own.</summary>
+    public int StoresOnDisk { get; init; } = 1;
+
     /// <summary>The number of cores that the store may use.</summary>
     public int Cores { get; init; } = 1;
 

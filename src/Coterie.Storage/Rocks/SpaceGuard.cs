@@ -10,7 +10,8 @@ namespace Coterie.Storage.Rocks;
 /// <remarks>Quotas do not show in a file system's free space. So the reserve is tested, by allocating and releasing it, whenever enough has been written that
 /// part of it may be used up.</remarks>
 /// <param name="unflushedBytes">The size of the memtables, which must still fit on the disk.</param>
-internal sealed partial class SpaceGuard(string path, long freeBytesMin, Func<long> unflushedBytes)
+/// <param name="stores">How many stores share the disk. The others are taken to need as much as this one.</param>
+internal sealed partial class SpaceGuard(string path, long freeBytesMin, Func<long> unflushedBytes, int stores = 1)
 {
     /// <summary>The temporary file that tests whether the reserve can be allocated.</summary>
     public const string ReserveFile = "coterie.reserve";
@@ -28,19 +29,22 @@ internal sealed partial class SpaceGuard(string path, long freeBytesMin, Func<lo
     /// <summary>The free space at the last successful test of the reserve; null if the test failed.</summary>
     private long? _provenAt;
 
+    /// <summary>The reserves of all stores on the disk.</summary>
+    public long ReserveBytes => stores * freeBytesMin;
+
     /// <summary>The error if space is short, else null. Usually one system call, so it can run before every commit.</summary>
     /// <param name="known">The result of <see cref="Free"/>, if the caller has just asked for it.</param>
     public StorageFullException? Problem(long? known = null)
     {
         var free = known ?? Free();
-        return free < freeBytesMin || (free < RunningOutFactor * freeBytesMin && free < freeBytesMin + unflushedBytes())
+        return free < ReserveBytes || (free < RunningOutFactor * ReserveBytes && free < ReserveBytes + (stores * unflushedBytes()))
             ? Full(string.Create(CultureInfo.InvariantCulture, $"{free / 1024} KiB are free on the file system of {path}"))
             : !HasReserve(free) ? Full($"A quota leaves too little space for {path}")
             : null;
     }
 
     /// <summary>True if free space is low enough that writes will soon be rejected.</summary>
-    public bool IsRunningOut => Free() < RunningOutFactor * freeBytesMin;
+    public bool IsRunningOut => Free() < RunningOutFactor * ReserveBytes;
 
     /// <summary>True if there is enough space for an empty log record.</summary>
     public bool HasMinimalSpace => Free() >= SomeBytes;
@@ -55,7 +59,7 @@ internal sealed partial class SpaceGuard(string path, long freeBytesMin, Func<lo
     }
 
     private StorageFullException Full(string what) =>
-        new(string.Create(CultureInfo.InvariantCulture, $"{what}; the last {freeBytesMin / 1024} KiB are not used, so that what is in memory can be written out."));
+        new(string.Create(CultureInfo.InvariantCulture, $"{what}; the last {ReserveBytes / 1024} KiB are not used, so that what is in memory can be written out."));
 
     private bool HasReserve(long free)
     {

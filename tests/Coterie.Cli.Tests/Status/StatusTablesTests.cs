@@ -53,6 +53,19 @@ public sealed class StatusTablesTests
         Assert.Matches(@"^\| db-b .*\| none +\| b ", lines[4]);
     }
 
+    [Fact]
+    public void Nodes_are_grouped_by_machine_only_if_some_share_one()
+    {
+        Assert.StartsWith("| node ", Lines(200, On("a", "a"), On("b", "b"))[1], StringComparison.Ordinal);
+        Assert.Equal(
+            ["db-a db-a", "db-a db-c", "db-b db-b"],
+            Lines(200, On("b", "b"), On("c", "a"), On("a", "a"))[3..6]
+                .Select(static line => string.Join(' ', line.Split('|', StringSplitOptions.TrimEntries)[1..3])));
+
+        static NodeView On(string id, string machine) =>
+            Named(View(id, epoch: 1) with { Node = Peer(id, up: true) with { Machine = machine } });
+    }
+
     private static NodeView Named(NodeView view) =>
         view with { Node = view.Node with { Name = $"db-{view.Node.Id}.db.shop:7000", ShortName = $"db-{view.Node.Id}" } };
 

@@ -28,6 +28,22 @@ public sealed class ClusterPageTests : BunitContext
         Show(FakeSnapshots.Of(FakeSnapshots.Answer(1), FakeSnapshots.Answer(2) with { Status = FakeSnapshots.Status(2) with { Disk = "full" } }, FakeSnapshots.Answer(3))).Find(".sentence").TextContent);
 
     [Fact]
+    public void Nodes_have_no_machines_unless_some_share_one() => Assert.Empty(Show(FakeSnapshots.Calm()).FindAll("[data-machine]"));
+
+    [Fact]
+    public void Nodes_that_share_a_machine_are_listed_under_it()
+    {
+        var peers = FakeSnapshots.Status(1).Nodes.Select(static (peer, i) => peer with { Machine = FakeSnapshots.Id((i % 2) + 1) }).ToList();
+        var answers = Enumerable.Range(1, 3).Select(i => FakeSnapshots.Answer(i) with { Status = FakeSnapshots.Status(i) with { Nodes = peers } });
+
+        var rows = Show(FakeSnapshots.Of([.. answers])).FindAll("table.figures [data-machine], table.figures [data-node]");
+
+        Assert.Equal(
+            ["127.0.0.1", "node1", "node3", "127.0.0.2", "node2"],
+            rows.Select(static row => row.GetAttribute("data-machine") ?? row.GetAttribute("data-node")));
+    }
+
+    [Fact]
     public void A_sick_node_is_named_with_its_causes()
     {
         var sick = FakeSnapshots.Answer(2) with { Status = FakeSnapshots.Status(2) with { Sickness = ["wrong clock", "slow disk"] } };

@@ -58,3 +58,18 @@ volumes:
             name: {{ include "coterie.tlsSecret" $root }}
             items: [ { key: ca.crt, path: ca.crt } ]
 {{- end -}}
+
+{{/* A JSON list of ports: for each of a pod's nodes, one of each kind. Takes a list: the root context, then the kinds. */}}
+{{- define "coterie.ports" -}}
+{{- $first := dict "cql" 9042 "peer" 7000 "admin" 9180 "dynamodb" 8000 -}}
+{{- $root := first . -}}
+{{- $kinds := ternary (rest .) (without (rest .) "dynamodb") $root.Values.dynamodb.enabled -}}
+{{- $ports := list -}}
+{{- range $i := until (int ($root.Values.nodesPerPod | default 1)) -}}
+  {{- range $kinds -}}
+    {{- $suffix := ternary "" (printf "-%d" (add1 $i)) (eq $i 0) -}}
+    {{- $ports = append $ports (dict "name" (print . $suffix) "port" (add (get $first .) $i)) -}}
+  {{- end -}}
+{{- end -}}
+{{- toJson $ports -}}
+{{- end -}}

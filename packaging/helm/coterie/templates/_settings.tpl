@@ -3,6 +3,9 @@
 ClusterName: {{ .Values.clusterName | default (printf "%s.%s" (include "coterie.name" .) .Release.Namespace) | quote }}
 Datacenter: {{ quote .Values.datacenter }}
 DataDirectory: /var/lib/coterie/data
+{{- if gt (int .Values.nodesPerPod) 1 }}
+Nodes: {{ .Values.nodesPerPod }}
+{{- end }}
 {{- if .Values.zones.asRacks }}
 RackFile: /zone/name
 {{- end }}
@@ -49,7 +52,8 @@ S3:
 {{/* All keys whose change restarts the pods, as JSON. The list of nodes is not among them, so scaling restarts none. */}}
 {{- define "coterie.settings" -}}
 {{- $instead := dict "initialnodes" "newCluster" "formnewcluster" "newCluster" "join" "join"
-  "clustername" "clusterName" "datacenter" "datacenter" -}}
+  "clustername" "clusterName" "datacenter" "datacenter"
+  "nodes" "nodesPerPod" "nodesapartby" "nodesPerPod" "beside" "nodesPerPod" -}}
 {{- if .Values.zones.asRacks }}{{ $_ := set $instead "rack" "zones.asRacks" }}{{ end -}}
 {{- range $key, $_ := .Values.config -}}
   {{- with get $instead (lower $key) }}{{ fail (printf "config.%s cannot be set: the value %s decides it" $key .) }}{{ end -}}

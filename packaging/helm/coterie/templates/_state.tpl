@@ -74,6 +74,9 @@
     {{- fail (cat (printf "The retained volumes hold a cluster of %d nodes: install with replicas=%d, then scale down." $count $count)
       "If no cluster ever formed, delete the release's claims, secrets and ConfigMap instead") -}}
   {{- end -}}
+  {{- if lt (int (.Values.nodesPerPod | default 1)) (int ($last.Nodes | default 1)) -}}
+    {{- fail (printf "nodesPerPod cannot be lowered: each volume holds the data of %d nodes" (int $last.Nodes)) -}}
+  {{- end -}}
   {{- range $key, $value := pick (include "coterie.settings" . | fromJson) "ClusterName" "Datacenter" -}}
     {{- if ne $value (get $last $key) -}}
       {{- fail (printf "%s cannot change: the volumes hold data of %s" (untitle $key) (get $last $key)) -}}

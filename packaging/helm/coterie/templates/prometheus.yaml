@@ -24,14 +24,19 @@ spec:
   selector:
     matchLabels: {{- include "coterie.selector" . | nindent 6 }}
   podMetricsEndpoints:
-    - port: admin
+    {{- range $i, $port := include "coterie.ports" (list . "admin") | fromJsonArray }}
+    - port: {{ $port.name }}
       scheme: https
       authorization:
-        credentials: { name: {{ include "coterie.metricsSecret" . }}, key: token }
+        credentials: { name: {{ include "coterie.metricsSecret" $ }}, key: token }
       tlsConfig:
-        serverName: {{ include "coterie.serviceHost" . }}
+        serverName: {{ include "coterie.serviceHost" $ }}
         ca:
-          secret: { name: {{ include "coterie.tlsSecret" . }}, key: ca.crt }
+          secret: { name: {{ include "coterie.tlsSecret" $ }}, key: ca.crt }
       relabelings:
         - { sourceLabels: [ __meta_kubernetes_pod_name ], targetLabel: instance }
+        {{- if $i }}
+        - { sourceLabels: [ instance ], targetLabel: instance, replacement: "${1}/node{{ add1 $i }}" }
+        {{- end }}
+    {{- end }}
 {{- end }}

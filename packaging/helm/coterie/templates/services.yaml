@@ -10,7 +10,9 @@ spec:
   publishNotReadyAddresses: true
   selector: {{- include "coterie.selector" . | nindent 4 }}
   ports:
-    - { name: peer, port: 7000 }
+    {{- range include "coterie.ports" (list . "peer") | fromJsonArray }}
+    - { name: {{ .name }}, port: {{ .port }} }
+    {{- end }}
 ---
 # For clients: only the pods that are ready.
 apiVersion: v1
@@ -28,8 +30,6 @@ spec:
   {{- end }}
   selector: {{- include "coterie.selector" . | nindent 4 }}
   ports:
-    - { name: cql, port: 9042 }
-    - { name: admin, port: 9180 }
-    {{- if .Values.dynamodb.enabled }}
-    - { name: dynamodb, port: 8000 }
+    {{- range include "coterie.ports" (list . "cql" "admin" "dynamodb") | fromJsonArray }}
+    - { name: {{ .name }}, port: {{ .port }} }
     {{- end }}

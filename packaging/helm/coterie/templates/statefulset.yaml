@@ -88,11 +88,8 @@ spec:
             {{- end }}
             {{- with .Values.extraEnv }}{{ toYaml . | nindent 12 }}{{ end }}
           ports:
-            - { name: cql, containerPort: 9042 }
-            - { name: peer, containerPort: 7000 }
-            - { name: admin, containerPort: 9180 }
-            {{- if .Values.dynamodb.enabled }}
-            - { name: dynamodb, containerPort: 8000 }
+            {{- range include "coterie.ports" (list . "cql" "peer" "admin" "dynamodb") | fromJsonArray }}
+            - { name: {{ .name }}, containerPort: {{ .port }} }
             {{- end }}
             {{- if .Values.console.enabled }}
             - { name: console, containerPort: 9080 }
@@ -109,7 +106,8 @@ spec:
             timeoutSeconds: 10
             failureThreshold: 9
           readinessProbe:
-            httpGet: { path: "/readyz?majority=false", port: admin, scheme: HTTPS }
+            {{- $all := ternary "&machine=true" "" (gt (int .Values.nodesPerPod) 1) }}
+            httpGet: { path: "/readyz?majority=false{{ $all }}", port: admin, scheme: HTTPS }
             periodSeconds: 3
             timeoutSeconds: 5
           lifecycle:

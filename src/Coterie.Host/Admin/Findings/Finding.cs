@@ -57,5 +57,6 @@ internal static class FindingKinds
     public const string BackupsFail = "backups-fail";
     public const string DatacenterNeeded = "datacenter-needed";
     public const string UnevenRacks = "uneven-racks";
+    public const string UnusedCores = "unused-cores";
     public const string UnsafeToStop = "unsafe-to-stop";
 }

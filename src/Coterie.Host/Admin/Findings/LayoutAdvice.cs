@@ -1,3 +1,4 @@
+using Coterie.Host.Configuration;
 using static Coterie.Host.Admin.Findings.FindingText;
 
 namespace Coterie.Host.Admin.Findings;
@@ -8,7 +9,27 @@ internal static class LayoutAdvice
     /// <summary>A node is overloaded if it stores this many times the mean of its data centre.</summary>
     private const double Overload = 1.2;
 
-    public static IEnumerable<Finding> Of(ClusterSurvey survey)
+    /// <summary>The most cores that are recommended for one node. One thread commits its writes, so it cannot use many more.</summary>
+    private const int CoresOfNodeMax = 6;
+
+    public static IEnumerable<Finding> Of(ClusterSurvey survey) => OfPlacement(survey).Concat(UnusedCores(survey));
+
+    private static IEnumerable<Finding> UnusedCores(ClusterSurvey survey) =>
+        from one in survey.Answering
+        where one.Report.Cores >= 2 * CoresOfNodeMax
+        let nodes = survey.Members.Count(other => other.Peer.MachineId == one.Member.Peer.MachineId)
+        group one.Member by (Cores: one.Report.Cores!.Value, Nodes: nodes) into same
+        let advised = Math.Min(MachineSettings.NodesMax, ((same.Key.Cores * same.Key.Nodes) + CoresOfNodeMax - 1) / CoresOfNodeMax)
+        where advised > same.Key.Nodes
+        select new Finding
+        {
+            Kind = FindingKinds.UnusedCores,
+            Effect = $"Writes cannot use most cores of {List(same)}",
+            Cause = $"{(same.Count() == 1 ? "it has" : "each has")} {same.Key.Cores}, and one thread commits all writes of a node",
+            Next = $"Run one node for every four to six cores: set `Nodes` to {advised}, and restart one machine at a time.",
+        };
+
+    private static IEnumerable<Finding> OfPlacement(ClusterSurvey survey)
     {
         var datacenters = survey.Members.Where(static member => member.Peer is { Removed: false, Membership: Membership.Member })
             .GroupBy(static member => member.Peer.Datacenter).OrderBy(static same => same.Key, StringComparer.Ordinal).ToList();
@@ -57,6 +78,9 @@ internal static class LayoutAdvice
     private static Finding? UnevenRacks(PlacementReport placement, string datacenter, List<Member> members)
     {
         var racks = members.CountBy(static member => member.Peer.Rack).OrderBy(static rack => rack.Key, StringComparer.Ordinal).ToList();
+        var machines = members.ToLookup(static member => member.Peer.MachineId, static member => member.Peer.Id);
+
+        // A machine with fewer nodes than the others puts more on each. That is no fault of the racks unless it stores more as a whole.
         var worst = (
             from layout in placement.Layouts
             where layout.Level == "QUORUM" && racks.DistinctBy(static rack => rack.Value).Count() > 1
@@ -64,6 +88,7 @@ internal static class LayoutAdvice
             from member in members
             let share = layout.ShareOf(member.Peer.Id)
             where share > mean * Overload && racks.Single(rack => rack.Key == member.Peer.Rack).Value < racks.Max(static rack => rack.Value)
+            where machines[member.Peer.MachineId].Sum(layout.ShareOf) > mean * members.Count / machines.Count * Overload
             orderby share / mean descending
             select (layout, member, share, mean)).FirstOrDefault();
         return worst.member is null ? null : new Finding

@@ -130,16 +130,19 @@ internal static class QuorumFindings
         var hit = (from layout in placement.Layouts
                    from quorum in layout.Quorums
                    where quorum.Nodes.Any(ids.Contains)
-                   select (layout, Spare: Spare(survey, quorum, static member => member.Absence))).ToList();
+                   select (layout, quorum, Spare: Spare(survey, quorum, static member => member.Absence))).ToList();
         var atRisk =
             from one in hit
-            where one.Spare == 0
+            where one.Spare == 0 || (one.Spare > 0 && one.Spare < MostOnOneMachine(one.quorum))
             from keyspace in one.layout.Keyspaces
             group keyspace by one.layout.Level into level
             select $"{level.Key} for {List(level.Order(StringComparer.Ordinal))}";
         return hit.Count == 0 ? "Clients have fewer nodes to use"
             : string.Join(", or ", atRisk) is { Length: > 0 } levels ? $"Requests at ALL fail, and one more failure would stop {levels}"
             : "Requests at ALL fail, but QUORUM still works";
+
+        int MostOnOneMachine(QuorumReport quorum) => survey.MembersOf(quorum.Nodes).Where(static member => member.IsUp)
+            .CountBy(static member => member.Peer.MachineId).Max(static machine => machine.Value);
     }
 
     private static string Remedy(ClusterSurvey survey, List<Member> culprits)
@@ -166,10 +169,16 @@ internal static class QuorumFindings
         }
 
         var label = down is [var only] ? only.Peer.Label : "NODE";
+        var replaced = down.DistinctBy(static member => member.Peer.MachineId).Count() == 1
+            ? string.Join(',', down.Select(static member => member.Peer.Label))
+            : label;
         var displaced = down.Find(static member => !member.Peer.HasAddress) is { } one
             ? $" Another member has the last address of {one.Name}."
             : "";
-        var start = $"Start {List(down)} again: `systemctl start coterie`, or check the pods.{displaced}";
+        var running = survey.Members.Where(static member => member.IsUp).Select(static member => member.Peer.MachineId).ToHashSet();
+        var start = down.TrueForAll(member => running.Contains(member.Peer.MachineId))
+            ? $"Read the log of the machine of {List(down)}, whose other nodes are up: `journalctl -u coterie`, or the pod's.{displaced}"
+            : $"Start {List(down)} again: `systemctl start coterie`, or check the pods.{displaced}";
         var allDown = survey.Members.Where(static member => member.Absence == Trouble.Down).Select(static member => member.Peer.Label);
         return VotersDown(survey) is not null
             ? $"{start} The network may instead have cut off {List(survey.Members.Where(static member => member.IsUp))}, "
@@ -177,7 +186,7 @@ internal static class QuorumFindings
                 + "Only for nodes that are gone for good, because it can lose data: "
                 + $"`coterie take-over {string.Join(' ', allDown)}`."
             : $"{start} If it is running, it is frozen or cut off. "
-                + $"Only for a node that is gone for good: `coterie replace {label} --config FILE --join PEER` on a new machine or, "
+                + $"Only for a node that is gone for good: `coterie replace {replaced} --config FILE --join PEER` on a new machine or, "
                 + $"if the other nodes are enough for all copies, `coterie remove {label}`.";
     }
 

@@ -19,8 +19,8 @@ internal static class StopCheck
         if (stopped.All(static member => member.Absence == Trouble.Down))
         {
             // A minority cannot tell dead nodes from the other side of a partition, which clients may still use.
-            var owners = survey.Members.Where(static other => !other.Peer.Removed).ToList();
-            return owners.Count(static other => other.IsUp) >= ReplicaCounts.Majority(owners.Count)
+            var machines = survey.Members.Where(static other => !other.Peer.Removed).ToLookup(static other => other.Peer.MachineId);
+            return machines.Count(static nodes => nodes.Any(static other => other.IsUp)) >= ReplicaCounts.Majority(machines.Count)
                 ? []
                 : [Reason("The effect is not known", "most nodes cannot be reached, and may still be serving", "Ask one of them.")];
         }
@@ -62,7 +62,9 @@ internal static class StopCheck
                 .FindAll(other => !stopped.Contains(other) && TroubleOf(other) is not null) is [_, ..] troubled
                 ? (Describe(troubled, TroubleOf), $"First mend or wait for {List(troubled)}.")
                 : ($"a quorum needs {quorums[0].Needed} of {Count(quorums[0].Nodes.Count, "node")}",
-                    stopped.Count > 1 ? "Stop fewer nodes at a time, or accept the outage."
+                    stopped.Count > 1 && stopped.DistinctBy(static member => member.Peer.MachineId).Count() == 1
+                        ? "Keep three copies on at least three machines, or accept the outage."
+                    : stopped.Count > 1 ? "Stop fewer nodes at a time, or accept the outage."
                     : "Keep three copies on at least three nodes, or accept the outage.");
     }
 

@@ -30,6 +30,7 @@ internal static class ClusterReports
             {
                 Membership = Membership.Of(node, metadata),
                 Removed = metadata.Ring.Gone.Contains(node.Id),
+                Machine = node.Machine.ToString(),
                 Sickness = liveness.SicknessOf(node.Id).Names(),
                 Name = node.Name?.ToString(),
                 ShortName = NodeNames.Shortest(node, metadata.Nodes.Values),
@@ -135,6 +136,8 @@ internal static class ClusterReports
             .ToList();
         return new RingReport(metadata.ClusterName, metadata.Epoch.Value, nodes);
     }
+
+    public static int MachinesOf(ClusterMetadata metadata) => metadata.Nodes.Values.DistinctBy(static node => node.Machine).Count();
 
     public static bool SeesAll(ClusterMetadata metadata, ILiveness liveness) =>
         metadata.Nodes.Keys.Except(metadata.Ring.Gone).All(liveness.IsAlive);

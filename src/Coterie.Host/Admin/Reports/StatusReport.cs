@@ -40,7 +40,7 @@ public sealed record StatusReport(
     /// <summary>The number of tables whose writes the node refuses because a wrong clock has moved their floors into the future.</summary>
     public int FloorsAhead { get; init; }
 
-    /// <summary>The cluster has several nodes, but the reporting node's <c>InitialNodes</c> names only itself.</summary>
+    /// <summary>The cluster has several machines, but the reporting node's <c>InitialNodes</c> names only itself.</summary>
     public bool IsConfiguredAlone { get; init; }
 
     /// <summary>The reporting node's disk: "nearly full" or "full"; null if it has room.</summary>
@@ -76,6 +76,9 @@ public sealed record StatusReport(
     /// <summary>True while syncs or reads take over a quarter of the write timeout, even if the peers' disks are no faster.</summary>
     public bool IsDiskTooSlow { get; init; }
 
+    /// <summary>The node's share of its machine's cores. Null in a development cluster, and from versions up to 0.11.0.</summary>
+    public int? Cores { get; init; }
+
     /// <summary>The interval of background comparisons, or 0 if they are off. Null from versions before 0.11.0.</summary>
     public double? RepairIntervalSeconds { get; init; }
 
@@ -105,6 +108,11 @@ public sealed record PeerReport(string Id, string Datacenter, string Rack, strin
 
     /// <summary>The shortest form of <see cref="Name"/> that is unique in the cluster. Commands accept it.</summary>
     public string? ShortName { get; init; }
+
+    /// <summary>The same for all nodes of a machine: the id of its first member. Null from versions up to 0.11.0.</summary>
+    public string? Machine { get; init; }
+
+    internal string MachineId => Machine ?? Id;
 
     /// <summary>How text refers to the member: by its short name, or else by its CQL address.</summary>
     [JsonIgnore]

@@ -35,7 +35,7 @@ internal static class AdminRoutes
         var routes = new SortedDictionary<string, AdminRoute>(StringComparer.Ordinal)
         {
             ["/healthz"] = (_, _) => new(Healthy(node)),
-            ["/readyz"] = (query, _) => new(Ready(node, query)),
+            ["/readyz"] = (query, gone) => MachineReadiness.AnswerAsync(Ready(node, query), options, query, gone),
             ["/metrics"] = (_, _) => new(meter.Export()),
             ["/api/status"] = async (_, gone) => Json(
                 JsonSerializer.Serialize(
@@ -43,7 +43,8 @@ internal static class AdminRoutes
                     {
                         CertificateEnds = certificates?.EndsAt,
                         Backup = BackupReport.Of(node.KnownBackups),
-                        IsConfiguredAlone = !options.HasOthers && node.Metadata.Nodes.Count > 1,
+                        IsConfiguredAlone = !options.HasOthers && ClusterReports.MachinesOf(node.Metadata) > 1,
+                        Cores = options.IsLab ? null : options.Cores,
                         Disk = engine.IsFull ? "full" : engine.IsRunningFull ? "nearly full" : null,
                         FreeBytes = engine.FreeBytes,
                         GrowthBytesPerSecond = history.DiskGrowth(),

@@ -1,0 +1,252 @@
+using System.Collections.Concurrent;
+using System.ComponentModel;
+using Coterie.Host.Access;
+using Coterie.Host.Admin;
+using Coterie.Host.Configuration;
+using Coterie.Host.Start;
+
+namespace Coterie.Cli.Start;
+
+/// <summary>
+/// Runs the nodes that <c>Nodes</c> asks for as child processes, and is to each what systemd is to a single node: it starts a node again
+/// unless that node has left or has refused its configuration. A stop drains all nodes at once.
+/// </summary>
+internal sealed class MachineSupervisor : IDisposable
+{
+    public const string NumberOption = "--node-number";
+
+    private static readonly TimeSpan RestartPause = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan PollPause = TimeSpan.FromMilliseconds(500);
+
+    /// <summary>How long a node may take to close its store after its drain, before it is killed.</summary>
+    private static readonly TimeSpan CloseTimeout = TimeSpan.FromSeconds(40);
+
+    /// <summary>The settings that lift a safeguard for a single start.</summary>
+    private static readonly string[] OneTimeKeys = ["FormNewCluster", "AcceptOldDisk", "ServeAlone"];
+
+    private readonly NodeArguments _arguments;
+    private readonly List<HostOptions> _nodes;
+    private readonly CancellationTokenSource _stop;
+
+    /// <summary>The running processes, by node number.</summary>
+    private readonly ConcurrentDictionary<int, ChildNode> _running = [];
+
+    /// <summary>The exit codes of the nodes that are not started again, by node number.</summary>
+    private readonly ConcurrentDictionary<int, int> _ended = [];
+    private volatile bool _isReady;
+    private volatile bool _hasServed;
+
+    private MachineSupervisor(NodeArguments arguments, List<HostOptions> nodes, CancellationToken stop) =>
+        (_arguments, _nodes, _stop) = (arguments, nodes, CancellationTokenSource.CreateLinkedTokenSource(stop));
+
+    private IEnumerable<int> Numbers => Enumerable.Range(1, _nodes.Count);
+
+    /// <param name="nodes">The valid options of all nodes, in order.</param>
+    /// <returns>The exit code: that of a refusal if there was one, and else that of the first node that ended badly.</returns>
+    public static async Task<int> RunAsync(NodeArguments arguments, List<HostOptions> nodes)
+    {
+        using var signals = new StopSignals();
+        if (arguments.ExitWithParent)
+        {
+            signals.RequestWhenInputEnds();
+        }
+
+        try
+        {
+            // A later node might otherwise create it as its parent directory, with wider rights.
+            PrivateFile.CreateDirectory(nodes[0].DataDirectory);
+        }
+        catch (Exception e) when (e is UnauthorizedAccessException || (e is IOException failure && !DataDirectory.IsOutOfSpace(failure)))
+        {
+            Say($"{nodes[0].DataDirectory}: {e.Message}");
+            return ExitCodes.Configuration;
+        }
+
+        using var supervisor = new MachineSupervisor(arguments, nodes, signals.Token);
+        return await supervisor.RunAsync();
+    }
+
+    public void Dispose() => _stop.Dispose();
+
+    private static void Say(string line) => Console.Error.WriteLine($"coterie: {line}");
+
+    private async Task<int> RunAsync()
+    {
+        if (Numbers.All(StaysOut))
+        {
+            Say($"all nodes of this machine have left their cluster. To join again, empty {_nodes[0].DataDirectory}");
+            return ExitCodes.Configuration;
+        }
+
+        await using var stopping = _stop.Token.Register(ServiceManager.Stopping);
+        var reporting = ReportStartAsync();
+        var codes = await Task.WhenAll(Numbers.Select(async number => _ended[number] = await KeepRunningAsync(number)));
+        await _stop.CancelAsync();
+        await reporting;
+        return codes.Contains(ExitCodes.Configuration) ? ExitCodes.Configuration : Array.Find(codes, static code => code != 0);
+    }
+
+    /// <returns>The node's last exit code; success if it has left.</returns>
+    private async Task<int> KeepRunningAsync(int number)
+    {
+        while (!StaysOut(number) && !_stop.IsCancellationRequested)
+        {
+            if (await RunOnceAsync(number) is { } last)
+            {
+                return last;
+            }
+
+            await Task.WhenAny(Task.Delay(StaysOut(number) ? TimeSpan.Zero : RestartPause, _stop.Token));
+        }
+
+        if (StaysOut(number))
+        {
+            var directory = _nodes[number - 1].DataDirectory;
+            Say($"node{number} has left its cluster, and is not started again. " + (number == 1
+                ? $"Keep {directory} until all nodes of this machine have left: it holds their data too"
+                : $"Lower Nodes, or delete {directory} and restart to let it join again"));
+        }
+
+        return ExitCodes.Success;
+    }
+
+    /// <returns>The exit code if the node must not be started again.</returns>
+    private async Task<int?> RunOnceAsync(int number)
+    {
+        var directory = _nodes[number - 1].DataDirectory;
+        var rejoins = NodeFiles.HasLeft(directory);
+        await using var child = TryStart(number);
+        if (child is null)
+        {
+            return null;
+        }
+
+        _running[number] = child;
+        await Task.WhenAny(child.Ended.WaitAsync(_stop.Token));
+        if (!child.HasEnded)
+        {
+            await StopAsync(number, child);
+        }
+
+        _running.TryRemove(number, out _);
+        if (!child.StopRequested && (StaysOut(number) || (!rejoins && NodeFiles.HasLeft(directory))))
+        {
+            RestartJoiningNodes();
+            return null;
+        }
+
+        if (_stop.IsCancellationRequested)
+        {
+            return child.ExitCode;
+        }
+
+        Say($"node{number} (pid {child.Id}) {child.DescribeEnd()}, and is {(child.HasRefused ? "not " : "")}started again");
+        if (child.HasRefused)
+        {
+            await HandleRefusalAsync(number);
+        }
+
+        return child.HasRefused ? ExitCodes.Configuration : null;
+    }
+
+    private ChildNode? TryStart(int number)
+    {
+        var settings = _arguments.Settings.Where(setting =>
+            !_hasServed || !OneTimeKeys.Any(key => setting.StartsWith($"--{key}=", StringComparison.OrdinalIgnoreCase)));
+        string[] file = _arguments.ConfigFile is { } path ? ["--config", path] : [];
+        try
+        {
+            // Nodes is repeated, because the file may have been edited for the service's next start.
+            var child = new ChildNode(
+                [$"{NumberOption}={number}", .. file, .. settings, $"--{MachineSettings.NodesKey}={_nodes.Count}"],
+                line => Console.Out.WriteLine(MachineShare.Marked(number, line)),
+                line => Console.Error.WriteLine(MachineShare.Marked(number, line)),
+                MachineShare.Variables(_nodes.Count, GC.GetGCMemoryInfo().TotalAvailableMemoryBytes, Environment.ProcessorCount));
+            Say($"node{number} started: pid {child.Id}, data {_nodes[number - 1].DataDirectory}");
+            return child;
+        }
+        catch (Win32Exception e)
+        {
+            Say($"node{number} cannot be started now: {e.Message}");
+            return null;
+        }
+    }
+
+    private async Task StopAsync(int number, ChildNode child)
+    {
+        child.RequestStop();
+        await Task.WhenAny(child.Ended.WaitAsync(_nodes[number - 1].DrainTimeout + CloseTimeout));
+        if (!child.HasEnded)
+        {
+            Say($"node{number} did not stop in time, and is being killed");
+            child.Kill();
+            await child.Ended;
+        }
+    }
+
+    /// <summary>Nodes that are not members yet may be waiting to join beside one that has left. At a new start they choose another.</summary>
+    private void RestartJoiningNodes()
+    {
+        foreach (var (_, child) in _running.Where(one => !NodeFiles.HasJoined(_nodes[one.Key - 1].DataDirectory)))
+        {
+            child.RequestStop();
+        }
+    }
+
+    /// <summary>A refusal fails the service's start, as with a single node. Later, members keep serving without the node.</summary>
+    private async Task HandleRefusalAsync(int number)
+    {
+        if (_isReady && Numbers.Any(other => other != number && NodeFiles.IsMember(_nodes[other - 1].DataDirectory)))
+        {
+            ServiceManager.Status($"node{number} has refused to start: see the log");
+        }
+        else
+        {
+            await _stop.CancelAsync();
+        }
+    }
+
+    /// <summary>Tells systemd when all nodes answer, and then when all serve clients.</summary>
+    private async Task ReportStartAsync()
+    {
+        using var client = new AdminClient();
+        try
+        {
+            while (!_hasServed)
+            {
+                await Task.Delay(PollPause, _stop.Token);
+                var expected = Numbers.Where(number => !_ended.TryGetValue(number, out var code) || code != ExitCodes.Success).ToList();
+                var reports = await Task.WhenAll(expected.Select(number => StatusAsync(client, number)));
+                _stop.Token.ThrowIfCancellationRequested();
+                if (!_isReady && Array.IndexOf(reports, null) is >= 0 and var silent)
+                {
+                    ServiceManager.StillStarting($"waiting for node{expected[silent]}");
+                }
+                else if (!_isReady)
+                {
+                    _isReady = true;
+                    ServiceManager.Ready();
+                }
+
+                _hasServed = Array.TrueForAll(reports, static report => report is { Serving: true });
+                if (_ended.Values.Contains(ExitCodes.Configuration))
+                {
+                    return;
+                }
+            }
+
+            ServiceManager.Serving();
+        }
+        catch (OperationCanceledException)
+        {
+            // The service is stopping.
+        }
+    }
+
+    /// <returns>Null unless the node's own process answers.</returns>
+    private async Task<StatusReport?> StatusAsync(AdminClient client, int number) =>
+        await client.TryGetAsync(_nodes[number - 1].AdminAddress, "/api/status", AdminJson.Default.StatusReport, _stop.Token) is { } report
+            && _running.TryGetValue(number, out var child) && report.ProcessId == child.Id ? report : null;
+
+    private bool StaysOut(int number) => NodeFiles.StaysOut(_nodes[number - 1].DataDirectory, _nodes[number - 1].RejoinToken);
+}

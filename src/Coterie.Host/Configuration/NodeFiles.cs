@@ -1,0 +1,30 @@
+namespace Coterie.Host.Configuration;
+
+/// <summary>The files of a data directory that say whether its node is a member. They can be read while another process locks it.</summary>
+internal static class NodeFiles
+{
+    public const string Store = "store";
+    public const string Member = "coterie.member";
+    public const string Left = "coterie.left";
+    public const string Token = "coterie.token";
+
+    /// <summary>Marks the store of a member that shares its machine. It lies in the store, so that it is lost or set aside with it.</summary>
+    public static string JoinedPath(string directory) => Path.Combine(directory, Store, "coterie.joined");
+
+    /// <summary>Whether the node has a member's store. Only a node that shares its machine records that.</summary>
+    public static bool HasJoined(string directory) => File.Exists(JoinedPath(directory)) && !HasLeft(directory);
+
+    /// <summary>Whether the node has been a member and has not left, even if its store is gone.</summary>
+    public static bool IsMember(string directory) => File.Exists(Path.Combine(directory, Member)) && !HasLeft(directory);
+
+    public static bool HasLeft(string directory) => File.Exists(Path.Combine(directory, Left));
+
+    /// <summary>Whether the node has left, and this <c>RejoinToken</c> does not let it join again.</summary>
+    public static bool StaysOut(string directory, string token) => HasLeft(directory) && !IsNewToken(directory, token);
+
+    public static bool IsNewToken(string directory, string token)
+    {
+        var file = Path.Combine(directory, Token);
+        return token.Length > 0 && (!File.Exists(file) || File.ReadAllText(file) != token);
+    }
+}
