@@ -16,11 +16,15 @@ internal class ChildNode : IAsyncDisposable
     /// <param name="error">Takes each line of its standard error, likewise.</param>
     /// <param name="environment">Changes to the inherited variables. A null value removes one.</param>
     public ChildNode(
-        IEnumerable<string> arguments, Action<string> output, Action<string> error, IReadOnlyDictionary<string, string?>? environment = null)
+        IEnumerable<string> arguments,
+        Action<string> output,
+        Action<string> error,
+        IReadOnlyDictionary<string, string?>? environment = null)
     {
         _process = OwnProcess.Start(["start", "--exit-with-parent", .. arguments], environment);
         Id = _process.Id;
-        Ended = Task.WhenAll(CopyAsync(_process.StandardOutput, output), CopyAsync(_process.StandardError, error), _process.WaitForExitAsync());
+        Ended = Task.WhenAll(
+            CopyAsync(_process.StandardOutput, output), CopyAsync(_process.StandardError, error), _process.WaitForExitAsync());
     }
 
     public int Id { get; }

@@ -28,7 +28,8 @@ public sealed class MachineSettingsTests : IDisposable
     [Fact]
     public void Names_wildcards_and_IPv6_get_the_next_ports()
     {
-        var named = Read(2, "--Peer:Address=[::]:7000", "--Peer:Advertise=Db-0:7000", "--InitialNodes=db-0:7000", "--InsecureNoAuthNoTls=true");
+        var named = Read(
+            2, "--Peer:Address=[::]:7000", "--Peer:Advertise=Db-0:7000", "--InitialNodes=db-0:7000", "--InsecureNoAuthNoTls=true");
         var six = Read(2, "--Peer:Address=[::1]:7000", "--InitialNodes=[::1]:7000");
 
         Assert.Equal("db-0:7001 [::]:7001 db-0:7000", $"{named!.Name} {named.PeerListening} {named.Beside}");

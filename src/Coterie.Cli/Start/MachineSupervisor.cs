@@ -184,7 +184,7 @@ internal sealed class MachineSupervisor : IDisposable
         }
     }
 
-    /// <summary>Nodes that are not members yet may be waiting to join beside one that has left. At a new start they choose another.</summary>
+    /// <summary>An empty node may be waiting to join beside one that has left. At a new start it chooses another.</summary>
     private void RestartJoiningNodes()
     {
         foreach (var (_, child) in _running.Where(one => !NodeFiles.HasJoined(_nodes[one.Key - 1].DataDirectory)))

@@ -80,7 +80,8 @@ internal sealed class CanStopOptions(Option<bool> machine)
         }
 
         // Without names, the question comes before a stop of the service, which runs all nodes of the machine.
-        return Print(survey, [.. (chosen.Count > 0 ? chosen : Machines.Of(peers, own).Prepend(own)).DistinctBy(static peer => peer.Id)], json);
+        var stopped = chosen.Count > 0 ? chosen : Machines.Of(peers, own).Prepend(own);
+        return Print(survey, [.. stopped.DistinctBy(static peer => peer.Id)], json);
     }
 
     /// <summary>The nodes that a name stands for: one node, or all nodes of a machine. Empty if it is unknown.</summary>

@@ -8,7 +8,7 @@ internal static class NodeFiles
     public const string Left = "coterie.left";
     public const string Token = "coterie.token";
 
-    /// <summary>Marks the store of a member that shares its machine. It lies in the store, so that it is lost or set aside with it.</summary>
+    /// <summary>Marks the store of a member that shares its machine. It is lost or set aside with the store.</summary>
     public static string JoinedPath(string directory) => Path.Combine(directory, Store, "coterie.joined");
 
     /// <summary>Whether the node has a member's store. Only a node that shares its machine records that.</summary>

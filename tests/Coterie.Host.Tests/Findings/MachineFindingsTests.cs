@@ -27,7 +27,8 @@ public sealed class MachineFindingsTests
     public void A_dead_node_is_looked_up_in_the_log_and_a_dead_machine_is_started_or_replaced_whole()
     {
         Assert.StartsWith("Read the log of the machine of node1", OnMachines("aabcd").Kill(1).Survey.Findings()[0].Next);
-        Assert.Matches("^Start node1 and node2 .*replace 10.0.0.1:9042,10.0.0.2:9042 ", OnMachines("aabcd").Kill(1, 2).Survey.Findings()[0].Next);
+        Assert.Matches(
+            "^Start node1 and node2 .*replace 10.0.0.1:9042,10.0.0.2:9042 ", OnMachines("aabcd").Kill(1, 2).Survey.Findings()[0].Next);
     }
 
     [Theory]

@@ -84,7 +84,8 @@ public sealed class MachineTests : IDisposable
         await using var service = Start(nodes: 2);
 
         Assert.Equal(78, await service.ExitAsync());
-        Assert.Contains(service.Lines, static line => line.EndsWith("exited with code 78, and is not started again", StringComparison.Ordinal));
+        Assert.Contains(
+            service.Lines, static line => line.EndsWith("exited with code 78, and is not started again", StringComparison.Ordinal));
     }
 
     private CoterieProcess Start(int nodes)

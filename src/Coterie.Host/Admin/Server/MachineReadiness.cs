@@ -4,13 +4,14 @@ using Microsoft.AspNetCore.Http;
 
 namespace Coterie.Host.Admin;
 
-/// <summary><c>/readyz?machine=true</c>: whether all nodes of the setting <c>Nodes</c> are ready. A pod or a container has one probe.</summary>
+/// <summary><c>/readyz?machine=true</c>: whether all of <c>Nodes</c> are ready. A pod or a container has only one probe.</summary>
 internal static class MachineReadiness
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(3);
 
     /// <param name="own">This node's answer.</param>
-    public static async ValueTask<AdminAnswer> AnswerAsync(AdminAnswer own, HostOptions options, IQueryCollection query, CancellationToken gone)
+    public static async ValueTask<AdminAnswer> AnswerAsync(
+        AdminAnswer own, HostOptions options, IQueryCollection query, CancellationToken gone)
     {
         var isAsked = false;
         if (query.TryGetValue("machine", out var given) && !bool.TryParse(given, out isAsked))
