@@ -89,11 +89,13 @@ internal static class ExpiryCase
     /// <summary>Waits until no compaction changes the files. At the real pace, compactions would have hours for that.</summary>
     private static async Task<long> SettledBytesAsync(string directory)
     {
-        var (before, bytes) = (-1L, BenchCluster.BytesIn(directory, "*.sst"));
-        while (bytes != before)
+        // On a busy machine, a running compaction can leave the size unchanged for a moment.
+        var bytes = BenchCluster.BytesIn(directory, "*.sst");
+        for (var unchanged = 0; unchanged < 5;)
         {
             await Task.Delay(400);
-            (before, bytes) = (bytes, BenchCluster.BytesIn(directory, "*.sst"));
+            var now = BenchCluster.BytesIn(directory, "*.sst");
+            (unchanged, bytes) = (now == bytes ? unchanged + 1 : 0, now);
         }
 
         return bytes;

@@ -55,7 +55,7 @@ public sealed record NodeOptions
     /// <summary>The id or address of a permanently lost node that this one replaces when it joins; empty for none.</summary>
     public string Replaces { get; init; } = "";
 
-    /// <summary>The id or address of a member on this node's machine, or empty. It matters only when the node joins.</summary>
+    /// <summary>The ids or addresses of nodes on this node's machine, with commas. It matters only when the node joins.</summary>
     public string Beside { get; init; } = "";
 
     /// <summary>Whether the node was a member before it lost its store. It then only rejoins, and never bootstraps a cluster.</summary>

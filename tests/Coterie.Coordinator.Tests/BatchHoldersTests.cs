@@ -6,27 +6,32 @@ using Coterie.Model.Metadata;
 
 namespace Coterie.Coordinator.Tests;
 
-/// <summary>Nodes 1 and 2 share a machine, and so do 3 and 4.</summary>
+/// <summary>Three machines have the nodes 1 and 2, 3 and 4, and 5 and 6.</summary>
 public sealed class BatchHoldersTests
 {
     private static readonly ClusterMetadata Metadata = ClusterMetadata.Empty with
     {
-        Nodes = Enumerable.Range(1, 4).Select(Node).ToImmutableSortedDictionary(node => node.Id, node => node),
+        Nodes = Enumerable.Range(1, 6).Select(Node).ToImmutableSortedDictionary(node => node.Id, node => node),
     };
 
     [Fact]
-    public void A_node_on_the_coordinators_machine_is_the_last_choice() => Assert.All(
-        Enumerable.Range(0, 6), seed => Assert.Equal(Id(2), BatchHolders.Candidates(Metadata, Id(1), _ => true, seed)[2]));
+    public void Attempts_go_to_different_machines_and_last_to_the_coordinators() => Assert.All(Enumerable.Range(0, 6), seed =>
+    {
+        var candidates = BatchHolders.Candidates(Metadata, Id(1), _ => true, nodes => [.. nodes], seed);
+        Assert.Equal([Id(3), Id(5)], candidates[..2].Select(node => Metadata.Nodes[node].Machine).Order());
+        Assert.Equal(Id(2), candidates[4]);
+    });
 
     [Fact]
     public void A_batch_is_handed_over_to_a_machine_without_its_other_copy() =>
-        Assert.Equal([Id(1), Id(4), Id(3)], BatchHolders.Heirs(Metadata, Id(2), _ => true, [Id(2), Id(3)]));
+        Assert.Equal([Id(5), Id(6), Id(1), Id(4), Id(3)], BatchHolders.Heirs(Metadata, Id(2), _ => true, [Id(2), Id(3)]));
 
     private static NodeId Id(int number) => new(new Guid(number, 0, 0, new byte[8]));
 
     private static NodeInfo Node(int number)
     {
         var address = new IPEndPoint(IPAddress.Loopback, number);
-        return new NodeInfo(Id(number), address, address, address, "dc1", "r1", [new Token(number)]) { Machine = Id(number <= 2 ? 1 : 3) };
+        return new NodeInfo(
+            Id(number), address, address, address, "dc1", "r1", [new Token(number)]) { Machine = Id(number - ((number + 1) % 2)) };
     }
 }

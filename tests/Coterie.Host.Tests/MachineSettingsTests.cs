@@ -32,14 +32,14 @@ public sealed class MachineSettingsTests : IDisposable
             2, "--Peer:Address=[::]:7000", "--Peer:Advertise=Db-0:7000", "--InitialNodes=db-0:7000", "--InsecureNoAuthNoTls=true");
         var six = Read(2, "--Peer:Address=[::1]:7000", "--InitialNodes=[::1]:7000");
 
-        Assert.Equal("db-0:7001 [::]:7001 db-0:7000", $"{named!.Name} {named.PeerListening} {named.Beside}");
-        Assert.Equal("[::1]:7001 [::1]:7000", $"{six!.PeerAddress} {six.Beside}");
+        Assert.Equal("db-0:7001 [::]:7001 db-0:7000", $"{named!.Name} {named.PeerListening} {Followed(named)}");
+        Assert.Equal("[::1]:7001 [::1]:7000", $"{six!.PeerAddress} {Followed(six)}");
     }
 
     [Fact]
     public void On_an_empty_machine_only_the_first_node_forms_the_cluster_and_the_others_follow_it()
     {
-        Assert.Equal("forms 127.0.0.1:7000,127.0.0.9:7000 beside ", Role(1));
+        Assert.Equal("forms 127.0.0.1:7000,127.0.0.9:7000 beside 127.0.0.1:7000", Role(1));
         Assert.Equal("joins 127.0.0.1:7000,127.0.0.1:7002,127.0.0.9:7000 beside 127.0.0.1:7000", Role(2));
         Assert.EndsWith("beside 127.0.0.1:7000", Role(3), StringComparison.Ordinal);
     }
@@ -59,7 +59,7 @@ public sealed class MachineSettingsTests : IDisposable
     {
         Array.ForEach([1, 2, 3], number => Mark(number, NodeFiles.Member));
 
-        Assert.Equal(("", "127.0.0.1:7000"), (Read(1)!.Beside, Read(2)!.Beside));
+        Assert.All([1, 2], number => Assert.Equal("127.0.0.1:7000,127.0.0.1:7001,127.0.0.1:7002", Read(number)!.Beside));
     }
 
     [Fact]
@@ -67,8 +67,8 @@ public sealed class MachineSettingsTests : IDisposable
     {
         Mark(1, NodeFiles.Left);
 
-        Assert.Equal(("", "127.0.0.1:7001"), (Read(2)!.Beside, Read(3)!.Beside));
-        Assert.Equal("127.0.0.1:7000", Read(3, "--RejoinToken=new")!.Beside);
+        Assert.Equal(("127.0.0.1:7001", "127.0.0.1:7001"), (Followed(Read(2)!), Followed(Read(3)!)));
+        Assert.Equal("127.0.0.1:7000", Followed(Read(3, "--RejoinToken=new")!));
     }
 
     [Fact]
@@ -119,8 +119,11 @@ public sealed class MachineSettingsTests : IDisposable
             + Path.GetFileName(node.AuditFile)
         : string.Join('\n', _problems);
 
+    /// <summary>The node that must be a member first, unless that is this node or another of the machine is one already.</summary>
+    private static string Followed(HostOptions node) => node.Beside.Split(',')[0];
+
     private string Role(int number, params string[] settings) => Read(number, settings) is { } node
-        ? $"{(node.Joins ? "joins" : "forms")} {string.Join(',', node.InitialNames)} beside {node.Beside}"
+        ? $"{(node.Joins ? "joins" : "forms")} {string.Join(',', node.InitialNames)} beside {Followed(node)}"
         : string.Join('\n', _problems);
 
     private HostOptions? Read(int number, params string[] settings) => HostOptionsReader.ReadNode(

@@ -15,6 +15,9 @@ internal sealed class MachineSupervisor : IDisposable
 {
     public const string NumberOption = "--node-number";
 
+    /// <summary>After this many crashes, the service's start stops waiting for a node.</summary>
+    private const int CrashesAwaitedMax = 3;
+
     private static readonly TimeSpan RestartPause = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan PollPause = TimeSpan.FromMilliseconds(500);
 
@@ -33,6 +36,9 @@ internal sealed class MachineSupervisor : IDisposable
 
     /// <summary>The exit codes of the nodes that are not started again, by node number.</summary>
     private readonly ConcurrentDictionary<int, int> _ended = [];
+
+    /// <summary>How often each node has ended by itself, by node number.</summary>
+    private readonly ConcurrentDictionary<int, int> _crashes = [];
     private volatile bool _isReady;
     private volatile bool _hasServed;
 
@@ -140,6 +146,7 @@ internal sealed class MachineSupervisor : IDisposable
             return child.ExitCode;
         }
 
+        _crashes.AddOrUpdate(number, 1, static (_, before) => before + 1);
         Say($"node{number} (pid {child.Id}) {child.DescribeEnd()}, and is {(child.HasRefused ? "not " : "")}started again");
         if (child.HasRefused)
         {
@@ -216,6 +223,11 @@ internal sealed class MachineSupervisor : IDisposable
             {
                 await Task.Delay(PollPause, _stop.Token);
                 var expected = Numbers.Where(number => !_ended.TryGetValue(number, out var code) || code != ExitCodes.Success).ToList();
+                if (expected.FindAll(number => _crashes.GetValueOrDefault(number) < CrashesAwaitedMax) is [_, ..] sound)
+                {
+                    expected = sound;
+                }
+
                 var reports = await Task.WhenAll(expected.Select(number => StatusAsync(client, number)));
                 _stop.Token.ThrowIfCancellationRequested();
                 if (!_isReady && Array.IndexOf(reports, null) is >= 0 and var silent)

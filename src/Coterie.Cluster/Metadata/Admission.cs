@@ -37,7 +37,7 @@ public sealed class Admission(MetadataService metadata, MemberSearch search, ILo
     }
 
     /// <param name="replaced">The id or address of the node to replace; empty for none.</param>
-    /// <param name="beside">The id or address of a member on the node's machine; empty for none.</param>
+    /// <param name="beside">The nodes of its machine, with commas. The node waits until one is a member, unless it is the first.</param>
     internal static byte[] Encode(NodeInfo node, string replaced, string beside = "")
     {
         var body = new System.Buffers.ArrayBufferWriter<byte>();
@@ -85,7 +85,8 @@ public sealed class Admission(MetadataService metadata, MemberSearch search, ILo
 
     private async Task AnswerAsync(NodeInfo node, string replaced, string beside, ReplyTo reply)
     {
-        var neighbour = beside.Length > 0 ? metadata.Current.MemberNamed(beside) : null;
+        var listed = beside.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
+        var neighbour = listed.Select(metadata.Current.MemberNamed).FirstOrDefault(static member => member is not null);
         node = node with { Machine = neighbour?.Machine ?? node.Id };
         node = metadata.Current.FormatLevel < MemberName.Since ? node with { Name = null } : node;
         string? problem;
@@ -93,9 +94,9 @@ public sealed class Admission(MetadataService metadata, MemberSearch search, ILo
         try
         {
             (var gone, problem, isFinal) = await ReplacedAsync(node, replaced);
-            if (beside.Length > 0 && neighbour is null)
+            if (neighbour is null && listed is [var first, ..] && NodeNames.Find([node], first) is null)
             {
-                problem ??= $"{beside}, which is on the same machine, must become a member first";
+                problem ??= $"{first}, which is on the same machine, must become a member first";
             }
 
             if (problem is null && MetadataTransition.Apply(metadata.Current, new AddNode(node, gone)) is { Changed: false, Refusal: ChangeRefusal.None })

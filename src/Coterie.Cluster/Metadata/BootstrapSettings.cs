@@ -29,7 +29,7 @@ public sealed record BootstrapSettings(NodeInfo Self, string ClusterName, Immuta
     /// <summary>The id or address of a permanently lost node that this one replaces when it joins; empty for none.</summary>
     public string Replaces { get; init; } = "";
 
-    /// <summary>The id or address of a member on this node's machine, or empty. It matters only when the node joins.</summary>
+    /// <summary>The ids or addresses of nodes on this node's machine, with commas. It matters only when the node joins.</summary>
     public string Beside { get; init; } = "";
 
     /// <summary>The nodes that vote on the first metadata entry, except other nodes that are known only by name.</summary>

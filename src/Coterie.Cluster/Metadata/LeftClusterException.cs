@@ -5,5 +5,5 @@ namespace Coterie.Cluster.Metadata;
 /// and never return with its data.
 /// </summary>
 public sealed class LeftClusterException() : Exception(
-    "This node is not a member of the cluster any more: other nodes hold its data now. Remove its data directory. "
-    + "To join again, start it with an empty one and --join.");
+    "This node is not a member of the cluster any more: other nodes hold its data now. Remove its data directory, "
+    + "unless other nodes have theirs inside it. To join again, start it with an empty one and --join.");

@@ -6,9 +6,11 @@ using Microsoft.Extensions.Logging;
 
 namespace Coterie.Cluster.Metadata;
 
-/// <summary>Detects that this node, having bootstrapped a one-node cluster from an empty store, really belongs to a larger cluster and lost its disk. When a
-/// member of that cluster connects, this loop queries it, and stops the node if that cluster lists a member at this node's address. The loop ends when a second
-/// node joins. See docs/decisions/0008-damage-and-space.md.</summary>
+/// <summary>
+/// Detects that this node, which started empty in a cluster of one machine, really belongs to a larger cluster and lost its disk. When a
+/// member of that cluster connects, this loop queries it, and stops the node if that cluster lists a member at this node's address. The
+/// loop ends when a second machine joins. See docs/decisions/0008-damage-and-space.md.
+/// </summary>
 /// <param name="createMessenger">Creates a messenger without a cluster id, because the node's usual messenger cannot talk to another cluster.</param>
 /// <param name="fail">Stops the node.</param>
 public sealed class SecondClusterWatch(
@@ -35,7 +37,7 @@ public sealed class SecondClusterWatch(
         }
     }
 
-    private bool IsAlone => metadata.Current.Nodes.Count == 1;
+    private bool IsAlone => metadata.Current.Nodes.Values.DistinctBy(static node => node.Machine).Count() == 1;
 
     /// <summary>Whether the connecting node's cluster has the same name, and lists at this node's address a member not running elsewhere.</summary>
     private async Task<bool> MissesThisNodeAsync(IPEndPoint caller)

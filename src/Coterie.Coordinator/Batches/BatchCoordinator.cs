@@ -94,8 +94,12 @@ public sealed class BatchCoordinator(ClusterContext cluster, IWriteCoordinator w
 
         // A batch at a local level must not wait for another data centre, even if this node is then its only holder.
         var isLocal = requests.All(static request => request.Requirement.Scope == RequirementScope.LocalDatacenter);
-        var live = BatchHolders.Candidates(cluster.Metadata.Current, cluster.Self, cluster.Liveness.IsAlive, id.GetHashCode());
-        var candidates = cluster.Liveness.Preferred(isLocal ? live.Where(node => !cluster.IsFar(node)) : live);
+        var candidates = BatchHolders.Candidates(
+            cluster.Metadata.Current,
+            cluster.Self,
+            cluster.Liveness.IsAlive,
+            live => cluster.Liveness.Preferred(isLocal ? live.Where(node => !cluster.IsFar(node)) : live),
+            id.GetHashCode());
         var own = cluster.Messenger.AskAsync(cluster.Self, Verb.BatchStore, Encoded(candidates.Count == 0 ? null : candidates[0]), timeout, CancellationToken.None);
         holders.Add(cluster.Self);
         var kept = candidates.Count == 0;

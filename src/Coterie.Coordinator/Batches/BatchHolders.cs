@@ -4,13 +4,23 @@ namespace Coterie.Coordinator.Batches;
 
 /// <summary>
 /// Chooses the node that stores a logged batch besides its coordinator. It prefers a live node in the same data centre and another rack, so
-/// that one failure does not lose both copies. Joining and leaving nodes come late, and those on the coordinator's machine last. Pure.
+/// that one failure does not lose both copies. Joining and leaving nodes come last. Pure.
 /// </summary>
 internal static class BatchHolders
 {
     /// <param name="seed">A hash of the batch id, which spreads the load over equally good candidates.</param>
-    /// <returns>The candidates, best first.</returns>
-    public static List<NodeId> Candidates(ClusterMetadata metadata, NodeId self, Func<NodeId, bool> isAlive, int seed)
+    /// <param name="prefer">Narrows the nodes on other machines to those that the batch may use.</param>
+    /// <returns>The candidates, best first. Each other machine comes once before any comes again, and this node's machine last.</returns>
+    public static List<NodeId> Candidates(
+        ClusterMetadata metadata, NodeId self, Func<NodeId, bool> isAlive, Func<IEnumerable<NodeId>, List<NodeId>> prefer, int seed)
+    {
+        var own = metadata.Nodes.GetValueOrDefault(self)?.Machine;
+        var isBeside = ByDistance(metadata, self, isAlive, seed).ToLookup(node => metadata.Nodes[node].Machine == own);
+        var inTurns = prefer(isBeside[false]).GroupBy(node => metadata.Nodes[node].Machine).SelectMany(static nodes => nodes.Index());
+        return [.. inTurns.OrderBy(static turn => turn.Index).Select(static turn => turn.Item), .. isBeside[true]];
+    }
+
+    private static List<NodeId> ByDistance(ClusterMetadata metadata, NodeId self, Func<NodeId, bool> isAlive, int seed)
     {
         // Below format level 11, a node that has left still serves clients for some seconds, and needs the second copy most.
         var own = metadata.Nodes.GetValueOrDefault(self);
@@ -18,8 +28,7 @@ internal static class BatchHolders
             .ToList();
         var turn = others.Count == 0 ? 0 : (int)((uint)seed % (uint)others.Count);
         return [.. others.Select((node, i) => (Node: node, Turn: (i + others.Count - turn) % others.Count))
-            .OrderBy(one => one.Node.Machine == own?.Machine)
-            .ThenBy(one => one.Node.Tokens.IsEmpty || metadata.Ring.Leaving.Contains(one.Node.Id))
+            .OrderBy(one => one.Node.Tokens.IsEmpty || metadata.Ring.Leaving.Contains(one.Node.Id))
             .ThenBy(one => Distance(own, one.Node)).ThenBy(one => one.Turn).Select(one => one.Node.Id)];
     }
 

@@ -166,10 +166,9 @@ internal sealed class MachineSettings(SettingReader settings, IDictionary<string
         var token = Text("RejoinToken") ?? "";
         var followed = nodes.FirstOrDefault(node => node != own && NodeFiles.HasJoined(node.Directory))
             ?? nodes.FirstOrDefault(node => !StaysOut(node), own);
-        if (followed != own)
-        {
-            Set(BesideKey, TextOf(followed.Peer));
-        }
+
+        // The cluster may know the others although the disk is empty. The first node then joins on their machine.
+        Set(BesideKey, string.Join(',', nodes.Prepend(followed).Distinct().Select(static node => TextOf(node.Peer))));
 
         // An emptied first node must not form a second cluster beside its neighbours.
         var isEmptied = followed != own && !NodeFiles.HasJoined(own.Directory) && !settings.Boolean("FormNewCluster", false);

@@ -99,9 +99,7 @@ public sealed record ClusterMetadata
     public bool IsBootstrapped => !Nodes.IsEmpty;
 
     /// <summary>Finds a member by id, name or address (<see cref="NodeNames"/>); null if there is no unique match.</summary>
-    public NodeInfo? MemberNamed(string name) => NodeNames.Find(
-        Nodes.Values, name, static node => node.Id.ToString(), static node => node.Name?.ToString(),
-        static node => [node.CqlAddress, node.PeerAddress, node.AdminAddress]);
+    public NodeInfo? MemberNamed(string name) => NodeNames.Find(Nodes.Values, name);
 
     /// <summary>Whether both nodes are members, in different data centres.</summary>
     public bool AreFarApart(NodeId one, NodeId other) =>

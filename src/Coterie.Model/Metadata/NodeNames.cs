@@ -26,6 +26,11 @@ public static class NodeNames
             address is not null && one.Address.Equals(address.Address) && (address.Port == 0 || one.Port == address.Port);
     }
 
+    /// <summary>Finds a member in the same way.</summary>
+    public static NodeInfo? Find(IEnumerable<NodeInfo> members, string name) => Find(
+        members, name, static node => node.Id.ToString(), static node => node.Name?.ToString(),
+        static node => [node.CqlAddress, node.PeerAddress, node.AdminAddress]);
+
     /// <summary>The shortest form of a member's name that no other member shares. Null if the member has no name.</summary>
     public static string? Shortest(NodeInfo member, IEnumerable<NodeInfo> members)
     {

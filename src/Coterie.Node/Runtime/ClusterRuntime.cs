@@ -149,10 +149,11 @@ internal sealed class ClusterRuntime : IAsyncDisposable
         Liveness.Start();
         _node.Start(StoreWatch);
         _node.Start(_witness);
-        var formsAlone = !Metadata.Current.IsBootstrapped
-            && _node.Options is { Joins: false, InitialNodes.Length: 1, FurtherNodes: [], FormsNewCluster: false };
+        var mayFormAlone = !Metadata.Current.IsBootstrapped
+            && _node.Options is { FormsNewCluster: false }
+                and ({ Joins: false, InitialNodes.Length: 1, FurtherNodes: [] } or { Joins: true, Beside.Length: > 0 });
         await _bootstrap.RunAsync(cancellationToken);
-        if (formsAlone)
+        if (mayFormAlone)
         {
             Messenger.OtherClusterRefused += _secondCluster.OnCaller;
             _node.Start(_secondCluster);

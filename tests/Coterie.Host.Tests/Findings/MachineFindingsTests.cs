@@ -61,6 +61,12 @@ public sealed class MachineFindingsTests
         Assert.Empty(cluster.Headlines);
     }
 
+    [Theory]
+    [InlineData("abc", 0)]
+    [InlineData("aab", 1)]
+    public void Copies_on_one_machine_get_advice(string machines, int advice) => Assert.Equal(
+        advice, OnMachines(machines).Survey.Advice().Count(static one => one.Effect.EndsWith("copies of shop", StringComparison.Ordinal)));
+
     /// <summary>One node for each letter, which names its machine.</summary>
     private static FakeCluster OnMachines(string machines) => machines.Index().Aggregate(
         new FakeCluster(machines.Length),

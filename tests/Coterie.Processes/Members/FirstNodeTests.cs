@@ -52,6 +52,38 @@ public sealed class FirstNodeTests : IDisposable
         Assert.Single((await client.EventuallyAsync(Select, ConsistencyLevel.Quorum)).Rows);
     }
 
+    /// <summary>The other members are frozen until both nodes of the emptied machine serve a cluster of their own.</summary>
+    [Fact]
+    [Long]
+    public async Task All_nodes_of_its_machine_rejoin_after_losing_their_disk()
+    {
+        var nodes = NodeConfiguration.Growing(_directory.Path, first: 1, joining: 2);
+        await using var machine = await nodes[0].StartUpAsync("--Nodes=2");
+        await using var second = nodes[1].Start("--join", nodes[0].Peer.ToString());
+        await using var third = nodes[2].Start("--join", nodes[0].Peer.ToString());
+        await Task.WhenAll(second.LineAsync(" Up: "), third.LineAsync(" Up: "), machine.LineAsync(UpOfSecondNode(nodes[0])));
+        await NodeMetrics.AtRestAsync(nodes[0]);
+        await using var client = await Client.ConnectAsync(nodes[1].Cql);
+        await client.CreateTableAsync(replicas: 3);
+        await client.EventuallyAsync("INSERT INTO shop.cart (id, v) VALUES (1, 'kept')", ConsistencyLevel.All);
+        machine.Signal(PosixSignalNumber.Terminate);
+        await machine.ExitAsync();
+        Directory.Delete(nodes[0].DataDirectory, recursive: true);
+
+        Array.ForEach([second, third], static other => other.Signal(PosixSignalNumber.Stop));
+        await using var emptied = nodes[0].Start("--Nodes=2");
+        await emptied.LineAsync(UpOfSecondNode(nodes[0]));
+        Array.ForEach([second, third], static other => other.Signal(PosixSignalNumber.Continue));
+
+        await Until.TrueAsync("both nodes have set their stores aside", () => Task.FromResult(
+            emptied.Lines.Count(static line => line.Contains("store.second-cluster-", StringComparison.Ordinal)) >= 2));
+        await client.EventuallyAsync(Select, ConsistencyLevel.All);
+        await Until.TrueAsync("all nodes are ready", async () =>
+            (await CoterieCommand.RunAsync("status", "--contact", nodes[1].Admin.ToString())).Output.Contains("4 of 4", StringComparison.Ordinal));
+
+        static string UpOfSecondNode(NodeConfiguration first) => $" Up: CQL {first.Address}:{first.Cql.Port + 1}";
+    }
+
     private static async Task KillAsync(CoterieProcess node, string lost)
     {
         node.Signal(PosixSignalNumber.Kill);

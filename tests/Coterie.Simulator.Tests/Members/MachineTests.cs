@@ -75,6 +75,24 @@ public sealed class MachineTests
     });
 
     [Fact]
+    public void The_last_node_of_a_machine_stays_while_its_copy_would_have_to_share_one() =>
+        Script.Run(new() { NodesPerMachine = 2 }, script =>
+    {
+        Fill(script);
+        var metadata = script.Cluster.Newest;
+        var refusals = new List<string>();
+        foreach (var node in script.Cluster.SharingWith(script.Cluster.Nodes[2]))
+        {
+            var outcome = MetadataTransition.Apply(metadata, new RemoveNode(node.Node!.Id, IsGone: false));
+            refusals.Add(outcome.Message);
+            metadata = outcome.Metadata;
+        }
+
+        Assert.Empty(refusals[0]);
+        Assert.Contains("which would have 2 machines left", refusals[1], StringComparison.Ordinal);
+    });
+
+    [Fact]
     public void A_node_is_not_admitted_to_a_machine_in_another_rack() => Script.Run(new() { Racks = 3 }, script =>
     {
         var stray = script.Cluster.JoinBeside(script.Cluster.Nodes[0]);

@@ -56,6 +56,7 @@ internal static class FindingKinds
     public const string ProcessorBehind = "processor-behind";
     public const string BackupsFail = "backups-fail";
     public const string DatacenterNeeded = "datacenter-needed";
+    public const string SharedMachine = "copies-share-a-machine";
     public const string UnevenRacks = "uneven-racks";
     public const string UnusedCores = "unused-cores";
     public const string UnsafeToStop = "unsafe-to-stop";

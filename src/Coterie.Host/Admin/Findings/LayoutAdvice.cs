@@ -39,7 +39,26 @@ internal static class LayoutAdvice
         }
 
         var losses = datacenters.Count > 1 ? datacenters.Select(same => LossOf(survey, placement, same.Key)) : [];
-        return losses.Concat(datacenters.Select(same => UnevenRacks(placement, same.Key, [.. same]))).OfType<Finding>();
+        return losses.Concat(datacenters.Select(same => UnevenRacks(placement, same.Key, [.. same])))
+            .Append(SharedMachines(survey, placement)).OfType<Finding>();
+    }
+
+    private static Finding? SharedMachines(ClusterSurvey survey, PlacementReport placement)
+    {
+        var keyspaces = (
+            from layout in placement.Layouts
+            where layout.Quorums.Any(quorum => survey.MembersOf(quorum.Nodes).CountBy(MachineOf).Any(static copies => copies.Value > 1))
+            from keyspace in layout.Keyspaces
+            select keyspace).Order(StringComparer.Ordinal).ToList();
+        return keyspaces.Count == 0 ? null : new Finding
+        {
+            Kind = FindingKinds.SharedMachine,
+            Effect = $"The loss of one machine would take several copies of {List(keyspaces)}",
+            Cause = "there are fewer machines than copies",
+            Next = "Add machines until each copy has its own.",
+        };
+
+        static string MachineOf(Member member) => member.Peer.MachineId;
     }
 
     /// <summary>Says what would stop in the other data centres if this one were lost or cut off; null if nothing would.</summary>

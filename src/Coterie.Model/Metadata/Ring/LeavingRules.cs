@@ -3,6 +3,7 @@ using Coterie.Model.Schema;
 namespace Coterie.Model.Metadata.Ring;
 
 /// <summary>Checks that enough nodes remain for the replication factors when nodes leave. Each replica needs its own node.</summary>
+/// <remarks>A machine's last node must also leave a machine for each replica. Otherwise one disk could hold a quorum.</remarks>
 public static class LeavingRules
 {
     /// <summary>Returns why the node cannot leave; null if it can.</summary>
@@ -14,6 +15,10 @@ public static class LeavingRules
             return "It is the last node of the cluster";
         }
 
+        var endsMachine = !left.Exists(other => other.Machine == node.Machine);
+        var counted = endsMachine ? [.. left.DistinctBy(static other => other.Machine)] : left;
+        var unit = counted.Count == left.Count ? "node" : "machine";
+
         // Skip dropped keyspaces, which may lose replicas, unless they are leader-based: a leaving Raft member needs a replacement.
         // Check the requested replication, since it takes effect before the node is gone.
         return
@@ -21,10 +26,10 @@ public static class LeavingRules
             from keyspace in metadata.Stored.Values
             where keyspace.IsLeaderBased || metadata.Keyspaces.ContainsKey(keyspace.Name)
             from place in CopyPlace.Of(keyspace.RequestedReplication)
-            let there = left.Count(place.Has)
+            let there = counted.Count(place.Has)
             where place.Has(node) && there < place.Copies
             select $"Keyspace '{keyspace.Name}' keeps {place.Copies} replicas in the {place.Name}, "
-                + $"which would have {there} {Nodes(there)} left"
+                + $"which would have {Count(there, unit)} left"
                 + $"{(LeavingIn(metadata, place) is { Length: > 0 } others ? $" when {others} gone, too" : "")}"
         ).FirstOrDefault();
     }
@@ -35,10 +40,10 @@ public static class LeavingRules
         from place in CopyPlace.Of(keyspace.RequestedReplication)
         let there = metadata.Nodes.Values.Count(node => place.Has(node) && !metadata.Ring.Leaving.Contains(node.Id))
         where there < place.Copies && LeavingIn(metadata, place).Length > 0
-        select $"Keyspace '{keyspace.Name}' is to keep {place.Copies} replicas in the {place.Name}, which will have {there} {Nodes(there)} when {LeavingIn(metadata, place)} gone"
+        select $"Keyspace '{keyspace.Name}' is to keep {place.Copies} replicas in the {place.Name}, which will have {Count(there, "node")} when {LeavingIn(metadata, place)} gone"
     ).FirstOrDefault();
 
-    private static string Nodes(int count) => count == 1 ? "node" : "nodes";
+    private static string Count(int count, string unit) => $"{count} {unit}{(count == 1 ? "" : "s")}";
 
     /// <summary>Lists the leaving nodes for a message, so that the operator can choose to keep them.</summary>
     private static string LeavingIn(ClusterMetadata metadata, CopyPlace place) =>

@@ -91,7 +91,7 @@ public sealed record PlacedRange(Token End, IReadOnlyList<NodeInfo> Present, IRe
         // This move is blocked by an unreachable node. If a replica is leaving, move the range to a substitute for now, so that the replica need not wait.
         var stay = now.FindAll(node => change.Tokens.ContainsKey(node.Id));
         var heirs = substitutes.Ring.IsEmpty ? [] : next.Concat(substitutes.ReplicasAt(substitutes.PlaceOf(end))).Where(node => !change.Absent.Contains(node.Id));
-        var detour = range with { ToCome = [.. stay.Concat(heirs).DistinctBy(static node => node.Id).Take(next.Count)], Later = next, Step = change.Step };
+        var detour = range with { ToCome = [.. stay.Concat(heirs).DistinctBy(static node => node.Machine).Take(next.Count)], Later = next, Step = change.Step };
         return stay.Count < now.Count && detour.ToCome.Count == next.Count && !Waits(detour) ? detour : range with { IsHeldBack = true };
 
         bool Waits(PlacedRange moving) => RangeReplicas.Of(moving).IsBlockedBy(change.Absent, change.Gone, change.Absent);
