@@ -42,13 +42,17 @@ internal sealed class BenchCluster : IAsyncDisposable
 
     /// <param name="settings">Returns the settings, given the nodes and a directory that lives as long as they do.</param>
     public static Task<BenchCluster> StartAsync(Func<IReadOnlyList<NodeConfiguration>, string, string[]> settings) =>
-        StartAsync(members: 3, settings);
+        StartAsync(CoterieCommand.Path, members: 3, settings);
+
+    /// <summary>Starts the three nodes from the given <c>coterie</c> executable.</summary>
+    public static Task<BenchCluster> StartProgramAsync(string program) => StartAsync(program, members: 3, static (_, _) => []);
 
     /// <summary>Starts a cluster in which each of the three first nodes shares its machine with further ones.</summary>
     public static Task<BenchCluster> StartMachinesAsync(int nodesPerMachine, params string[] settings) =>
-        StartAsync(3 * nodesPerMachine, (_, _) => settings);
+        StartAsync(CoterieCommand.Path, 3 * nodesPerMachine, (_, _) => settings);
 
-    private static async Task<BenchCluster> StartAsync(int members, Func<IReadOnlyList<NodeConfiguration>, string, string[]> settings)
+    private static async Task<BenchCluster> StartAsync(
+        string program, int members, Func<IReadOnlyList<NodeConfiguration>, string, string[]> settings)
     {
         Environment.SetEnvironmentVariable("DOTNET_GCHeapHardLimit", ((long)(MemoryOfNode * ShareOfHeap)).ToString("x", CultureInfo.InvariantCulture));
         var directory = new TemporaryDirectory();
@@ -56,7 +60,7 @@ internal sealed class BenchCluster : IAsyncDisposable
         var told = settings(cluster._nodes, directory.Path);
         for (var i = 0; i < 3; i++)
         {
-            cluster._processes[i] = cluster._nodes[i].Start(told);
+            cluster._processes[i] = cluster._nodes[i].StartProgram(program, told);
         }
 
         foreach (var process in cluster._processes[..3])
@@ -246,6 +250,10 @@ internal sealed class BenchCluster : IAsyncDisposable
 
     /// <summary>CPU seconds that the nodes have used.</summary>
     public double CpuSeconds() => _processes.Where(static process => process is not null).Sum(static process => ProcessFigures.CpuSeconds(process!.Id));
+
+    /// <summary>The name and the CPU seconds of each thread of the running nodes.</summary>
+    public Dictionary<string, (string Name, double Seconds)> Threads() =>
+        _processes.OfType<CoterieProcess>().SelectMany(static process => ProcessFigures.Threads(process.Id)).ToDictionary();
 
     /// <summary>Returns the private memory of the node process that uses the most, in bytes.</summary>
     public long MemoryOfLargest() => _processes.Where(static process => process is not null).Max(static process => ProcessFigures.Memory(process!.Id));

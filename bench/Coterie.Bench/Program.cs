@@ -49,6 +49,9 @@ switch (args.FirstOrDefault())
     case "conditional":
         await ConditionalCase.RunAsync(number ?? 2, args[Math.Min(2, args.Length)..]);
         break;
+    case "release":
+        await ReleaseCase.RunAsync(Math.Max(1, number ?? 8), args[Math.Min(2, args.Length)..]);
+        break;
     case "sweep":
         await SweepCase.RunAsync(number ?? 1_200_000);
         break;
@@ -145,7 +148,7 @@ switch (args.FirstOrDefault())
             + "restore [ROWS], ingest [ROWS], scale [ROWS], "
             + "steady [SECONDS], handoff [WRITES], idle [SECONDS], conditional [SECONDS [KIND ...]], sweep [ROWS], keeper [ROWS], "
             + "anti-entropy [ROWS], expiry [ROWS [text] [away]], upload [ROWS], regions [ROWS], appends, "
-            + "compression [ROWS [random]], machines [NODES], "
+            + "compression [ROWS [random]], machines [NODES], release [ROUNDS [KIND ...]], "
             + "count [ROWS], memory [ROWS], index [ROWS], size, values, disk [ROWS], day [MINUTES], events [MINUTES], tls [SECONDS], dynamodb [SECONDS], "
             + "test-cluster [CLUSTERS], allocation, client [ROWS], messages, connections, rest, stop, failover, carts, feed [SECONDS], serial [ROWS], overload [SECONDS]");
         return 64;

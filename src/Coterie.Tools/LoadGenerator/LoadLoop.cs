@@ -71,12 +71,19 @@ public sealed class LoadLoop
     /// <summary>Writes every row once at full speed, to prepare for reads. Failed writes are counted, not retried.</summary>
     public LoadReport Fill(CancellationToken cancellationToken)
     {
+        _sequentialKey = 0;
+        return Send(_options.Rows, cancellationToken);
+    }
+
+    /// <summary>Sends so many requests, whatever the duration in the options, and waits for their responses.</summary>
+    public LoadReport Send(long requests, CancellationToken cancellationToken)
+    {
         ConnectAll();
         var start = Stopwatch.GetTimestamp();
         _measureFrom = start;
         _measureTo = long.MaxValue;
-        _sequentialKey = 0;
-        while ((_sequentialKey < _options.Rows || _connections.Any(connection => connection.InFlight > 0)) && !cancellationToken.IsCancellationRequested)
+        _issueMax = requests;
+        while (!cancellationToken.IsCancellationRequested && (_issued < requests || _connections.Any(static one => one.InFlight > 0)))
         {
             RunOnce(Stopwatch.GetTimestamp(), start);
         }
@@ -188,7 +195,7 @@ public sealed class LoadLoop
     {
         foreach (var connection in _connections)
         {
-            while (connection.HasFreeStream && HasMoreToIssue())
+            while (connection.HasFreeStream && _issued < _issueMax)
             {
                 Issue(connection, now);
             }
@@ -196,8 +203,6 @@ public sealed class LoadLoop
 
         return LongestWait;
     }
-
-    private bool HasMoreToIssue() => _sequentialKey < 0 || _sequentialKey < _options.Rows;
 
     /// <summary>Queues the due requests while a stream id is free; the rest stay due. Returns the time until the next is due.</summary>
     private TimeSpan IssueDue(long now, long start, double rate)

@@ -73,7 +73,11 @@ internal sealed class NodeConfiguration
     }
 
     /// <summary>Starts the node without waiting until it serves clients.</summary>
-    public CoterieProcess Start(params string[] settings) => CoterieProcess.Start(["start", "--exit-with-parent", "--config", Write(), .. settings]);
+    public CoterieProcess Start(params string[] settings) => StartProgram(CoterieCommand.Path, settings);
+
+    /// <summary>Like <see cref="Start"/>, with the given <c>coterie</c> executable.</summary>
+    public CoterieProcess StartProgram(string program, params string[] settings) =>
+        new(CoterieCommand.StartInfo(program, ["start", "--exit-with-parent", "--config", Write(), .. settings]));
 
     /// <summary>Starts the node and waits until it serves clients.</summary>
     public async Task<CoterieProcess> StartUpAsync(params string[] settings)

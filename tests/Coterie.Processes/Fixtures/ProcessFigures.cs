@@ -26,9 +26,13 @@ internal static class ProcessFigures
     }
 
     /// <summary>The CPU seconds that the threads with this name have used.</summary>
-    public static double CpuSecondsOf(int process, string name) => PerThread(process, thread => File.ReadAllText($"{thread}/comm").TrimEnd() == name
-        ? long.Parse(File.ReadAllText($"{thread}/schedstat").Split(' ')[0], CultureInfo.InvariantCulture)
-        : 0).Values.Sum() / 1e9;
+    public static double CpuSecondsOf(int process, string name) =>
+        Threads(process).Values.Where(thread => thread.Name == name).Sum(static thread => thread.Seconds);
+
+    /// <summary>The name and the CPU seconds of each thread, by its directory.</summary>
+    public static Dictionary<string, (string Name, double Seconds)> Threads(int process) => PerThread(process, static thread => (
+        File.ReadAllText($"{thread}/comm").TrimEnd(),
+        long.Parse(File.ReadAllText($"{thread}/schedstat").Split(' ')[0], CultureInfo.InvariantCulture) / 1e9));
 
     /// <summary>The read system calls of the threads whose names begin with this one.</summary>
     public static long ReadCallsOf(int process, string name) => IoOfThreads(process, name, "syscr:");
@@ -41,9 +45,9 @@ internal static class ProcessFigures
     public static int OpenFiles(int process) => Directory.EnumerateFileSystemEntries($"/proc/{process}/fd").Count();
 
     /// <summary>Reads one figure from the directory of each thread, and returns the figures by directory.</summary>
-    private static Dictionary<string, long> PerThread(int process, Func<string, long> read)
+    private static Dictionary<string, T> PerThread<T>(int process, Func<string, T> read)
     {
-        var figures = new Dictionary<string, long>();
+        var figures = new Dictionary<string, T>();
         foreach (var thread in Directory.EnumerateDirectories($"/proc/{process}/task"))
         {
             try

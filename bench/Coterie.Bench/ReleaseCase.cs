@@ -1,0 +1,145 @@
+using Coterie.Processes.Fixtures;
+using Coterie.Tools.LoadGenerator;
+
+namespace Coterie.Bench;
+
+/// <summary>
+/// Compares the CPU time of a request with that of the last release, or of the program in COTERIE_BASELINE. Two clusters get equally many
+/// requests, so their memtables and caches fill in step. Their turns are short, so the host's other work slows both equally. Background
+/// threads count, except the runtime's compiler.
+/// </summary>
+internal static class ReleaseCase
+{
+    private const string LastRelease = "0.11.0";
+    private const int Turns = 10;
+    private const int RequestsOfTurn = 5_000;
+    private const int Rows = 100_000;
+    private const int Devices = 1_000;
+    private const int Carts = 50_000;
+
+    // Equal builds have measured 0.98 to 1.06 in all, and 1.00 to 1.02 without the read pool. That pool hashes Merkle leaves for repairs,
+    // which follow the clock and not the requests.
+    private const double RatioBound = 1.15;
+    private const double SteadyRatioBound = 1.06;
+
+    private const string ReadPool = "storage read";
+    private const string Compiler = ".NET Tiered";
+
+    /// <summary>A node counts as warm once the compiler takes less than this share of its time.</summary>
+    private const double CompilingShareMax = 0.05;
+    private const int WarmUpRoundsMax = 30;
+
+    /// <param name="kinds">The requests to measure, in this order; all if empty.</param>
+    public static async Task RunAsync(int rounds, string[] kinds)
+    {
+        var baseline = Environment.GetEnvironmentVariable("COTERIE_BASELINE") is { Length: > 0 } named
+            ? named
+            : await Repository.ReleasedAsync(LastRelease);
+        await using var ours = await BenchCluster.StartProgramAsync(CoterieCommand.Path);
+        await using var theirs = await BenchCluster.StartProgramAsync(baseline);
+        Side[] sides = [await PrepareAsync(ours), await PrepareAsync(theirs)];
+        kinds = kinds.Length > 0 ? kinds : ["write", "read", "append", "add"];
+        foreach (var kind in kinds.Distinct())
+        {
+            WarmUp(sides, kind);
+        }
+
+        foreach (var kind in kinds)
+        {
+            Judge(kind, [.. Enumerable.Range(0, rounds).Select(_ => Round(sides, kind))]);
+        }
+    }
+
+    private static async Task<Side> PrepareAsync(BenchCluster cluster)
+    {
+        var write = await cluster.CreateLoadAsync(Rows) with { Connections = 3, InFlight = 128 };
+        await using var client = await cluster.ConnectAsync(0);
+        await client.AskAsync("CREATE TABLE k.events (device bigint, at timeuuid, v blob, PRIMARY KEY (device, at)) "
+            + "WITH CLUSTERING ORDER BY (at DESC) AND default_time_to_live = 86400");
+        await client.AskAsync("CREATE TABLE k.carts (id bigint PRIMARY KEY, items map<blob, bigint>)");
+        var append = await cluster.PrepareAsync("INSERT INTO k.events (device, at, v) VALUES (?, now(), ?)");
+        var add = await cluster.PrepareAsync("UPDATE k.carts SET items[?] = 1 WHERE id = ?");
+        return new Side(cluster, new()
+        {
+            ["write"] = write,
+            ["read"] = write with { Workload = LoadWorkload.Read },
+            ["append"] = write with { WriteId = append, Rows = Devices },
+            ["add"] = write with { WriteId = add, Rows = Carts, ValueBytes = 8, ValueFirst = true },
+        });
+    }
+
+    private static void WarmUp(Side[] sides, string kind)
+    {
+        for (var round = 0; round < WarmUpRoundsMax; round++)
+        {
+            if (Round(sides, kind).All(static cost => cost.CompilingShare < CompilingShareMax))
+            {
+                return;
+            }
+        }
+    }
+
+    // A cluster's work during the other's turn counts too, since it was caused by its own requests.
+    private static Cost[] Round(Side[] sides, string kind)
+    {
+        var before = Array.ConvertAll(sides, static side => side.Cluster.Threads());
+        var errors = new long[sides.Length];
+        for (var turn = 0; turn < Turns * sides.Length; turn++)
+        {
+            var side = turn % sides.Length;
+            errors[side] += new LoadLoop(sides[side].Loads[kind]).Send(RequestsOfTurn, CancellationToken.None).Errors.Values.Sum();
+        }
+
+        return [.. sides.Select((side, i) => CostSince(before[i], side.Cluster, errors[i]))];
+    }
+
+    private static Cost CostSince(Dictionary<string, (string Name, double Seconds)> before, BenchCluster cluster, long errors)
+    {
+        var used = cluster.Threads()
+            .Select(thread => (thread.Value.Name, Seconds: thread.Value.Seconds - before.GetValueOrDefault(thread.Key).Seconds))
+            .ToLookup(static thread => thread.Name.StartsWith(Compiler, StringComparison.Ordinal));
+        var (compiling, working) = (used[true].Sum(static one => one.Seconds), used[false].Sum(static one => one.Seconds));
+
+        // Numbered threads, such as those of the read pool, are reported as one.
+        var threads = used[false].Select(static thread => thread with { Name = thread.Name.TrimEnd([.. " 0123456789"]) });
+        return new Cost(Turns * RequestsOfTurn, errors, [.. threads]) { CompilingShare = compiling / working };
+    }
+
+    // Judges the sum of the rounds, since a median would leave out the rounds with flushes and compactions.
+    private static void Judge(string kind, List<Cost[]> rounds)
+    {
+        var (ours, theirs) = (Cost.Sum(rounds.ConvertAll(static one => one[0])), Cost.Sum(rounds.ConvertAll(static one => one[1])));
+        Console.WriteLine($"{kind}: µs on three nodes for each of {ours.Requests:N0} requests, in this build and in the baseline");
+        foreach (var name in ours.Threads.Concat(theirs.Threads).Select(static thread => thread.Name).Distinct().Order())
+        {
+            if (Math.Max(ours.Microseconds(name), theirs.Microseconds(name)) >= ours.Microseconds() / 200)
+            {
+                Console.WriteLine($"  {ours.Microseconds(name),7:F1} {theirs.Microseconds(name),7:F1}  {name}");
+            }
+        }
+
+        var ratios = rounds.Select(static one => $"{one[0].Microseconds() / one[1].Microseconds():F2}");
+        Console.WriteLine($"  {ours.Microseconds(),7:F1} {theirs.Microseconds(),7:F1}  in all; by round {string.Join(' ', ratios)}");
+        Verdict.Require($"no {kind} failed", ours.Errors + theirs.Errors == 0);
+        var what = $"CPU time of one {kind}, against the baseline";
+        Verdict.AtMost(what, ours.Microseconds() / theirs.Microseconds(), RatioBound);
+        Verdict.AtMost($"{what}, without the read pool", ours.SteadyMicroseconds / theirs.SteadyMicroseconds, SteadyRatioBound);
+    }
+
+    private sealed record Side(BenchCluster Cluster, Dictionary<string, LoadOptions> Loads);
+
+    private sealed record Cost(long Requests, long Errors, List<(string Name, double Seconds)> Threads)
+    {
+        public double CompilingShare { get; init; }
+
+        public double SteadyMicroseconds => Microseconds() - Microseconds(ReadPool);
+
+        public static Cost Sum(List<Cost> costs) => new(
+            costs.Sum(static cost => cost.Requests), costs.Sum(static cost => cost.Errors),
+            [.. costs.SelectMany(static cost => cost.Threads)]);
+
+        /// <summary>The CPU time for one request of the threads with this name, or of all.</summary>
+        public double Microseconds(string? name = null) =>
+            Threads.Where(thread => name is null || thread.Name == name).Sum(static thread => thread.Seconds) * 1e6 / Requests;
+    }
+}
