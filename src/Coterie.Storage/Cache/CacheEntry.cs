@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using System.Runtime.Intrinsics.X86;
 
 namespace Coterie.Storage.Cache;
 
@@ -13,9 +14,6 @@ internal readonly unsafe struct CacheEntry(byte* memory)
 
     /// <summary>The spare room after a long row. Later writes are stored there, so that each write need not be merged into the whole row.</summary>
     private const int SpareBytesOfLong = 8 * 1024;
-
-    /// <summary>The position of the next entry in the same hash bucket; negative if there is none.</summary>
-    public ref int Next => ref Head->Next;
 
     public uint Hash => Head->Hash;
 
@@ -58,6 +56,17 @@ internal readonly unsafe struct CacheEntry(byte* memory)
     public static int BytesFor(int keyLength, int valueLength, int spareBytes) =>
         (sizeof(EntryHead) + keyLength + valueLength + spareBytes + Alignment - 1) & -Alignment;
 
+    /// <summary>Starts to fetch the bytes of a small row into the processor's cache. Any address is safe.</summary>
+    public void Prefetch()
+    {
+        if (Sse.IsSupported)
+        {
+            Sse.Prefetch0(memory);
+            Sse.Prefetch0(memory + 64);
+            Sse.Prefetch0(memory + 128);
+        }
+    }
+
     public void Begin(uint hash, ReadOnlySpan<byte> key, int bytes)
     {
         *Head = new EntryHead { Hash = hash, KeyLength = key.Length, Bytes = bytes };
@@ -98,7 +107,6 @@ internal readonly unsafe struct CacheEntry(byte* memory)
     [StructLayout(LayoutKind.Sequential)]
     private struct EntryHead
     {
-        public int Next;
         public uint Hash;
         public int Bytes;
         public int KeyLength;

@@ -169,6 +169,9 @@ internal sealed class CacheShard(long bytesMax)
         }
     }
 
+    /// <inheritdoc cref="CacheTable.Prefetch"/>
+    public void Prefetch(ulong hash) => _table.Prefetch(hash);
+
     /// <summary>Hides a key that a batch is about to write.</summary>
     public void Hide(ulong hash, ReadOnlySpan<byte> key)
     {

@@ -1,17 +1,25 @@
+using System.Runtime.CompilerServices;
+
 namespace Coterie.Storage.Cache;
 
 /// <summary>
 /// A hash table whose entries live in native-memory segments. When all segments are full, the oldest is evicted and reused.
 /// </summary>
-/// <remarks>It is not thread-safe. A position is valid until the next allocation.</remarks>
+/// <remarks>
+/// It is not thread-safe. A position is valid until the next allocation. The slots hold the hashes and are probed linearly, so a lookup
+/// touches no entry but the one that it finds. Every write looks up its key, and each other entry would cost it a fetch from memory.
+/// </remarks>
 internal sealed class CacheTable
 {
     /// <summary>The largest segment size: enough for a row of the maximum size.</summary>
     public const int SegmentBytesMax = Limits.RowBytesMax + (1024 * 1024);
     public const int SegmentsMin = 8;
 
+    /// <summary>Most keys are within so many slots of their first one.</summary>
+    private const int PrefetchedSlots = 3;
+
     private readonly CacheSegment?[] _segments;
-    private int[] _heads = NewHeads(64);
+    private Slot[] _slots = NewSlots(64);
     private int _count;
     private int _filling;
 
@@ -24,26 +32,36 @@ internal sealed class CacheTable
     public int SegmentBytes { get; }
 
     /// <summary>The number of bytes allocated.</summary>
-    public long Bytes => _segments.Count(static segment => segment is not null) * (long)SegmentBytes + _heads.Length * sizeof(int);
+    public long Bytes =>
+        _segments.Count(static segment => segment is not null) * (long)SegmentBytes + (long)_slots.Length * Unsafe.SizeOf<Slot>();
 
     public CacheEntry this[int position] => _segments[position / SegmentBytes]!.At(position % SegmentBytes);
 
     /// <summary>Returns the entry's position, or -1.</summary>
     public int Find(ulong hash, ReadOnlySpan<byte> key)
     {
-        var position = HeadOf((uint)hash);
-        while (position >= 0)
+        for (var i = HomeOf((uint)hash); _slots[i] is { IsFree: false } slot; i = After(i))
         {
-            var entry = this[position];
-            if (entry.Hash == (uint)hash && entry.Key.SequenceEqual(key))
+            if (slot.Hash == (uint)hash && this[slot.Position].Key.SequenceEqual(key))
             {
-                break;
+                return slot.Position;
             }
-
-            position = entry.Next;
         }
 
-        return position;
+        return -1;
+    }
+
+    /// <summary>Starts to fetch the memory that a lookup will need. It needs no lock, since a stale slot only wastes the fetch.</summary>
+    public void Prefetch(ulong hash)
+    {
+        var slots = Volatile.Read(ref _slots);
+        for (var i = (int)hash; i != (int)hash + PrefetchedSlots; i++)
+        {
+            if (slots[i & (slots.Length - 1)] is { IsFree: false } slot && slot.Hash == (uint)hash)
+            {
+                _segments[slot.Position / SegmentBytes]?.At(slot.Position % SegmentBytes).Prefetch();
+            }
+        }
     }
 
     public CacheEntry Allocate(ulong hash, ReadOnlySpan<byte> key, int bytes)
@@ -56,7 +74,7 @@ internal sealed class CacheTable
             Empty(segment);
         }
 
-        if (_count == _heads.Length)
+        if (_count == _slots.Length / 4 * 3)
         {
             Grow();
         }
@@ -64,7 +82,8 @@ internal sealed class CacheTable
         var offset = segment.Append(bytes);
         var entry = segment.At(offset);
         entry.Begin((uint)hash, key, bytes);
-        Link(_filling * SegmentBytes + offset, entry);
+        entry.IsLinked = true;
+        Insert(new Slot((uint)hash, _filling * SegmentBytes + offset));
         _count++;
         return entry;
     }
@@ -73,20 +92,31 @@ internal sealed class CacheTable
     public void Unlink(int position)
     {
         var entry = this[position];
-        ref var link = ref HeadOf(entry.Hash);
-        while (link != position)
+        var gap = HomeOf(entry.Hash);
+        while (_slots[gap].Position != position)
         {
-            link = ref this[link].Next;
+            gap = After(gap);
         }
 
-        link = entry.Next;
+        // A lookup ends at a free slot, so each later slot whose probe passes the gap moves into it.
+        var mask = _slots.Length - 1;
+        for (var i = After(gap); !_slots[i].IsFree; i = After(i))
+        {
+            if (((i - HomeOf(_slots[i].Hash)) & mask) >= ((i - gap) & mask))
+            {
+                _slots[gap] = _slots[i];
+                gap = i;
+            }
+        }
+
+        _slots[gap] = Slot.Free;
         entry.IsLinked = false;
         _count--;
     }
 
     public void Clear()
     {
-        Array.Fill(_heads, -1);
+        Array.Fill(_slots, Slot.Free);
         _count = 0;
         _filling = 0;
         foreach (var segment in _segments)
@@ -95,21 +125,26 @@ internal sealed class CacheTable
         }
     }
 
-    private static int[] NewHeads(int length)
+    private static Slot[] NewSlots(int length)
     {
-        var heads = new int[length];
-        Array.Fill(heads, -1);
-        return heads;
+        var slots = new Slot[length];
+        Array.Fill(slots, Slot.Free);
+        return slots;
     }
 
-    private ref int HeadOf(uint hash) => ref _heads[hash & (uint)(_heads.Length - 1)];
+    private int HomeOf(uint hash) => (int)hash & (_slots.Length - 1);
 
-    private void Link(int position, CacheEntry entry)
+    private int After(int slot) => (slot + 1) & (_slots.Length - 1);
+
+    private void Insert(Slot slot)
     {
-        ref var head = ref HeadOf(entry.Hash);
-        entry.Next = head;
-        entry.IsLinked = true;
-        head = position;
+        var i = HomeOf(slot.Hash);
+        while (!_slots[i].IsFree)
+        {
+            i = After(i);
+        }
+
+        _slots[i] = slot;
     }
 
     private void Empty(CacheSegment segment)
@@ -128,21 +163,21 @@ internal sealed class CacheTable
 
     private void Grow()
     {
-        _heads = NewHeads(_heads.Length * 2);
-        for (var i = 0; i < _segments.Length; i++)
+        var old = _slots;
+        _slots = NewSlots(old.Length * 2);
+        foreach (var slot in old)
         {
-            if (_segments[i] is not { } segment)
+            if (!slot.IsFree)
             {
-                continue;
-            }
-
-            for (var offset = 0; offset < segment.Filled; offset += segment.At(offset).Bytes)
-            {
-                if (segment.At(offset).IsLinked)
-                {
-                    Link(i * SegmentBytes + offset, segment.At(offset));
-                }
+                Insert(slot);
             }
         }
+    }
+
+    private readonly record struct Slot(uint Hash, int Position)
+    {
+        public static Slot Free => new(0, -1);
+
+        public bool IsFree => Position < 0;
     }
 }

@@ -112,6 +112,7 @@ public sealed class RowCache : IWriteListener
     /// <inheritdoc/>
     public void BeginWrite(StorageBatch batch)
     {
+        Prefetch(batch);
         foreach (var item in batch)
         {
             if (item.Area != StorageArea.Data)
@@ -139,6 +140,7 @@ public sealed class RowCache : IWriteListener
     /// <inheritdoc/>
     public void EndWrite(StorageBatch batch, bool isApplied)
     {
+        Prefetch(batch);
         foreach (var item in batch)
         {
             if (item.Area != StorageArea.Data)
@@ -159,6 +161,20 @@ public sealed class RowCache : IWriteListener
                     hash = XxHash3.HashToUInt64(FirstRows.KeyOf(item.Key));
                     ShardOf(hash).ShowFirstRows(hash, item, isApplied, _merge, _merged);
                 }
+            }
+        }
+    }
+
+    // Fetches the batch's slots and entries. With no lock between two keys, the processor waits for the memory of many at once.
+    private void Prefetch(StorageBatch batch)
+    {
+        foreach (var item in batch)
+        {
+            if (item.Area == StorageArea.Data && item.Key.Length > DataKey.TokenStartBytes)
+            {
+                var (row, firstRows) = (XxHash3.HashToUInt64(item.Key), XxHash3.HashToUInt64(FirstRows.KeyOf(item.Key)));
+                ShardOf(row).Prefetch(row);
+                ShardOf(firstRows).Prefetch(firstRows);
             }
         }
     }
