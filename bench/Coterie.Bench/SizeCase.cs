@@ -1,4 +1,5 @@
 using Coterie.Clients.Cql;
+using Coterie.Model.Consistency;
 using Coterie.Processes.Fixtures;
 using Coterie.Protocol;
 using Coterie.Tools.Workloads;
@@ -15,6 +16,10 @@ internal static class SizeCase
 
     /// <summary>Measured: 0.3 to 1.8. A cost in proportion to the data gives up to 10.</summary>
     private const double GrowthBound = 3;
+
+    private const int FreshElements = 1_000;
+    private const int FreshRows = 9;
+    private const int FreshReads = 20;
 
     private static readonly Kind[] Kinds =
     [
@@ -36,7 +41,7 @@ internal static class SizeCase
     {
         await using var cluster = await BenchCluster.StartAsync();
         await using var client = await cluster.ConnectAsync(0);
-        await client.AskAsync("CREATE TABLE k.m (id int PRIMARY KEY, i int, m map<int, text>)");
+        await client.AskAsync("CREATE TABLE k.m (id int PRIMARY KEY, i int, m map<int, text>, n int)");
         await client.AskAsync("CREATE TABLE k.v (id int PRIMARY KEY, i int, v blob)");
         await using (var clients = await BenchClients.StartAsync(cluster.Servers))
         {
@@ -57,7 +62,55 @@ internal static class SizeCase
             var what = FormattableString.Invariant($"{kind.Name} {kind.Size} takes {small:F2} ms; ten times as many, against that");
             Verdict.AtMost(what, large / small, GrowthBound);
         }
+
+        await JudgeFreshMapsAsync(cluster, client);
     }
+
+    /// <summary>
+    /// Reads a column just after the map beside it was built. The first read merges all appends, and a read of a column that is stored
+    /// after the map steps through its elements. Both grow with the map, so they have only an aim.
+    /// </summary>
+    private static async Task JudgeFreshMapsAsync(BenchCluster cluster, NodeClient client)
+    {
+        var id = 0;
+        var (small, large) = (await ReadAsync(FreshElements), await ReadAsync(FreshElements * 10));
+        Verdict.AtMost(What("the first read of an int", small.First), large.First / small.First, aim: GrowthBound);
+        Verdict.AtMost(What("later reads of an int before it", small.Before), large.Before / small.Before, GrowthBound);
+        Verdict.AtMost(What("later reads of an int after it", small.After), large.After / small.After, aim: GrowthBound);
+
+        static string What(string reads, double small) =>
+            FormattableString.Invariant($"a new map of {FreshElements}, {reads}: {small:F2} ms; ten times as many, against that");
+
+        async Task<(double First, double Before, double After)> ReadAsync(int size)
+        {
+            var rows = new List<(double First, double Before, double After)>();
+            for (var row = 0; row < FreshRows; row++)
+            {
+                await client.AskAsync($"UPDATE k.m SET n = 1 WHERE id = {--id}");
+                await FillMapAsync(client, size, id);
+                rows.Add((await CostAsync("i", 1), await CostAsync("i", FreshReads), await CostAsync("n", FreshReads)));
+            }
+
+            return (Figures.Median(rows.Select(static one => one.First)), Figures.Median(rows.Select(static one => one.Before)),
+                Figures.Median(rows.Select(static one => one.After)));
+        }
+
+        async Task<double> CostAsync(string column, int times)
+        {
+            var before = RequestSeconds(cluster);
+            for (var i = 0; i < times; i++)
+            {
+                await client.AskAsync($"SELECT {column} FROM k.m WHERE id = {id}", ConsistencyLevel.Quorum);
+            }
+
+            return (RequestSeconds(cluster) - before) * 1000 / times;
+        }
+    }
+
+    /// <summary>The CPU time of the threads that answer reads. Unlike that of a whole process, it is exact enough for one read.</summary>
+    private static double RequestSeconds(BenchCluster cluster) => cluster.Threads().Values
+        .Where(static thread => thread.Name == "network" || thread.Name.StartsWith("storage read", StringComparison.Ordinal))
+        .Sum(static thread => thread.Seconds);
 
     private static async Task<double> MeasureAsync(BenchCluster cluster, NodeClient client, Kind kind, int size)
     {
@@ -90,8 +143,13 @@ internal static class SizeCase
         return least * 1000 / Times;
     }
 
-    private static Task FillMapAsync(NodeClient client, int size) => InBatchesAsync(size, (first, count) =>
-        client.AskAsync($"UPDATE k.m SET i = 1, m = m + {{{string.Join(", ", Enumerable.Range(first, count).Select(static i => $"{i}: 'value{i}'"))}}} WHERE id = {size}"));
+    private static Task FillMapAsync(NodeClient client, int size) => FillMapAsync(client, size, id: size);
+
+    private static Task FillMapAsync(NodeClient client, int size, int id) => InBatchesAsync(size, (first, count) =>
+    {
+        var elements = string.Join(", ", Enumerable.Range(first, count).Select(static i => $"{i}: 'value{i}'"));
+        return client.AskAsync($"UPDATE k.m SET i = 1, m = m + {{{elements}}} WHERE id = {id}");
+    });
 
     private static async Task FillDeletedAsync(NodeClient client, int size)
     {
