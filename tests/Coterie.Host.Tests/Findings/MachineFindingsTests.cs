@@ -52,6 +52,7 @@ public sealed class MachineFindingsTests
     public void A_node_with_far_more_cores_than_it_can_use_gets_advice_for_its_machine()
     {
         var cluster = OnMachines("aab").ChangeAll(static report => report with { Cores = 11 });
+        cluster.Placement = cluster.Placement! with { Layouts = [] };
         Assert.Empty(cluster.Survey.Advice());
 
         var advice = Assert.Single(cluster.Change(1, static report => report with { Cores = 16 }).Survey.Advice());

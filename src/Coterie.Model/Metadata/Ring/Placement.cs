@@ -84,7 +84,7 @@ public sealed class Placement
     /// <param name="RackRepeats">How many replicas may share a rack with an earlier one.</param>
     private sealed record Quota(string? Datacenter, int Replicas, int RackRepeats)
     {
-        public static Quota Of(string datacenter, int factor, IReadOnlyList<NodeInfo> members) =>
+        public static Quota Of(string datacenter, int factor, List<NodeInfo> members) =>
             new(datacenter, Math.Min(factor, members.Count), factor - members.Select(static node => node.Rack).Distinct(StringComparer.Ordinal).Count());
     }
 
