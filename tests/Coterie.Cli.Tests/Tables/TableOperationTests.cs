@@ -161,7 +161,7 @@ public sealed class TableOperationTests : IAsyncLifetime
                 [
                     "dynamodb.global has expiry on", "dynamodb_leaderless.agreed has expiry on",
                     "dynamodb_leaderless.eventual has expiry on", "dynamodb_leaderless.regional has expiry on",
-                    "g.default_time_to_live has a TTL", "k.default_time_to_live has a TTL",
+                    "g.default_time_to_live has a TTL", "g.max_ttl has a TTL", "k.default_time_to_live has a TTL", "k.max_ttl has a TTL",
                     "dynamodb.global has a new stream", "g.feed has a new feed", "k.feed has a new feed",
                 ],
                 restore["notes"]!.AsArray().Select(static note => $"{note}".Split(',')[0]));
