@@ -27,9 +27,11 @@ public sealed class SecondClusterWatch(
 
     protected override async Task RunAsync()
     {
-        while (await _callers.Reader.ReadAsync(Stopping) is var caller && IsAlone)
+        // A cancelled read of a channel would use the thread pool, which a simulated node must not.
+        await using var stopping = Stopping.Register(() => _callers.Writer.TryComplete());
+        while (await _callers.Reader.WaitToReadAsync(CancellationToken.None) && IsAlone && !Stopping.IsCancellationRequested)
         {
-            if (await MissesThisNodeAsync(caller) && IsAlone)
+            if (_callers.Reader.TryRead(out var caller) && await MissesThisNodeAsync(caller) && IsAlone)
             {
                 fail(new SecondClusterException(caller));
                 return;
