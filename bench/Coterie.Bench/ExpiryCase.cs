@@ -18,7 +18,7 @@ internal static class ExpiryCase
     /// <summary>Measured: 1.11. It is 1.8 if swept files are left to RocksDB's own compactions.</summary>
     private const double RatioBound = 1.5;
 
-    /// <summary>What the manual promises for a table with <c>max_ttl</c>.</summary>
+    /// <summary>The documented limit on the size of a table with <c>max_ttl</c>, as a multiple of its live data.</summary>
     private const double RatioBoundWhileAway = 2.5;
     private const int Sweeps = 8;
     private const int TimeToLiveSeconds = 86_400;

@@ -4,7 +4,7 @@ using Coterie.Host.Start;
 
 namespace Coterie.Cli.Start;
 
-/// <summary>What one of a machine's nodes gets of the supervising process: its resources, and its output.</summary>
+/// <summary>Divides a machine's memory and cores among its nodes, and marks each node's log lines with its number.</summary>
 internal static class MachineShare
 {
     /// <summary>

@@ -56,7 +56,7 @@ internal sealed class MachineSettings(SettingReader settings, IDictionary<string
             return [];
         }
 
-        // What is missing or malformed is reported when the first node's settings are read.
+        // Missing or malformed keys are not reported here, because reading the first node's settings reports them.
         if (_count == 1 || !CanNumberAll() || Text(DirectoryKey) is not { } first
             || (Address("Peer:Advertise") ?? Address("Peer:Address")) is not { } peer || Address(AdminKey) is not { } admin)
         {

@@ -118,8 +118,8 @@ public readonly record struct DeletionRules
     /// every node's clock. They rise in the steps of an early cut.
     /// </summary>
     /// <remarks>
-    /// The floor is two skews above the horizon, as after an exchange. What it refuses <see cref="HasExpired"/>, which takes a third skew,
-    /// even on a replica whose clock is behind, which takes the fourth.
+    /// The horizon lags by four skews. Two separate it from the floor, as after an exchange. The third is part of <see cref="HasExpired"/>.
+    /// The fourth makes that true for every mutation below the floor, even on a replica whose clock is behind.
     /// </remarks>
     public (CreationTime Horizon, CreationTime Floor) BoundsByTime(CreationTime now)
     {

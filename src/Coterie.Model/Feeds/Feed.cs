@@ -25,7 +25,7 @@ public sealed class Feed
         (Table, Options) = (table, options);
 
         // With max_ttl, time moves the hidden tables' horizons too, although pending rows and positions never expire. A pending row's
-        // tombstone must outlast the hints of its write, or each of them would cause a repeat. The log has no deletions to protect.
+        // tombstone stays for max_ttl, so that a shorter outage repeats no record. The log has no deletions to protect.
         var maxTtl = table.Options.MaxTimeToLiveSeconds;
         Pending = Derive($"{infix}:pending", options.Id, [.. table.PartitionKey.Select(Numbered), .. PendingRow.Columns], maxTtl);
         Log = Derive(

@@ -190,7 +190,7 @@ public sealed class TimedSweepTests(ITestOutputHelper output)
         Assert.Equal(0, Stored(script.Cluster.Nodes[0], TableOf(script.Cluster.Nodes[0])));
     });
 
-    /// <summary>Two replicas accept the write, but its coordinator never hears that. It stays pending while their floors pass it.</summary>
+    /// <summary>The reply to a Paxos accept is lost, so the proposal is still pending when it becomes older than the floors.</summary>
     [Fact]
     public void A_conditional_write_that_is_applied_behind_the_floor_gets_its_record() => Script.Run(Options, script =>
     {
