@@ -66,6 +66,29 @@ public sealed class InheritedTimestampTests
     });
 
     [Fact]
+    public void A_write_beats_an_earlier_one_with_the_same_timestamp() => Run("server", static script =>
+    {
+        Inherit(script, Nanoseconds);
+        script.RestartAll();
+        script.Must("CREATE TABLE k.other (p int PRIMARY KEY, v bigint) WITH timestamps = 'server'", "INSERT INTO k.other (p, v) VALUES (1, 0)");
+
+        // After the clocks have stepped back, timestamps rise by one, so the next is known.
+        foreach (var node in script.Cluster.Nodes)
+        {
+            node.Machine.Clock.Offset -= TimeSpan.FromSeconds(5);
+        }
+
+        script.Wait(2);
+        script.Must("INSERT INTO k.other (p, v) VALUES (1, 1)");
+        var next = script.Longs("SELECT writetime(v) FROM k.other", node: 1)[0] + 1;
+        script.Must(new CqlRequest($"UPDATE k.t USING TIMESTAMP {next} SET v = 9 WHERE p = 2 AND c = 1", RegisterWorkloadOptions.Quorum), node: 1);
+
+        script.Must("UPDATE k.t SET v = 0 WHERE p = 2 AND c = 1");
+
+        Assert.Equal([0], script.Longs("SELECT v FROM k.t WHERE p = 2"));
+    });
+
+    [Fact]
     public void A_timestamp_that_is_seconds_ahead_does_not_hide_a_delete_of_another_row() => Run("client", static script =>
     {
         Inherit(script, script.Now.AddSeconds(50).Microseconds());

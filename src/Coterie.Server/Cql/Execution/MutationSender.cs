@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using Coterie.Coordinator;
 using Coterie.Coordinator.Writes;
 using Coterie.Model.Consistency;
+using Coterie.Model.Reads;
 using Coterie.Model.Time;
 using Coterie.Protocol;
 using Coterie.Server.Cql.Connections;
@@ -88,13 +89,14 @@ internal sealed class MutationSender(CqlServices services)
     /// <summary>If a replica had a newer node-assigned timestamp, moves the mutations above it and writes them once more.</summary>
     private async ValueTask<WriteOutcome> ExceedNewerAsync(
         WriteOutcome first, ClientRequest request, CompiledStatement compiled, Func<MutationSender, ClientRequest, CompiledStatement, ValueTask<WriteOutcome>> write) =>
-        first.NewerStamp is not { } newer ? first : await StampAboveAsync(newer, first, request, compiled) ?? (await write(this, request, compiled)).AsPossiblyApplied;
+        first.NewerStamp is not { } newer ? first
+        : await TryStampAboveAsync(newer, request, compiled) ? (await write(this, request, compiled)).AsPossiblyApplied
+        : first with { Outcome = first.Outcome with { Result = RequestResult.Timeout } };
 
     /// <summary>Raises all mutations' timestamps by the same amount, so that the request as a whole stays newer or older than any other write. As an exception,
     /// a stored timestamp far in the future raises only the mutation of the partition that has it.</summary>
-    /// <param name="first">The outcome of the first attempt, which has been applied with its original timestamp.</param>
-    /// <returns>Null if the mutations must be written again, otherwise the request's outcome.</returns>
-    private async Task<WriteOutcome?> StampAboveAsync(WriteTimestamp bound, WriteOutcome first, ClientRequest request, CompiledStatement compiled)
+    /// <returns>False if the stored timestamps were needed and could not be read.</returns>
+    private async Task<bool> TryStampAboveAsync(WriteTimestamp bound, ClientRequest request, CompiledStatement compiled)
     {
         var (stored, stamp, writes) = (new StoredTimestamps(services.Coordinators.Reads, services.Time), request.Mutations.ClockStamp!.Value, RequestsOf(request, compiled));
         var newest = new List<WriteTimestamp?>(writes.Length);
@@ -105,23 +107,21 @@ internal sealed class MutationSender(CqlServices services)
                 : some.Select(_ => (WriteTimestamp?)bound));
             if (newest.TakeLast(some.Length).Contains(null))
             {
-                return first with { Outcome = first.Outcome with { Result = RequestResult.Timeout } };
+                return false;
             }
         }
 
-        // The reads also saw the first attempt's own timestamp, so keep only timestamps that are newer.
-        var newer = newest.ConvertAll(one => one == bound || one!.Value.CompareTo(stamp) > 0 ? one : null);
-        var common = newer.Where(one => one is { } near && !stored.IsFarAhead(near)).Max();
+        // A stored timestamp that equals this request's may belong to an earlier write, so the request always moves above its own.
+        var overwritten = newest.ConvertAll(one => NewestTimestamp.Later(one!.Value, stamp));
+        var common = overwritten.Where(one => !stored.IsFarAhead(one)).Append(stamp).Max();
         for (var i = 0; i < writes.Length; i++)
         {
-            if ((newer[i] is { } own && stored.IsFarAhead(own) ? own : common) is { } above)
-            {
-                request.Mutations.Postpone(i, stamp.MovedAbove(above).Microseconds - stamp.Microseconds);
-                services.Clock.Observe(stamp.MovedAbove(above));
-            }
+            var above = stamp.MovedAbove(stored.IsFarAhead(overwritten[i]) ? overwritten[i] : common);
+            request.Mutations.Postpone(i, above.Microseconds - stamp.Microseconds);
+            services.Clock.Observe(above);
         }
 
-        return newer.TrueForAll(static one => one is null) ? first : null;
+        return true;
     }
 
     private WriteRequest[] RequestsOf(ClientRequest request, CompiledStatement compiled)

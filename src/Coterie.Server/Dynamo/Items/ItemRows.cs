@@ -110,7 +110,9 @@ internal sealed class ItemRows(ExecutionServices services)
 
         var newest = await new StoredTimestamps(services.Coordinators.Reads, services.Time).NewestUnderAsync(request, bound);
         Check(newest is null ? written.Outcome with { Result = RequestResult.Timeout } : written.Outcome);
-        return newest == bound || newest!.Value.CompareTo(NewestTimestamp.OfMutation(mutation.Span)) > 0 ? newest : null;
+
+        // A stored timestamp that equals this write's may belong to an earlier write, so the write always moves above its own.
+        return NewestTimestamp.Later(newest!.Value, NewestTimestamp.OfMutation(mutation.Span));
     }
 
     public Task AddEntriesAsync(DynamoTable table, IEnumerable<RowKey> entries) => Task.WhenAll(entries.Select(entry => WriteEntryAsync(table, entry, isRemoved: false)));
