@@ -1,4 +1,4 @@
-using System.Collections.Concurrent;
+using Coterie.Model.Threading;
 
 namespace Coterie.Model.Pooling;
 
@@ -6,53 +6,42 @@ namespace Coterie.Model.Pooling;
 /// A bounded object pool for hot paths. Objects returned to a full pool are left to the GC. Callers must clear an object before returning
 /// it, so that all pooled objects are interchangeable.
 /// </summary>
+/// <remarks>The object that was returned last is rented first, because it is the most likely to be in the processor's cache.</remarks>
 public sealed class BoundedPool<T>(int capacity, Func<T> create)
     where T : class
 {
-    private readonly ConcurrentQueue<T> _kept = new();
-    private int _count;
-
-    /// <summary>A recently returned object, which is probably still in the processor's cache. The queue's next one is not.</summary>
-    private T? _recent;
+    private readonly TrackedLock _lock = new();
+    private readonly Stack<T> _kept = new();
 
     public T Rent()
     {
-        if (_recent is not null && Interlocked.Exchange(ref _recent, null) is { } recent)
+        using (_lock.Enter())
         {
-            return recent;
+            if (_kept.TryPop(out var item))
+            {
+                return item;
+            }
         }
 
-        if (!_kept.TryDequeue(out var item))
-        {
-            return create();
-        }
-
-        Interlocked.Decrement(ref _count);
-        return item;
+        return create();
     }
 
     public void Clear()
     {
-        _recent = null;
-        while (_kept.TryDequeue(out _))
+        using (_lock.Enter())
         {
-            Interlocked.Decrement(ref _count);
+            _kept.Clear();
         }
     }
 
     public void Return(T item)
     {
-        if (capacity > 0 && _recent is null && Interlocked.CompareExchange(ref _recent, item, null) is null)
+        using (_lock.Enter())
         {
-            return;
+            if (_kept.Count < capacity)
+            {
+                _kept.Push(item);
+            }
         }
-
-        if (Interlocked.Increment(ref _count) >= capacity)
-        {
-            Interlocked.Decrement(ref _count);
-            return;
-        }
-
-        _kept.Enqueue(item);
     }
 }

@@ -40,6 +40,9 @@ public sealed class MutationHandler : IRequestHandler
         _pool = new BoundedPool<PendingMutation>(Limits.ReplicaPooledMax, () => new PendingMutation(this));
     }
 
+    /// <summary>Scratch space for the keys of all mutations, so that it stays in the processor's cache. Only for the writer loop.</summary>
+    internal PooledBuffer KeyBuffer { get; } = new();
+
     public void Handle(in Request request)
     {
         if (_time.GetTimestamp() > request.Deadline)

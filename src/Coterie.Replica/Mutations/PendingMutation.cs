@@ -11,7 +11,6 @@ namespace Coterie.Replica.Mutations;
 internal sealed class PendingMutation(MutationHandler owner) : IPendingWrite
 {
     private readonly PooledBuffer _body = new();
-    private readonly PooledBuffer _key = new();
     private ReplyTo _reply;
     private CreationTime? _repairedFrom;
     private ReplyStatus? _refusal;
@@ -45,7 +44,7 @@ internal sealed class PendingMutation(MutationHandler owner) : IPendingWrite
         _refusal = owner.Refusal(mutation, _repairedFrom, _placed);
         if (_refusal is null)
         {
-            MutationBatch.Add(batch, mutation, _key, isRepair: _repairedFrom is not null);
+            MutationBatch.Add(batch, mutation, owner.KeyBuffer, isRepair: _repairedFrom is not null);
             _newerStamp = _stamps?.Take(_body.Span, batch, out _stampCeiling);
         }
     }
@@ -66,7 +65,6 @@ internal sealed class PendingMutation(MutationHandler owner) : IPendingWrite
     private void Reset()
     {
         _body.Clear();
-        _key.Clear();
         _reply = default;
         _repairedFrom = null;
         _refusal = null;

@@ -16,50 +16,54 @@ internal sealed class MergeChains
     public const int HeightMax = 8;
 
     private const int Slots = 1 << 16;
-    private const int TagBits = 24;
-    private const uint TagMask = (1u << TagBits) - 1;
 
-    // Each slot holds the key's tag in its high bits and the chain length in its low byte.
-    private readonly uint[] _slots = new uint[Slots];
-    private readonly uint[] _bytes = new uint[Slots];
-
-    // The operand bytes that a large row must receive before it is checked again, because a check folds the whole row.
-    private readonly uint[] _least = new uint[Slots];
+    private readonly Chain[] _slots = new Chain[Slots];
 
     /// <summary>Counts one merge operand for the key. Returns true if the key's operands should now be folded into one value; <paramref name="bytes"/> is the
     /// total size of the operands since the last fold.</summary>
     public bool Add(ReadOnlySpan<byte> key, int operandBytes, out uint bytes)
     {
         var hash = XxHash3.HashToUInt64(key);
-        var index = (int)(hash % Slots);
-        var tag = (uint)(hash >> (64 - TagBits)) & TagMask;
-        ref var slot = ref _slots[index];
-        if (slot >> 8 != tag)
+        var tag = (uint)(hash >> 32);
+        ref var chain = ref _slots[hash % Slots];
+        if (chain.Tag != tag)
         {
-            slot = tag << 8;
-            _bytes[index] = _least[index] = 0;
+            chain = new Chain { Tag = tag };
         }
 
-        slot++;
-        bytes = _bytes[index] = (uint)Math.Min((ulong)_bytes[index] + (uint)operandBytes, uint.MaxValue);
-        if ((slot & 0xFF) < HeightMax)
+        bytes = chain.Bytes = (uint)Math.Min((ulong)chain.Bytes + (uint)operandBytes, uint.MaxValue);
+        if (++chain.Height < HeightMax)
         {
             return false;
         }
 
-        slot = tag << 8;
-        return bytes >= _least[index];
+        chain.Height = 0;
+        return bytes >= chain.BytesMin;
     }
 
     /// <summary>Records that the key's chain has been folded.</summary>
     /// <param name="least">The operand bytes that must arrive before another fold is worthwhile.</param>
     public void Folded(ReadOnlySpan<byte> key, uint least)
     {
-        var index = (int)(XxHash3.HashToUInt64(key) % Slots);
-        _bytes[index] = 0;
-        _least[index] = least;
+        ref var chain = ref SlotOf(key);
+        chain.Bytes = 0;
+        chain.BytesMin = least;
     }
 
     /// <summary>Postpones folding a large row until it has received the given number of operand bytes, which makes rewriting it worthwhile.</summary>
-    public void Postponed(ReadOnlySpan<byte> key, uint least) => _least[(int)(XxHash3.HashToUInt64(key) % Slots)] = least;
+    public void Postponed(ReadOnlySpan<byte> key, uint least) => SlotOf(key).BytesMin = least;
+
+    private ref Chain SlotOf(ReadOnlySpan<byte> key) => ref _slots[XxHash3.HashToUInt64(key) % Slots];
+
+    /// <summary>The counts of one key. They lie together, so that a write waits for memory only once.</summary>
+    private struct Chain
+    {
+        /// <summary>The high bits of the key's hash.</summary>
+        public uint Tag;
+        public int Height;
+        public uint Bytes;
+
+        /// <summary>The operand bytes that a large row must receive before it is checked again, since a check folds all of it.</summary>
+        public uint BytesMin;
+    }
 }

@@ -39,9 +39,10 @@ internal sealed class ModificationExecutor(CqlServices services, ConditionalExec
         var keyspace = KeyspaceOf(compiled);
         LeaderBasedRules.CheckStatement(keyspace, plan.GivesTimestamp(values));
         CqlServices.CheckTimeOfWrite(request.Parameters, plan.Table);
-        values.BeginExecution(services.Time.GetUtcNow());
+        var now = services.Time.GetUtcNow();
+        values.BeginExecution(now);
         List<PartitionRows>? prior = null;
-        foreach (var command in PriorReads(request, plan, values))
+        foreach (var command in PriorReads(request, plan, values, now))
         {
             var requirement = Consistencies.OfRead(request, compiled.Requirements);
             var outcome = await services.Coordinators.Reads.ReadAsync(new ReadRequest(
@@ -87,11 +88,11 @@ internal sealed class ModificationExecutor(CqlServices services, ConditionalExec
     private static KeyspaceSchema KeyspaceOf(CompiledStatement compiled) =>
         compiled.Keyspace ?? throw ClientErrorException.Invalid($"{compiled.Table!.Keyspace} keyspace is not user-modifiable.");
 
-    private IReadOnlyList<ReadCommand> PriorReads(ClientRequest request, ModificationPlan plan, BoundValues values)
+    private IReadOnlyList<ReadCommand> PriorReads(ClientRequest request, ModificationPlan plan, BoundValues values, DateTimeOffset now)
     {
         try
         {
-            return plan.PriorReads(values, services.NowSecondsOf(request.Parameters) ?? services.Time.GetUtcNow().ToUnixTimeSeconds());
+            return plan.PriorReads(values, services.NowSecondsOf(request.Parameters) ?? now.ToUnixTimeSeconds());
         }
         catch (MalformedDataException e)
         {
