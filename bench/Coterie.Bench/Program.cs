@@ -91,6 +91,9 @@ switch (args.FirstOrDefault())
     case "compression":
         await CompressionCase.RunAsync(number ?? 2_000_000, isText: !args.Contains("random"));
         break;
+    case "background":
+        await BackgroundCase.RunAsync(number ?? 1_000_000);
+        break;
     case "day":
         await DayCase.RunAsync(number ?? 60);
         break;
@@ -148,7 +151,7 @@ switch (args.FirstOrDefault())
             + "restore [ROWS], ingest [ROWS], scale [ROWS], "
             + "steady [SECONDS], handoff [WRITES], idle [SECONDS], conditional [SECONDS [KIND ...]], sweep [ROWS], keeper [ROWS], "
             + "anti-entropy [ROWS], expiry [ROWS [text] [away]], upload [ROWS], regions [ROWS], appends, "
-            + "compression [ROWS [random]], machines [NODES], release [ROUNDS [KIND ...]], "
+            + "compression [ROWS [random]], background [ROWS], machines [NODES], release [ROUNDS [KIND ...]], "
             + "count [ROWS], memory [ROWS], index [ROWS], size, values, disk [ROWS], day [MINUTES], events [MINUTES], tls [SECONDS], dynamodb [SECONDS], "
             + "test-cluster [CLUSTERS], allocation, client [ROWS], messages, connections, rest, stop, failover, carts, feed [SECONDS], serial [ROWS], overload [SECONDS]");
         return 64;

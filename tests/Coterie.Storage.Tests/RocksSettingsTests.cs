@@ -24,6 +24,17 @@ public sealed class RocksSettingsTests
         Assert.Equal("false", database["unordered_write"]);
     }
 
+    [Theory]
+    [InlineData(1, "2", "1")]
+    [InlineData(6, "3", "3")]
+    [InlineData(64, "16", "4")]
+    public async Task Flushes_and_compactions_follow_the_cores(int cores, string jobs, string subcompactions)
+    {
+        var options = await Options(store => store with { Cores = cores });
+        Assert.Equal(jobs, options["DBOptions"]["max_background_jobs"]);
+        Assert.Equal(subcompactions, options["DBOptions"]["max_subcompactions"]);
+    }
+
     [Fact]
     public async Task Only_rows_use_the_merge_operator()
     {
@@ -85,10 +96,10 @@ public sealed class RocksSettingsTests
         long Bytes() => new DirectoryInfo(home.Path).GetFiles("*.sst").Sum(static file => file.Exists ? file.Length : 0);
     }
 
-    private static async Task<Dictionary<string, Dictionary<string, string>>> Options()
+    private static async Task<Dictionary<string, Dictionary<string, string>>> Options(Func<RocksOptions, RocksOptions>? change = null)
     {
         await using var home = new TemporaryStore();
-        await using (TemporaryStore.Open(home.Options, static (_, _, _) => { }))
+        await using (TemporaryStore.Open(change?.Invoke(home.Options) ?? home.Options, static (_, _, _) => { }))
         {
             var file = Directory.GetFiles(home.Path, "OPTIONS-*").Order(StringComparer.Ordinal).Last();
             var sections = new Dictionary<string, Dictionary<string, string>>(StringComparer.Ordinal);

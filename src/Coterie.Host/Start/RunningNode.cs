@@ -467,7 +467,9 @@ internal sealed partial class RunningNode : IAsyncDisposable
         Hints = options.Hints,
         Drops = options.Drops,
         Transport = new() { IncomingMax = descriptors.IncomingPeers, CompressesBetweenDatacenters = options.CompressesBetweenDatacenters },
-        Repair = options.Repair,
+
+        // More lanes would only queue at the target's commit thread.
+        Repair = options.Repair with { Lanes = Math.Clamp(options.Cores / 2, 2, 4) },
         Trees = options.Trees,
         Leaves = new() { LeavesMax = CacheSizes.LeavesBeside(options.BlockCacheBytes) },
         Outliers = options.Outliers,

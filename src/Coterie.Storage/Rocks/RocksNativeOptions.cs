@@ -50,6 +50,9 @@ internal static unsafe partial class RocksNativeOptions
     internal static partial void rocksdb_options_set_max_background_jobs(nint options, int count);
 
     [LibraryImport(Library)]
+    internal static partial void rocksdb_options_set_max_subcompactions(nint options, uint count);
+
+    [LibraryImport(Library)]
     internal static partial void rocksdb_options_set_max_open_files(nint options, int count);
 
     [LibraryImport(Library)]

@@ -45,8 +45,11 @@ public sealed record RocksOptions
     /// <summary>The number of threads for cold reads, which may block on the disk. By default one for each core, and at least four.</summary>
     public int ReadThreads { get => field > 0 ? field : Math.Max(4, Cores); init; }
 
-    /// <summary>The number of flushes and compactions that may run at once.</summary>
-    internal int BackgroundJobs => Math.Max(2, Cores / 4);
+    /// <summary>The number of flushes and compactions that may run at once. RocksDB gives a quarter of them to flushes.</summary>
+    internal int BackgroundJobs => Math.Clamp(Cores / 2, 2, 16);
+
+    /// <summary>The number of threads that share a compaction of level 0, of which only one can run at a time.</summary>
+    internal int Subcompactions => Math.Clamp(Cores / 2, 1, 4);
 
     /// <summary>The maximum number of cold reads waiting for a thread.</summary>
     public int QueuedReadsMax { get; init; } = Limits.StorageWorkQueuedMax;

@@ -122,6 +122,7 @@ internal sealed class RocksSettings : IDisposable
         // There is only one writer, and RocksDB never inserts merges concurrently.
         rocksdb_options_set_allow_concurrent_memtable_write(database, 0);
         rocksdb_options_set_max_background_jobs(database, options.BackgroundJobs);
+        rocksdb_options_set_max_subcompactions(database, (uint)options.Subcompactions);
         rocksdb_options_set_max_open_files(database, options.OpenFilesMax);
         rocksdb_options_set_max_total_wal_size(database, (ulong)options.LogBytesMax);
 
