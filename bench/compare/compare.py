@@ -121,7 +121,10 @@ class Latte:
         if result["error_count"] > 0:
             sys.exit(f"{result['error_count']} requests failed on {cluster.name}: {result['errors']}")
         if case.rate is None:
-            return {f"{case.title}: CPU time, µs": cpu_seconds / result["cycle_count"] * 1e6}
+            return {
+                f"{case.title}: CPU time, µs": cpu_seconds / result["cycle_count"] * 1e6,
+                f"{case.title}: requests a second": result["cycle_count"] / seconds,
+            }
         latency = dict(zip(report["percentiles"], result["cycle_latency"]["percentiles"], strict=True))
         return {f"{case.title}: p{rank}, ms": latency[rank]["value"] for rank in (50, 99)}
 

@@ -20,9 +20,6 @@ public sealed record RepairOptions
     /// <summary>The rate limit of this node's background repairs, in entries read per second on both sides together.</summary>
     public int RowsPerSecond { get; init; } = 20_000;
 
-    /// <summary>The number of parts of a range that a move, a refill or an unthrottled repair copies in parallel.</summary>
-    public int Lanes { get; init; } = 2;
-
     /// <summary>The timeout of one request between the two replicas.</summary>
     public TimeSpan RequestTimeout { get; init; } = TimeSpan.FromSeconds(30);
 }

@@ -351,7 +351,6 @@ public sealed class RepairService : BackgroundLoop
             {
                 Level = metadata.FormatLevel,
                 Overlap = _parts.Cluster.Distances.Overlap(_parts.Cluster.Self, target.Peer),
-                Lanes = _parts.Options.Lanes,
                 Permits = _pages,
             };
             var ring = _parts.Cluster.Metadata.Current.Ring;

@@ -1,27 +1,12 @@
 # shellcheck shell=bash
 # The life of one release on a real cluster, beside a client that writes at QUORUM. Sourced by run.sh.
-source packaging/build.sh
 source tests/Chart/release.sh
+source tests/Chart/client.sh
 
 options=(--set "dynamodb.enabled=true,console.enabled=true,config.Timeouts.Write=20s,config.Timeouts.Read=20s")
 
 secrets() { field '{.items[*].data}' secret coterie-{auth,authority,dynamodb,tls} | cksum; }
 containers() { field '{.items[*].status.containerStatuses[*].containerID}' pod coterie-{0,1,2}; }
-
-rounds() { kube logs client | grep -c '^acknowledged'; }
-has_rounds() { (($(rounds) >= $1)); }
-failures() { kube logs client | grep -c '^request'; }
-
-# Runs a command. Then the client must find every write that was ever acknowledged.
-losing_nothing() {
-    "$@" && eventually has_rounds $(($(rounds) + 2)) && kube logs client | grep '^acknowledged' | tail -n 1 | grep 'missing 0$'
-}
-
-failing_nothing() {
-    local before
-    before="$(failures)"
-    losing_nothing "$@" && same "$before" "$(failures)"
-}
 
 restarting_nothing() {
     local before
@@ -40,13 +25,6 @@ racks_are_zones() {
         zone="$(field '{.metadata.labels.topology\.kubernetes\.io/zone}' node "$(field '{.spec.nodeName}' "pod/coterie-$pod")")" &&
             prints "${zone:-rack1}" coterie "$pod" cql "${login[@]}" -e 'SELECT rack FROM system.local' || return
     done
-}
-
-start_client() {
-    (lock_build && build build tests/Chart/Client) &&
-        kube create configmap client --from-file artifacts/bin/Coterie.Chart.Client/release/coterie.dll &&
-        sed "s|@IMAGE@|$image|" tests/Chart/client.yaml | kube create --filename - &&
-        eventually has_rounds 1
 }
 
 scale() { upgrade --set "replicas=$1" "${@:2}" >/dev/null && settled "$1" && omits InitialNodes config; }

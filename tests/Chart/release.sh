@@ -25,11 +25,11 @@ eventually() {
     done
 }
 
-# Waits until there are $1 pods and as many members, all ready, and no ranges move.
+# Waits until there are $1 pods and as many members, or $2, all ready, and no ranges move.
 settled() {
     kube rollout status statefulset/coterie --timeout "$((2 * patience))s" >/dev/null &&
         eventually prints "^$1 $1\$" field '{.status.replicas} {.status.availableReplicas}' statefulset/coterie &&
-        eventually prints "$1 of $1 nodes ready" coterie 0 status &&
+        eventually prints "${2:-$1} of ${2:-$1} nodes ready" coterie 0 status &&
         eventually omits 'joining|leaving' coterie 0 status
 }
 

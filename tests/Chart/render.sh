@@ -66,6 +66,7 @@ check "more nodes restart the pods" prints yes restarts "${several[@]}"
 check "the pod has each node's ports, and is ready when all nodes are" prints \
     'cql-3,containerPort:9044.*peer-3,containerPort:7002.*admin-3,containerPort:9182.*majority=false&machine=true' \
     compact statefulset "${several[@]}"
+check "no probe restarts all nodes of a pod because of the first" omits 'livenessProbe|startupProbe' only statefulset "${several[@]}"
 check "the services have each node's ports" prints 'peer-3,port:7002.*cql-3,port:9044.*dynamodb-3,port:8002' \
     compact services "${everything[@]}" "${several[@]}"
 check "each node is scraped as an instance of its own" prints 'port:admin-2.*/node2.*port:admin-3.*/node3' \

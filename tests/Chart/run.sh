@@ -3,6 +3,7 @@
 # usage: run.sh               lints and renders it
 #        run.sh kubernetes    runs it on the cluster in KUBECONFIG, in a new namespace
 #        run.sh regions       runs two releases there as two data centres; COTERIE_BUSYBOX_IMAGE names the image that cuts them apart
+#        run.sh machines      runs several nodes in each pod there
 # That cluster needs a default storage class, and this checkout's image: localhost/coterie:VERSION, or COTERIE_IMAGE=REPOSITORY:TAG.
 # shellcheck disable=SC2317 # The functions are called through check.
 set -uo pipefail
@@ -38,8 +39,8 @@ refuses() {
     return 1
 }
 
-if [[ $# -gt 0 && ! "$*" =~ ^(kubernetes|regions)$ ]]; then
-    say "usage: run.sh [kubernetes | regions]" >&2
+if [[ $# -gt 0 && ! "$*" =~ ^(kubernetes|regions|machines)$ ]]; then
+    say "usage: run.sh [kubernetes | regions | machines]" >&2
     exit 64
 elif [[ $# -gt 0 && -z "${KUBECONFIG:-}" ]]; then
     skip "the chart runs on Kubernetes" "KUBECONFIG names no cluster"
@@ -47,6 +48,8 @@ elif ! command -v helm >/dev/null; then
     skip "the chart is tested" "helm is not on the path, and fetching it needs micromamba"
 elif [[ "$*" == regions ]]; then
     source tests/Chart/regions.sh
+elif [[ "$*" == machines ]]; then
+    source tests/Chart/machines.sh
 elif [[ $# -gt 0 ]]; then
     source tests/Chart/kubernetes.sh
 else

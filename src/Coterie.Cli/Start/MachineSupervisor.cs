@@ -9,7 +9,7 @@ namespace Coterie.Cli.Start;
 
 /// <summary>
 /// Runs the nodes that <c>Nodes</c> asks for as child processes, and is to each what systemd is to a single node: it starts a node again
-/// unless that node has left or has refused its configuration. A stop drains all nodes at once.
+/// unless that node has left, or refuses its configuration while the service starts. A stop drains all nodes at once.
 /// </summary>
 internal sealed class MachineSupervisor : IDisposable
 {
@@ -19,6 +19,9 @@ internal sealed class MachineSupervisor : IDisposable
     private const int CrashesAwaitedMax = 3;
 
     private static readonly TimeSpan RestartPause = TimeSpan.FromSeconds(2);
+
+    /// <summary>The pause before a node that has refused to start is tried again. The cause may pass, as a failed name lookup does.</summary>
+    private static readonly TimeSpan RefusalPause = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan PollPause = TimeSpan.FromMilliseconds(500);
 
     /// <summary>How long a node may take to close its store after its drain, before it is killed.</summary>
@@ -147,13 +150,21 @@ internal sealed class MachineSupervisor : IDisposable
         }
 
         _crashes.AddOrUpdate(number, 1, static (_, before) => before + 1);
-        Say($"node{number} (pid {child.Id}) {child.DescribeEnd()}, and is {(child.HasRefused ? "not " : "")}started again");
-        if (child.HasRefused)
+        var endsService = child.HasRefused && !ServesWithout(number);
+        Say($"node{number} (pid {child.Id}) {child.DescribeEnd()}, and is {(endsService ? "not " : "")}started again");
+        if (endsService)
         {
-            await HandleRefusalAsync(number);
+            await _stop.CancelAsync();
+            return ExitCodes.Configuration;
         }
 
-        return child.HasRefused ? ExitCodes.Configuration : null;
+        if (child.HasRefused)
+        {
+            ServiceManager.Status($"node{number} has refused to start: see the log");
+            await Task.WhenAny(Task.Delay(RefusalPause, _stop.Token));
+        }
+
+        return null;
     }
 
     private ChildNode? TryStart(int number)
@@ -201,17 +212,8 @@ internal sealed class MachineSupervisor : IDisposable
     }
 
     /// <summary>A refusal fails the service's start, as with a single node. Later, members keep serving without the node.</summary>
-    private async Task HandleRefusalAsync(int number)
-    {
-        if (_isReady && Numbers.Any(other => other != number && NodeFiles.IsMember(_nodes[other - 1].DataDirectory)))
-        {
-            ServiceManager.Status($"node{number} has refused to start: see the log");
-        }
-        else
-        {
-            await _stop.CancelAsync();
-        }
-    }
+    private bool ServesWithout(int number) =>
+        _isReady && Numbers.Any(other => other != number && NodeFiles.IsMember(_nodes[other - 1].DataDirectory));
 
     /// <summary>Tells systemd when all nodes answer, and then when all serve clients.</summary>
     private async Task ReportStartAsync()
@@ -241,10 +243,6 @@ internal sealed class MachineSupervisor : IDisposable
                 }
 
                 _hasServed = Array.TrueForAll(reports, static report => report is { Serving: true });
-                if (_ended.Values.Contains(ExitCodes.Configuration))
-                {
-                    return;
-                }
             }
 
             ServiceManager.Serving();

@@ -28,7 +28,7 @@ internal static class WatchPlan
     public static FormatLevel FirstLevel { get; } = new(7);
 
     public static bool IsFullMesh(ClusterMetadata metadata) => metadata.FormatLevel < FirstLevel
-        || (metadata.Nodes.Count <= FullMeshNodesMax && metadata.Nodes.Values.DistinctBy(static node => node.Machine).Count() <= FullMeshMax);
+        || (metadata.Nodes.Count <= FullMeshNodesMax && metadata.CountMachines() <= FullMeshMax);
 
     /// <summary>The members that the given member watches.</summary>
     public static HashSet<NodeId> Of(ClusterMetadata metadata, NodeId self)

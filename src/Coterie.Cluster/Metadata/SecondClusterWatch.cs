@@ -39,7 +39,7 @@ public sealed class SecondClusterWatch(
         }
     }
 
-    private bool IsAlone => metadata.Current.Nodes.Values.DistinctBy(static node => node.Machine).Count() == 1;
+    private bool IsAlone => metadata.Current.CountMachines() == 1;
 
     /// <summary>Whether the connecting node's cluster has the same name, and lists at this node's address a member not running elsewhere.</summary>
     private async Task<bool> MissesThisNodeAsync(IPEndPoint caller)

@@ -258,11 +258,11 @@ public sealed class RaftMembershipPlan
     {
         var roster = _groups[group];
         var datacenter = _metadata.Nodes[node].Datacenter;
-        var mayLeaveDatacenter = !KeepsToDatacenters(group);
+        var mayLeaveDatacenter = new Lazy<bool>(() => !KeepsToDatacenters(group));
         var candidates =
             from other in _loads.Keys.Except(roster.In(roster.Wanted))
             let isFar = _metadata.Nodes[other].Datacenter != datacenter
-            where !isFar || mayLeaveDatacenter
+            where !isFar || mayLeaveDatacenter.Value
             let mates = MatesOf(roster, node, other)
             orderby mates.OnMachine, isFar, mates.InRack, _loads[other], other
             select (NodeId?)other;

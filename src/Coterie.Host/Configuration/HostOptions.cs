@@ -158,6 +158,9 @@ public sealed record HostOptions
     /// <summary>The node's share of the machine's or container's cores, which sizes its groups of threads.</summary>
     internal int Cores { get; init; } = 1;
 
+    /// <summary>How many nodes share this machine and its disk, whether one service starts them or several do.</summary>
+    internal int NodesOnMachine { get => Math.Max(field, Nodes); init; }
+
     /// <summary>When a write counts as durable.</summary>
     public SyncMode Sync { get; init; } = SyncMode.Group;
 

@@ -218,6 +218,7 @@ public static class HostOptionsReader
             BlockCacheBytes = blockCache,
             RowCacheBytes = rowCache,
             Cores = Math.Max(1, Environment.ProcessorCount / neighbours),
+            NodesOnMachine = neighbours,
             Sync = sync,
             SyncInterval = syncInterval,
             BootIdFile = bootIdFile,

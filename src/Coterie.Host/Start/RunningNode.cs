@@ -95,7 +95,7 @@ internal sealed partial class RunningNode : IAsyncDisposable
                 BlockCacheBytes = options.BlockCacheBytes,
                 OpenFilesMax = descriptors.OpenTables,
                 Cores = options.Cores,
-                StoresOnDisk = options.Nodes,
+                StoresOnDisk = options.NodesOnMachine,
             },
             RowMerge.Merge,
             logging.CreateLogger<RocksEngine>());
@@ -366,7 +366,7 @@ internal sealed partial class RunningNode : IAsyncDisposable
         }
     }
 
-    private void NotePeers(IReadOnlyList<EndPoint> peers) => _peers.Update(peers, ClusterReports.MachinesOf(_node.Metadata));
+    private void NotePeers(IReadOnlyList<EndPoint> peers) => _peers.Update(peers, _node.Metadata.CountMachines());
 
     private IEnumerable<string> PeerNames(NodeOptions options) => _node.Metadata.Nodes.Values.Select(static node => node.PeerEndPoint)
         .Concat(options.InitialNodes).Concat(options.FurtherNodes).OfType<MemberName>().Select(static name => name.Host);
@@ -467,9 +467,7 @@ internal sealed partial class RunningNode : IAsyncDisposable
         Hints = options.Hints,
         Drops = options.Drops,
         Transport = new() { IncomingMax = descriptors.IncomingPeers, CompressesBetweenDatacenters = options.CompressesBetweenDatacenters },
-
-        // More lanes would only queue at the target's commit thread.
-        Repair = options.Repair with { Lanes = Math.Clamp(options.Cores / 2, 2, 4) },
+        Repair = options.Repair,
         Trees = options.Trees,
         Leaves = new() { LeavesMax = CacheSizes.LeavesBeside(options.BlockCacheBytes) },
         Outliers = options.Outliers,

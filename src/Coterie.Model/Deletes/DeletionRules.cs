@@ -134,6 +134,9 @@ public readonly record struct DeletionRules
     public bool HasExpired(CreationTime created, long nowMilliseconds) =>
         IsTimed && nowMilliseconds - created.Milliseconds >= MaxTimeToLiveMilliseconds + _skewMaxMilliseconds;
 
+    /// <summary>Whether a horizon can pass mutations that are not yet too old by their age.</summary>
+    public bool SweepsBeforeGrace => HasEarlyCuts || IsTimed;
+
     public bool IsTooOld(CreationTime created, long nowMilliseconds) => nowMilliseconds - created.Milliseconds > AgeMaxMilliseconds;
 
     /// <summary>
@@ -141,7 +144,7 @@ public readonly record struct DeletionRules
     /// was adopted from another replica.
     /// </summary>
     public bool IsBehindHorizon(CreationTime created, GroupDeletes group) =>
-        (HasEarlyCuts || IsTimed) && group.Horizon != default && MayBeSwept(created, group.Horizon);
+        SweepsBeforeGrace && group.Horizon != default && MayBeSwept(created, group.Horizon);
 
     /// <summary>Whether a mutation may be behind an early horizon that this replica has lost, or has not received yet.</summary>
     public bool MustWait(CreationTime created, GroupDeletes group, long nowMilliseconds) =>

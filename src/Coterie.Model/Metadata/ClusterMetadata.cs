@@ -98,6 +98,8 @@ public sealed record ClusterMetadata
 
     public bool IsBootstrapped => !Nodes.IsEmpty;
 
+    public int CountMachines() => Nodes.Values.DistinctBy(static node => node.Machine).Count();
+
     /// <summary>Finds a member by id, name or address (<see cref="NodeNames"/>); null if there is no unique match.</summary>
     public NodeInfo? MemberNamed(string name) => NodeNames.Find(Nodes.Values, name);
 

@@ -37,9 +37,9 @@ public static class MemberNameCodec
         foreach (var node in nodes)
         {
             writer.WriteInt64(node.ReplacedAt.Value);
-            writer.WriteByte((byte)((node.Name is null ? 0 : NameFlag) | (node.Machine == node.Id ? 0 : MachineFlag)));
+            writer.WriteByte((byte)((node.Name is null ? 0 : NameFlag) | (node.JoinedBeside ? MachineFlag : 0)));
             writer.WriteTrailingName(node.Name);
-            if (node.Machine != node.Id)
+            if (node.JoinedBeside)
             {
                 writer.WriteNode(node.Machine);
             }
@@ -78,7 +78,7 @@ public static class MemberNameCodec
             ? machine
             : throw new MalformedDataException("a member's machine: its own id is not written");
 
-    private static bool HasTrailer(NodeInfo node) => node.Name is not null || node.ReplacedAt != Epoch.Zero || node.Machine != node.Id;
+    private static bool HasTrailer(NodeInfo node) => node.Name is not null || node.ReplacedAt != Epoch.Zero || node.JoinedBeside;
 
     private static MemberName ReadName(ref ByteReader reader)
     {

@@ -27,6 +27,9 @@ public sealed record NodeInfo(
         init => field = value == Id ? default : value;
     }
 
+    /// <summary>Whether the member joined beside another one, whose id then names its <see cref="Machine"/>.</summary>
+    internal bool JoinedBeside => Machine != Id;
+
     /// <summary>Null if the member is configured with an IP address, and below format level 10.</summary>
     public MemberName? Name { get; init; }
 

@@ -16,8 +16,8 @@ namespace Coterie.Repair.Exchanges;
 internal sealed class ExchangeSession(
     StorageId table, DeletionRules rules, ReplicaGroup group, NodeId driver, NodeId peer, ReplicaRequests replicas, DigestForm form, ExchangeClock clock)
 {
-    /// <summary>A peer for which no more requests than this overlap is near, and a throttled exchange with it keeps one lane.</summary>
-    private const int NearOverlapMax = 2;
+    /// <summary>The number of parts that an unthrottled exchange runs in parallel.</summary>
+    private const int LanesMax = 2;
 
     /// <summary>An exchange with a far peer splits into lanes once it has found different rows in this many ranges. Until then, lanes
     /// would only cost reads, because their bounds cut through leaves.</summary>
@@ -28,9 +28,6 @@ internal sealed class ExchangeSession(
 
     /// <inheritdoc cref="Cluster.Membership.Distances.Overlap"/>
     public int Overlap { get; init; } = 1;
-
-    /// <inheritdoc cref="RepairOptions.Lanes"/>
-    public required int Lanes { get; init; }
 
     public PagePermits? Permits { get; init; }
 
@@ -87,9 +84,9 @@ internal sealed class ExchangeSession(
         topic = topic with { HasRecheck = Level >= KeyDigests.Since };
 
         // Moves and refills copy large pages, and a move overlaps whole exchanges.
-        if (Overlap <= NearOverlapMax || topic.WithRecent || group.IsMoving)
+        if (Overlap <= LanesMax || topic.WithRecent || group.IsMoving)
         {
-            await InLanesAsync(group.Ranges, pace.IsUnthrottled ? Lanes : 1, ranges => ExchangeOf(ranges).RunAsync());
+            await InLanesAsync(group.Ranges, pace.IsUnthrottled ? LanesMax : 1, ranges => ExchangeOf(ranges).RunAsync());
         }
         else if (await ExchangeOf(group.Ranges).RunAsync(DifferentRangesOfOneLane) is { } rest)
         {

@@ -58,8 +58,7 @@ public sealed class ExchangeLedger
         GroupState state;
         using (_index.Gate.Enter())
         {
-            state = entry.State;
-            state = state with { Floor = floor.CompareTo(state.Floor) > 0 ? floor : state.Floor };
+            state = entry.State.WithFloorAtLeast(floor);
             if (theirCuts is not null)
             {
                 state = Learn(state, theirCuts, theirHorizon);

@@ -48,6 +48,9 @@ public sealed record GroupState(ImmutableArray<NodeId> Nodes, GroupDeletes Delet
         ? this with { Deletes = Deletes.Reset(), Floor = reset.FloorAfter(Floor, Deletes.IsIncomplete), ResetAt = reset.Epoch }
         : this;
 
+    /// <summary>Raises the floor, unless it is higher already.</summary>
+    public GroupState WithFloorAtLeast(CreationTime floor) => floor.CompareTo(Floor) > 0 ? this with { Floor = floor } : this;
+
     public int IndexOf(NodeId node) => Nodes.IndexOf(node);
 
     /// <summary>The peers that this node must still exchange with before it may serve reads. Empty if it has no lost writes to recover.</summary>

@@ -79,10 +79,9 @@ public sealed class Horizons
 
             if (step > TimeSpan.Zero)
             {
-                floor = floor.CompareTo(state.Floor) > 0 ? floor : state.Floor;
-                state = state with { Deletes = state.Deletes.Reached(horizon), Floor = floor };
+                state = state.WithFloorAtLeast(floor) with { Deletes = state.Deletes.Reached(horizon) };
                 durable = Index.Publish(entry, state);
-                deletes.RaiseFloor(floor);
+                deletes.RaiseFloor(state.Floor);
             }
         }
 

@@ -97,7 +97,7 @@ internal sealed class TableDeletes
 
     /// <inheritdoc cref="DeletionRules.IsBehindHorizon"/>
     public bool IsBehindHorizon(Token token, CreationTime created) =>
-        (Rules.HasEarlyCuts || Rules.IsTimed) && Of(token) is { } entry && Rules.IsBehindHorizon(created, entry.State.Deletes);
+        Rules.SweepsBeforeGrace && Of(token) is { } entry && Rules.IsBehindHorizon(created, entry.State.Deletes);
 
     public void RaiseFloor(CreationTime floor) => Atomic.Raise(ref _floor, floor.Milliseconds);
 }

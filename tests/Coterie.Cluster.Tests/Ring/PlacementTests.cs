@@ -1,6 +1,8 @@
+using System.Collections.Immutable;
 using Coterie.Cluster.Ring;
 using Coterie.Model.Ids;
 using Coterie.Model.Metadata;
+using Coterie.Model.Metadata.Ring;
 using Coterie.Model.Schema;
 
 namespace Coterie.Cluster.Tests.Ring;
@@ -111,6 +113,32 @@ public sealed class PlacementTests
         ReplicationStrategy strategy = racks.Length == 0 ? new SimpleStrategy(factor) : TestStrategies.Topology(("dc1", factor));
 
         Assert.Equal(expected, Replicas([.. nodes], strategy, 5));
+    }
+
+    [Fact]
+    public void A_substitute_for_an_absent_node_is_not_on_a_machine_that_has_a_copy()
+    {
+        // Node 1 leaves, and its heir, node 4, is absent. Node 2 joins and is the first substitute, but shares the machine of node 3.
+        NodeInfo[] nodes =
+        [
+            TestNodes.Node(1, tokens: 100), TestNodes.Node(2) with { Machine = TestNodes.Id(3), Tokens = [] },
+            TestNodes.Node(3, tokens: 400), TestNodes.Node(4, tokens: 500), TestNodes.Node(5, tokens: 600),
+        ];
+        var staying = nodes[1..].ToImmutableSortedDictionary(static node => node.Id, static node => node.Tokens)
+            .SetItem(TestNodes.Id(2), [new Token(300)]);
+        var metadata = ClusterMetadata.Empty with
+        {
+            Nodes = nodes.ToImmutableSortedDictionary(static node => node.Id, static node => node),
+            Ring = RingState.AtRest with
+            {
+                Change = new RingChange(RingStep.Filling, staying, [], RingState.AtRest.Racks) { Absent = [TestNodes.Id(4)] },
+            },
+        };
+
+        var detours = PlacedRange.AllOf(metadata, new KeyspaceSchema("k", new SimpleStrategy(2))).Where(static one => one.Later is not null);
+
+        Assert.NotEmpty(detours);
+        Assert.All(detours, static range => Assert.Distinct(range.ToCome!.Select(static node => node.Machine)));
     }
 
     private static string Replicas(NodeInfo[] nodes, ReplicationStrategy strategy, long token) =>

@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Net;
 using System.Net.Http.Json;
 using System.Net.Sockets;
@@ -86,6 +87,34 @@ public sealed class MachineTests : IDisposable
         Assert.Equal(78, await service.ExitAsync());
         Assert.Contains(
             service.Lines, static line => line.EndsWith("exited with code 78, and is not started again", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task A_node_that_keeps_crashing_does_not_hold_up_the_start_of_the_service()
+    {
+        await using var service = Start(nodes: 2);
+
+        // The fourth process is frozen, so the second node never answers.
+        HashSet<string> seen = [];
+        PosixSignalNumber[] signals = [PosixSignalNumber.Kill, PosixSignalNumber.Kill, PosixSignalNumber.Kill, PosixSignalNumber.Stop];
+        var process = 0;
+        foreach (var signal in signals)
+        {
+            var started = await service.LineAsync(line => line.Contains("node2 started", StringComparison.Ordinal) && !seen.Contains(line));
+            seen.Add(started);
+            process = int.Parse(started.Split("pid ")[1].Split(',')[0], CultureInfo.InvariantCulture);
+            Signals.Send(process, signal);
+        }
+
+        try
+        {
+            await NotifiedAsync("STATUS=serving clients");
+            Assert.True((bool)(await StatusAsync(1))["serving"]!);
+        }
+        finally
+        {
+            Signals.Send(process, PosixSignalNumber.Kill);
+        }
     }
 
     private CoterieProcess Start(int nodes)

@@ -148,10 +148,8 @@ public sealed record SwarmRun : ClusterRun
 
     private static NodeOptions Configure(SwarmPlan plan, NodeOptions options)
     {
-        // Ranges are copied in as many parts as on a large node. The other runs have the default.
-        options = Hurried.Members(options with { Repair = options.Repair with { Lanes = 4 } });
-
         // Only sweeps need anti-entropy every few seconds. With many tables and nodes, it would take most of a run's time.
+        options = Hurried.Members(options);
         options = plan.Has(Feature.SweptRows)
             ? Hurried.Repair(options)
             : options with { Repair = options.Repair with { Interval = TimeSpan.FromSeconds(20) } };

@@ -9,6 +9,12 @@
 {{- if lookup "apps/v1" "StatefulSet" .Release.Namespace (include "coterie.name" .) | dig "status" "readyReplicas" 0 }}true{{ end -}}
 {{- end -}}
 
+{{/* Whether some pod still runs with the values from before the last upgrade. */}}
+{{- define "coterie.isRollingOut" -}}
+{{- $status := lookup "apps/v1" "StatefulSet" .Release.Namespace (include "coterie.name" .) | dig "status" dict -}}
+{{- if ne (get $status "currentRevision") (get $status "updateRevision") }}true{{ end -}}
+{{- end -}}
+
 {{- define "coterie.hasClaims" -}}
 {{- $found := "" -}}
 {{- range (lookup "v1" "PersistentVolumeClaim" .Release.Namespace "").items -}}
@@ -74,7 +80,8 @@
     {{- fail (cat (printf "The retained volumes hold a cluster of %d nodes: install with replicas=%d, then scale down." $count $count)
       "If no cluster ever formed, delete the release's claims, secrets and ConfigMap instead") -}}
   {{- end -}}
-  {{- if lt (int (.Values.nodesPerPod | default 1)) (int ($last.Nodes | default 1)) -}}
+  {{- /* A value with which no pod could start can be taken back. A pod whose new nodes have joined refuses that itself. */ -}}
+  {{- if and (lt (int (.Values.nodesPerPod | default 1)) (int ($last.Nodes | default 1))) (not (include "coterie.isRollingOut" .)) -}}
     {{- fail (printf "nodesPerPod cannot be lowered: each volume holds the data of %d nodes" (int $last.Nodes)) -}}
   {{- end -}}
   {{- range $key, $value := pick (include "coterie.settings" . | fromJson) "ClusterName" "Datacenter" -}}

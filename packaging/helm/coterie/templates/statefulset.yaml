@@ -94,6 +94,8 @@ spec:
             {{- if .Values.console.enabled }}
             - { name: console, containerPort: 9080 }
             {{- end }}
+          {{- /* These ask only the first node, which may have left. With several, the pod's own process restarts each. */}}
+          {{- if le (int .Values.nodesPerPod) 1 }}
           # /healthz answers once the store is open, also while the node joins or refills.
           startupProbe:
             httpGet: { path: /healthz, port: admin, scheme: HTTPS }
@@ -105,6 +107,7 @@ spec:
             periodSeconds: 20
             timeoutSeconds: 10
             failureThreshold: 9
+          {{- end }}
           readinessProbe:
             {{- $all := ternary "&machine=true" "" (gt (int .Values.nodesPerPod) 1) }}
             httpGet: { path: "/readyz?majority=false{{ $all }}", port: admin, scheme: HTTPS }

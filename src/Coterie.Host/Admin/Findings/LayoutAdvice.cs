@@ -26,7 +26,8 @@ internal static class LayoutAdvice
             Kind = FindingKinds.UnusedCores,
             Effect = $"Writes cannot use most cores of {List(same)}",
             Cause = $"{(same.Count() == 1 ? "it has" : "each has")} {same.Key.Cores}, and one thread commits all writes of a node",
-            Next = $"Run one node for every four to six cores: set `Nodes` to {advised}, and restart one machine at a time.",
+            Next = $"Run one node for every four to six cores: set `Nodes` to {advised}, and restart one machine at a time. "
+                + "Each node needs 1 GB of memory, so raise a container's limit first, or choose fewer.",
         };
 
     private static IEnumerable<Finding> OfPlacement(ClusterSurvey survey)

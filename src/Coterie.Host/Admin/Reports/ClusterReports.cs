@@ -137,8 +137,6 @@ internal static class ClusterReports
         return new RingReport(metadata.ClusterName, metadata.Epoch.Value, nodes);
     }
 
-    public static int MachinesOf(ClusterMetadata metadata) => metadata.Nodes.Values.DistinctBy(static node => node.Machine).Count();
-
     public static bool SeesAll(ClusterMetadata metadata, ILiveness liveness) =>
         metadata.Nodes.Keys.Except(metadata.Ring.Gone).All(liveness.IsAlive);
 

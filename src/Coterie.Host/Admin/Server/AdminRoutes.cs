@@ -43,7 +43,7 @@ internal static class AdminRoutes
                     {
                         CertificateEnds = certificates?.EndsAt,
                         Backup = BackupReport.Of(node.KnownBackups),
-                        IsConfiguredAlone = !options.HasOthers && ClusterReports.MachinesOf(node.Metadata) > 1,
+                        IsConfiguredAlone = !options.HasOthers && node.Metadata.CountMachines() > 1,
                         Cores = options.IsLab ? null : options.Cores,
                         Disk = engine.IsFull ? "full" : engine.IsRunningFull ? "nearly full" : null,
                         FreeBytes = engine.FreeBytes,

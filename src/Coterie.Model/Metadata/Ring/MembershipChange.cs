@@ -17,9 +17,7 @@ public abstract record MembershipChange : MetadataChange
 /// <param name="Replaces">The permanently dead member that it replaces; null if it is an additional node.</param>
 public sealed record AddNode(NodeInfo Node, NodeId? Replaces = null) : MembershipChange
 {
-    public override FormatLevel LeastLevel => SharesMachine ? NodeInfo.MachinesSince : Node.Name is null ? Since : MemberName.Since;
-
-    internal bool SharesMachine => Node.Machine != Node.Id;
+    public override FormatLevel LeastLevel => Node.JoinedBeside ? NodeInfo.MachinesSince : Node.Name is null ? Since : MemberName.Since;
 }
 
 /// <summary>Begins a member's removal: its data moves to other nodes. A live member ends it with <see cref="FinishLeaving"/>.</summary>

@@ -34,9 +34,9 @@ internal static class MembershipCodec
         switch (change)
         {
             case AddNode add:
-                writer.WriteByte((byte)(add.SharesMachine ? Kind.AddNodeToMachine : Kind.AddNode));
+                writer.WriteByte((byte)(add.Node.JoinedBeside ? Kind.AddNodeToMachine : Kind.AddNode));
                 MetadataCodec.WriteNode(writer, add.Node);
-                if (add.SharesMachine)
+                if (add.Node.JoinedBeside)
                 {
                     writer.WriteNode(add.Node.Machine);
                 }
