@@ -28,6 +28,9 @@ internal static class ReleaseCase
 
     /// <summary>A node counts as warm once the compiler takes less than this share of its time.</summary>
     private const double CompilingShareMax = 0.05;
+
+    /// <summary>Code that runs once for each batch becomes hot only after this many rounds, and the compiler is idle until then.</summary>
+    private const int WarmUpRoundsMin = 10;
     private const int WarmUpRoundsMax = 30;
 
     /// <param name="kinds">The requests to measure, in this order; all if empty.</param>
@@ -71,9 +74,9 @@ internal static class ReleaseCase
 
     private static void WarmUp(Side[] sides, string kind)
     {
-        for (var round = 0; round < WarmUpRoundsMax; round++)
+        for (var round = 1; round <= WarmUpRoundsMax; round++)
         {
-            if (Round(sides, kind).All(static cost => cost.CompilingShare < CompilingShareMax))
+            if (Round(sides, kind).All(static cost => cost.CompilingShare < CompilingShareMax) && round >= WarmUpRoundsMin)
             {
                 return;
             }

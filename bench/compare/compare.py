@@ -146,7 +146,7 @@ def parse_options() -> argparse.Namespace:
     parser.add_argument("--latte", default="latte", help="the load generator (default: %(default)s)")
     parser.add_argument("--cases", nargs="+", choices=CASES, default=list(CASES), metavar="CASE", help="default: all of %(choices)s")
     parser.add_argument("--rounds", type=int, default=3, help="the rounds whose median is printed (default: %(default)s)")
-    parser.add_argument("--warm-up", type=int, default=2, help="the rounds before those (default: %(default)s)")
+    parser.add_argument("--warm-up", type=int, default=6, help="the rounds before those (default: %(default)s)")
     parser.add_argument("--seconds", type=int, default=8, help="the time for a case in each round (default: %(default)s)")
     parser.add_argument("--settle", type=int, default=8, help="seconds for resumed nodes to find each other (default: %(default)s)")
     parser.add_argument("--loaded", action="store_true", help="use the rows of an earlier run")

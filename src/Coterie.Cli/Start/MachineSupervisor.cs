@@ -20,7 +20,9 @@ internal sealed class MachineSupervisor : IDisposable
 
     private static readonly TimeSpan RestartPause = TimeSpan.FromSeconds(2);
 
-    /// <summary>The pause before a node that has refused to start is tried again. The cause may pass, as a failed name lookup does.</summary>
+    /// <summary>
+    /// The pause before a node that has refused to start is tried again. The cause may pass, as a failed name lookup does.
+    /// </summary>
     private static readonly TimeSpan RefusalPause = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan PollPause = TimeSpan.FromMilliseconds(500);
 
