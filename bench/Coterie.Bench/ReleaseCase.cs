@@ -19,9 +19,11 @@ internal static class ReleaseCase
 
     /// <summary>
     /// Equal builds have measured 1.00 to 1.02 without the read pool. That pool hashes Merkle leaves for repairs, which follow the clock.
-    /// It has moved the whole by an eighth, so the whole has only an aim.
     /// </summary>
     private const double RatioMax = 1.06;
+
+    /// <summary>The bound with the read pool, which has moved the ratio of equal builds by an eighth.</summary>
+    private const double WholeRatioMax = 1.2;
 
     private const string ReadPool = "storage read";
     private const string Compiler = ".NET Tiered";
@@ -126,7 +128,7 @@ internal static class ReleaseCase
         Console.WriteLine($"  {ours.Microseconds(),7:F1} {theirs.Microseconds(),7:F1}  in all; by round {string.Join(' ', ratios)}");
         Verdict.Require($"no {kind} failed", ours.Errors + theirs.Errors == 0);
         var what = $"CPU time of one {kind}, against the baseline";
-        Verdict.AtMost(what, ours.Microseconds() / theirs.Microseconds(), aim: RatioMax);
+        Verdict.AtMost(what, ours.Microseconds() / theirs.Microseconds(), WholeRatioMax, aim: RatioMax);
         Verdict.AtMost($"{what}, without the read pool", ours.SteadyMicroseconds / theirs.SteadyMicroseconds, RatioMax);
     }
 

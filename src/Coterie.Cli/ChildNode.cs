@@ -58,7 +58,7 @@ internal class ChildNode : IAsyncDisposable
         _process.Kill();
     }
 
-    /// <summary>Whether the node exited with a configuration error, so that restarting it is pointless.</summary>
+    /// <summary>Whether the node exited with a configuration error.</summary>
     public bool HasRefused => HasEnded && _process.ExitCode == ExitCodes.Configuration;
 
     /// <summary>Describes how the process ended: the signal or the exit code.</summary>

@@ -69,6 +69,13 @@ check "its console logs in to the node" within 60 prints '"t"' curl --silent --f
     --cacert "$work/server/authority.pem" --user 'root:a secret' https://10.0.0.1:9080/api/schema
 check "it stops in order, as all others" stops server
 
+check "it starts with a second node" podman run --detach --name machine --network host --env COTERIE__Nodes=2 \
+    --volume coterie:/var/lib/coterie --volume "$work/server:/etc/coterie:ro" localhost/coterie
+check "it becomes healthy with both" within 120 podman healthcheck run machine
+check "they are one machine" within 60 prints '2 of 2 nodes ready, on 1 machine' podman exec machine coterie status
+check "what was written is still there" within 60 prints 42 asks "a secret"
+check "both stop in order" stops machine
+
 "$root/tests/Packages/container-clusters.sh" "$root" || failed=1
 [[ ${COTERIE_TIER:-} != long ]] || "$root/tests/Backups/seaweed.py" "$root/tests/Packages/container-buckets.sh" || failed=1
 finish

@@ -164,6 +164,10 @@ internal sealed class MachineSupervisor : IDisposable
         {
             ServiceManager.Status($"node{number} has refused to start: see the log");
             await Task.WhenAny(Task.Delay(RefusalPause, _stop.Token));
+            if (_hasServed && !_stop.IsCancellationRequested)
+            {
+                ServiceManager.Serving();
+            }
         }
 
         return null;

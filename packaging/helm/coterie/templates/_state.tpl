@@ -9,12 +9,6 @@
 {{- if lookup "apps/v1" "StatefulSet" .Release.Namespace (include "coterie.name" .) | dig "status" "readyReplicas" 0 }}true{{ end -}}
 {{- end -}}
 
-{{/* Whether some pod still runs with the values from before the last upgrade. */}}
-{{- define "coterie.isRollingOut" -}}
-{{- $status := lookup "apps/v1" "StatefulSet" .Release.Namespace (include "coterie.name" .) | dig "status" dict -}}
-{{- if ne (get $status "currentRevision") (get $status "updateRevision") }}true{{ end -}}
-{{- end -}}
-
 {{- define "coterie.hasClaims" -}}
 {{- $found := "" -}}
 {{- range (lookup "v1" "PersistentVolumeClaim" .Release.Namespace "").items -}}
@@ -36,6 +30,25 @@
   {{- if hasSuffix (printf ".%s:7000" (include "coterie.nodeDomain" $)) . }}{{ $count = add1 $count }}{{ end -}}
 {{- end -}}
 {{- $count -}}
+{{- end -}}
+
+{{/*
+The most nodes whose data a volume holds. Ready pods show it by their peer ports, so a value with which no pod has started does not count.
+Without a ready pod, it is the last configuration's value.
+*/}}
+{{- define "coterie.nodesOnVolume" -}}
+{{- $most := 0 -}}
+{{- range (lookup "v1" "Pod" .Release.Namespace "").items -}}
+  {{- $isNode := regexMatch (printf "^%s-[0-9]+$" (include "coterie.name" $)) .metadata.name -}}
+  {{- $isReady := false -}}
+  {{- range dig "status" "conditions" list . -}}
+    {{- if and (eq .type "Ready") (eq .status "True") }}{{ $isReady = true }}{{ end -}}
+  {{- end -}}
+  {{- if and $isNode $isReady -}}
+    {{- $most = max $most (regexFindAll "\"name\":\"peer(-[0-9]+)?\"" (toJson .spec.containers) -1 | len) -}}
+  {{- end -}}
+{{- end -}}
+{{- $most | default (include "coterie.lastConfig" . | fromJson).Nodes | default 1 -}}
 {{- end -}}
 
 {{- define "coterie.mayFound" -}}
@@ -80,9 +93,9 @@
     {{- fail (cat (printf "The retained volumes hold a cluster of %d nodes: install with replicas=%d, then scale down." $count $count)
       "If no cluster ever formed, delete the release's claims, secrets and ConfigMap instead") -}}
   {{- end -}}
-  {{- /* A value with which no pod could start can be taken back. A pod whose new nodes have joined refuses that itself. */ -}}
-  {{- if and (lt (int (.Values.nodesPerPod | default 1)) (int ($last.Nodes | default 1))) (not (include "coterie.isRollingOut" .)) -}}
-    {{- fail (printf "nodesPerPod cannot be lowered: each volume holds the data of %d nodes" (int $last.Nodes)) -}}
+  {{- $nodes := include "coterie.nodesOnVolume" . | int -}}
+  {{- if lt (int (.Values.nodesPerPod | default 1)) $nodes -}}
+    {{- fail (printf "nodesPerPod cannot be lowered: a volume holds the data of %d nodes" $nodes) -}}
   {{- end -}}
   {{- range $key, $value := pick (include "coterie.settings" . | fromJson) "ClusterName" "Datacenter" -}}
     {{- if ne $value (get $last $key) -}}

@@ -94,7 +94,7 @@ spec:
             {{- if .Values.console.enabled }}
             - { name: console, containerPort: 9080 }
             {{- end }}
-          {{- /* These ask only the first node, which may have left. With several, the pod's own process restarts each. */}}
+          {{- /* These ask only the first node, which may have left. With several, the pod's own process restarts each that exits. */}}
           {{- if le (int .Values.nodesPerPod) 1 }}
           # /healthz answers once the store is open, also while the node joins or refills.
           startupProbe:
