@@ -60,6 +60,9 @@ public interface IStorageEngine : IStorageReader, IAsyncDisposable
     /// <summary>The free space on the store's disk; null if it is unknown.</summary>
     long? FreeBytes => null;
 
+    /// <summary>The size of the store's disk; null if it is unknown.</summary>
+    long? DiskBytes => null;
+
     /// <summary>
     /// The size from which a batch of settled rows in key order is cheaper to commit, as a table file; 0 if there is none. Such a batch's
     /// Merkle leaves and index entries are committed before its rows, so a crash may keep them alone.

@@ -19,6 +19,13 @@ public sealed class RocksResourceTests
         directory.Delete();
     }
 
+    [Theory]
+    [InlineData(100, 128)]
+    [InlineData(1_024, 256)]
+    [InlineData(1_000_000, 512)]
+    public void A_small_disk_runs_out_later_than_a_large_one(long sizeMiB, long freeMiB) =>
+        Assert.Equal(freeMiB << 20, new SpaceGuard(Path.GetTempPath(), 64 << 20, static () => 0).RunningOutBytes(sizeMiB << 20));
+
     [Fact]
     public async Task A_merge_is_retried_when_out_of_memory_and_a_failed_merge_is_not_corruption()
     {

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using Coterie.Host.Admin;
 using Coterie.Protocol;
 
 namespace Coterie.Cli.Cql;
@@ -7,8 +8,18 @@ namespace Coterie.Cli.Cql;
 /// <summary>Parses and resolves the <c>HOST[:PORT]</c> of the node that a command connects to.</summary>
 internal static class Contact
 {
-    /// <summary>The advice to print when the contact node does not respond.</summary>
-    public const string Hint = "name a node that is running with --contact HOST[:PORT], or start a local cluster with 'coterie dev'";
+    /// <summary>Returns the advice to print when the contact node does not answer.</summary>
+    /// <param name="address">The contact node's address, or null if it is not known.</param>
+    /// <param name="here">What runs nodes on this machine.</param>
+    public static string Hint(IPEndPoint? address, Deployment here)
+    {
+        const string Another = "name a node that is running with --contact HOST[:PORT]";
+        var isLocal = address is not null && IPAddress.IsLoopback(address.Address);
+        return here == Deployment.Kubernetes ? $"{Another}, or check the pod with 'kubectl describe pod POD' and 'kubectl logs POD'"
+            : here == Deployment.Systemd ? $"{Another}, or check the service with 'systemctl status coterie' and 'journalctl -u coterie'"
+            : isLocal ? $"{Another}, or start a local cluster with 'coterie dev'"
+            : Another;
+    }
 
     /// <exception cref="FormatException">The text is not a valid address, or the host name does not resolve.</exception>
     public static async Task<IPEndPoint> ResolveAsync(string text, int defaultPort, CancellationToken cancellationToken)

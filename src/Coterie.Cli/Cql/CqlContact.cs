@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Coterie.Cli.Dev;
 using Coterie.Clients.Cql;
+using Coterie.Host.Admin;
 using Coterie.Host.Start;
 
 namespace Coterie.Cli.Cql;
@@ -25,11 +26,10 @@ internal sealed class CqlContact
 
     public async Task<int> RunAsync(ParseResult result, Func<CqlServer, Task<int>> run, CancellationToken cancellationToken)
     {
-        var speaksTls = false;
+        CqlServer? server = null;
         try
         {
-            var server = _server.Read(result)(await Contact.ResolveAsync(result.GetValue(_contact)!, DevPlan.CqlPort, cancellationToken));
-            speaksTls = server.Trust is not null;
+            server = _server.Read(result)(await Contact.ResolveAsync(result.GetValue(_contact)!, DevPlan.CqlPort, cancellationToken));
             return await run(server);
         }
         catch (FormatException e)
@@ -52,7 +52,8 @@ internal sealed class CqlContact
         catch (IOException e)
         {
             await Console.Error.WriteLineAsync($"coterie: {e.Message}");
-            return await FailAsync(speaksTls ? Contact.Hint : $"{Contact.Hint}; if it requires TLS, name its authority with --authority FILE", ExitCodes.Unavailable);
+            var tls = server?.Trust is null ? "; if it requires TLS, name its authority with --authority FILE" : "";
+            return await FailAsync(Contact.Hint(server?.Address, Deployment.Here) + tls, ExitCodes.Unavailable);
         }
     }
 }

@@ -1,6 +1,6 @@
-using System.Reflection;
 using System.Text;
 using Coterie.Clients.Cql;
+using Coterie.Model;
 using Coterie.Model.Consistency;
 using Coterie.Protocol;
 
@@ -9,9 +9,6 @@ namespace Coterie.Cli.Cql;
 /// <summary>Runs the shell's SHOW command.</summary>
 internal sealed class ShowCommand(NodeClient connection, CqlServer server, ShellOutput output)
 {
-    private static string Version =>
-        typeof(ShowCommand).Assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>()!.InformationalVersion.Split('+')[0];
-
     /// <exception cref="FormatException">There is no such subject or trace.</exception>
     public async Task RunAsync(string subject, CancellationToken cancellationToken)
     {
@@ -19,7 +16,7 @@ internal sealed class ShowCommand(NodeClient connection, CqlServer server, Shell
         {
             case ["VERSION"]:
                 var local = await LocalAsync("release_version, cql_version, native_protocol_version", cancellationToken);
-                output.Note($"[coterie {Version} | Cassandra {local[0]} | CQL spec {local[1]} | Native protocol v{local[2]}]");
+                output.Note($"[coterie {ProductVersion.Text} | Cassandra {local[0]} | CQL spec {local[1]} | Native protocol v{local[2]}]");
                 break;
             case ["HOST"]:
                 output.Note($"Connected to {(await LocalAsync("cluster_name", cancellationToken))[0]} at {server}");

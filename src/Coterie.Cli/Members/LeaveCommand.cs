@@ -13,7 +13,7 @@ internal static class LeaveCommand
 
     public static Command Create()
     {
-        var contact = new AdminContact();
+        var contact = new AdminContact { IsAboutContact = static _ => true };
         var cancel = new Option<string?>("--cancel")
         {
             Description = "Cancel the departure, so that the node stays. For a node other than the contact node (it may be down), give its id or one of its addresses",

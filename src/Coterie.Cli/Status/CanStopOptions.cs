@@ -49,9 +49,15 @@ internal sealed class CanStopOptions(Option<bool> machine)
 
     public bool IsAsked(CommandResult result) => result.GetResult(_nodes) is not null;
 
+    /// <summary>Whether the nodes to check depend on which node is the contact node.</summary>
+    public bool IsAboutContact(CommandResult result) => result.GetResult(_nodes) is { } nodes && result.GetResult(_datacenter) is null
+        && (nodes.Tokens.Count == 0 || result.GetResult(_rack) is not null);
+
     /// <param name="contact">The contact node's id.</param>
+    /// <param name="tryConnections">Has a node open new connections to its peers. Returns null if it does not answer.</param>
     /// <returns>The exit code.</returns>
-    public async Task<int> AnswerAsync(ParseResult result, ClusterSurvey survey, string contact, bool json)
+    public async Task<int> AnswerAsync(
+        ParseResult result, ClusterSurvey survey, string contact, Func<PeerReport, Task<NewConnectionsReport?>> tryConnections, bool json)
     {
         var peers = survey.Newest!.Nodes;
         var (names, datacenter, rack) = (result.GetValue(_nodes) ?? [], result.GetValue(_datacenter), result.GetValue(_rack));
@@ -80,8 +86,24 @@ internal sealed class CanStopOptions(Option<bool> machine)
         }
 
         // Without names, the question comes before a stop of the service, which runs all nodes of the machine.
-        var stopped = chosen.Count > 0 ? chosen : Machines.Of(peers, own).Prepend(own);
-        return Print(survey, [.. stopped.DistinctBy(static peer => peer.Id)], json);
+        var stopped = (chosen.Count > 0 ? chosen : Machines.Of(peers, own).Prepend(own)).DistinctBy(static peer => peer.Id).ToList();
+        return Print(stopped, await ReasonsAsync(survey, stopped, tryConnections), json);
+    }
+
+    private static async Task<IReadOnlyList<Finding>> ReasonsAsync(
+        ClusterSurvey survey, List<PeerReport> stopped, Func<PeerReport, Task<NewConnectionsReport?>> tryConnections)
+    {
+        var members = survey.MembersOf(stopped.Select(static peer => peer.Id));
+        if (StopCheck.Of(survey, members) is [_, ..] reasons)
+        {
+            return reasons;
+        }
+
+        // Versions up to 0.11.0 report no version, and cannot try connections.
+        var able = members.Where(static member => member is { IsUp: true, Report.Version: not null });
+        var tried = await Task.WhenAll(
+            able.Select(async member => StopCheck.OfNewConnections(survey, member, await tryConnections(member.Peer))));
+        return [.. tried.SelectMany(static findings => findings)];
     }
 
     /// <summary>The nodes that a name stands for: one node, or all nodes of a machine. Empty if it is unknown.</summary>
@@ -91,10 +113,9 @@ internal sealed class CanStopOptions(Option<bool> machine)
         : NamedNode.Find(peers, name) is not { } node ? []
         : isMachine ? Machines.Of(peers, node) : [node];
 
-    private static int Print(ClusterSurvey survey, List<PeerReport> stopped, bool json)
+    private static int Print(List<PeerReport> stopped, IReadOnlyList<Finding> reasons, bool json)
     {
         var ids = stopped.ConvertAll(static peer => peer.Id);
-        var reasons = StopCheck.Of(survey, survey.MembersOf(ids));
         var labels = FindingText.List(stopped.Select(static peer => peer.Label));
         IEnumerable<string> lines = json
             ? [JsonSerializer.Serialize(new StopAnswer(ids[0], reasons.Count == 0, reasons, ids), StatusJson.Default.StopAnswer)]
@@ -105,6 +126,6 @@ internal sealed class CanStopOptions(Option<bool> machine)
 }
 
 /// <summary>The report that <c>coterie status --can-stop --json</c> prints.</summary>
-/// <param name="Node">The first of the nodes.</param>
+/// <param name="Node">The first of the nodes. Null if the contact node does not answer.</param>
 /// <param name="Findings">The reasons not to stop the nodes.</param>
-internal sealed record StopAnswer(string Node, bool CanStop, IReadOnlyList<Finding> Findings, IReadOnlyList<string> Nodes);
+internal sealed record StopAnswer(string? Node, bool CanStop, IReadOnlyList<Finding> Findings, IReadOnlyList<string> Nodes);

@@ -1,8 +1,9 @@
 using Coterie.Cli.Cql;
+using Coterie.Host.Admin.Findings;
 
 namespace Coterie.Cli.Status;
 
-/// <summary>Prints one row for each Raft group of the leader-based keyspaces.</summary>
+/// <summary>Prints the Raft groups of the leader-based keyspaces: one line for all healthy ones, and a row for each other.</summary>
 internal static class GroupTable
 {
     /// <summary>The members are asked at different moments, so under load they always differ by a few log entries.</summary>
@@ -15,11 +16,23 @@ internal static class GroupTable
             return;
         }
 
-        Console.WriteLine("Leader-based keyspaces are kept by Raft groups. A group takes writes while a majority of its members is up.");
-        ResultTable.Write(
-            ResultTable.CreateConsole(!Console.IsOutputRedirected),
-            [("group", false), ("leader", false), ("followers", false), ("up to date", true)],
-            [.. groups.Select(Row)]);
+        Console.WriteLine(Summary(groups));
+        if (groups.Where(static group => !IsHealthy(group)).Select(Row).ToList() is [_, ..] rows)
+        {
+            ResultTable.Write(
+                ResultTable.CreateConsole(!Console.IsOutputRedirected),
+                [("group", false), ("leader", false), ("followers", false), ("up to date", true)],
+                rows);
+        }
+    }
+
+    public static string Summary(IReadOnlyList<GroupView> groups)
+    {
+        var healthy = groups.Where(IsHealthy).ToList();
+        var leaders = healthy.Select(static group => group.Leader!).Order(StringComparer.Ordinal);
+        return $"Raft groups of leader-based keyspaces: {healthy.Count} of {groups.Count} healthy"
+            + (healthy.Count > 0 ? $", led by {FindingText.List(leaders)}" : "")
+            + (healthy.Count < groups.Count ? ". A group takes writes while a majority of its members is up." : "");
     }
 
     public static string[] Row(GroupView group) =>
@@ -30,6 +43,9 @@ internal static class GroupTable
             .Select(member => member.First + Remark(group.Committed - member.Second))),
         $"{group.Applied.Count(applied => group.Committed - applied <= NormalLagMax)} of {group.Members.Count}",
     ];
+
+    private static bool IsHealthy(GroupView group) =>
+        group.Leader is not null && group.Applied.All(applied => group.Committed - applied <= NormalLagMax);
 
     private static string Remark(long? lag) => lag switch
     {

@@ -1,5 +1,6 @@
 using Coterie.Cli.Cql;
 using Coterie.Host.Admin;
+using Coterie.Host.Admin.Findings;
 using Coterie.Host.Configuration;
 using Spectre.Console;
 
@@ -10,26 +11,14 @@ internal static class NodeTable
 {
     private const int ColumnsMin = 5;
 
-    private static readonly (string Name, bool RightAligned)[] Columns =
-    [
-        ("node", false), ("dc", false), ("rack", false), ("state", false), ("others see it", false),
-        ("data", true), ("uptime", true), ("id", false),
-    ];
-
     public static void Write(IAnsiConsole console, IReadOnlyList<NodeView> views)
     {
-        // Where the first column has names, the addresses get a column of their own.
-        var hasNames = views.Any(static view => view.Node.Name is not null);
-        var columns = hasNames ? [.. Columns[..^1], ("cql", false), Columns[^1]] : Columns;
         var machines = Machines.Labels([.. views.Select(static view => view.Node)]);
         var ordered = views.OrderBy(view => machines.GetValueOrDefault(view.Node.Id), StringComparer.Ordinal)
-            .ThenBy(view => machines.Count > 0 ? view.Node.Label : view.Node.ShortName, StringComparer.Ordinal).ToList();
-        var rows = ordered.ConvertAll(view => Row(view, views, hasNames));
-        if (machines.Count > 0)
-        {
-            columns = [("machine", false), .. columns];
-            rows = [.. ordered.Zip(rows, string[] (view, row) => [machines[view.Node.Id], .. row])];
-        }
+            .ThenBy(view => machines.Count > 0 ? view.Node.Label : view.Node.ShortName, StringComparer.Ordinal);
+        var shown = Columns(views, machines).ToList();
+        var columns = shown.Select(static column => (column.Name, column.RightAligned)).ToArray();
+        var rows = ordered.Select(view => shown.Select(column => column.Cell(view)).ToArray()).ToList();
 
         // A narrow window loses columns from the right. The ids go first: commands take a node's label too.
         var count = columns.Length;
@@ -56,34 +45,53 @@ internal static class NodeTable
         }
     }
 
-    private static string[] Row(NodeView view, IReadOnlyList<NodeView> views, bool showsAddress)
+    private static IEnumerable<Column> Columns(IReadOnlyList<NodeView> views, IReadOnlyDictionary<string, string> machines)
     {
-        var (node, report) = view;
-        var (up, down) = Witnesses(node, views);
-        return
-        [
-            node.Label,
-            node.Datacenter,
-            node.Rack,
-            node.Membership == Membership.Member ? State(report) : $"{State(report)}, {node.Membership}",
-            (up.Count, down.Count) switch
-            {
-                (0, 0) => "",
-                (_, 0) => "up",
-                (0, _) => "down",
-                _ => $"{up.Count} up, {down.Count} down",
-            },
-            report is null ? "" : ByteSize.Describe(report.LoadBytes),
-            report is null ? "" : Duration.Describe(TimeSpan.FromSeconds(report.UptimeSeconds)),
-            .. showsAddress ? [node.HasAddress ? node.CqlAddress : "none"] : Array.Empty<string>(),
-            node.Id,
-        ];
+        if (machines.Count > 0)
+        {
+            yield return new("machine", view => machines[view.Node.Id]);
+        }
+
+        yield return new("node", static view => view.Node.Label);
+        yield return new("dc", static view => view.Node.Datacenter);
+        yield return new("rack", static view => view.Node.Rack);
+        yield return new("state", static view => State(view.Report) + MembershipOf(view.Node));
+        yield return new("others see it", view => Opinions(view.Node, views));
+        if (views.Select(static view => view.Report).OfType<StatusReport>().DistinctBy(static report => report.Version).Count() > 1)
+        {
+            yield return new("version", OfReport(static report => report.Version ?? "0.11.0 or older"));
+        }
+
+        yield return new("data", OfReport(static report => ByteSize.Describe(report.LoadBytes)), RightAligned: true);
+        yield return new("free", static view => view.Report?.FreeBytes is { } free ? ByteSize.Describe(free) : "", RightAligned: true);
+        yield return new("uptime", OfReport(static report => FindingText.Age(report.UptimeSeconds)), RightAligned: true);
+
+        // Where the first column has names, the addresses get a column of their own.
+        if (views.Any(static view => view.Node.Name is not null))
+        {
+            yield return new("cql", static view => view.Node.HasAddress ? view.Node.CqlAddress : "none");
+        }
+
+        yield return new("id", static view => view.Node.Id);
+
+        static Func<NodeView, string> OfReport(Func<StatusReport, string> cell) => view => view.Report is null ? "" : cell(view.Report);
     }
+
+    private static string MembershipOf(PeerReport node) => node.Membership == Membership.Member ? "" : $", {node.Membership}";
+
+    private static string Opinions(PeerReport node, IReadOnlyList<NodeView> views) => Witnesses(node, views) switch
+    {
+        ([], []) => "",
+        (_, []) => "up",
+        ([], _) => "down",
+        var (up, down) => $"{up.Count} up, {down.Count} down",
+    };
 
     private static string State(StatusReport? report) => report switch
     {
         null => "no answer",
         { Sickness: [_, ..] causes } => string.Join(", ", causes),
+        { ServesWithoutMajority: true } => "serving, no majority",
         { Ready: false } => "not ready",
         { IsRecovering: true } => "incomplete",
         { FloorsAhead: > 0 } => "refuses writes",
@@ -97,4 +105,6 @@ internal static class NodeTable
             .ToLookup(view => view.Report?.Nodes.FirstOrDefault(peer => peer.Id == node.Id)?.Up, static view => view.Node.Label);
         return ([.. opinions[true]], [.. opinions[false]]);
     }
+
+    private sealed record Column(string Name, Func<NodeView, string> Cell, bool RightAligned = false);
 }

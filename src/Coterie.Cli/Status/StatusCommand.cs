@@ -1,12 +1,10 @@
 using System.CommandLine;
-using System.Globalization;
+using System.CommandLine.Parsing;
 using System.Net;
 using System.Text.Json;
 using System.Text.Json.Serialization;
-using Coterie.Cli.Cql;
 using Coterie.Host.Admin;
 using Coterie.Host.Admin.Findings;
-using Coterie.Host.Configuration;
 using Coterie.Host.Start;
 using Coterie.Model.Metadata.Ring;
 
@@ -15,24 +13,41 @@ namespace Coterie.Cli.Status;
 /// <summary><c>coterie status</c>: shows what is wrong with the cluster, its nodes, and how each of them sees the others.</summary>
 internal static class StatusCommand
 {
+    private const string Warning = "warning";
+
     public static Command Create()
     {
         var json = new Option<bool>("--json") { Description = "Print JSON" };
         var ready = new Option<bool>("--ready") { Description = "Only check whether the contact node is ready; the exit status is non-zero if it is not" };
         var machine = new Option<bool>("--machine") { Description = "With --ready or --can-stop: include all nodes of the same machine" };
         var canStop = new CanStopOptions(machine);
-        var contact = new AdminContact();
-        var command = new Command("status", "Show what is wrong, and the nodes as each node sees them") { json, ready, machine };
+        var failOn = new Option<string?>("--fail-on") { Description = "Exit with status 1 if a finding has at least this severity" };
+        failOn.AcceptOnlyFromAmong("outage", Warning);
+        var contact = new AdminContact
+        {
+            IsAboutContact = result => IsGiven(result, ready) || canStop.IsAboutContact(result),
+            Unanswered = (result, error) =>
+            {
+                if (result.GetValue(json) && !result.GetValue(ready))
+                {
+                    PrintUnanswered(error, canStop.IsAsked(result.CommandResult));
+                }
+            },
+        };
+        var command = new Command("status", "Show what is wrong, and the nodes as each node sees them") { json, failOn, ready, machine };
         canStop.AddTo(command);
         contact.AddTo(command);
         command.Validators.Add(result =>
         {
-            if (result.GetResult(ready) is { Implicit: false } && canStop.IsAsked(result))
+            if (IsGiven(result, ready) && canStop.IsAsked(result))
             {
                 result.AddError("--ready and --can-stop are separate checks: give one of them");
             }
-            else if (result.GetResult(machine) is { Implicit: false } && result.GetResult(ready) is not { Implicit: false }
-                && !canStop.IsAsked(result))
+            else if (IsGiven(result, failOn) && (IsGiven(result, ready) || canStop.IsAsked(result)))
+            {
+                result.AddError("--ready and --can-stop have their own exit status: leave out --fail-on");
+            }
+            else if (IsGiven(result, machine) && !IsGiven(result, ready) && !canStop.IsAsked(result))
             {
                 result.AddError("--machine says what --ready or --can-stop checks: add one of them");
             }
@@ -41,7 +56,7 @@ internal static class StatusCommand
             result,
             (client, admin) => result.GetValue(ready) ? SayReadyAsync(client, admin, result.GetValue(machine), cancellationToken)
                 : canStop.IsAsked(result.CommandResult) ? SayCanStopAsync(result, client, admin, cancellationToken)
-                : RunAsync(client, admin, result.GetValue(json), cancellationToken),
+                : RunAsync(client, admin, result.GetValue(json), result.GetValue(failOn), cancellationToken),
             cancellationToken,
             AdminClient.UsualPatience));
         return command;
@@ -49,9 +64,17 @@ internal static class StatusCommand
         async Task<int> SayCanStopAsync(ParseResult result, AdminClient client, IPEndPoint admin, CancellationToken cancellationToken)
         {
             var (first, _, survey) = await SurveyAsync(client, admin, cancellationToken);
-            return await canStop.AnswerAsync(result, survey, first.Node, result.GetValue(json));
+            return await canStop.AnswerAsync(result, survey, first.Node, TryConnectionsAsync, result.GetValue(json));
+
+            Task<NewConnectionsReport?> TryConnectionsAsync(PeerReport node) => client.TryGetAsync(
+                node.Id == first.Node ? admin : new AdminTarget(admin, node),
+                NewConnectionsReport.Path,
+                SurveyJson.Default.NewConnectionsReport,
+                cancellationToken);
         }
     }
+
+    private static bool IsGiven(CommandResult result, Option option) => result.GetResult(option) is { Implicit: false };
 
     private static async Task<int> SayReadyAsync(AdminClient client, IPEndPoint contact, bool ofMachine, CancellationToken cancellationToken)
     {
@@ -67,32 +90,44 @@ internal static class StatusCommand
         }
     }
 
-    private static async Task<int> RunAsync(AdminClient client, IPEndPoint contact, bool json, CancellationToken cancellationToken)
+    /// <param name="failsOn">The least severity of a finding that makes the exit status 1, or null if none does.</param>
+    private static async Task<int> RunAsync(
+        AdminClient client, IPEndPoint contact, bool json, string? failsOn, CancellationToken cancellationToken)
     {
         var (first, views, survey) = await SurveyAsync(client, contact, cancellationToken);
-        var tables = TableEquality.Of(views, NamedNode.Naming(json));
-        var groups = GroupView.Of(views, NamedNode.Naming(json));
+        var findings = survey.Findings();
         if (json)
         {
-            var status = new ClusterStatus(
-                first.Cluster, first.ClusterId, views, tables, groups, survey.Recovery, survey.Findings(), survey.Processors?.Processors,
-                survey.Advice());
-            Console.WriteLine(JsonSerializer.Serialize(status, StatusJson.Default.ClusterStatus));
-            return ExitCodes.Success;
+            var nameOf = NamedNode.Naming(json);
+            PrintJson(new ClusterStatus(
+                first.Cluster, first.ClusterId, views, TableEquality.Of(views, nameOf), GroupView.Of(views, nameOf), survey.Recovery,
+                findings, survey.Processors?.Processors, survey.Advice(), KeyspaceAvailability.Of(survey)));
         }
-
-        if (first.Nodes.Count > 0)
+        else
         {
-            Show(first, views, survey);
-            GroupTable.Show(groups);
-            EqualityTable.Show(tables, [.. views.Where(static view => view.Report is null).Select(static view => view.Node.Label)]);
+            StatusText.Show(first, views, survey);
         }
 
-        // The findings come last, so that a long list of tables does not push them off the screen.
-        Print(FindingLines.OfAdvice(survey.Advice()));
-        Print(FindingLines.Of(survey.Findings()).DefaultIfEmpty("No problems found"));
-        return ExitCodes.Success;
+        var fails = failsOn is not null && findings.Any(finding => finding.Outage || failsOn == Warning);
+        return fails ? ExitCodes.Failure : ExitCodes.Success;
     }
+
+    /// <summary>Prints JSON of the usual shape when no node answers, so that a script needs only one parser.</summary>
+    private static void PrintUnanswered(string error, bool asksCanStop)
+    {
+        Finding[] findings = [NodeFindings.NoAnswer with { Cause = error }];
+        if (asksCanStop)
+        {
+            Console.WriteLine(JsonSerializer.Serialize(new StopAnswer(null, CanStop: false, findings, []), StatusJson.Default.StopAnswer));
+        }
+        else
+        {
+            PrintJson(new ClusterStatus(null, null, [], [], [], null, findings, null, [], []));
+        }
+    }
+
+    private static void PrintJson(ClusterStatus status) =>
+        Console.WriteLine(JsonSerializer.Serialize(status, StatusJson.Default.ClusterStatus));
 
     /// <returns>The contact node's status, every member's, and all that the findings need.</returns>
     private static async Task<(StatusReport First, NodeView[] Views, ClusterSurvey Survey)> SurveyAsync(
@@ -114,55 +149,21 @@ internal static class StatusCommand
         };
         return (first, views, survey);
     }
-
-    private static void Show(StatusReport first, NodeView[] views, ClusterSurvey survey)
-    {
-        var ready = views.Count(static view => view.Report is { Ready: true, IsRecovering: false, FloorsAhead: 0 });
-        var machines = first.Nodes.DistinctBy(static node => node.MachineId).Count();
-        var shared = machines < views.Length ? $", on {FindingText.Count(machines, "machine")}" : "";
-        Console.WriteLine($"Cluster {first.Cluster} ({first.ClusterId}): {ready} of {views.Length} nodes ready{shared}");
-        NodeTable.Write(ResultTable.CreateConsole(!Console.IsOutputRedirected), views);
-        if (MovingRanges.Describe(survey.Reports) is { } moving)
-        {
-            Console.WriteLine(moving);
-        }
-
-        Print(views.SelectMany(view => Hints(view.Node, view.Report)).Concat(FeedLines.Of(views)));
-        if (UpkeepFindings.LatestBackup(survey.Reports) is { } backup)
-        {
-            Console.WriteLine(backup.Last is null
-                ? $"No complete backup of this cluster is known in {backup.To}"
-                : $"The last complete backup, {backup.Last}{(backup.To is null ? "" : $" in {backup.To}")}, "
-                    + $"began {Duration.Describe(TimeSpan.FromSeconds(backup.AgeSeconds))} ago");
-            if (survey.Reports.Min(static report => report.Backup?.VerifiedAgeSeconds) is { } verified)
-            {
-                Console.WriteLine($"The last verified backup began {Duration.Describe(TimeSpan.FromSeconds(verified))} ago");
-            }
-        }
-    }
-
-    private static void Print(IEnumerable<string> lines)
-    {
-        foreach (var line in lines)
-        {
-            Console.WriteLine(line);
-        }
-    }
-
-    private static IEnumerable<string> Hints(PeerReport node, StatusReport? report) =>
-        from peer in report?.Nodes ?? []
-        where peer.Hints is { Count: > 0 }
-        select string.Create(
-            CultureInfo.InvariantCulture,
-            $"{node.Label} keeps {peer.Hints!.Count} {(peer.Hints.Count == 1 ? "write" : "writes")} that {peer.Label} missed: "
-                + $"{ByteSize.Describe(peer.Hints.Bytes)}, "
-                + $"the oldest {Duration.Describe(TimeSpan.FromSeconds(peer.Hints.OldestSeconds))} old");
 }
 
 /// <summary>The report that <c>coterie status --json</c> prints.</summary>
+/// <param name="Cluster">Null if no node answers, as is the id.</param>
 internal sealed record ClusterStatus(
-    string Cluster, string ClusterId, IReadOnlyList<NodeView> Nodes, IReadOnlyList<TableEquality> Tables, IReadOnlyList<GroupView> Groups,
-    RecoveryReport? Recovery, IReadOnlyList<Finding> Findings, IReadOnlyList<ProcessorReport>? Processors, IReadOnlyList<Finding> Advice);
+    string? Cluster,
+    string? ClusterId,
+    IReadOnlyList<NodeView> Nodes,
+    IReadOnlyList<TableEquality> Tables,
+    IReadOnlyList<GroupView> Groups,
+    RecoveryReport? Recovery,
+    IReadOnlyList<Finding> Findings,
+    IReadOnlyList<ProcessorReport>? Processors,
+    IReadOnlyList<Finding> Advice,
+    IReadOnlyList<KeyspaceAvailability> Availability);
 
 [JsonSourceGenerationOptions(JsonSerializerDefaults.Web, WriteIndented = true)]
 [JsonSerializable(typeof(ClusterStatus))]

@@ -22,6 +22,9 @@ public interface IAddressBook
 
     /// <inheritdoc cref="NameResolver.Resolve"/>
     IPEndPoint? Resolve(MemberName name) => null;
+
+    /// <inheritdoc cref="NameResolver.IsUnresolved"/>
+    bool IsUnresolved(MemberName name) => false;
 }
 
 /// <summary>The address book that follows the cluster metadata.</summary>
@@ -36,4 +39,6 @@ public sealed class MetadataAddressBook(IMetadataView metadata, NameResolver nam
     public NodeInfo? MemberOf(NodeId node) => metadata.Current.Nodes.GetValueOrDefault(node);
 
     public IPEndPoint? Resolve(MemberName name) => names.Resolve(name);
+
+    public bool IsUnresolved(MemberName name) => names.IsUnresolved(name);
 }

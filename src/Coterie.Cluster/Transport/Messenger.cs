@@ -88,7 +88,11 @@ public sealed class Messenger : IMessenger, IPeerLinks, IAsyncDisposable
     }
 
     /// <summary>Whether another node answers at this node's address. Must be called before <see cref="StartAsync"/>.</summary>
-    public Task<bool> IsAddressTakenAsync() => AddressProbe.IsTakenAsync(_context);
+    public Task<bool> IsAddressTakenAsync() => ConnectionProbe.IsTakenAsync(_context);
+
+    /// <inheritdoc cref="ConnectionProbe.TryAsync"/>
+    public Task<ConnectFailure?> TryNewConnectionAsync(NodeId peer, IPEndPoint address, TimeSpan timeout) =>
+        ConnectionProbe.TryAsync(_context, peer, address, timeout);
 
     /// <summary>Starts listening and enables sending.</summary>
     /// <exception cref="IOException">The address cannot be bound; the message names it.</exception>
@@ -214,7 +218,8 @@ public sealed class Messenger : IMessenger, IPeerLinks, IAsyncDisposable
                 session?.QueuedBytes ?? 0,
                 link.Failures,
                 connected ? session!.Theirs.Reads : null,
-                connected && session!.Theirs.HoldsFormatLevel));
+                connected && session!.Theirs.HoldsFormatLevel,
+                link.Failure));
         }
 
         return snapshots;

@@ -31,11 +31,14 @@ public sealed class NameResolver(NameLookup lookUp, TimeProvider time)
         return entry.Address;
     }
 
+    /// <summary>Whether the last lookup of the name has failed.</summary>
+    public bool IsUnresolved(MemberName name) => _entries.TryGetValue(name, out var entry) && entry.HasFailed;
+
     private async Task RefreshAsync(MemberName name, IPEndPoint? previous)
     {
-        var address = await lookUp(name) ?? previous;
-        _entries[name] = new Entry(address, time.GetTimestamp(), IsRunning: false);
+        var found = await lookUp(name);
+        _entries[name] = new Entry(found ?? previous, time.GetTimestamp(), IsRunning: false, HasFailed: found is null);
     }
 
-    private sealed record Entry(IPEndPoint? Address, long? EndedAt, bool IsRunning);
+    private sealed record Entry(IPEndPoint? Address, long? EndedAt, bool IsRunning, bool HasFailed = false);
 }

@@ -10,6 +10,9 @@ namespace Coterie.Cluster.Transport;
 /// </summary>
 internal sealed class PeerLink(TransportContext context, ConnectionClass connectionClass, NodeId? expected, IPEndPoint remote, HeldRequests held)
 {
+    /// <summary>How long a failure is reported. It exceeds the time that attempts at all of a peer's addresses take.</summary>
+    private static readonly TimeSpan FailureLifetime = TimeSpan.FromSeconds(20);
+
     private readonly TrackedLock _lock = new();
     private PeerSession? _session;
     private PeerSession? _outdated;
@@ -18,6 +21,7 @@ internal sealed class PeerLink(TransportContext context, ConnectionClass connect
     private int _failures;
     private long _notBefore = long.MinValue;
     private HandshakeRefusal _lastRefusal;
+    private FailedAttempt? _failed;
     private bool _stopped;
 
     public ConnectionClass Class => connectionClass;
@@ -33,6 +37,17 @@ internal sealed class PeerLink(TransportContext context, ConnectionClass connect
     public IPEndPoint Remote => Volatile.Read(ref _remote);
 
     public int Failures => Volatile.Read(ref _failures);
+
+    /// <summary>Why recent attempts to connect have failed; null if the last one succeeded, or none was made lately.</summary>
+    public ConnectFailure? Failure => RecentFailure?.Failure switch
+    {
+        { Kind: ConnectFailureKind.NoAnswer } when Name is { } name && context.Addresses.IsUnresolved(name) =>
+            new ConnectFailure(ConnectFailureKind.NameLookup, $"its name {name.Host} does not resolve"),
+        var failure => failure,
+    };
+
+    private FailedAttempt? RecentFailure =>
+        Volatile.Read(ref _failed) is { } failed && context.Clock.Between(failed.At, context.Clock.Now) < FailureLifetime ? failed : null;
 
     /// <summary>Raised after a connection was lost or could not be made, once its pending requests have been completed.</summary>
     public event Action<PeerLink, PeerSession>? Lost;
@@ -107,6 +122,7 @@ internal sealed class PeerLink(TransportContext context, ConnectionClass connect
             _failures = 0;
             _notBefore = long.MinValue;
             _lastRefusal = HandshakeRefusal.None;
+            _failed = null;
             _outdated = null;
             Volatile.Write(ref _remote, session.Remote);
         }
@@ -145,6 +161,7 @@ internal sealed class PeerLink(TransportContext context, ConnectionClass connect
             {
                 _failures++;
                 _notBefore = context.Clock.After(context.Clock.Now, context.ReconnectPause(_failures));
+                Remember(session);
             }
         }
 
@@ -209,5 +226,20 @@ internal sealed class PeerLink(TransportContext context, ConnectionClass connect
         return candidates[_failures % candidates.Count];
     }
 
+    /// <summary>
+    /// Keeps the reason why an attempt failed. Attempts rotate among addresses, and an old address that is silent or reused must not hide
+    /// what the peer answered at its new one. Hold the lock.
+    /// </summary>
+    private void Remember(PeerSession session)
+    {
+        var wouldHidePeer = RecentFailure is { Failure.IsFromPeer: true } known && !known.Address.Equals(session.Remote);
+        if (session.Failure is { } failure && (failure.IsFromPeer || !wouldHidePeer))
+        {
+            _failed = new FailedAttempt(failure, session.Remote, context.Clock.Now);
+        }
+    }
+
     private string Describe(IPEndPoint address) => Name is { } name ? $"{name} ({address})" : address.ToString();
+
+    private sealed record FailedAttempt(ConnectFailure Failure, IPEndPoint Address, long At);
 }

@@ -31,6 +31,9 @@ internal sealed class PeerSession(TransportContext context, PeerLink link, IPEnd
     /// <summary>How far the peer's wall clock was ahead at the handshake.</summary>
     public TimeSpan Skew { get; private set; }
 
+    /// <summary>Why the session could not be established; null if it was, or is still connecting.</summary>
+    public ConnectFailure? Failure { get; private set; }
+
     public IPEndPoint Remote => remote;
 
     public int InFlight => _pending.Count;
@@ -112,6 +115,10 @@ internal sealed class PeerSession(TransportContext context, PeerLink link, IPEnd
             }
 
             reason = exception.Message;
+            if (!IsEstablished)
+            {
+                Failure ??= ConnectFailure.Of(exception, _connection, _aborted || _connecting is { IsCancellationRequested: true });
+            }
         }
 
         await EndAsync(refusal, reason);
@@ -206,6 +213,7 @@ internal sealed class PeerSession(TransportContext context, PeerLink link, IPEnd
 
         if (refusal != HandshakeRefusal.None)
         {
+            Failure = ConnectFailure.Of(refusal, ours, theirs);
             link.Refused(refusal, side, ours, theirs);
             context.CheckReadable(ours, theirs);
             return refusal;

@@ -7,6 +7,7 @@ namespace Coterie.Cluster.Transport;
 /// <param name="Reads">The highest format level that the peer reads; null while not connected.</param>
 /// <param name="HoldsFormatLevel">Whether the peer is configured to block automatic format level upgrades.</param>
 /// <param name="ClockSkew">How far the peer's wall clock was ahead at the handshake; null while not connected.</param>
+/// <param name="Failure">Why recent attempts to connect have failed; null if none has.</param>
 public sealed record PeerSnapshot(
     NodeId? Node,
     IPEndPoint Address,
@@ -17,4 +18,5 @@ public sealed record PeerSnapshot(
     int QueuedBytes,
     int FailedAttempts,
     FormatLevel? Reads = null,
-    bool HoldsFormatLevel = false);
+    bool HoldsFormatLevel = false,
+    ConnectFailure? Failure = null);

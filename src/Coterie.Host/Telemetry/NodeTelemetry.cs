@@ -1,4 +1,3 @@
-using System.Reflection;
 using Coterie.Host.Admin;
 using Coterie.Host.Configuration;
 using Coterie.Node;
@@ -130,7 +129,7 @@ internal sealed partial class NodeTelemetry : IAsyncDisposable
             ["service.name"] = "coterie",
             ["service.namespace"] = node.ClusterName,
             ["service.instance.id"] = _node.Id.ToString(),
-            ["service.version"] = typeof(CoterieNode).Assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>()!.InformationalVersion.Split('+')[0],
+            ["service.version"] = ProductVersion.Text,
             ["coterie.datacenter"] = node.Datacenter,
             ["coterie.rack"] = node.Rack,
         })

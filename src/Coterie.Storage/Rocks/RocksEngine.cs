@@ -67,6 +67,8 @@ public sealed partial class RocksEngine : IStorageEngine
 
     public long? FreeBytes => _space.Free() is < long.MaxValue and var free ? free : null;
 
+    public long? DiskBytes => _space.Size() is < long.MaxValue and var size ? size : null;
+
     public int IngestedBytes => _options.IngestedBytes;
 
     public bool IsFull

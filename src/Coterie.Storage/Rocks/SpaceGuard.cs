@@ -37,14 +37,14 @@ internal sealed partial class SpaceGuard(string path, long freeBytesMin, Func<lo
     public StorageFullException? Problem(long? known = null)
     {
         var free = known ?? Free();
-        return free < ReserveBytes || (free < RunningOutFactor * ReserveBytes && free < ReserveBytes + (stores * unflushedBytes()))
+        return IsShort(free)
             ? Full(string.Create(CultureInfo.InvariantCulture, $"{free / 1024} KiB are free on the file system of {path}"))
             : !HasReserve(free) ? Full($"A quota leaves too little space for {path}")
             : null;
     }
 
     /// <summary>True if free space is low enough that writes will soon be rejected.</summary>
-    public bool IsRunningOut => Free() < RunningOutFactor * ReserveBytes;
+    public bool IsRunningOut => Free() is var free && (free < RunningOutBytes(Size()) || IsShort(free));
 
     /// <summary>True if there is enough space for an empty log record.</summary>
     public bool HasMinimalSpace => Free() >= SomeBytes;
@@ -57,6 +57,12 @@ internal sealed partial class SpaceGuard(string path, long freeBytesMin, Func<lo
             return HasMinimalSpace && CanTake(SomeBytes);
         }
     }
+
+    /// <summary>The free space below which a disk of this size is running out. A small disk would otherwise be so while empty.</summary>
+    public long RunningOutBytes(long size) => Math.Clamp(size / 4, 2 * ReserveBytes, RunningOutFactor * ReserveBytes);
+
+    private bool IsShort(long free) =>
+        free < ReserveBytes || (free < RunningOutFactor * ReserveBytes && free < ReserveBytes + (stores * unflushedBytes()));
 
     private StorageFullException Full(string what) =>
         new(string.Create(CultureInfo.InvariantCulture, $"{what}; the last {ReserveBytes / 1024} KiB are not used, so that what is in memory can be written out."));
@@ -95,15 +101,21 @@ internal sealed partial class SpaceGuard(string path, long freeBytesMin, Func<lo
         }
     }
 
-    public long Free()
+    /// <summary>The free space, or <see cref="long.MaxValue"/> if it is unknown.</summary>
+    public long Free() => Measure(static drive => drive.AvailableFreeSpace);
+
+    /// <summary>The used and the free space, without blocks that are reserved for root; <see cref="long.MaxValue"/> if unknown.</summary>
+    public long Size() => Measure(static drive => drive.TotalSize - drive.TotalFreeSpace + drive.AvailableFreeSpace);
+
+    private long Measure(Func<DriveInfo, long> measure)
     {
         try
         {
-            return _drive.AvailableFreeSpace;
+            return measure(_drive);
         }
         catch (IOException)
         {
-            // The free space is unknown; a later write reports the problem.
+            // A later write reports the problem.
             return long.MaxValue;
         }
     }

@@ -66,6 +66,49 @@ public sealed class StatusTablesTests
             Named(View(id, epoch: 1) with { Node = Peer(id, up: true) with { Machine = machine } });
     }
 
+    [Fact]
+    public void Versions_are_shown_only_if_they_differ()
+    {
+        var upgraded = Changed("a", static report => report with { Version = "0.12.0", FreeBytes = 3L << 30 });
+
+        Assert.DoesNotContain("version", Lines(200, upgraded, new NodeView(Peer("b", up: false), null))[1], StringComparison.Ordinal);
+        Assert.Matches(@"0\.12\.0 .* 3\.0 GiB .*\n.*0\.11\.0 or older", string.Join('\n', Lines(200, upgraded, View("b", epoch: 1))));
+    }
+
+    [Fact]
+    public void A_node_without_a_majority_is_counted_as_serving()
+    {
+        var alone = Changed("a", static report => report with { Ready = false, TakesRequests = true });
+        var starting = Changed("b", static report => report with { Ready = false });
+
+        Assert.Equal("1 of 2 nodes serving, without a majority", StatusText.CountNodes([alone, starting]));
+        Assert.Equal("1 of 2 nodes ready, and 1 serving without a majority", StatusText.CountNodes([alone, View("b", epoch: 1)]));
+        Assert.Contains("serving, no majority", Lines(200, alone)[3], StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Healthy_Raft_groups_take_one_line()
+    {
+        GroupView healthy = new("g", ["a", "b"], "b", 1, 300, [290, 300]), behind = healthy with { Applied = [5, 300] };
+
+        Assert.Equal("Raft groups of leader-based keyspaces: 2 of 2 healthy, led by b", GroupTable.Summary([healthy, healthy]));
+        Assert.Contains(": 1 of 3 healthy", GroupTable.Summary([healthy, behind, healthy with { Leader = null }]), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_replicated_table_whose_pairs_are_on_dead_nodes_is_unknown()
+    {
+        TableReport[] tables = [new("shop", "cart", []) { IsReplicated = true }, new("shop", "single", [])];
+        var equality = TableEquality.Of([Changed("a", report => report with { Tables = tables })], static node => node.Label);
+
+        Assert.Equal(
+            ["unknown while nodes do not answer", "one copy: nothing to compare"],
+            equality.Select(static table => EqualityTable.Describe(table, areNodesSilent: true)));
+    }
+
+    private static NodeView Changed(string id, Func<StatusReport, StatusReport> change) =>
+        new(Peer(id, up: true), change(View(id, epoch: 1).Report!));
+
     private static NodeView Named(NodeView view) =>
         view with { Node = view.Node with { Name = $"db-{view.Node.Id}.db.shop:7000", ShortName = $"db-{view.Node.Id}" } };
 

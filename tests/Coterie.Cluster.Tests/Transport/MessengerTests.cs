@@ -275,6 +275,51 @@ public sealed class MessengerTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task The_reason_for_a_failed_connection_follows_what_answers_at_the_address()
+    {
+        var id = TestNode.IdOf(3);
+        await ExpectAsync(ConnectFailureKind.NoAnswer);
+        await using (var foreign = new TestNode(_network, _time, 3) { ClusterId = new ClusterId(new Guid(9, 9, 9, 9, 9, 9, 9, 9, 9, 9, 9)) })
+        {
+            await foreign.StartAsync();
+            await ExpectAsync(ConnectFailureKind.OtherCluster);
+        }
+
+        await using (await _network.ListenAsync(TestNode.AddressOf(3), static connection => connection.DisposeAsync().AsTask(), default))
+        {
+            await ExpectAsync(ConnectFailureKind.Closed);
+        }
+
+        await ExpectAsync(ConnectFailureKind.NoAnswer);
+        await using var three = new TestNode(_network, _time, 3);
+        await three.StartAsync();
+        await ExpectAsync(null);
+
+        async Task ExpectAsync(ConnectFailureKind? kind)
+        {
+            _time.Advance(2 * Second);
+            await AskAsync(id);
+            Assert.Equal(kind, Assert.Single(_one.Messenger.Peers()).Failure?.Kind);
+            Assert.Equal(kind, (await _one.Messenger.TryNewConnectionAsync(id, TestNode.AddressOf(3), Second))?.Kind);
+        }
+    }
+
+    [Fact]
+    public async Task A_frozen_peer_is_not_taken_for_one_that_closes_connections()
+    {
+        var accepted = new TaskCompletionSource();
+        await _network.ListenAsync(TestNode.AddressOf(3), _ => Task.FromResult(accepted.TrySetResult()), CancellationToken.None);
+        var waiter = new Waiter();
+        _one.Messenger.Send(TestNode.IdOf(3), Verb.Read, "x"u8, 60 * Second, waiter, 0);
+        await accepted.Task;
+
+        _time.Advance(6 * Second);
+        await waiter.ReplyAsync();
+
+        Assert.Equal(ConnectFailureKind.NoAnswer, Assert.Single(_one.Messenger.Peers()).Failure?.Kind);
+    }
+
+    [Fact]
     public async Task A_full_queue_refuses_at_once()
     {
         // The peer never completes the handshake, so nothing leaves the queue.

@@ -22,7 +22,10 @@ internal static class FakeSnapshots
         $"no node answers at the admin address {Admin(number)}: Connection refused");
 
     public static StatusReport Status(int number, int nodes = 3, params int[] down) => new(
-        "test", "c", 7, Id(number), 100 + number, true, 3_725, 5 << 20, [.. Enumerable.Range(1, nodes).Select(i => Peer(i, !down.Contains(i)))]);
+        "test", "c", 7, Id(number), 100 + number, true, 3_725, 5 << 20, [.. Enumerable.Range(1, nodes).Select(i => Peer(i, !down.Contains(i)))])
+    {
+        RunBy = "systemd",
+    };
 
     public static PeerReport Peer(int number, bool up, HintsReport? hints = null) =>
         new(Id(number), "dc1", $"rack{number}", $"127.0.0.{number}:7000", $"127.0.0.{number}:9042", Admin(number), up, hints);

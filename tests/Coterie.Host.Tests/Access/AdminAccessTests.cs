@@ -22,6 +22,7 @@ public sealed class AdminAccessTests(GuardedNode guarded) : IClassFixture<Guarde
         ("GET", "/metrics", AdminNeed.Metrics, "nobody ann ben root"),
         ("GET", "/api/status", AdminNeed.Watching, "nobody ann ben root"),
         ("GET", "/api/recovery", AdminNeed.Watching, "nobody ann ben root"),
+        ("GET", "/api/new-connections", AdminNeed.Watching, "nobody ann ben root"),
         ("GET", "/api/placement", AdminNeed.Watching, "nobody ann ben root"),
         ("GET", "/api/processors", AdminNeed.Watching, "nobody ann ben root"),
         ("GET", "/api/ring", AdminNeed.Watching, "nobody ann ben root"),

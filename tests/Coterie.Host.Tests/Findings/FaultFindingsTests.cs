@@ -9,6 +9,20 @@ namespace Coterie.Host.Tests.Findings;
 /// <summary>Each fault of a running node, with the nearest state that is still healthy.</summary>
 public sealed partial class FaultFindingsTests
 {
+    [Theory]
+    [InlineData(1, 20, true)]
+    [InlineData(3, 20, false)]
+    [InlineData(90, 4_000, true)]
+    [InlineData(300, 4_000, false)]
+    public void A_disk_runs_low_at_a_tenth_of_its_size_unless_much_is_left(long freeGiB, long sizeGiB, bool isLow) =>
+        Assert.Equal(isLow, DiskState.IsLow(freeGiB << 30, sizeGiB << 30));
+
+    [Fact]
+    public void A_disk_that_runs_low_is_a_warning_with_its_free_space() => Assert.Equal(
+        ["node2 will refuse writes when its disk is full: node2 has a disk that is running low (1.0 GiB of 20.0 GiB are free)"],
+        new FakeCluster().Change(2, static report => report with { Disk = DiskState.Low, FreeBytes = 1L << 30, DiskBytes = 20L << 30 })
+            .Headlines);
+
     private static readonly BackupReport Hourly = Backup(3_000, null);
 
     private static readonly ProcessorReport Invoices = new() { Name = "invoices", Keyspace = "shop", Table = "orders", Leases = "shop.l" };

@@ -1,5 +1,7 @@
 using System.Globalization;
 using System.Net.Http.Json;
+using System.Net;
+using System.Net.Sockets;
 using System.Text.Json.Nodes;
 using Coterie.Processes.Fixtures;
 using Coterie.Testing;
@@ -173,7 +175,49 @@ public sealed class ReportTests(SharedCluster shared)
         var refused = await CoterieCommand.RunAsync(command, "--contact", nobody.ToString());
         Assert.Equal(69, refused.ExitCode);
         Assert.Equal($"coterie: no node answers at the admin address {nobody}:{Addresses.AdminPort}: Connection refused", refused.ErrorLines[0]);
-        Assert.Equal("coterie: name a node that is running with --contact HOST[:PORT], or start a local cluster with 'coterie dev'; a node on another machine requires TLS: --authority FILE", refused.ErrorLines[1]);
+
+        // The middle of the advice depends on what runs nodes on this machine. AdminContactTests checks each case.
+        Assert.StartsWith("coterie: name a node that is running with --contact HOST[:PORT], or ", refused.ErrorLines[1], StringComparison.Ordinal);
+        Assert.EndsWith("; a node on another machine requires TLS: --authority FILE", refused.ErrorLines[1], StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Scripts_get_JSON_and_an_exit_status_from_whichever_nodes_are_left()
+    {
+        await using var cluster = await PatientCluster.StartAsync();
+        await cluster.ExecuteScriptAsync(
+            "CREATE KEYSPACE shop WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 3}; "
+            + "CREATE TABLE shop.cart (id int PRIMARY KEY);");
+        string[] status = ["status", "--contact", $"{cluster.Admin(1)},{cluster.Admin(2)}", "--contact", $"{cluster.Admin(3)}"];
+
+        await cluster.Nodes[0].KillAsync();
+        await Until.TrueAsync("there is only a warning", async () => await ExitCodeAsync("warning") == 1 && await ExitCodeAsync("outage") == 0);
+
+        await cluster.Nodes[1].KillAsync();
+        await Until.TrueAsync("there is an outage", async () => await ExitCodeAsync("outage") == 1);
+        var text = await CoterieCommand.RunAsync(status);
+        Assert.Equal(0, text.ExitCode);
+        Assert.Contains("1 of 3 nodes serving, without a majority", text.Output, StringComparison.Ordinal);
+        Assert.Contains("In shop, writes and reads still work at ONE\n", text.Output, StringComparison.Ordinal);
+        Assert.DoesNotContain("nothing to compare", text.Output, StringComparison.Ordinal);
+
+        await cluster.Nodes[2].KillAsync();
+        var json = await CoterieCommand.RunAsync([.. status, "--json"]);
+        Assert.Equal((69, "no-node-answers"), (json.ExitCode, (string?)JsonNode.Parse(json.Output)!["findings"]![0]!["kind"]));
+
+        async Task<int> ExitCodeAsync(string severity) => (await CoterieCommand.RunAsync([.. status, "--fail-on", severity])).ExitCode;
+    }
+
+    [Fact]
+    public async Task A_node_that_does_not_answer_in_time_gets_advice_on_the_timeout()
+    {
+        using var silent = new TcpListener(IPAddress.Loopback, 0);
+        silent.Start();
+
+        var result = await CoterieCommand.RunAsync("ring", "--timeout", "1", "--contact", $"{silent.LocalEndpoint}");
+
+        Assert.Equal(69, result.ExitCode);
+        Assert.StartsWith("coterie: give a busy node more time with --timeout", result.ErrorLines[1], StringComparison.Ordinal);
     }
 
     [Fact]

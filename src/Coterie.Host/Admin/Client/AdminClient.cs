@@ -22,7 +22,6 @@ public sealed class AdminClient : IDisposable
     private const double PeerPart = 0.9;
     private const int AnswerBytesMax = 64 << 20;
 
-    private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(2);
     private readonly TimeSpan _patience;
     private readonly CertificateTrust? _trust;
     private readonly HttpClient _client;
@@ -84,9 +83,8 @@ public sealed class AdminClient : IDisposable
 
     private HttpClient CreateClient(TimeSpan maxWait, CqlCredentials? credentials, AskedFor? askedFor)
     {
-        // The handler's limit includes the TLS handshake, which takes seconds in a new process that gets little CPU time.
-        var connectTimeout = _trust is not null || maxWait < ConnectTimeout ? maxWait : ConnectTimeout;
-        var handler = new SocketsHttpHandler { UseProxy = false, ConnectTimeout = connectTimeout };
+        // Connecting may use the whole timeout, because it takes seconds in a new process that gets little CPU time.
+        var handler = new SocketsHttpHandler { UseProxy = false, ConnectTimeout = maxWait };
         handler.SslOptions.CertificateChainPolicy = CertificateTrust.SystemPolicy;
         handler.SslOptions.RemoteCertificateValidationCallback = (_, certificate, chain, errors) =>
         {

@@ -22,10 +22,15 @@ internal sealed class ClusterSurvey
         // Nodes disagree during a partition. The largest side is the one that clients can still use.
         var widest = own.Values.MaxBy(static report => (report.Nodes.Count(static peer => peer.Up), report.Serving != false, report.Epoch));
         var seen = (widest?.Nodes ?? []).ToDictionary(static peer => peer.Id, StringComparer.Ordinal);
+        var refusing = own.Values.SelectMany(static report => report.ConnectFailures ?? [])
+            .Where(static one => one.Failure.IsFromPeer).Select(static one => one.Node).ToHashSet(StringComparer.Ordinal);
         Members =
         [
             .. (Newest?.Nodes ?? [])
-                .Select(peer => new Member(peer, nameOf(peer), own.GetValueOrDefault(peer.Id), seen.GetValueOrDefault(peer.Id, peer).Up))
+                .Select(peer => new Member(peer, nameOf(peer), own.GetValueOrDefault(peer.Id), seen.GetValueOrDefault(peer.Id, peer).Up)
+                {
+                    RefusesConnections = refusing.Contains(peer.Id),
+                })
                 .OrderBy(static member => member.Name, StringComparer.Ordinal),
         ];
         ById = Members.ToDictionary(static member => member.Peer.Id, StringComparer.Ordinal);
@@ -54,19 +59,29 @@ internal sealed class ClusterSurvey
 
     public required DateTimeOffset Now { get; init; }
 
+    /// <summary>What runs the nodes. Members that are down are taken to be run like those that answer.</summary>
+    public Deployment Deployment =>
+        Deployment.Named(Reports.Select(static report => report.RunBy).FirstOrDefault(static by => by is not null));
+
     /// <summary>The members with these ids, by name.</summary>
     public List<Member> MembersOf(IEnumerable<string> ids) =>
         [.. ids.Distinct().Select(ById.GetValueOrDefault).OfType<Member>().OrderBy(static member => member.Name, StringComparer.Ordinal)];
 
     /// <summary>Computes all findings, outages first. The list is empty for a healthy cluster.</summary>
-    public IReadOnlyList<Finding> Findings() => Members.Count == 0 ? [NodeFindings.WithoutMembers(this)] :
-    [
-        .. QuorumFindings.Of(this)
+    public IReadOnlyList<Finding> Findings()
+    {
+        if (Members.Count == 0)
+        {
+            return [NodeFindings.WithoutMembers(this), .. ConnectionFindings.Of(this)];
+        }
+
+        var all = ConnectionFindings.Of(this)
+            .Concat(QuorumFindings.Of(this))
             .Concat(NodeFindings.Of(this))
             .Concat(RequestFindings.Of(this))
-            .Concat(UpkeepFindings.Of(this))
-            .OrderByDescending(static finding => finding.Outage),
-    ];
+            .Concat(UpkeepFindings.Of(this));
+        return [.. all.OrderByDescending(static finding => finding.Outage)];
+    }
 
     /// <summary>The weak points of the layout. They are kept apart, so that a healthy cluster has no findings.</summary>
     public IReadOnlyList<Finding> Advice() => [.. LayoutAdvice.Of(this)];
@@ -74,6 +89,7 @@ internal sealed class ClusterSurvey
 
 /// <summary>The JSON context of the reports that only findings need.</summary>
 [JsonSourceGenerationOptions(JsonSerializerDefaults.Web)]
+[JsonSerializable(typeof(NewConnectionsReport))]
 [JsonSerializable(typeof(PlacementReport))]
 [JsonSerializable(typeof(ProcessorsReport))]
 [JsonSerializable(typeof(RecoveryReport))]

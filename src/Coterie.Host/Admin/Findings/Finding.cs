@@ -34,6 +34,7 @@ internal static class FindingKinds
     public const string NoAnswer = "no-node-answers";
     public const string NotServing = "node-not-serving";
     public const string NodeDown = "node-down";
+    public const string CannotConnect = "cannot-connect";
     public const string QuorumLost = "quorum-lost";
     public const string VotersDown = "voters-down";
     public const string MajorityLost = "majority-lost";
@@ -48,6 +49,7 @@ internal static class FindingKinds
     public const string OldDisk = "old-disk";
     public const string ConfiguredAlone = "node-configured-alone";
     public const string CertificateExpires = "certificate-expires";
+    public const string CertificateUnreadable = "certificate-unreadable";
     public const string MoveStuck = "move-stuck";
     public const string NotCompared = "replicas-not-compared";
     public const string ReplicasDiffer = "replicas-differ";

@@ -5,6 +5,12 @@ namespace Coterie.Host.Admin.Findings;
 /// <param name="IsUp">Whether the largest side of the cluster sees the member alive.</param>
 internal sealed record Member(PeerReport Peer, string Name, StatusReport? Report, bool IsUp)
 {
+    /// <summary>Whether the member answers another node's attempts to connect, although they fail.</summary>
+    public bool RefusesConnections { get; init; }
+
+    /// <summary>Whether the member is known to run, even if it takes no part in quorums.</summary>
+    public bool IsRunning => !Peer.Removed && (IsUp || Report is not null || RefusesConnections);
+
     /// <summary>A node that is too sick to report its status may still answer heartbeats.</summary>
     public IReadOnlyList<string> Sickness => Report?.Sickness ?? (IsUp ? Peer.Sickness : null) ?? [];
 
@@ -13,13 +19,14 @@ internal sealed record Member(PeerReport Peer, string Name, StatusReport? Report
     /// <summary>Why the member takes no part in quorums; null if it does.</summary>
     public Trouble? Absence => IsUp ? null
         : Peer.Removed ? Trouble.Removed
-        : Report is null ? Trouble.Down
+        : Report is null ? (RefusesConnections ? Trouble.Unconnected : Trouble.Down)
         : Report.OldDisk ? Trouble.OldDisk
         : Report.Serving == false ? Trouble.Starting
+        : RefusesConnections ? Trouble.Unconnected
         : Trouble.CutOff;
 
     /// <summary>Why the member acknowledges no writes; null if it does.</summary>
-    public Trouble? WriteTrouble => Absence ?? (Report?.Disk == "full" ? Trouble.Full : null);
+    public Trouble? WriteTrouble => Absence ?? (Report?.Disk == DiskState.Full ? Trouble.Full : null);
 
     /// <summary>Why the member refuses some or all reads; null if it answers them.</summary>
     public Trouble? ReadTrouble => Absence ?? (Report?.Incomplete > 0 ? Trouble.Incomplete : null);
@@ -37,6 +44,8 @@ internal sealed record Trouble(string OfOne, string OfSeveral)
     public static Trouble OldDisk { get; } = new("has an old disk", "have old disks");
 
     public static Trouble CutOff { get; } = new("is cut off from the other nodes", "are cut off from the other nodes");
+
+    public static Trouble Unconnected { get; } = new("is running but not connected", "are running but not connected");
 
     public static Trouble Full { get; } = new("has a full disk", "have full disks");
 

@@ -1,32 +1,34 @@
 using System.Globalization;
 using Coterie.Cluster.Health;
-using Coterie.Host.Network.Tls;
+using Coterie.Host.Configuration;
 using static Coterie.Host.Admin.Findings.FindingText;
 
 namespace Coterie.Host.Admin.Findings;
 
-/// <summary>Finds the faults of single nodes that are running: their disks, clocks, links, certificates and configuration.</summary>
+/// <summary>Finds the faults of single nodes that are running: their disks, clocks, links and configuration.</summary>
 internal static class NodeFindings
 {
     public const string WaysToFreeSpace =
         "Delete other files, enlarge the volume, or clear a snapshot (`coterie snapshot --list`). "
         + "If some space is left, you can also drop a table or add a node. Writes resume by themselves.";
 
+    public static Finding NoAnswer { get; } = new()
+    {
+        Kind = FindingKinds.NoAnswer,
+        Outage = true,
+        Effect = "Requests probably fail",
+        Cause = "no node answers at its admin address",
+        Next = $"Ask another node with `coterie status --contact HOST`, or start the nodes{Deployment.Here.Start}.",
+    };
+
     public static IEnumerable<Finding> Of(ClusterSurvey survey) =>
         survey.Members.SelectMany(member => Sicknesses(survey, member))
             .Concat(survey.Answering.SelectMany(one => Storage(survey, one.Member, one.Report)))
-            .Concat(survey.Answering.SelectMany(one => Setup(one.Member, one.Report, survey.Now)));
+            .Concat(survey.Answering.SelectMany(one => Setup(one.Member, one.Report)));
 
     /// <summary>The only finding if no node answers, or none that answers is a member.</summary>
     public static Finding WithoutMembers(ClusterSurvey survey) => survey.Reports.Count == 0
-        ? new Finding
-        {
-            Kind = FindingKinds.NoAnswer,
-            Outage = true,
-            Effect = "Requests probably fail",
-            Cause = "no node answers at its admin address",
-            Next = "Start the nodes, or ask another one: `coterie status --contact HOST`.",
-        }
+        ? NoAnswer
         : new Finding
         {
             Kind = FindingKinds.NotServing,
@@ -101,10 +103,10 @@ internal static class NodeFindings
             yield return new Finding
             {
                 Kind = FindingKinds.DiskFull,
-                Effect = member.WriteTrouble == Trouble.Full
-                    ? $"Writes that need {member.Name} fail, such as those at ALL"
+                Effect = member.WriteTrouble == Trouble.Full ? $"Writes that need {member.Name} fail, such as those at ALL"
+                    : disk == DiskState.Low ? $"{member.Name} will refuse writes when its disk is full"
                     : "Dropped tables cannot be brought back, and writes will soon be refused",
-                Cause = $"{member.Name} has a disk that is {disk}",
+                Cause = $"{member.Name} has a disk that is {disk}{FreeSpace(report)}",
                 Next = WaysToFreeSpace,
             };
         }
@@ -140,7 +142,7 @@ internal static class NodeFindings
         }
     }
 
-    private static IEnumerable<Finding> Setup(Member member, StatusReport report, DateTimeOffset now)
+    private static IEnumerable<Finding> Setup(Member member, StatusReport report)
     {
         var isStarting = member is { IsUp: true, Peer.Membership: not Membership.Joining } && report.Serving == false;
         if (report.OldDisk)
@@ -162,22 +164,7 @@ internal static class NodeFindings
                 Kind = FindingKinds.NotServing,
                 Effect = $"Clients cannot connect to {member.Name}",
                 Cause = report.JoinObstacle ?? "it is starting or stopping",
-                Next = "If that lasts, start the nodes that are down, and read its log: `journalctl -u coterie`.",
-            };
-        }
-
-        if (report.CertificateEnds is { } end && end - now < TlsOptions.WarnsBefore)
-        {
-            var (hasExpired, day) = (end <= now, end.UtcDateTime.ToString("yyyy-MM-dd", CultureInfo.InvariantCulture));
-            yield return new Finding
-            {
-                Kind = FindingKinds.CertificateExpires,
-                Outage = hasExpired,
-                Effect = $"New connections to {member.Name} {(hasExpired ? "fail" : $"will fail in {Age((end - now).TotalSeconds)}")}",
-                Cause = $"it has a certificate that {(hasExpired ? "expired" : "expires")} on {day} (its own or an issuer's)",
-                Next = "Run `coterie cert node HOST --out NEW` where `authority.key` is. "
-                    + "Copy the two files over the node's `Tls:Certificate` and `Tls:Key`; no restart is needed. "
-                    + "If the authority expires, all nodes need a new one first.",
+                Next = $"If that lasts, start the nodes that are down, and read its log{Deployment.Named(report.RunBy).Log}.",
             };
         }
 
@@ -192,6 +179,10 @@ internal static class NodeFindings
             };
         }
     }
+
+    private static string FreeSpace(StatusReport report) => report is { FreeBytes: { } free, DiskBytes: { } size }
+        ? $" ({ByteSize.Describe(free)} of {ByteSize.Describe(size)} are free)"
+        : "";
 
     private static string Obstacle(StatusReport report) => report.JoinObstacle is { } obstacle ? $": {obstacle}" : "";
 }

@@ -111,12 +111,17 @@ internal static class QuorumFindings
     /// <returns>The absent voters, if they are too many.</returns>
     private static List<Member>? VotersDown(ClusterSurvey survey)
     {
-        // Without a placement, all members are taken for voters. That is exact up to five.
-        var all = survey.Members.Where(static member => member.Peer is { Removed: false, Membership: not Membership.Joining }).ToList();
-        var voters = survey.Placement?.Voters
-            ?? new QuorumReport(all.ConvertAll(static member => member.Peer.Id), ReplicaCounts.Majority(all.Count), Share: 1);
+        var voters = VotersOf(survey);
         var absent = survey.MembersOf(voters.Nodes).FindAll(static member => !member.IsUp);
         return absent.Count > 0 && Spare(survey, voters, static member => member.Absence) < 0 ? absent : null;
+    }
+
+    /// <summary>Without a placement, all members are taken for voters. That is exact up to five.</summary>
+    private static QuorumReport VotersOf(ClusterSurvey survey)
+    {
+        var all = survey.Members.Where(static member => member.Peer is { Removed: false, Membership: not Membership.Joining }).ToList();
+        return survey.Placement?.Voters
+            ?? new QuorumReport(all.ConvertAll(static member => member.Peer.Id), ReplicaCounts.Majority(all.Count), Share: 1);
     }
 
     private static string EffectOfAbsence(ClusterSurvey survey, List<Member> absent)
@@ -149,6 +154,7 @@ internal static class QuorumFindings
     {
         var steps = culprits.GroupBy(static member => member.WriteTrouble ?? member.ReadTrouble).Select(same =>
             same.Key == Trouble.Down ? Restart(survey, [.. same])
+            : same.Key == Trouble.Unconnected ? ConnectionFindings.MendFirst
             : same.Key == Trouble.CutOff ? $"Check the network between {List(same)} and the other nodes: firewall, routes and certificates."
             : same.Key == Trouble.Full ? $"Free disk space on {List(same)}. {NodeFindings.WaysToFreeSpace}"
             : same.Key == Trouble.OldDisk ? $"Follow the advice on the old disk of {List(same)}."
@@ -177,10 +183,12 @@ internal static class QuorumFindings
             : "";
         var running = survey.Members.Where(static member => member.IsUp).Select(static member => member.Peer.MachineId).ToHashSet();
         var start = down.TrueForAll(member => running.Contains(member.Peer.MachineId))
-            ? $"Read the log of the machine of {List(down)}, whose other nodes are up: `journalctl -u coterie`, or the pod's.{displaced}"
-            : $"Start {List(down)} again: `systemctl start coterie`, or check the pods.{displaced}";
+            ? $"Read the log of the machine of {List(down)}, whose other nodes are up{survey.Deployment.Log}.{displaced}"
+            : $"Start {List(down)} again{survey.Deployment.Start}.{displaced}";
         var allDown = survey.Members.Where(static member => member.Absence == Trouble.Down).Select(static member => member.Peer.Label);
-        return VotersDown(survey) is not null
+
+        // Members that are running can be brought back, so only those that are down count as reasons for a takeover.
+        return Spare(survey, VotersOf(survey), static member => member.IsRunning ? null : member.Absence) < 0
             ? $"{start} The network may instead have cut off {List(survey.Members.Where(static member => member.IsUp))}, "
                 + "so first ask one of the others for its status. "
                 + "Only for nodes that are gone for good, because it can lose data: "
@@ -211,8 +219,9 @@ internal static class QuorumFindings
                 : $"Writes and QUORUM reads of {tables} fail{(lost.LacksVoters ? ", as do changes of the schema and the members" : "")}",
             Cause = lost.Groups == 0 ? $"most voters have lost their votes, since {emptied}"
                 : $"{Count(lost.Groups, "Raft group")} can elect no leader, since {emptied}",
-            Next = lost.Silent.Count > 0
-                ? $"Start {List(survey.MembersOf(lost.Silent))} again. Only for disks that are lost for good: `coterie take-over`."
+            Next = survey.MembersOf(lost.Silent).Exists(static member => member.RefusesConnections) ? ConnectionFindings.MendFirst
+                : lost.Silent.Count > 0 ? $"Start {List(survey.MembersOf(lost.Silent))} again. "
+                    + "Only for disks that are lost for good: `coterie take-over`."
                 : lost.Groups == 0 ? "This ends a minute after all members are up. Only if it does not: `coterie take-over`."
                 : "If no lost disk can be brought back, continue from the surviving copies: `coterie take-over`.",
         };

@@ -28,7 +28,7 @@ internal static class RequestFindings
             var failures = failing.Sum(one => FailuresOf(one.Requests));
             var share = Math.Min(1, (double)failures / Math.Max(1, failing.Sum(static one => one.Requests.Count)));
             var nodes = List(failing.Select(static one => one.Member));
-            var (cause, next) = Explain(reason);
+            var (cause, next) = Explain(reason, survey.Deployment);
             yield return new Finding
             {
                 Kind = FindingKinds.RequestsFail,
@@ -45,7 +45,7 @@ internal static class RequestFindings
     private static bool AreTooMany(long failures, long requests) =>
         failures >= (2 * failures > requests ? FailuresMinIfMostFail : Math.Max(FailuresMin, ShareMin * requests));
 
-    private static (string Cause, string Next) Explain(FailureReason reason) => reason switch
+    private static (string Cause, string Next) Explain(FailureReason reason, Deployment deployment) => reason switch
     {
         FailureReason.Unavailable => (
             "too few replicas were alive for their consistency level",
@@ -55,6 +55,6 @@ internal static class RequestFindings
             "reduce the load or add nodes. The metric `coterie_cql_role_refused_total` names a role that is over its limits."),
         _ => (
             "replicas timed out or failed",
-            "look for slow requests and hot partitions in the log: `journalctl -u coterie`."),
+            $"look for slow requests and hot partitions in the log{deployment.Log}."),
     };
 }

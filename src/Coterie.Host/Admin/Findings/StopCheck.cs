@@ -7,6 +7,9 @@ namespace Coterie.Host.Admin.Findings;
 /// <summary>Answers "can I stop these nodes now?" with the findings that stopping them would cause.</summary>
 internal static class StopCheck
 {
+    /// <summary>How long certificates must stay valid, so that a restart ends before they expire.</summary>
+    private static readonly TimeSpan RestartTime = TimeSpan.FromMinutes(10);
+
     /// <returns>The reasons not to stop the members together; none if it is safe.</returns>
     public static IReadOnlyList<Finding> Of(ClusterSurvey survey, params IReadOnlyList<Member> members)
     {
@@ -26,8 +29,33 @@ internal static class StopCheck
         }
 
         return survey.Placement is { } placement
-            ? [.. Quorums(survey, placement, stopped), .. Work(survey, stopped)]
+            ? [.. Quorums(survey, placement, stopped), .. Certificates(survey, stopped), .. Work(survey, stopped)]
             : [Reason("The effect is not known", "the contact node is starting, or runs a version before 0.11.0", "Ask another node.")];
+    }
+
+    /// <summary>The reasons not to stop a member that has just tried to open new connections to its live peers.</summary>
+    /// <param name="tried">Null if the member has not answered, although its version can.</param>
+    public static IEnumerable<Finding> OfNewConnections(ClusterSurvey survey, Member member, NewConnectionsReport? tried) => tried is null
+        ? [Reason("The effect is not known", $"{member.Name} has not checked its connections in time", "Ask again.")]
+        : from failure in tried.Failures
+          group failure by failure.Kind into same
+          let explained = ConnectionFindings.Explain(survey, same)
+          select Reason($"After a restart, {member.Name} could not connect to {explained.Peers}", explained.Cause, explained.Next);
+
+    /// <summary>Finds the certificates that would keep a restarted member out. Connections that are open now do not show them.</summary>
+    private static IEnumerable<Finding> Certificates(ClusterSurvey survey, HashSet<Member> stopped)
+    {
+        var expired = survey.Members.Where(member => member.IsUp && member.Report?.CertificateEnds < survey.Now + RestartTime).ToList();
+        if (expired.Count > 0)
+        {
+            var cause = $"the certificate of {List(expired)} has expired, or is about to";
+            yield return Reason("Connections that a restart closes could not be opened again", cause, ConnectionFindings.Renew);
+        }
+
+        foreach (var member in survey.Members.Where(member => stopped.Contains(member) && member.Report?.UnreadableCertificate is not null))
+        {
+            yield return Reason($"{member.Name} would not start again", member.Report!.UnreadableCertificate!, "First mend those files.");
+        }
     }
 
     private static IEnumerable<Finding> Quorums(ClusterSurvey survey, PlacementReport placement, HashSet<Member> stopped)

@@ -17,6 +17,8 @@ internal sealed class LabDisk(IStorageEngine engine, TimeProvider time) : IStora
 
     public long? FreeBytes => engine.FreeBytes;
 
+    public long? DiskBytes => engine.DiskBytes;
+
     public bool IsFull => engine.IsFull;
 
     /// <summary>Sets the delay of each later sync. A sync that has begun keeps its delay.</summary>

@@ -53,7 +53,7 @@ internal sealed class NodeMeter : IDisposable
             () => (long)node.KnownBackups.Age.TotalSeconds);
         Gauge("backup_interval_seconds", "Interval of scheduled backups; 0 without a schedule",
             () => (long)(BackupReport.Of(node.KnownBackups)?.EverySeconds ?? 0));
-        Gauge("storage_nearly_full", "1 while less than 512 MiB are free on the disk", () => engine.IsRunningFull ? 1 : 0);
+        Gauge("storage_nearly_full", "1 while little of the disk is free for its size", () => DiskState.Of(engine) is null ? 0 : 1);
         Gauge("storage_full", "1 while writes are refused for lack of space", () => engine.IsFull ? 1 : 0);
         Gauge("storage_bytes", "Approximate bytes held on disk", engine.ApproximateBytes);
         Gauge("row_cache_bytes", "Memory used by recently read rows", () => node.Rows.Bytes);

@@ -20,7 +20,7 @@ internal sealed partial class PeerAdminHandler(ILogger logger) : IRequestHandler
     /// </summary>
     private static readonly string[] Allowed =
     [
-        "/accept-loss", "/api/history", "/api/partitions", "/api/ring", "/api/snapshots", "/api/status",
+        "/accept-loss", "/api/history", NewConnectionsReport.Path, "/api/partitions", "/api/ring", "/api/snapshots", "/api/status",
         .. NodeBackups.StepPaths, "/metrics", "/repair", "/snapshot", "/snapshot/clear",
     ];
 

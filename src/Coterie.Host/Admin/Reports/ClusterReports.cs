@@ -3,6 +3,7 @@ using Coterie.Cluster.Membership;
 using Coterie.Cluster.Ring;
 using Coterie.Coordinator.Hints;
 using Coterie.Model.Metadata;
+using Coterie.Model.Schema;
 using Coterie.Repair;
 using Coterie.Replica.RaftGroups;
 
@@ -92,8 +93,14 @@ internal static class ClusterReports
                           {
                               SecondsSinceCreated = SecondsSince(pair.CreatedAt),
                           },
-                   ]),
+                   ])
+               {
+                   IsReplicated = IsReplicated(keyspace),
+               },
         ];
+
+        bool IsReplicated(KeyspaceSchema keyspace) =>
+            metadata.Nodes.Count > 1 && keyspace.Replication.FactorsSeenFrom("").Values.Sum() > 1;
 
         double? SecondsSince(DateTimeOffset? time) => time is { } at ? Math.Max(0, (now - at).TotalSeconds) : null;
     }

@@ -43,11 +43,29 @@ public sealed record StatusReport(
     /// <summary>The cluster has several machines, but the reporting node's <c>InitialNodes</c> names only itself.</summary>
     public bool IsConfiguredAlone { get; init; }
 
-    /// <summary>The reporting node's disk: "nearly full" or "full"; null if it has room.</summary>
+    /// <summary>The reporting node's disk: "running low", "nearly full" or "full"; null if it has room.</summary>
     public string? Disk { get; init; }
 
     /// <summary>The free space on the reporting node's disk. Null if it is unknown, and from versions up to 0.11.0.</summary>
     public long? FreeBytes { get; init; }
+
+    /// <summary>The size of the reporting node's disk. Null if it is unknown, and from versions up to 0.11.0.</summary>
+    public long? DiskBytes { get; init; }
+
+    /// <summary>The reporting node's version. Null from versions up to 0.11.0.</summary>
+    public string? Version { get; init; }
+
+    /// <summary>What runs the reporting node: "dev", "systemd" or "kubernetes". Null if that is unknown.</summary>
+    public string? RunBy { get; init; }
+
+    /// <summary>Whether the node takes requests, even if it sees no majority. False from versions up to 0.11.0.</summary>
+    public bool TakesRequests { get; init; }
+
+    /// <summary>Whether the node takes requests but sees no majority, so that only lower consistency levels may work.</summary>
+    internal bool ServesWithoutMajority => TakesRequests && !Ready;
+
+    /// <summary>Why the reporting node's recent attempts to connect to peers have failed. Null from versions up to 0.11.0.</summary>
+    public IReadOnlyList<ConnectFailureReport>? ConnectFailures { get; init; }
 
     /// <summary>How fast the node's store has grown in the last 15 minutes. Null in its first minute, and from versions up to 0.11.0.</summary>
     public double? GrowthBytesPerSecond { get; init; }
@@ -57,6 +75,9 @@ public sealed record StatusReport(
 
     /// <summary>When the reporting node's certificate or one of its issuers expires. Null if it has no certificate.</summary>
     public DateTimeOffset? CertificateEnds { get; init; }
+
+    /// <summary>Why the node cannot read its changed certificate files, so that it would not start again. Null if it can.</summary>
+    public string? UnreadableCertificate { get; init; }
 
     /// <summary>Null if the reporting node has no address for backups, and has taken part in none since it started.</summary>
     public BackupReport? Backup { get; init; }
@@ -152,7 +173,11 @@ public sealed record HeldSweepReport(string Keyspace, string Table, IReadOnlyLis
         new(held.Keyspace, held.Table, [.. held.Awaited.Select(static node => node.ToString())]);
 }
 
-public sealed record TableReport(string Keyspace, string Table, IReadOnlyList<PairReport> Pairs);
+public sealed record TableReport(string Keyspace, string Table, IReadOnlyList<PairReport> Pairs)
+{
+    /// <summary>Whether rows have several copies, even if other nodes compare them. False from versions up to 0.11.0.</summary>
+    public bool IsReplicated { get; init; }
+}
 
 /// <param name="Peer">The other replica's id.</param>
 /// <param name="SecondsSinceEqual">The time since all shared ranges were last found equal. Null if that has not happened since the node started.</param>

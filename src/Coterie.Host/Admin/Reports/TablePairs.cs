@@ -7,6 +7,9 @@ namespace Coterie.Host.Admin;
 /// <param name="Pairs">The replica pairs, each with the display name of the node that compares it.</param>
 public sealed record TablePairs(string Keyspace, string Table, IReadOnlyList<(string By, PairReport Pair)> Pairs)
 {
+    /// <summary>Whether rows have several copies. There may still be no pairs, if the nodes that compare them do not answer.</summary>
+    public bool IsReplicated { get; init; }
+
     /// <summary>Pairs that are not known to have been equal since the node that compares them started.</summary>
     public int NeverEqual => Pairs.Count(static one => one.Pair.SecondsSinceEqual is null);
 
@@ -23,8 +26,12 @@ public sealed record TablePairs(string Keyspace, string Table, IReadOnlyList<(st
     public static IEnumerable<TablePairs> Of(IEnumerable<(string Name, StatusReport Report)> reports) =>
         from one in reports
         from table in one.Report.Tables
-        group table.Pairs.Select(pair => (one.Name, pair)) by (table.Keyspace, table.Table) into pairs
-        select new TablePairs(pairs.Key.Keyspace, pairs.Key.Table, [.. pairs.SelectMany(static some => some)]);
+        group (one.Name, Table: table) by (table.Keyspace, table.Table) into same
+        let pairs = same.SelectMany(static one => one.Table.Pairs, static (one, pair) => (one.Name, pair))
+        select new TablePairs(same.Key.Keyspace, same.Key.Table, [.. pairs])
+        {
+            IsReplicated = same.Any(static one => one.Table.IsReplicated),
+        };
 
     /// <summary>Replaces node ids in the text with display names.</summary>
     /// <param name="names">The display names, keyed by node id.</param>

@@ -41,11 +41,15 @@ internal static class AdminRoutes
                 JsonSerializer.Serialize(
                     await StatusAsync(node, engine, time, started, gone) with
                     {
+                        Version = ProductVersion.Text,
+                        RunBy = (options.IsLab ? Deployment.Dev : Deployment.Here).Name,
                         CertificateEnds = certificates?.EndsAt,
+                        UnreadableCertificate = certificates?.Unreadable,
                         Backup = BackupReport.Of(node.KnownBackups),
                         IsConfiguredAlone = !options.HasOthers && node.Metadata.CountMachines() > 1,
                         Cores = options.IsLab ? null : options.Cores,
-                        Disk = engine.IsFull ? "full" : engine.IsRunningFull ? "nearly full" : null,
+                        Disk = DiskState.Of(engine),
+                        DiskBytes = engine.DiskBytes,
                         FreeBytes = engine.FreeBytes,
                         GrowthBytesPerSecond = history.DiskGrowth(),
                         RepairIntervalSeconds = options.Repair.Enabled ? options.Repair.Interval.TotalSeconds : 0,
@@ -59,6 +63,7 @@ internal static class AdminRoutes
             ["/api/replicas"] = (query, _) => new(Replicas(node, query, options.Datacenter)),
             [PlacementReport.Path] = (_, _) => new(Placement(node, options.Datacenter)),
             [ProcessorsReport.Path] = (_, _) => ProcessorsAsync(node),
+            [NewConnectionsReport.Path] = (_, gone) => NewConnections.TryAllAsync(node, gone),
         };
         history.AddTo(routes);
         new TreeRoutes(node, options.Datacenter).AddTo(routes);
@@ -97,6 +102,8 @@ internal static class AdminRoutes
         {
             Ready = report.Ready && !node.RefusesClients,
             Serving = node.IsServing,
+            TakesRequests = node.IsServing && !node.RefusesClients,
+            ConnectFailures = ConnectFailureReport.Of(node.Messenger?.Peers() ?? []),
             RecoversVotes = node.RecoversVotes,
             Tables = ClusterReports.Tables(node.Metadata, node.Repair?.Pairs() ?? [], time.GetUtcNow()),
             Groups = ClusterReports.Groups(node.Groups, node.DifferingIn),

@@ -25,7 +25,6 @@ internal sealed partial class NodeCertificates
     private readonly TrackedLock _gate = new();
     private Loaded _current;
     private UInt128 _seen;
-    private string? _lastLoggedError;
     private long _lookedAt;
     private DateTimeOffset _warnedAt;
 
@@ -41,6 +40,9 @@ internal sealed partial class NodeCertificates
 
     /// <summary>When this node stops being trusted: the earliest expiry of its certificate and its issuers.</summary>
     public DateTimeOffset EndsAt => Current.FirstEnd.At;
+
+    /// <summary>Why the files cannot be read now; null if they can. The node uses the previous ones, but would not start again.</summary>
+    public string? Unreadable { get; private set; }
 
     public Loaded Current
     {
@@ -115,18 +117,18 @@ internal sealed partial class NodeCertificates
             var content = ContentOf(_files);
             if (content != _seen)
             {
-                _seen = content;
                 _current = Load(_files);
+                _seen = content;
                 LogRenewed(_current.Own.TargetCertificate.Subject, _current.FirstEnd.At.ToString("u", CultureInfo.InvariantCulture));
             }
 
-            _lastLoggedError = null;
+            Unreadable = null;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            if (e.Message != _lastLoggedError)
+            if (e.Message != Unreadable)
             {
-                LogNotRenewed(_lastLoggedError = e.Message);
+                LogNotRenewed(Unreadable = e.Message);
             }
         }
     }

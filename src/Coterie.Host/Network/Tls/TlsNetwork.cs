@@ -39,15 +39,28 @@ internal sealed class TlsNetwork(INetwork network, TlsOptions options, NodeCerti
     public async ValueTask<INetworkConnection> ConnectAsync(IPEndPoint local, IPEndPoint remote, CancellationToken cancellationToken)
     {
         var connection = await network.ConnectAsync(local, remote, cancellationToken);
-        return options.Peers < PeerTls.Offered ? connection : await OpenAsync(connection, (stream, trust, own, end) => stream.AuthenticateAsClientAsync(
-            new SslClientAuthenticationOptions
-            {
-                TargetHost = remote.Address.ToString(),
-                ClientCertificateContext = own,
-                CertificateChainPolicy = CertificateTrust.SystemPolicy,
-                RemoteCertificateValidationCallback = trust(CertificateTrust.ServerAuthOid, CertificateTrust.ClientAuthOid),
-            },
-            end), cancellationToken);
+        try
+        {
+            return options.Peers < PeerTls.Offered ? connection : await OpenAsync(connection, AuthenticateAsync, cancellationToken);
+        }
+        catch (IOException e) when (!cancellationToken.IsCancellationRequested)
+        {
+            var failure = e.InnerException is AuthenticationException
+                ? new ConnectFailure(ConnectFailureKind.Certificate, $"its certificate is not accepted ({e.Message})")
+                : new ConnectFailure(ConnectFailureKind.Closed, "it closes TLS connections, as a node does whose Peer:Tls is Off");
+            throw new ConnectFailedException(failure, e);
+        }
+
+        Task AuthenticateAsync(SslStream stream, ValidatorFactory trust, SslStreamCertificateContext own, CancellationToken end) =>
+            stream.AuthenticateAsClientAsync(
+                new SslClientAuthenticationOptions
+                {
+                    TargetHost = remote.Address.ToString(),
+                    ClientCertificateContext = own,
+                    CertificateChainPolicy = CertificateTrust.SystemPolicy,
+                    RemoteCertificateValidationCallback = trust(CertificateTrust.ServerAuthOid, CertificateTrust.ClientAuthOid),
+                },
+                end);
     }
 
     public ValueTask<IAsyncDisposable> ListenAsync(IPEndPoint local, Func<INetworkConnection, Task> handler, CancellationToken cancellationToken)

@@ -1,0 +1,76 @@
+using static Coterie.Host.Admin.Findings.FindingText;
+
+namespace Coterie.Host.Admin.Findings;
+
+/// <summary>What works in one keyspace now. Findings say what fails, and this says what clients can still use.</summary>
+/// <param name="Writes">For ONE, QUORUM and each data centre's LOCAL_QUORUM, the fraction of the keys that can be written.</param>
+/// <param name="Reads">The same for reads.</param>
+internal sealed record KeyspaceAvailability(
+    string Keyspace, IReadOnlyDictionary<string, double> Writes, IReadOnlyDictionary<string, double> Reads)
+{
+    private const string One = "ONE";
+    private const string Quorum = "QUORUM";
+
+    /// <summary>Returns one entry for each keyspace with tables, by name. It is empty if the placement is unknown.</summary>
+    public static List<KeyspaceAvailability> Of(ClusterSurvey survey) =>
+    [
+        .. from layout in survey.Placement?.Layouts ?? []
+           from keyspace in layout.Keyspaces
+           group layout by keyspace into layouts
+           let writesNeedQuorum = survey.Placement!.LeaderBased.Contains(layouts.Key)
+           select new KeyspaceAvailability(
+               layouts.Key,
+               Shares(survey, layouts, WriteTrouble, worksAtOne: !writesNeedQuorum),
+               Shares(survey, layouts, ReadTrouble, worksAtOne: true)) into one
+           orderby one.Keyspace
+           select one,
+    ];
+
+    /// <summary>Returns a sentence for each group of keyspaces in the same state. There are none while all members are well.</summary>
+    public static IEnumerable<string> Describe(ClusterSurvey survey) =>
+        from one in survey.Members.Any(IsMissing) ? Of(survey) : []
+        group one.Keyspace by one.Describe() into same
+        select $"In {List(same)}, {same.Key}";
+
+    private static bool IsMissing(Member member) => !member.Peer.Removed && (member.WriteTrouble ?? member.ReadTrouble) is not null;
+
+    /// <summary>A member that is starting sees itself as up, so that must be checked apart.</summary>
+    private static Trouble? ReadTrouble(Member member) => member.Report?.Serving == false ? Trouble.Starting : member.ReadTrouble;
+
+    private static Trouble? WriteTrouble(Member member) => member.Report?.Serving == false ? Trouble.Starting : member.WriteTrouble;
+
+    /// <param name="worksAtOne">False if requests at ONE need a quorum too, as writes to a Raft group do.</param>
+    private static OrderedDictionary<string, double> Shares(
+        ClusterSurvey survey, IEnumerable<LayoutReport> layouts, Func<Member, Trouble?> troubleOf, bool worksAtOne)
+    {
+        var all = layouts.Single(static layout => layout.Level == Quorum).Quorums;
+        var shares = new OrderedDictionary<string, double>(StringComparer.Ordinal)
+        {
+            [One] = ShareOf(worksAtOne ? all.Select(static quorum => quorum with { Needed = 1 }) : all),
+        };
+        foreach (var layout in layouts.OrderBy(static layout => layout.Level, StringComparer.Ordinal))
+        {
+            shares[layout.Level] = ShareOf(layout.Quorums);
+        }
+
+        return shares;
+
+        double ShareOf(IEnumerable<QuorumReport> quorums)
+        {
+            var lost = quorums.Where(quorum => QuorumFindings.Spare(survey, quorum, troubleOf) < 0).Sum(static quorum => quorum.Share);
+            return Math.Round(Math.Max(0, 1 - lost), 6);
+        }
+    }
+
+    /// <summary>Names the levels that work for all keys or, if none does, the share of the keys that work at ONE.</summary>
+    private static string Describe(IReadOnlyDictionary<string, double> shares) =>
+        shares.Where(static level => level.Value == 1).Select(static level => level.Key).ToList() is [_, ..] levels
+            ? $"still work at {List(levels)}"
+            : shares[One] > 0 ? $"still work at {One} for {Percent(Math.Min(shares[One], 0.99))} of the keys" : "fail";
+
+    private string Describe()
+    {
+        var (writes, reads) = (Describe(Writes), Describe(Reads));
+        return writes == reads ? $"writes and reads {writes}" : $"reads {reads}, and writes {writes}";
+    }
+}

@@ -1,0 +1,32 @@
+using System.Net;
+using Coterie.Cluster.Transport;
+
+namespace Coterie.Host.Admin;
+
+/// <summary>Why the reporting node cannot open a connection to a peer.</summary>
+/// <param name="Node">The peer's id. Null if only its address is known, as it is to a node that has not joined yet.</param>
+/// <param name="Kind">NoAnswer, NameLookup, OtherNode, OtherCluster, Closed, Certificate, Version or Clock.</param>
+/// <param name="Detail">The reason as a clause, in which "it" is the peer.</param>
+public sealed record ConnectFailureReport(string? Node, string Address, string Kind, string Detail)
+{
+    /// <summary>A kind that a later version has added counts as no answer.</summary>
+    internal ConnectFailure Failure =>
+        new(Enum.TryParse<ConnectFailureKind>(Kind, out var kind) ? kind : ConnectFailureKind.NoAnswer, Detail);
+
+    /// <summary>Reports the links that carry heartbeats, because only those are retried all the time.</summary>
+    internal static List<ConnectFailureReport> Of(IEnumerable<PeerSnapshot> links) =>
+    [
+        .. from link in links
+           where link is { Class: ConnectionClass.Requests, Failure: not null }
+           select Of(link.Node, link.Address, link.Failure!),
+    ];
+
+    internal static ConnectFailureReport Of(NodeId? node, IPEndPoint address, ConnectFailure failure) =>
+        new(node?.ToString(), address.ToString(), failure.Kind.ToString(), failure.Detail);
+}
+
+/// <summary>The response of <c>/api/new-connections</c>: the live peers to which the node has just failed to open a connection.</summary>
+internal sealed record NewConnectionsReport(IReadOnlyList<ConnectFailureReport> Failures)
+{
+    public const string Path = "/api/new-connections";
+}

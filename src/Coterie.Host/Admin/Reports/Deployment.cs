@@ -1,0 +1,27 @@
+namespace Coterie.Host.Admin;
+
+/// <summary>What runs a node, and so the commands that an operator uses to start it and to read its log.</summary>
+/// <param name="Name">The value of <see cref="StatusReport.RunBy"/>.</param>
+/// <param name="Start">How to start a node that is down, as the end of a sentence.</param>
+/// <param name="Log">Where a node's log is, as the end of a sentence.</param>
+internal sealed record Deployment(string? Name, string Start, string Log)
+{
+    private static readonly string[] UnitFolders = ["/etc/systemd/system", "/lib/systemd/system", "/usr/lib/systemd/system"];
+
+    public static Deployment Dev { get; } = new("dev", ": use the console's lab, or restart `coterie dev`", " in the data directory");
+
+    public static Deployment Systemd { get; } = new("systemd", ": `systemctl start coterie`", ": `journalctl -u coterie`");
+
+    public static Deployment Kubernetes { get; } =
+        new("kubernetes", ": `kubectl describe pod POD` says why a pod does not run", ": `kubectl logs POD`");
+
+    public static Deployment Unknown { get; } = new(null, "", "");
+
+    /// <summary>The deployment that this process's environment shows. It is never <see cref="Dev"/>.</summary>
+    public static Deployment Here { get; } =
+        Environment.GetEnvironmentVariable("KUBERNETES_SERVICE_HOST") is not null ? Kubernetes
+        : UnitFolders.Any(static folder => File.Exists(Path.Combine(folder, "coterie.service"))) ? Systemd
+        : Unknown;
+
+    public static Deployment Named(string? name) => Array.Find([Dev, Systemd, Kubernetes], one => one.Name == name) ?? Unknown;
+}
