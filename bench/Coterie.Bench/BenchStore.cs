@@ -1,5 +1,5 @@
 using System.Collections.Immutable;
-using Coterie.Cluster.Metadata;
+using Coterie.Cluster.Metadata.View;
 using Coterie.Cluster.Ring;
 using Coterie.Model.Formats;
 using Coterie.Model.Ids;

@@ -2,7 +2,7 @@ using System.Net;
 using Coterie.Backups.Context;
 using Coterie.Backups.Stores;
 using Coterie.Cluster.Transport;
-using Coterie.Coordinator;
+using Coterie.Coordinator.Routing;
 using Coterie.Model.Formats;
 using Coterie.Server.Access;
 using Coterie.Server.Cql.Tracing;

@@ -1,5 +1,5 @@
 using Coterie.Cluster.Transport;
-using Coterie.Coordinator.Reads;
+using Coterie.Coordinator.Reads.Rounds;
 using Coterie.Model.Consistency;
 
 namespace Coterie.Coordinator.Tests;

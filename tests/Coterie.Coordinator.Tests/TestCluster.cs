@@ -4,7 +4,7 @@ using System.Net;
 using System.Text;
 using Coterie.Cluster;
 using Coterie.Cluster.Membership;
-using Coterie.Cluster.Metadata;
+using Coterie.Cluster.Metadata.View;
 using Coterie.Cluster.Ring;
 using Coterie.Cluster.Transport;
 using Coterie.Coordinator.Batches;

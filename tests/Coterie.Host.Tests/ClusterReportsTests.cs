@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Net;
 using Coterie.Cluster.Membership;
 using Coterie.Cluster.Ring;
+using Coterie.Cluster.Ring.Moves;
 using Coterie.Coordinator.Hints;
 using Coterie.Host.Admin;
 using Coterie.Model.Ids;

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 using System.Net;
-using Coterie.Cluster.Metadata;
+using Coterie.Cluster.Metadata.View;
 using Coterie.Cluster.Ring;
 using Coterie.Cluster.Transport;
 using Coterie.Model.Formats;

@@ -3,6 +3,7 @@ using Coterie.Backups.Stores;
 using Coterie.Cluster;
 using Coterie.Cluster.Membership;
 using Coterie.Cluster.Metadata;
+using Coterie.Cluster.Metadata.View;
 using Coterie.Cluster.Transport;
 using Coterie.Coordinator.Writes;
 using Coterie.Dynamo.Answers;

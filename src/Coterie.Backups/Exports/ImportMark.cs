@@ -1,5 +1,5 @@
 using System.Globalization;
-using Coterie.Cluster.Metadata;
+using Coterie.Cluster.Metadata.View;
 using Coterie.Model.Metadata;
 using Coterie.Model.Schema;
 

@@ -1,5 +1,5 @@
 using Coterie.Backups.Stores;
-using Coterie.Cluster.Metadata;
+using Coterie.Cluster.Metadata.View;
 using Coterie.Model.Metadata;
 using Coterie.Model.Metadata.Access;
 

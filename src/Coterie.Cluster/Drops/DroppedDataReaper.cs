@@ -1,5 +1,5 @@
 using Coterie.Cluster.Clocks;
-using Coterie.Cluster.Metadata;
+using Coterie.Cluster.Metadata.View;
 using Coterie.Cluster.Ring;
 using Coterie.Model.Metadata.Drops;
 using Coterie.Model.Time;

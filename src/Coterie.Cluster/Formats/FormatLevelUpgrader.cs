@@ -1,5 +1,5 @@
 using Coterie.Cluster.Membership;
-using Coterie.Cluster.Metadata;
+using Coterie.Cluster.Metadata.View;
 using Coterie.Cluster.Transport;
 using Coterie.Model.Formats;
 using Coterie.Model.Metadata;

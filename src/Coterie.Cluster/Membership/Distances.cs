@@ -1,5 +1,5 @@
 using Coterie.Cluster.Health;
-using Coterie.Cluster.Metadata;
+using Coterie.Cluster.Metadata.View;
 
 namespace Coterie.Cluster.Membership;
 

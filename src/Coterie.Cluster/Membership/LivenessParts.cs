@@ -1,5 +1,5 @@
 using Coterie.Cluster.Clocks;
-using Coterie.Cluster.Metadata;
+using Coterie.Cluster.Metadata.View;
 using Coterie.Cluster.Transport;
 using Coterie.Model.Time;
 using Microsoft.Extensions.Logging;

@@ -1,3 +1,4 @@
+using Coterie.Cluster.Metadata.View;
 using Coterie.Cluster.Transport;
 using Coterie.Model.Metadata;
 using Coterie.Model.Metadata.Ring;

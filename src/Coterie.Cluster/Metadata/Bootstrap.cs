@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Net;
 using Coterie.Cluster.Formats;
 using Coterie.Cluster.Membership;
+using Coterie.Cluster.Metadata.View;
 using Coterie.Cluster.Ring;
 using Coterie.Cluster.Transport;
 using Coterie.Model.Metadata;

@@ -83,7 +83,7 @@ internal static class BootstrapChecks
 
     /// <summary>
     /// Checks that this node's configuration matches its metadata record. Only the addresses (updated by <see cref="AddressUpdater"/>) and
-    /// the rack (for which <see cref="Ring.RangeMover"/> moves the data) may differ.
+    /// the rack (for which <see cref="Ring.Moves.RangeMover"/> moves the data) may differ.
     /// </summary>
     /// <exception cref="LeftClusterException">The metadata no longer lists this node.</exception>
     public static List<string> MembershipProblems(BootstrapSettings settings, ClusterMetadata metadata)

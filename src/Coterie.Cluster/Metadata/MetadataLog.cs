@@ -1,4 +1,4 @@
-using Coterie.Cluster.Consensus.Paxos;
+using Coterie.Cluster.Metadata.View;
 using Coterie.Model.Formats;
 using Coterie.Model.Metadata;
 using Coterie.Model.Metadata.Ring;

@@ -1,6 +1,7 @@
 using Coterie.Cluster.Consensus;
 using Coterie.Cluster.Consensus.Paxos;
 using Coterie.Cluster.Membership;
+using Coterie.Cluster.Metadata.View;
 using Coterie.Model.Metadata;
 using Coterie.Model.Metadata.Ring;
 using Coterie.Model.Wire;

@@ -1,6 +1,7 @@
 using System.Net;
 using Coterie.Cluster.Consensus;
 using Coterie.Cluster.Membership;
+using Coterie.Cluster.Metadata.View;
 using Coterie.Model.Consistency;
 using Coterie.Model.Metadata;
 

@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using System.Net;
-using Coterie.Cluster.Consensus.Paxos;
 using Coterie.Cluster.Membership;
+using Coterie.Cluster.Metadata.View;
 using Coterie.Cluster.Transport;
 using Coterie.Model.Metadata;
 using Coterie.Model.Metadata.Access;

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Threading.Channels;
+using Coterie.Cluster.Metadata.View;
 using Coterie.Cluster.Transport;
 using Coterie.Model.Wire;
 using Microsoft.Extensions.Logging;

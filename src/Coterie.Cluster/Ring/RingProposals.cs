@@ -1,5 +1,5 @@
 using Coterie.Cluster.Membership;
-using Coterie.Cluster.Metadata;
+using Coterie.Cluster.Metadata.View;
 using Coterie.Model.Metadata;
 using Coterie.Model.Metadata.Ring;
 using Microsoft.Extensions.Logging;

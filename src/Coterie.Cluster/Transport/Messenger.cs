@@ -1,6 +1,5 @@
 using System.Net;
-using Coterie.Cluster.Membership;
-using Coterie.Cluster.Metadata;
+using Coterie.Cluster.Metadata.View;
 using Coterie.Model.Threading;
 
 namespace Coterie.Cluster.Transport;

@@ -1,5 +1,5 @@
 using System.Net;
-using Coterie.Cluster.Formats;
+using Coterie.Model.Formats;
 using Microsoft.Extensions.Logging;
 
 namespace Coterie.Cluster.Transport;
@@ -26,5 +26,9 @@ public sealed record MessengerParts
 
     public TransportOptions Options { get; init; } = new();
 
-    public FormatOptions Formats { get; init; } = new();
+    /// <summary>The highest format level that this program reads.</summary>
+    public FormatLevel ProgramLevel { get; init; } = FormatLevel.Newest;
+
+    /// <summary>Whether this node is configured to block automatic format level upgrades. The handshake tells its peers.</summary>
+    public bool HoldsFormatLevel { get; init; }
 }

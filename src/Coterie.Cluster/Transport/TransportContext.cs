@@ -1,6 +1,6 @@
 using System.Net;
 using Coterie.Cluster.Clocks;
-using Coterie.Cluster.Metadata;
+using Coterie.Cluster.Metadata.View;
 using Coterie.Model.Formats;
 using Coterie.Model.Threading;
 using Coterie.Model.Time;
@@ -49,11 +49,12 @@ internal sealed class TransportContext(MessengerParts parts)
     public IAddressBook Addresses { get; set; } = BeforeBootstrap.Instance;
 
     /// <summary>The lowest format level that this node uses: the cluster's level or the program's minimum, whichever is higher.</summary>
-    private FormatLevel LeastSpoken => Addresses.FormatLevel > parts.Formats.Program.LeastWritten ? Addresses.FormatLevel : parts.Formats.Program.LeastWritten;
+    private FormatLevel LeastSpoken =>
+        Addresses.FormatLevel > parts.ProgramLevel.LeastWritten ? Addresses.FormatLevel : parts.ProgramLevel.LeastWritten;
 
     public Handshake OwnHandshake(ConnectionClass connection, HandshakeRefusal refusal) => new(
         Handshake.VersionOf(LeastSpoken),
-        Handshake.VersionOf(parts.Formats.Program),
+        Handshake.VersionOf(parts.ProgramLevel),
         connection,
         refusal,
         Addresses.ClusterId,
@@ -61,7 +62,7 @@ internal sealed class TransportContext(MessengerParts parts)
         Gate.Current,
         Time.Microseconds(),
         Clock.WireTime(Clock.Now),
-        parts.Formats.Hold,
+        parts.HoldsFormatLevel,
         Address,
         TimeWasConfirmed: Time is ClusterClock { WasConfirmed: true });
 

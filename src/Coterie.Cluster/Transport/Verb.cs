@@ -46,7 +46,7 @@ public enum Verb : byte
     [Message(ConnectionClass.Bulk, PassesEpochGate = true)]
     MetadataPull = 13,
 
-    /// <summary>A node's progress in receiving new ranges (<c>Coterie.Cluster.Ring.RingProgress</c>). Since format level 7.</summary>
+    /// <summary>A node's progress in receiving new ranges (<c>Coterie.Cluster.Ring.Moves.RingProgress</c>). Since format level 7.</summary>
     [Message(ConnectionClass.Bulk)]
     RingProgress = 14,
 

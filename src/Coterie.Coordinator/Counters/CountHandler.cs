@@ -1,6 +1,5 @@
 using Coterie.Cluster;
 using Coterie.Cluster.Transport;
-using Coterie.Coordinator.Hints;
 using Coterie.Coordinator.Writes;
 using Coterie.Model.Counters;
 using Coterie.Model.Messages;

@@ -1,7 +1,6 @@
 using System.Runtime.CompilerServices;
 using Coterie.Cluster.Ring;
 using Coterie.Cluster.Transport;
-using Coterie.Coordinator.Hints;
 using Coterie.Coordinator.Writes;
 using Coterie.Model.Counters;
 using Coterie.Model.Metadata;

@@ -1,6 +1,5 @@
 using Coterie.Cluster;
 using Coterie.Coordinator.Contention;
-using Coterie.Coordinator.Hints;
 using Coterie.Coordinator.Reads;
 using Coterie.Coordinator.Writes;
 

@@ -4,7 +4,7 @@ using Coterie.Cluster.Consensus.Partitions;
 using Coterie.Cluster.Consensus.Paxos;
 using Coterie.Cluster.Ring;
 using Coterie.Coordinator.Contention;
-using Coterie.Coordinator.RaftGroups;
+using Coterie.Coordinator.Quorums;
 using Coterie.Coordinator.Reads;
 using Coterie.Coordinator.Writes;
 using Coterie.Model.Consistency;

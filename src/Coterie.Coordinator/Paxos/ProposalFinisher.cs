@@ -2,7 +2,6 @@ using Coterie.Cluster;
 using Coterie.Cluster.Consensus.Partitions;
 using Coterie.Cluster.Ring;
 using Coterie.Cluster.Transport;
-using Coterie.Coordinator.Hints;
 using Coterie.Model.Keys;
 using Coterie.Model.Time;
 

@@ -3,6 +3,7 @@ using Coterie.Cluster;
 using Coterie.Cluster.Ring;
 using Coterie.Cluster.Transport;
 using Coterie.Coordinator.Contention;
+using Coterie.Coordinator.Quorums;
 using Coterie.Coordinator.Writes;
 using Coterie.Model.Messages;
 using Coterie.Model.Pooling;

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Coterie.Cluster.Ring;
+using Coterie.Coordinator.Quorums;
 using Coterie.Coordinator.Reads;
 using Coterie.Model.Consistency;
 

@@ -1,5 +1,6 @@
 using Coterie.Cluster;
 using Coterie.Cluster.Ring;
+using Coterie.Coordinator.Quorums;
 using Coterie.Coordinator.Writes;
 using Coterie.Model.Consistency;
 

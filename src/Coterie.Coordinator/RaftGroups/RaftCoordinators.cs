@@ -2,6 +2,7 @@ using Coterie.Cluster;
 using Coterie.Cluster.Membership;
 using Coterie.Coordinator.Contention;
 using Coterie.Coordinator.Reads;
+using Coterie.Coordinator.Routing;
 
 namespace Coterie.Coordinator.RaftGroups;
 

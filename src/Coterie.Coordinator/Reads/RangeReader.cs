@@ -2,6 +2,7 @@ using Coterie.Cluster.Ring;
 using Coterie.Cluster.Transport;
 using Coterie.Coordinator.Reads.Reconciliation;
 using Coterie.Coordinator.Reads.Repair;
+using Coterie.Coordinator.Reads.Rounds;
 using Coterie.Model.Messages;
 using Coterie.Model.Reads;
 using Coterie.Model.Schema;

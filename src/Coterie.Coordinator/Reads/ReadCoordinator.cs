@@ -2,6 +2,8 @@ using System.Runtime.CompilerServices;
 using Coterie.Cluster;
 using Coterie.Cluster.Ring;
 using Coterie.Coordinator.Reads.Repair;
+using Coterie.Coordinator.Reads.Rounds;
+using Coterie.Coordinator.Reads.Rows;
 using Coterie.Model.Metadata;
 using Coterie.Model.Reads;
 using Coterie.Model.Schema;

@@ -1,3 +1,4 @@
+using Coterie.Coordinator.Reads.Rows;
 using Coterie.Model.Reads;
 using Microsoft.Extensions.Logging;
 

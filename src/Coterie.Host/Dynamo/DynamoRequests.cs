@@ -2,7 +2,7 @@ using System.Globalization;
 using System.IO.Hashing;
 using System.Net;
 using System.Text.Json.Nodes;
-using Coterie.Cluster.Metadata;
+using Coterie.Cluster.Metadata.View;
 using Coterie.Dynamo;
 using Coterie.Dynamo.Answers;
 using Coterie.Dynamo.Signing;

@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 using Coterie.Cluster.Metadata;
+using Coterie.Cluster.Metadata.View;
 using Coterie.Host.Configuration;
 using Coterie.Model.Pooling;
 using Coterie.Replica.Stores;

@@ -1,6 +1,7 @@
 using System.Net;
 using Coterie.Backups.Stores;
 using Coterie.Cluster.Metadata;
+using Coterie.Cluster.Metadata.View;
 using Coterie.Cluster.Transport;
 using Coterie.Dynamo;
 using Coterie.Host.Access;

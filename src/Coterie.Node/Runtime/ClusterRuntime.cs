@@ -4,6 +4,7 @@ using Coterie.Cluster.Formats;
 using Coterie.Cluster.Membership;
 using Coterie.Cluster.Metadata;
 using Coterie.Cluster.Ring;
+using Coterie.Cluster.Ring.Moves;
 using Coterie.Cluster.Transport;
 using Coterie.Model.Consistency;
 using Coterie.Model.Formats;
@@ -275,7 +276,8 @@ internal sealed class ClusterRuntime : IAsyncDisposable
         Logger = _node.CreateLogger<Messenger>(),
         Broken = _node.Fail,
         Options = _node.Options.Transport,
-        Formats = _node.Options.Formats,
+        ProgramLevel = _node.Options.Formats.Program,
+        HoldsFormatLevel = _node.Options.Formats.Hold,
     });
 
     /// <summary>Handles membership changes. If this node was removed, it runs a moment longer to tell the peers that do not know yet.</summary>

@@ -1,4 +1,3 @@
-using Coterie.Coordinator;
 using Coterie.Coordinator.Batches;
 using Coterie.Coordinator.Contention;
 using Coterie.Coordinator.Counters;
@@ -7,6 +6,7 @@ using Coterie.Coordinator.Leaving;
 using Coterie.Coordinator.Paxos;
 using Coterie.Coordinator.RaftGroups;
 using Coterie.Coordinator.Reads;
+using Coterie.Coordinator.Routing;
 using Coterie.Coordinator.Writes;
 using Coterie.Model.Time;
 

@@ -1,4 +1,5 @@
 using Coterie.Cluster.Metadata;
+using Coterie.Cluster.Metadata.View;
 using Coterie.Model.Feeds;
 using Coterie.Model.Metadata;
 

@@ -1,7 +1,8 @@
 using System.Collections.Immutable;
 using Coterie.Cluster.Membership;
-using Coterie.Cluster.Metadata;
+using Coterie.Cluster.Metadata.View;
 using Coterie.Cluster.Ring;
+using Coterie.Cluster.Transport;
 using Coterie.Model.Formats;
 using Coterie.Model.Metadata;
 using Coterie.Model.Threading;

@@ -1,5 +1,5 @@
-using Coterie.Cluster.Metadata;
-using Coterie.Cluster.Ring;
+using Coterie.Cluster.Metadata.View;
+using Coterie.Cluster.Ring.Moves;
 using Coterie.Cluster.Transport;
 using Coterie.Model.Metadata.Ring;
 using Coterie.Model.Wire;

@@ -1,5 +1,4 @@
 using Coterie.Cluster;
-using Coterie.Cluster.Membership;
 using Coterie.Cluster.Transport;
 using Microsoft.Extensions.Logging;
 

@@ -1,5 +1,5 @@
 using System.Collections.Frozen;
-using Coterie.Cluster.Metadata;
+using Coterie.Cluster.Metadata.View;
 using Coterie.Model.Metadata;
 using Coterie.Model.Rows;
 using Coterie.Model.Schema;

@@ -1,4 +1,4 @@
-using Coterie.Cluster.Metadata;
+using Coterie.Cluster.Metadata.View;
 using Coterie.Cql.Plans;
 using Coterie.Model.Metadata;
 using Coterie.Model.Metadata.Access;

@@ -1,5 +1,5 @@
 using System.Collections.Concurrent;
-using Coterie.Cluster.Metadata;
+using Coterie.Cluster.Metadata.View;
 using Coterie.Cql.Plans;
 using Coterie.Model.Metadata.Access;
 using Microsoft.Extensions.Logging;

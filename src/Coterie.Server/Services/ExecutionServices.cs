@@ -1,7 +1,7 @@
 using Coterie.Cluster;
 using Coterie.Cluster.Membership;
 using Coterie.Cluster.Metadata;
-using Coterie.Coordinator;
+using Coterie.Coordinator.Routing;
 using Coterie.Model.Time;
 using Coterie.Server.Access;
 using Microsoft.Extensions.Logging;

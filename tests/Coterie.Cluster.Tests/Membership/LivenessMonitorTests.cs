@@ -1,6 +1,6 @@
 using Coterie.Cluster.Clocks;
 using Coterie.Cluster.Membership;
-using Coterie.Cluster.Metadata;
+using Coterie.Cluster.Metadata.View;
 using Coterie.Cluster.Tests.Transport;
 using Coterie.Cluster.Transport;
 using Coterie.Model.Ids;

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Net;
 using Coterie.Cluster.Consensus.Paxos;
 using Coterie.Cluster.Metadata;
+using Coterie.Cluster.Metadata.View;
 using Coterie.Model.Formats;
 using Coterie.Model.Ids;
 using Coterie.Model.Metadata;

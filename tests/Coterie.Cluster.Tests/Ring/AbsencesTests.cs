@@ -1,4 +1,4 @@
-using Coterie.Cluster.Ring;
+using Coterie.Cluster.Ring.Moves;
 using Coterie.Model.Ids;
 using Microsoft.Extensions.Time.Testing;
 

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Coterie.Cluster.Ring;
+using Coterie.Cluster.Ring.Moves;
 using Coterie.Model;
 using Coterie.Model.Ids;
 using Coterie.Model.Metadata;

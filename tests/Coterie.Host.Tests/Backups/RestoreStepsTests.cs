@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 using Coterie.Backups;
 using Coterie.Backups.Catalog;
 using Coterie.Backups.Restores;
-using Coterie.Cluster.Metadata;
+using Coterie.Cluster.Metadata.View;
 using Coterie.Host.Backups;
 using Coterie.Host.ObjectStores;
 using Coterie.Model;

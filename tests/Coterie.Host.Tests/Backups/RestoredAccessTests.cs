@@ -1,6 +1,6 @@
 using Coterie.Backups;
 using Coterie.Backups.Restores;
-using Coterie.Cluster.Metadata;
+using Coterie.Cluster.Metadata.View;
 using Coterie.Host.Access;
 using Coterie.Host.Start;
 using Coterie.Model.Formats;

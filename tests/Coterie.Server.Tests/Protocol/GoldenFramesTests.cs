@@ -1,5 +1,5 @@
 using System.Net;
-using Coterie.Cluster.Metadata;
+using Coterie.Cluster.Metadata.View;
 using Coterie.Coordinator;
 using Coterie.Cql.Plans;
 using Coterie.Model.Consistency;

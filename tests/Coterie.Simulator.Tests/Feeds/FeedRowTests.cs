@@ -3,6 +3,7 @@ using Coterie.Clients.Feeds;
 using Coterie.Cluster.Transport;
 using Coterie.Coordinator;
 using Coterie.Coordinator.Reads;
+using Coterie.Coordinator.Routing;
 using Coterie.Coordinator.Writes;
 using Coterie.Model.Metadata.Ring;
 using Coterie.Repair;

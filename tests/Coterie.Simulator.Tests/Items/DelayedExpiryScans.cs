@@ -1,5 +1,5 @@
-using Coterie.Coordinator;
 using Coterie.Coordinator.Reads;
+using Coterie.Coordinator.Routing;
 using Coterie.Simulator.Cluster;
 using Coterie.Simulator.Mistakes;
 

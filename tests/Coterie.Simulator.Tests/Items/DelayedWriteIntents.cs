@@ -1,4 +1,5 @@
 using Coterie.Coordinator;
+using Coterie.Coordinator.Routing;
 using Coterie.Coordinator.Writes;
 using Coterie.Simulator.Cluster;
 using Coterie.Simulator.Mistakes;

@@ -1,4 +1,4 @@
-using Coterie.Coordinator;
+using Coterie.Coordinator.Routing;
 using Coterie.Dynamo.Tables;
 using Coterie.Simulator.Cluster;
 using Coterie.Simulator.Faults;

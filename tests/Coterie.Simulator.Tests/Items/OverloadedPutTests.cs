@@ -1,4 +1,5 @@
 using Coterie.Coordinator;
+using Coterie.Coordinator.Routing;
 using Coterie.Coordinator.Writes;
 using Coterie.Dynamo.Tables;
 using Coterie.Simulator.Cluster;

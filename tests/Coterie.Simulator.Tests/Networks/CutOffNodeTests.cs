@@ -1,6 +1,6 @@
 using System.Net;
 using System.Text;
-using Coterie.Cluster.Metadata;
+using Coterie.Cluster.Metadata.View;
 using Coterie.Dynamo.Tables;
 using Coterie.Model.Metadata.Access;
 using Coterie.Server.Dynamo;

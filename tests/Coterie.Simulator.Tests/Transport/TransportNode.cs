@@ -1,7 +1,7 @@
 using System.Net;
 using Coterie.Cluster.Clocks;
 using Coterie.Cluster.Membership;
-using Coterie.Cluster.Metadata;
+using Coterie.Cluster.Metadata.View;
 using Coterie.Cluster.Transport;
 using Coterie.Model.Ids;
 using Coterie.Model.Metadata;

@@ -1,5 +1,5 @@
-using Coterie.Coordinator;
 using Coterie.Coordinator.Hints;
+using Coterie.Coordinator.Routing;
 using Coterie.Model.Formats;
 using Coterie.Model.Rows;
 using Coterie.Node;

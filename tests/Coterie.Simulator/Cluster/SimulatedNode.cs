@@ -1,6 +1,7 @@
 using System.Net;
 using Coterie.Backups.Stores;
 using Coterie.Cluster.Metadata;
+using Coterie.Cluster.Metadata.View;
 using Coterie.Coordinator.Hints;
 using Coterie.Model;
 using Coterie.Model.Formats;

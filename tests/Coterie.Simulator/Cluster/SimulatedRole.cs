@@ -1,5 +1,5 @@
 using System.Text;
-using Coterie.Cluster.Metadata;
+using Coterie.Cluster.Metadata.View;
 using Coterie.Model.Metadata.Access;
 using Coterie.Server.Access;
 

@@ -2,6 +2,7 @@ using System.Buffers;
 using Coterie.Cluster.Transport;
 using Coterie.Coordinator;
 using Coterie.Coordinator.Reads;
+using Coterie.Coordinator.Routing;
 using Coterie.Coordinator.Writes;
 using Coterie.Model.Consistency;
 using Coterie.Model.Feeds;

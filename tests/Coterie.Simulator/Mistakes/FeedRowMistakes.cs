@@ -1,5 +1,6 @@
 using System.Buffers;
 using Coterie.Coordinator;
+using Coterie.Coordinator.Routing;
 using Coterie.Coordinator.Writes;
 using Coterie.Model.Keys;
 using Coterie.Model.Mutations;

@@ -1,5 +1,6 @@
 using Coterie.Coordinator;
 using Coterie.Coordinator.Reads;
+using Coterie.Coordinator.Routing;
 using Coterie.Coordinator.Writes;
 using Coterie.Dynamo.Tables;
 using Coterie.Model.Items;

@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 using Coterie.Cluster.Membership;
-using Coterie.Cluster.Metadata;
+using Coterie.Cluster.Metadata.View;
 using Coterie.Cluster.Ring;
 
 namespace Coterie.Coordinator.Reads.Ranking;

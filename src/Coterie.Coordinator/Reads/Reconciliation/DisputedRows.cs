@@ -1,5 +1,6 @@
 using System.Buffers;
 using Coterie.Cluster.Transport;
+using Coterie.Coordinator.Reads.Rounds;
 using Coterie.Model.Pooling;
 using Coterie.Model.Reads;
 using Coterie.Model.Wire;

@@ -1,5 +1,7 @@
 using Coterie.Cluster.Ring;
 using Coterie.Cluster.Transport;
+using Coterie.Coordinator.Reads.Rounds;
+using Coterie.Coordinator.Reads.Rows;
 using Coterie.Model.Reads;
 using Microsoft.Extensions.Logging;
 

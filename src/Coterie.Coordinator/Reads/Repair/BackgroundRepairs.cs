@@ -1,4 +1,5 @@
 using Coterie.Cluster.Ring;
+using Coterie.Coordinator.Reads.Rounds;
 using Coterie.Model.Reads;
 using Coterie.Model.Threading;
 

@@ -1,6 +1,7 @@
 using Coterie.Cluster.Ring;
 using Coterie.Cluster.Transport;
 using Coterie.Coordinator.Reads.Reconciliation;
+using Coterie.Coordinator.Reads.Rounds;
 using Coterie.Model.Reads;
 using Coterie.Model.Threading;
 using Coterie.Model.Time;

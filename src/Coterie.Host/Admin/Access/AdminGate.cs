@@ -1,7 +1,7 @@
 using System.Net;
 using System.Security.Cryptography;
 using System.Text;
-using Coterie.Cluster.Metadata;
+using Coterie.Cluster.Metadata.View;
 using Coterie.Host.Access;
 using Coterie.Host.Network;
 using Coterie.Model.Metadata;

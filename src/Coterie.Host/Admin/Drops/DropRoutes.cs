@@ -1,5 +1,5 @@
 using System.Text.Json;
-using Coterie.Cluster.Metadata;
+using Coterie.Cluster.Metadata.View;
 using Coterie.Host.Configuration;
 using Coterie.Model.Keys;
 using Coterie.Model.Metadata;

@@ -1,6 +1,6 @@
 using System.Globalization;
 using System.Text.Json;
-using Coterie.Cluster.Metadata;
+using Coterie.Cluster.Metadata.View;
 using Coterie.Model.Metadata;
 using Coterie.Node;
 

@@ -1,6 +1,6 @@
 using System.Net;
 using System.Text.Json;
-using Coterie.Cluster.Metadata;
+using Coterie.Cluster.Metadata.View;
 using Coterie.Host.Access;
 using Coterie.Model.Metadata;
 using Coterie.Model.Metadata.Access;

@@ -1,6 +1,6 @@
 using Coterie.Cluster.Health;
 using Coterie.Cluster.Membership;
-using Coterie.Cluster.Ring;
+using Coterie.Cluster.Ring.Moves;
 using Coterie.Coordinator.Hints;
 using Coterie.Model.Metadata;
 using Coterie.Model.Schema;

@@ -3,6 +3,7 @@ using System.Text.Json;
 using Coterie.Cluster.Health;
 using Coterie.Cluster.Membership;
 using Coterie.Cluster.Ring;
+using Coterie.Cluster.Ring.Moves;
 using Coterie.Cluster.Transport;
 using Coterie.Host.Admin.Drops;
 using Coterie.Host.Admin.Findings;

@@ -1,4 +1,4 @@
-using Coterie.Cluster.Metadata;
+using Coterie.Cluster.Metadata.View;
 using Coterie.Coordinator;
 using Coterie.Cql.Plans;
 using Coterie.Dynamo;

@@ -1,5 +1,5 @@
 using System.Runtime.CompilerServices;
-using Coterie.Cluster.Metadata;
+using Coterie.Cluster.Metadata.View;
 using Coterie.Cql;
 using Coterie.Cql.Plans;
 using Coterie.Protocol;

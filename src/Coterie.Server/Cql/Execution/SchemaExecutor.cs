@@ -1,4 +1,4 @@
-using Coterie.Cluster.Metadata;
+using Coterie.Cluster.Metadata.View;
 using Coterie.Cql.Plans;
 using Coterie.Model.Feeds;
 using Coterie.Model.Metadata;

@@ -1,6 +1,6 @@
 using System.Buffers.Binary;
 using System.Globalization;
-using Coterie.Cluster.Metadata;
+using Coterie.Cluster.Metadata.View;
 using Coterie.Coordinator;
 using Coterie.Cql;
 using Coterie.Model.Consistency;

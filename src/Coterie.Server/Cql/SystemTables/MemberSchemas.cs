@@ -1,6 +1,6 @@
 using System.Buffers.Binary;
 using Coterie.Cluster.Membership;
-using Coterie.Cluster.Metadata;
+using Coterie.Cluster.Metadata.View;
 using Coterie.Model.Metadata;
 
 namespace Coterie.Server.Cql.SystemTables;

@@ -1,6 +1,6 @@
 using System.Threading.Channels;
 using Coterie.Cluster.Membership;
-using Coterie.Cluster.Metadata;
+using Coterie.Cluster.Metadata.View;
 using Coterie.Dynamo;
 using Coterie.Dynamo.Tables;
 using Coterie.Model.Metadata;

@@ -1,8 +1,8 @@
-using Coterie.Cluster.Metadata;
+using Coterie.Cluster.Metadata.View;
 using Coterie.Model.Metadata;
 using Coterie.Model.Schema;
 
-namespace Coterie.Coordinator.Hints;
+namespace Coterie.Coordinator;
 
 /// <summary>Maps storage ids to their keyspace and table; built lazily, once per epoch. An unknown id means that the table was dropped or truncated, because
 /// this node already has the metadata under which the mutation was created.</summary>

@@ -3,7 +3,7 @@ using Coterie.Model.Reads;
 using Coterie.Model.Threading;
 using Coterie.Model.Time;
 
-namespace Coterie.Coordinator.Reads;
+namespace Coterie.Coordinator.Reads.Rounds;
 
 /// <summary>Collects the replica report of one read across all its rounds and ranges, if the client asked for one.</summary>
 internal sealed class ReplicaReportBuilder

@@ -1,4 +1,4 @@
-namespace Coterie.Coordinator.Reads;
+namespace Coterie.Coordinator.Reads.Rounds;
 
 /// <summary>The state of a read round after a reply.</summary>
 internal enum ReadVerdict : byte

@@ -4,7 +4,7 @@ using Coterie.Cluster.Transport;
 using Coterie.Coordinator.Quorums;
 using Coterie.Model.Consistency;
 
-namespace Coterie.Coordinator.Reads;
+namespace Coterie.Coordinator.Reads.Rounds;
 
 /// <summary>
 /// The state machine of one read round: which replicas are asked for data or a digest, which replace a failed or slow one, and when enough

@@ -1,7 +1,7 @@
 using Coterie.Model.Consistency;
 using Coterie.Model.Schema;
 
-namespace Coterie.Coordinator.Reads;
+namespace Coterie.Coordinator.Reads.Rounds;
 
 /// <summary>The state shared by all rounds of one client read.</summary>
 /// <param name="Deadline">When the read times out, as a timestamp of the time provider.</param>

@@ -1,7 +1,7 @@
 using Coterie.Model.Reads;
 using Coterie.Model.Rows;
 
-namespace Coterie.Coordinator.Reads;
+namespace Coterie.Coordinator.Reads.Rows;
 
 /// <summary>Counts the live rows, which are those that a client would see.</summary>
 internal static class LiveRows

@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using Coterie.Model.Metadata;
 
-namespace Coterie.Cluster.Ring;
+namespace Coterie.Cluster.Ring.Moves;
 
 /// <summary>
 /// Computes token ownership after a cluster grows or shrinks, so that the nodes of a data centre have equal shares and little data moves.

@@ -4,7 +4,7 @@ using Coterie.Model.Metadata;
 using Coterie.Model.Metadata.Ring;
 using Coterie.Model.Time;
 
-namespace Coterie.Cluster.Ring;
+namespace Coterie.Cluster.Ring.Moves;
 
 /// <summary>
 /// Moves ranges to joining nodes and away from leaving ones, in steps that are each a metadata log entry. See

@@ -1,7 +1,7 @@
 using System.Buffers;
 using Coterie.Model.Wire;
 
-namespace Coterie.Cluster.Ring;
+namespace Coterie.Cluster.Ring.Moves;
 
 /// <summary>A node's progress in receiving its new ranges, counted in pairs of table and replica group.</summary>
 /// <param name="Ring">The ring epoch that the node knows.</param>

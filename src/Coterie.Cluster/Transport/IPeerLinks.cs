@@ -1,4 +1,4 @@
-namespace Coterie.Cluster.Membership;
+namespace Coterie.Cluster.Transport;
 
 /// <summary>The connection events and controls that failure detection uses.</summary>
 public interface IPeerLinks

@@ -1,7 +1,7 @@
-using Coterie.Cluster.Metadata;
+using Coterie.Cluster.Consensus.Paxos;
 using Coterie.Model.Wire;
 
-namespace Coterie.Cluster.Consensus.Paxos;
+namespace Coterie.Cluster.Metadata;
 
 /// <summary>
 /// Adds persistence to <see cref="Acceptor"/>: loads an instance's state, runs one step, and makes the new state durable before replying.

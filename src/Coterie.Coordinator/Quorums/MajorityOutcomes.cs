@@ -1,8 +1,8 @@
 using Coterie.Cluster.Ring;
 
-namespace Coterie.Coordinator.RaftGroups;
+namespace Coterie.Coordinator.Quorums;
 
-internal static class LeaderOutcomes
+internal static class MajorityOutcomes
 {
     /// <summary>Expresses a Raft or Paxos result in the quorum terms that clients expect, with a majority as the required count.</summary>
     /// <param name="alive">For Unavailable, how many members were alive.</param>

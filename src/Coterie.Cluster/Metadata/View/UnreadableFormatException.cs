@@ -1,6 +1,6 @@
 using Coterie.Model.Formats;
 
-namespace Coterie.Cluster.Metadata;
+namespace Coterie.Cluster.Metadata.View;
 
 /// <summary>The cluster uses formats that this program cannot read. The node must be restarted with a newer version.</summary>
 public sealed class UnreadableFormatException(FormatLevel used, FormatLevel program) : Exception(

@@ -1,6 +1,6 @@
 using Coterie.Model.Threading;
 
-namespace Coterie.Coordinator.Reads;
+namespace Coterie.Coordinator.Reads.Rounds;
 
 /// <summary>Periodically checks all running reads for speculative retry. Its single timer is armed only while there are reads, and each read costs it only one
 /// increment. The list of operations is as long as the peak number of concurrent reads, because operations are pooled.</summary>

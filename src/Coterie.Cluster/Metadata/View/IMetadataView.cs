@@ -1,6 +1,6 @@
 using Coterie.Model.Metadata;
 
-namespace Coterie.Cluster.Metadata;
+namespace Coterie.Cluster.Metadata.View;
 
 /// <summary>This node's current copy of the cluster metadata. Reading it never blocks or allocates.</summary>
 public interface IMetadataView

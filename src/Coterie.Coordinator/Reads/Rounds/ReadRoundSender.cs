@@ -7,7 +7,7 @@ using Coterie.Model.Pooling;
 using Coterie.Model.Reads;
 using Coterie.Model.Time;
 
-namespace Coterie.Coordinator.Reads;
+namespace Coterie.Coordinator.Reads.Rounds;
 
 /// <summary>Starts read rounds, and owns their shared state: the operation pool, the ticker and the latency statistics.</summary>
 internal sealed class ReadRoundSender : IDisposable

@@ -10,7 +10,7 @@ using Coterie.Model.Threading;
 using Coterie.Model.Time;
 using Coterie.Model.Wire;
 
-namespace Coterie.Coordinator.Reads;
+namespace Coterie.Coordinator.Reads.Rounds;
 
 /// <summary>One running read round: sends the requests that the core chooses and receives the replies. Awaitable and pooled.</summary>
 /// <remarks>

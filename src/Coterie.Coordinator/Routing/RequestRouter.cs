@@ -4,7 +4,7 @@ using Coterie.Coordinator.Reads;
 using Coterie.Coordinator.Writes;
 using Coterie.Model.Reads;
 
-namespace Coterie.Coordinator;
+namespace Coterie.Coordinator.Routing;
 
 /// <summary>Chooses the coordinator for each request, and retries the request if its range has moved or its table was truncated.</summary>
 public sealed record RequestRouter : IReadCoordinator, IWriteCoordinator, IConditionalWriteCoordinator

@@ -1,6 +1,6 @@
 using Coterie.Model.Consistency;
 
-namespace Coterie.Cluster.Metadata;
+namespace Coterie.Cluster.Metadata.View;
 
 /// <summary>How many of the metadata log's voters have answered a query.</summary>
 public readonly record struct VoterCount(int Voters, int Answered)

@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using Coterie.Model.Metadata;
 
-namespace Coterie.Cluster.Ring;
+namespace Coterie.Cluster.Ring.Moves;
 
 /// <summary>
 /// A mutable ring on which tokens are added, removed and shifted. It tracks each node's share of the keys for replication factors 1 to 3.

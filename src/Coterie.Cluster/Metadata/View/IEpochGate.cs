@@ -1,4 +1,4 @@
-namespace Coterie.Cluster.Metadata;
+namespace Coterie.Cluster.Metadata.View;
 
 /// <summary>Lets the transport delay a request until this node has caught up to the sender's epoch, which every message carries. So after a CREATE TABLE
 /// through one node, a write through any other node works.</summary>

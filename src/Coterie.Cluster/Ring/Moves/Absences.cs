@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 
-namespace Coterie.Cluster.Ring;
+namespace Coterie.Cluster.Ring.Moves;
 
 /// <summary>Tracks how long each member has been unreachable. A flapping member counts as absent since its first failure.</summary>
 /// <param name="steadyAfter">How long a member must stay alive before its absence is forgotten.</param>

@@ -1,4 +1,4 @@
-namespace Coterie.Coordinator.Reads;
+namespace Coterie.Coordinator.Reads.Rounds;
 
 /// <summary>The result of one round of requests to replicas.</summary>
 /// <param name="Data">The first data reply; null unless the verdict is Complete.</param>

@@ -1,6 +1,6 @@
 using Coterie.Model.Reads;
 
-namespace Coterie.Coordinator.Reads;
+namespace Coterie.Coordinator.Reads.Rows;
 
 /// <summary>
 /// Assembles a read's result from several steps: joins the parts of a partition, drops dead rows (which only the merge needed), and applies
