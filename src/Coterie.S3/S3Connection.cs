@@ -2,14 +2,14 @@ using Amazon;
 using Amazon.Runtime;
 using Amazon.S3;
 using Coterie.Host.ObjectStores;
+using Coterie.Model.Time;
 
 namespace Coterie.S3;
 
 /// <summary>A node's client of one bucket. It retries requests, and turns every failure into an <see cref="S3Exception"/>.</summary>
 internal sealed class S3Connection(S3Options options, S3Http http)
 {
-    private const int BackoffMillisecondsMin = 50;
-    private const int BackoffMillisecondsMax = 4_000;
+    private static readonly Backoff Backoff = new(TimeSpan.FromMilliseconds(50), TimeSpan.FromSeconds(4));
 
     private AmazonS3Client? _client;
 
@@ -36,7 +36,7 @@ internal sealed class S3Connection(S3Options options, S3Http http)
         string subject, Func<CancellationToken, Task<T>> work, Action<long>? sent, CancellationToken cancellationToken)
     {
         long? firstFailure = null;
-        for (var backoff = BackoffMillisecondsMin; ; backoff = Math.Min(2 * backoff, BackoffMillisecondsMax))
+        for (var pauses = 0; ; pauses++)
         {
             var (region, attempt) = (Region, new S3Attempt(options, cancellationToken) { Sent = sent });
             try
@@ -65,6 +65,7 @@ internal sealed class S3Connection(S3Options options, S3Http http)
                 attempt.Dispose();
             }
 
+            var backoff = (int)Backoff.After(pauses).TotalMilliseconds;
             await Task.Delay(TimeSpan.FromMilliseconds(Random.Shared.Next(backoff / 2, backoff)), options.Time, cancellationToken);
         }
     }

@@ -1,5 +1,6 @@
 using Coterie.Clients.Connections;
 using Coterie.Clients.Feeds;
+using Coterie.Model.Time;
 
 namespace Coterie.Clients.Events;
 
@@ -16,8 +17,7 @@ public sealed class EventSubscription<T>(EventStore<T> store, string name)
 {
     private const int RowsOfBatch = 300;
 
-    private static readonly TimeSpan FirstPoll = TimeSpan.FromMilliseconds(5);
-    private static readonly TimeSpan PollMax = TimeSpan.FromMilliseconds(200);
+    private static readonly Backoff Polls = new(TimeSpan.FromMilliseconds(5), TimeSpan.FromMilliseconds(200));
 
     /// <summary>The subscription's name.</summary>
     public string Name => name;
@@ -84,10 +84,9 @@ public sealed class EventSubscription<T>(EventStore<T> store, string name)
     public async Task WaitAsync(string stream, long version, CancellationToken cancellationToken)
     {
         await Scheduling.LeaveContext();
-        for (var pause = FirstPoll; !await Db.RetryAsync(IsHandledAsync, cancellationToken);)
+        for (var pauses = 0; !await Db.RetryAsync(IsHandledAsync, cancellationToken); pauses++)
         {
-            await Task.Delay(pause, Time, cancellationToken);
-            pause = pause < PollMax / 2 ? 2 * pause : PollMax;
+            await Task.Delay(Polls.After(pauses), Time, cancellationToken);
         }
 
         async Task<bool> IsHandledAsync() => await Tables.PositionAsync(stream, cancellationToken) is var position

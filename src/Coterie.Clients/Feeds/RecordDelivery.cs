@@ -3,6 +3,7 @@ using System.Runtime.CompilerServices;
 using Coterie.Clients.Mapping;
 using Coterie.Clients.Nodes;
 using Coterie.Clients.Requests;
+using Coterie.Model.Time;
 
 namespace Coterie.Clients.Feeds;
 
@@ -140,8 +141,8 @@ internal sealed class RecordDelivery<[DynamicallyAccessedMembers(TypeShape.Membe
 
     private Task BackOffAsync(int failures, CancellationToken stop)
     {
-        var (first, doubled) = (processor.RetryDelay, processor.RetryDelay * (1 << Math.Min(failures, 16)));
-        var delay = TimeSpan.FromTicks(Math.Max(first.Ticks, Math.Min(doubled.Ticks, DelayMax.Ticks)));
-        return Task.Delay(delay, _topology.Environment.Time, stop);
+        var first = processor.RetryDelay;
+        var backoff = new Backoff(first, first > DelayMax ? first : DelayMax);
+        return Task.Delay(backoff.After(failures), _topology.Environment.Time, stop);
     }
 }

@@ -4,6 +4,7 @@ using Coterie.Clients.Cql;
 using Coterie.Clients.Requests;
 using Coterie.Model.Consistency;
 using Coterie.Model.Schema;
+using Coterie.Model.Time;
 using Coterie.Protocol;
 
 namespace Coterie.Clients.Nodes;
@@ -176,7 +177,7 @@ internal sealed class ClusterNode(IPEndPoint address, Topology topology)
         {
             connection?.Dispose();
             Problem = e is OperationCanceledException ? new IOException($"{address} did not answer within {options.ConnectionTimeout.TotalSeconds} s") : e;
-            var ticks = Math.Min(BackOffTicksMax, 1 << Math.Min(_failures++, 8));
+            var ticks = (int)Backoff.Doubled(1, _failures++, BackOffTicksMax);
             _ticksToWait = environment.Random.Next(ticks / 2, ticks + 1);
             if (_failures == 1 && topology.Nodes.Contains(this) && !_isClosed)
             {

@@ -15,7 +15,7 @@ internal sealed class Execution
     private const int ReprepareMax = 16;
 
     private static readonly TimeSpan TimeoutMax = TimeSpan.FromDays(1);
-    private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(50);
+    private static readonly Backoff Backoff = new(TimeSpan.FromMilliseconds(50), TimeSpan.FromMilliseconds(800));
     private static readonly TimeSpan SchemaWaitMax = TimeSpan.FromSeconds(10);
 
     /// <summary>A node recognizes an increment's id for five minutes.</summary>
@@ -214,7 +214,7 @@ internal sealed class Execution
                     .Where(row => Topology.Nodes.Any(node => node.Connection is not null && node.HostId == row.Row.HostId))
                     .DistinctBy(static row => row.Row.SchemaVersion).Count() > 1)
             {
-                await Task.Delay(FirstPause, Time, timeout.Token);
+                await Task.Delay(Backoff.First, Time, timeout.Token);
             }
         }
         catch (Exception e) when (IsLookupFailure(e))
@@ -284,7 +284,7 @@ internal sealed class Execution
     {
         var isRoundOver = Topology.Choose(null, null, Past.Tried) is null;
         var pause = isRoundOver || code == ErrorCode.Overloaded
-            ? FirstPause * (1 << Math.Min(Past.Pauses++, 4)) * (1 + Topology.Environment.Random.NextDouble())
+            ? Backoff.After(Past.Pauses++) * (1 + Topology.Environment.Random.NextDouble())
             : TimeSpan.Zero;
         if (pause >= TimeLeft)
         {
@@ -346,7 +346,7 @@ internal sealed class Execution
                 }
 
                 await Topology.DiscoverAsync().WaitAsync(timeout.Token);
-                await Task.Delay(FirstPause * (1 << Math.Min(tries, 4)), Time, timeout.Token);
+                await Task.Delay(Backoff.After(tries), Time, timeout.Token);
             }
             catch (Exception e) when (IsLookupFailure(e))
             {

@@ -4,6 +4,7 @@ using Coterie.Cluster.Membership;
 using Coterie.Cluster.Metadata.View;
 using Coterie.Model.Metadata;
 using Coterie.Model.Metadata.Ring;
+using Coterie.Model.Time;
 using Coterie.Model.Wire;
 using Microsoft.Extensions.Logging;
 
@@ -161,9 +162,8 @@ internal sealed class MetadataProposer(
     /// <summary>Randomized exponential backoff: competing proposers with equal pauses would preempt each other for ever.</summary>
     private TimeSpan Pause(int failures)
     {
-        var first = distances.Wait(PauseFirst, trips: 1);
-        var most = Math.Min(distances.Wait(PauseMost, trips: 2).Ticks, first.Ticks << Math.Min(failures, 16));
-        return TimeSpan.FromTicks(io.Random.NextInt64(1, most));
+        var backoff = new Backoff(distances.Wait(PauseFirst, trips: 1), distances.Wait(PauseMost, trips: 2));
+        return TimeSpan.FromTicks(io.Random.NextInt64(1, backoff.After(failures).Ticks));
     }
 
     /// <summary>Tracks a change's progress, for the error message if it times out.</summary>

@@ -116,8 +116,7 @@ internal sealed class TransportContext(MessengerParts parts)
     /// <summary>The reconnect backoff after this many failures: exponential, randomized to between half and all of its value.</summary>
     public TimeSpan ReconnectPause(int failures)
     {
-        var doubled = Options.ReconnectPauseMin * Math.Pow(2, Math.Min(failures - 1, 20));
-        var whole = doubled < Options.ReconnectPauseMax ? doubled : Options.ReconnectPauseMax;
+        var whole = new Backoff(Options.ReconnectPauseMin, Options.ReconnectPauseMax).After(failures - 1);
         using (_randomLock.Enter())
         {
             return whole * (0.5 + (0.5 * parts.Random.NextDouble()));

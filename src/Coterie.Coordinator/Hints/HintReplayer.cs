@@ -6,6 +6,7 @@ using Coterie.Model.Keys;
 using Coterie.Model.Messages;
 using Coterie.Model.Metadata;
 using Coterie.Model.Mutations;
+using Coterie.Model.Time;
 using Coterie.Model.Wire;
 using Microsoft.Extensions.Logging;
 
@@ -26,6 +27,7 @@ public sealed class HintReplayer : BackgroundLoop
 
     private static readonly TimeSpan EmptyPause = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan DeferredPause = TimeSpan.FromSeconds(10);
+    private static readonly Backoff Backoff = new(TimeSpan.FromMilliseconds(500), TimeSpan.FromSeconds(5));
 
     private readonly ClusterContext _cluster;
     private readonly HintStore _hints;
@@ -125,12 +127,13 @@ public sealed class HintReplayer : BackgroundLoop
             _running.Remove(target);
             var progress = ProgressOf(target);
             _pace.Spend(progress.SentBytes, Now);
-            progress.Pause = progress.End == ChunkEnd.Troubled ? ReplayPace.PauseAfter(progress.Pause) : TimeSpan.Zero;
+            progress.Failures = progress.End == ChunkEnd.Troubled ? progress.Failures + 1 : 0;
             progress.PausedUntil = Now + progress.End switch
             {
                 ChunkEnd.Empty => EmptyPause,
                 ChunkEnd.Deferred => DeferredPause,
-                _ => progress.Pause,
+                ChunkEnd.Troubled => Backoff.After(progress.Failures - 1),
+                _ => TimeSpan.Zero,
             };
         }
     }
@@ -377,7 +380,8 @@ public sealed class HintReplayer : BackgroundLoop
         /// <summary>The bytes sent of the last chunk.</summary>
         public long SentBytes { get; set; }
 
-        public TimeSpan Pause { get; set; }
+        /// <summary>How many chunks in a row have failed.</summary>
+        public int Failures { get; set; }
 
         public TimeSpan PausedUntil { get; set; }
     }

@@ -235,9 +235,9 @@ internal sealed class PartitionProposer(ClusterContext cluster, Random random)
 
         // The winner needs a round trip to a majority for each of its three phases, so one slow link must not lengthen the pause.
         NodeId[] nearest = [.. ToAsk(voters).OrderBy(cluster.Liveness.RoundTripTo).Take(voters.Majority)];
-        var doubled = cluster.Distances.Wait(PauseFirst, trips: 1, nearest) * (1 << Math.Min(attempt, 10));
+        var first = cluster.Distances.Wait(PauseFirst, trips: 1, nearest);
         var longest = cluster.Distances.Wait(PauseMax, trips: 3, nearest);
-        return Task.Delay((doubled < longest ? doubled : longest) * share, cluster.Time);
+        return Task.Delay(new Backoff(first, longest).After(attempt) * share, cluster.Time);
     }
 
     private TimeSpan FastWait(Voters voters, TimeSpan timeout)

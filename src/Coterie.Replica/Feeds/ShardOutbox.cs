@@ -5,6 +5,7 @@ using Coterie.Model.Feeds;
 using Coterie.Model.Keys;
 using Coterie.Model.Messages;
 using Coterie.Model.Threading;
+using Coterie.Model.Time;
 using Coterie.Model.Wire;
 using Coterie.Storage;
 
@@ -21,8 +22,7 @@ internal sealed class ShardOutbox(Feed feed, int shard, ClusterContext cluster, 
     private const int ScanRowsMax = 4 * FeedOffer.RowsMax;
     private const int ScanBytesMax = 4 * FeedOffer.BytesEnough;
 
-    private static readonly TimeSpan RetryPauseMin = TimeSpan.FromMilliseconds(10);
-    private static readonly TimeSpan RetryPauseMax = TimeSpan.FromMilliseconds(500);
+    private static readonly Backoff Backoff = new(TimeSpan.FromMilliseconds(10), TimeSpan.FromMilliseconds(500));
     private static readonly TimeSpan OfferTimeout = TimeSpan.FromSeconds(3);
 
     private readonly TrackedLock _lock = new();
@@ -103,8 +103,7 @@ internal sealed class ShardOutbox(Feed feed, int shard, ClusterContext cluster, 
             }
             else
             {
-                var pause = RetryPauseMin * (1 << Math.Min(failures++, 8));
-                await Task.Delay(pause < RetryPauseMax ? pause : RetryPauseMax, cluster.Time, Stopping);
+                await Task.Delay(Backoff.After(failures++), cluster.Time, Stopping);
             }
         }
     }
@@ -200,7 +199,7 @@ internal sealed class ShardOutbox(Feed feed, int shard, ClusterContext cluster, 
 
         if (await TryReadAsync(() => Scan(from, room)) is not var (found, next))
         {
-            return RetryPauseMax;
+            return Backoff.Longest;
         }
 
         using (_lock.Enter())

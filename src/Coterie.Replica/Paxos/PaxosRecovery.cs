@@ -1,5 +1,6 @@
 using Coterie.Cluster.Consensus.Partitions;
 using Coterie.Model.Keys;
+using Coterie.Model.Time;
 using Coterie.Replica.Paxos.State;
 using Coterie.Storage;
 
@@ -12,21 +13,20 @@ namespace Coterie.Replica.Paxos;
 /// <param name="lastLoss">The incarnation that this node took when it last lost writes.</param>
 public sealed class PaxosRecovery(PaxosHandler handler, PaxosParts parts, Func<IEnumerable<NodeId>> others, long lastLoss) : BackgroundLoop
 {
-    private static readonly TimeSpan ShortestPause = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan LongestPause = TimeSpan.FromMinutes(1);
+    private static readonly Backoff Backoff = new(TimeSpan.FromSeconds(1), TimeSpan.FromMinutes(1));
 
     /// <summary>Whether conditional writes through this replica still need all other replicas.</summary>
     public bool IsPending => parts.Memory.IsLost && parts.Engine.Format >= StorageAreas.PaxosSince;
 
     protected override async Task RunAsync()
     {
-        for (var pause = ShortestPause; parts.Memory.IsLost;)
+        for (var attempts = 0; parts.Memory.IsLost;)
         {
-            await Task.Delay(pause, parts.Time, Stopping);
+            await Task.Delay(Backoff.After(attempts), parts.Time, Stopping);
             if (parts.Horizons.Incomplete == 0 && parts.Engine.Format >= StorageAreas.PaxosSince)
             {
                 await RecoverOnceAsync();
-                pause = pause < LongestPause ? 2 * pause : LongestPause;
+                attempts++;
             }
         }
     }

@@ -1,5 +1,6 @@
 using System.Net;
 using Coterie.Model.Threading;
+using Coterie.Model.Time;
 
 namespace Coterie.Server.Access;
 
@@ -8,9 +9,8 @@ namespace Coterie.Server.Access;
 internal sealed class LoginThrottle(TimeProvider time)
 {
     private const int AddressesMax = 10_000;
-    private const int DoublingsMax = 5;
 
-    private static readonly TimeSpan Shortest = TimeSpan.FromMilliseconds(250);
+    private static readonly Backoff Backoff = new(TimeSpan.FromMilliseconds(250), TimeSpan.FromSeconds(8));
 
     /// <summary>The longest delay. An attempt that would wait longer is rejected.</summary>
     private static readonly TimeSpan Longest = TimeSpan.FromSeconds(16);
@@ -59,7 +59,7 @@ internal sealed class LoginThrottle(TimeProvider time)
                 }
             }
 
-            var failures = _guessers.TryGetValue(from, out var before) && now - before.Last <= Memory ? Math.Min(before.Failures + 1, DoublingsMax) : 0;
+            var failures = _guessers.TryGetValue(from, out var before) && now - before.Last <= Memory ? before.Failures + 1 : 0;
             if (_guessers.Count < AddressesMax || _guessers.ContainsKey(from))
             {
                 var guesser = new Guesser(failures, now, TimeSpan.Zero);
@@ -73,6 +73,6 @@ internal sealed class LoginThrottle(TimeProvider time)
     /// <param name="Next">The earliest time for its next password check.</param>
     private readonly record struct Guesser(int Failures, TimeSpan Last, TimeSpan Next)
     {
-        public TimeSpan Pause => Shortest * (1 << Failures);
+        public TimeSpan Pause => Backoff.After(Failures);
     }
 }

@@ -1,5 +1,6 @@
 using Coterie.Clients.Cql;
 using Coterie.Model.Ids;
+using Coterie.Model.Time;
 
 namespace Coterie.Tools.Copy;
 
@@ -19,8 +20,7 @@ internal sealed class RowSender(IRowWriter writer, ImportOptions options, CopyTa
     /// <summary>The minimum number of batches that fit in flight, so that the cluster works on some while others are in transit.</summary>
     private const int BatchesInFlight = 16;
 
-    private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(50);
-    private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(5);
+    private static readonly Backoff Backoff = new(TimeSpan.FromMilliseconds(50), TimeSpan.FromSeconds(5));
 
     private readonly InFlightGate _gate = new(options.InFlightMax, InFlightBytesMax);
     private readonly CancellationTokenSource _stopping = new();
@@ -115,7 +115,6 @@ internal sealed class RowSender(IRowWriter writer, ImportOptions options, CopyTa
     /// <summary>Writes the rows, retrying until they succeed, are rejected permanently, or run out of attempts.</summary>
     private async Task WriteAsync(IReadOnlyList<OutgoingRow> rows, long timestamp)
     {
-        var pause = FirstPause;
         for (var attempt = 1; Failure is null; attempt++)
         {
             string problem;
@@ -152,8 +151,7 @@ internal sealed class RowSender(IRowWriter writer, ImportOptions options, CopyTa
                 return;
             }
 
-            await Task.Delay(pause, time, _stopping.Token);
-            pause = pause * 2 < LongestPause ? pause * 2 : LongestPause;
+            await Task.Delay(Backoff.After(attempt - 1), time, _stopping.Token);
         }
     }
 }

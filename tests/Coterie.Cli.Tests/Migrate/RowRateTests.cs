@@ -30,10 +30,6 @@ public sealed class RowRateTests
         Assert.True(Retries.IsTransient(new IOException()));
     }
 
-    [Fact]
-    public void Pauses_grow_up_to_a_limit() => Assert.Equal(
-        [100, 200, 400, 10_000, 10_000], new[] { 0, 1, 2, 7, 1000 }.Select(static failures => (int)Retries.PauseAfter(failures).TotalMilliseconds));
-
     private sealed class Clock : TimeProvider
     {
         public TimeSpan Now { get; set; }

@@ -123,18 +123,6 @@ public sealed class ReplayCoreTests
         Assert.Equal(TimeSpan.FromSeconds(61), pace.NextSendAt);
     }
 
-    [Fact]
-    public void Pauses_grow_to_a_limit()
-    {
-        var pauses = new List<double>();
-        for (var pause = ReplayPace.PauseAfter(TimeSpan.Zero); pauses.Count < 6; pause = ReplayPace.PauseAfter(pause))
-        {
-            pauses.Add(pause.TotalSeconds);
-        }
-
-        Assert.Equal([0.5, 1, 2, 4, 5, 5], pauses);
-    }
-
     /// <summary>Creates hints of ten bytes each, with positions and creation times 1, 2, and so on.</summary>
     private static ReplayHint[] Hints(int count) => [.. Enumerable.Range(1, count).Select(i => new ReplayHint((ulong)i, 10, i, null))];
 

@@ -1,4 +1,5 @@
 using Coterie.Clients.Cql;
+using Coterie.Model.Time;
 
 namespace Coterie.Cli.Migrate.Links;
 
@@ -7,8 +8,7 @@ internal sealed class Retries(TimeProvider time)
 {
     private static readonly TimeSpan MaxWait = TimeSpan.FromMinutes(2);
     private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(60);
-    private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(100);
-    private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(10);
+    private static readonly Backoff Backoff = new(TimeSpan.FromMilliseconds(100), TimeSpan.FromSeconds(10));
 
     private long _count;
 
@@ -43,11 +43,9 @@ internal sealed class Retries(TimeProvider time)
             }
 
             Interlocked.Increment(ref _count);
-            await Task.Delay(PauseAfter(failures), time, cancellationToken);
+            await Task.Delay(Backoff.After(failures), time, cancellationToken);
         }
     }
-
-    public static TimeSpan PauseAfter(int failures) => failures > 10 ? LongestPause : new TimeSpan(Math.Min(LongestPause.Ticks, FirstPause.Ticks << failures));
 
     /// <summary>Whether an error is transient: the server is overloaded, starting, unavailable or slow. Other errors would recur.</summary>
     public static bool IsTransient(Exception exception) =>

@@ -1,4 +1,5 @@
 using Coterie.Host.Admin;
+using Coterie.Model.Time;
 using Coterie.Node;
 using Microsoft.Extensions.Logging;
 
@@ -12,13 +13,12 @@ namespace Coterie.Host.Access;
 internal sealed partial class FirstRole(
     string? file, string? givenName, CoterieNode node, RoleSetting roles, TimeProvider time, ILogger log) : BackgroundLoop
 {
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
-    private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(10);
+    private static readonly Backoff Backoff = new(TimeSpan.FromMilliseconds(100), TimeSpan.FromSeconds(10));
 
     protected override async Task RunAsync()
     {
         var last = "";
-        for (var pause = Pause; file is not null && node.Metadata.Roles.IsEmpty; pause = pause < LongestPause ? 2 * pause : LongestPause)
+        for (var pauses = 0; file is not null && node.Metadata.Roles.IsEmpty; pauses++)
         {
             var problem = node.IsServing ? await TryMakeAsync(file) : "";
             if (problem is null)
@@ -33,7 +33,7 @@ internal sealed partial class FirstRole(
                 last = problem;
             }
 
-            await Task.Delay(pause, time, Stopping);
+            await Task.Delay(Backoff.After(pauses), time, Stopping);
         }
     }
 

@@ -4,6 +4,7 @@ using Coterie.Cql.Plans;
 using Coterie.Dynamo;
 using Coterie.Dynamo.Tables;
 using Coterie.Model.Mutations;
+using Coterie.Model.Time;
 using Coterie.Protocol;
 using Coterie.Server.Dynamo.Execution;
 using Coterie.Server.Dynamo.Transactions;
@@ -16,8 +17,7 @@ namespace Coterie.Server.Cql.Execution;
 /// after the one that it waits for.</summary>
 internal sealed class LeaderBatches(ExecutionServices services, ItemParts items)
 {
-    private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(1);
-    private static readonly TimeSpan PauseMax = TimeSpan.FromMilliseconds(32);
+    private static readonly Backoff Backoff = new(TimeSpan.FromMilliseconds(1), TimeSpan.FromMilliseconds(32));
 
     /// <returns>
     /// Null on success, and Unavailable if replicas were missing before the commit. A timeout has the type <c>Batch</c> if the batch
@@ -122,7 +122,7 @@ internal sealed class LeaderBatches(ExecutionServices services, ItemParts items)
     /// <summary>Takes a partition's write intent, waiting until the batch that holds it is decided or overdue. Returns false on timeout.</summary>
     private async Task<bool> WaitForAsync(Part part, Func<bool> hasTime)
     {
-        for (var pause = FirstPause; hasTime(); pause = pause < PauseMax ? 2 * pause : pause)
+        for (var attempts = 0; hasTime(); attempts++)
         {
             var holder = await items.Partitions.TakeAsync(part.Partition, part.Intent);
             if (holder.Attempt == part.Intent.Attempt)
@@ -130,7 +130,9 @@ internal sealed class LeaderBatches(ExecutionServices services, ItemParts items)
                 return true;
             }
 
-            await (await OutcomeAsync(holder) is { } hasCommitted ? items.Partitions.ReleaseAsync(part.Partition, holder.Attempt, hasCommitted) : Task.Delay(pause, services.Time, services.Stopping));
+            await (await OutcomeAsync(holder) is { } hasCommitted
+                ? items.Partitions.ReleaseAsync(part.Partition, holder.Attempt, hasCommitted)
+                : Task.Delay(Backoff.After(attempts), services.Time, services.Stopping));
         }
 
         return false;

@@ -1,6 +1,7 @@
 using Coterie.Dynamo;
 using Coterie.Dynamo.Tables;
 using Coterie.Model.Items;
+using Coterie.Model.Time;
 using Coterie.Server.Dynamo.Items;
 using Coterie.Server.Services;
 
@@ -17,7 +18,7 @@ internal sealed class ItemIntents(ExecutionServices services, ItemTables tables,
 
     public const int TokenSeconds = 10 * 60;
 
-    private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(1);
+    private static readonly Backoff Backoff = new(TimeSpan.FromMilliseconds(2), TimeSpan.MaxValue);
 
     /// <summary>Resolves a row's write intent if its transaction is decided or overdue. Returns false if it is in progress.</summary>
     public async Task<bool> TryClearAsync(DynamoTable table, ItemRow row)
@@ -45,7 +46,7 @@ internal sealed class ItemIntents(ExecutionServices services, ItemTables tables,
     /// takes effect at the moment when it first had intents on all its items, so the stored item may already be out of date.</summary>
     public async Task<Item?> ResolveAsync(DynamoTable table, ItemRow row)
     {
-        var (began, pause, records) = (services.Time.GetTimestamp(), FirstPause, await tables.RecordsOfAsync(table.Keyspace.Name));
+        var (began, pauses, records) = (services.Time.GetTimestamp(), 0, await tables.RecordsOfAsync(table.Keyspace.Name));
         while (row.Stored.Intent is { } intent)
         {
             var (record, waited) = (await FindAsync(records, intent.Transaction, intent.Attempt), services.Time.GetElapsedTime(began));
@@ -69,7 +70,7 @@ internal sealed class ItemIntents(ExecutionServices services, ItemTables tables,
             }
             else
             {
-                await Task.Delay(pause *= 2, services.Time, services.Stopping);
+                await Task.Delay(Backoff.After(pauses++), services.Time, services.Stopping);
             }
 
             if (waited > services.Timeouts.Write + services.Timeouts.Read)
