@@ -1,3 +1,5 @@
+using Coterie.Model.Time;
+
 namespace Coterie.S3;
 
 /// <summary>Limits the rate of uploads. Each reserves one piece at a time, so a small object never waits for a whole file.</summary>
@@ -9,19 +11,12 @@ internal sealed class UploadRate(long bytesPerSecond, TimeProvider time)
     private static readonly TimeSpan Burst = TimeSpan.FromMilliseconds(20);
 
     private readonly long _started = time.GetTimestamp();
-    private long _reservedUntilTicks;
+    private readonly RateLimiter _ticks = new(Burst.Ticks);
 
     public Task WaitAsync(int bytes, CancellationToken cancellationToken)
     {
-        var now = time.GetElapsedTime(_started).Ticks;
-        long before, after;
-        do
-        {
-            before = Volatile.Read(ref _reservedUntilTicks);
-            after = Math.Max(before, now - Burst.Ticks) + (bytes * TimeSpan.TicksPerSecond / bytesPerSecond);
-        }
-        while (Interlocked.CompareExchange(ref _reservedUntilTicks, after, before) != before);
-
-        return Task.Delay(TimeSpan.FromTicks(Math.Max(0, after - now)), time, cancellationToken);
+        var length = bytes * TimeSpan.TicksPerSecond / bytesPerSecond;
+        var untilEnd = _ticks.Reserve(time.GetElapsedTime(_started).Ticks, length) + length;
+        return Task.Delay(TimeSpan.FromTicks(Math.Max(0, untilEnd)), time, cancellationToken);
     }
 }

@@ -33,8 +33,10 @@ public sealed class HintReplayer : BackgroundLoop
     private readonly HintStore _hints;
     private readonly ILogger _logger;
     private readonly TableIndex _tables;
-    private readonly ReplayPace _pace;
     private readonly long _begun;
+
+    // One byte rate for all replicas, in ticks. It allows no burst, because the limit exists to prevent bursts.
+    private readonly RateLimiter _rate = new();
 
     // Used only by the loop. A running chunk has its target's progress to itself.
     private readonly Dictionary<NodeId, Progress> _progress = [];
@@ -47,7 +49,6 @@ public sealed class HintReplayer : BackgroundLoop
         _hints = hints;
         _logger = logger;
         _tables = new TableIndex(cluster.Metadata, alsoDropped: true);
-        _pace = new ReplayPace(hints.Options.BytesPerSecond);
         _begun = cluster.Time.GetTimestamp();
         _hints.ReplayNeeded += Signal;
         cluster.Liveness.Changed += OnLiveness;
@@ -99,7 +100,7 @@ public sealed class HintReplayer : BackgroundLoop
         foreach (var target in TargetsRoundRobin().Where(target => !_running.ContainsKey(target)))
         {
             var progress = ProgressOf(target);
-            var pause = (progress.PausedUntil > _pace.NextSendAt ? progress.PausedUntil : _pace.NextSendAt) - Now;
+            var pause = TimeSpan.FromTicks(Math.Max(progress.PausedUntil.Ticks, _rate.FreeAt)) - Now;
             if (pause > TimeSpan.Zero)
             {
                 wait = wait < pause ? wait : pause;
@@ -126,7 +127,8 @@ public sealed class HintReplayer : BackgroundLoop
         {
             _running.Remove(target);
             var progress = ProgressOf(target);
-            _pace.Spend(progress.SentBytes, Now);
+            var length = TimeSpan.FromSeconds((double)progress.SentBytes / _hints.Options.BytesPerSecond);
+            _rate.Reserve(Now.Ticks, length.Ticks);
             progress.Failures = progress.End == ChunkEnd.Troubled ? progress.Failures + 1 : 0;
             progress.PausedUntil = Now + progress.End switch
             {

@@ -5,7 +5,6 @@ using Coterie.Server.Cql.Events;
 using Coterie.Server.Cql.Execution;
 using Coterie.Server.Cql.Prepared;
 using Coterie.Server.Cql.SystemTables;
-using Coterie.Server.Cql.Tracing;
 using Coterie.Server.Feeds;
 
 namespace Coterie.Node.Runtime;
@@ -66,7 +65,7 @@ internal sealed class CqlFrontend : IAsyncDisposable
         IRequestDispatcher dispatcher = new RequestDispatcher(execution, Dynamo.Batches);
         if (node.Parts.Traces is { PerSecond: > 0 and var perSecond })
         {
-            dispatcher = new TraceSampler(dispatcher, replica.Traces.Log, new TraceRate(node.Time.TimestampFrequency, perSecond));
+            dispatcher = new TraceSampler(dispatcher, replica.Traces.Log, node.Time.TimestampFrequency / perSecond);
         }
 
         var connections = new ConnectionServices(

@@ -1,12 +1,13 @@
+using Coterie.Model.Time;
+
 namespace Coterie.Tools.Copy;
 
 /// <summary>Limits the rows per second that are copied, across all callers.</summary>
 /// <param name="rowsPerSecond">Null for no limit.</param>
 public sealed class RowRate(double? rowsPerSecond, TimeProvider time)
 {
-    private readonly Lock _gate = new();
     private readonly long _start = time.GetTimestamp();
-    private TimeSpan _next;
+    private readonly RateLimiter _ticks = new();
 
     public Task WaitAsync(int rows, CancellationToken cancellationToken) =>
         Reserve(rows) is var pause && pause > TimeSpan.Zero ? Task.Delay(pause, time, cancellationToken) : Task.CompletedTask;
@@ -19,12 +20,7 @@ public sealed class RowRate(double? rowsPerSecond, TimeProvider time)
             return TimeSpan.Zero;
         }
 
-        lock (_gate)
-        {
-            var now = time.GetElapsedTime(_start);
-            var begin = _next > now ? _next : now;
-            _next = begin + TimeSpan.FromSeconds(rows / rate);
-            return begin - now;
-        }
+        var length = TimeSpan.FromSeconds(rows / rate);
+        return TimeSpan.FromTicks(_ticks.Reserve(time.GetElapsedTime(_start).Ticks, length.Ticks));
     }
 }

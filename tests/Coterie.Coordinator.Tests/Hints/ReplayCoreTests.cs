@@ -111,18 +111,6 @@ public sealed class ReplayCoreTests
         }
     }
 
-    [Fact]
-    public void The_rate_limit_covers_all_bytes_and_idle_time_earns_no_credit()
-    {
-        var pace = new ReplayPace(1_000);
-        pace.Spend(500, TimeSpan.FromSeconds(10));
-        Assert.Equal(TimeSpan.FromSeconds(10.5), pace.NextSendAt);
-        pace.Spend(1_000, TimeSpan.FromSeconds(10.1));
-        Assert.Equal(TimeSpan.FromSeconds(11.5), pace.NextSendAt);
-        pace.Spend(1_000, TimeSpan.FromSeconds(60));
-        Assert.Equal(TimeSpan.FromSeconds(61), pace.NextSendAt);
-    }
-
     /// <summary>Creates hints of ten bytes each, with positions and creation times 1, 2, and so on.</summary>
     private static ReplayHint[] Hints(int count) => [.. Enumerable.Range(1, count).Select(i => new ReplayHint((ulong)i, 10, i, null))];
 

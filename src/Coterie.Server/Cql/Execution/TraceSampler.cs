@@ -1,3 +1,4 @@
+using Coterie.Model.Time;
 using Coterie.Protocol;
 using Coterie.Server.Cql.Connections;
 using Coterie.Server.Cql.Tracing;
@@ -5,14 +6,17 @@ using Coterie.Server.Cql.Tracing;
 namespace Coterie.Server.Cql.Execution;
 
 /// <summary>
-/// Samples requests for tracing at the rate that <see cref="TraceRate"/> allows, regardless of load. It wraps the dispatcher only if there
-/// is a trace listener.
+/// Samples requests for tracing at even intervals, regardless of load. It wraps the dispatcher only if there is a trace listener.
 /// </summary>
-internal sealed class TraceSampler(IRequestDispatcher dispatcher, TraceLog log, TraceRate rate) : IRequestDispatcher
+/// <param name="interval">The least time between two samples, in the units of <see cref="TimeProvider.GetTimestamp"/>.</param>
+internal sealed class TraceSampler(IRequestDispatcher dispatcher, TraceLog log, long interval) : IRequestDispatcher
 {
+    private readonly RateLimiter _samples = new();
+
     public ValueTask AnswerAsync(ClientRequest request)
     {
-        if (request.Header.Opcode is Opcode.Query or Opcode.Execute or Opcode.Batch && rate.Take(request.ArrivedAt))
+        if (request.Header.Opcode is Opcode.Query or Opcode.Execute or Opcode.Batch
+            && _samples.TryReserve(request.ArrivedAt, interval, delayMax: 0, out _))
         {
             request.BeginTrace(log, isAskedFor: false);
         }
