@@ -1,7 +1,6 @@
 using System.Text.Json.Serialization.Metadata;
 using Coterie.Host.Admin;
 using Coterie.Model.Messages;
-using Coterie.Model.Threading;
 using Coterie.Node;
 
 namespace Coterie.Host.Backups;
@@ -9,13 +8,8 @@ namespace Coterie.Host.Backups;
 /// <summary>The long jobs that operators have started at this node. Only one runs at a time: two would slow each other down.</summary>
 internal sealed class RunList(CoterieNode node) : IAsyncDisposable
 {
-    private const int RememberedMax = 32;
-
     private readonly CancellationTokenSource _stopping = new();
-    private readonly TrackedLock _lock = new();
-
-    // Oldest first.
-    private readonly List<(string Id, Func<AdminAnswer> Progress, Task Running)> _runs = [];
+    private readonly JobList<Run> _runs = new(runningMax: 1, static run => run.Running.IsCompleted);
 
     public static AdminAnswer NotServing { get; } = AdminAnswer.Text(503, "not ready: this node is not serving");
 
@@ -24,51 +18,34 @@ internal sealed class RunList(CoterieNode node) : IAsyncDisposable
     /// <summary>Starts a job on the thread pool, and answers with its id.</summary>
     public AdminAnswer Begin(Func<AdminAnswer> progress, Func<CancellationToken, Task> run)
     {
-        using (_lock.Enter())
+        if (!node.IsServing || _stopping.IsCancellationRequested)
         {
-            if (!node.IsServing || _stopping.IsCancellationRequested)
-            {
-                return NotServing;
-            }
-
-            if (_runs.Exists(static one => !one.Running.IsCompleted))
-            {
-                return AdminAnswer.Text(409, "a backup, verification, restore, import or export runs on this node: try another, or later");
-            }
-
-            if (_runs.Count == RememberedMax)
-            {
-                _runs.RemoveAt(0);
-            }
-
-            var id = Guid.NewGuid().ToString("N");
-            _runs.Add((id, progress, Task.Run(() => run(_stopping.Token))));
-            return Json(new RunBegun(id), BackupJson.Default.RunBegun);
-        }
-    }
-
-    public AdminAnswer Follow(string id)
-    {
-        Func<AdminAnswer>? progress;
-        using (_lock.Enter())
-        {
-            progress = _runs.Find(one => one.Id == id).Progress;
+            return NotServing;
         }
 
-        return progress?.Invoke() ?? AdminAnswer.Text(404, "no such run: this node has restarted since, or it was too long ago");
+        return _runs.Begin(Start) switch
+        {
+            { Id: { } id } => Json(new RunBegun(id), BackupJson.Default.RunBegun),
+            { IsBusy: true } =>
+                AdminAnswer.Text(409, "a backup, verification, restore, import or export runs on this node: try another, or later"),
+            _ => NotServing,
+        };
+
+        // The second check is under the list's lock, so that DisposeAsync sees every job that starts.
+        Run? Start() => _stopping.IsCancellationRequested ? null : new Run(progress, Task.Run(() => run(_stopping.Token)));
     }
+
+    public AdminAnswer Follow(string id) =>
+        _runs.Find(id)?.Progress() ?? AdminAnswer.Text(404, "no such run: this node has restarted since, or it was too long ago");
 
     /// <summary>Cancels the running job, and waits for it.</summary>
     public async ValueTask DisposeAsync()
     {
         await _stopping.CancelAsync();
-        Task[] running;
-        using (_lock.Enter())
-        {
-            running = [.. _runs.Select(static run => run.Running)];
-        }
-
+        var running = _runs.ToList().Select(static run => run.Running);
         await Task.WhenAll(running).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         _stopping.Dispose();
     }
+
+    private sealed record Run(Func<AdminAnswer> Progress, Task Running);
 }

@@ -1,7 +1,6 @@
 using System.Text.Json;
 using Coterie.Model.Messages;
 using Coterie.Model.Metadata;
-using Coterie.Model.Threading;
 using Coterie.Repair;
 
 namespace Coterie.Host.Admin;
@@ -12,12 +11,7 @@ internal sealed class RepairJobs(Func<RepairService?> service, Func<ClusterMetad
     /// <summary>The limit on concurrent repairs. Each repair reads at full speed, so additional repairs would only slow the others down.</summary>
     public const int RunsMax = 2;
 
-    public const int RememberedMax = 32;
-
-    private readonly TrackedLock _lock = new();
-
-    // The most recent repair runs, oldest first.
-    private readonly List<(string Id, RepairRun Run)> _runs = [];
+    private readonly JobList<RepairRun> _runs = new(RunsMax, static run => run.IsDone);
 
     public AdminAnswer Begin(ReadOnlyMemory<byte> body)
     {
@@ -47,18 +41,9 @@ internal sealed class RepairJobs(Func<RepairService?> service, Func<ClusterMetad
             : Begin(repair, request);
     }
 
-    public AdminAnswer Follow(string id)
-    {
-        RepairRun? run;
-        using (_lock.Enter())
-        {
-            run = _runs.Find(one => one.Id == id).Run;
-        }
-
-        return run is null
-            ? AdminAnswer.Text(404, "no such repair: this node has restarted since, or it was too long ago")
-            : new AdminAnswer(200, AdminAnswer.Json, JsonSerializer.Serialize(Describe(id, run), RepairJson.Default.RepairProgress));
-    }
+    public AdminAnswer Follow(string id) => _runs.Find(id) is { } run
+        ? new AdminAnswer(200, AdminAnswer.Json, JsonSerializer.Serialize(Describe(id, run), RepairJson.Default.RepairProgress))
+        : AdminAnswer.Text(404, "no such repair: this node has restarted since, or it was too long ago");
 
     /// <summary>Returns an error message if the named keyspace or table does not exist; otherwise null.</summary>
     internal static string? Unknown(RepairRequest request, ClusterMetadata metadata) =>
@@ -98,28 +83,12 @@ internal sealed class RepairJobs(Func<RepairService?> service, Func<ClusterMetad
 
     private AdminAnswer Begin(RepairService repair, RepairRequest request)
     {
-        var id = Guid.NewGuid().ToString("N");
         var run = new RepairRun(request.Keyspace, request.Table, request.DryRun);
-        using (_lock.Enter())
+        return _runs.Begin(() => repair.Begin(run) ? run : null) switch
         {
-            if (_runs.Count(static one => !one.Run.IsDone) >= RunsMax)
-            {
-                return AdminAnswer.Text(429, $"{RunsMax} repairs are under way on this node; try again when one has finished");
-            }
-
-            if (_runs.Count == RememberedMax)
-            {
-                _runs.RemoveAt(_runs.FindIndex(static one => one.Run.IsDone));
-            }
-
-            if (!repair.Begin(run))
-            {
-                return AdminAnswer.Text(503, "this node is stopping");
-            }
-
-            _runs.Add((id, run));
-        }
-
-        return new AdminAnswer(202, AdminAnswer.Json, JsonSerializer.Serialize(new RepairBegun(id), RepairJson.Default.RepairBegun));
+            { Id: { } id } => new(202, AdminAnswer.Json, JsonSerializer.Serialize(new RepairBegun(id), RepairJson.Default.RepairBegun)),
+            { IsBusy: true } => AdminAnswer.Text(429, $"{RunsMax} repairs are under way on this node; try again when one has finished"),
+            _ => AdminAnswer.Text(503, "this node is stopping"),
+        };
     }
 }
