@@ -8,9 +8,7 @@ namespace Coterie.Cli.Backups;
 /// <summary>Starts an operation on a node and polls until the operation ends. The node counts as down only after several unanswered polls in a row.</summary>
 internal sealed class RemoteOperation(AdminClient client, IPEndPoint contact)
 {
-    private const int MissedPollsMax = 5;
-
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
+    private static readonly JobPoller Poller = new(TimeSpan.FromMilliseconds(100), retriesRefusals: false, TimeProvider.System);
 
     /// <summary>Starts the operation on the node.</summary>
     /// <returns>The id to poll with, or null if the node refused; the reason has then been printed.</returns>
@@ -39,27 +37,7 @@ internal sealed class RemoteOperation(AdminClient client, IPEndPoint contact)
 
     /// <param name="cancellationToken">Stops the polling, but not the operation.</param>
     /// <exception cref="IOException">The node has stopped responding.</exception>
-    public async Task<T> FollowAsync<T>(string path, JsonTypeInfo<T> type, Func<T, bool> isDone, Action<T> onProgress, CancellationToken cancellationToken)
-    {
-        var silences = 0;
-        while (true)
-        {
-            try
-            {
-                var progress = await client.GetAsync(contact, path, type, cancellationToken);
-                silences = 0;
-                onProgress(progress);
-                if (isDone(progress))
-                {
-                    return progress;
-                }
-            }
-            catch (IOException exception) when (exception is not AdminRefusedException && ++silences < MissedPollsMax)
-            {
-                // Retry at the next poll.
-            }
-
-            await Task.Delay(Pause, TimeProvider.System, cancellationToken);
-        }
-    }
+    public Task<T> FollowAsync<T>(
+        string path, JsonTypeInfo<T> type, Func<T, bool> isDone, Action<T> onProgress, CancellationToken cancellationToken) =>
+        Poller.FollowAsync(() => client.GetAsync(contact, path, type, cancellationToken), isDone, onProgress, cancellationToken);
 }

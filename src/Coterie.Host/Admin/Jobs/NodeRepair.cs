@@ -3,8 +3,8 @@ namespace Coterie.Host.Admin;
 /// <summary>Starts a repair on one node and polls until the repair ends. The node counts as down only after several unanswered polls.</summary>
 public sealed class NodeRepair(AdminClient client, TimeProvider time)
 {
-    private const int FailedPollsMax = 5;
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(200);
+    // Refusals are retried, because a node that relays a poll reports an unanswered one with an error status.
+    private readonly JobPoller _poller = new(TimeSpan.FromMilliseconds(200), retriesRefusals: true, time);
 
     /// <param name="request">What to compare.</param>
     /// <param name="progress">Called with null when the repair has started, and then with each progress report.</param>
@@ -14,31 +14,9 @@ public sealed class NodeRepair(AdminClient client, TimeProvider time)
     {
         var begun = await client.PostAsync(node, "/repair", request, RepairJson.Default.RepairRequest, RepairJson.Default.RepairBegun, cancellationToken);
         progress(null);
-        while (true)
-        {
-            var now = await FollowAsync(node, begun.Id, cancellationToken);
-            progress(now);
-            if (now.Done)
-            {
-                return;
-            }
+        await _poller.FollowAsync(PollAsync, static now => now.Done, progress, cancellationToken);
 
-            await Task.Delay(Pause, time, cancellationToken);
-        }
-    }
-
-    private async Task<RepairProgress> FollowAsync(AdminTarget node, string id, CancellationToken cancellationToken)
-    {
-        for (var silences = 1; ; silences++)
-        {
-            try
-            {
-                return await client.GetAsync(node, $"/repair/{id}", RepairJson.Default.RepairProgress, cancellationToken);
-            }
-            catch (IOException) when (silences < FailedPollsMax)
-            {
-                await Task.Delay(Pause, time, cancellationToken);
-            }
-        }
+        Task<RepairProgress> PollAsync() =>
+            client.GetAsync(node, $"/repair/{begun.Id}", RepairJson.Default.RepairProgress, cancellationToken);
     }
 }
