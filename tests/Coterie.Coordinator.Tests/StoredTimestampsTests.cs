@@ -74,6 +74,22 @@ public sealed class StoredTimestampsTests
         Assert.Equal([RowKey(1), RowKey(2)], Assert.Single(read.Partitions).Rows.Select(static row => row.EntryKey.ToArray()));
     }
 
+    [Theory]
+    [InlineData(false, 5, 99)]
+    [InlineData(false, 100, 100)]
+    [InlineData(true, 5, DeletedAt)]
+    [InlineData(true, 30, 30)]
+    public async Task A_write_must_exceed_its_own_timestamp_and_the_stored_one(bool isBoundFarAhead, long own, long expected)
+    {
+        await _cluster.WriteAsync(ConsistencyLevel.All, "a", (RowKey(3), Deletion(DeletedAt)));
+        var write = _cluster.Request(ConsistencyLevel.All, "a", (Header, Deletion(own)));
+        var bound = new WriteTimestamp(isBoundFarAhead ? _cluster.Time.Microseconds() + TimeSpan.MicrosecondsPerHour : 99);
+
+        var found = await new StoredTimestamps(_cluster.Reads, _cluster.Time).ToExceedAsync(write, bound, new WriteTimestamp(own));
+
+        Assert.Equal(expected, found?.Microseconds);
+    }
+
     private async Task<long?> NewestInPartitionAsync()
     {
         var write = _cluster.Request(ConsistencyLevel.All, "a", (Header, Deletion(1)));

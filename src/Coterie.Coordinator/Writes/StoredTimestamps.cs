@@ -19,6 +19,19 @@ public sealed class StoredTimestamps(IReadCoordinator reads, TimeProvider time)
     /// <param name="areByServer">Whether nodes assign the timestamps of later writes. If clients do, any future timestamp would hide their writes.</param>
     public bool IsFarAhead(WriteTimestamp timestamp, bool areByServer = true) => timestamp.Microseconds > time.Microseconds() + (areByServer ? HarmlessLead : 0);
 
+    /// <summary>The timestamp above which a write must be repeated. Null if the rows were needed and cannot be read.</summary>
+    /// <param name="bound">The upper bound that the replicas reported.</param>
+    /// <param name="own">The timestamp with which the write was sent.</param>
+    public async Task<WriteTimestamp?> ToExceedAsync(WriteRequest write, WriteTimestamp bound, WriteTimestamp own)
+    {
+        var stored = !IsFarAhead(bound) ? bound
+            : write.IsIncrement ? own
+            : await NewestUnderAsync(write, bound);
+
+        // A stored timestamp that equals the write's may belong to an earlier write, so the write always moves above its own.
+        return stored is { } newest ? NewestTimestamp.Later(newest, own) : null;
+    }
+
     /// <summary>The newest timestamp in the rows that a write overwrites, capped at the bound. Null if the rows cannot be read.</summary>
     public async Task<WriteTimestamp?> NewestUnderAsync(WriteRequest write, WriteTimestamp bound)
     {

@@ -2,7 +2,6 @@ using System.Runtime.CompilerServices;
 using Coterie.Coordinator;
 using Coterie.Coordinator.Writes;
 using Coterie.Model.Consistency;
-using Coterie.Model.Reads;
 using Coterie.Model.Time;
 using Coterie.Protocol;
 using Coterie.Server.Cql.Connections;
@@ -102,17 +101,14 @@ internal sealed class MutationSender(CqlServices services)
         var newest = new List<WriteTimestamp?>(writes.Length);
         foreach (var some in writes.Chunk(ReadsAtOnce))
         {
-            newest.AddRange(stored.IsFarAhead(bound)
-                ? await Task.WhenAll(some.Select(async write => write.IsIncrement ? stamp : await stored.NewestUnderAsync(write, bound)))
-                : some.Select(_ => (WriteTimestamp?)bound));
+            newest.AddRange(await Task.WhenAll(some.Select(write => stored.ToExceedAsync(write, bound, stamp))));
             if (newest.TakeLast(some.Length).Contains(null))
             {
                 return false;
             }
         }
 
-        // A stored timestamp that equals this request's may belong to an earlier write, so the request always moves above its own.
-        var overwritten = newest.ConvertAll(one => NewestTimestamp.Later(one!.Value, stamp));
+        var overwritten = newest.ConvertAll(static one => one!.Value);
         var common = overwritten.Where(one => !stored.IsFarAhead(one)).Append(stamp).Max();
         for (var i = 0; i < writes.Length; i++)
         {

@@ -103,16 +103,20 @@ internal sealed class ItemRows(ExecutionServices services)
 
         // A throttling error guarantees that nothing was written, but in a leaderless table some replicas may have the write.
         Check((table.Mode == TableMode.Eventual && written.Outcome.Result == RequestResult.Overloaded ? written.AsPossiblyApplied : written).Outcome);
-        if (written.NewerStamp is not { } bound || !new StoredTimestamps(services.Coordinators.Reads, services.Time).IsFarAhead(bound))
+        if (written.NewerStamp is not { } bound)
         {
-            return written.NewerStamp;
+            return null;
         }
 
-        var newest = await new StoredTimestamps(services.Coordinators.Reads, services.Time).NewestUnderAsync(request, bound);
-        Check(newest is null ? written.Outcome with { Result = RequestResult.Timeout } : written.Outcome);
+        var stored = new StoredTimestamps(services.Coordinators.Reads, services.Time);
+        if (!stored.IsFarAhead(bound))
+        {
+            return bound;
+        }
 
-        // A stored timestamp that equals this write's may belong to an earlier write, so the write always moves above its own.
-        return NewestTimestamp.Later(newest!.Value, NewestTimestamp.OfMutation(mutation.Span));
+        var newest = await stored.ToExceedAsync(request, bound, NewestTimestamp.OfMutation(mutation.Span));
+        Check(newest is null ? written.Outcome with { Result = RequestResult.Timeout } : written.Outcome);
+        return newest;
     }
 
     public Task AddEntriesAsync(DynamoTable table, IEnumerable<RowKey> entries) => Task.WhenAll(entries.Select(entry => WriteEntryAsync(table, entry, isRemoved: false)));
