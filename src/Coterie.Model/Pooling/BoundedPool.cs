@@ -13,6 +13,9 @@ public sealed class BoundedPool<T>(int capacity, Func<T> create)
     private readonly TrackedLock _lock = new();
     private readonly Stack<T> _kept = new();
 
+    /// <summary>How many objects are kept. It is read without the lock, so it may be out of date at once.</summary>
+    public int Count => _kept.Count;
+
     public T Rent()
     {
         using (_lock.Enter())

@@ -1,5 +1,4 @@
 using Coterie.Model.Pooling;
-using Coterie.Model.Threading;
 
 namespace Coterie.Server.Cql.Connections;
 
@@ -11,53 +10,28 @@ internal sealed class RequestPool
     /// <summary>Further requests are kept without their response buffers, which can take 128 KiB.</summary>
     private const int KeptWholeMax = 2_048;
 
-    private readonly TrackedLock _gate = new();
-    private readonly Stack<ClientRequest> _free = [];
+    private readonly BoundedPool<ClientRequest> _free;
 
     public RequestPool(RequestBudget budget)
     {
         Budget = budget;
-        HeapRoom.ReleaseWhenShort(this, Clear);
+        _free = new BoundedPool<ClientRequest>(KeptMax, () => new ClientRequest(this));
+        HeapRoom.ReleaseWhenShort(this, _free.Clear);
     }
 
     public RequestBudget Budget { get; }
 
-    public ClientRequest Rent()
-    {
-        using (_gate.Enter())
-        {
-            if (_free.TryPop(out var request))
-            {
-                return request;
-            }
-        }
-
-        return new ClientRequest(this);
-    }
+    public ClientRequest Rent() => _free.Rent();
 
     public void Return(ClientRequest request, long charged)
     {
         Budget.Return(charged);
-        using (_gate.Enter())
+        if (_free.Count >= KeptWholeMax)
         {
-            if (_free.Count >= KeptWholeMax)
-            {
-                request.Response.Release();
-                request.Rows.Release();
-            }
-
-            if (_free.Count < KeptMax)
-            {
-                _free.Push(request);
-            }
+            request.Response.Release();
+            request.Rows.Release();
         }
-    }
 
-    private void Clear()
-    {
-        using (_gate.Enter())
-        {
-            _free.Clear();
-        }
+        _free.Return(request);
     }
 }
