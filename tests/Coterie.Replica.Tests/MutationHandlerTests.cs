@@ -60,15 +60,13 @@ public sealed class MutationHandlerTests
     }
 
     [Fact]
-    public void Expired_work_is_not_done()
+    public void An_expired_read_is_not_done()
     {
         _replica.Time.Advance(TimeSpan.FromSeconds(1));
         var passed = _replica.Time.GetTimestamp() - 1;
-        Assert.Equal(ReplyStatus.Overloaded, _replica.Mutate(ReplicaFixture.Mutation("a", (RowKey(1), Value(10, "x"))), passed));
         var read = ReplicaFixture.Request(ReplicaFixture.Single("a", RowSlice.All), ReadRequestHead.Data);
         Assert.Equal(ReplyStatus.Overloaded, _replica.ReadRaw(read, passed).Status);
-        Assert.Equal(2, _replica.Counters.Expired.Value);
-        Assert.Empty(_replica.Read(ReplicaFixture.Single("a", RowSlice.All)).Partitions);
+        Assert.Equal(1, _replica.Counters.Expired.Value);
     }
 
     [Fact]

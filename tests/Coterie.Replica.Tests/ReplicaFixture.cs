@@ -190,10 +190,10 @@ internal sealed class ReplicaFixture : IMetadataView, IReplyChannel, IStorageWri
     }
 
     /// <summary>Returns the reply status, or null if there is no reply yet.</summary>
-    public ReplyStatus? Mutate(byte[] body, long? deadline = null, Verb verb = Verb.Mutate)
+    public ReplyStatus? Mutate(byte[] body, Verb verb = Verb.Mutate)
     {
         _reply = null;
-        _mutations.Handle(new Request(Peer, verb, body, deadline ?? long.MaxValue, new ReplyTo(this, ++_requests)));
+        _mutations.Handle(new Request(Peer, verb, body, long.MaxValue, new ReplyTo(this, ++_requests)));
         return _reply?.Status;
     }
 

@@ -25,7 +25,6 @@ public sealed class MutationHandler : IRequestHandler
     private readonly LiveTables _tables;
     private readonly HorizonIndex _horizons;
     private readonly ClockStamps _stamps;
-    private readonly TimeProvider _time;
     private readonly ReplicaCounters _counters;
     private readonly ILogger _logger;
     private readonly BoundedPool<PendingMutation> _pool;
@@ -33,7 +32,7 @@ public sealed class MutationHandler : IRequestHandler
 
     public MutationHandler(ReplicaContext replica, IStorageWriter writer, ClockStamps stamps, ILogger<MutationHandler> logger)
     {
-        (_tables, _horizons, _outliers, _counters, _time) = replica;
+        (_tables, _horizons, _outliers, _counters, _) = replica;
         _writer = writer;
         _stamps = stamps;
         _logger = logger;
@@ -45,12 +44,7 @@ public sealed class MutationHandler : IRequestHandler
 
     public void Handle(in Request request)
     {
-        if (_time.GetTimestamp() > request.Deadline)
-        {
-            _counters.Expired.Increment();
-            request.Reply.Send(ReplyStatus.Overloaded, []);
-        }
-        else if (!IsValid(request, out var body))
+        if (!IsValid(request, out var body))
         {
             _counters.Malformed.Increment();
             request.Reply.Send(ReplyStatus.Failed, []);

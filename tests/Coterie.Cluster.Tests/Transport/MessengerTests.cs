@@ -162,6 +162,21 @@ public sealed class MessengerTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task An_expired_local_request_does_not_reach_its_handler()
+    {
+        var isHandled = false;
+        _handleMutate = (in Request _) => isHandled = true;
+        var waiter = new Waiter();
+
+        _one.Messenger.Send(_one.Id, Verb.Mutate, "x"u8, TimeSpan.Zero, waiter, 0);
+        _time.Advance(Second);
+
+        Assert.Equal(ReplyStatus.Timeout, (await waiter.ReplyAsync()).Status);
+        Assert.False(isHandled);
+        Assert.Equal(1, _one.Messenger.Counters.Expired.Value);
+    }
+
+    [Fact]
     public async Task A_lost_connection_fails_all_requests_in_flight_and_the_next_request_reconnects()
     {
         var arrived = new CountdownEvent(3);
