@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Builds the C# examples of README.md, docs/guide/{dotnet,events}.md and the console from the packages, and runs them against 127.0.91.1.
+# Builds the C# examples of README.md, the .NET and event guides and the console from the packages, and runs them against 127.0.91.1.
 # In the long tier, the guides' programs are also published with native AOT.
 # usage: dotnet-guide.sh ROOT FOLDER VERSION      FOLDER has a package cache in cache/, and the command in tool/
 set -euo pipefail
@@ -32,9 +32,12 @@ prints() {
     while read -r line; do grep -F -- "$line" <<<"$output" || { echo "$output"; return 1; }; done <<<"$1"
 }
 
-guide="$root/docs/guide/dotnet.md"
+# Prints all C# blocks of the given pages.
+csharp_of() { awk '$0 == "```csharp" { inside = 1; next } /^```$/ { inside = 0 } inside' "$@"; }
+
+guide="$root/docs/guide/dotnet"
 tool/coterie cql --contact 127.0.91.1 -e "CREATE KEYSPACE shop WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 3}; CREATE TABLE shop.cart (id int PRIMARY KEY, v text)"
-examples="$(for block in 1 2 3 4 5 6; do code "$guide" csharp "$block"; done)"
+examples="$(csharp_of "$guide.md" "$guide"/{statements,errors,schema-scripts,types}.md)"
 readme="$(code "$root/README.md" csharp 1)"
 tool/coterie cql --contact 127.0.91.1 -e "CREATE KEYSPACE app WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 3};
     CREATE TABLE app.cart (id int PRIMARY KEY, v text)"
@@ -61,15 +64,19 @@ prints "$expected" dotnet run --project guide --no-build
 echo "the client brings neither the server nor native code:"
 test -z "$(find guide/bin -name '*.so' -o -name 'Coterie.*.dll' ! -name 'Coterie.Clients.dll' ! -name 'Coterie.Protocol.dll' ! -name 'Coterie.Model.dll')"
 
-code "$guide" csharp 7 | project web Microsoft.NET.Sdk.Web Coterie.AspNetCore
+code "$guide/aspnet-core.md" csharp 1 | project web Microsoft.NET.Sdk.Web Coterie.AspNetCore
 dotnet build web --verbosity quiet
 web/bin/Debug/net10.0/web --urls http://127.0.91.1:5080 --ConnectionStrings:shop='Contact Points=127.0.91.1;Default Keyspace=guide' >web.log &
 trap 'kill $!' EXIT
 within 60 curl --silent --fail --noproxy '*' http://127.0.91.1:5080/health
 prints '[]' curl --silent --fail --noproxy '*' http://127.0.91.1:5080/orders/nobody
 
-events="$root/docs/guide/events.md"
-for block in 1 3 2; do code "$events" csharp "$block"; done | project events Microsoft.NET.Sdk Coterie.Clients
+events="$root/docs/guide/events"
+{
+    code "$events.md" csharp 1
+    code "$events/subscriptions.md" csharp 1
+    code "$events.md" csharp 2
+} | project events Microsoft.NET.Sdk Coterie.Clients
 handled=$'withdrew from 15, now at version 3\nhandled up to version 3'
 prints "$handled" dotnet run --project events
 

@@ -17,8 +17,8 @@ public sealed class GuideStatementsTests
             $"""
             CREATE KEYSPACE k WITH replication = {"{'class': 'SimpleStrategy', 'replication_factor': 1}"};
             USE k;
-            {StatementsOf("tables")}
-            {StatementsOf("events")}
+            {StatementsOf("guide/tables")}
+            {StatementsOf("guide/events")}
             """,
             Cancel);
 
@@ -31,7 +31,35 @@ public sealed class GuideStatementsTests
         Assert.Equal(7, await db.QueryFirstOrDefaultAsync<decimal>($"SELECT total FROM orders_by_customer WHERE customer = 'ann'", Cancel));
     }
 
-    private static string StatementsOf(string guide) => string.Concat(
-        File.ReadAllText(RepositoryFiles.PathOf($"docs/guide/{guide}.md")).Split("```sql").Skip(1).Select(
-            static rest => rest.Split("```")[0]));
+    [Theory]
+    [InlineData("consistency")]
+    [InlineData("compatibility")]
+    [InlineData("guide/feed")]
+    [InlineData("guide/leader-or-leaderless")]
+    public async Task The_statements_of_a_topic_run_on_three_nodes(string topic)
+    {
+        var statements = StatementsOf(topic);
+        Assert.NotEmpty(statements);
+
+        await using var cluster = await PatientCluster.StartAsync(3);
+        await cluster.ExecuteScriptAsync(
+            $"""
+            CREATE KEYSPACE k WITH replication = {"{'class': 'SimpleStrategy', 'replication_factor': 3}"};
+            USE k;
+            {statements}
+            """,
+            Cancel);
+    }
+
+    /// <summary>Returns the CQL of a topic's entry page, and then that of its subpages in name order.</summary>
+    private static string StatementsOf(string topic)
+    {
+        var folder = RepositoryFiles.PathOf($"docs/{topic}");
+        var subpages = Directory.Exists(folder) ? Directory.GetFiles(folder, "*.md") : [];
+        var pages = subpages.Order(StringComparer.Ordinal).Prepend($"{folder}.md");
+        return string.Concat(pages.SelectMany(CodeBlocksOf));
+    }
+
+    private static IEnumerable<string> CodeBlocksOf(string page) =>
+        File.ReadAllText(page).Split("```sql").Skip(1).Select(static rest => rest.Split("```")[0]);
 }

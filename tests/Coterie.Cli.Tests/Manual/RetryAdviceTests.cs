@@ -2,7 +2,7 @@ using Coterie.Clients;
 
 namespace Coterie.Cli.Tests.Manual;
 
-/// <summary>Checks "Retrying a write" in <c>docs/consistency.md</c>: each write is sent twice with one timestamp, as by a driver.</summary>
+/// <summary>Checks <c>docs/consistency/retries.md</c>: each write is sent twice with one timestamp, as by a driver.</summary>
 public sealed class RetryAdviceTests
 {
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;

@@ -1,4 +1,4 @@
-"""The checkout of docs/guide/carts.md, with the statements of that page."""
+"""The checkout of docs/guide/carts/checkout.md, with the statements of that page."""
 
 import pathlib
 import re
@@ -8,13 +8,13 @@ from concurrent.futures import ThreadPoolExecutor
 from cassandra import ConsistencyLevel, WriteTimeout
 from cassandra.query import BatchStatement, BatchType
 
-GUIDE = (pathlib.Path(__file__).resolve().parents[3] / "docs/guide/carts.md").read_text()
+GUIDE = (pathlib.Path(__file__).resolve().parents[3] / "docs/guide/carts/checkout.md").read_text()
 
 
 class Shop:
     def __init__(self, session):
         self.session = session
-        block = GUIDE.split("### With other drivers")[1].split("```")[1]
+        block = GUIDE.split("## With other drivers")[1].split("```")[1]
         for create in re.findall(r"CREATE [^;]+", block):
             session.execute(create)
         self.steps = {name: session.prepare(text) for text, name in re.findall(r"^(.+); +-- (\w)$", block, re.MULTILINE)}
