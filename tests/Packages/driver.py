@@ -16,6 +16,7 @@ cluster = Cluster(
 )
 session = cluster.connect("shop")
 for _ in range(9):
-    assert dict(session.execute("SELECT items FROM carts WHERE id = 'ann'").one().items) == {"tea": 2}
+    lines = session.execute("SELECT sku, quantity FROM cart WHERE customer = 'ann'")
+    assert [(line.sku, line.quantity) for line in lines] == [("tea", 2)]
 print(len([host for host in cluster.metadata.all_hosts() if host.is_up]), "servers")
 cluster.shutdown()
