@@ -9,7 +9,7 @@ namespace Coterie.Bench;
 
 /// <summary>
 /// Compares LZ4 with Zstandard in the last level of files: bytes, and the CPU time of writes, ingestion and uncached reads. Each
-/// compression has its own stores, which take turns. See docs/performance.md, "Compression".
+/// compression has its own stores, which take turns. See docs/performance/storage.md, "Compression".
 /// </summary>
 internal static class CompressionCase
 {

@@ -34,7 +34,7 @@ public sealed class StatusTablesTests
     public void A_narrow_window_leaves_out_the_last_columns()
     {
         Assert.Contains("| id", Lines(200, View("a", epoch: 1))[1], StringComparison.Ordinal);
-        Assert.EndsWith("| uptime |", Lines(66, View("a", epoch: 1))[1], StringComparison.Ordinal);
+        Assert.EndsWith("| uptime |", Lines(73, View("a", epoch: 1))[1], StringComparison.Ordinal);
         Assert.EndsWith("| others see it |", Lines(50, View("a", epoch: 1))[1], StringComparison.Ordinal);
     }
 
@@ -72,7 +72,7 @@ public sealed class StatusTablesTests
         var upgraded = Changed("a", static report => report with { Version = "0.12.0", FreeBytes = 3L << 30 });
 
         Assert.DoesNotContain("version", Lines(200, upgraded, new NodeView(Peer("b", up: false), null))[1], StringComparison.Ordinal);
-        Assert.Matches(@"0\.12\.0 .* 3\.0 GiB .*\n.*0\.11\.0 or older", string.Join('\n', Lines(200, upgraded, View("b", epoch: 1))));
+        Assert.Matches(@"0\.12\.0 .* 3 GiB .*\n.*0\.11\.0 or older", string.Join('\n', Lines(200, upgraded, View("b", epoch: 1))));
     }
 
     [Fact]

@@ -204,7 +204,9 @@ public sealed class MessengerTests : IAsyncLifetime
     {
         await AskAsync(_two.Id);
         var connection = _network.Last();
-        for (var second = 0; second <= 12; second++)
+
+        // Time must stand still once the connection is closed, or the next attempt to connect could time out.
+        for (var second = 0; second <= 12 && !connection.IsAborted; second++)
         {
             var waiter = new Waiter();
             _one.Messenger.Send(_two.Id, Verb.Mutate, "x"u8, Second, waiter, 0);

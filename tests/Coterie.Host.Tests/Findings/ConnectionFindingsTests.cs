@@ -79,7 +79,7 @@ public sealed class ConnectionFindingsTests
     [Theory]
     [InlineData("systemd", "Start node2 again: `systemctl start coterie`.")]
     [InlineData("kubernetes", "Start node2 again: `kubectl describe pod POD`")]
-    [InlineData("dev", "Start node2 again: use the console's lab")]
+    [InlineData("dev", "Start node2 again: `coterie start --config FILE`")]
     [InlineData(null, "Start node2 again. ")]
     public void The_advice_is_for_the_place_where_the_nodes_run(string? runBy, string advice) => Assert.StartsWith(
         advice, new FakeCluster().Kill(2).ChangeAll(report => report with { RunBy = runBy }).Survey.Findings()[0].Next, StringComparison.Ordinal);

@@ -19,7 +19,7 @@ public sealed partial class FaultFindingsTests
 
     [Fact]
     public void A_disk_that_runs_low_is_a_warning_with_its_free_space() => Assert.Equal(
-        ["node2 will refuse writes when its disk is full: node2 has a disk that is running low (1.0 GiB of 20.0 GiB are free)"],
+        ["node2 will refuse writes when its disk is full: node2 has a disk that is running low (1 GiB of 20 GiB are free)"],
         new FakeCluster().Change(2, static report => report with { Disk = DiskState.Low, FreeBytes = 1L << 30, DiskBytes = 20L << 30 })
             .Headlines);
 

@@ -34,7 +34,8 @@ public sealed class CertificateTests : IDisposable
         Issue(nodes[0], foreign);
         await ExpectAsync($"After a restart, {nodes[0].Cql} could not connect to {nodes[1].Cql} and {nodes[2].Cql}", "status", "--can-stop");
 
-        await first.DisposeAsync();
+        first.Signal(PosixSignalNumber.Terminate);
+        await first.ExitAsync();
         await using var restarted = nodes[0].Start(settings[0]);
         var status = await ExpectAsync($"{nodes[1].Cql} and {nodes[2].Cql} are running but not connected", "status");
         Assert.Contains("it rejects the certificate of the connecting node", status, StringComparison.Ordinal);

@@ -119,21 +119,20 @@ public sealed class ReportTests(SharedCluster shared)
         var text = "";
 
         // The first leader may hand over to the preferred one, so retry until all the reports agree.
-        await Until.TrueAsync("the status names a leader, as a table and as JSON, and it leads by its own metrics", async () =>
+        await Until.TrueAsync("the status names a leader, as text and as JSON, and it leads by its own metrics", async () =>
         {
             var status = JsonNode.Parse((await CoterieCommand.RunAsync("status", "--json", "--contact", cluster.Admin(2).ToString())).Output)!;
             group = status["groups"]!.AsArray().SingleOrDefault();
             text = (await CoterieCommand.RunAsync("status", "--contact", cluster.Admin(1).ToString())).Output;
             metrics = await Task.WhenAll(Enumerable.Range(1, 3).Select(node => http.GetStringAsync(new Uri($"http://{cluster.Admin(node)}/metrics"))));
             return group?["leader"] is not null && group["applied"]!.AsArray().All(applied => applied is not null && (long)applied > 0)
-                && Row(text, (string)group["id"]!).Contains((string)group["leader"]!)
+                && text.Contains($"1 of 1 healthy, led by {group["leader"]}\n", StringComparison.Ordinal)
                 && metrics[LeaderOf(group) - 1].Contains($"coterie_group_leads{{group=\"{group["id"]}\"}} 1", StringComparison.Ordinal);
         });
 
         var leader = LeaderOf(group!);
 
         Assert.Equal(3, group!["members"]!.AsArray().Count);
-        Assert.Contains((string)group["leader"]!, Row(text, (string)group["id"]!));
         Assert.All(Enumerable.Range(1, 3), node => Assert.Contains(
             $"coterie_group_leads{{group=\"{group["id"]}\"}} {(node == leader ? 1 : 0)}", metrics[node - 1], StringComparison.Ordinal));
         Assert.All(metrics, text => Assert.Contains($"coterie_group_leader_changes_total{{group=\"{group["id"]}\"}} ", text, StringComparison.Ordinal));

@@ -8,7 +8,8 @@ internal sealed record Deployment(string? Name, string Start, string Log)
 {
     private static readonly string[] UnitFolders = ["/etc/systemd/system", "/lib/systemd/system", "/usr/lib/systemd/system"];
 
-    public static Deployment Dev { get; } = new("dev", ": use the console's lab, or restart `coterie dev`", " in the data directory");
+    public static Deployment Dev { get; } =
+        new("dev", ": `coterie start --config FILE`, with the `coterie.json` in its data directory", " in its data directory");
 
     public static Deployment Systemd { get; } = new("systemd", ": `systemctl start coterie`", ": `journalctl -u coterie`");
 
