@@ -16,12 +16,15 @@ namespace Coterie.AspNetCore;
 /// <param name="keyspace">Null for the client's default keyspace.</param>
 internal sealed class CacheTable(CoterieClient client, string? keyspace, string name, TimeProvider time)
 {
-    /// <summary>Longer lifetimes get no TTL, because TTLs cannot reach beyond the year 2038.</summary>
+    /// <summary>The longest TTL that is set. Entries that live longer get no TTL, because TTLs cannot reach beyond the year 2038.</summary>
     private static readonly TimeSpan TtlMax = TimeSpan.FromDays(2 * 365);
 
     private readonly Lock _lock = new();
 
-    /// <summary>Creates the table if it is missing, and tells whether it is leader-based. All requests share one attempt.</summary>
+    /// <summary>
+    /// The attempt to open the table, which all requests share. It creates the table if it is missing, and its result is whether the table
+    /// is leader-based.
+    /// </summary>
     private Task<bool>? _opening;
 
     private string Keyspace => keyspace ?? client.Runner.Topology.Keyspace
@@ -34,7 +37,10 @@ internal sealed class CacheTable(CoterieClient client, string? keyspace, string 
 
     private string Update => field ??= $"UPDATE {Table} USING TTL ? SET value = ?, deadline = ?, sliding_ms = ?, expires = ? WHERE id = ?";
 
-    /// <summary>Returns a value that it has read even if the refresh fails. The entry then keeps its expiry until the next read.</summary>
+    /// <summary>
+    /// Reads an entry, and refreshes its sliding expiry. If an outage makes only the refresh fail, the value is still returned, and the
+    /// entry keeps its old expiry until the next read.
+    /// </summary>
     public Task<byte[]?> GetAsync(string key, CancellationToken token) =>
         WithTableAsync(isLeaderBased => ReadAsync(key, isLeaderBased, mustRefresh: false, token), token);
 
@@ -111,7 +117,8 @@ internal sealed class CacheTable(CoterieClient client, string? keyspace, string 
         return value;
     }
 
-    /// <param name="request">Gets whether the table is leader-based.</param>
+    /// <summary>Runs a request once the table is open. If the table has been dropped, creates it again and repeats the request.</summary>
+    /// <param name="request">The request. Its argument is whether the table is leader-based.</param>
     private async Task<T> WithTableAsync<T>(Func<bool, Task<T>> request, CancellationToken token)
     {
         await Scheduling.LeaveContext();
@@ -137,7 +144,7 @@ internal sealed class CacheTable(CoterieClient client, string? keyspace, string 
 
     private async Task<bool> OpenAsync()
     {
-        // A role that may not create tables can use one that exists.
+        // Look for the table before creating it, so that a role that may not create tables can still use an existing one.
         if (await ExtensionsAsync() is not { } extensions)
         {
             await client.ExecuteAsync($"""

@@ -9,8 +9,8 @@ namespace Microsoft.AspNetCore.DataProtection;
 public static class CoterieDataProtectionExtensions
 {
     /// <summary>
-    /// Lets all instances read each other's cookies. It uses the first client that was added, and creates its table if that is missing.
-    /// The keys are stored unencrypted, unless you also call a <c>ProtectKeysWith</c> method.
+    /// Stores the keys in a table, so that all instances can read each other's cookies. It uses the first client that was added, and
+    /// creates the table if it is missing. The keys are stored unencrypted, unless you also call a <c>ProtectKeysWith</c> method.
     /// </summary>
     /// <param name="builder">The result of <c>AddDataProtection</c>.</param>
     /// <param name="application">The application's name, as for <c>SetApplicationName</c>. Each name has its own keys.</param>

@@ -26,7 +26,7 @@ public interface IFeedHandler<T> : IFeedBatchHandler<T>
     }
 }
 
-/// <summary>A handler that starts from the table's rows, at first and after each break.</summary>
+/// <summary>A handler that builds its state from the table's rows: on its first start, and again after each break in the feed.</summary>
 /// <typeparam name="T">The type of the rows.</typeparam>
 public interface IFeedProjection<T>
 {

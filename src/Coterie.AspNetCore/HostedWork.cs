@@ -8,7 +8,8 @@ namespace Coterie.AspNetCore;
 internal static class HostedWork
 {
     /// <summary>
-    /// Waits through outages. A role that may not create tables can use those that exist; the first request reports any other.
+    /// Creates the tables, and retries during outages. A missing permission is ignored, so that a role that may not create tables can use
+    /// existing ones. If a table really is missing, the first request to it reports that.
     /// </summary>
     public static async Task CreateTablesAsync(CoterieClient db, Func<CancellationToken, Task> create, CancellationToken stop)
     {

@@ -7,8 +7,9 @@ namespace Coterie.AspNetCore;
 
 /// <summary>Stores the key ring of ASP.NET Core's data protection, which instances must share to read each other's cookies.</summary>
 /// <remarks>
-/// Instances that start together each find no usable key, and make one. An instance reads the ring again only once a day, so it would not
-/// know the others' keys. Each element therefore claims the next position, and a key that loses to another one is dropped.
+/// Instances that start together each find no usable key, and create one. An instance reads the ring again only once a day, so it would not
+/// know the others' keys. Each element is therefore inserted at the next free position with a conditional write. If two keys for immediate
+/// use compete for a position, the one that loses is dropped.
 /// </remarks>
 internal sealed class KeyRepository(CoterieClient db, CqlName table, string ring) : IXmlRepository
 {
@@ -16,7 +17,10 @@ internal sealed class KeyRepository(CoterieClient db, CqlName table, string ring
 
     private readonly Lock _lock = new();
 
-    /// <summary>The elements by position. It keeps the winner of a claim, which a read in this data centre may not see yet.</summary>
+    /// <summary>
+    /// The ring's known elements, by position. They include an element that won a position from this instance, which a read in this data
+    /// centre may not return yet.
+    /// </summary>
     private readonly SortedDictionary<int, string> _known = [];
 
     private bool _hasRead;
@@ -41,13 +45,15 @@ internal sealed class KeyRepository(CoterieClient db, CqlName table, string ring
             }
             catch (CoterieException e) when (e.IsOutage() && element.Name == "key" && !IsImmediateKey(element))
             {
-                // An error would leave a starting instance without the present key. The framework makes the next one again later.
+                // Ignore an outage while a future key is stored: an error would leave a starting instance without the current key too. The
+                // framework creates the future key again later.
             }
         }
     }
 
     /// <summary>
-    /// Whether the element is a key that is used at once. One that is made ahead of time reaches all instances before that.
+    /// Whether the element is a key that is used at once. Other keys are created ahead of time, and reach all instances before they are
+    /// used.
     /// </summary>
     private static bool IsImmediateKey(XElement element) => element.Name == "key"
         && (DateTimeOffset?)element.Element("activationDate") <= (DateTimeOffset?)element.Element("creationDate") + TimeSpan.FromMinutes(1);

@@ -11,13 +11,16 @@ internal sealed class LevelProbe(CoterieClient client, TimeSpan timeout)
     private const int ReadsMax = 256;
     private const int ReadsAtOnce = 16;
 
-    /// <summary>Reads do not show full disks, so a write that has failed at its replicas counts for this long.</summary>
+    /// <summary>
+    /// How long a write that has failed at its replicas makes the check fail. The probe's reads cannot detect full disks.
+    /// </summary>
     private static readonly TimeSpan FailureMemory = TimeSpan.FromSeconds(30);
 
     private readonly Consistency _level = client.Runner.Topology.Options.Consistency;
 
     private TokenMap Ring => client.Runner.Topology.Tokens!;
 
+    /// <summary>Checks that requests at the client's consistency level can succeed in the keyspaces that it uses.</summary>
     /// <exception cref="NotAppliedException">Such requests cannot succeed. The message says where, and why.</exception>
     public async Task CheckAsync(CancellationToken cancellationToken)
     {
@@ -27,7 +30,7 @@ internal sealed class LevelProbe(CoterieClient client, TimeSpan timeout)
             throw new NotAppliedException($"a write at {_level} has just failed: {write.Message}");
         }
 
-        // A client that has not named a keyspace yet may use any.
+        // Check the keyspaces that the client has used. If it has not named one yet, it may use any, so check all.
         var known = Ring.Keyspaces.Where(IsOfUser).ToList();
         var used = topology.Environment.Usage.Keyspaces().Append(topology.Keyspace).OfType<string>().Where(IsOfUser).Distinct().ToList();
         foreach (var keyspace in used.Count > 0 ? used : known)
@@ -45,7 +48,10 @@ internal sealed class LevelProbe(CoterieClient client, TimeSpan timeout)
         static bool IsOfUser(string keyspace) => keyspace != "system" && !keyspace.StartsWith("system_", StringComparison.Ordinal);
     }
 
-    /// <summary>Reads the first table that the client's role may read. If it may read none, the connected replicas are counted.</summary>
+    /// <summary>
+    /// Checks a keyspace by reading the first table that the client's role may read. If the role may read none, counts the connected
+    /// replicas instead.
+    /// </summary>
     private async Task CheckAsync(string keyspace, CancellationToken cancellationToken)
     {
         var columns = client.QueryAsync<Column>(
@@ -74,14 +80,17 @@ internal sealed class LevelProbe(CoterieClient client, TimeSpan timeout)
         }
     }
 
-    /// <summary>A leader-based write needs a majority at any level, and nothing can be read at ANY.</summary>
+    /// <summary>
+    /// Returns the consistency level at which to probe a keyspace. It can differ from the client's: a leader-based write needs a majority
+    /// at any level, and nothing can be read at ANY.
+    /// </summary>
     private Consistency LevelOf(string keyspace) => _level != Consistency.All && Ring.IsLeaderBased(keyspace) ? Consistency.Quorum
         : _level == Consistency.Any ? Consistency.One
         : _level;
 
     private Task ReadAsync(string keyspace, string table, CqlStatement key, CancellationToken cancellationToken)
     {
-        // In a large cluster, the sets with the most missing nodes come first, and chance chooses among the rest.
+        // A large cluster has more replica sets than are read. Take those with the most missing nodes first, and the rest at random.
         var tokens = Ring.SampleTokens(keyspace).Shuffle()
             .OrderByDescending(token => Ring.ReplicasOf(keyspace, token).Count(static node => node.Connection is null || node.IsSuspect));
         var options = new RequestOptions { Consistency = LevelOf(keyspace), Timeout = timeout };

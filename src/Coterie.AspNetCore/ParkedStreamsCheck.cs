@@ -4,7 +4,10 @@ using Microsoft.Extensions.Diagnostics.HealthChecks;
 
 namespace Coterie.AspNetCore;
 
-/// <summary>Degraded while a subscription has parked streams, on any instance, or while that cannot be read.</summary>
+/// <summary>
+/// A health check that reports Degraded while a subscription has parked streams on any instance, or while the list of parked streams cannot
+/// be read.
+/// </summary>
 internal sealed class ParkedStreamsCheck<T>(EventSubscription<T> subscription) : IHealthCheck
 {
     public async Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken = default)
