@@ -55,13 +55,13 @@ public sealed record PartProgress(bool Done, string? Problem, long BytesLinked, 
 public sealed record LackingRange(string Keyspace, string? Table, long After, long End)
 {
     /// <summary>
-    /// Set in the backup of a data centre that is cut off from a Raft group's majority: the index of the last entry that the part has.
-    /// Only later writes are missing, so the range counts as present.
+    /// The index of the last Raft entry that the part has for this range. It is set only in the backup of a data centre that is cut off
+    /// from the Raft group's majority. Only later writes are missing then, so the range counts as present.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public long? LastEntry { get; init; }
 
-    /// <summary>Whether the part cannot be used for the table's token.</summary>
+    /// <summary>Whether this range includes the table's token, and so makes the part unusable for that token.</summary>
     public bool Has(string keyspace, string table, Token token) => LastEntry is null && Covers(keyspace, table, token);
 
     internal bool Covers(string keyspace, string table, Token token) =>

@@ -8,12 +8,14 @@ using Coterie.Model.Threading;
 namespace Coterie.Backups.Catalog;
 
 /// <summary>The backups in one object store. All methods throw an <see cref="IOException"/> if the store fails.</summary>
-/// <remarks>The names of scheduled backups are not used again, so an instance lists each of their manifests with one read.</remarks>
+/// <remarks>The names of scheduled backups are never reused, so listings cache their manifests and read each only once.</remarks>
 internal sealed class BackupCatalog(IObjectStore store)
 {
     private const int ReadsAtOnce = 8;
 
-    /// <summary>Several times the manifest of the largest cluster. A larger object is another program's.</summary>
+    /// <summary>
+    /// The size limit for a manifest: several times that of the largest cluster. A larger object belongs to another program.
+    /// </summary>
     private const int ManifestBytesMax = 1024 * 1024;
 
     private volatile Dictionary<string, BackupManifest> _scheduled = [];
@@ -40,7 +42,8 @@ internal sealed class BackupCatalog(IObjectStore store)
         }
     }
 
-    /// <returns>A message for the operator if two clusters with one identity have written here, or else null.</returns>
+    /// <summary>Checks whether two clusters with the same identity have written to this store.</summary>
+    /// <returns>A message for the operator if they have; otherwise null.</returns>
     public async Task<string?> ConflictAsync(CancellationToken cancellationToken) =>
         await store.ReadAsync(BackupLayout.Conflict, cancellationToken) is { } first
             ? $"a cluster and a clone of its disks have both written to {store.Address}, so backups from about "
@@ -76,7 +79,9 @@ internal sealed class BackupCatalog(IObjectStore store)
     public async Task<BackupManifest?> FindAsync(string folder, CancellationToken cancellationToken) =>
         await ReadAsync(folder, cancellationToken) is { } backup ? (await JudgedAsync([backup], cancellationToken))[0] : null;
 
-    /// <summary>Records whether a backup has ceased to be complete. Listings, retention and restores all go by that.</summary>
+    /// <summary>
+    /// Sets or clears the mark that says that a backup is no longer complete. Listings, retention and restores all use that mark.
+    /// </summary>
     public async Task SetUnusableAsync(BackupManifest backup, bool isUnusable, CancellationToken cancellationToken)
     {
         var mark = BackupLayout.UnusableMark(backup);
@@ -90,7 +95,7 @@ internal sealed class BackupCatalog(IObjectStore store)
         }
     }
 
-    /// <summary>Writes the manifest. Every node does, because each may have a directory of its own.</summary>
+    /// <summary>Writes the manifest. Every node calls this, because each may write to a directory on its own machine.</summary>
     /// <exception cref="BackupException">Another backup has taken the name.</exception>
     public async Task CommitAsync(BackupManifest manifest, CancellationToken cancellationToken)
     {
@@ -207,7 +212,10 @@ internal sealed class BackupCatalog(IObjectStore store)
 
     private static bool IsDenied(Exception exception) => exception.InnerException is UnauthorizedAccessException;
 
-    /// <summary>In a directory, a part that was copied from another machine may have any name.</summary>
+    /// <summary>
+    /// Lists the folders that may hold a backup's parts. In a directory any name is accepted, because a part that was copied from another
+    /// machine may have been renamed.
+    /// </summary>
     private async Task<IEnumerable<string>> PartFoldersAsync(string folder, CancellationToken cancellationToken) =>
         (await store.ListFoldersAsync(folder, cancellationToken))
         .Where(name => !name.StartsWith('.') && (store is ILocalStore || BackupLayout.PartName.IsMatch(name)))
@@ -226,7 +234,8 @@ internal sealed class BackupCatalog(IObjectStore store)
         }
         catch (Exception failure) when (failure is JsonException or DamagedBackupException || (store is ILocalStore && IsDenied(failure)))
         {
-            // It may be another program's file. Otherwise the parts describe themselves, and can still be restored by the name.
+            // Treat the manifest as absent. It may be another program's file. If it is a damaged manifest, the parts have their own
+            // descriptions, and the backup can still be restored by its name.
             return null;
         }
     }

@@ -45,8 +45,11 @@ internal static class BackupCoverage
         return [.. missing.Distinct().Order(StringComparer.Ordinal)];
     }
 
-    /// <summary>Whether the parts are all those of a backup that was complete when it ended.</summary>
-    /// <remarks>Its coordinator knew the placement at its start and at its end. The parts show only some moments in between.</remarks>
+    /// <summary>Whether the backup was complete when it ended, and the list has all of its parts.</summary>
+    /// <remarks>
+    /// The manifest is the better evidence: the coordinator knew the replica placement at the backup's start and end, while the parts show
+    /// it only at some moments in between.
+    /// </remarks>
     public static bool AreAllOfComplete(IReadOnlyList<BackupPart> parts) =>
         parts is [{ Manifest: { Complete: true } manifest }, ..] && manifest.Parts.Count == parts.Count;
 

@@ -6,31 +6,42 @@ namespace Coterie.Backups.Catalog;
 /// <summary>The keys of backups in an object store. A "part" is one node's copy of its store. See docs/formats.md.</summary>
 internal static partial class BackupLayout
 {
-    /// <summary>Holds the id of the only cluster that may write here.</summary>
+    /// <summary>The key of the object that holds the id of the only cluster that may write to this store.</summary>
     public const string Owner = ".cluster";
 
     /// <summary>
-    /// Holds the name of the first backup that a clone of the owner was seen to write. Nothing is purged while it exists.
+    /// The key of the object that records that a clone of the owning cluster has written here. It holds the name of the first such backup
+    /// that was seen. Nothing is purged while it exists.
     /// </summary>
     public const string Conflict = ".conflict";
 
-    /// <summary>Has an empty object for each backup that no longer restores, because it is damaged or partly deleted.</summary>
+    /// <summary>
+    /// The folder with an empty object for each backup that can no longer be restored, because it is damaged or partly deleted.
+    /// </summary>
     public const string Unusable = ".unusable";
 
-    /// <summary>Holds a <see cref="VerifiedPass"/>.</summary>
+    /// <summary>The key of the object that holds the last <see cref="VerifiedPass"/>.</summary>
     public const string Verified = ".verified";
 
-    /// <summary>Has a folder for each node, with the table files that the node's parts in a bucket share.</summary>
+    /// <summary>
+    /// The folder of the pools. A pool is one node's subfolder, with the table files that the node's parts in a bucket share.
+    /// </summary>
     public const string Pools = ".files";
 
-    /// <summary>After a <see cref="Pooled"/> key, also in a directory: an empty object that keeps a damaged file from reuse.</summary>
+    /// <summary>
+    /// The suffix that turns a <see cref="Pooled"/> key into the key of a damage mark: an empty object that keeps later backups from
+    /// reusing the file. Stores in directories use these marks too.
+    /// </summary>
     public const string Damaged = ".damaged";
 
     public const string TableFile = ".sst";
 
     public static string Manifest(string backup) => $"{backup}/manifest.json";
 
-    /// <summary>The key has the sequence number too, because a deleted backup's name can be used again.</summary>
+    /// <summary>
+    /// Returns the key of the object that marks a backup as unusable. It includes the sequence number, because a deleted backup's name can
+    /// be used again.
+    /// </summary>
     public static string UnusableMark(BackupManifest backup) =>
         string.Create(CultureInfo.InvariantCulture, $"{Unusable}/{backup.Folder}-{backup.Sequence}");
 

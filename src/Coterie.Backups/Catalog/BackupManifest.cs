@@ -52,7 +52,10 @@ internal sealed record BackupManifest(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? MissingDatacenters { get; init; }
 
-    /// <summary>The only data centre that took part; null if all did. <see cref="Complete"/> then speaks of its LOCAL_QUORUM.</summary>
+    /// <summary>
+    /// The only data centre that took part; null if all did. If it is set, <see cref="Complete"/> refers to the writes at LOCAL_QUORUM in
+    /// that data centre.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Datacenter { get; init; }
 

@@ -34,7 +34,9 @@ internal sealed record BackupPart(IObjectStore Store, string Folder, NodeId Node
         (Kept.Has(Node, keyspace, token) || !Metadata.Keyspaces.ContainsKey(keyspace))
         && !Description.Lacks.Any(lacking => lacking.Has(keyspace, table, token));
 
-    /// <summary>The index of the part's last Raft entry at a token; the greatest number if it has all committed ones.</summary>
+    /// <summary>
+    /// Returns the index of the part's last Raft entry for a token, or <c>long.MaxValue</c> if the part has all committed entries.
+    /// </summary>
     public long LastEntryAt(TableSchema table, Token token) =>
         Description.Lacks.FirstOrDefault(lacking => lacking.Covers(table.Keyspace, table.Name, token))?.LastEntry ?? long.MaxValue;
 
@@ -43,7 +45,10 @@ internal sealed record BackupPart(IObjectStore Store, string Folder, NodeId Node
 
     public string KeyOf(PartFile file) => Description.KeyOf(Folder, file);
 
-    /// <summary>The same for files that backups share. In a directory, these are hard links, which have one modification time.</summary>
+    /// <summary>
+    /// Returns a string that is equal for the same stored file in different backups. In a directory, backups share files as hard links,
+    /// which are recognized by their checksum and modification time.
+    /// </summary>
     public string IdentityOf(PartFile file) => Store is ILocalStore local && file.Id is not null
         ? $"{Node} {file.Sha256} {File.GetLastWriteTimeUtc(local.PathOf(KeyOf(file))).Ticks}"
         : KeyOf(file);

@@ -18,9 +18,12 @@ internal sealed class BackupPins(IdSource ids, TimeProvider time)
 
     private static readonly TimeSpan RemovalTimeout = TimeSpan.FromSeconds(10);
 
+    /// <summary>Protects a backup from deletion, by writing a reader's marker (a pin) that is renewed periodically.</summary>
     /// <returns>The pin, which lasts until it is disposed. Null if it cannot be written, as with read-only access.</returns>
     /// <exception cref="BackupException">The backup is being deleted, or is gone.</exception>
-    /// <param name="reader">Names the pin, so that a reader that resumes after a crash takes its old one over.</param>
+    /// <param name="reader">
+    /// The id in the pin's name, so that a reader that resumes after a crash reuses its old pin. Null for a new id.
+    /// </param>
     public async Task<IAsyncDisposable?> PinAsync(BackupCatalog catalog, string folder, Guid? reader, CancellationToken cancellationToken)
     {
         var marker = NewMarker(folder, Reading, reader);
@@ -61,7 +64,8 @@ internal sealed class BackupPins(IdSource ids, TimeProvider time)
                 return false;
             }
 
-            // If the deletion stops halfway, readers refuse the backup, so it must no longer be listed as complete.
+            // Mark the backup as unusable first. If the deletion stops halfway, readers refuse the backup, so it must no longer be listed
+            // as complete.
             var stored = await catalog.FindAsync(folder, cancellationToken) is { Origin: ManifestOrigin.Stored } found ? found : null;
             await (stored is null ? Task.CompletedTask : catalog.SetUnusableAsync(stored, isUnusable: true, cancellationToken));
             await store.DeleteAsync([BackupLayout.Manifest(folder)], cancellationToken);
@@ -101,7 +105,7 @@ internal sealed class BackupPins(IdSource ids, TimeProvider time)
         return markers.Any(marker => marker.Key.StartsWith(prefix, StringComparison.Ordinal) && !(now - marker.Modified > Lifetime));
     }
 
-    /// <summary>A marker that cannot be removed expires.</summary>
+    /// <summary>Deletes a marker, and ignores a failure: a marker that remains will expire.</summary>
     private static async Task RemoveAsync(IObjectStore store, string marker, TimeProvider time)
     {
         using var timeout = new CancellationTokenSource(RemovalTimeout, time);

@@ -2,20 +2,21 @@ using Coterie.Backups.Stores;
 
 namespace Coterie.Backups.Catalog;
 
-/// <summary>Deletes expired backups, what interrupted ones have left, and the pooled files that no part refers to.</summary>
+/// <summary>Deletes expired backups, the remains of interrupted backups, and the pooled files that no part refers to.</summary>
 /// <remarks>
-/// Invariant: no backup reuses a file that a purge deletes, even if the store applies the delete late. Only its own node purges a
-/// member's pool, after it has written a part and before it begins the next, and it keeps that part's files. Any other file has left
-/// the node's store for good.
+/// Invariant: no backup reuses a file that a purge deletes, even if the object store applies the delete late. A member's pool is purged
+/// only by that member, after it has written one part and before it begins the next, and the files of that part are kept. Any other file is
+/// no longer in the node's RocksDB store, so no later part can need it.
 /// </remarks>
 internal sealed class BackupPurge(BackupCatalog catalog, BackupPins pins)
 {
     /// <summary>
-    /// Objects of a backup without a manifest, or of an unknown node, may belong to a backup that still runs for this long.
+    /// How long the objects of a backup without a manifest, or of an unknown node, are kept. Until then they may belong to a backup that is
+    /// still running.
     /// </summary>
     public static readonly TimeSpan Grace = TimeSpan.FromDays(1);
 
-    // The pooled keys of each part with a manifest. Parts share the strings.
+    // Caches the keys of the pooled files of each part whose backup has a manifest. Equal keys share one string, to save memory.
     private readonly Dictionary<(string Folder, long Sequence, string Node), string[]> _references = [];
 
     private IObjectStore Store => catalog.Store;
@@ -53,7 +54,8 @@ internal sealed class BackupPurge(BackupCatalog catalog, BackupPins pins)
             }
         }
 
-        // DynamoDB's API does not show these, so no client deletes them. One with a damaged manifest may be complete, and stays.
+        // Delete the failed backups of CreateBackup. DynamoDB's API does not show them, so no client can delete them. A backup whose
+        // manifest is damaged may be complete, and is kept.
         foreach (var backup in backups.FindAll(IsFailedTableBackup))
         {
             var isDamaged = backup.Origin != ManifestOrigin.Stored
@@ -82,7 +84,10 @@ internal sealed class BackupPurge(BackupCatalog catalog, BackupPins pins)
 
     private static bool AreOld(IEnumerable<StoredObject> objects, DateTimeOffset? now) => objects.All(one => now - one.Modified > Grace);
 
-    /// <summary>Whether the folder has files of a node's store or markers, and none was added for a long time.</summary>
+    /// <summary>
+    /// Whether a folder holds the remains of a backup (files of a node's store, or markers), all of which are older than
+    /// <see cref="Grace"/>.
+    /// </summary>
     private async Task<bool> IsAbandonedAsync(string folder, DateTimeOffset? now, CancellationToken cancellationToken)
     {
         var objects = new List<StoredObject>();
@@ -97,7 +102,9 @@ internal sealed class BackupPurge(BackupCatalog catalog, BackupPins pins)
         return objects.Exists(static one => BackupLayout.Distinctive.IsMatch(one.Key)) && AreOld(objects, now);
     }
 
-    /// <summary>A deletion removes its backup's mark last, and may have been interrupted before that.</summary>
+    /// <summary>
+    /// Deletes the "unusable" marks of backups that no longer exist. A deletion that was interrupted can leave its backup's mark behind.
+    /// </summary>
     private async Task DeleteOrphanedMarksAsync(CancellationToken cancellationToken)
     {
         if (await Store.ListAsync(BackupLayout.Unusable, cancellationToken) is { Count: > 0 } marks)
@@ -128,7 +135,7 @@ internal sealed class BackupPurge(BackupCatalog catalog, BackupPins pins)
     {
         var needed = new HashSet<string>(StringComparer.Ordinal);
 
-        // Oldest first, so that a new part's keys are replaced by the strings that are cached already.
+        // Visit the oldest backup first, so that a new part's keys can share the strings that are cached already.
         foreach (var backup in backups.Where(backup => backup.Parts.Contains(node)).Reverse())
         {
             if (!_references.TryGetValue((backup.Folder, backup.Sequence, node), out var keys))

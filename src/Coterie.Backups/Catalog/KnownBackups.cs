@@ -24,7 +24,10 @@ public sealed class KnownBackups(BackupOptions options, TimeProvider time)
     /// <summary>The last scheduled backup that is complete or has a part of this node.</summary>
     internal BackupManifest? LastScheduled => _scheduled;
 
-    /// <summary>The time since the last complete backup began, or else since the node started. One from the future counts as old.</summary>
+    /// <summary>
+    /// The time since the last complete backup began, or since the node started if none is known. A start time in the future gives a
+    /// positive age too, so that a wrong clock cannot make a backup look recent.
+    /// </summary>
     public TimeSpan Age =>
         Volatile.Read(ref _complete) is { } last ? (time.GetUtcNow() - last.Began).Duration() : time.GetElapsedTime(_started);
 
@@ -36,12 +39,14 @@ public sealed class KnownBackups(BackupOptions options, TimeProvider time)
     /// <summary>The latest error since the node took part in a complete backup.</summary>
     public string? Problem => _problem;
 
-    /// <summary>The time since the last backup that the schedule has verified began; null if none is known.</summary>
+    /// <summary>
+    /// The age of the last backup that the schedule has verified, measured from that backup's start. Null if none is known.
+    /// </summary>
     public TimeSpan? VerifiedAge => (time.GetUtcNow() - _verified?.BackupBegan)?.Duration();
 
     internal void Verified(VerifiedPass? pass)
     {
-        // This node may have verified a later backup in a pass that is not recorded yet.
+        // Keep the later of the two passes. This node may have verified a newer backup in a pass that the store does not record yet.
         _verified = _verified?.Began > pass?.Began ? _verified : pass;
     }
 
@@ -57,7 +62,7 @@ public sealed class KnownBackups(BackupOptions options, TimeProvider time)
         }
     }
 
-    /// <summary>Lists a store's backups, newest first, and learns from them.</summary>
+    /// <summary>Lists a store's backups, newest first. If the store is <c>Backup:To</c>, also updates the latest known backups.</summary>
     /// <exception cref="BackupException">A copy of this node, made from its disk, has written a part while this node ran.</exception>
     internal async Task<IReadOnlyList<BackupManifest>> ListAsync(
         BackupCatalog catalog, string cluster, string node, CancellationToken cancellationToken)
@@ -66,7 +71,8 @@ public sealed class KnownBackups(BackupOptions options, TimeProvider time)
         var ended = backups.Where(backup => backup.Cluster == cluster && backup.Origin != ManifestOrigin.Unfinished).ToList();
         if (options.IsAt(catalog.Store.Address) && Learn(ended, node) is { } copy)
         {
-            // The copy may be the one that continues. It must not expire the original's backups.
+            // Record the conflict, which stops all purges. The clone may be the cluster that keeps running, and must not expire the
+            // original's backups.
             await catalog.Store.TryCreateAsync(BackupLayout.Conflict, Encoding.UTF8.GetBytes(copy.Name), cancellationToken);
             throw new BackupException(await catalog.ConflictAsync(cancellationToken) ?? $"{copy.Name} is a copy's backup");
         }
@@ -95,7 +101,12 @@ public sealed class KnownBackups(BackupOptions options, TimeProvider time)
         }
     }
 
-    /// <returns>A new, complete backup with a part under this node's id that this node did not write. Nothing is learned then.</returns>
+    /// <summary>
+    /// Updates the latest known backups from a listing, unless the listing shows that a clone of this node is writing backups.
+    /// </summary>
+    /// <returns>
+    /// The clone's backup: a new, complete one with a part under this node's id that this node did not write. Otherwise null.
+    /// </returns>
     private BackupManifest? Learn(List<BackupManifest> ended, string node)
     {
         var started = time.GetUtcNow() - time.GetElapsedTime(_started);

@@ -91,7 +91,7 @@ internal sealed record FileRows(int Level, uint FirstTable, long FirstToken, uin
 {
     public static FileRows Of(RowFileBounds file)
     {
-        // The bound of a range deletion can be shorter than a key.
+        // Pad the bounds with zeros, because the bound of a range deletion can be shorter than a key.
         byte[] first = [.. file.First.Span, .. new byte[DataKey.TokenStartBytes]];
         byte[] last = [.. file.Last.Span, .. new byte[DataKey.TokenStartBytes]];
         return new FileRows(

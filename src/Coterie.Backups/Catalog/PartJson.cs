@@ -33,6 +33,7 @@ internal sealed record BackupStep(
     public string? Datacenter { get; init; }
 }
 
+/// <summary>A node's answer to the first step of a backup, which checks the object store.</summary>
 /// <param name="Sequence">The highest sequence number among the backups that the node sees.</param>
 /// <param name="Exists">Whether one of them has the new backup's name.</param>
 internal sealed record BackupChecked(long Sequence, bool Exists);

@@ -6,7 +6,10 @@ namespace Coterie.Backups.Catalog;
 /// <param name="Daily">For how many days, of those that have a complete backup, the last one stays. Days are in UTC.</param>
 internal sealed record Retention(string Cluster, BackupKind Kind, int Latest, int Daily)
 {
-    /// <summary>The backups that unfinished restores name. They stay, because a restore that waits or was interrupted has no pin.</summary>
+    /// <summary>
+    /// The names of the backups that unfinished restores read. They never expire, because a restore that is waiting or was interrupted
+    /// holds no pin.
+    /// </summary>
     public IReadOnlyList<string> Awaited { get; init; } = [];
 
     /// <param name="backups">Newest first.</param>
@@ -14,7 +17,8 @@ internal sealed record Retention(string Cluster, BackupKind Kind, int Latest, in
     {
         var own = backups.Where(backup => backup.Cluster == Cluster && backup.Kind == Kind && backup.Folder == backup.Name).ToList();
 
-        // A damaged backup displaces no good one. It does not expire early either: most of it restores, and a later backup may mend it.
+        // Choose the backups to keep twice: without the damaged ones, so that they displace no good one, and with them, so that they do not
+        // expire early. Most of a damaged backup can be restored, and a later backup may replace its damaged files.
         var kept = KeptOf(own.FindAll(static backup => backup.Complete))
             .Concat(KeptOf(own.FindAll(static backup => backup.WasComplete)));
 
@@ -22,7 +26,9 @@ internal sealed record Retention(string Cluster, BackupKind Kind, int Latest, in
         return own.Skip(Latest).Except(kept).ExceptBy(Awaited, static backup => backup.Name);
     }
 
-    /// <summary>The latest backups, the daily ones, and the last that has all data centres, however many later ones lack some.</summary>
+    /// <summary>
+    /// Returns the backups to keep: the latest ones, the daily ones, and the newest one that has all data centres, however old it is.
+    /// </summary>
     private IEnumerable<BackupManifest> KeptOf(List<BackupManifest> backups) =>
     [
         .. backups.Take(Latest),

@@ -13,7 +13,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Coterie.Backups.Context;
 
-/// <summary>The parts of a node that backups, restores, imports and exports use.</summary>
+/// <summary>The dependencies that a node provides to backups, restores, imports and exports.</summary>
 internal sealed record BackupContext : IBackupCluster
 {
     public required ClusterContext Cluster { get; init; }
@@ -56,7 +56,7 @@ internal sealed record BackupContext : IBackupCluster
 
     public BackupPins Pins => new(Ids, Time);
 
-    /// <summary>The members that have this node's <see cref="BackupOptions.To"/>, in order.</summary>
+    /// <summary>The members that back up to this node's <see cref="BackupOptions.To"/>, in the order of their ids.</summary>
     public IEnumerable<NodeId> MembersOfAddress =>
         Metadata.Nodes.Keys.Where(member => Options.Scope == BackupScope.Cluster || !Cluster.IsFar(member));
 

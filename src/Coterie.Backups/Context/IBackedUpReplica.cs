@@ -6,7 +6,7 @@ namespace Coterie.Backups.Context;
 /// <summary>The replica whose store a node copies for its part of a backup.</summary>
 internal interface IBackedUpReplica
 {
-    /// <summary>Waits until the tables have the writes that were acknowledged, and returns the ranges in which they may not.</summary>
+    /// <summary>Waits until the tables have all acknowledged writes, and returns the ranges in which they may still lack some.</summary>
     /// <param name="isOfDatacenter">Whether the backup promises only what has reached this data centre.</param>
     Task<List<LackingRange>> FindLackingAsync(bool isOfDatacenter, CancellationToken cancellationToken);
 

@@ -25,7 +25,7 @@ internal static class BackupLabels
             return new ClusterBackup(manifest.Folder, manifest.Began, IsAvailable: true, Subject: null);
         }
 
-        // A damaged one stays visible: only its owner deletes it, and its table may be intact.
+        // A damaged backup stays visible: only its owner can delete it, and the damage may not affect its table.
         return manifest is { WasComplete: true, Kind: BackupKind.Table }
             && (Label("name"), Label("table")) is ({ } name, { } table)
             && Guid.TryParse(Label("table_id"), out var id)

@@ -21,13 +21,19 @@ internal sealed partial class ClusterBackups(
 {
     private const int FillsMax = 5;
 
-    /// <summary>Other transient failures end a restore only after it has waited for them.</summary>
+    /// <summary>
+    /// The pause before a restore is retried after a failure of the object store. Other transient failures need no pause, because the
+    /// restore has already waited before it fails with them.
+    /// </summary>
     private static readonly TimeSpan StorePause = TimeSpan.FromSeconds(30);
 
-    /// <summary>A node that stops waits this long for the deletion of an unfinished backup. A purge removes the rest.</summary>
+    /// <summary>How long a stopping node waits for the deletion of an unfinished backup. A later purge removes what is left.</summary>
     private static readonly TimeSpan DeleteWait = TimeSpan.FromSeconds(5);
 
-    /// <summary>Well below the timeouts of SDKs, whose retry would take a second backup.</summary>
+    /// <summary>
+    /// How long CreateBackup waits for the backup before it answers. It is well below the timeouts of SDKs, because their retry would take
+    /// a second backup.
+    /// </summary>
     private static readonly TimeSpan CreateWait = TimeSpan.FromSeconds(5);
 
     private readonly ScheduledSubjects _subjects = new();
@@ -56,7 +62,7 @@ internal sealed partial class ClusterBackups(
     public Task<IReadOnlyList<ClusterBackup>> ListAsync(CancellationToken cancellationToken) =>
         ServeAsync<IReadOnlyList<ClusterBackup>>(async () =>
         {
-            // In this order, so that a backup that ends in between is not missed.
+            // Ask for the running backups before listing the stored ones, so that a backup that ends in between is not missed.
             var (pending, _) = await Pending.AskAllAsync(cancellationToken);
             var stored = (await Catalog.ListAsync(cancellationToken)).Select(Shown).OfType<ClusterBackup>().ToList();
             _subjects.KeepOnly(stored);
@@ -142,7 +148,8 @@ internal sealed partial class ClusterBackups(
 
         return true;
 
-        // Throws while this node is starting, stopping or cut off. The restore then continues later.
+        // Whether the table still has to be filled. Throws while this node is starting, stopping or cut off; the restore then continues
+        // later.
         async Task<bool> LacksRowsAsync()
         {
             cancellationToken.ThrowIfCancellationRequested();
@@ -164,7 +171,10 @@ internal sealed partial class ClusterBackups(
         return Pending.DisposeAsync();
     }
 
-    /// <summary>Leaves the request's event loop, and converts failures. SDKs retry those of the store.</summary>
+    /// <summary>
+    /// Runs an operation off the request's event loop, and converts its failures to errors of DynamoDB's API. A failure of the object store
+    /// becomes an internal error, which SDKs retry.
+    /// </summary>
     private static async Task<T> ServeAsync<T>(Func<Task<T>> work)
     {
         try
@@ -186,7 +196,9 @@ internal sealed partial class ClusterBackups(
     private RestoreRequest RequestOf(BackupArn from, string keyspace, string target) =>
         new($"{address.TrimEnd('/')}/{from.Id}", [$"{keyspace}.{ItemSchema.CqlName(from.Table)}"], target);
 
-    /// <summary>A failed backup is deleted here, because clients do not see it and retention leaves its kind alone.</summary>
+    /// <summary>
+    /// Takes a backup, and deletes it if it fails. Clients cannot see a failed backup, and retention does not apply to backups of tables.
+    /// </summary>
     private async Task TakeAsync(ClusterBackup backup, BackupRun run, CancellationToken cancellationToken)
     {
         await run.RunAsync(cancellationToken);

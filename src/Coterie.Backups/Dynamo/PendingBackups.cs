@@ -9,8 +9,8 @@ using Coterie.Model.Threading;
 namespace Coterie.Backups.Dynamo;
 
 /// <summary>
-/// The backups of CreateBackup that are running or have failed. Only their coordinators know them, and the other nodes ask. So none stays
-/// <c>CREATING</c> after its coordinator has died.
+/// Tracks the backups of CreateBackup that are running or have failed. Each is known only to its coordinator, which the other nodes query.
+/// So no backup stays <c>CREATING</c> after its coordinator has died.
 /// </summary>
 internal sealed class PendingBackups(IBackupCluster cluster) : IAsyncDisposable
 {

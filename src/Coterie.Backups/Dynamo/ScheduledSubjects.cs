@@ -4,10 +4,15 @@ using Coterie.Dynamo.Backups;
 
 namespace Coterie.Backups.Dynamo;
 
-/// <summary>Caches the tables of scheduled backups for ListBackups. The names of those backups are not used again.</summary>
+/// <summary>
+/// Caches the tables of scheduled backups for ListBackups. Entries cannot become stale, because those backups' names are never reused.
+/// </summary>
 internal sealed class ScheduledSubjects
 {
-    /// <summary>Lists read in one order, so evicting would leave no hits. Further backups are read each time instead.</summary>
+    /// <summary>
+    /// The most tables that are cached. Backups beyond that are read each time. Nothing is evicted: listings always read the backups in the
+    /// same order, so with eviction there would be no hits.
+    /// </summary>
     private const int SubjectsMax = 100_000;
 
     private readonly ConcurrentDictionary<string, BackupSubject[]> _known = new(StringComparer.Ordinal);

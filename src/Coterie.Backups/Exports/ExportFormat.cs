@@ -3,7 +3,10 @@ using System.Text.Json.Serialization;
 
 namespace Coterie.Backups.Exports;
 
-/// <summary>The layout in "DynamoDB table export output format": <c>PREFIX/AWSDynamoDB/ID/</c> has two manifests and the data.</summary>
+/// <summary>
+/// The layout of an export, as in Amazon's "DynamoDB table export output format": the folder <c>PREFIX/AWSDynamoDB/ID/</c> has two
+/// manifests and the data files.
+/// </summary>
 internal static class ExportFormat
 {
     public const string Root = "AWSDynamoDB";

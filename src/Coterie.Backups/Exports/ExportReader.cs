@@ -13,17 +13,21 @@ namespace Coterie.Backups.Exports;
 /// <summary>Finds an export, checks it against its manifests, and reads its lines. Refusals are <see cref="BackupException"/>s.</summary>
 internal sealed class ExportReader
 {
-    /// <summary>More than the JSON of any item: 400 KB of empty strings in a list take 3.7 MB.</summary>
+    /// <summary>The length limit for a line. It exceeds the JSON of any item: 400 KB of empty strings in a list take 3.7 MB.</summary>
     public const int LineBytesMax = 8 * 1024 * 1024;
 
-    /// <summary>Over 50,000 lines, as many files as Amazon imports, with long keys.</summary>
+    /// <summary>
+    /// The size limit for the files manifest. It allows over 50,000 lines with long keys; Amazon imports at most that many files.
+    /// </summary>
     public const int FilesManifestBytesMax = 24 * 1024 * 1024;
 
     private const int SummaryBytesMax = 64 * 1024;
     private const int PieceBytes = 64 * 1024;
     private const int NamedMax = 5;
 
-    /// <summary>Amazon's exports have the first extension, and its guide names the second.</summary>
+    /// <summary>
+    /// The extensions of a manifest's checksum file. Amazon's exports use the first, and its documentation names the second.
+    /// </summary>
     private static readonly string[] ChecksumExtensions = [".md5", ".checksum"];
 
     private readonly IObjectStore _store;
@@ -48,10 +52,15 @@ internal sealed class ExportReader
         return export;
     }
 
-    /// <summary>The file's place in the export. The rest of its key is ignored, because the export may have been copied.</summary>
+    /// <summary>
+    /// Returns a data file's path within the export. The rest of its key is ignored, because the export may have been copied.
+    /// </summary>
     public static string NameOf(ExportFile file) => $"{Data}/{file.DataFileS3Key.Split('/')[^1]}";
 
-    /// <summary>Compares the file with its checksum, and reads its lines: it may have been damaged before that was computed.</summary>
+    /// <summary>
+    /// Compares a data file with its checksum. Also reads all its lines, because the file may have been damaged before the checksum was
+    /// computed.
+    /// </summary>
     public async Task CheckAsync(ExportFile file, CancellationToken cancellationToken)
     {
         await using var content = await OpenAsync(file, cancellationToken);
@@ -63,7 +72,7 @@ internal sealed class ExportReader
         await ReadAsync(file, cancellationToken).CountAsync(cancellationToken);
     }
 
-    /// <summary>Returns exactly as many lines as the manifest says, or throws.</summary>
+    /// <summary>Reads a data file's lines. Throws unless it has exactly as many as the manifest says.</summary>
     public async IAsyncEnumerable<ExportLine> ReadAsync(ExportFile file, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         var inflated = new GZipStream(await OpenAsync(file, cancellationToken), CompressionMode.Decompress);
@@ -87,7 +96,9 @@ internal sealed class ExportReader
         }
     }
 
-    /// <summary>The summary is written last, so a folder without one is an unfinished export.</summary>
+    /// <summary>
+    /// Returns the folder of the only finished export at an address. An export is finished if it has a summary, which is written last.
+    /// </summary>
     private static async Task<string> FindAsync(IObjectStore store, CancellationToken cancellationToken)
     {
         if (await store.ReadAsync(Summary, SummaryBytesMax, cancellationToken) is not null)
@@ -116,7 +127,7 @@ internal sealed class ExportReader
             }
         }
 
-        // Without a full export, reading an incremental one gives the reason for the refusal.
+        // If there is only an incremental export, choose it, so that reading its manifest fails with a message that says why.
         found = found is [] && incremental is not null ? [incremental] : found;
         return found is [var only] ? only : throw new BackupException(found.Count == 0
             ? $"there is no finished export at {store.Address}: expected {Summary} there, or in {Root}/ID below it"

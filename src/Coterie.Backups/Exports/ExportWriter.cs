@@ -10,10 +10,12 @@ using static Coterie.Backups.Exports.ExportFormat;
 namespace Coterie.Backups.Exports;
 
 /// <summary>Writes one export. Only the current data file is in memory.</summary>
-/// <param name="fileBytes">The compressed size at which the first data files end. Such a file takes one request.</param>
+/// <param name="fileBytes">The compressed size at which the first data files end. A file of that size is uploaded in one request.</param>
 internal sealed class ExportWriter(IObjectStore store, DateTimeOffset began, Guid id, int fileBytes = 7 * 1024 * 1024) : IDisposable
 {
-    /// <summary>The size doubles after so many files, so that 3 TB stay within the 50,000 objects that Amazon imports.</summary>
+    /// <summary>
+    /// The number of data files after which their size doubles, so that 3 TB stay within the 50,000 objects that Amazon imports.
+    /// </summary>
     private const int FilesOfOneSize = 8_192;
 
     private const int FileBytesMax = 512 * 1024 * 1024;
@@ -100,7 +102,7 @@ internal sealed class ExportWriter(IObjectStore store, DateTimeOffset began, Gui
         _file.Position = 0;
         await store.PutAsync(key, _file, sent: null, cancellationToken);
 
-        // The ETag of a file that took several requests is not its MD5.
+        // Give an ETag only for the first, small files. The ETag of a file that was uploaded in several requests is not its MD5.
         var tag = _files.Count < FilesOfOneSize ? Convert.ToHexStringLower(checksum) : null;
         _files.Add(new(_itemsInFile, Convert.ToBase64String(checksum), Join(Place.Prefix, key), tag));
         _file.SetLength(0);

@@ -6,7 +6,7 @@ namespace Coterie.Backups.Exports;
 /// <summary>Imports an export: checks its files, puts its items, and counts the table.</summary>
 internal sealed class ImportRun(ImportRequest request, BackupContext node) : TransferRun
 {
-    /// <summary>So many items, or bytes of them, are written concurrently, to share fsyncs.</summary>
+    /// <summary>The most items that are written concurrently, so that they share fsyncs. The next constant limits their bytes.</summary>
     private const int ItemsAtOnce = 256;
     private const int BytesAtOnce = 1024 * 1024;
 
@@ -46,7 +46,7 @@ internal sealed class ImportRun(ImportRequest request, BackupContext node) : Tra
         return export.Items;
     }
 
-    /// <summary>The files that are not wholly before a position, each with the number of items before it.</summary>
+    /// <summary>Returns the data files that are not wholly before a position, each with the number of items in all earlier files.</summary>
     private static IEnumerable<(ExportFile File, long Before)> FilesAfter(ExportReader export, long position)
     {
         var before = 0L;
@@ -143,7 +143,10 @@ internal sealed class ImportRun(ImportRequest request, BackupContext node) : Tra
         return count;
     }
 
-    /// <summary>In a table that lacks the original's range key, items replace each other without any error.</summary>
+    /// <summary>
+    /// Checks that the table has at least as many items as the export. If the table lacks the original's range key, items overwrite each
+    /// other without any error, and only the count shows that.
+    /// </summary>
     private void CheckCount(long count, long exported, bool expires)
     {
         if (count < exported)

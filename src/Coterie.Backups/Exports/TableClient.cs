@@ -27,7 +27,7 @@ internal sealed class TableClient(BackupContext node, DynamoTable table)
     // Table names need no escapes.
     private readonly byte[] _putPrefix = Encoding.UTF8.GetBytes($$"""{"TableName":"{{table.Name}}","Item":""");
 
-    /// <summary>Allows the deepest item.</summary>
+    /// <summary>The JSON options for items, with a depth limit that allows the most deeply nested item.</summary>
     public static JsonDocumentOptions Parsing { get; } = new() { MaxDepth = 4 * Limits.ItemDepthMax };
 
     /// <summary>The table as it was when it was found.</summary>
@@ -52,7 +52,10 @@ internal sealed class TableClient(BackupContext node, DynamoTable table)
     public static Task CreateAsync(BackupContext node, JsonObject request, CancellationToken cancellationToken) =>
         AskAsync(node, "CreateTable", () => Encoding.UTF8.GetBytes(request.ToJsonString()), cancellationToken);
 
-    /// <summary>Returns the current schema. Requests name the table, so each checks here that it is still the same one.</summary>
+    /// <summary>
+    /// Returns the table's current schema, or throws if the table has been deleted. Requests identify the table only by its name, so each
+    /// calls this to check that it is still the same table.
+    /// </summary>
     public TableSchema Current() =>
         node.Metadata.Table(table.Schema.Keyspace, table.Schema.Name) is { } now && now.StorageId == table.Schema.StorageId
             ? now

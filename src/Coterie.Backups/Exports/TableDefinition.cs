@@ -16,7 +16,8 @@ internal static class TableDefinition
         {
             var given = JsonNode.Parse(json, documentOptions: new() { AllowDuplicateProperties = false })?.AsObject() ?? [];
 
-            // DescribeTable has the first member and CreateTable's response the second. A query of the AWS CLI prints their content.
+            // DescribeTable's response wraps the description in "Table", and CreateTable's in "TableDescription". A query of the AWS CLI
+            // prints it without a wrapper.
             var described = given["Table"] ?? given["TableDescription"] ?? (given.ContainsKey("TableStatus") ? given : null);
             var request = described is null ? given : OfDescription(described.AsObject());
             request["TableName"] = name;

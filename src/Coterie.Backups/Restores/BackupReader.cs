@@ -6,11 +6,17 @@ using Coterie.Storage;
 
 namespace Coterie.Backups.Restores;
 
-/// <summary>The parts' entries with the tokens (After, End] of a table. The receiver disposes the cursors.</summary>
+/// <summary>
+/// A token range (After, End] of a table that is read in one pass, with a cursor over each part's entries in it. The receiver disposes the
+/// cursors.
+/// </summary>
 internal sealed record Stretch(Token After, Token End, IStorageCursor[] Cursors);
 
-/// <summary>Reads a backup's tables in stretches whose files fit the scratch folder, and leaves out damaged parts.</summary>
-/// <param name="isContact">Only the contact node decides that a directory is damaged: another node may have a worse copy of it.</param>
+/// <summary>Reads a backup's tables in stretches: token ranges whose files fit in the scratch folder. Damaged parts are left out.</summary>
+/// <param name="isContact">
+/// Whether this is the contact node, which coordinates the restore. Only that node may decide that a part in a directory is damaged,
+/// because another node may have a worse copy of the directory.
+/// </param>
 internal sealed class BackupReader(RestorePlan plan, IBackupDisk disk, ScratchFiles scratch, bool isContact)
 {
     private const long StretchBytesMax = 256L * 1024 * 1024;
@@ -28,7 +34,7 @@ internal sealed class BackupReader(RestorePlan plan, IBackupDisk disk, ScratchFi
     /// <summary>Messages for the operator about skipped data, such as damaged files and expired rows.</summary>
     public IReadOnlyList<string> Notes => _notes;
 
-    /// <summary>Changes as long as files are fetched or read.</summary>
+    /// <summary>A counter that rises while files are fetched or read. It shows that the worker has not stalled.</summary>
     public long Activity => Volatile.Read(ref _entries) + scratch.FetchedBytes;
 
     /// <summary>Whether damage may have cost rows of the table.</summary>
@@ -64,7 +70,8 @@ internal sealed class BackupReader(RestorePlan plan, IBackupDisk disk, ScratchFi
             }
             catch (UnreadablePartException failure)
             {
-                // A range deletion makes RocksDB seek to its end, which may be in a file beyond the stretch.
+                // If the scan needed a file that was not fetched, add it and try again. A range deletion makes RocksDB seek to the
+                // deletion's end, which may be in a file beyond the stretch.
                 if (AbsentFileOf(failure) is { } absent && further.Add(absent))
                 {
                     continue;
@@ -102,7 +109,10 @@ internal sealed class BackupReader(RestorePlan plan, IBackupDisk disk, ScratchFi
         from file in levels.Always.Union(source.Ranges.SelectMany(range => levels.Of(table.StorageId, range.After, range.End)))
         select new NeededFile(source.Part, file);
 
-    /// <summary>Finds the longest stretch that needs no damaged file, and little more space than its first token does.</summary>
+    /// <summary>
+    /// Returns the last token of the longest stretch that needs no damaged file, and whose files take only a limited amount of space beyond
+    /// those of its first token.
+    /// </summary>
     private Token EndOfStretch(TableSchema table, List<PartRanges> sources, Token after, Token limit)
     {
         var (low, high) = (after.Value + 1, limit.Value);

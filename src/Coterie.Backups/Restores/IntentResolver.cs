@@ -15,7 +15,10 @@ namespace Coterie.Backups.Restores;
 /// </summary>
 internal sealed class IntentResolver(BackupReader backup)
 {
-    /// <summary>More than the timestamps within one mutation differ.</summary>
+    /// <summary>
+    /// How far a batch's timestamp is set above the newest one of its partition. It exceeds the differences between the timestamps within
+    /// one mutation.
+    /// </summary>
     private const int MarginMicroseconds = 1_000;
 
     private readonly DynamoCatalog _catalog = new(backup.Plan.Metadata);
@@ -64,7 +67,8 @@ internal sealed class IntentResolver(BackupReader backup)
 
     private static IEnumerable<Intent> OfPartitions(TableSchema table, IEnumerable<RestoredRows> live, CreationTime now)
     {
-        // A batch is applied after all that its partition has. The static row, which holds the intent, comes first.
+        // Track the newest timestamp of each partition with an intent, because the batch must be applied after everything in the partition.
+        // The static row, which holds the intent, is read first.
         var newest = new Dictionary<Token, WriteTimestamp>();
         foreach (var rows in live)
         {

@@ -5,7 +5,7 @@ namespace Coterie.Backups.Restores;
 /// <summary>Finds the files of a part that a scan opens.</summary>
 internal sealed class PartLevels(IReadOnlyList<PartFile> files)
 {
-    // The files of a level above 0 do not overlap. Their bounds include their range deletions.
+    // The files of each level above 0, in key order. Within such a level they do not overlap. Their bounds include their range deletions.
     private readonly PartFile[][] _levels =
     [
         .. files.Where(static file => file.Rows is { Level: > 0 }).GroupBy(static file => file.Rows!.Level)
@@ -15,7 +15,10 @@ internal sealed class PartLevels(IReadOnlyList<PartFile> files)
     /// <summary>The store's small files, and those of level 0, which every scan opens.</summary>
     public IReadOnlyList<PartFile> Always { get; } = [.. files.Where(static file => file.Rows is not { Level: > 0 })];
 
-    /// <summary>The other files that overlap the tokens (after, end]. In a level without one, the seek opens the next file.</summary>
+    /// <summary>
+    /// Returns the files above level 0 that a scan of the tokens (after, end] opens. If no file of a level overlaps those tokens, that is
+    /// the level's next file, which the seek opens.
+    /// </summary>
     public IEnumerable<PartFile> Of(StorageId table, Token after, Token end)
     {
         foreach (var level in _levels)
@@ -28,7 +31,9 @@ internal sealed class PartLevels(IReadOnlyList<PartFile> files)
         }
     }
 
-    /// <summary>The keys for which a scan opens the file: its own, and the gap after the previous file of its level.</summary>
+    /// <summary>
+    /// Returns the keys for which a scan opens the file: the file's own range, and the gap between it and the previous file of its level.
+    /// </summary>
     /// <returns>Null if every scan opens it.</returns>
     public FileRows? ReachOf(PartFile file)
     {

@@ -6,12 +6,16 @@ using Coterie.Model.Metadata;
 
 namespace Coterie.Backups.Restores;
 
-/// <summary>A digest of where a table's restored rows came from and where they went. A position counts only while it is the same.</summary>
+/// <summary>
+/// Computes the basis of a restore's position: a digest of the parts that are read, the target table, the members, the ring and the
+/// members' last losses of writes. A recorded position is valid only while the basis stays the same.
+/// </summary>
 internal static class RestoreBasis
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
 
-    /// <returns>The last loss of writes of each member that answers. Empty if the format level has no positions.</returns>
+    /// <summary>Asks each live member for the incarnation that it took when it last lost writes.</summary>
+    /// <returns>The answer of each member that answers. Empty if the format level is too low to record positions.</returns>
     public static async Task<Dictionary<NodeId, byte[]>> AskLossesAsync(BackupContext node, CancellationToken cancellationToken)
     {
         var cluster = node.Metadata;

@@ -13,7 +13,9 @@ namespace Coterie.Backups.Restores;
 /// <param name="wantedBytes">See <see cref="RowsStored.WantedBytes"/>.</param>
 internal sealed class RestorePage(ReplicaSet replicas, Epoch placed, int wantedBytes)
 {
-    /// <summary>Clients' writes wait while a replica stores a page, so pages are small unless all replicas are idle.</summary>
+    /// <summary>
+    /// The usual size of a page. Clients' writes wait while a replica stores a page, so pages are larger only if all replicas are idle.
+    /// </summary>
     private const int SmallBytes = 256 * 1024;
 
     private readonly List<RestoredRows> _mutations = [];

@@ -154,7 +154,7 @@ internal sealed class RestorePlan(RestoreRequest request, IReadOnlyList<BackupPa
                 .OrderByDescending(member => (_parts[member].LastEntryAt(table, range.End), _parts[member].Description.Taken)).ToList();
             var whole = there.Where(member => IsThere(member, table, range.End)).ToList();
 
-            // Without a whole part, any of them may be empty, so even a Raft group's are merged.
+            // If no part has the whole range, any of them may be empty. Then merge them all, even for a leader-based keyspace.
             foreach (var member in whole.Count > 0 ? whole.Take(isLeaderBased ? 1 : int.MaxValue) : there)
             {
                 var ranges = chosen[member];
@@ -193,12 +193,15 @@ internal sealed class RestorePlan(RestoreRequest request, IReadOnlyList<BackupPa
     /// <summary>Whether the table is being filled to replace another. Clients still write to that other table.</summary>
     private static bool IsUnfinishedReplacement(TableSchema table) => RestoreMark.IsFilling(table) && RestoreMark.Of(table)!.Replaces is not null;
 
-    /// <summary>A keyspace is named alone, or as <c>keyspace.*</c>.</summary>
+    /// <summary>Whether a name selects the table's whole keyspace. It does so in the forms <c>keyspace</c> and <c>keyspace.*</c>.</summary>
     public static bool IsKeyspaceOf(TableSchema table, string name) => IsKeyspace(table.Keyspace, name);
 
     private static bool IsKeyspace(string keyspace, string name) => name == keyspace || name == $"{keyspace}.*";
 
-    /// <summary>Whether the part shows no writable predecessor of a restored table: an older one, or itself with a marker in its comment.</summary>
+    /// <summary>
+    /// Whether the part's metadata shows that clients could not write under the name of a table that is being restored. They could if the
+    /// name belonged to an older table, or if the table was marked only by its comment.
+    /// </summary>
     private static bool TookNoWrites(TableSchema table, BackupPart part) => part.Metadata.FormatLevel >= RestoreMark.TypedSince
         && (part.Metadata.Table(table.Keyspace, table.Name) is not { } then
             || (then.Id == table.Id && (then.Options.Restore is not null || RestoreMark.Of(then) is null)));

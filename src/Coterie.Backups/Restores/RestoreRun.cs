@@ -9,8 +9,8 @@ using Coterie.Model.Threading;
 namespace Coterie.Backups.Restores;
 
 /// <summary>
-/// Restores tables from a backup into this node's cluster, of any size: creates new tables, and has all nodes fill them. In the old
-/// tables, newer tombstones would shadow the restored rows.
+/// Restores tables from a backup into this node's cluster, which may have any number of nodes. It creates new tables and has all nodes fill
+/// them, because in the existing tables newer tombstones would shadow the restored rows.
 /// </summary>
 internal sealed class RestoreRun(RestoreRequest request, BackupContext node, RestoreWorker worker)
 {
@@ -115,7 +115,10 @@ internal sealed class RestoreRun(RestoreRequest request, BackupContext node, Res
 
     private static Resource[] ResourcesOf(string keyspace) => [Resource.OfKeyspace(keyspace), Resource.AllTablesOf(keyspace)];
 
-    /// <summary>Names the new keyspaces and the tables on which roles had permissions in the backup, and have none here.</summary>
+    /// <summary>
+    /// Adds a note that lists the new keyspaces and the restored tables on which roles had permissions in the backup, but have none in this
+    /// cluster.
+    /// </summary>
     private void NoteMissingGrants(RestorePlan plan, ClusterMetadata before, string address)
     {
         var missing = GrantedIn(plan.Metadata).Except(GrantedIn(node.Metadata)).ToHashSet();
@@ -207,7 +210,8 @@ internal sealed class RestoreRun(RestoreRequest request, BackupContext node, Res
                 _tables[place] = _tables[place] with { Rows = slices.Rows, Fraction = slices.Fraction };
             }
 
-            // A position must not hide lost rows from a later command that does not accept them.
+            // Record no position once damage has cost rows. A later command without --incomplete would resume after the gap, and not report
+            // it.
             return basis is not null && !slices.LacksRows && slices.Current is { } current && checkpoints.Pass(current) is { } token
                 ? schema.MarkAsync(step, basis, token, cancellationToken)
                 : Task.CompletedTask;

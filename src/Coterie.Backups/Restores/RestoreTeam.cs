@@ -22,7 +22,10 @@ internal interface IRestoreTeam
 internal sealed class RestoreTeam(BackupContext node, RestoreWorker local, RestoreSource source, IReadOnlyList<BackupPart> parts)
     : IRestoreTeam
 {
-    /// <summary>Below this level, leaders cannot refuse a late worker's rows, so the contact node works alone.</summary>
+    /// <summary>
+    /// The format level from which other nodes work for a restore. Below it, Raft leaders cannot refuse rows that a worker sends after the
+    /// restore has ended, so the contact node works alone.
+    /// </summary>
     public static readonly FormatLevel Since = new(10);
 
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(20);

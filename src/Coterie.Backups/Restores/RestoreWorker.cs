@@ -7,12 +7,15 @@ using Coterie.Model.Threading;
 
 namespace Coterie.Backups.Restores;
 
-/// <summary>Takes the orders of all restores that this node works for, and owns their scratch folder.</summary>
+/// <summary>Copies slices for all restores that this node works for, as their contact nodes order, and owns the scratch folder.</summary>
 internal sealed class RestoreWorker : IAsyncDisposable
 {
     public const string SlicePath = "/restore-slice";
 
-    /// <summary>Limits the restores of other contact nodes, each of which takes memory and disk space.</summary>
+    /// <summary>
+    /// The number of concurrent restores at which this node refuses work from other contact nodes. Each restore takes memory and disk
+    /// space.
+    /// </summary>
     private const int SharesMax = 4;
 
     private readonly TrackedLock _lock = new();
@@ -20,7 +23,7 @@ internal sealed class RestoreWorker : IAsyncDisposable
     private readonly BackupContext _node;
     private bool _isStopping;
 
-    /// <summary>Also removes the files that a crash has left.</summary>
+    /// <summary>Creates the worker, and deletes any scratch files that a crash has left.</summary>
     public RestoreWorker(BackupContext node)
     {
         _node = node;
@@ -29,6 +32,7 @@ internal sealed class RestoreWorker : IAsyncDisposable
 
     private IBackupDisk Disk => _node.Storage.Disk;
 
+    /// <summary>Carries out an order: starts a slice or reports its progress, or ends this node's share of the restore.</summary>
     /// <param name="parts">The backup's parts if this is the contact node; otherwise null.</param>
     public async Task<SliceProgress> FollowAsync(SliceOrder order, IReadOnlyList<BackupPart>? parts)
     {

@@ -18,13 +18,14 @@ using Coterie.Model.Time;
 namespace Coterie.Backups.Restores;
 
 /// <summary>
-/// Writes restored rows to all their replicas, a page in one message, so that no repair is needed afterwards. If a replica does not take
-/// a page, or the keyspace is leader-based, its mutations take the normal write path, where a majority suffices while a replica is down.
+/// Writes restored rows to all their replicas, one page per message, so that no repair is needed afterwards. If a replica does not accept a
+/// page, or the keyspace is leader-based, the page's mutations take the normal write path, where a majority suffices while a replica is
+/// down.
 /// </summary>
 /// <remarks>Failed writes are retried, which is safe because writing a row is idempotent.</remarks>
 /// <param name="ordered">
-/// Returns the creation time of the writes: that of the contact node's last order. So a late worker's rows are refused like any old
-/// mutation if the tombstones that shadow them may be gone.
+/// Returns the creation time for the writes, which is the time of the contact node's last order. So replicas refuse a delayed worker's rows
+/// like any old mutation, once the tombstones that shadow them may be gone.
 /// </param>
 internal sealed class RestoreWriter(BackupContext node, KeyspaceSchema keyspace, TableSchema table, Func<CreationTime> ordered)
 {
@@ -128,7 +129,7 @@ internal sealed class RestoreWriter(BackupContext node, KeyspaceSchema keyspace,
         _wantedBytes = isStored ? replies.Min(static reply => RowsStored.Read(reply.Body).WantedBytes) : 0;
         return isStored;
 
-        // The pages of many workers can fill a replica's queue.
+        // Sends the page to one replica, and retries while that is overloaded: the pages of many workers can fill its queue.
         async Task<ReplyQueue.Reply> SendAsync(NodeId replica)
         {
             for (var began = node.Time.GetTimestamp(); ; await Task.Delay(Pause, node.Time, cancellationToken))
@@ -142,7 +143,10 @@ internal sealed class RestoreWriter(BackupContext node, KeyspaceSchema keyspace,
         }
     }
 
-    /// <summary>A replica may be sick only from the restore's load, which single mutations in place of pages would multiply.</summary>
+    /// <summary>
+    /// Whether a replica is alive, and is healthy or was so a moment ago. It may be sick only from the restore's own load, and sending
+    /// single mutations instead of pages would multiply that load.
+    /// </summary>
     private bool WasHealthyLately(NodeId replica)
     {
         if (node.Liveness.IsHealthy(replica))

@@ -83,7 +83,8 @@ internal sealed class RestoredAccess(
             select new ChangePermissions(grant.Value, grant.Key, role.Name, IsRevoked: false);
         if (before.ClusterId == backup.ClusterId && before.Roles.ContainsKey(role.Name))
         {
-            // This cluster made the backup. What the role has lost since was revoked on purpose, unless it went with a dropped table.
+            // The role exists, and this cluster made the backup. Whatever the role has lost since was revoked on purpose, except for
+            // permissions that went with a dropped table. So restore only the permissions on the restored keyspaces and tables.
             return grants.Where(grant => created.Contains(grant.Resource));
         }
 

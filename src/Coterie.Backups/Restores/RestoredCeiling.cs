@@ -16,14 +16,19 @@ namespace Coterie.Backups.Restores;
 /// <param name="recorded">The source table's ceiling in the backup. Null if it has none; the rows' own timestamps are used then.</param>
 internal sealed class RestoredCeiling(BackupContext node, KeyspaceSchema keyspace, TableSchema table, WriteTimestamp? recorded)
 {
-    /// <summary>Covers the rows that a restore stamps just above stored ones, when it applies a transaction's intents.</summary>
+    /// <summary>
+    /// How far the ceiling is raised above the newest timestamp. It covers the rows that get timestamps just above the stored ones when a
+    /// restore applies a transaction's intents.
+    /// </summary>
     private static readonly long Margin = (long)TimeSpan.FromSeconds(1).TotalMicroseconds;
 
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
 
     private readonly ConcurrentDictionary<NodeId, long> _raised = [];
 
-    /// <summary>Returns whether a majority of the page's replicas have a ceiling above its rows. All live ones are asked.</summary>
+    /// <summary>
+    /// Raises the ceiling on the page's live replicas. Returns whether a majority of the replicas now have a ceiling above the page's rows.
+    /// </summary>
     public async Task<bool> TryRaiseAsync(RestorePage page, CancellationToken cancellationToken)
     {
         if (keyspace.IsLeaderBased || table.Timestamps != TimestampSource.Server || node.Metadata.FormatLevel < StampCeilings.Since)

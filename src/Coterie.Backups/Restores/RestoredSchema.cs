@@ -11,7 +11,10 @@ namespace Coterie.Backups.Restores;
 internal sealed class RestoredSchema(
     IMetadataChanger changer, Func<ClusterMetadata> metadata, ClusterMetadata from, TimeProvider time, Action<string> note)
 {
-    /// <summary>The id of the only target, if the caller has created it. It keeps its own settings, and is never created again.</summary>
+    /// <summary>
+    /// The id of the only target table, if the caller has created it already. That table keeps its own settings, and is not created again
+    /// if it is dropped.
+    /// </summary>
     public Guid? PreparedTable { get; init; }
 
     /// <summary>Creates the step's target table, and returns its schema in the cluster.</summary>
@@ -75,7 +78,10 @@ internal sealed class RestoredSchema(
         }
     }
 
-    /// <summary>An operator stops the whole restore by dropping the table that is being filled, or by changing its comment.</summary>
+    /// <summary>
+    /// Throws if the restore has been stopped. An operator stops it by dropping the table that is being filled, or by changing that table's
+    /// comment.
+    /// </summary>
     /// <param name="created">The table as it was before its rows were written.</param>
     /// <exception cref="BackupException">The restore was stopped.</exception>
     public void CheckNotStopped(TableSchema created)
@@ -89,7 +95,10 @@ internal sealed class RestoredSchema(
         }
     }
 
-    /// <summary>Records that the step's table has all rows up to the token. If the schema cannot be changed now, the rows go on.</summary>
+    /// <summary>
+    /// Records that the step's table has all rows up to the token. If the schema cannot be changed now, nothing is recorded and the restore
+    /// continues.
+    /// </summary>
     /// <exception cref="BackupException">The table was dropped.</exception>
     public async Task MarkAsync(RestoreStep step, string basis, Token done, CancellationToken cancellationToken)
     {
@@ -136,7 +145,8 @@ internal sealed class RestoredSchema(
                 return;
             }
 
-            // A replacement gets its name later, so a node that knows it by that name also knows its feed.
+            // Warn only if the table has its final name already. A replacement is renamed later, so any node that knows it by its final
+            // name also knows its feed.
             if (change is AlterTable { StartsFeed: true } && unconfirmed is not null && step.Target == step.Table.Name)
             {
                 note($"the feed of {name} may miss writes through nodes that have not confirmed it. {unconfirmed}");

@@ -20,10 +20,12 @@ internal sealed class ScratchFiles(IBackupDisk disk, string folder, Func<long> f
     private long _uses;
     private long _fetchedBytes;
 
-    /// <summary>How much may be kept: a quarter of the spare space. It shrinks as the restored rows fill the disk.</summary>
+    /// <summary>
+    /// How many bytes of files may be kept: a quarter of the spare disk space. It shrinks as the restored rows fill the disk.
+    /// </summary>
     public long BudgetBytes => Math.Clamp((freeBytes() - ReserveBytes + HeldBytes) / 4, 0, KeptBytesMax);
 
-    /// <summary>Includes the files that are still arriving.</summary>
+    /// <summary>The bytes that have been fetched so far, including those of files that are still arriving.</summary>
     public long FetchedBytes => Volatile.Read(ref _fetchedBytes);
 
     private long HeldBytes => _lastUses.Keys.Sum(static held => held.File.Length);
@@ -32,7 +34,10 @@ internal sealed class ScratchFiles(IBackupDisk disk, string folder, Func<long> f
 
     public bool IsDamaged(NeededFile file) => _damaged.ContainsKey(file);
 
-    /// <summary>Makes the files present, unless they turn out to be damaged. Others may be deleted, so no store may be open.</summary>
+    /// <summary>
+    /// Fetches those of the needed files that are not on disk yet. It may delete other files to make room, so no store may be open during
+    /// the call.
+    /// </summary>
     /// <returns>False if new damage was found.</returns>
     /// <exception cref="UnreadablePartException">A file was known to be damaged.</exception>
     /// <exception cref="IOException">The object store has failed, or the disk has no room.</exception>
@@ -106,7 +111,9 @@ internal sealed record NeededFile(BackupPart Part, PartFile File)
 }
 
 /// <summary>A file of a part is damaged or absent. The message names it.</summary>
-/// <param name="fetched">The file, if fetching it has shown that. Null if opening or scanning the store has.</param>
+/// <param name="fetched">
+/// The file, if the damage was found while fetching it. Null if it was found while opening or scanning the store.
+/// </param>
 internal sealed class UnreadablePartException(BackupPart part, string message, PartFile? fetched = null) : Exception(message)
 {
     public BackupPart Part => part;

@@ -22,7 +22,10 @@ internal sealed class SliceCopy(Slice slice, BackupContext node, Func<CreationTi
 
     private volatile SliceProgress _progress = new(slice.After, 0, 0, []);
 
-    /// <summary>The written rows beyond the reached token. They are written again after a failure, so they do not count yet.</summary>
+    /// <summary>
+    /// The number of rows that are written beyond the token that the progress has reached. They are written again after a failure, so the
+    /// progress does not count them yet.
+    /// </summary>
     private long _openRows;
 
     public Slice Slice => slice;

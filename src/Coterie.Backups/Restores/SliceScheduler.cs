@@ -3,13 +3,15 @@ namespace Coterie.Backups.Restores;
 /// <summary>Hands out a restore's slices in token order. If a worker fails, hangs or is sick, another continues its slice.</summary>
 internal sealed class SliceScheduler(IRestoreTeam team, TimeProvider time, Action<string> note) : IAsyncDisposable
 {
-    /// <summary>How long a worker may answer without any activity.</summary>
+    /// <summary>How long a worker may report no activity before it loses its slice.</summary>
     public static readonly TimeSpan StallMax = TimeSpan.FromMinutes(1);
 
     private const int FailuresMax = 3;
     private const string Sick = "it is sick";
 
-    /// <summary>The restore's own load can make a node look sick for a few seconds.</summary>
+    /// <summary>
+    /// How long a worker may be sick before it loses its slice. The restore's own load can make a node look sick for a few seconds.
+    /// </summary>
     private static readonly TimeSpan SickMax = TimeSpan.FromSeconds(10);
 
     /// <summary>How long a worker gets no slice after a failure.</summary>
@@ -89,7 +91,10 @@ internal sealed class SliceScheduler(IRestoreTeam team, TimeProvider time, Actio
         !_failures.TryGetValue(worker, out var failed)
         || (failed.Count < FailuresMax && (failed.At is not { } at || time.GetElapsedTime(at) > Rest));
 
-    /// <summary>Ends the workers' rests early.</summary>
+    /// <summary>
+    /// Makes the workers that have failed available again after a short pause, without waiting for <see cref="Rest"/>. Throws if all have
+    /// failed too often.
+    /// </summary>
     private async Task RecallWorkersAsync(CancellationToken cancellationToken)
     {
         foreach (var (worker, failed) in _failures.ToList())
@@ -106,6 +111,7 @@ internal sealed class SliceScheduler(IRestoreTeam team, TimeProvider time, Actio
         await Task.Delay(RetryPause, time, cancellationToken);
     }
 
+    /// <summary>Records a worker's answer, and decides whether the worker keeps its slice.</summary>
     /// <returns>Why the worker loses its slice, or null if it does not.</returns>
     private string? Record(Assignment assignment, SliceProgress progress)
     {
@@ -143,7 +149,7 @@ internal sealed class SliceScheduler(IRestoreTeam team, TimeProvider time, Actio
 
     private async Task DismissAsync(NodeId worker, string failure)
     {
-        // A sick worker gets slices again as soon as it is healthy.
+        // Being sick does not count as a failure, so that the worker gets slices again as soon as it is healthy.
         if (failure != Sick)
         {
             _failures[worker] = (_failures.GetValueOrDefault(worker).Count + 1, time.GetTimestamp());

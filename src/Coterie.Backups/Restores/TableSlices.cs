@@ -7,7 +7,9 @@ internal sealed class TableSlices
 {
     private const long SliceBytesMin = 1024L * 1024 * 1024;
 
-    /// <summary>A file at the border of two slices is fetched twice, so a slice spans several files of each part.</summary>
+    /// <summary>
+    /// The least number of files of each part that a slice should span, because a file at the border of two slices is fetched twice.
+    /// </summary>
     private const int FilesOfPartMin = 8;
 
     /// <param name="done">The token up to which an earlier command has restored the table.</param>
@@ -40,7 +42,10 @@ internal sealed class TableSlices
 
     public double Fraction => 1 - Math.ScaleB(All.Sum(static slice => (double)slice.End - slice.Reached), -64);
 
-    /// <summary>One slice for each worker, or several if the table is large: an interruption loses the slices under way.</summary>
+    /// <summary>
+    /// Returns the number of slices for a table: one for each worker, or several if the table is large, because an interruption loses the
+    /// work on the unfinished slices.
+    /// </summary>
     public static int CountOf(IReadOnlyList<BackupPart> parts, StorageId table, int workers)
     {
         var sizes = parts.SelectMany(static part => part.Description.Files ?? [])

@@ -8,10 +8,12 @@ namespace Coterie.Backups.Restores;
 /// <param name="open">Opens the backup.</param>
 internal sealed class WorkerShare(Func<CancellationToken, Task<BackupReader>> open, BackupContext node)
 {
-    /// <summary>How long an answer waits for the end of the slice.</summary>
+    /// <summary>How long the answer to an order is held back in case the slice ends meanwhile.</summary>
     private static readonly TimeSpan AnswerDelay = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>Without an order for this long, the contact node has died or has given the slice to another worker.</summary>
+    /// <summary>
+    /// How long the share lasts without an order. After that, the contact node must have died, or given the slice to another worker.
+    /// </summary>
     private static readonly TimeSpan SilenceMax = TimeSpan.FromMinutes(1);
 
     private readonly TrackedLock _lock = new();
@@ -24,7 +26,7 @@ internal sealed class WorkerShare(Func<CancellationToken, Task<BackupReader>> op
     private long _sent;
     private long _orders;
 
-    /// <summary>Starts the slice in place of any earlier one, unless it has been started, and returns its progress.</summary>
+    /// <summary>Returns a slice's progress. If the slice is new, first starts it in place of any earlier one.</summary>
     public async Task<SliceProgress> FollowAsync(Slice slice, long sent)
     {
         SliceCopy copy;
@@ -76,7 +78,10 @@ internal sealed class WorkerShare(Func<CancellationToken, Task<BackupReader>> op
         await _copying;
     }
 
-    /// <summary>Continues on the caller's scheduler. Combinators would get the task's completion on the thread pool.</summary>
+    /// <summary>
+    /// Wraps a task so that its completion is observed on the caller's scheduler. Combinators such as <c>Task.WhenAny</c> would observe it
+    /// on the thread pool.
+    /// </summary>
     private static async Task EndOfAsync(Task signal) => await signal;
 
     private async Task CopyUntilAsync(SliceCopy copy, Task previous, Task replaced)
@@ -99,7 +104,8 @@ internal sealed class WorkerShare(Func<CancellationToken, Task<BackupReader>> op
         }
         catch (Exception exception)
         {
-            // Every failure goes to the contact node. A backup that this node cannot open may still be readable there.
+            // Report every failure to the contact node. Failing to open the backup is not fatal, because the contact node may be able to
+            // read it.
             var failure = exception is OperationCanceledException ? "it has stopped" : exception.Message;
             copy.Fail(failure, isFatal: exception is BackupException && _backup is not null);
         }

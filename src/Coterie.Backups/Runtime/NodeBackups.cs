@@ -8,7 +8,10 @@ using Coterie.Model.Messages;
 
 namespace Coterie.Backups.Runtime;
 
-/// <summary>Everything of one node that uses object stores: its steps of backups and restores, the schedule, and table backups.</summary>
+/// <summary>
+/// Owns all of a node's components that use object stores: its steps in backups and restores, the schedules, and the backups of DynamoDB's
+/// API.
+/// </summary>
 public sealed class NodeBackups : IAsyncDisposable
 {
     private readonly PartJobs _parts;
@@ -42,7 +45,7 @@ public sealed class NodeBackups : IAsyncDisposable
     /// <summary>The backups of DynamoDB's API. Null without <c>Backup:To</c>.</summary>
     internal ClusterBackups? Tables { get; }
 
-    /// <summary>The schedules, which the node starts once it serves.</summary>
+    /// <summary>The loops for scheduled backups and verification. The node starts them once it is serving.</summary>
     internal IReadOnlyList<BackgroundLoop> Loops { get; } = [];
 
     /// <summary>Aborts any running backup, and this node's share of any restore.</summary>

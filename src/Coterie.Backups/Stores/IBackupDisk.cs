@@ -6,7 +6,9 @@ namespace Coterie.Backups.Stores;
 /// <summary>The node's own disk, which holds the checkpoints of backups and the files that restores fetch.</summary>
 internal interface IBackupDisk
 {
-    /// <summary>The space that backups and restores leave free. A node's store rejects writes at a quarter of this.</summary>
+    /// <summary>
+    /// The disk space that backups and restores leave free. A node's store rejects writes when only a quarter of this is free.
+    /// </summary>
     const long ReserveBytes = 256L * 1024 * 1024;
 
     long FreeBytes { get; }

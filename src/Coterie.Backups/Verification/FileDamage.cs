@@ -4,7 +4,9 @@ using Coterie.Model.Schema;
 
 namespace Coterie.Backups.Verification;
 
-/// <summary>A damaged file of a node's part. As in a restore, it costs that part only the tokens for which the file is opened.</summary>
+/// <summary>
+/// A damaged file of a node's part. As in a restore, it makes the part unusable only for the tokens whose scan opens that file.
+/// </summary>
 /// <param name="Rows">See <see cref="PartLevels.ReachOf"/>. Null for a file that every read opens, or if the whole part is damaged.</param>
 internal sealed record FileDamage(NodeId Node, FileRows? Rows)
 {

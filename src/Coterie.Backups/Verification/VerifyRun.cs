@@ -74,7 +74,8 @@ internal sealed class VerifyRun(BackupStorage storage, BackupPins pins, string a
         var plan = RestorePlan.Of(new RestoreRequest(address, []), parts);
         var isComplete = BackupCoverage.IsComplete(parts) && FileDamage.AreCovered(_damage, plan);
 
-        // In a directory, an absent part may only be on another machine.
+        // Set or clear the backup's "unusable" mark. Leave it as it is if a part is absent from a directory, because that part may be on
+        // another machine.
         if (parts[0].Manifest is { Complete: true } stored && (catalog.Store is not ILocalStore || parts.Count == stored.Parts.Count))
         {
             await Tasks.EndOf(catalog.SetUnusableAsync(stored, isUnusable: !isComplete, cancellationToken));
@@ -121,7 +122,8 @@ internal sealed class VerifyRun(BackupStorage storage, BackupPins pins, string a
             Report(failure.Message);
             _damage.AddRange(failure is DamagedBackupException ? [new FileDamage(part.Node, levels.ReachOf(file))] : []);
 
-            // The next backup copies the file again, also if it was only unreadable, as an archived object is.
+            // Mark the file, so that the next backup copies it again. Do so even if it was only unreadable, as an object in archive storage
+            // is.
             if (file.Id is not null)
             {
                 var mark = BackupLayout.Pooled(part.Description.Node, file) + BackupLayout.Damaged;
@@ -132,7 +134,9 @@ internal sealed class VerifyRun(BackupStorage storage, BackupPins pins, string a
         _progress = _progress with { BytesRead = _progress.BytesRead + file.Length };
     }
 
-    /// <summary>A part from before version 0.11.0 has only RocksDB's checksums, which reading its rows checks.</summary>
+    /// <summary>
+    /// Verifies a part from before version 0.11.0 by reading all its rows. Such a part has only RocksDB's checksums, which the read checks.
+    /// </summary>
     private async Task ScanAsync(BackupPart part, CancellationToken cancellationToken)
     {
         var path = part.LocalStorePath ?? throw new BackupException("a backup from before version 0.11.0 can only be read in a directory");

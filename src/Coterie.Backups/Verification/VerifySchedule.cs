@@ -12,7 +12,9 @@ namespace Coterie.Backups.Verification;
 /// </summary>
 internal sealed partial class VerifySchedule(BackupContext node) : BackgroundLoop
 {
-    /// <summary>A pass takes this fraction of the period, so that one that is interrupted can be repeated in time.</summary>
+    /// <summary>
+    /// How many passes would fit in one period. A pass takes only that fraction, so that an interrupted one can be repeated in time.
+    /// </summary>
     private const int PassesInPeriod = 7;
 
     private const int BytesPerSecondMin = 1024 * 1024;
@@ -46,7 +48,7 @@ internal sealed partial class VerifySchedule(BackupContext node) : BackgroundLoo
         var last = VerifiedPass.Decode(await catalog.Store.ReadAsync(BackupLayout.Verified, Stopping));
         node.Known.Verified(last);
 
-        // A pass from the future was made by a wrong clock, and must not stop the schedule.
+        // Use the absolute difference: a pass dated in the future comes from a wrong clock, and must not stop the schedule.
         var isDue = last is null || (node.Time.GetUtcNow() - last.Began).Duration() >= node.Options.VerifyWithin - PassTime;
         if (isDue && IsFirst && node.Known.Last is not null)
         {
@@ -64,7 +66,8 @@ internal sealed partial class VerifySchedule(BackupContext node) : BackgroundLoo
         var (bytesPerSecond, intact, hasVerified) = (await PaceAsync(catalog, backups), new HashSet<string>(), false);
         foreach (var backup in backups)
         {
-            // The slow reading takes no pin, which would delay deletions for hours. The run then reads only what has failed.
+            // First read the files slowly and without a pin, which would delay deletions for hours. The VerifyRun below pins the backup,
+            // and reads only the files that were not found intact here.
             await ReadSlowlyAsync(catalog, backup, bytesPerSecond, intact);
             if (await catalog.FindAsync(backup.Folder, Stopping) is not { WasComplete: true })
             {
@@ -89,7 +92,7 @@ internal sealed partial class VerifySchedule(BackupContext node) : BackgroundLoo
         return pass;
     }
 
-    /// <summary>The rate at which reading each stored file once takes <see cref="PassTime"/>.</summary>
+    /// <summary>Returns the read rate, in bytes per second, at which reading each stored file once takes <see cref="PassTime"/>.</summary>
     private async Task<double> PaceAsync(BackupCatalog catalog, List<BackupManifest> backups)
     {
         var (seen, bytes) = (new HashSet<string>(), 0L);
@@ -115,7 +118,8 @@ internal sealed partial class VerifySchedule(BackupContext node) : BackgroundLoo
         }
     }
 
-    /// <returns>None if the backup has no readable part, which its run then reports.</returns>
+    /// <summary>Lists the files of all of a backup's parts.</summary>
+    /// <returns>No files if the backup has no readable part. Its verification then reports that.</returns>
     private async Task<IEnumerable<(BackupPart Part, PartFile File)>> FilesOfAsync(BackupCatalog catalog, BackupManifest backup)
     {
         try

@@ -16,7 +16,10 @@ internal sealed class BackupRun(BackupStep step, IBackupCluster cluster, BackupT
     /// <summary>A part that makes no progress for this long has failed.</summary>
     public static readonly TimeSpan StallTimeout = TimeSpan.FromMinutes(5);
 
-    /// <summary>Once it is complete, a backup waits for the other parts as long again, and at least this long.</summary>
+    /// <summary>
+    /// The least time that a backup waits for the remaining parts once it has enough to be complete. If it took longer than this to become
+    /// complete, it waits that long again.
+    /// </summary>
     public static readonly TimeSpan LateWaitMin = TimeSpan.FromSeconds(15);
 
     private const int FailedPollsMax = 10;
@@ -140,7 +143,7 @@ internal sealed class BackupRun(BackupStep step, IBackupCluster cluster, BackupT
             await CommitAsync(written, manifest);
         }
 
-        // Nodes that share a store have little left to delete after the first.
+        // Purge on one node first, and then on the others. If the nodes share a store, the others have little left to delete.
         var purge = (gaps.Count == 0 && written.Count > 0) || step.Kind == BackupKind.Scheduled ? step : step with { Keep = null };
         if (purge is not { Keep: null, Kind: null } && written.Union(reached).ToList() is [var first, .. var others])
         {
@@ -151,7 +154,10 @@ internal sealed class BackupRun(BackupStep step, IBackupCluster cluster, BackupT
         return gaps;
     }
 
-    /// <summary>Fails the backup if a restore has replaced a table meanwhile. The parts would have neither version whole.</summary>
+    /// <summary>
+    /// Fails the backup if a restore has replaced a table meanwhile, because the parts would have neither the old nor the new table in
+    /// full.
+    /// </summary>
     private void CheckNothingWasReplaced(ClusterMetadata before)
     {
         var replaced = RestoreMark.TablesOf(cluster.Metadata).FirstOrDefault(table =>
@@ -162,6 +168,7 @@ internal sealed class BackupRun(BackupStep step, IBackupCluster cluster, BackupT
         }
     }
 
+    /// <summary>Has each node check the object store, and fails if the backup's name is taken.</summary>
     /// <returns>The highest sequence number in the store.</returns>
     private async Task<long> CheckAsync()
     {
@@ -172,7 +179,10 @@ internal sealed class BackupRun(BackupStep step, IBackupCluster cluster, BackupT
             : checks.Max(static check => check?.Sequence) ?? 0;
     }
 
-    /// <summary>A part that was finished early may have been deleted, or its disk unmounted, while the others were written.</summary>
+    /// <summary>
+    /// Has each node confirm that its part still exists. A part that was finished early may have been deleted, or its disk unmounted, while
+    /// the others were written.
+    /// </summary>
     /// <returns>The checksum of each part that is still there, by node id.</returns>
     private async Task<Dictionary<string, string>> ConfirmPartsAsync()
     {

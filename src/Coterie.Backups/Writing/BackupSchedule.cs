@@ -7,7 +7,9 @@ using Microsoft.Extensions.Logging;
 
 namespace Coterie.Backups.Writing;
 
-/// <summary>Starts a backup when one is due. Every node runs this loop, and the store says when the last backup was.</summary>
+/// <summary>
+/// Starts a backup when one is due. Every node runs this loop, and finds the time of the last backup in the object store.
+/// </summary>
 /// <remarks>
 /// There is no leader. Each node waits a little longer than the healthy members before it, so it starts a backup only if they have
 /// not, whatever the reason.
@@ -69,7 +71,7 @@ internal sealed partial class BackupSchedule(BackupContext node, BackupService s
 
     private TimeSpan TimeLeft() => TimeLeft(_known.LastScheduled, node.Time.GetUtcNow(), _options.Every, Rank());
 
-    /// <summary>A sick node comes after all healthy ones.</summary>
+    /// <summary>Returns the number of healthy members that come before this node. If this node is sick, all of them do.</summary>
     private int Rank() =>
         node.MembersOfAddress.Where(node.Liveness.IsHealthy).TakeWhile(member => member != node.Self).Count();
 
@@ -85,7 +87,7 @@ internal sealed partial class BackupSchedule(BackupContext node, BackupService s
 
     private async Task BackUpAsync(string address)
     {
-        // A node that is cut off from the others starts its own backup at the same time, and must not take their name.
+        // The name has a random suffix, because a node that is cut off from the others starts its own backup at the same time.
         var time = node.Time.GetUtcNow().ToString("yyyyMMdd'T'HHmmss'Z'", CultureInfo.InvariantCulture);
         var name = $"{BackupManifest.ScheduledPrefix}{time}-{node.Ids.NextGuid().ToString("N")[..4]}";
         var run = service.NewRun(new BackupRequest(address, name, _options.Keep), BackupKind.Scheduled);

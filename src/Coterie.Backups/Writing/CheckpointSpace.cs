@@ -12,7 +12,8 @@ internal static class CheckpointSpace
     public static async Task WatchAsync(
         Func<CancellationToken, Task> upload, Func<long> freeBytes, TimeProvider time, CancellationToken cancellationToken)
     {
-        // A node whose disk is nearly full already can still be backed up, while its free space does not halve.
+        // The upload stops below this much free space. If the disk is nearly full already, the limit is half of its free space, so that the
+        // node can still be backed up.
         var least = Math.Min(IBackupDisk.ReserveBytes, freeBytes() / 2);
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         var running = upload(stop.Token);

@@ -107,7 +107,9 @@ internal sealed class PartJobs(BackupContext node) : IAsyncDisposable
         return store;
     }
 
-    /// <summary>Answers before the coordinator's timeout, so that the error names the store and not the node.</summary>
+    /// <summary>
+    /// Checks the object store with a timeout that is shorter than the coordinator's, so that the error names the store and not this node.
+    /// </summary>
     private async Task<NodeQuestionReply> CheckInTimeAsync(BackupStep step)
     {
         try
@@ -122,14 +124,14 @@ internal sealed class PartJobs(BackupContext node) : IAsyncDisposable
 
     private async Task<NodeQuestionReply> CheckAsync(BackupStep step, BackupCatalog catalog)
     {
-        // Manual backups of several clusters can share a directory.
+        // Claim the store for this cluster, except for a manual backup to a directory, which several clusters may share.
         await catalog.CheckOwnerAsync(
             node.ClusterId, claims: step.Kind != BackupKind.Manual || catalog.Store is not ILocalStore, _stopping.Token);
         var backups = await node.Known.ListAsync(catalog, node.ClusterId, node.Self.ToString(), _stopping.Token);
         if (step.Datacenter is not null
             && backups.FirstOrDefault(backup => (backup.Datacenter ?? step.Datacenter) != step.Datacenter) is { } other)
         {
-            // Retention would count the two data centres' backups together.
+            // Refuse a store that another data centre uses, because retention would count the backups of both together.
             throw new BackupException($"{step.To} has backups of data centre {other.Datacenter}: give each its own Backup:To");
         }
 
@@ -140,7 +142,7 @@ internal sealed class PartJobs(BackupContext node) : IAsyncDisposable
 
     private async Task<NodeQuestionReply> HoldAsync(BackupStep step, BackupCatalog catalog)
     {
-        // Below format level 10, no check comes before this step.
+        // Check here that the name is free, because below format level 10 there is no check step before this one.
         if (step.Kind is null && await catalog.FindAsync(step.Name, _stopping.Token) is not null)
         {
             throw new BackupException(catalog.Taken(step.Name));
@@ -193,7 +195,7 @@ internal sealed class PartJobs(BackupContext node) : IAsyncDisposable
     /// <returns>The checksum of this node's part, as the answer's id.</returns>
     private async Task<NodeQuestionReply> CommitAsync(BackupStep step, BackupCatalog catalog)
     {
-        // Other nodes' parts may be in their own machines' directories.
+        // In a directory, check only this node's part, because the other parts may be on their own nodes' machines.
         var own = await ChecksumOfAsync(node.Self.ToString());
         foreach (var part in catalog.Store is ILocalStore ? [] : step.Manifest?.Parts ?? [])
         {
@@ -216,7 +218,10 @@ internal sealed class PartJobs(BackupContext node) : IAsyncDisposable
         static BackupException Deleted(string part) => new($"the part of node {part} was deleted, or the nodes do not use the same store");
     }
 
-    /// <summary>A node whose part is late purges once that is written. Otherwise one that is always late would never purge.</summary>
+    /// <summary>
+    /// Runs the purge step. If this node is still writing its part, the purge is queued to run afterwards; otherwise a node that is always
+    /// late would never purge.
+    /// </summary>
     private Task<NodeQuestionReply> PurgeAfterPartAsync(BackupStep step)
     {
         using (_lock.Enter())

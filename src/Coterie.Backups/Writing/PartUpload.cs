@@ -13,7 +13,9 @@ namespace Coterie.Backups.Writing;
 /// <remarks>Invariant: a part with a description is whole, because the description is written last.</remarks>
 internal sealed class PartUpload(BackupCatalog catalog, IBackupDisk disk, string backup, string node)
 {
-    /// <summary>How many final bytes of a table file identify it. They name its store, session and file number.</summary>
+    /// <summary>
+    /// How many bytes at the end of a table file are hashed for its id. RocksDB stores its database id, session and file number there.
+    /// </summary>
     private const int EndBytes = 16 * 1024;
 
     private const int IdDigits = 32;
@@ -71,7 +73,8 @@ internal sealed class PartUpload(BackupCatalog catalog, IBackupDisk disk, string
         }
         catch (Exception) when (tables is LinkedFiles)
         {
-            // The disk may be full. A pool keeps its files instead, and the next backup continues with them.
+            // Delete the unfinished part from a directory, because the disk may be full. In a bucket, the pool keeps the uploaded files,
+            // and the next backup reuses them.
             await Tasks.EndOf(catalog.DeletePartAsync(_folder, CancellationToken.None));
             throw;
         }
@@ -87,7 +90,8 @@ internal sealed class PartUpload(BackupCatalog catalog, IBackupDisk disk, string
 
     private void Release(CheckpointFile file)
     {
-        // Windows keeps a deleted link while the store has the file open, and then cannot remove the checkpoint's directory.
+        // Do not delete the file early on Windows. It keeps a deleted link while the store has the file open, and then cannot remove the
+        // checkpoint's directory.
         if (!OperatingSystem.IsWindows())
         {
             disk.DeleteFile(file.Path);
@@ -101,7 +105,8 @@ internal sealed class PartUpload(BackupCatalog catalog, IBackupDisk disk, string
         var sources = checkpoint.OrderByDescending(IsTableFile).ToList();
         if (tables is FilePool)
         {
-            // A restore reads only rows. Hints, logs, trees and indexes also change while no data does.
+            // Leave out the table files without rows, because a restore reads only rows. Those files hold hints, logs, Merkle trees and
+            // indexes, which change even while no data does.
             sources.FindAll(HasNoRows).ForEach(Release);
             sources.RemoveAll(HasNoRows);
             Volatile.Write(ref _bytes, sources.Sum(static source => source.Length));
@@ -110,8 +115,8 @@ internal sealed class PartUpload(BackupCatalog catalog, IBackupDisk disk, string
         var files = new List<PartFile>();
         var identified = sources.Select(source => (Source: source, Id: IsTableFile(source) ? IdOf(source) : null));
 
-        // Links keep their files' old times, so a new CURRENT first shows other clusters' purges that this part is not abandoned.
-        // Reused files come next, and are released before the long uploads begin.
+        // In a directory, copy CURRENT first. Hard links keep their files' old times, so without a new file another cluster's purge would
+        // take this part for abandoned. Reused files come next, and are released before the long uploads begin.
         var ordered = identified.OrderByDescending(one => tables is LinkedFiles && one.Source.Name == "CURRENT")
             .ThenBy(one => one.Id is null || tables.ChecksumOf(one.Id) is null);
         foreach (var (source, id) in ordered)
@@ -156,7 +161,10 @@ internal sealed class PartUpload(BackupCatalog catalog, IBackupDisk disk, string
         return Convert.ToHexStringLower(hash.GetCurrentHash());
     }
 
-    /// <summary>An upload can take hours, in which a script or a lifecycle rule may have deleted its first files.</summary>
+    /// <summary>
+    /// Checks that all the part's files are still stored. An upload can take hours, during which a script or a lifecycle rule may delete
+    /// its first files.
+    /// </summary>
     private async Task CheckStoredAsync(PartDescription description, CancellationToken cancellationToken)
     {
         var own = await Store.ListAsync(_folder, cancellationToken);

@@ -26,7 +26,8 @@ internal sealed class PartWriter(BackupContext node, PartUpload upload, bool isO
     {
         try
         {
-            // The node must know every table that the coordinator does. Its part counts as complete for one that it does not know.
+            // Catch up with the metadata, so that this node knows every table that the coordinator knows. Its part would count as complete
+            // for a table that it does not know.
             await node.Cluster.CatchUpAsync();
 
             // Find the lacking ranges before the checkpoint: a complete range might then be listed, but never the reverse.
@@ -60,7 +61,7 @@ internal sealed class PartWriter(BackupContext node, PartUpload upload, bool isO
             StampCeilings = StampCeilingsOf(metadata),
         };
 
-        // The object store is first used after this, so a slow one never holds up sweeps.
+        // Resume the sweeps before the object store is first used, so that a slow one never delays them.
         if (!node.Replica.ReleaseSweeps())
         {
             throw new BackupException("it took too long to flush memory to disk: "
@@ -72,7 +73,10 @@ internal sealed class PartWriter(BackupContext node, PartUpload upload, bool isO
             token => upload.RunAsync(files, description, metadata, token), () => Disk.FreeBytes, node.Time, cancellationToken);
     }
 
-    /// <summary>Must be called after the checkpoint, so that the ceilings cover its rows.</summary>
+    /// <summary>
+    /// Returns the timestamp ceilings of the leaderless tables with server timestamps, by storage id. It must be called after the
+    /// checkpoint, so that the ceilings cover the checkpoint's rows.
+    /// </summary>
     private Dictionary<uint, long>? StampCeilingsOf(ClusterMetadata metadata) => metadata.FormatLevel < StampCeilings.Since
         ? null
         : metadata.Stored.Values.Where(static keyspace => !keyspace.IsLeaderBased).SelectMany(static keyspace => keyspace.Tables.Values)
