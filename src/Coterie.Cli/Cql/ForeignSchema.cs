@@ -10,12 +10,13 @@ namespace Coterie.Cli.Cql;
 internal sealed record OmittedOption(string Owner, string Name, string Value, string Reason);
 
 /// <summary>
-/// Runs CREATE and ALTER statements that other databases have described, for the shell and for migrate. The server refuses what Cassandra 5
-/// refuses. If that is a storage option, the statement is sent again without it. A statement that the server accepts is never changed.
+/// Runs CREATE and ALTER statements from the schemas of other databases, for the shell and for <c>coterie migrate</c>. The server refuses
+/// what Cassandra 5 refuses. If the cause is a storage option, the statement is sent again without that option. A statement that the server
+/// accepts is never changed.
 /// </summary>
 internal static partial class ForeignSchema
 {
-    /// <summary>Storage options that Cassandra 5 has too, but with other values.</summary>
+    /// <summary>Storage options that Cassandra 5 has too, but for which other databases allow values that it refuses.</summary>
     private static readonly string[] Shared =
     [
         "bloom_filter_fp_chance", "caching", "compaction", "compression", "crc_check_chance", "max_index_interval", "memtable",
@@ -34,6 +35,7 @@ internal static partial class ForeignSchema
         "compaction_strategy_class", "max_compaction_threshold", "min_compaction_threshold",
     ];
 
+    /// <summary>Runs a statement. Each time the server refuses a storage option, removes that option and tries again.</summary>
     /// <param name="omitsUnknown">True to also leave out options that the server does not know, whatever they mean.</param>
     /// <returns>The options that were left out. The caller must report them.</returns>
     /// <exception cref="CqlErrorException">The statement was refused for another reason.</exception>
@@ -100,7 +102,10 @@ internal static partial class ForeignSchema
         return omitsUnknown && other is not null ? (other, Reason(other.Name)) : null;
     }
 
-    /// <summary>ScyllaDB's options that change what a table does count only while they are switched off.</summary>
+    /// <summary>
+    /// Whether an option concerns only another database's storage, and so can be left out. ScyllaDB's options that change a table's
+    /// behaviour qualify only while they are switched off.
+    /// </summary>
     private static bool IsForeignStorage(Clause option) => option.Name switch
     {
         "cdc" or "per_partition_rate_limit" => SwitchedOff().IsMatch(option.Value),
@@ -123,7 +128,10 @@ internal static partial class ForeignSchema
         RegexOptions.IgnoreCase)]
     private static partial Regex Head();
 
-    /// <summary>The value is one constant or has balanced braces, so that a missing AND or semicolon remains an error.</summary>
+    /// <summary>
+    /// Matches one option after WITH or AND. Its value must be one constant or have balanced braces, so that a missing AND or semicolon
+    /// remains an error.
+    /// </summary>
     [GeneratedRegex(
         """
         \b((?<first>WITH)|AND) \s+ (?<name>\w+) \s*=\s*

@@ -9,7 +9,7 @@ using Coterie.Host.Start;
 
 namespace Coterie.Cli.Exports;
 
-/// <summary><c>coterie import</c> and <c>coterie export</c>: move a table in the format of DynamoDB's exports to S3.</summary>
+/// <summary><c>coterie import</c> and <c>coterie export</c>: read and write a table in the format of DynamoDB's "export to S3".</summary>
 internal static class TransferCommands
 {
     private const int DefinitionLengthMax = 48 * 1024;

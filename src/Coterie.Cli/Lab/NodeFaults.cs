@@ -5,19 +5,26 @@ using Coterie.Tools.Lab;
 
 namespace Coterie.Cli.Lab;
 
-/// <summary>Switches the faults that a lab's node simulates itself, through its admin address. They need no privileges.</summary>
+/// <summary>
+/// Turns on and off the faults that a lab's node simulates itself, through its admin address. These faults need no privileges.
+/// </summary>
 /// <param name="clockStep">How far ahead a wrong clock is.</param>
 /// <param name="credentials">Null if the cluster does not require authentication.</param>
 internal sealed class NodeFaults(TimeSpan clockStep, CqlCredentials? credentials = null) : IDisposable
 {
-    /// <summary>Longer than a table's default grace period, so that a cluster that followed this clock would be damaged.</summary>
+    /// <summary>
+    /// The default for how far ahead a wrong clock is. It exceeds a table's default grace period, so that a cluster that trusted this clock
+    /// would be damaged.
+    /// </summary>
     public static readonly TimeSpan UsualClockStep = TimeSpan.FromDays(30);
 
     private static readonly TimeSpan SyncDelay = TimeSpan.FromSeconds(3);
 
     private readonly AdminClient _admin = new(AdminClient.UsualPatience, credentials);
 
-    /// <summary>Cannot be cancelled, so that the caller always knows whether there is a fault to undo.</summary>
+    /// <summary>
+    /// Injects or undoes a fault. It cannot be cancelled, so that the caller always knows whether there is a fault to undo.
+    /// </summary>
     /// <exception cref="IOException">The node does not answer, or is not part of a lab.</exception>
     public Task DoAsync(IPEndPoint admin, LabAction action) => action switch
     {

@@ -6,7 +6,10 @@ using Coterie.Host.Start;
 
 namespace Coterie.Cli.Members;
 
-/// <summary><c>coterie shrink</c>: of members with numbered names, all but the first ones leave. It can be repeated.</summary>
+/// <summary>
+/// <c>coterie shrink</c>: makes the members with numbered names (db-0, db-1, ...) leave, except for the first N. The command is safe to
+/// repeat.
+/// </summary>
 internal static class ShrinkCommand
 {
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);

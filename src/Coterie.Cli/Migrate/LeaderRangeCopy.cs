@@ -8,8 +8,9 @@ namespace Coterie.Cli.Migrate;
 
 /// <summary>Brings one token range of a leader-based target table up to date with the source.</summary>
 /// <remarks>
-/// The last write wins there, so a row is changed only if it is as its last copy left it, and on the condition that it still has the values
-/// that were read. The comparison reports the other rows.
+/// A leader assigns its own timestamps, so a copied row would overwrite an application's newer write. A row is therefore changed only if it
+/// is still as the last copy left it, with a write that is conditional on the values that were read. The migration's comparison reports the
+/// other rows.
 /// </remarks>
 internal sealed class LeaderRangeCopy(
     MigrationLinks links, CqlWriter writer, TableCopy table, CopiedRows notes, Tally tally, TimeProvider time)

@@ -18,7 +18,7 @@ internal sealed class EscapingWriter(TextWriter output) : TextWriter
                 ['\n' or '\t', ..] or ['\r', '\n', ..] => escaped.Append(text[i]),
                 [< ' ', ..] => escaped.Append(ValueText.Escape($"{text[i]}")),
 
-                // JSON may hold these unescaped, and stays valid with this form.
+                // Write DEL and the C1 controls as \u00XX. JSON may contain them unescaped, and stays valid with this form of escape.
                 [>= '\u007f' and <= '\u009f', ..] => escaped.Append(@"\u00").Append(Convert.ToHexStringLower([(byte)text[i]])),
                 _ => escaped.Append(text[i]),
             };

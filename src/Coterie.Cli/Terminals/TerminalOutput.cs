@@ -16,10 +16,15 @@ internal static class TerminalOutput
 
     public static TextWriter RawError { get => field ?? Console.Error; private set; }
 
-    /// <summary><see cref="RawOut"/> for tables and progress bars. Their library takes only Console.Out for a terminal.</summary>
+    /// <summary>
+    /// <see cref="RawOut"/> as an output for tables and progress bars. The wrapper is needed because Spectre.Console recognizes only
+    /// <c>Console.Out</c> as a terminal.
+    /// </summary>
     public static IAnsiConsoleOutput RawScreen => new Screen(new AnsiConsoleOutput(Console.Out));
 
-    /// <summary>Call once, before anything is written.</summary>
+    /// <summary>
+    /// Makes standard output and standard error escape control characters if they are terminals. Call it once, before anything is written.
+    /// </summary>
     public static void Install()
     {
         if (OperatingSystem.IsWindows())

@@ -9,10 +9,10 @@ internal static class WindowsConsole
     private const int StandardOutput = -11;
     private const uint VirtualTerminalProcessing = 4;
 
-    /// <summary>Replaces the console's code page, which lacks most characters. Files and pipes get UTF-8.</summary>
+    /// <summary>Switches the console's output to Unicode, because its code page lacks most characters. Files and pipes get UTF-8.</summary>
     public static void UseUnicode()
     {
-        // Unlike UTF-8, this encoding does not change the code page for later programs in the same window.
+        // Use UTF-16. Unlike UTF-8, it does not change the code page for later programs in the same window.
         Console.OutputEncoding = Encoding.Unicode;
         if (Console.IsOutputRedirected)
         {

@@ -34,7 +34,10 @@ internal static class FilePatterns
         ? new DirectoryInfo(directory).EnumerateFileSystemInfos().Select(static entry => entry.Name).Where(name => IsMatch(pattern, name))
         : [];
 
-    /// <summary>Hidden files, and the refused rows of an earlier import, match only a pattern that asks for them.</summary>
+    /// <summary>
+    /// Whether a file name matches a pattern. Hidden files, and the files with the refused rows of an earlier import, match only a pattern
+    /// that asks for them explicitly.
+    /// </summary>
     private static bool IsMatch(string pattern, string name) =>
         FileSystemName.MatchesSimpleExpression(pattern, name, ignoreCase: OperatingSystem.IsWindows())
         && (!name.StartsWith('.') || pattern.StartsWith('.'))

@@ -7,7 +7,9 @@ internal sealed class WindowsKeys
 {
     private const int KeyBytesMax = 32;
 
-    /// <summary>Keeps the first half of a surrogate pair, which is an event of its own.</summary>
+    /// <summary>
+    /// The UTF-8 encoder. It keeps the first half of a surrogate pair between calls, because each half is a separate key event.
+    /// </summary>
     private readonly Encoder _encoder = Encoding.UTF8.GetEncoder();
 
     /// <summary>Waits for a key, and also takes those that have arrived with it. Returns the number of bytes.</summary>

@@ -14,7 +14,8 @@ internal sealed partial class InlineRows(IReadOnlyDictionary<string, string> opt
 {
     private const string EndMark = @"\.";
 
-    // Without an option, the import chooses the escape from all rows, so their end must be found with either escape.
+    // Two scanners: one for RFC 4180 quoting, and one for backslash escapes. Without an ESCAPE option, the import detects the escape from
+    // all rows, so the end of the rows must be found with either.
     private readonly RowScanner _standard = new(options, EscapeOf(options));
     private readonly RowScanner _escaped = new(options, EscapeOf(options) ?? '\\');
     private readonly List<string> _ahead = [];
@@ -110,7 +111,10 @@ internal sealed partial class InlineRows(IReadOnlyDictionary<string, string> opt
         }
     }
 
-    /// <summary>Reads ahead to see whether the mark is inside a valid RFC 4180 value, whose rest must not run as statements.</summary>
+    /// <summary>
+    /// Reads ahead to see whether the end mark is inside a quoted value that is valid by RFC 4180. If so, the rest of that value must not
+    /// run as statements.
+    /// </summary>
     private bool ClosesQuoteLater(IEnumerator<string> lines)
     {
         while (_standard is { IsInQuotes: true, HasMisplacedQuote: false } && lines.MoveNext())
@@ -126,7 +130,7 @@ internal sealed partial class InlineRows(IReadOnlyDictionary<string, string> opt
     {
         _firstLine ??= line;
 
-        // A misspelled statement shows only by its end.
+        // A misspelled statement can be recognized only by its final semicolon.
         _hasStatement = _hasStatement || IsStatement(line)
             || (line.AsSpan().TrimEnd() is [.., ';'] && !_firstLine.Contains(';', StringComparison.Ordinal));
         _standard.Add(line, trustsQuotes: !_hasQuotedMark);

@@ -3,7 +3,10 @@ using System.Text.RegularExpressions;
 
 namespace Coterie.Cli.Cql.Scripts;
 
-/// <summary>Follows the quotes of a script's rows with one escape character, and looks for another COPY FROM STDIN outside them.</summary>
+/// <summary>
+/// Tracks whether the rows in a script are inside quotes, assuming one escape character. Also looks for another COPY FROM STDIN outside the
+/// quotes.
+/// </summary>
 internal sealed partial class RowScanner(IReadOnlyDictionary<string, string> options, char? escape)
 {
     private readonly char _quote = options.GetValueOrDefault("QUOTE") is [var quote] ? quote : '"';

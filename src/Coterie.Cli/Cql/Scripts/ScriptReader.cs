@@ -14,7 +14,9 @@ internal sealed class ScriptReader(TextReader script, bool isTyped = false) : ID
     private readonly Stack<string> _unread = new();
     private IEnumerator<string> _lines = Lines(script).GetEnumerator();
 
-    /// <summary>After the last step: whether typed text ends inside a statement, a comment or rows.</summary>
+    /// <summary>
+    /// Whether typed text ends inside a statement, a comment or the rows of a COPY. It is valid after the last step has been read.
+    /// </summary>
     public bool IsUnfinished { get; private set; }
 
     /// <summary>Reads the script as far as each step needs. The caller disposes of the steps' rows.</summary>

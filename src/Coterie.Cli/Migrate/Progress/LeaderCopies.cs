@@ -5,10 +5,14 @@ using Coterie.Cli.Migrate.Rows;
 
 namespace Coterie.Cli.Migrate.Progress;
 
-/// <summary>Records how the last copy left each row of a leader-based target, whose write times are its own.</summary>
+/// <summary>
+/// Records the state in which the last copy left each row of a leader-based target. Write times cannot show that, because the target
+/// assigns its own.
+/// </summary>
 /// <remarks>
-/// The copies of a row are numbered. Before a write, a hash of the values is noted with the next number. After it, that number becomes the
-/// row's own. Last, the target's write time is read and noted. A run may be interrupted between any two of these steps.
+/// The copies of a row are numbered, and each is recorded in three steps. Before the write, a hash of the values is recorded with the next
+/// number. After the write, that number is recorded as the row's last copy. Finally, the target's write time is read and recorded. A run
+/// may be interrupted between any two of these steps.
 /// </remarks>
 internal sealed class LeaderCopies(TableShape shape, CopiedRows notes)
 {
@@ -35,11 +39,14 @@ internal sealed class LeaderCopies(TableShape shape, CopiedRows notes)
             : now >= Noted(key, Fact.FirstExpiry) && (target?.NewestTime is null || target.NewestTime <= written);
     }
 
-    /// <summary>Whether the row needs no write. An equal value that the source has written again may have another TTL.</summary>
+    /// <summary>
+    /// Whether the target's row is up to date. Equal values are not enough: if the source has written them again since the last copy, they
+    /// may have another TTL.
+    /// </summary>
     public bool IsCurrent(UInt128 key, StoredRow source, StoredRow target) =>
         RowDifference.AreAlike(source, target) && IsLast(key, target) && (source.NewestTime ?? 0) <= Noted(key, Fact.SourceTime);
 
-    /// <summary>Whether the row has the values of its last copy, whose write time is not noted yet.</summary>
+    /// <summary>Whether the target's row has the values of its last copy, and the write time of that copy is not recorded yet.</summary>
     public bool LacksTime(UInt128 key, StoredRow target) =>
         target.NewestTime is not null && Noted(key, Fact.TargetTime) is null && IsLast(key, target);
 
@@ -54,7 +61,8 @@ internal sealed class LeaderCopies(TableShape shape, CopiedRows notes)
             .Min(static stamp => stamp.TimeToLive > 0 ? (int?)stamp.TimeToLive : null);
         if (life is { } seconds)
         {
-            // The target rounds to the seconds of its own clock.
+            // Record the earliest time at which a cell may expire. Subtract a second, because the target rounds to the seconds of its own
+            // clock.
             yield return (NameOf(key, next, Fact.FirstExpiry), began + seconds - 1);
         }
 
@@ -74,7 +82,7 @@ internal sealed class LeaderCopies(TableShape shape, CopiedRows notes)
 
     private long? Noted(UInt128 key, Fact fact) => notes.TimeOf(NameOf(key, Last(key), fact));
 
-    /// <summary>Nulls are left out, so that a new column does not change the hash.</summary>
+    /// <summary>Returns a hash of a row's key and values. Nulls are left out, so that a new column does not change the hash.</summary>
     private UInt128 ValuesOf(UInt128 key, StoredRow? row)
     {
         var values = shape.Values.Zip(row?.Cells ?? [], static (column, cell) =>

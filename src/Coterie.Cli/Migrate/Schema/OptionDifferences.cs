@@ -2,7 +2,10 @@ using Coterie.Model.Schema;
 
 namespace Coterie.Cli.Migrate.Schema;
 
-/// <summary>Finds the options with an effect that differ in the target. A keyspace or table that exists there is not altered.</summary>
+/// <summary>
+/// Finds the options that have an effect, and differ between the source and the target. They can differ because a keyspace or table that
+/// already exists in the target is not altered.
+/// </summary>
 internal static class OptionDifferences
 {
     public const string Kind = "option of";
@@ -33,7 +36,7 @@ internal static class OptionDifferences
 
     private static string? ValueOf(TableDefinition table, TableOption option)
     {
-        // Versions of Cassandra spell one retry policy differently.
+        // Normalize speculative_retry, because versions of Cassandra spell the same policy differently.
         var value = table.Options.FirstOrDefault(one => one.Name == option.Name).Value;
         return option.Name == TableOptions.SpeculativeRetryName && value is not null && RetryPolicyText.Read(value.Trim('\'')) is { } retry
             ? CqlText.Text(retry.Shown)
