@@ -4,7 +4,10 @@ using Coterie.Model.Types;
 
 namespace Coterie.Clients;
 
-/// <summary>Makes values for <c>timeuuid</c> columns, which sort by time. Unlike CQL's <c>now()</c>, they are safe to repeat.</summary>
+/// <summary>
+/// Creates values for <c>timeuuid</c> columns, which sort by time. Unlike with CQL's <c>now()</c>, a repeated statement writes the same
+/// value.
+/// </summary>
 public static class TimeUuid
 {
     private static readonly DateTimeOffset Earliest = new(1582, 10, 15, 0, 0, 0, TimeSpan.Zero);

@@ -5,14 +5,22 @@ using Coterie.Clients.Requests;
 
 namespace Coterie.Clients.Blocking;
 
-/// <summary>A second client for callers that block. It never needs the thread pool, whose threads may all be among those callers.</summary>
-/// <remarks>It is the ordinary client in another environment. The simulator checks that the client's code stays in its context.</remarks>
+/// <summary>
+/// A second client for synchronous calls. It never needs the thread pool, because all of the pool's threads may be blocked in such calls.
+/// </summary>
+/// <remarks>
+/// It is the ordinary client, with its own event loop and blocking sockets. The simulator checks that the client's code never leaves its
+/// synchronization context.
+/// </remarks>
 internal sealed class BlockingClient : IDisposable
 {
     private readonly EventLoop _loop = new();
     private readonly CoterieClientOptions _options;
 
-    /// <summary>Calls wait here, because a wait for the client's own permits would end on the pool. Only the loop uses this.</summary>
+    /// <summary>
+    /// The calls that wait because <c>MaxRequests</c> others are running. They wait here and not for the client's own permits, because that
+    /// wait would continue on the thread pool. Only the loop's thread uses this queue.
+    /// </summary>
     private readonly Queue<(TaskCompletionSource<bool> Turn, long Began)> _waiting = [];
     private int _running;
 
@@ -30,10 +38,12 @@ internal sealed class BlockingClient : IDisposable
         });
     }
 
-    /// <summary>Use it only inside <see cref="RunAsync"/>.</summary>
+    /// <summary>The client that runs on the loop. Use it only inside <see cref="RunAsync"/>.</summary>
     public CoterieClient Client { get; }
 
-    /// <summary>Runs the work on this client's thread. Waiting for the result needs no pool, but awaiting it continues there.</summary>
+    /// <summary>
+    /// Runs the work on this client's thread. Blocking on the result does not need the thread pool, but awaiting it continues on the pool.
+    /// </summary>
     /// <param name="work">It sends one request at a time, and does not use <c>ConfigureAwait(false)</c>.</param>
     /// <param name="cancellationToken">Ends the wait. The work must observe it too.</param>
     public Task<T> RunAsync<T>(Func<Task<T>> work, CancellationToken cancellationToken)
@@ -93,7 +103,7 @@ internal sealed class BlockingClient : IDisposable
             throw Errors.NoPermit(_options);
         }
 
-        // Otherwise work that fails at once would run the next turn on the same stack.
+        // Yield, because otherwise work that fails at once would run the next waiting call on the same stack.
         await Task.Yield();
     }
 

@@ -30,7 +30,7 @@ internal sealed class EventLoop : SynchronizationContext, IExclusiveContext
 
     private sealed class LoopTimer(WorkerThread thread, Action callback) : ITimer
     {
-        /// <summary>Rises with each change, which cancels the calls that are queued.</summary>
+        /// <summary>The timer's version. It rises with each change, which cancels the callbacks that are queued already.</summary>
         private int _version;
 
         public bool Change(TimeSpan dueTime, TimeSpan period)

@@ -7,7 +7,9 @@ internal sealed class WorkerThread(string name, SynchronizationContext? context 
 {
     private static readonly TimeSpan IdleMax = TimeSpan.FromSeconds(10);
 
-    /// <summary>Also the monitor that guards the other fields.</summary>
+    /// <summary>
+    /// The pending actions, by due time and then in the order of posting. It is also the monitor that guards the other fields.
+    /// </summary>
     private readonly PriorityQueue<Action, (TimeSpan Due, long Number)> _queue = new();
     private long _posted;
     private bool _isRunning;
@@ -29,7 +31,10 @@ internal sealed class WorkerThread(string name, SynchronizationContext? context 
         }
     }
 
-    /// <summary>Makes a call that may block. The task completes on this thread, since asynchronous completion needs the pool.</summary>
+    /// <summary>
+    /// Runs a call that may block. The task's continuations run on this thread, because running them asynchronously would need the thread
+    /// pool.
+    /// </summary>
     public Task<T> CallAsync<T>(Func<T> call)
     {
         var result = new TaskCompletionSource<T>();

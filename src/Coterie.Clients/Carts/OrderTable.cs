@@ -1,6 +1,8 @@
 namespace Coterie.Clients.Carts;
 
-/// <summary>Orders, and the claims that give each line to at most one of them. See docs/decisions/0040-shop.md.</summary>
+/// <summary>
+/// The table of orders and claims. A claim is a row that assigns a cart's line to at most one order. See docs/decisions/0040-shop.md.
+/// </summary>
 /// <remarks>
 /// Invariant: a line has a claim exactly if a stored order has that line. Both are written by one conditional batch, and never change. An
 /// id that got no lines is stored as an empty order, so that a delayed attempt cannot succeed after a call has returned null.
@@ -11,7 +13,9 @@ internal sealed class OrderTable(CoterieClient db, CqlName table, RequestOptions
 
     private readonly RequestOptions _serial = new() { Consistency = Consistency.Serial, Timeout = options.Timeout };
 
-    /// <summary>The batch is safe to repeat: only one attempt can insert the order.</summary>
+    /// <summary>
+    /// The options for the batch that stores an order. It is safe to repeat, because only one attempt can insert the order.
+    /// </summary>
     private readonly RequestOptions _commit = new() { Consistency = Consistency.Quorum, Timeout = options.Timeout, SafeToRepeat = true };
 
     public CqlName Name => table;
@@ -21,7 +25,9 @@ internal sealed class OrderTable(CoterieClient db, CqlName table, RequestOptions
             lines frozen<map<text, frozen<set<uuid>>>>, details text, PRIMARY KEY (customer, kind, id, sku))
         """;
 
-    /// <summary>Stores an order of those lines that have no claim, unless the id is taken. Returns the order that has the id.</summary>
+    /// <summary>
+    /// Stores an order with the cart's unclaimed lines, unless an order with this id exists. Returns the stored order with that id.
+    /// </summary>
     public async Task<CartOrder> PlaceAsync(Cart wanted, Guid id, Func<Cart, string?>? details, CancellationToken cancellationToken)
     {
         // Each refusal means that the id or one more line is taken, so the loop ends.
@@ -42,7 +48,7 @@ internal sealed class OrderTable(CoterieClient db, CqlName table, RequestOptions
             }
             catch (NotAppliedException e)
             {
-                // The batch may have been refused because its own first attempt was applied.
+                // The outcome is unknown: the batch may have been refused only because an earlier attempt of it was applied.
                 throw new UnknownOutcomeException($"The order may be stored; repeat the call with the same id. {e.Message}", e);
             }
 

@@ -20,7 +20,9 @@ public sealed class EventStore<T>(CoterieClient db, JsonTypeInfo<T> json, string
     /// <summary>The most events of one append.</summary>
     public const int EventsMax = 1_000;
 
-    /// <summary>The most characters of a stream's name. It must also fit into the keys of subscriptions.</summary>
+    /// <summary>
+    /// The largest number of characters in a stream's name. The limit leaves room for the name in the keys of subscriptions' tables.
+    /// </summary>
     public const int NameLengthMax = 1_024;
 
     private const int PauseMillisecondsMax = 100;
@@ -114,7 +116,7 @@ public sealed class EventStore<T>(CoterieClient db, JsonTypeInfo<T> json, string
     }
 
     /// <summary>Repeats the append until its id is stored, or it is certain that no attempt can store it.</summary>
-    /// <param name="isExpected">Whether the caller has chosen the version. Otherwise it tries again after a conflict.</param>
+    /// <param name="isExpected">Whether the caller has given an expected version. If not, the append is retried after a conflict.</param>
     private async Task<long> SettleAsync(
         string stream, string[] events, long after, bool isExpected, Guid id, CancellationToken cancellationToken)
     {

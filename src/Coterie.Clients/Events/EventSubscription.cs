@@ -37,7 +37,8 @@ public sealed class EventSubscription<T>(EventStore<T> store, string name)
     public TimeSpan ResumeInterval { get; init; } = TimeSpan.FromSeconds(30);
 
     /// <summary>
-    /// The most parked streams of one shard. At that limit, the shard waits for its next failed event. The default is 1,000.
+    /// The largest number of parked streams in one shard. At that limit, another failed event is not parked, and holds up its whole shard.
+    /// The default is 1,000.
     /// </summary>
     public int MaxParked { get; init; } = 1_000;
 

@@ -8,12 +8,15 @@ internal sealed record EventRow(string Stream, long? Version, Guid? AppendId, Da
 
 /// <summary>The statements on the table of events. See docs/decisions/0049-event-store.md.</summary>
 /// <remarks>
-/// A stream is a partition. Its static column has the last version, and each append has a row at version 0 under its id. One conditional
-/// batch writes both and the events, so versions have no gaps and an id is stored once.
+/// A stream is a partition. Its static column holds the last version, and each append has a row at version 0, keyed by the append's id. One
+/// conditional batch writes that column, that row and the events, so versions have no gaps and an id is stored only once.
 /// </remarks>
 internal sealed class EventTable(CoterieClient db, CqlName table, RequestOptions options)
 {
-    /// <summary>The caller repeats the batch, because it has to know whether an attempt may still arrive.</summary>
+    /// <summary>
+    /// The options for an append's batch. The client does not retry it. The caller does, because it must know whether an earlier attempt
+    /// may still arrive.
+    /// </summary>
     private readonly RequestOptions _append = new() { Consistency = Consistency.Quorum, Timeout = options.Timeout, SafeToRepeat = false };
 
     public RequestOptions Serial { get; } =
@@ -50,7 +53,7 @@ internal sealed class EventTable(CoterieClient db, CqlName table, RequestOptions
     public async IAsyncEnumerable<EventRow> ReadAsync(
         string stream, long from, bool isBackwards, RequestOptions level, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        // Backwards, the first row may have any version.
+        // A backward read may begin at any version, so its first row is not checked for a gap.
         var (next, isExact) = (from, !isBackwards);
         foreach (var attempt in new[] { level, Serial })
         {

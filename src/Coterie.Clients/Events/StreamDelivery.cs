@@ -16,7 +16,7 @@ internal sealed class StreamDelivery<T>(EventSubscription<T> subscription, Event
     private readonly SubscriptionTables _tables = subscription.Tables;
     private readonly Topology _topology = subscription.Db.Runner.Topology;
 
-    /// <summary>The parked streams of each shard. Calls for several streams use it at once, and lock it.</summary>
+    /// <summary>The parked streams of each shard. Access locks the array, because several streams are handled concurrently.</summary>
     private readonly HashSet<string>[] _parked = [.. Enumerable.Range(0, shards).Select(static _ => new HashSet<string>())];
 
     /// <summary>Handles rows of the table or the feed. They may be in any order, and may repeat.</summary>
@@ -43,7 +43,8 @@ internal sealed class StreamDelivery<T>(EventSubscription<T> subscription, Event
         var position = await _tables.PositionAsync(stream, stop);
         if (await HandleAsync(stream, position, Unhandled(stream, position, stop), attemptsMax: 1, stop) is { } handled)
         {
-            // Records must not be skipped once the entry may be gone. If it stays, the stream is only resumed once more.
+            // Stop skipping the stream's records before its row in the table of parked streams is deleted. If the delete fails, the stream
+            // is merely resumed once more.
             lock (_parked)
             {
                 _parked[ShardOf(stream)].Remove(stream);
@@ -145,7 +146,7 @@ internal sealed class StreamDelivery<T>(EventSubscription<T> subscription, Event
             others.Add(parked.Stream);
         }
 
-        // The stream's records are now skipped, so no checkpoint may pass them before the entry is stored.
+        // Retry until the parked stream is stored. Its records are skipped from now on, so no checkpoint may pass them before that.
         await subscription.Db.RetryAsync(() => _tables.ParkAsync(parked, generation, stop), stop);
         _topology.Log.StreamParked(failure, subscription.Name, parked.Stream, parked.Version);
     }

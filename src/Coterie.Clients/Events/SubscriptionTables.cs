@@ -6,7 +6,10 @@ internal sealed record StreamPosition(long? Generation, long? Version)
     public long VersionIn(long generation) => Generation == generation ? Version ?? 0 : 0;
 }
 
-/// <summary>A subscription's statements on its positions, and on the partition that has its generation and its parked streams.</summary>
+/// <summary>
+/// The statements on a subscription's two tables. One holds the position of each stream. The other holds the parked streams and the
+/// generation, which counts the rebuilds.
+/// </summary>
 /// <remarks>Every write is conditional, so no clock matters, and an instance that has lost its lease cannot lower a position.</remarks>
 internal sealed class SubscriptionTables(CoterieClient db, string prefix, string name)
 {
@@ -79,7 +82,11 @@ internal sealed class SubscriptionTables(CoterieClient db, string prefix, string
         Quorum,
         cancellationToken);
 
-    /// <param name="handled">The stream's position. A delayed attempt cannot remove a later entry, which has at least that version.</param>
+    /// <summary>Removes a stream from the parked streams.</summary>
+    /// <param name="handled">
+    /// The stream's last handled version. Only an entry below it is removed, so that a delayed attempt cannot remove the entry of a later
+    /// failure.
+    /// </param>
     public Task UnparkAsync(string stream, long handled, long generation, CancellationToken cancellationToken) => db.ExecuteAsync(
         $"DELETE FROM {_parked} {Of(stream)} IF version < {handled} AND generation = {generation}", Quorum, cancellationToken);
 

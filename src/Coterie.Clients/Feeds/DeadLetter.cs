@@ -29,7 +29,10 @@ public sealed class DeadLetter<[DynamicallyAccessedMembers(TypeShape.Members)] T
     public FeedRecord<T> ReadRecord() =>
         new(Shard, Number, _row.Id, _row.Operation, _row.WrittenAt, new RawRow(_row.Metadata, _row.Data).As<T>(new ResultLayouts()));
 
-    /// <summary>Hands the record to a handler, and removes the dead letter if that succeeds. Later records have overtaken it.</summary>
+    /// <summary>
+    /// Passes the record to a handler, and removes the dead letter if that succeeds. The record arrives out of order, because later records
+    /// have been handled already.
+    /// </summary>
     public async Task ReplayAsync(Func<FeedRecord<T>, CancellationToken, Task> handle, CancellationToken cancellationToken = default)
     {
         await handle(ReadRecord(), cancellationToken).ConfigureAwait(Connections.Scheduling.IsOwn);

@@ -2,7 +2,9 @@ using Coterie.Clients.Mapping;
 
 namespace Coterie.Clients.Feeds;
 
-/// <summary>The statements on one processor's dead letters. Every write is conditional, so no client's clock matters.</summary>
+/// <summary>
+/// The statements on one processor's dead letters. Every write is conditional, so that clients' clocks do not affect their order.
+/// </summary>
 /// <param name="followed">The name of the table whose feed is processed. Unlike its id, the name survives a restore.</param>
 internal sealed class DeadLetterTable(CoterieClient db, CqlName table, string processor, string followed)
 {

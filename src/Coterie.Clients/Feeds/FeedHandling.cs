@@ -5,7 +5,10 @@ internal delegate Task BatchHandler<T>(ArraySegment<FeedRecord<T>> records, Canc
 /// <summary>Passes a shard's records to a handler, until it is stopped or fails.</summary>
 internal delegate Task ShardFollower<T>(BatchHandler<T> handle, CancellationToken stop);
 
-/// <summary>Runs while an instance holds a shard, and follows it. It may keep state for that long.</summary>
+/// <summary>
+/// Runs for as long as an instance holds a shard's lease, and calls the follower to receive the shard's records. It may keep state for that
+/// long.
+/// </summary>
 internal delegate Task ShardHolder<T>(int shard, ShardFollower<T> follow, CancellationToken stop);
 
 /// <summary>The application's code for one run of a processor. A handler of single records has batches of one.</summary>
@@ -16,7 +19,7 @@ internal sealed record FeedHandling<T>(
     Func<IAsyncEnumerable<T>, CancellationToken, Task>? Rebuild,
     FeedFailurePolicy OnFailure)
 {
-    /// <summary>For one handler of all shards.</summary>
+    /// <summary>Creates a handling in which the same handler serves all shards.</summary>
     public FeedHandling(
         BatchHandler<T> handle, int batchSize, Func<IAsyncEnumerable<T>, CancellationToken, Task>? rebuild, FeedFailurePolicy onFailure)
         : this((_, follow, stop) => follow(handle, stop), batchSize, rebuild, onFailure)

@@ -35,7 +35,10 @@ internal sealed class ProcessorMetrics(string processor, string keyspace, string
 
     public void CountDeadLetter() => DeadLetters.Add(1, _tags);
 
-    /// <summary>An instance that starts, rebuilds or cannot renew its leases has no shards whose lag would show that.</summary>
+    /// <summary>
+    /// Records whether this instance is stalled: it is starting, rebuilding or unable to renew its leases. It owns no shards then, so their
+    /// lag cannot show it.
+    /// </summary>
     public void NoteStalled(bool isStalled) => _ = isStalled ? Stalled.TryAdd(this, time.GetTimestamp()) : Stalled.TryRemove(this, out _);
 
     public void Dispose() => NoteStalled(false);
@@ -48,7 +51,10 @@ internal sealed class ProcessorMetrics(string processor, string keyspace, string
         return lag;
     }
 
-    /// <summary>Reads the newest numbers while the lag has a listener. A worker that is stuck or behind does not see them.</summary>
+    /// <summary>
+    /// Periodically reads each shard's newest record number, while a lag metric has a listener. A worker that is stuck or behind does not
+    /// see that number itself.
+    /// </summary>
     public async Task WatchAsync(Func<CancellationToken, Task<IReadOnlyList<FeedShard>>> read, TimeSpan interval, CancellationToken stop)
     {
         while (true)
@@ -79,12 +85,15 @@ internal sealed class ProcessorMetrics(string processor, string keyspace, string
     {
         private const int SamplesMax = 10_000;
 
-        /// <summary>An older timestamp is not a time of writing: that of an add-wins table, or an application's version number.</summary>
+        /// <summary>
+        /// The greatest age at which a record's timestamp is taken for its time of writing. An older timestamp is not a time: it comes from
+        /// an add-wins table, or is an application's version number.
+        /// </summary>
         private static readonly TimeSpan AgeMax = TimeSpan.FromDays(365);
 
         private readonly Lock _lock = new();
 
-        /// <summary>When each new value of the newest number was first seen.</summary>
+        /// <summary>Samples of the shard's newest record number, each with the time at which that number was first seen.</summary>
         private readonly Queue<(long Newest, long Seen)> _samples = [];
         private long _newest;
 

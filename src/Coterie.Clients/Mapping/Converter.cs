@@ -9,7 +9,9 @@ internal sealed class Converter(Type own, Type stored, Func<object, object?> wri
 {
     private static readonly ConcurrentDictionary<Type, Converter> Added = [];
 
-    /// <summary>The converter for each type of value that has been written. Null while there are no converters.</summary>
+    /// <summary>
+    /// Caches the converter, or its absence, for each type of value that has been written. Null while there are no converters.
+    /// </summary>
     private static volatile ConcurrentDictionary<Type, Converter?>? _byValueType;
 
     /// <summary>The reader of the stored type for each CQL type; null where they do not fit.</summary>
@@ -56,7 +58,8 @@ internal sealed class Converter(Type own, Type stored, Func<object, object?> wri
     {
         try
         {
-            // A converter from DateTimeOffset to long is meant for bigint columns, although a timestamp can be read as a long too.
+            // Do not apply the converter to the type's native CQL column. A converter from DateTimeOffset to long is meant for bigint
+            // columns, although a timestamp can be read as a long too.
             var isNative = type.Id is WireTypeId.Timestamp or WireTypeId.Date or WireTypeId.Time
                 && stored.IsPrimitive && Scalars.ReaderOf(type.Id, own) is not null;
             return isNative ? null : ValueReader.BuiltIn(type, stored);

@@ -29,7 +29,9 @@ internal static class AddressTranslation
         : key == Others || IsName(key) ? key
         : throw new ArgumentException($"'{key}' in the address map is not an IP address, a host name without a port, or {Others}.");
 
-    /// <summary>A bare number is refused: it is meant as a port, but would parse as an IPv4 address.</summary>
+    /// <summary>
+    /// Checks an entry's target, and returns it. A bare number is refused: it is meant as a port, but would parse as an IPv4 address.
+    /// </summary>
     private static string Target(string? target) =>
         target is not null && !target.All(char.IsAsciiDigit)
         && (IPEndPoint.TryParse(target, out _) || IsName(ClientEnvironment.Split(target, 0).Host))

@@ -21,8 +21,8 @@ internal sealed class ClusterIdentity(CoterieClientOptions options)
     private string? _name = options.ClusterName;
 
     /// <summary>
-    /// The contact points' present addresses, only while the client has no connection and tries them. An unknown node is accepted there,
-    /// because the cluster may have been created anew.
+    /// The current addresses of the contact points while the client has no connection and is trying them; otherwise empty. An unknown node
+    /// is accepted at these addresses, because the cluster may have been recreated.
     /// </summary>
     public IPEndPoint[] Contacts
     {
@@ -40,7 +40,10 @@ internal sealed class ClusterIdentity(CoterieClientOptions options)
 
     public bool IsMember(Guid? hostId) => _members.Contains(hostId);
 
-    /// <summary>Adds what a certificate at the address may also name: a contact point, or any member's name or address.</summary>
+    /// <summary>
+    /// Returns the address with the other names that a TLS certificate there may have: that of a contact point, or any member's name or
+    /// address.
+    /// </summary>
     public IPEndPoint WithHosts(IPEndPoint address) =>
         options.UsesTls ? new NamedEndPoint(address, [.. NamedEndPoint.HostsOf(address), .. _configuredHosts, .. _memberHosts]) : address;
 

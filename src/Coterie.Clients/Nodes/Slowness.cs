@@ -4,15 +4,18 @@ namespace Coterie.Clients.Nodes;
 /// Judges whether a node answers slowly, without timing any request. Pure; one thread at a time calls <see cref="OnTick"/>.
 /// </summary>
 /// <remarks>
-/// By Little's law, the mean wait is the number of requests in flight, divided by the rate of answers. A tick is slow if that gives half a
-/// tick or more.
+/// By Little's law, the mean wait is the number of requests in flight, divided by the rate of answers. A tick of the client's timer counts
+/// as slow if that wait is half a tick or more.
 /// </remarks>
 internal sealed class Slowness
 {
-    /// <summary>Fewer slow ticks in a row may be single requests that were just sent.</summary>
+    /// <summary>
+    /// The number of consecutive slow ticks after which a node counts as slow. Fewer may be caused by single requests that were sent just
+    /// before each tick.
+    /// </summary>
     private const int SlowTicksMin = 5;
 
-    /// <summary>After this many ticks, the node is tried again.</summary>
+    /// <summary>The number of ticks for which a node stays marked as slow. After that, it is tried again.</summary>
     private const int RememberedTicks = 50;
 
     private int _slowTicks;

@@ -10,7 +10,9 @@ internal static class Errors
     public static NotAppliedException NoPermit(CoterieClientOptions options) =>
         new($"Nothing was applied: {options.MaxRequests} other requests were in flight until the timeout");
 
-    /// <summary>The protocol has no code for this.</summary>
+    /// <summary>
+    /// Whether the error says that a table does not exist. It checks the message, because the protocol has no error code for this.
+    /// </summary>
     public static bool IsMissingTable(this InvalidRequestException error) =>
         error.Message.Contains("unconfigured table", StringComparison.Ordinal)
         || error.Message.Contains("does not exist", StringComparison.Ordinal);

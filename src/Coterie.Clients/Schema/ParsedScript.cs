@@ -15,13 +15,16 @@ internal sealed class ParsedScript(string text, string keyspace)
     public List<ScriptStatement> Statements { get; } =
         StatementSplitter.Split(text.TrimStart('\uFEFF')).FindAll(statement => !IsUseOf(keyspace, statement));
 
-    /// <summary>It ignores comments, spaces and the kind of line ends, which editors and version control may change.</summary>
+    /// <summary>
+    /// The checksum of the script's statements. It ignores comments, spaces and the kind of line ends, which editors and version control
+    /// may change.
+    /// </summary>
     public string Checksum => field ??= Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(string.Join(
         ';', Statements.Select(static statement => string.Join(' ', StatementShape.TokensOf(statement.Text)).ReplaceLineEndings("\n"))))));
 
     /// <summary>
-    /// The first statement with IF NOT EXISTS, if it creates the default keyspace; otherwise null. Every instance may run it, since the
-    /// table that locks and records the scripts cannot be created before its keyspace.
+    /// If the first statement creates the default keyspace, that statement with IF NOT EXISTS added; otherwise null. Every instance may run
+    /// it without a lock, because the table that locks and records the scripts cannot be created before its keyspace.
     /// </summary>
     public string? KeyspaceCreation => Statements is [{ Text: var first }, ..] && StatementShape.TokensOf(first) is var tokens
         && tokens.Select(static token => token.Value.ToUpperInvariant()).Take(5).ToList() is ["CREATE", "KEYSPACE", _, _, _] words

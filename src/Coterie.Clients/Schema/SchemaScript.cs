@@ -20,7 +20,8 @@ public sealed partial record SchemaScript(string Name, string Text)
             ? throw new FileNotFoundException($"The directory {path} has no .cql files")
             : [.. files.Order(StringComparer.Ordinal).OrderBy(SortKey, StringComparer.Ordinal).Select(Read)];
 
-        // The tilde sorts after any other sign that may follow a number.
+        // Pads numbers with zeros, and replaces the separators within a version by a tilde, which sorts after any other sign that may
+        // follow a number.
         static string SortKey(string file) =>
             Number().Replace(VersionSeparator().Replace(file, "~"), static number => number.Value.PadLeft(32, '0'));
     }

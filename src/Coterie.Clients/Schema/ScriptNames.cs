@@ -8,10 +8,14 @@ internal sealed partial class ScriptNames(IReadOnlyList<string> names)
     private readonly HashSet<string> _steps = new(
         names.Where(static name => StepUndoneBy(name) is null).SelectMany(StepsOf), StringComparer.OrdinalIgnoreCase);
 
-    /// <summary>Whether the name is that of a script which undoes one of the history. It need not be in the history itself.</summary>
+    /// <summary>
+    /// Whether the name is that of an undo script for one of the history's scripts. The undo script need not be in the history itself.
+    /// </summary>
     public bool IsUndo(string name) => StepUndoneBy(name) is { } step && _steps.Contains(step);
 
-    /// <summary>Says why a file may not run where its author expects; null if there is no such reason.</summary>
+    /// <summary>
+    /// Returns a warning if a file's name suggests that it runs at another point than its author expects; otherwise null.
+    /// </summary>
     /// <param name="previous">The name of the script that runs before it, if any.</param>
     public static string? Surprise(string name, string? previous)
     {
@@ -39,7 +43,10 @@ internal sealed partial class ScriptNames(IReadOnlyList<string> names)
 
     private static bool IsFile(string name) => name.EndsWith(".cql", StringComparison.OrdinalIgnoreCase);
 
-    /// <summary>A <i>step</i> is what a script and its undo script have in common: <c>NAME</c>, or Flyway's version.</summary>
+    /// <summary>
+    /// Returns the step that an undo script reverses, or null for any other script. A <i>step</i> is what a script and its undo script have
+    /// in common: <c>NAME</c>, or Flyway's version.
+    /// </summary>
     private static string? StepUndoneBy(string name) =>
         name.EndsWith(".down.cql", StringComparison.OrdinalIgnoreCase) ? name[..^".down.cql".Length] : FlywayStepOf(name, kind: "U");
 
@@ -57,7 +64,9 @@ internal sealed partial class ScriptNames(IReadOnlyList<string> names)
     [GeneratedRegex(@"(\.up)?\.cql$", RegexOptions.IgnoreCase)]
     private static partial Regex ForwardEnding();
 
-    /// <summary>The name of an embedded resource has its folder before it.</summary>
+    /// <summary>
+    /// Matches Flyway's names, such as <c>V1__NAME.cql</c>. It allows a folder before them, as in the name of an embedded resource.
+    /// </summary>
     [GeneratedRegex(@"^(?<folder>.*?[./\\])??(?<kind>[UV])(?<version>[0-9]+([._-][0-9]+)*)(__|\.cql$)", RegexOptions.IgnoreCase)]
     private static partial Regex Flyway();
 

@@ -7,12 +7,19 @@ internal enum ScriptOutcome
     Applied,
     AppliedEarlier,
 
-    /// <summary>The position has an undo script, which the client of 0.11.0 has run. This script belongs to a later position.</summary>
+    /// <summary>
+    /// The position is taken by an undo script, which version 0.11.0 of the client ran like any other. This script belongs to a later
+    /// position.
+    /// </summary>
     PositionOfUndo,
 }
 
-/// <summary>Applies one script, or waits for the instance that does. That is the one that inserts the row for its position.</summary>
-/// <remarks>A row never passes to another instance, which could not know whether the last statement took effect, or still will.</remarks>
+/// <summary>
+/// Applies one script, or waits while another instance applies it. The instance that inserts the row for the script's position applies it.
+/// </summary>
+/// <remarks>
+/// No instance ever takes over another's row, because it could not know whether the last statement took effect, or still will.
+/// </remarks>
 internal sealed class ScriptRun(CoterieClient db, CqlName table, int position, SchemaScript script, TimeSpan stallTimeout)
 {
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
@@ -25,7 +32,7 @@ internal sealed class ScriptRun(CoterieClient db, CqlName table, int position, S
 
     public required ScriptNames Names { get; init; }
 
-    /// <summary>Logged before the script is applied; null for none.</summary>
+    /// <summary>A warning to log before the script is applied; null for none.</summary>
     public string? Warning { get; init; }
 
     private CqlStatement Select => $"SELECT * FROM {table} WHERE position = {position}";
@@ -54,7 +61,9 @@ internal sealed class ScriptRun(CoterieClient db, CqlName table, int position, S
         }
     }
 
-    /// <summary>Judges another instance's row. Returns false while that instance is working.</summary>
+    /// <summary>
+    /// Whether another instance has finished with this position. Throws if its row shows a different, changed or half applied script.
+    /// </summary>
     private bool IsFinished(Entry entry, bool hasStalled) => entry switch
     {
         _ when Names.IsUndo(entry.Name) => entry.Finished || entry.Error is not null || hasStalled,
@@ -103,7 +112,8 @@ internal sealed class ScriptRun(CoterieClient db, CqlName table, int position, S
     {
         try
         {
-            // A finished row does not change, so an application whose schema is current needs no majority to start.
+            // Read at the client's default level. A finished row never changes, so an application whose schema is current needs no majority
+            // to start.
             return await RetryAsync(() => db.QueryFirstOrDefaultAsync<Entry>(Select, cancellationToken), isSafe: true);
         }
         catch (InvalidRequestException e) when (e.IsMissingTable())
