@@ -7,7 +7,10 @@ namespace Coterie.Dynamo.Backups;
 /// <summary>A backup operation. Permissions on an existing backup are checked once it is read: see <see cref="TableBackup"/>.</summary>
 public abstract record BackupPlan : DynamoPlan;
 
-/// <summary>A backup costs work and space on every node, so a role that can only read may not ask for one.</summary>
+/// <summary>
+/// The plan of CreateBackup. It needs the permission to alter the table as well as to read it, because a backup costs work and space on
+/// every node.
+/// </summary>
 public sealed record CreateBackupPlan(DynamoTable Table, ClusterBackup Backup) : BackupPlan
 {
     public override IEnumerable<(Permissions, Resource)> Needs =>
@@ -18,12 +21,15 @@ public sealed record DescribeBackupPlan(BackupArn Arn) : BackupPlan;
 
 public sealed record DeleteBackupPlan(BackupArn Arn) : BackupPlan;
 
-/// <summary>Lists backups by their ids, and then by their tables. So a list can continue after a backup that has been deleted.</summary>
+/// <summary>
+/// The plan of ListBackups. Entries are ordered by backup id and then by table, so that a list can continue after a backup that has been
+/// deleted.
+/// </summary>
 /// <param name="From">The earliest creation time, in Unix seconds.</param>
-/// <param name="Before">The first creation time that is too late.</param>
+/// <param name="Before">The exclusive upper bound of the creation time.</param>
 public sealed record ListBackupsPlan(string? Table, string Type, double From, double Before, BackupArn? After, int Limit) : BackupPlan
 {
-    /// <summary>The backups that can have entries of the list, in order.</summary>
+    /// <summary>Returns the backups that can contribute entries to the list, ordered by id.</summary>
     public IEnumerable<ClusterBackup> Candidates(IEnumerable<ClusterBackup> backups) => backups
         .Where(backup => Type == "ALL" || Type == BackupAnswers.TypeOf(backup))
         .Where(backup => BackupAnswers.SecondsOf(backup.CreatedAt) is var created && created >= From && created < Before)

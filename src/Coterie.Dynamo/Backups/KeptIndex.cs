@@ -3,7 +3,7 @@ using Coterie.Model.Items;
 
 namespace Coterie.Dynamo.Backups;
 
-/// <summary>An index that an override of RestoreTableFromBackup lists.</summary>
+/// <summary>An index to keep, as listed in an index override of RestoreTableFromBackup.</summary>
 /// <param name="Key">The names of the attributes of its partition key, and then of its sort key.</param>
 /// <param name="Projected">See <see cref="ItemIndex.Projected"/>.</param>
 public sealed record KeptIndex(string Name, IReadOnlyList<string> Key, IReadOnlyList<string>? Projected)

@@ -12,7 +12,7 @@ public sealed record RestoreTablePlan(
     BackupArn Arn, string Target, bool? IsProvisioned, IReadOnlyList<KeptIndex>? GlobalIndexes, IReadOnlyList<KeptIndex>? LocalIndexes)
     : BackupPlan
 {
-    /// <summary>The ProvisionedThroughputOverride, which must be what the table had.</summary>
+    /// <summary>The ProvisionedThroughputOverride. It is accepted only if it equals the table's throughput in the backup.</summary>
     public Capacity? Provisioned { get; init; }
 
     /// <summary>Whether the SSESpecificationOverride says that encryption is off. The table must then have had none.</summary>
@@ -52,7 +52,8 @@ public sealed record RestoreTablePlan(
                     .Select(index => index with { Generation = ItemIndex.New, Throughput = Billed(index.Throughput) }),
             ],
 
-            // Restored items name the generations of their old index entries, which later indexes must not reuse.
+            // Keep the source's generation. Restored items refer to the generations of their old index entries, so later indexes must not
+            // reuse those numbers.
             Generation = source.Generation,
             Filled = source.Generation,
             Settled = source.Generation,

@@ -23,11 +23,11 @@ public sealed record TableBackup(ClusterBackup Backup, DynamoTable Table, Cluste
                select new TableBackup(backup, table, metadata);
     }
 
-    /// <summary>The resource on which a role needs the permission now, to use it on this backup.</summary>
+    /// <summary>Returns the resource on which a role must have a permission now, in order to use that permission on this backup.</summary>
     /// <remarks>
-    /// Names prove nothing, because a role that creates a table or a keyspace again gets all permissions on it. So the table counts only
-    /// if it has the same id. Keyspaces have no ids, so the keyspace counts only if it still has a table from the backup, and only for a
-    /// role that also had the permission in the backup.
+    /// Names prove nothing, because a role that recreates a table or a keyspace gets all permissions on it. So the resource is the table
+    /// only if it has the same id. Keyspaces have no ids, so the resource is the keyspace's tables only if the keyspace still has a table
+    /// from the backup, and the role also had the permission in the backup. Otherwise it is all keyspaces.
     /// </remarks>
     public Resource ResourceFor(Permissions permission, string? role, DynamoCatalog now)
     {
