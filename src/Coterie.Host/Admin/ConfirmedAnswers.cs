@@ -5,7 +5,10 @@ namespace Coterie.Host.Admin;
 
 internal static class ConfirmedAnswers
 {
-    /// <summary>Runs a request that looks a name up in the metadata. It answers 404 only if a majority has confirmed that.</summary>
+    /// <summary>
+    /// Runs a request that looks a name up in the metadata. Before answering 404, it confirms with a majority that the metadata is current,
+    /// and runs the request again.
+    /// </summary>
     public static async ValueTask<AdminAnswer> ConfirmNotFoundAsync(this CoterieNode node, Func<ValueTask<AdminAnswer>> run)
     {
         var answer = await run();

@@ -18,7 +18,7 @@ internal sealed class RocksBackupDisk(string dataDirectory, RocksEngine? engine,
     public async Task<string> MakeCheckpointAsync() =>
         (await (engine ?? throw new BackupException("this node's store is in memory")).TemporarySnapshotAsync()).Path;
 
-    /// <summary>Uses a thread of its own, because opening the checkpoint takes long.</summary>
+    /// <summary>Lists a checkpoint's files on a dedicated thread, because opening the checkpoint takes a long time.</summary>
     public Task<IReadOnlyList<CheckpointFile>> ListFilesAsync(string checkpoint, CancellationToken cancellationToken) =>
         Task.Factory.StartNew(
             () => FilesOf(checkpoint, RowFiles.Of(checkpoint, RowMerge.Merge, logger)),

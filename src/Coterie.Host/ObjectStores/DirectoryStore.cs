@@ -69,7 +69,9 @@ internal sealed class DirectoryStore(string root, long freeBytesMin = IBackupDis
 
     private static string FolderOf(string key) => key[..Math.Max(0, key.LastIndexOf('/'))];
 
-    /// <summary>Uses a thread of its own, because a slow or hung mount must not take the threads that serve clients.</summary>
+    /// <summary>
+    /// Runs a file operation on a dedicated thread, because a slow or hung mount must not block the threads that serve clients.
+    /// </summary>
     private Task<T> RunAsync<T>(Func<T> work, CancellationToken cancellationToken) => Task.Factory.StartNew(
         () =>
         {
@@ -108,7 +110,8 @@ internal sealed class DirectoryStore(string root, long freeBytesMin = IBackupDis
 
             DurableFile.Sync(temporary);
 
-            // A link fails atomically if the name exists. File.Move checks first and renames afterwards.
+            // To create a file only if it is absent, use a hard link, which fails atomically if the name exists. File.Move checks first and
+            // renames afterwards.
             if (overwrite || !HardLink.TryMake(temporary, path))
             {
                 if (!overwrite && File.Exists(path))
@@ -129,7 +132,10 @@ internal sealed class DirectoryStore(string root, long freeBytesMin = IBackupDis
         }
     }
 
-    /// <summary>Empty objects are always allowed: deleting a backup begins with one.</summary>
+    /// <summary>
+    /// Throws if an object would leave too little free space. Empty objects are always allowed, because deleting a backup begins with
+    /// writing one.
+    /// </summary>
     private void CheckRoom(string key, long length)
     {
         if (length > 0 && new DriveInfo(Address).AvailableFreeSpace is var free && free - length < freeBytesMin)
@@ -174,7 +180,10 @@ internal sealed class DirectoryStore(string root, long freeBytesMin = IBackupDis
         }
     }
 
-    /// <summary>Symbolic links to directories are not followed, so that deleting what is listed never reaches another place.</summary>
+    /// <summary>
+    /// Lists the files at any depth below a folder. Symbolic links to directories are not followed, so that deleting the listed files never
+    /// reaches outside the store.
+    /// </summary>
     private IEnumerable<StoredObject> FilesBelow(string folder) => EntriesOf(folder).SelectMany(entry =>
     {
         var key = folder.Length == 0 ? entry.Name : $"{folder}/{entry.Name}";
@@ -211,7 +220,8 @@ internal sealed class DirectoryStore(string root, long freeBytesMin = IBackupDis
     }
 
     /// <summary>
-    /// Windows can keep a deleted link while a store has its file open. The link is moved first, so that its folder can go.
+    /// Deletes a file. On Windows it is first moved out of its folder, so that the folder can be removed: Windows can keep a deleted link
+    /// while a store has the file open.
     /// </summary>
     private void DeleteFile(string path)
     {

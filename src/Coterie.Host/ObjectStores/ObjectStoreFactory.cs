@@ -2,7 +2,9 @@ using Coterie.Backups.Stores;
 
 namespace Coterie.Host.ObjectStores;
 
-/// <summary>Opens object stores by their addresses. A node has one, so its buckets share connections and one upload rate.</summary>
+/// <summary>
+/// Opens object stores by their addresses. A node has one factory, so that its buckets share connections and one upload rate.
+/// </summary>
 internal sealed class ObjectStoreFactory(S3Options options)
 {
     private IBuckets? _buckets;

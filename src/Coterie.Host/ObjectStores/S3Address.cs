@@ -9,7 +9,7 @@ internal sealed record S3Address(string Bucket, string Prefix)
 {
     private const int KeyBytesMax = 1024;
 
-    /// <summary>The SDK derives another host from a name that ends like this.</summary>
+    /// <summary>The suffixes of bucket names that are refused, because the AWS SDK would send their requests to another host.</summary>
     private static readonly string[] RoutedSuffixes = ["--x-s3", "--xa-s3", "--op-s3", "--ol-s3", ".mrap"];
 
     /// <exception cref="IOException">The address is invalid. The message does not quote it, since it may contain a secret.</exception>

@@ -3,14 +3,17 @@ using Coterie.Host.Configuration;
 namespace Coterie.Host.Start;
 
 /// <summary>
-/// Detects that a node got its own advertised address from an old DNS record. An address that the machine lacks may also belong to a
-/// router or proxy, so it counts as wrong only once the name leads to this machine.
+/// Detects that a node resolved its own advertised name to an outdated address at its start. An address that is not on this machine may
+/// also belong to a router or proxy, so it counts as wrong only once the name resolves to an address that is on this machine.
 /// </summary>
 internal static class AdvertisedNameWatch
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
 
-    /// <summary>Runs until the node stops, or stops it so that it can be restarted with the right address.</summary>
+    /// <summary>
+    /// Watches the name until the node stops. If the address turns out to be wrong, stops the node, so that it can be restarted with the
+    /// right one.
+    /// </summary>
     /// <returns>Why the node was stopped; null if it stopped for another reason.</returns>
     public static async Task<string?> RunAsync(HostOptions options, TimeProvider time, CancellationTokenSource stop)
     {

@@ -25,7 +25,9 @@ internal static class MachineChecks
                 + $"{clash.one.Number}: with Nodes {nodes.Count}, keep the ports of these keys at least {nodes.Count} apart");
     }
 
-    /// <summary>Reports the members that a lowered <c>Nodes</c> would leave stopped.</summary>
+    /// <summary>
+    /// Reports the cluster members on this machine that would no longer be started, because <c>Nodes</c> has been lowered.
+    /// </summary>
     public static void CheckNoneForgotten(string first, int nodes, List<string> problems)
     {
         for (var number = MachineSettings.NodesMax; number > nodes; number--)

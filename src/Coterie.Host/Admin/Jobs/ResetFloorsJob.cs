@@ -42,8 +42,9 @@ internal sealed class ResetFloorsJob(CoterieNode node)
     }
 
     /// <summary>
-    /// Returns the error response unless the caller confirms the node's time. Correct floors also seem to be in the future while the
-    /// clocks are behind, and lowering those could bring deleted data back.
+    /// Returns an error response if the request is invalid, or if the caller's time differs from the node's; otherwise null. The times are
+    /// compared because correct floors also seem to be in the future while the clocks are behind, and lowering them could bring deleted
+    /// data back.
     /// </summary>
     internal static AdminAnswer? Problem(ReadOnlyMemory<byte> body, DateTimeOffset now)
     {

@@ -45,7 +45,8 @@ internal sealed partial record ShrinkPlan(IReadOnlyList<MembershipChange> Change
             ? new([], $"Data cannot be handed over while nodes are down. Start or remove {string.Join(" and ", down)}")
             : new(changes);
 
-        // A node that has never finished joining has nothing to hand over. If it is down, it could never end a leave.
+        // Whether a node is down and has never finished joining. It is removed at once: it has nothing to hand over, and could never
+        // complete a leave.
         bool IsFailedJoin(NodeInfo node) => node.Tokens.IsEmpty && !metadata.Ring.Leaving.Contains(node.Id) && !isAlive(node.Id);
     }
 

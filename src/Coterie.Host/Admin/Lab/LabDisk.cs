@@ -55,7 +55,7 @@ internal sealed class LabDisk(IStorageEngine engine, TimeProvider time) : IStora
 
     public ValueTask DisposeAsync() => engine.DisposeAsync();
 
-    // The delay comes first, because RocksDB shows a batch to readers only after its sync.
+    // Delay before the commit and not after it, because RocksDB shows a batch to readers only after its sync.
     private async ValueTask CommitAfterAsync(StorageBatch batch, TimeSpan delay)
     {
         await Task.Delay(delay, time);

@@ -17,8 +17,9 @@ internal sealed class LabMachine
 
     public LabMachine(HostOptions options, IStorageEngine engine, TimeProvider time)
     {
-        // A node that serves other machines is deployed, even if its configuration was copied from a development cluster.
-        // The exception is "dev --container", which advertises loopback addresses but must accept clients on every interface.
+        // Allow faults only if all addresses are loopback addresses. A node that serves other machines is a real deployment, even if its
+        // configuration was copied from a development cluster. The exception is "dev --container", which advertises loopback addresses but
+        // must accept clients on every interface.
         IPEndPoint? UnlessPublished(IPEndPoint? address) => options.InsecureNoAuthNoTls && address?.IsWildcard() == true ? null : address;
         IPEndPoint?[] addresses =
         [

@@ -17,7 +17,9 @@ public sealed class BackupReport
     /// <summary>The time since that backup began, or since the node started if there is none.</summary>
     public double AgeSeconds { get; init; }
 
-    /// <summary>The time since the last backup that the schedule has verified began, or null if none is known.</summary>
+    /// <summary>
+    /// The age of the last backup that the schedule has verified, measured from that backup's start. Null if none is known.
+    /// </summary>
     public double? VerifiedAgeSeconds { get; init; }
 
     /// <summary>The latest error since the node took part in a complete backup, or null if there was none.</summary>

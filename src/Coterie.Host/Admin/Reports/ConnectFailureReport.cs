@@ -9,11 +9,11 @@ namespace Coterie.Host.Admin;
 /// <param name="Detail">The reason as a clause, in which "it" is the peer.</param>
 public sealed record ConnectFailureReport(string? Node, string Address, string Kind, string Detail)
 {
-    /// <summary>A kind that a later version has added counts as no answer.</summary>
+    /// <summary>The failure that this report describes. An unknown kind, which a later version may send, is read as NoAnswer.</summary>
     internal ConnectFailure Failure =>
         new(Enum.TryParse<ConnectFailureKind>(Kind, out var kind) ? kind : ConnectFailureKind.NoAnswer, Detail);
 
-    /// <summary>Reports the links that carry heartbeats, because only those are retried all the time.</summary>
+    /// <summary>Reports the connection failures of the links that carry heartbeats. Only those links are retried all the time.</summary>
     internal static List<ConnectFailureReport> Of(IEnumerable<PeerSnapshot> links) =>
     [
         .. from link in links

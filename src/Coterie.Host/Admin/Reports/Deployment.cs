@@ -1,6 +1,8 @@
 namespace Coterie.Host.Admin;
 
-/// <summary>What runs a node, and so the commands that an operator uses to start it and to read its log.</summary>
+/// <summary>
+/// The kind of supervisor that runs a node. It determines the commands that messages suggest for starting the node and reading its log.
+/// </summary>
 /// <param name="Name">The value of <see cref="StatusReport.RunBy"/>.</param>
 /// <param name="Start">How to start a node that is down, as the end of a sentence.</param>
 /// <param name="Log">Where a node's log is, as the end of a sentence.</param>

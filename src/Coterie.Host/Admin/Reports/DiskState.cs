@@ -14,7 +14,7 @@ internal static class DiskState
     /// <summary>Writes are refused.</summary>
     public const string Full = "full";
 
-    /// <summary>The free space that is enough on a disk of any size.</summary>
+    /// <summary>The free space above which a disk never counts as running low, however large it is.</summary>
     private const long AmpleBytes = 100L << 30;
 
     /// <summary>Returns null if the disk has room.</summary>

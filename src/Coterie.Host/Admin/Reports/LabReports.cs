@@ -1,6 +1,8 @@
 namespace Coterie.Host.Admin;
 
-/// <summary>The body of a POST to <c>/lab/diverge</c>: one cell for this replica only. The table's key must be one text column.</summary>
+/// <summary>
+/// The body of a POST to <c>/lab/diverge</c>, which writes one cell to this replica only. The table's key must be one text column.
+/// </summary>
 /// <param name="Key">The row's key.</param>
 /// <param name="Column">The name of a text column.</param>
 public sealed record DivergeRequest(

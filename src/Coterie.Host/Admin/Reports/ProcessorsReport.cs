@@ -12,7 +12,9 @@ public sealed record ProcessorsReport(IReadOnlyList<ProcessorReport> Processors,
     /// <summary>An instance counts as running for this long after it has renewed its leases.</summary>
     private const int RenewalSecondsMax = 30;
 
-    /// <summary>Names come from applications' rows, and end up in operators' terminals.</summary>
+    /// <summary>
+    /// The length to which a processor's name is cut. Names come from applications' rows, and are shown in operators' terminals.
+    /// </summary>
     private const int NameLengthMax = 100;
 
     internal static ProcessorsReport Of(IEnumerable<ProcessorLag> processors, IReadOnlyList<string> unreadable) => new(
