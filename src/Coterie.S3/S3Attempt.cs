@@ -20,7 +20,9 @@ internal sealed class S3Attempt : IDisposable
         Ambient.Value = this;
     }
 
-    /// <summary>The calling flow's attempt. The SDK passes no state from a request to its HTTP handler.</summary>
+    /// <summary>
+    /// The attempt of the current asynchronous flow. It is ambient because the SDK passes no state from a request to its HTTP handler.
+    /// </summary>
     public static S3Attempt? Current => Ambient.Value;
 
     public CancellationToken Token { get; }
@@ -34,7 +36,9 @@ internal sealed class S3Attempt : IDisposable
     /// <summary>Restarts the timeout.</summary>
     public void Progress() => _cancellation.CancelAfter(_stallTimeout);
 
-    /// <summary>Waits for something that is not the server's delay, and then restarts the timeout.</summary>
+    /// <summary>
+    /// Suspends the timeout during a wait that the server has not caused, such as for the upload rate, and then restarts it.
+    /// </summary>
     public async Task SuspendAsync(Task wait)
     {
         _cancellation.CancelAfter(Timeout.InfiniteTimeSpan);

@@ -27,7 +27,9 @@ internal sealed class S3Connection(S3Options options, S3Http http)
         string subject, Func<IAmazonS3, CancellationToken, Task<T>> request, Action<long>? sent, CancellationToken cancellationToken) =>
         RetryAsync(subject, token => SendAsync(request, token), sent, cancellationToken);
 
-    /// <summary>Makes one attempt. It is abandoned on cancellation, which the SDK ignores while it looks for credentials.</summary>
+    /// <summary>
+    /// Sends a request once. On cancellation the call is abandoned, because the SDK ignores cancellation while it looks for credentials.
+    /// </summary>
     public Task<T> SendAsync<T>(Func<IAmazonS3, CancellationToken, Task<T>> request, CancellationToken cancellationToken) =>
         Task.Run(() => request(LazyInitializer.EnsureInitialized(ref _client, NewClient), cancellationToken), cancellationToken)
             .WaitAsync(cancellationToken);
@@ -79,7 +81,7 @@ internal sealed class S3Connection(S3Options options, S3Http http)
             HttpClientFactory = http,
             HttpClientCacheSize = 1,
 
-            // The SDK corrects for a wrong clock only in a retry of its own.
+            // Allow the SDK one retry, because it corrects for a wrong clock only in its own retries.
             MaxErrorRetry = 1,
             ThrottleRetries = false,
 

@@ -8,7 +8,7 @@ using Coterie.Host.ObjectStores;
 namespace Coterie.S3;
 
 /// <summary>Gives the SDK an HTTP client that trusts the configured authorities and limits the upload rate.</summary>
-/// <remarks>The rate is applied here, because the SDK also reads a body to sign it.</remarks>
+/// <remarks>The rate is limited here and not in the source stream, because the SDK also reads a body to sign it.</remarks>
 internal sealed class S3Http(S3Options options) : HttpClientFactory
 {
     /// <summary>Connections are renewed, because the addresses behind a store's name change.</summary>

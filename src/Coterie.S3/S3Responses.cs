@@ -1,6 +1,6 @@
 namespace Coterie.S3;
 
-/// <summary>Looks at each response before the SDK does.</summary>
+/// <summary>An HTTP handler that inspects and adjusts each response before the SDK gets it.</summary>
 internal sealed class S3Responses(HttpMessageHandler inner) : DelegatingHandler(inner)
 {
     private const int CompletionBytesMax = 1024 * 1024;
@@ -44,8 +44,8 @@ internal sealed class S3Responses(HttpMessageHandler inner) : DelegatingHandler(
     }
 
     /// <summary>
-    /// The SDK compares a download with its ETag as an MD5, unless the tag has a hyphen. Many servers have other tags, and a backup's own
-    /// checksums say better which part is damaged.
+    /// Appends a hyphen to a download's ETag, which keeps the SDK from checking the content against it as an MD5. Many servers use other
+    /// kinds of tag, and a backup's own checksums show better which part is damaged.
     /// </summary>
     private static void HideMd5(HttpResponseMessage response)
     {
@@ -57,7 +57,10 @@ internal sealed class S3Responses(HttpMessageHandler inner) : DelegatingHandler(
         }
     }
 
-    /// <summary>Completing an upload can take minutes, in which the server sends white space. That counts as progress.</summary>
+    /// <summary>
+    /// Buffers the response to a POST, and counts each received piece as progress. Completing a multipart upload can take minutes, during
+    /// which the server sends only white space.
+    /// </summary>
     private static async Task AwaitCompletionAsync(HttpResponseMessage response, CancellationToken cancellationToken)
     {
         using var original = response.Content;

@@ -99,7 +99,8 @@ internal sealed class S3Store(S3Connection connection, S3Address address) : IObj
             var page = await CallAsync(folder, (s3, token) => s3.ListObjectsV2Async(request, token), cancellationToken);
             items.AddRange(itemsOf(page) ?? []);
 
-            // An answer that does not say so is not a complete listing. A purge would delete files that unlisted backups need.
+            // The listing is complete only if the answer says so explicitly. After a partial listing, a purge would delete files that the
+            // unlisted backups need.
             if (page.IsTruncated == false)
             {
                 return items;

@@ -68,7 +68,7 @@ internal sealed class S3Upload(S3Connection connection, S3Address address, strin
         }
         catch
         {
-            // If this fails too, the parts stay until AbortUploadsAsync is called.
+            // Abort the upload. If that fails too, its parts stay until AbortUploadsAsync is called.
             using var timeout = new CancellationTokenSource(AbortTimeout);
             Task abort = CallAsync(
                 (s3, token) => s3.AbortMultipartUploadAsync(address.Bucket, _key, upload.UploadId, token), timeout.Token);
@@ -100,7 +100,7 @@ internal sealed class S3Upload(S3Connection connection, S3Address address, strin
     private Task<T> CallAsync<T>(Func<IAmazonS3, CancellationToken, Task<T>> request, CancellationToken cancellationToken) =>
         connection.CallAsync(_subject, request, sent: null, cancellationToken);
 
-    /// <summary>Bytes that a retry sends again are reported once.</summary>
+    /// <summary>Reports the upload's progress up to a position. Bytes that a retry sends again are reported only once.</summary>
     private void Report(long position)
     {
         if (position > _reported)

@@ -2,7 +2,9 @@ using Coterie.Model.Time;
 
 namespace Coterie.S3;
 
-/// <summary>Limits the rate of uploads. Each reserves one piece at a time, so a small object never waits for a whole file.</summary>
+/// <summary>
+/// Limits the total rate of uploads. An upload reserves one piece at a time, so that a small object never waits for a whole large file.
+/// </summary>
 internal sealed class UploadRate(long bytesPerSecond, TimeProvider time)
 {
     public const int PieceBytes = 64 * 1024;
