@@ -15,10 +15,10 @@ internal sealed class ImportFile(CsvReader reader, FileLayout layout, EscapeDete
     private bool _warnsOfEndMark = options.WarnsOfEndMark;
     private int _recordsBefore = layout.RecordsBefore;
 
-    /// <summary>Its escape can change once, at the first backslash.</summary>
+    /// <summary>The file's layout. Its escape character can change once, when the first backslash is read.</summary>
     public FileLayout Layout { get; private set; } = layout;
 
-    /// <summary>Null if no escape was given, and none had to be detected so far.</summary>
+    /// <summary>The escape character. Null if none was given, and none has had to be detected so far.</summary>
     public byte? Escape => _isEscapeKnown ? Layout.Dialect.Escape : null;
 
     public CsvReader Record => reader;
@@ -58,7 +58,8 @@ internal sealed class ImportFile(CsvReader reader, FileLayout layout, EscapeDete
                 options.Report($@"warning: line {reader.Line} is \., where cqlsh would stop. It is read as a row, as are any later lines");
             }
 
-            // A malformed record is cut off after its first line, and may have a backslash in a later one.
+            // Detect the escape at the first backslash, or at a malformed record. Such a record is cut off after its first line, and may
+            // have a backslash in a later one.
             if (!_isEscapeKnown && (reader.Problem is not null || reader.Raw.Contains(CsvDialect.Backslash)))
             {
                 var escape = await escapes.FindAsync(Layout.Dialect.Delimiter, cancellationToken);

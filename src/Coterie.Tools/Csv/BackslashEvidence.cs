@@ -1,21 +1,27 @@
 namespace Coterie.Tools.Csv;
 
-/// <summary>Collects what speaks for and against backslash escapes in a file. Each property is the first line of its kind.</summary>
+/// <summary>
+/// Collects the evidence for and against backslash escapes in a file. Each property is the number of the first line with one kind of
+/// evidence, or null if there is none.
+/// </summary>
 internal sealed class BackslashEvidence(CsvDialect dialect)
 {
     private long? _twice;
     private bool _isOnce;
 
-    /// <summary>An escape such as cqlsh and DSBulk write.</summary>
+    /// <summary>The first line with an escape of the kind that cqlsh and DSBulk write.</summary>
     public long? Escape { get; private set; }
 
-    /// <summary>A quote or a backslash that those tools would have escaped, or malformed quotes.</summary>
+    /// <summary>The first line with a quote or a backslash that cqlsh and DSBulk would have escaped, or with malformed quotes.</summary>
     public long? Violation { get; private set; }
 
-    /// <summary>A backslash before a character that needs no escape.</summary>
+    /// <summary>The first line with a backslash before a character that needs no escape.</summary>
     public long? Stray { get; private set; }
 
-    /// <summary>An escape that is left after unescaping. Null if any line shows that the file is escaped only once.</summary>
+    /// <summary>
+    /// The first line that still has an escape after unescaping, and so may be escaped twice. Null if any line shows that the file is
+    /// escaped only once.
+    /// </summary>
     public long? Twice => _isOnce || Violation is not null ? null : _twice;
 
     /// <param name="record">Its current record was read with a backslash as the escape.</param>
@@ -36,7 +42,7 @@ internal sealed class BackslashEvidence(CsvDialect dialect)
 
             AddRaw(raw, isQuoted, record.Line);
 
-            // The writer that escapes twice quotes a field only for a delimiter.
+            // The versions of cqlsh that escape twice quote a field only if it contains the delimiter.
             _isOnce |= isQuoted && !raw.Contains(dialect.Delimiter);
             if (!_isOnce)
             {

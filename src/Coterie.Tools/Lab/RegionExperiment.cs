@@ -109,7 +109,10 @@ public sealed class RegionExperiment(IRegionCluster cluster, RegionSettings sett
         return (time.GetElapsedTime(began).TotalSeconds, missing.Count());
     }
 
-    /// <summary>Reads at LOCAL_ONE, which the node answers from its own copy and which repairs nothing.</summary>
+    /// <summary>
+    /// Removes from the awaited numbers those that a node has received. It reads at LOCAL_ONE, which the node answers from its own copy and
+    /// which repairs nothing.
+    /// </summary>
     private static async Task RemoveArrivedAsync(NodeClient node, int stream, SortedSet<int> awaited, CancellationToken cancellationToken)
     {
         try

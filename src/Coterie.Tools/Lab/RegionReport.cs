@@ -8,7 +8,9 @@ namespace Coterie.Tools.Lab;
 public sealed record RegionReport(double RoundTripMilliseconds, IReadOnlyList<RegionLine> Lines, RegionResult? Result);
 
 /// <summary>The writes of one region at one level, while the link was up or cut.</summary>
-/// <param name="MedianMilliseconds">The latency of those that succeeded; null if none did. The same holds for the next.</param>
+/// <param name="MedianMilliseconds">
+/// The median latency of the writes that succeeded. Like the 99th percentile, it is null if none did.
+/// </param>
 public sealed record RegionLine(
     bool IsCut, string Region, string Level, int Writes, int Failed, double? MedianMilliseconds, double? P99Milliseconds)
 {
@@ -30,7 +32,10 @@ public sealed record RegionLine(
         milliseconds is { } known ? string.Create(CultureInfo.InvariantCulture, $"{known:0.0} ms") : "";
 }
 
-/// <param name="ConvergedSeconds">How long after the cut every node had every acknowledged write, or the wait was given up.</param>
+/// <summary>The final result of a run of <see cref="RegionExperiment"/>.</summary>
+/// <param name="ConvergedSeconds">
+/// The time from the end of the cut until every node had every acknowledged write, or until the wait was given up.
+/// </param>
 /// <param name="Missing">The acknowledged writes that some node still lacked then.</param>
 /// <param name="Live">The traffic while the link was up.</param>
 /// <param name="CatchUp">The traffic that delivered the writes of the cut.</param>
@@ -47,6 +52,7 @@ public sealed record RegionResult(double ConvergedSeconds, int Missing, LinkTraf
     ];
 }
 
+/// <summary>The bytes that crossed the link between the regions during a period, and the bytes that were written during it.</summary>
 /// <param name="Written">The bytes of the values that were written.</param>
 /// <param name="Crossed">The bytes between the data centres, in both directions, with heartbeats and without TCP's headers.</param>
 public sealed record LinkTraffic(long Written, long Crossed)

@@ -20,7 +20,7 @@ internal sealed class RegionWrites(int stream, string region, ConsistencyLevel l
     /// <summary>The numbers of the writes that have succeeded.</summary>
     public IEnumerable<int> Acknowledged => _acknowledged;
 
-    /// <summary>The bytes of their values.</summary>
+    /// <summary>The total size of the values of the writes that have succeeded.</summary>
     public long WrittenBytes => Interlocked.Read(ref _writtenBytes);
 
     /// <summary>Starts each write on time, whether or not the earlier ones have ended.</summary>
