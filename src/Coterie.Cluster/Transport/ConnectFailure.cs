@@ -68,9 +68,11 @@ public sealed record ConnectFailure(ConnectFailureKind Kind, string Detail)
         ? $"its version is too old: it reads format levels up to {theirs.Reads}, and the cluster uses {ours.Speaks}"
         : $"the version of the connecting node is too old: it reads format levels up to {ours.Reads}, and the peer uses {theirs.Speaks}";
 
-    private static string DescribeSkew(TimeSpan ahead) => string.Create(
-        CultureInfo.InvariantCulture,
-        $"its clock is {ahead.Duration().TotalMinutes:#,##0} minutes {(ahead > TimeSpan.Zero ? "ahead of" : "behind")} the connecting node's");
+    private static string DescribeSkew(TimeSpan ahead)
+    {
+        var minutes = ahead.Duration().TotalMinutes.ToString("#,##0", CultureInfo.InvariantCulture);
+        return $"its clock is {minutes} minutes {(ahead > TimeSpan.Zero ? "ahead of" : "behind")} the connecting node's";
+    }
 }
 
 /// <summary>Thrown by an <see cref="INetwork"/> that knows why a peer that answers could not be connected to.</summary>

@@ -92,7 +92,8 @@ public sealed class StatusTablesTests
         GroupView healthy = new("g", ["a", "b"], "b", 1, 300, [290, 300]), behind = healthy with { Applied = [5, 300] };
 
         Assert.Equal("Raft groups of leader-based keyspaces: 2 of 2 healthy, led by b", GroupTable.Summary([healthy, healthy]));
-        Assert.Contains(": 1 of 3 healthy", GroupTable.Summary([healthy, behind, healthy with { Leader = null }]), StringComparison.Ordinal);
+        Assert.Contains(
+            ": 1 of 3 healthy", GroupTable.Summary([healthy, behind, healthy with { Leader = null }]), StringComparison.Ordinal);
     }
 
     [Fact]

@@ -35,12 +35,14 @@ public sealed class ConnectionFindingsTests
     [Theory]
     [InlineData("NoAnswer")]
     [InlineData("AKindOfALaterVersion")]
-    public void A_silent_member_is_only_down(string kind) => Assert.Equal("node-down", Assert.Single(Failing(kind, 2).Survey.Findings()).Kind);
+    public void A_silent_member_is_only_down(string kind) =>
+        Assert.Equal("node-down", Assert.Single(Failing(kind, 2).Survey.Findings()).Kind);
 
     [Fact]
     public void No_takeover_is_suggested_if_mending_a_connection_restores_the_majority()
     {
-        Finding[] findings = [.. Failing("Certificate", 2).Kill(3).Survey.Findings(), .. new FakeCluster().Kill(3).Cut(1, 2).Survey.Findings()];
+        Finding[] findings =
+            [.. Failing("Certificate", 2).Kill(3).Survey.Findings(), .. new FakeCluster().Kill(3).Cut(1, 2).Survey.Findings()];
 
         Assert.Contains(findings, static finding => finding.Outage);
         Assert.DoesNotContain(findings, static finding => finding.Next.Contains("take-over", StringComparison.Ordinal));
@@ -82,7 +84,8 @@ public sealed class ConnectionFindingsTests
     [InlineData("dev", "Start node2 again: `coterie start --config FILE`")]
     [InlineData(null, "Start node2 again. ")]
     public void The_advice_is_for_the_place_where_the_nodes_run(string? runBy, string advice) => Assert.StartsWith(
-        advice, new FakeCluster().Kill(2).ChangeAll(report => report with { RunBy = runBy }).Survey.Findings()[0].Next, StringComparison.Ordinal);
+        advice, new FakeCluster().Kill(2).ChangeAll(
+            report => report with { RunBy = runBy }).Survey.Findings()[0].Next, StringComparison.Ordinal);
 
     private static FakeCluster Failing(string kind, params int[] nodes) => new FakeCluster().Kill(nodes).Change(1, report =>
         report with { ConnectFailures = [.. nodes.Select(node => new ConnectFailureReport($"id{node}", "", kind, "the reason"))] });

@@ -32,7 +32,8 @@ public sealed class CertificateTests : IDisposable
 
         // This certificate is within its dates, so only a new connection shows that the peers reject it.
         Issue(nodes[0], foreign);
-        await ExpectAsync($"After a restart, {nodes[0].Cql} could not connect to {nodes[1].Cql} and {nodes[2].Cql}", "status", "--can-stop");
+        await ExpectAsync(
+            $"After a restart, {nodes[0].Cql} could not connect to {nodes[1].Cql} and {nodes[2].Cql}", "status", "--can-stop");
 
         first.Signal(PosixSignalNumber.Terminate);
         await first.ExitAsync();
@@ -65,7 +66,8 @@ public sealed class CertificateTests : IDisposable
         var file = PathOf($"{node.Address}");
         File.WriteAllText($"{file}.pem", certificate.ExportCertificatePem());
         File.WriteAllText($"{file}.key", key.ExportPkcs8PrivateKeyPem());
-        return ["--Peer:Tls=Required", $"--Tls:Certificate={file}.pem", $"--Tls:Key={file}.key", $"--Tls:Authorities={PathOf("authority.pem")}"];
+        var trusted = PathOf("authority.pem");
+        return ["--Peer:Tls=Required", $"--Tls:Certificate={file}.pem", $"--Tls:Key={file}.key", $"--Tls:Authorities={trusted}"];
     }
 
     private string PathOf(string file) => Path.Combine(_directory.Path, file);
