@@ -64,10 +64,19 @@ public sealed class RateLimiterTests
     [Fact]
     public void Concurrent_callers_get_different_slots()
     {
+        const int Threads = 4;
         var rate = new RateLimiter();
         var delays = new long[200_000];
 
-        Parallel.For(0, delays.Length, call => delays[call] = rate.Reserve(0, 1));
+        var threads = Enumerable.Range(0, Threads).Select(first => new Thread(() =>
+        {
+            for (var call = first; call < delays.Length; call += Threads)
+            {
+                delays[call] = rate.Reserve(0, 1);
+            }
+        })).ToList();
+        threads.ForEach(static thread => thread.Start());
+        threads.ForEach(static thread => thread.Join());
 
         Assert.Equal(delays.Length, delays.Distinct().Count());
         Assert.Equal(delays.Length, rate.FreeAt);
