@@ -14,6 +14,9 @@ internal readonly record struct ClockSample(ClockReading Reading, long AskedAt, 
 
     public long WallOffsetMax => Reading.WallClock - AskedAt;
 
-    /// <summary>The offset of the node's time that is nearest to the given one, among those that the round trip allows.</summary>
+    /// <summary>
+    /// Returns the offset of the sampled node's time that is nearest to the given offset. The reading was taken at an unknown moment of the
+    /// round trip, so a range of offsets is possible.
+    /// </summary>
     public long TimeOffsetNearest(long offset) => Math.Clamp(offset, Reading.Time - AnsweredAt, Reading.Time - AskedAt);
 }

@@ -22,7 +22,7 @@ public sealed class ClusterClock(TimeProvider machine, TimeSpan tolerance, TimeS
     /// </summary>
     private const int ConfirmingMin = 3;
 
-    /// <summary>The range of plausible readings ends a year before the calendar does.</summary>
+    /// <summary>The largest plausible clock reading: one year before the end of the calendar. Larger readings are ignored.</summary>
     private static readonly long ReadingMax = DateTimeOffset.MaxValue.AddYears(-1).Microseconds();
 
     private readonly long _start = machine.GetTimestamp();
@@ -30,7 +30,7 @@ public sealed class ClusterClock(TimeProvider machine, TimeSpan tolerance, TimeS
     private readonly long _skewMax = (skewMax ?? TimeSpan.MaxValue).Ticks / TimeSpan.TicksPerMicrosecond;
     private readonly TrackedLock _lock = new();
 
-    // The latest reading from each other machine. Its nodes share one clock, so it has one vote.
+    // The latest reading from each other machine. The nodes on a machine share one clock, so each machine has one vote.
     private readonly Dictionary<NodeId, ClockSample> _samples = [];
 
     // The other machines whose clocks count, with their data centres; null until this node is a member.
@@ -38,10 +38,12 @@ public sealed class ClusterClock(TimeProvider machine, TimeSpan tolerance, TimeS
     private Dictionary<NodeId, NodeId> _machineOf = [];
     private string _datacenter = "";
 
-    // The offset of the agreed time. None before the first confirmation and in a cluster of one: the wall clock is then all there is.
+    // The agreed time minus the monotonic clock. It is None before the first confirmation and in a cluster of one machine, and the
+    // wall clock is then used instead.
     private long _agreed = None;
 
-    // The wall clock's offset at the last update, and when it leapt ahead if the peers have not confirmed or refuted that yet.
+    // _wall is the wall clock's offset at the last update. _steppedAt is the monotonic time at which the wall clock jumped ahead, or None
+    // if there is no jump that the peers have yet to confirm or refute.
     private long _wall;
     private long _steppedAt = None;
     private volatile bool _isConfirmed;
@@ -51,8 +53,9 @@ public sealed class ClusterClock(TimeProvider machine, TimeSpan tolerance, TimeS
     public bool IsConfirmed => _isConfirmed;
 
     /// <summary>
-    /// Whether the time <see cref="IsConfirmed"/>, or else is that of at least three machines and of a majority in each data centre that
-    /// answers. This also holds in a region that is cut off.
+    /// Whether the reachable nodes confirm this node's time. That is so if <see cref="IsConfirmed"/> is true, or if at least
+    /// three machines have this time and they are a majority in each data centre that answers. So it can also be true in a region
+    /// that is cut off from the others.
     /// </summary>
     public bool IsConfirmedInReach => _isConfirmedInReach;
 
@@ -60,8 +63,8 @@ public sealed class ClusterClock(TimeProvider machine, TimeSpan tolerance, TimeS
     public TimeSpan WallClockError { get; private set; }
 
     /// <summary>
-    /// Whether the wall clock has just leapt ahead, and it is not known yet whether it is right. It is right after the machine was
-    /// suspended, since the monotonic clock stands still meanwhile.
+    /// Whether the wall clock has just jumped ahead, and it is not known yet whether the new time is correct. Such a jump is correct after
+    /// the machine was suspended, because the monotonic clock stands still during a suspension.
     /// </summary>
     public bool IsInDoubt => WasConfirmed && (Volatile.Read(ref _steppedAt) != None || HasLeapt(machine.Microseconds() - Monotonic));
 
@@ -145,7 +148,7 @@ public sealed class ClusterClock(TimeProvider machine, TimeSpan tolerance, TimeS
 
             if (WasConfirmed && HasLeapt(own.WallOffsetMin))
             {
-                // Earlier samples say nothing about the step.
+                // Discard the samples from before the jump, because they cannot show whether the new time is correct.
                 _samples.Clear();
                 Volatile.Write(ref _steppedAt, own.AnsweredAt);
             }
@@ -179,7 +182,8 @@ public sealed class ClusterClock(TimeProvider machine, TimeSpan tolerance, TimeS
         var isDecided = false;
         if (_samples.Count + 1 >= majority)
         {
-            // A majority of the wall clocks shows at least the earliest time, and a majority at most the latest.
+            // Clamp the time between two bounds: a majority of the wall clocks is at or after "earliest", and a
+            // majority is at or before "latest".
             var all = _samples.Values.Append(own);
             var earliest = all.Select(static sample => sample.WallOffsetMin).OrderDescending().ElementAt(majority - 1);
             var latest = all.Select(static sample => sample.WallOffsetMax).Order().ElementAt(majority - 1);
@@ -187,7 +191,8 @@ public sealed class ClusterClock(TimeProvider machine, TimeSpan tolerance, TimeS
             isDecided = latest - earliest <= _tolerance;
         }
 
-        // Without a confirmed time to continue, clocks that differ need the vote of the others: either of them may be the wrong one.
+        // Adopt the offset if it continues a confirmed time. Otherwise a majority must have the same time. If the wall clocks differ, all
+        // machines must also have answered, because any of the clocks may be the wrong one.
         var alike = 1 + _samples.Values.Count(sample => IsAlike(sample, offset));
         if (continued is not null || (alike >= majority && (isDecided || _samples.Count == _peers!.Count)))
         {
@@ -214,7 +219,7 @@ public sealed class ClusterClock(TimeProvider machine, TimeSpan tolerance, TimeS
             .All(votes => votes.Count(static vote => vote.IsAlike) >= ReplicaCounts.Majority(members[votes.Key]));
     }
 
-    /// <summary>The offset of a confirmed time that a peer continues; null if no peer has one.</summary>
+    /// <summary>Returns the time offset of a peer whose time has been confirmed before; null if there is no such peer.</summary>
     private long? ConfirmedByPeers(long wallOffset) =>
         _samples.Values.Where(static sample => sample.Reading.WasConfirmed).Min(sample => (long?)sample.TimeOffsetNearest(wallOffset));
 

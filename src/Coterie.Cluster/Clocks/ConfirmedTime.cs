@@ -3,8 +3,8 @@ namespace Coterie.Cluster.Clocks;
 public static class ConfirmedTime
 {
     /// <summary>
-    /// The time by which to judge whether something is old enough to be removed for good. While a majority does not confirm the node's
-    /// time, this is the Unix epoch, when nothing was old enough.
+    /// Returns the time to use when deciding whether data is old enough to be removed permanently. While no majority confirms this node's
+    /// time, it returns the Unix epoch, so that nothing counts as old enough.
     /// </summary>
     public static DateTimeOffset GetConfirmedNow(this TimeProvider time) => time.IsConfirmed() ? time.GetUtcNow() : DateTimeOffset.UnixEpoch;
 

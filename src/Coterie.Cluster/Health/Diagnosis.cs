@@ -15,25 +15,31 @@ internal sealed class Diagnosis(TimeSpan slowAfter)
 
     private static readonly TimeSpan Recovery = TimeSpan.FromSeconds(2);
 
-    /// <summary>How long bad links stay attributed to another node. Its links fail and recover one by one.</summary>
+    /// <summary>
+    /// How long this node's bad links are still blamed on another node after the peers' reports last explained them. The delay is needed
+    /// because a faulty node's links fail and recover one by one.
+    /// </summary>
     private static readonly TimeSpan Attribution = TimeSpan.FromSeconds(3);
 
-    // A symptom must last until the peers have had time to notice it too, and to report that.
+    // The main symptoms. Each onset is long enough for the peers to notice the same symptom in themselves, and to report it.
     private readonly Symptom _wrongClock = new(onset: TimeSpan.FromMilliseconds(950));
     private readonly Symptom _slowDisk = new(onset: TimeSpan.FromMilliseconds(950));
     private readonly Symptom _badNetwork = new(onset: TimeSpan.FromMilliseconds(1_200));
 
-    // Half of slowAfter adds up to seconds in a request that waits for the disk many times, so other nodes should lead. A busy disk
-    // also takes that long at times. So this refuses no client, and must outlast the two seconds between an idle node's syncs.
+    // A disk that takes over half of slowAfter. That adds up to seconds in a request that waits for the disk many times, so other nodes
+    // should lead. A disk that is merely busy also takes that long at times, so this symptom never makes the node refuse clients. Its onset
+    // must be longer than the two seconds between an idle node's syncs.
     private readonly Symptom _laggingDisk = new(onset: TimeSpan.FromMilliseconds(2_450));
 
-    // Pauses that are too short to stall a link, as under a CPU quota, add up in the same way. They refuse no client either.
+    // Pauses of the process that are too short to stall a link, as under a CPU quota. They add up like the delays of a lagging disk, and
+    // likewise never make the node refuse clients.
     private readonly Symptom _starvation = new(onset: TimeSpan.FromMilliseconds(3_950));
 
-    // Longer pauses stall the links. The cause is then not the network.
+    // Timers that fire late. Long pauses of the process also stall its links, and this symptom shows that the network is not the cause.
     private readonly Symptom _lateTimers = new(onset: TimeSpan.FromMilliseconds(450));
 
-    // A lossy link looks good at times. That must not interrupt the refusal of clients.
+    // No link to any peer is good. As a symptom, this outlasts the moments in which a lossy link looks good, so that they do not
+    // interrupt the refusal of clients.
     private readonly Symptom _noGoodLink = new(onset: TimeSpan.Zero);
 
     private readonly RefusalConsent _consent = new();
@@ -44,9 +50,15 @@ internal sealed class Diagnosis(TimeSpan slowAfter)
 
     public HealthReport Report { get; private set; }
 
-    /// <summary>Whether this node cannot answer in time, while a healthy majority with a node in the same data centre can.</summary>
+    /// <summary>
+    /// Whether this node refuses client requests. It does so if it cannot answer in time, while a healthy majority that includes a
+    /// node in the same data centre can.
+    /// </summary>
     public bool RefusesClients { get; private set; }
 
+    /// <summary>
+    /// Updates <see cref="Report"/> and <see cref="RefusesClients"/> from the latest measurements and the peers' reports.
+    /// </summary>
     /// <param name="watchesAll">Whether all nodes watch the same members, so that their numbers of bad links can be compared.</param>
     public void Update(TimeSpan now, bool isClockWrong, DiskDelay disk, TimerSample timer, IReadOnlyList<PeerSigns> peers, bool watchesAll)
     {
@@ -73,12 +85,13 @@ internal sealed class Diagnosis(TimeSpan slowAfter)
             | (hasBadLinks && !pausesExplainLinks ? Sickness.BadNetwork : Sickness.None)
             | (isStarved || (hasBadLinks && pausesExplainLinks) ? Sickness.Starved : Sickness.None);
 
-        // The announcement comes with the first symptom, so that the peers have consented by the time that it counts.
+        // Announce a possible refusal of clients at the first sign of a symptom, so that the peers have consented by the time the symptom
+        // has lasted long enough to count.
         var mayRefuse = isDiskSlowNow || hasSlowDisk || hasNoGoodLink;
         var hasConsent = _consent.Update(now, mayRefuse, [.. peers.Where(static peer => peer.ServesClients)]);
         Report = new HealthReport(sickness, disk.Peak, badLinks, _timerDelay) { MayRefuse = mayRefuse };
 
-        // Clients need a node in this data centre that reaches a majority.
+        // Refuse clients only if they have an alternative: another node in this data centre that reaches a majority.
         var majority = ReplicaCounts.Majority(peers.Count + 1);
         var able = peers.Where(peer => peer.Report is { } report
             && !report.Sickness.HasFlag(Sickness.SlowDisk) && peers.Count + 1 - report.BadLinks >= majority);
@@ -87,8 +100,8 @@ internal sealed class Diagnosis(TimeSpan slowAfter)
     }
 
     /// <summary>
-    /// Whether this node has more bad links than some peer, and no peer has more. A dead member costs every node one link. Both ends of a
-    /// single bad link are the worst, since neither can tell which is the cause.
+    /// Whether this node has more bad links than some peer, and no peer has more. Comparing the numbers excludes a dead member, which costs
+    /// every node one link. If a single link is bad, this is true at both of its ends, since neither can tell which is the cause.
     /// </summary>
     private bool HasWorstLinks(TimeSpan now, int badLinks, IReadOnlyList<PeerSigns> peers)
     {
@@ -112,7 +125,10 @@ internal sealed class Diagnosis(TimeSpan slowAfter)
         return badLinks > _explained.Links || now - _explained.At > Attribution;
     }
 
-    /// <summary>A condition that counts only once it has lasted, and ends only once it has stayed away.</summary>
+    /// <summary>
+    /// A debounced condition. It counts once it has been present for the onset time, and stops counting once it has
+    /// been absent for the recovery time.
+    /// </summary>
     private sealed class Symptom(TimeSpan onset)
     {
         private bool _counts;

@@ -11,7 +11,9 @@ internal readonly record struct HealthReport(Sickness Sickness, TimeSpan DiskDel
 }
 
 /// <summary>How late the timer of a round of heartbeats has fired.</summary>
-/// <param name="IsBusy">Whether this node's traffic explains a delay. The peers still compare their own delays with it.</param>
+/// <param name="IsBusy">
+/// Whether this node's traffic explains a delay. The delay is reported even then, and the peers compare their own delays with it.
+/// </param>
 internal readonly record struct TimerSample(TimeSpan Delay, bool IsBusy);
 
 /// <summary>The health of a watched member, as this node sees it.</summary>
@@ -22,7 +24,9 @@ internal readonly record struct TimerSample(TimeSpan Delay, bool IsBusy);
 internal readonly record struct PeerSigns(
     LinkState Link, HealthReport? Report, bool IsLocal, TimeSpan ReportAge = default, bool ServesClients = true)
 {
-    /// <summary>The signs of a machine: those of its healthiest node. A fault of one process says nothing about the machine.</summary>
+    /// <summary>
+    /// Returns the health of a machine, which is that of its healthiest node. A fault of one process says nothing about the machine.
+    /// </summary>
     public static PeerSigns Best(IEnumerable<PeerSigns> nodes) => nodes.MinBy(static node => (
         node.Link,
         !node.ServesClients,

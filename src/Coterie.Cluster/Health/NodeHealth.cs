@@ -35,7 +35,7 @@ public sealed partial class NodeHealth(TimeSpan slowAfter, Func<DiskDelay> diskD
         }
     }
 
-    /// <summary>Calls must not overlap.</summary>
+    /// <summary>Runs the diagnosis, publishes its result and logs any change. Calls must not overlap.</summary>
     internal void Update(TimeSpan now, TimeSpan clockError, TimerSample timer, IReadOnlyList<PeerSigns> peers, bool watchesAll)
     {
         var (before, delay) = (_sickness, diskDelay());

@@ -3,12 +3,14 @@ using Coterie.Model.Consistency;
 namespace Coterie.Cluster.Health;
 
 /// <summary>
-/// Keeps the nodes that refuse clients a minority. A node first announces that it may refuse. It may then do so once a majority of the
-/// members, one of them in its data centre, have answered later heartbeats without such an announcement of their own. Pure.
+/// Ensures that only a minority of the nodes refuses clients. A node first announces in its health report that it may refuse. It may
+/// start to refuse once a majority of the members, including one in its data centre, have answered later heartbeats without such an
+/// announcement of their own. Pure.
 /// </summary>
 /// <remarks>
-/// Of the nodes that refuse, the one that announced last has seen the announcements of all others, so a majority is not among them. That
-/// holds however late messages are, which a comparison of reports does not: on a starved host, each node's reports are out of date.
+/// Among the nodes that refuse, the last to announce has seen the announcements of all the others. So the majority that consented to it
+/// contains no refusing node. This holds however late messages are. Merely comparing health reports would not be safe, because on a host
+/// that is short of CPU time every node's reports are out of date.
 /// </remarks>
 internal sealed class RefusalConsent
 {

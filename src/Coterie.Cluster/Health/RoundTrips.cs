@@ -5,9 +5,10 @@ namespace Coterie.Cluster.Health;
 /// if it stalls repeatedly. One pause, however long, is one stall. Pure.
 /// </summary>
 /// <remarks>
-/// Under heavy loss, stalls are too long to be counted in time. So a link is also bad if no reply has been prompt for long.
+/// Under heavy loss, each stall lasts so long that counting several would take too much time. So a link is also bad if no reply
+/// has been prompt for a long time.
 /// </remarks>
-/// <param name="slowAfter">A reply that this much delay has held back counts as a stall.</param>
+/// <param name="slowAfter">The delay, beyond the link's usual round trip, from which a reply counts as a stall.</param>
 internal sealed class RoundTrips(TimeSpan slowAfter)
 {
     private const int StallsOfBadLink = 3;
@@ -15,7 +16,10 @@ internal sealed class RoundTrips(TimeSpan slowAfter)
     /// <summary>A stall is long if no reply has been prompt for this multiple of the threshold.</summary>
     private const int LongStall = 5;
 
-    /// <summary>Stalls that are further apart than this are unrelated, and a link without one for so long is good again.</summary>
+    /// <summary>
+    /// How long a stall is remembered. Stalls that are further apart are unrelated, and a link that has had no
+    /// stall for this long is good again.
+    /// </summary>
     private static readonly TimeSpan Memory = TimeSpan.FromSeconds(4);
 
     /// <summary>How long a link still counts as stalling if no reply arrives, as when TCP backs off after repeated losses.</summary>
@@ -48,7 +52,8 @@ internal sealed class RoundTrips(TimeSpan slowAfter)
         // The margin lets a delay of just the threshold count in spite of jitter.
         var isLate = roundTrip - _shortest > slowAfter * 0.9;
 
-        // A heartbeat that was sent during a stall shows neither a new one nor, however short its wait, that the link has recovered.
+        // A heartbeat that was sent during a stall does not count either way. If it is late, that is the same stall. If it is prompt, that
+        // does not show that the link has recovered.
         var wasSentInStall = now - roundTrip < _lastStall;
         var isNewStall = isLate && !isBusy && !wasSentInStall;
         _lastLate = isLate ? now : _lastLate;

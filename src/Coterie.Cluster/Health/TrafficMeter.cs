@@ -3,7 +3,8 @@ using Coterie.Cluster.Transport;
 namespace Coterie.Cluster.Health;
 
 /// <summary>
-/// Tells overload from a bad network. Heartbeats are late in both cases, but only an overloaded node moves many messages meanwhile.
+/// Measures this node's traffic, to distinguish overload from a bad network. Heartbeats are late in both cases, but only an overloaded node
+/// sends and receives many messages meanwhile.
 /// </summary>
 internal sealed class TrafficMeter(TransportCounters counters)
 {
@@ -19,10 +20,13 @@ internal sealed class TrafficMeter(TransportCounters counters)
 
     public bool IsBusy => _isBusy;
 
-    /// <summary>Whether this node is busy, and the replies of all its peers are late. The peers then excuse its delays too.</summary>
+    /// <summary>
+    /// Whether this node is busy, and the replies of all its peers are late. The peers then do not count this node's
+    /// late replies as stalls either.
+    /// </summary>
     public bool IsOverloaded => _isBusy && !_hasPromptPeer;
 
-    /// <summary>Calls must not overlap.</summary>
+    /// <summary>Measures the traffic since the last measurement, at most once per window. Calls must not overlap.</summary>
     public void Update(TimeSpan now, int members, bool hasPromptPeer)
     {
         _hasPromptPeer = hasPromptPeer;

@@ -14,7 +14,10 @@ public readonly struct Distances(IMetadataView metadata, ILiveness liveness)
     /// <summary>About how long a request takes within a data centre.</summary>
     private static readonly TimeSpan NearRequest = TimeSpan.FromMilliseconds(2);
 
-    /// <summary>By what factor bulk work with the peer must overlap its requests to be as fast as within a data centre.</summary>
+    /// <summary>
+    /// Returns the factor by which bulk work with the peer must raise its number of concurrent requests, to be
+    /// as fast as within a data centre.
+    /// </summary>
     public int Overlap(NodeId self, NodeId peer)
     {
         if (!metadata.Current.AreFarApart(self, peer))
@@ -27,10 +30,12 @@ public readonly struct Distances(IMetadataView metadata, ILiveness liveness)
         return trip == TimeSpan.Zero ? OverlapMax : (int)Math.Clamp(trip / NearRequest, 1, OverlapMax);
     }
 
-    /// <summary>The wait for work in which any member may take part.</summary>
+    /// <summary>Returns how long to wait for work in which any member may take part.</summary>
     public TimeSpan Wait(TimeSpan work, int trips) => Wait(work, trips, [.. metadata.Current.Nodes.Keys]);
 
-    /// <summary>The wait for work among the given nodes.</summary>
+    /// <summary>
+    /// Returns how long to wait for work among the given nodes: the time of the work, plus the round trips to the farthest healthy node.
+    /// </summary>
     public TimeSpan Wait(TimeSpan work, int trips, ReadOnlySpan<NodeId> nodes)
     {
         var farthest = TimeSpan.Zero;

@@ -2,12 +2,14 @@ using Coterie.Model.Metadata;
 
 namespace Coterie.Cluster.Membership;
 
-/// <summary>Whether this node sees a live member on most machines. Only members count that own tokens and are not removed.</summary>
+/// <summary>
+/// Decides whether this node sees a live member on a majority of the machines. Only members that own tokens and are not removed count.
+/// </summary>
 public static class MemberMajority
 {
     public static bool IsSeen(ClusterMetadata metadata, ILiveness liveness) => IsSeenAmong(metadata, liveness, static _ => true);
 
-    /// <summary>Counts only the members in the data centre of the given one.</summary>
+    /// <summary>Whether a majority is seen among the machines in the given member's data centre.</summary>
     public static bool IsSeenBeside(NodeId self, ClusterMetadata metadata, ILiveness liveness) =>
         metadata.Nodes.TryGetValue(self, out var own) && IsSeenAmong(metadata, liveness, node => node.Datacenter == own.Datacenter);
 

@@ -6,7 +6,10 @@ using Microsoft.Extensions.Logging;
 
 namespace Coterie.Cluster.Metadata;
 
-/// <summary>Sends and answers hellos, from which a node without metadata learns whether a cluster exists and lists it.</summary>
+/// <summary>
+/// Sends and answers hello messages. From the answers, a node without metadata learns whether a cluster exists, and
+/// whether the node is a member of it.
+/// </summary>
 /// <remarks>Register it for <see cref="Verb.Hello"/>.</remarks>
 public sealed class HelloExchange(
     BootstrapSettings configured, MetadataService metadata, Messenger messenger, NameResolver names, ILogger<Bootstrap> logger)
@@ -17,7 +20,10 @@ public sealed class HelloExchange(
     /// <summary>The peer address of a node that has connected to this one and belongs to some cluster; null if there is none.</summary>
     internal IPEndPoint? CallingMember => messenger.LatestEpoch is (var peer, { Value: > 0 }) ? messenger.AnnouncedAddressOf(peer) : null;
 
-    /// <summary>The settings with the names' current addresses. A node that has resumed a lost identity has been a member.</summary>
+    /// <summary>
+    /// Returns the configured settings, with member names resolved to their current addresses. A node that has resumed a lost identity
+    /// counts as having been a member.
+    /// </summary>
     internal BootstrapSettings CurrentSettings() => configured.Resolved(names) with
     {
         HasBeenMember = configured.HasBeenMember || (!metadata.HasRecoveredVotes && !configured.FormsNewCluster),
@@ -35,12 +41,13 @@ public sealed class HelloExchange(
         var settings = current.IsBootstrapped ? configured : CurrentSettings();
         if (!current.IsBootstrapped && !settings.Joins && settings.InitialNodes.Any(static node => node is MemberName))
         {
-            // The hash of a partly resolved list would look like a different list.
+            // Some initial nodes' names are not resolved yet, so have the sender retry. The hash of a partly resolved list would look
+            // like that of a different list.
             request.Reply.Send(ReplyStatus.Overloaded, default);
             return;
         }
 
-        // A node that sent no name may be unable to read one.
+        // Include this node's name only if the sender has sent its own. Otherwise the sender may be unable to read names.
         var hasName = asker.Name is not null && (!current.IsBootstrapped || current.FormatLevel >= MemberName.Since);
         var answer = Hello(settings, current) with
         {

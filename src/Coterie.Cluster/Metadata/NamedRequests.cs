@@ -7,7 +7,10 @@ namespace Coterie.Cluster.Metadata;
 /// <summary>Sends the requests in which a node describes itself before it knows the cluster's format level.</summary>
 internal static class NamedRequests
 {
-    /// <summary>Versions before 0.11.0 reject a request with a name as malformed, so it is then sent again without the name.</summary>
+    /// <summary>
+    /// Sends a request that describes this node. If it fails and contained the node's name, it is sent again without the name, because
+    /// versions before 0.11.0 reject a name as malformed.
+    /// </summary>
     public static async Task<ReplyQueue.Reply> IntroduceAsync(
         this IMessenger messenger, NodeInfo self, IPEndPoint peer, Verb verb, Func<NodeInfo, byte[]> encode, TimeSpan timeout,
         CancellationToken cancellationToken)

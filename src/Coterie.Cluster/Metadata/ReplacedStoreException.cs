@@ -1,6 +1,6 @@
 namespace Coterie.Cluster.Metadata;
 
-/// <summary>An empty node has taken this member's identity, so this node's store must not be used again.</summary>
+/// <summary>Thrown if an empty node has taken over this member's identity, so that this node's store must not be used again.</summary>
 public sealed class ReplacedStoreException() : Exception(
     "While this node was unreachable, an empty node with the same name took its place, or one at the same address did "
     + "before 'coterie take-over'. So its store lacks acknowledged writes and votes. "

@@ -1,6 +1,8 @@
 namespace Coterie.Cluster.Ring;
 
-/// <summary>Closed while a leaving node hands over its last hints and batches. The node then accepts no request and no batch.</summary>
+/// <summary>
+/// A gate that is closed while a leaving node hands over its last hints and batches. The node then accepts no requests and no batches.
+/// </summary>
 public sealed class DepartureGate
 {
     private volatile bool _isClosed;

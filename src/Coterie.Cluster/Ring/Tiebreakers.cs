@@ -4,8 +4,8 @@ using Coterie.Model.Metadata;
 namespace Coterie.Cluster.Ring;
 
 /// <summary>
-/// Finds the members whose machine is alone in its data centre, beside larger ones. Such a node is there to complete majorities, and
-/// is far from most clients, so it leads Raft groups only if it must.
+/// Finds the tiebreakers: members whose machine is the only one in its data centre, while another data centre has several. Such a node
+/// exists to complete majorities and is far from most clients, so it leads Raft groups only if it must.
 /// </summary>
 public sealed class Tiebreakers(IMetadataView metadata)
 {

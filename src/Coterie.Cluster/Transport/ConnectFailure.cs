@@ -48,7 +48,8 @@ public sealed record ConnectFailure(ConnectFailureKind Kind, string Detail)
         MalformedDataException => new(ConnectFailureKind.OtherNode, "a program that is not a Coterie node answers at its address"),
         _ when connection is null => new(ConnectFailureKind.NoAnswer, error.Message),
 
-        // In TLS 1.3, the server checks the client's certificate after the client has finished its handshake.
+        // Take the failure of a TLS connection as a rejection of this node's certificate. In TLS 1.3, the server checks the client's
+        // certificate only after the client has finished its TLS handshake.
         _ when connection.IsEncrypted => new(ConnectFailureKind.Certificate, "it rejects the certificate of the connecting node"),
         _ => new(ConnectFailureKind.Closed, "it closes unencrypted connections, as a node does that requires TLS"),
     };
@@ -75,7 +76,7 @@ public sealed record ConnectFailure(ConnectFailureKind Kind, string Detail)
     }
 }
 
-/// <summary>Thrown by an <see cref="INetwork"/> that knows why a peer that answers could not be connected to.</summary>
+/// <summary>Thrown by an <see cref="INetwork"/> if a peer answers but the connection fails for a known reason.</summary>
 public sealed class ConnectFailedException(ConnectFailure failure, Exception inner) : IOException(inner.Message, inner)
 {
     public ConnectFailure Failure => failure;

@@ -6,8 +6,9 @@ namespace Coterie.Cluster.Transport;
 internal static class ConnectionProbe
 {
     /// <summary>
-    /// Checks an advertised address that the node does not bind. The node is not listening yet, so any node that answers there is another
-    /// process, perhaps with the same identity. A connection alone proves nothing, because a proxy for a published port always accepts.
+    /// Whether another node answers at the address that this node advertises but does not bind. This node is not listening yet, so any node
+    /// that answers there is another process, perhaps with the same identity. A handshake is needed to tell, because a proxy for a
+    /// published port accepts every connection.
     /// </summary>
     public static async Task<bool> IsTakenAsync(TransportContext context) =>
         (await ShakeHandsAsync(context, context.Address, expected: null, context.Options.HandshakeTimeout)).IsNode;

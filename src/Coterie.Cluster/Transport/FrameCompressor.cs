@@ -11,7 +11,10 @@ namespace Coterie.Cluster.Transport;
 /// </summary>
 internal sealed class FrameCompressor : IDisposable
 {
-    /// <summary>Fewer bytes are sent as they are. So a connection that carries only heartbeats needs no encoder.</summary>
+    /// <summary>
+    /// The least number of bytes that is compressed. Fewer are sent as they are, so a connection that carries
+    /// only heartbeats needs no encoder.
+    /// </summary>
     public const int BytesMin = 256;
 
     // The lowest quality that finds matches in earlier pieces, and a window of 64 KiB.
@@ -21,7 +24,7 @@ internal sealed class FrameCompressor : IDisposable
     private BrotliEncoder _encoder;
     private bool _hasEncoder;
 
-    /// <summary>The format level that a peer must read.</summary>
+    /// <summary>The first format level with compressed frames. They are sent only to a peer that can read this level.</summary>
     public static FormatLevel Since { get; } = new(11);
 
     /// <summary>Writes one frame that holds these bytes, of which there are at most <see cref="Limits.FlushedBytesMax"/>.</summary>
@@ -30,8 +33,9 @@ internal sealed class FrameCompressor : IDisposable
     {
         if (!_hasEncoder)
         {
-            // Brotli does not copy a small first input to the end of its ring buffer, and later hashes the uninitialized bytes there.
-            // The output would be valid, but would differ between runs of the simulator. One byte is too short for that.
+            // Give the new encoder the first byte on its own, to keep its output deterministic. Brotli does not copy a small first input to
+            // the end of its ring buffer, and later hashes the uninitialized bytes there. The output would be valid, but would differ
+            // between runs of the simulator. An input of one byte is too short to cause that.
             (_encoder, _hasEncoder) = (new BrotliEncoder(Quality, WindowBits), true);
             _encoder.Compress(piece[..1], stackalloc byte[1], out var taken, out var none, isFinalBlock: false);
             Check.That(taken == 1 && none == 0);

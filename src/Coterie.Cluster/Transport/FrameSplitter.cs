@@ -56,7 +56,9 @@ internal sealed class FrameSplitter(IFrameReceiver receiver)
         return TryGather(ref buffer);
     }
 
-    /// <summary>Returns false if the frame is still incomplete.</summary>
+    /// <summary>
+    /// Copies more bytes of a large frame, and delivers the frame once it is whole. Returns false if it is still incomplete.
+    /// </summary>
     private bool TryGather(ref ReadOnlySequence<byte> buffer)
     {
         var part = buffer.Slice(0, Math.Min(buffer.Length, _size - _filled));

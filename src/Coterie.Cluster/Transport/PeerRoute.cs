@@ -1,7 +1,12 @@
 namespace Coterie.Cluster.Transport;
 
-/// <summary>Where one connection leads, which decides whether its frames are compressed and how its bytes are counted.</summary>
-/// <remarks>It follows the metadata, because a peer may connect before it is a member. Only the connection's send loop uses it.</remarks>
+/// <summary>
+/// The location of the peer at the other end of one connection. It decides whether the connection's frames are compressed, and under which
+/// data centre and rack its bytes are counted.
+/// </summary>
+/// <remarks>
+/// It is updated when the metadata changes, because a peer may connect before it is a member. Only the connection's send loop uses it.
+/// </remarks>
 internal sealed class PeerRoute(TransportContext context, Handshake theirs)
 {
     private Epoch? _epoch;

@@ -25,7 +25,7 @@ public sealed class StoreGate
         {
             Verb.StorePosition or Verb.Hello or Verb.FindMember or Verb.Question or Verb.MetadataCommit or Verb.MetadataPull => true,
 
-            // A node only sends this to itself, and cannot start without an answer.
+            // Always allowed, because a node sends this request only to itself, and cannot start without the answer.
             Verb.HintRead => true,
             Verb.Heartbeat or Verb.Hearsay or Verb.Join => !rule.IsOld,
             _ => !rule.IsClosedToAll && !rule.ClosedTo.Contains(peer),

@@ -7,15 +7,18 @@ namespace Coterie.Cluster.Consensus.Partitions;
 
 /// <summary>A replica's Paxos state for one partition, at both serial levels. Immutable. Format: docs/formats.md.</summary>
 /// <remarks>
-/// In several data centres, the majorities of SERIAL and LOCAL_SERIAL need not overlap. Each level then has its own order, because a
-/// commit of one would clear a decided proposal of the other. In one data centre, proposals are <see cref="Proposal.IsShared"/>: they
-/// belong to both orders, which are stored as one.
+/// An order is one sequence of Paxos decisions on the partition. With several data centres, the majorities of SERIAL and LOCAL_SERIAL need
+/// not overlap. Each level then has its own order, because a commit at one level would clear a decided proposal of the other. With one data
+/// centre, proposals are <see cref="Proposal.IsShared"/>: they belong to both orders, which are stored as one.
 /// </remarks>
 /// <param name="Global">The order among all replicas.</param>
 /// <param name="Local">The order among the replicas of this replica's data centre; null if it is the same.</param>
 public sealed record PartitionOrders(PartitionState Global, PartitionState? Local = null) : IWritable
 {
-    /// <summary>The first byte of two orders. One order is written as a <see cref="PartitionState"/>, with its own version.</summary>
+    /// <summary>
+    /// The version byte that starts the encoding of two separate orders. A single order is encoded as a <see cref="PartitionState"/>,
+    /// which has its own version byte.
+    /// </summary>
     private const byte SeparateVersion = 3;
 
     /// <summary>The first format level with two orders, and with shared proposals.</summary>
@@ -34,7 +37,10 @@ public sealed record PartitionOrders(PartitionState Global, PartitionState? Loca
 
     public PartitionOrders WithoutPending => new(Global.WithoutPending, Local?.WithoutPending);
 
-    /// <summary>The order with the later commit, with the higher promise and the outcomes of both. A shared proposal follows it.</summary>
+    /// <summary>
+    /// The two orders combined into one, which a shared proposal must follow. It is the order with the later commit, extended by the other
+    /// order's promise, if that is higher, and by the outcomes of its proposals.
+    /// </summary>
     public PartitionState Joined => Local is null
         ? Global
         : Local.CommittedStamp > Global.CommittedStamp ? Local.Absorbing(Global) : Global.Absorbing(Local);
@@ -68,9 +74,13 @@ public sealed record PartitionOrders(PartitionState Global, PartitionState? Loca
             : (new PartitionOrders(Global.WithPromise(ballot), Local!.WithPromise(ballot)), true);
     }
 
-    /// <summary>Accepts a proposal. A shared one joins the orders: its proposer has found both without a pending proposal.</summary>
+    /// <summary>
+    /// Accepts a proposal. A shared proposal merges the two orders into one, which is safe because its proposer has found
+    /// no pending proposal in either.
+    /// </summary>
     /// <remarks>
-    /// A fast ballot's proposer has not asked, so it joins nothing, and is refused while either order has a pending proposal.
+    /// A fast ballot skips the prepare phase, so its proposer has not made that check. It therefore never merges the orders, and is refused
+    /// while either order has a pending proposal.
     /// </remarks>
     public (PartitionOrders Orders, bool IsGranted) Accept(Ballot ballot, Proposal proposal)
     {
@@ -119,14 +129,15 @@ public sealed record PartitionOrders(PartitionState Global, PartitionState? Loca
         return new PartitionOrders(PartitionState.Read(reader.ReadBytes(reader.Remaining)), local);
     }
 
-    /// <summary>The part of a common order that continues at one level.</summary>
+    /// <summary>Derives one serial level's order from the single order that both levels have shared so far.</summary>
     /// <remarks>
-    /// Other replicas may have committed a pending shared proposal in both orders already, so both must finish it. Only its own level
-    /// keeps its rows and its id, and so decides its outcome.
+    /// A pending shared proposal goes into both orders, because other replicas may already have committed it in both. Only the order of the
+    /// proposal's own level keeps its rows and its id, and so decides its outcome. The other gets a placeholder.
     /// </remarks>
     private static PartitionState PartOf(PartitionState common, bool isLocal)
     {
-        // Replicas with the same commit get the same one here, whether or not they have the pending proposal.
+        // Start from the last commit alone. Replicas with the same commit then derive the same commit for this level, whether or not
+        // they have the pending proposal.
         var part = common.Committed is { } last && Continues(last) ? common.WithoutPending : common.WithoutProposals;
         if (common.Pending is not { } pending || !Continues(pending))
         {

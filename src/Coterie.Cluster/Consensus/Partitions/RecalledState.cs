@@ -1,8 +1,8 @@
 namespace Coterie.Cluster.Consensus.Partitions;
 
-/// <summary>Another replica's Paxos state for a partition, as a replica that has lost its own sees it.</summary>
+/// <summary>The Paxos state for a partition that another replica has reported to a replica which has lost its own state.</summary>
 /// <param name="IsFar">Whether the two replicas are in different data centres.</param>
-/// <param name="IsJoining">Whether the other one is only a future replica.</param>
+/// <param name="IsJoining">Whether the reporting node is only a future replica of the partition.</param>
 public readonly record struct RecalledState(PartitionOrders Orders, bool IsFar, bool IsJoining)
 {
     /// <summary>Rebuilds the lost state: the global order from all other replicas, and the local one from those nearby.</summary>
