@@ -18,7 +18,10 @@ internal sealed class HintHandover(ClusterContext cluster, HintStore hints)
     private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(5);
 
     /// <summary>The replicas for which hints are stored; null if the store cannot be read.</summary>
-    /// <remarks>The store is asked too, because the ledger subtracts a chunk twice if it is replayed and handed over at once.</remarks>
+    /// <remarks>
+    /// It combines the store's list with the counts in memory. The counts alone can be too low, because a chunk of hints is subtracted
+    /// twice if it is replayed and handed over at the same time.
+    /// </remarks>
     public async Task<List<NodeId>?> TargetsAsync()
     {
         var (_, status, body) = await AskSelfAsync(Verb.HintRead, HintReadRequest.Summary.ToBytes());
@@ -60,7 +63,9 @@ internal sealed class HintHandover(ClusterContext cluster, HintStore hints)
         return HandoverStep.Advanced;
     }
 
-    /// <summary>Leaves a chunk's last hint for the next chunk if it is so large that they do not fit in one batch.</summary>
+    /// <summary>
+    /// Returns the chunk's hints, without the last one if they would otherwise not fit in one batch. That hint stays for the next chunk.
+    /// </summary>
     private static IReadOnlyList<StoredHint> FitInBatch(IReadOnlyList<StoredHint> chunk) =>
         chunk.Count > 1 && BatchRecord.SizeOf(1, [.. chunk.Select(static hint => hint.Record)]) > Limits.BatchRecordBytesMax
             ? [.. chunk.SkipLast(1)]

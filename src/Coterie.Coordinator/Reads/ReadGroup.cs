@@ -6,7 +6,9 @@ namespace Coterie.Coordinator.Reads;
 /// <summary>Reads of partitions that have the same replicas, and so share one round of <see cref="ManyReads"/>.</summary>
 internal sealed class ReadGroup(ReplicaSet replicas, int capacity)
 {
-    /// <summary>A read with longer keys is left out, to keep the message small.</summary>
+    /// <summary>
+    /// The most bytes of keys that a grouped read may have. A read with longer keys is not grouped, to keep the message small.
+    /// </summary>
     private const int KeyBytesMax = 2 * 1024;
 
     public ReplicaSet Replicas => replicas;
@@ -34,7 +36,10 @@ internal sealed class ReadGroup(ReplicaSet replicas, int capacity)
         return groups;
     }
 
-    /// <summary>Takes the next reply from each replica's message. Returns one if all have the same rows, and otherwise nothing.</summary>
+    /// <summary>
+    /// Takes the next reply from each replica's message. Returns the first of these replies if all have the same rows,
+    /// and otherwise an empty buffer.
+    /// </summary>
     /// <exception cref="MalformedDataException">A message has no further reply.</exception>
     public static ReadOnlyMemory<byte> TakeAgreed(ReadOnlyMemory<byte>[] messages)
     {

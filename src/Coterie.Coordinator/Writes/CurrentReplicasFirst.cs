@@ -16,7 +16,10 @@ internal sealed class CurrentReplicasFirst(WriteCoordinator owner, ReplicaSet re
     private Deferred? _deferred;
     private int _notFailed;
 
-    /// <summary>A Paxos commit needs no such order, because a majority has accepted it.</summary>
+    /// <summary>
+    /// Whether a write must go to the current replicas first: its range is moving and its table has a feed. A Paxos commit is exempt,
+    /// because a majority has already accepted it.
+    /// </summary>
     public static bool IsNeeded(ReplicaSet replicas, in WriteRequest request) =>
         replicas.Present < replicas.Count && request.Proposal.IsEmpty && new MutationReader(request.Mutation.Span).Mark is not null;
 

@@ -16,7 +16,10 @@ namespace Coterie.Coordinator.Writes;
 /// </remarks>
 internal sealed class FarCopies(IReplySink sink, List<int> slots) : IReplySink
 {
-    /// <summary>Only a write that waits for no far replica is relayed, so that no relay can delay or fail a request.</summary>
+    /// <summary>
+    /// Whether a write is sent to other data centres through relays. That is done only if the write waits for no replica there, so that a
+    /// relay cannot delay or fail the request.
+    /// </summary>
     public static bool AreRelayed(ReplicaSet replicas, in WriteRequest request) =>
         request.Requirement.Scope == RequirementScope.LocalDatacenter
         && replicas.Present == replicas.Count
@@ -78,7 +81,10 @@ internal sealed class FarCopies(IReplySink sink, List<int> slots) : IReplySink
         return groups;
     }
 
-    /// <summary>The first healthy replica. The order of replicas depends on the token, which spreads the work.</summary>
+    /// <summary>
+    /// Chooses the relay: the first healthy replica, or null if there is none. The order of the replicas depends on the
+    /// token, which spreads the work.
+    /// </summary>
     private static NodeId? RelayAmong(WriteCoordinator owner, ReplicaSet replicas, List<int> slots)
     {
         foreach (var slot in slots)

@@ -13,7 +13,8 @@ public sealed class RelayHandler(IMessenger messenger, ILiveness liveness, TimeP
         var verb = write.IsStamped ? Verb.MutateStamped : Verb.Mutate;
         var answers = new Answers(request.Reply, write.Targets.Length);
 
-        // Half of the time is left for the way back, so that one silent replica does not cost the others' acknowledgements.
+        // Give the replicas only half of the remaining time. The reply then still reaches the coordinator if one replica is silent, and the
+        // acknowledgements of the others are not lost.
         var timeout = time.GetElapsedTime(time.GetTimestamp(), request.Deadline) / 2;
         for (var slot = 0; slot < write.Targets.Length; slot++)
         {

@@ -9,19 +9,25 @@ namespace Coterie.Coordinator.Reads.Reconciliation;
 
 /// <summary>Fetches full rows from replicas whose digests differed, and merges them.</summary>
 /// <remarks>
-/// Invariant: the result is the merge of one state of each replica, so it has a batch whole or not at all. If an attempt does not give
-/// the answer, the next one starts from the beginning. See docs/decisions/0036-read-isolation.md.
+/// Invariant: the result merges exactly one state of each replica, so it contains a batch either entirely or not at all. An attempt that
+/// does not give the answer is therefore discarded, and the next starts from the beginning. See docs/decisions/0036-read-isolation.md.
 /// </remarks>
 internal sealed class ReplicaComparison(ReadRoundSender rounds, ILogger logger, ReplicaSet replicas, ReadContext context, ReadMode mode)
 {
     private const int LimitGrowth = 16;
 
-    /// <summary>A short read with this limit is not repeated. The caller continues it instead.</summary>
+    /// <summary>
+    /// The highest value to which a short read's row limit is raised. A read that is still short at this limit is not repeated;
+    /// the caller continues it instead.
+    /// </summary>
     private const int RaisedLimitMax = 2_000;
 
     private const int FailedAttemptsMax = 8;
 
-    /// <summary>A replica has this long for disputed rows, plus twice the time of the first round. Each failure doubles it.</summary>
+    /// <summary>
+    /// The base timeout for reading disputed rows again. It doubles with each failed attempt, and twice the duration of
+    /// the first round is added to it.
+    /// </summary>
     private static readonly TimeSpan DisputeTimeout = TimeSpan.FromMilliseconds(100);
 
     private int _failedAttempts;
@@ -88,7 +94,9 @@ internal sealed class ReplicaComparison(ReadRoundSender rounds, ILogger logger, 
         static int Raised(int limit) => limit < RaisedLimitMax ? Math.Min(limit * LimitGrowth, RaisedLimitMax) : limit;
     }
 
-    /// <returns>The result, and the first round's replies. Those are null after a failure that another attempt would not mend.</returns>
+    /// <returns>
+    /// The result, and the replies of the first round. The replies are null after a failure that another attempt would not fix.
+    /// </returns>
     private async Task<(ComparedRows Compared, Reconciler? Replies)> AttemptAsync(ReadCommand asked, IReadOnlyList<Participant>? known)
     {
         var holdsSnapshots = asked.OmitsRows && rounds.Cluster.Metadata.Current.FormatLevel >= ReadCommand.SnapshotsSince;
@@ -131,7 +139,7 @@ internal sealed class ReplicaComparison(ReadRoundSender rounds, ILogger logger, 
         }
     }
 
-    /// <summary>Any live replica may have been asked speculatively.</summary>
+    /// <summary>Tells all live replicas to release the read's snapshot, since any of them may have been asked speculatively.</summary>
     private void Release(Guid snapshot)
     {
         var body = snapshot.ToByteArray(bigEndian: true);
